@@ -10,6 +10,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   broker: async (options) => {
     const { brokerSchema, startBroker } = await import('../broker/mod.ts');
     await runRole({ schema: brokerSchema, start: startBroker }, options);
+    await keepYoungHeapSmall();
   },
   controller: async (options) => {
     const { controllerSchema, startController } = await import('../controller/mod.ts');
@@ -37,3 +38,14 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     );
   },
 };
+
+/**
+ * Under load V8 enlarges its space for new objects to 128 MiB, more than all else that a broker
+ * needs, and the broker is no faster for it. A size that the user has chosen stays in effect.
+ */
+async function keepYoungHeapSmall(): Promise<void> {
+  const flags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
+  if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
+  const { setFlagsFromString } = await import('node:v8');
+  setFlagsFromString('--semi-space-growth-factor=1');
+}

@@ -1,18 +1,28 @@
 /** Parts for messages that a broker handles twice: delayed, timed, transactional and filtered. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind } from './frames.ts';
-import { pullLoad } from './load.ts';
+import { consumeLoad, pullLoad } from './load.ts';
+import { memoryOf } from './machine.ts';
 import { closed, type Part, type Run, send } from './run.ts';
 import { storedByQueue } from './sides.ts';
 
 /** More would take the Java broker minutes to deliver. */
-const MESSAGES_MAX = 100_000;
+const MESSAGES_MAX = 200_000;
+/** A million timers, sent before the first is due. */
+const PENDING = { ratePerSecond: 30_000, seconds: 33.4, warmSeconds: 0, kind: 'late' } as const;
 const DELAY_MS = 1000;
 const POLL_MS = 20;
 const PATIENCE_MS = 120_000;
 
-/** Sends, and waits until consumers can see every message; returns messages a second, all in all. */
+/** Measures the second of two loads: during the first, both brokers compile the code for this kind. */
 async function delivered(run: Run, kind: Kind, delayMs: number): Promise<number> {
+  if (!run.size.brief) await deliverOnce(run, kind, delayMs);
+  return deliverOnce(run, kind, delayMs);
+}
+
+/** Sends, and waits until consumers can see every message; returns messages a second, all in all. */
+async function deliverOnce(run: Run, kind: Kind, delayMs: number): Promise<number> {
   const stored = async (): Promise<number> =>
     (await storedByQueue(run.bench.address)).reduce((sum, count) => sum + count, 0);
   const before = await stored();
@@ -41,6 +51,27 @@ export const featureParts = {
     session: 'features',
     whole: true,
     run: async (run) => ({ transactions: await delivered(run, 'half', 0) }),
+  },
+  pending: {
+    session: 'pending',
+    whole: true,
+    isLong: true,
+    async run(run) {
+      const waiting = { perQueue: 1, from: 'newest' } as const;
+      const load = await consumeLoad(
+        run.bench,
+        { ...PENDING, connections: 4 },
+        waiting,
+        run.folder,
+      );
+      run.ran(load);
+      return {
+        pending: load.accepted,
+        pendingP50: load.p50Ms,
+        pendingMax: load.maxMs,
+        pendingMemory: memoryOf(run.bench.pid).anonymousMiB,
+      };
+    },
   },
   filtered: {
     session: 'features',

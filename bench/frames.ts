@@ -14,6 +14,8 @@ export const PULL_MESSAGES = 32;
 
 export type Header = 'json' | 'binary';
 
+export const LONG_DELAY_MS = 35_000;
+
 /** What else a send asks for: further properties, and the flags of its header. */
 const kinds = {
   plain: { properties: '', sysFlag: '0' },
@@ -21,6 +23,8 @@ const kinds = {
   delayed: { properties: 'DELAY\u00011\u0002', sysFlag: '0' },
   /** Delivered after a second, by timer. */
   timed: { properties: 'TIMER_DELAY_SEC\u00011\u0002', sysFlag: '0' },
+  /** Like `timed`, but so late that very many wait together. */
+  late: { properties: `TIMER_DELAY_MS\u0001${LONG_DELAY_MS}\u0002`, sysFlag: '0' },
   /** Delivered once its transaction is committed. */
   half: { properties: 'TRAN_MSG\u0001true\u0002PGROUP\u0001bench\u0002', sysFlag: '4' },
 } as const;

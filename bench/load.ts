@@ -12,6 +12,7 @@ import {
   eachKey,
   type Header,
   type Kind,
+  LONG_DELAY_MS,
   manyTopic,
   PULL_MESSAGES,
   pullFrame,
@@ -119,7 +120,8 @@ export function consumeLoad(
 ): Promise<Load> {
   const [, path = ''] = frameFile(folder, 'wait', pullFrame({ waits: true }));
   const consumers = ['-e', path, '-g', String(perQueue), ...(from === 'oldest' ? ['-b'] : [])];
-  return generate(target, shape, [...sendOptions(shape, folder), ...consumers]);
+  const delay = shape.kind === 'late' ? ['-l', String(LONG_DELAY_MS)] : [];
+  return generate(target, shape, [...sendOptions(shape, folder), ...consumers, ...delay]);
 }
 
 /** Repeatedly pulls the offsets below `end` of every queue, 32 messages per request. */

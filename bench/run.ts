@@ -3,6 +3,8 @@ import type { Figures } from './figures.ts';
 import { type Load, type Shape, sendLoad } from './load.ts';
 import type { Bench, SideOptions } from './sides.ts';
 
+const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
+
 /** The options of brokers. Parts with the same session share a broker. */
 export const sessions = {
   plain: {},
@@ -10,13 +12,15 @@ export const sessions = {
   quorum: { replicas: 3, options: { allAckInSyncStateSet: 'true' } },
   async: { replicas: 3, options: { allAckInSyncStateSet: 'false' } },
   features: { options: { enablePropertyFilter: 'true' } },
+  pending: {},
   topics: {},
   create: {},
   connections: {},
   stored: {},
   // Messages count as on disk if more than a twentieth of memory follows them, for both brokers.
   backlog: { options: { accessMessageInMemoryMaxRatio: 5 } },
-  long: {},
+  // An hour writes 90 GB, so full files are removed at once.
+  long: { options: { fileReservedTime: 0, deleteWhen: EVERY_HOUR } },
 } as const satisfies Readonly<Record<string, SideOptions>>;
 
 export interface Size {

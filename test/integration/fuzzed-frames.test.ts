@@ -6,11 +6,13 @@ import { startBroker } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { frameOf, Wire } from '../processes/wire.ts';
 
-const FRAMES = 100_000;
+/** GANTRY_CAMPAIGN=long sends ten times as many. */
+const FRAMES = process.env['GANTRY_CAMPAIGN'] === 'long' ? 1_000_000 : 100_000;
 /** Only a few, because the first malformed frame closes the connection and the rest is not read. */
 const FRAMES_PER_CONNECTION_MAX = 6;
+const ONEWAY = 2;
 const CONNECTIONS_AT_ONCE = 8;
-/** Limit for 100,000 frames: it is exceeded if the broker keeps 200 bytes of each. */
+/** Exceeded if the broker keeps 200 bytes of each of 100,000 frames. */
 const GROWTH_MIB_MAX = 16;
 
 /** Marsaglia's xorshift; gives the same frames in every run. */
@@ -24,7 +26,7 @@ function randomFrom(seed: number): (below: number) => number {
   };
 }
 
-const valid = [
+const sendWith = (properties: string): Buffer =>
   frameOf(
     {
       code: 310,
@@ -37,7 +39,7 @@ const valid = [
         f: 0,
         g: 1,
         h: 0,
-        i: 'TAGS\u0001a\u0002',
+        i: `TAGS\u0001a\u0002${properties}`,
         j: 0,
         k: 'false',
         m: 'false',
@@ -46,7 +48,27 @@ const valid = [
       body: Buffer.from('body'),
     },
     1,
+  );
+
+const valid = [
+  sendWith(''),
+  sendWith('DELAY\u00011\u0002'),
+  sendWith('TIMER_DELAY_MS\u0001500\u0002'),
+  sendWith('TRAN_MSG\u0001true\u0002PGROUP\u0001fuzz\u0002'),
+  frameOf(
+    {
+      code: 37,
+      fields: {
+        producerGroup: 'fuzz',
+        tranStateTableOffset: 0,
+        commitLogOffset: 0,
+        commitOrRollback: 8,
+      },
+    },
+    5,
+    ONEWAY,
   ),
+  frameOf({ code: 370, fields: { topic: 'Fuzzed', recallHandle: 'djEgRnV6emVkIGIgMSBL' } }, 6),
   frameOf(
     {
       code: 11,
@@ -119,39 +141,49 @@ function throwAt(address: string, bytes: Buffer): Promise<void> {
 const residentMiB = (pid: number): number =>
   Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 
-test('100,000 malformed frames close their connections; the broker lives on and does not grow', async () => {
-  using scratch = new Scratch();
-  await using broker = await startBroker({
-    address: '127.0.31.1:10911',
-    folder: scratch.path,
-    // The broker must not create topics and groups from noise, because they would need memory.
-    options: { autoCreateTopicEnable: false, autoCreateSubscriptionGroup: false },
-    // Otherwise V8 keeps tens of MiB of garbage before it collects.
-    env: { NODE_OPTIONS: '--max-semi-space-size=1 --max-old-space-size=64' },
-  });
-  using maker = await Wire.connect(broker.address);
-  const topic = { topic: 'Fuzzed', defaultTopic: 'TBW102', readQueueNums: 4, writeQueueNums: 4 };
-  const rest = { perm: 6, topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: 'false' };
-  await maker.success({ code: 17, fields: { ...topic, ...rest } });
-  const random = randomFrom(20_251_125);
-  let sent = 0;
-  const throwFrames = async (until: number): Promise<void> => {
-    while (sent < until) {
-      const frames = Array.from({ length: 1 + random(FRAMES_PER_CONNECTION_MAX) }, () =>
-        fuzzed(random),
-      );
-      sent += frames.length;
-      await throwAt(broker.address, Buffer.concat(frames));
-    }
-  };
-  const throwAll = (until: number): Promise<void[]> =>
-    Promise.all(Array.from({ length: CONNECTIONS_AT_ONCE }, () => throwFrames(until)));
+test(
+  'malformed frames close their connections; the broker lives on and does not grow',
+  async () => {
+    using scratch = new Scratch();
+    await using broker = await startBroker({
+      address: '127.0.31.1:10911',
+      folder: scratch.path,
+      // The broker must not create topics and groups from noise, because they would need memory. So
+      // would the pages of a large index, for frames that are valid by chance.
+      options: {
+        autoCreateTopicEnable: false,
+        autoCreateSubscriptionGroup: false,
+        recallMessageEnable: true,
+        maxHashSlotNum: 1000,
+      },
+      // Otherwise V8 keeps tens of MiB of garbage before it collects.
+      env: { NODE_OPTIONS: '--max-semi-space-size=1 --max-old-space-size=64' },
+    });
+    using maker = await Wire.connect(broker.address);
+    const topic = { topic: 'Fuzzed', defaultTopic: 'TBW102', readQueueNums: 4, writeQueueNums: 4 };
+    const rest = { perm: 6, topicFilterType: 'SINGLE_TAG', topicSysFlag: 0, order: 'false' };
+    await maker.success({ code: 17, fields: { ...topic, ...rest } });
+    const random = randomFrom(20_251_125);
+    let sent = 0;
+    const throwFrames = async (until: number): Promise<void> => {
+      while (sent < until) {
+        const frames = Array.from({ length: 1 + random(FRAMES_PER_CONNECTION_MAX) }, () =>
+          fuzzed(random),
+        );
+        sent += frames.length;
+        await throwAt(broker.address, Buffer.concat(frames));
+      }
+    };
+    const throwAll = (until: number): Promise<void[]> =>
+      Promise.all(Array.from({ length: CONNECTIONS_AT_ONCE }, () => throwFrames(until)));
 
-  await throwAll(FRAMES / 2);
-  const halfwayMiB = residentMiB(broker.process.pid);
-  await throwAll(FRAMES * 1.5);
-  expect(residentMiB(broker.process.pid)).toBeLessThan(halfwayMiB + GROWTH_MIB_MAX);
-  expect(broker.process.exit).toBeUndefined();
-  using wire = await Wire.connect(broker.address);
-  expect((await wire.call({ code: 9999 })).code).toBe(3);
-}, 300_000); // Half a minute, but several minutes on a busy machine.
+    await throwAll(FRAMES / 2);
+    const halfwayMiB = residentMiB(broker.process.pid);
+    await throwAll(FRAMES * 1.5);
+    expect(residentMiB(broker.process.pid)).toBeLessThan(halfwayMiB + GROWTH_MIB_MAX);
+    expect(broker.process.exit).toBeUndefined();
+    using wire = await Wire.connect(broker.address);
+    expect((await wire.call({ code: 9999 })).code).toBe(3);
+  },
+  3 * FRAMES,
+); // 100,000 take half a minute, but several minutes on a busy machine.

@@ -28,13 +28,14 @@ interface Header {
 export function frameOf(
   { code, fields = {}, body = Buffer.alloc(0) }: Call,
   opaque: number,
+  flag = 0,
 ): Buffer {
   const extFields = Object.fromEntries(Object.entries(fields).map(([k, v]) => [k, String(v)]));
   const header = Buffer.from(
     JSON.stringify({
       code,
       extFields,
-      flag: 0,
+      flag,
       language: 'JAVA',
       opaque,
       serializeTypeCurrentRPC: 'JSON',

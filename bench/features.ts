@@ -7,8 +7,6 @@ import { memoryOf } from './machine.ts';
 import { closed, type Part, type Run, send } from './run.ts';
 import { storedByQueue } from './sides.ts';
 
-/** More would take the Java broker minutes to deliver. */
-const MESSAGES_MAX = 200_000;
 /** A million timers, sent before the first is due. */
 const PENDING = { ratePerSecond: 30_000, seconds: 33.4, warmSeconds: 0, kind: 'late' } as const;
 const DELAY_MS = 1000;
@@ -27,7 +25,7 @@ async function deliverOnce(run: Run, kind: Kind, delayMs: number): Promise<numbe
     (await storedByQueue(run.bench.address)).reduce((sum, count) => sum + count, 0);
   const before = await stored();
   const startedMs = performance.now();
-  const load = await send(run, { ...closed(run, 16, 16), kind, answersMax: MESSAGES_MAX });
+  const load = await send(run, { ...closed(run, 16, 16), kind });
   while ((await stored()) < before + load.accepted) {
     const isLate = performance.now() - startedMs > PATIENCE_MS;
     if (isLate) throw new Error(`Messages are missing: ${kind}`);

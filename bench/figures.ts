@@ -115,6 +115,7 @@ export const figures = {
   stored10Start: { title: '10 million messages stored: start', unit: 'ms', digits: 0 },
   ...grown('stored10', '  then'),
   backlog: rate('8 GiB that are only on disk: pull of 8 consumers'),
+  backlogDisk: rate('  the same bytes, read by dd'),
   backlogBesideP99: latency('  p99 of 5,000 sends/s beside it'),
   backlogAloneP99: latency('  p99 of the same sends before'),
   ...grown('longFirst', 'long run, its first minute, in and out'),

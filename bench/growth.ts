@@ -3,7 +3,7 @@
  * grow: the same load is repeated with more and more of them. Each part has its own broker.
  */
 import { execFileSync } from 'node:child_process';
-import { readdirSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figures } from './figures.ts';
@@ -134,11 +134,14 @@ export const growthParts = {
       const alone = await send(run, beside);
       settleDisk();
       forgetFiles(bench.storeFolder);
+      const backlogDisk = readFirstFile(bench.storeFolder);
+      forgetFiles(bench.storeFolder);
       const reading = { perQueue: 1, from: 'oldest' } as const;
       const load = await consumeLoad(bench, beside, reading, folder);
       run.ran(load);
       return {
         backlog: load.messagesPerSecond,
+        backlogDisk,
         backlogBesideP99: load.p99Ms,
         backlogAloneP99: alone.p99Ms,
       };
@@ -166,9 +169,19 @@ export const growthParts = {
 /** Makes the kernel drop the log from its page cache, so that all reads come from the disk. */
 function forgetFiles(storeFolder: string): void {
   const folder = join(storeFolder, 'commitlog');
-  for (const name of readdirSync(folder)) {
-    execFileSync('dd', [`if=${join(folder, name)}`, 'iflag=nocache', 'count=0'], {
-      stdio: 'ignore',
-    });
-  }
+  for (const name of readdirSync(folder)) dd(join(folder, name), ['iflag=nocache', 'count=0']);
+}
+
+/** Messages a second that a program which does nothing else reads from the log. */
+function readFirstFile(storeFolder: string): number {
+  const path = join(storeFolder, 'commitlog', '0'.repeat(20));
+  const startedMs = performance.now();
+  dd(path, ['of=/dev/null', 'bs=1M']);
+  const seconds = (performance.now() - startedMs) / 1000;
+  const recordBytes = dd(path, ['bs=4', 'count=1']).readInt32BE(0);
+  return statSync(path).size / recordBytes / seconds;
+}
+
+function dd(path: string, options: readonly string[]): Buffer {
+  return execFileSync('dd', [`if=${path}`, 'status=none', ...options]);
 }

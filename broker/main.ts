@@ -6,6 +6,7 @@
  * the answers to messages that are safe; then, while producers prepare their next messages, update
  * queues and index and wake consumers.
  */
+
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
 import { brokerRequests, Failure, loadNativeCrc32 } from '../protocol/mod.ts';
 import { dispatcher, type FastHandler, RemotingServer, serverTlsOf } from '../remoting/mod.ts';
@@ -26,6 +27,7 @@ import { timeOthers } from './request-times.ts';
 import { type BrokerHandlers, handlersOf, type KnownRequests, requestsOf } from './requests.ts';
 import type { BrokerRole } from './role.ts';
 import { fastSend } from './sending/fast-send.ts';
+import { fastEnd } from './transactions/fast-end.ts';
 
 export interface BrokerOptions {
   /**
@@ -136,6 +138,7 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
   const { bindAddress: host, listenPort: port } = config;
   const fast = new Map<number, FastHandler>([
     [brokerRequests.SEND_MESSAGE_V2.code, fastSend(parts)],
+    [brokerRequests.END_TRANSACTION.code, fastEnd(parts)],
     ...pullNames.map((name) => [brokerRequests[name].code, fastPull(pulls, name)] as const),
   ]);
   const server = await RemotingServer.listen(
@@ -265,7 +268,7 @@ async function close(
   timers.clients.cancel();
   statistics.stop();
   parts.delayService.stop();
-  parts.timers?.stop();
+  parts.timers?.beginClose();
   parts.transactions.stop();
   polling.giveUpAll();
   parts.coldReads.stop();

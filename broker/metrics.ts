@@ -33,7 +33,7 @@ export const brokerMetrics = {
     message,
   ),
   gantry_slow_sends_total: counter(
-    'Sends that cost the broker several times as much as plain ones: of delayed messages, transactions and batches, and refused ones.',
+    'Sends that cost the broker several times as much as plain ones: of batches and retries, to static topics, and refused ones.',
   ),
   rocketmq_half_messages: gauge('Messages of open transactions.', ['topic']),
   rocketmq_commit_messages_total: counter('Transactions committed.', ['topic']),

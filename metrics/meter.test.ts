@@ -123,3 +123,13 @@ test('metricsLabel is pairs with a colon', () => {
   expect(parseLabels('zone:a, rack:b:1,odd')).toEqual({ zone: 'a', rack: 'b:1' });
   expect(parseLabels('')).toEqual({});
 });
+
+test('a lookup by one text finds the series of its labels, also after they were forgotten', () => {
+  const { lag } = meter(rows, 1);
+  const lagOf = lag.lookupBy((group) => ({ group }));
+  expect(lagOf('a')).toBe(lag.labelled({ group: 'a' }));
+  expect(lagOf('b')).toBe(lagOf('c'));
+  const forgotten = lagOf('a');
+  lag.forget({ group: 'a' });
+  expect(lagOf('a')).not.toBe(forgotten);
+});

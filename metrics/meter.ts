@@ -58,6 +58,7 @@ export class Instrument<Label extends string, Series> {
   readonly #create: () => Series;
   readonly #seriesMax: number;
   readonly #series = new Map<string, { readonly labels: Labels<Label>; readonly series: Series }>();
+  readonly #lookups: Map<string, Series>[] = [];
   #overflow: Series | undefined;
   #observe: (() => Iterable<Observed<Label>>) | undefined;
 
@@ -71,7 +72,10 @@ export class Instrument<Label extends string, Series> {
   /** The series with these labels. Look it up once and keep it. */
   labelled(...[labels]: [Label] extends [never] ? [] : [labels: Labels<Label>]): Series {
     // An instrument without labels is called without an argument.
-    const given = labels ?? ({} as Labels<Label>);
+    return this.#seriesOf(labels ?? ({} as Labels<Label>));
+  }
+
+  #seriesOf(given: Labels<Label>): Series {
     const key = this.#keyOf(given);
     const known = this.#series.get(key);
     if (known !== undefined) return known.series;
@@ -81,9 +85,23 @@ export class Instrument<Label extends string, Series> {
     return series;
   }
 
+  /** Returns a faster `labelled`, for series whose labels all follow from one text. */
+  lookupBy(labelsOf: (text: string) => Labels<Label>): (text: string) => Series {
+    const known = new Map<string, Series>();
+    this.#lookups.push(known);
+    return (text) => {
+      let series = known.get(text);
+      if (series !== undefined) return series;
+      series = this.#seriesOf(labelsOf(text));
+      if (series !== this.#overflow) known.set(text, series);
+      return series;
+    };
+  }
+
   /** Removes a series, such as a deleted topic's. Updates through old references are ignored. */
   forget(labels: Labels<Label>): void {
     this.#series.delete(this.#keyOf(labels));
+    for (const known of this.#lookups) known.clear();
   }
 
   /** Reads the values at each scrape. For values that another object already keeps. */

@@ -13,11 +13,9 @@ export function hostBytes(isIpv6: boolean): 8 | 20 {
 
 /** The address is a copy, because hosts outlive the records they are read from. */
 export function readHost(buffer: Buffer, position: number, bytes: 8 | 20): Host {
-  const portAt = position + bytes - 4;
-  return {
-    address: Buffer.from(buffer.subarray(position, portAt)),
-    port: buffer.readInt32BE(portAt),
-  };
+  const address = Buffer.alloc(bytes - 4);
+  for (let at = 0; at < address.length; at++) address[at] = buffer[position + at] as number;
+  return { address, port: buffer.readInt32BE(position + address.length) };
 }
 
 /** Returns the position after it. */

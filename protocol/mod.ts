@@ -52,6 +52,7 @@ export {
   type Properties,
   parseProperties,
 } from './properties.ts';
+export { findNameEnd, findValueEnd, PropertyList, type PropertyLookup } from './property-list.ts';
 export { isReservedProperty, PROPERTY } from './property-names.ts';
 export { decodeHandle, encodeHandle, type RecallHandle } from './recall-handle.ts';
 export {
@@ -64,11 +65,13 @@ export {
   MAGIC_V2,
   RECORD,
   RECORD_BYTES_MIN,
+  RecordView,
   type StoredMessage,
 } from './record.ts';
 export * from './requests/mod.ts';
 export { type ResponseCodeName, responseCodeName, responseCodes } from './response-codes.ts';
 export { isPlain, SeenBytes } from './seen-bytes.ts';
+export { copyShort } from './short-bytes.ts';
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './sys-flag.ts';
 export * from './topic-names.ts';
 export { versionName } from './versions.ts';

@@ -2,17 +2,26 @@
  * Finds the fields of scanned headers by name. This is fast if the fields have the same order as in
  * the previous header, which is true for requests of one kind from one client.
  */
-import { isAt, type ScannedFields } from './scanned-fields.ts';
+
+import { parseDecimal } from './decimal.ts';
+import { LastTexts } from './last-texts.ts';
+import { LastView } from './last-view.ts';
+import type { ScannedFields } from './scanned-fields.ts';
+import { areSame, encodeName } from './short-bytes.ts';
 
 export class NamedFields {
   readonly #names: readonly string[];
+  readonly #encoded: readonly DataView[];
+  readonly #views = new LastView();
   /** The last index of each name's field, by the name's position in the list. */
   readonly #guesses: Int32Array;
   /** The index of each name's field, by the name's position in the list; -1 if there is none. */
   readonly indexes: Int32Array;
+  readonly #texts = new LastTexts();
 
   constructor(names: readonly string[]) {
     this.#names = names;
+    this.#encoded = names.map(encodeName);
     this.#guesses = new Int32Array(names.length);
     this.indexes = new Int32Array(names.length);
   }
@@ -20,11 +29,12 @@ export class NamedFields {
   /** Returns false if the header has other fields or duplicates; `indexes` is then invalid. */
   find(scan: ScannedFields, buffer: Buffer): boolean {
     const names = this.#names;
+    const view = this.#views.of(buffer);
     let found = 0;
     for (let place = 0; place < names.length; place++) {
       const name = names[place] as string;
       let index = this.#guesses[place] as number;
-      if (!isNamed(scan, buffer, index, name)) {
+      if (!isNamed(scan, view, index, this.#encoded[place] as DataView)) {
         index = scan.find(buffer, name);
         if (index >= 0) this.#guesses[place] = index;
       }
@@ -33,13 +43,33 @@ export class NamedFields {
     }
     return found === scan.fieldCount;
   }
+
+  /** After `find`: the number in the field at `place` of the list; NaN if it is no plain number. */
+  number(scan: ScannedFields, buffer: Buffer, place: number, missing: number = Number.NaN): number {
+    const index = this.indexes[place] as number;
+    if (index < 0) return missing;
+    return parseDecimal(buffer, scan.valueStart(index), scan.valueEnd(index));
+  }
+
+  /** Like `number`, for a text; undefined if it is missing or has escapes. */
+  text(scan: ScannedFields, buffer: Buffer, place: number): string | undefined {
+    const index = this.indexes[place] as number;
+    if (index < 0 || scan.escaped[index] === 1) return undefined;
+    return this.#texts.read(
+      place,
+      buffer,
+      this.#views.of(buffer),
+      scan.valueStart(index),
+      scan.valueEnd(index),
+    );
+  }
 }
 
-function isNamed(scan: ScannedFields, buffer: Buffer, index: number, name: string): boolean {
+function isNamed(scan: ScannedFields, view: DataView, index: number, name: DataView): boolean {
   if (index >= scan.fieldCount) return false;
   const start = scan.keyStarts[index] as number;
   return (
-    (scan.keyEnds[index] as number) - start === name.length &&
-    isAt(buffer, scan.origin + start, name)
+    (scan.keyEnds[index] as number) - start === name.byteLength &&
+    areSame(view, scan.origin + start, name.byteLength, name, 0)
   );
 }

@@ -15,8 +15,8 @@ export interface RecallHandle {
 const BASE64 = /^[\w-]+={0,2}$/;
 
 export function encodeHandle({ topic, brokerName, timeMs, uniqueKey }: RecallHandle): string {
-  const text = Buffer.from(['v1', topic, brokerName, timeMs, uniqueKey].join(' '));
-  return text.toString('base64').replaceAll('+', '-').replaceAll('/', '_');
+  const text = Buffer.from(`v1 ${topic} ${brokerName} ${timeMs} ${uniqueKey}`);
+  return text.toString('base64url').padEnd(4 * Math.ceil(text.length / 3), '=');
 }
 
 export function decodeHandle(handle: string): RecallHandle {

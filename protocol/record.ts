@@ -10,6 +10,7 @@
  * number says how long the topic's length field is. The store encodes records in place with these
  * positions; all other code, including the tests of the store, uses this codec.
  */
+
 import { assert } from '../runtime/mod.ts';
 import { crc32 } from './crc32.ts';
 import { type Host, hostBytes, readHost, writeHost } from './host.ts';
@@ -50,6 +51,8 @@ export const MAGIC_V2 = 0xdaa3_20ab | 0;
 /** Fills the rest of a segment if the next record does not fit. */
 export const MAGIC_BLANK = 0xcbd4_3194 | 0;
 
+const NOTHING = Buffer.alloc(0);
+
 const BLANK_BYTES_MIN = 8;
 const TOPIC_BYTES_MAX_V1 = 127;
 
@@ -84,40 +87,130 @@ export interface DecodedRecord extends StoredMessage {
 
 /** Reads the record at `position`. Throws `MalformedFrame` if there is no complete record. */
 export function decodeRecord(buffer: Buffer, position = 0): DecodedRecord {
-  requireBytes(buffer.length - position >= RECORD_BYTES_MIN, 'a record is cut');
-  const size = buffer.readInt32BE(position);
-  const magic = buffer.readInt32BE(position + RECORD.magic);
-  requireBytes(magic === MAGIC_V1 || magic === MAGIC_V2, `the magic is ${magic >>> 0}`);
-  requireBytes(size >= RECORD_BYTES_MIN && size <= buffer.length - position, `its size is ${size}`);
-  const record = buffer.subarray(position, position + size);
-  const sysFlag = record.readInt32BE(RECORD.sysFlag);
-  const bornBytes = hostBytes((sysFlag & SYS_FLAG.bornHostIpv6) !== 0);
-  const storeBytes = hostBytes((sysFlag & SYS_FLAG.storeHostIpv6) !== 0);
-  const storeTimestampAt = RECORD.bornHost + bornBytes;
-  const storeHostAt = storeTimestampAt + 8;
-  const afterHosts = storeHostAt + storeBytes;
-  requireBytes(afterHosts + 19 <= size, 'its hosts do not fit');
-  const [body, bodyEnd] = readSpan(record, afterHosts + 12, 4);
-  const [topic, topicEnd] = readSpan(record, bodyEnd, magic === MAGIC_V1 ? 1 : 2);
-  const [properties] = readSpan(record, topicEnd, 2);
+  const record = new RecordView().read(position === 0 ? buffer : buffer.subarray(position));
   return {
-    size,
-    bodyCrc: record.readInt32BE(RECORD.bodyCrc),
-    queueId: record.readInt32BE(RECORD.queueId),
-    flag: record.readInt32BE(RECORD.flag),
-    queueOffset: readLong(record, RECORD.queueOffset),
-    logOffset: readLong(record, RECORD.logOffset),
-    sysFlag,
-    bornTimestamp: readInt64(record, RECORD.bornTimestamp),
-    bornHost: readHost(record, RECORD.bornHost, bornBytes),
-    storeTimestamp: readLong(record, storeTimestampAt),
-    storeHost: readHost(record, storeHostAt, storeBytes),
-    reconsumeTimes: record.readInt32BE(afterHosts),
-    preparedTransactionOffset: readLong(record, afterHosts + 4),
-    body,
-    topic: topic.toString('utf8'),
-    properties,
+    size: record.size,
+    bodyCrc: record.bodyCrc,
+    queueId: record.queueId,
+    flag: record.flag,
+    queueOffset: record.queueOffset,
+    logOffset: record.logOffset,
+    sysFlag: record.sysFlag,
+    bornTimestamp: record.bornTimestamp,
+    bornHost: record.bornHost,
+    storeTimestamp: record.storeTimestamp,
+    storeHost: record.storeHost,
+    reconsumeTimes: record.reconsumeTimes,
+    preparedTransactionOffset: record.preparedTransactionOffset,
+    body: record.body,
+    topic: record.topic,
+    properties: record.properties,
   };
+}
+
+/**
+ * Decodes each field of a record when it is asked for. One view can be reused for all records. A
+ * spread does not copy its fields: use `decodeRecord` for that.
+ */
+export class RecordView implements DecodedRecord {
+  size = 0;
+  sysFlag = 0;
+  propertiesStart = 0;
+  propertiesEnd = 0;
+  #bytes: Buffer = NOTHING;
+  #bornHostBytes: 8 | 20 = 8;
+  #storeHostBytes: 8 | 20 = 8;
+  #hostsEnd = 0;
+  #bodyEnd = 0;
+  #topicStart = 0;
+
+  /** Shows the record that `bytes` begin with. Throws `MalformedFrame` if there is none. */
+  read(bytes: Buffer): this {
+    if (bytes.length < RECORD_BYTES_MIN) refuse('a record is cut');
+    const size = bytes.readInt32BE(RECORD.size);
+    const magic = bytes.readInt32BE(RECORD.magic);
+    if (magic !== MAGIC_V1 && magic !== MAGIC_V2) refuse(`the magic is ${magic >>> 0}`);
+    if (size < RECORD_BYTES_MIN || size > bytes.length) refuse(`its size is ${size}`);
+    this.#bytes = bytes;
+    this.size = size;
+    this.sysFlag = bytes.readInt32BE(RECORD.sysFlag);
+    this.#bornHostBytes = hostBytes((this.sysFlag & SYS_FLAG.bornHostIpv6) !== 0);
+    this.#storeHostBytes = hostBytes((this.sysFlag & SYS_FLAG.storeHostIpv6) !== 0);
+    this.#hostsEnd = RECORD.bornHost + this.#bornHostBytes + 8 + this.#storeHostBytes;
+    if (this.#hostsEnd + 19 > size) refuse('its hosts do not fit');
+    const topicWidth = magic === MAGIC_V1 ? 1 : 2;
+    this.#bodyEnd = this.#endOfSpan(this.#hostsEnd + 12, 4);
+    this.#topicStart = this.#bodyEnd + topicWidth;
+    const topicEnd = this.#endOfSpan(this.#bodyEnd, topicWidth);
+    this.propertiesStart = topicEnd + 2;
+    this.propertiesEnd = this.#endOfSpan(topicEnd, 2);
+    return this;
+  }
+
+  get bodyCrc(): number {
+    return this.#bytes.readInt32BE(RECORD.bodyCrc);
+  }
+
+  get queueId(): number {
+    return this.#bytes.readInt32BE(RECORD.queueId);
+  }
+
+  get flag(): number {
+    return this.#bytes.readInt32BE(RECORD.flag);
+  }
+
+  get queueOffset(): number {
+    return readLong(this.#bytes, RECORD.queueOffset);
+  }
+
+  get logOffset(): number {
+    return readLong(this.#bytes, RECORD.logOffset);
+  }
+
+  get bornTimestamp(): Int64 {
+    return readInt64(this.#bytes, RECORD.bornTimestamp);
+  }
+
+  get bornHost(): Host {
+    return readHost(this.#bytes, RECORD.bornHost, this.#bornHostBytes);
+  }
+
+  get storeTimestamp(): number {
+    return readLong(this.#bytes, RECORD.bornHost + this.#bornHostBytes);
+  }
+
+  get storeHost(): Host {
+    return readHost(this.#bytes, this.#hostsEnd - this.#storeHostBytes, this.#storeHostBytes);
+  }
+
+  get reconsumeTimes(): number {
+    return this.#bytes.readInt32BE(this.#hostsEnd);
+  }
+
+  get preparedTransactionOffset(): number {
+    return readLong(this.#bytes, this.#hostsEnd + 4);
+  }
+
+  get body(): Buffer {
+    return this.#bytes.subarray(this.#hostsEnd + 16, this.#bodyEnd);
+  }
+
+  get topic(): string {
+    return this.#bytes.toString('utf8', this.#topicStart, this.propertiesStart - 2);
+  }
+
+  get properties(): Buffer {
+    return this.#bytes.subarray(this.propertiesStart, this.propertiesEnd);
+  }
+
+  /** Reads a length of `width` bytes; returns the position after that many further bytes. */
+  #endOfSpan(position: number, width: 1 | 2 | 4): number {
+    const start = position + width;
+    if (start > this.size) refuse('its parts do not fit');
+    const length = this.#bytes.readIntBE(position, width);
+    if (length < 0 || start + length > this.size) refuse(`the length of a part is ${length}`);
+    return start + length;
+  }
 }
 
 /** Reads consecutive records. An incomplete record at the end is skipped. */
@@ -131,18 +224,8 @@ export function* decodeRecords(buffer: Buffer): Generator<DecodedRecord> {
   }
 }
 
-/** Reads a length of `width` bytes and that many bytes; returns them and the next position. */
-function readSpan(record: Buffer, position: number, width: 1 | 2 | 4): [Buffer, number] {
-  const start = position + width;
-  requireBytes(start <= record.length, 'its parts do not fit');
-  const length = record.readIntBE(position, width);
-  const end = start + length;
-  requireBytes(length >= 0 && end <= record.length, `the length of a part is ${length}`);
-  return [record.subarray(start, end), end];
-}
-
-function requireBytes(isThere: boolean, problem: string): asserts isThere {
-  if (!isThere) throw new MalformedFrame(`Cannot read a stored message: ${problem}`);
+function refuse(problem: string): never {
+  throw new MalformedFrame(`Cannot read a stored message: ${problem}`);
 }
 
 export function encodeRecord(message: StoredMessage): Buffer {

@@ -46,3 +46,19 @@ export function endOfTurn(clock: Pick<Clock, 'endOfTurn'>): Promise<void> {
     clock.endOfTurn(resolve);
   });
 }
+
+/**
+ * For work that goes on in parts: like `after(0)`, but without the idle millisecond that a timer of
+ * Node takes. Not for polling, which would keep the processor busy.
+ */
+export function continueSoon(clock: Pick<Clock, 'endOfTurn'>, run: () => void): Timer {
+  let isCancelled = false;
+  clock.endOfTurn(() => {
+    if (!isCancelled) run();
+  });
+  return {
+    cancel() {
+      isCancelled = true;
+    },
+  };
+}

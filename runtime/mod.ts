@@ -1,5 +1,5 @@
 export { AssertionError, assert } from './assert.ts';
-export { type Clock, endOfTurn, sleep, type Timer } from './clock.ts';
+export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
 export { ConnectionDuplex } from './connection-duplex.ts';
 export {
   type Disk,

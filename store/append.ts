@@ -108,4 +108,8 @@ export class Appended {
   /** True if the sender asked that the message is stored once, however often it is sent. */
   isIdempotent = false;
   isSharded = false;
+
+  get uniqueKeyText(): string {
+    return this.uniqueKey.toString('utf8', this.uniqueKeyStart, this.uniqueKeyEnd);
+  }
 }

@@ -12,7 +12,7 @@ import { MAGIC_BLANK } from '../protocol/mod.ts';
 import { assert, DiskError } from '../runtime/mod.ts';
 import { orEnd, syncOrEnd } from './fatal-sync.ts';
 import { type LentBytes, ReadBuffers } from './lent-bytes.ts';
-import { BLOCK_BYTES, LogBlocks } from './log-blocks.ts';
+import { LogBlocks } from './log-blocks.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { NextFile } from './next-file.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
@@ -24,6 +24,9 @@ const MARK_BYTES = 8;
 
 /** Create the next file once fewer than this many bytes remain in the current one. */
 const NEXT_FILE_AHEAD_BYTES = 64 * 1024 * 1024;
+
+/** Holds the log from offset `start` to `end`. */
+export type LogMemory = Readonly<Pick<Chunk, 'buffer' | 'view' | 'start' | 'end'>>;
 
 export class CommitLog {
   readonly segments: Segments;
@@ -282,13 +285,21 @@ export class CommitLog {
         const count = this.segments.read(into.subarray(start, start + limit - at), at);
         assert(count === limit - at, `the log to have ${limit - at} bytes at ${at}`);
       } else {
-        const blockStart = block.number * BLOCK_BYTES;
-        limit = Math.min(limit, blockStart + BLOCK_BYTES);
-        block.buffer.copy(into, start, at - blockStart, limit - blockStart);
+        limit = Math.min(limit, block.end);
+        block.buffer.copy(into, start, at - block.start, limit - block.start);
       }
       at = limit;
     }
     return isFromFiles;
+  }
+
+  /**
+   * The memory that has these written bytes in one piece, if there is any; valid until the next
+   * read or append. Throws `DiskError`.
+   */
+  findInMemory(offset: number, bytes: number): LogMemory | undefined {
+    const memory = this.#tail.find(offset) ?? this.#blocks.at(offset, this.#writtenEnd);
+    return memory !== undefined && offset + bytes <= memory.end ? memory : undefined;
   }
 
   /** Frees memory that readers have not used since the last call. */

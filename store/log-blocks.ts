@@ -10,6 +10,7 @@
  * `BLOCKS_MAX`, each time a replaced block is needed again by a consumer further behind. A block
  * holds only bytes that no write can change any more.
  */
+import { viewOf } from '../protocol/mod.ts';
 import type { Segments } from './segments.ts';
 
 export const BLOCK_BYTES = 256 * 1024;
@@ -24,11 +25,20 @@ const COUNTED = 64;
 
 export class LogBlock {
   readonly buffer: Buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+  readonly view: DataView = viewOf(this.buffer);
   /** Number of the block in the log; -1 if the buffer is empty. */
   number = -1;
   reads = 0;
   /** The value of `#reads` when this block was last read. */
   lastRead = 0;
+
+  get start(): number {
+    return this.number * BLOCK_BYTES;
+  }
+
+  get end(): number {
+    return this.start + BLOCK_BYTES;
+  }
 }
 
 export class LogBlocks {

@@ -17,7 +17,7 @@ export { type LogOffset, type QueueOffset, queueOffset } from './offsets.ts';
 export type { StoreRuntime } from './opening.ts';
 export { ownerOf } from './owner.ts';
 export { PropertyNames } from './property-names.ts';
-export type { PropertyBytes, PropertyReader } from './property-reader.ts';
+export type { PropertyReader } from './property-reader.ts';
 export { QueueQuery, QueueRead, type ReadLimits, type ReadStatus } from './reading.ts';
 export { TOPIC_BYTES_MAX } from './record-layout.ts';
 export type { LogUser } from './retention.ts';

@@ -4,7 +4,14 @@
  * again. Follows RocketMQ's decoder: the last separator may be missing, items without a name or a
  * value are ignored, and of several items with the same name the last one wins.
  */
-import { LastView, NAME_SEPARATOR, PROPERTY, PROPERTY_SEPARATOR } from '../protocol/mod.ts';
+import {
+  findNameEnd,
+  findValueEnd,
+  LastView,
+  NAME_SEPARATOR,
+  PROPERTY,
+  PROPERTY_SEPARATOR,
+} from '../protocol/mod.ts';
 import type { Target } from './log-tail.ts';
 import { PropertyFacts } from './property-facts.ts';
 import { PropertyMemo } from './property-memo.ts';
@@ -31,6 +38,7 @@ const TRUE = Buffer.from('true');
 
 export class PropertyWalk extends PropertyFacts {
   readonly #views = new LastView();
+  readonly #walkedViews = new LastView();
   readonly #memo = new PropertyMemo();
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
@@ -41,10 +49,11 @@ export class PropertyWalk extends PropertyFacts {
 
   /** Like `run`, for further properties of the same record. */
   goOn(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
+    const view = this.#walkedViews.of(buffer);
     let item = start;
     while (item < end) {
-      const nameEnd = separatorFrom(buffer, item, end);
-      const valueEnd = valueEndFrom(buffer, nameEnd, end);
+      const nameEnd = findNameEnd(view, item, end);
+      const valueEnd = findValueEnd(view, nameEnd, end);
       this.#noteItem(buffer, item, nameEnd, valueEnd, reserved);
       item = valueEnd + 1;
     }
@@ -183,24 +192,6 @@ function escapedSeparatorAt(b: Buffer, p: number): number {
   if (b[p + 1] !== U || b[p + 2] !== ZERO || b[p + 3] !== ZERO || b[p + 4] !== ZERO) return 0;
   const separator = (b[p + 5] as number) - ZERO;
   return separator === NAME_END || separator === VALUE_END ? separator : 0;
-}
-
-/** Position of the first 0x01 or 0x02, or `end`. */
-function separatorFrom(buffer: Buffer, start: number, end: number): number {
-  let position = start;
-  while (position < end) {
-    const byte = buffer[position] as number;
-    if (byte === NAME_END || byte === VALUE_END) return position;
-    position++;
-  }
-  return end;
-}
-
-/** Position of the first 0x02, or `end`. */
-function valueEndFrom(buffer: Buffer, start: number, end: number): number {
-  let position = start;
-  while (position < end && buffer[position] !== VALUE_END) position++;
-  return position;
 }
 
 function is(name: Buffer, buffer: Buffer, start: number): boolean {

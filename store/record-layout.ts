@@ -2,7 +2,16 @@
  * Positions that `RECORD` of the protocol does not define, because they depend on whether the hosts
  * are IPv6.
  */
-import { hostBytes, RECORD, SYS_FLAG } from '../protocol/mod.ts';
+
+import {
+  hostBytes,
+  MAGIC_V1,
+  MAGIC_V2,
+  RECORD,
+  RECORD_BYTES_MIN,
+  SYS_FLAG,
+} from '../protocol/mod.ts';
+import { readInt64 } from './int64.ts';
 
 /**
  * Size of the fields between hosts and body: reconsumeTimes, preparedTransactionOffset, bodyLength.
@@ -13,6 +22,16 @@ export const TOPIC_BYTES_MAX = 255;
 export const TOPIC_BYTES_MAX_V1 = 127;
 /** Largest size of everything but the body: topic, properties, fixed fields. */
 export const BESIDES_BODY_BYTES_MAX = 65_536;
+
+/** Whether the first fields at `at` are those of a record with this log offset. */
+export function isRecordAt(view: DataView, at: number, logOffset: number): boolean {
+  const magic = view.getInt32(at + RECORD.magic);
+  return (
+    (magic === MAGIC_V1 || magic === MAGIC_V2) &&
+    view.getInt32(at + RECORD.size) >= RECORD_BYTES_MIN &&
+    readInt64(view, at + RECORD.logOffset) === logOffset
+  );
+}
 
 /** Position of the store timestamp, from the start of the record. */
 export function storeTimestampAt(sysFlag: number): number {

@@ -89,7 +89,6 @@ export class RecordWriter {
     writeInt64(view, bodyAt - 12, input.preparedTransactionOffset);
     view.setInt32(bodyAt - 4, bodyBytes);
     const bodyEnd = bodyAt + bodyBytes;
-    const crc = copyBody(input, chunk.buffer, bodyAt);
 
     const isLong = topicBytes > TOPIC_BYTES_MAX_V1;
     let at = bodyEnd;
@@ -104,7 +103,8 @@ export class RecordWriter {
     if (size > this.bodyBytesMax + BESIDES_BODY_BYTES_MAX && !input.isCopy) return 'recordTooLarge';
     view.setInt32(start, size);
     view.setInt32(start + RECORD.magic, isLong ? MAGIC_V2 : MAGIC_V1);
-    view.setInt32(start + RECORD.bodyCrc, crc);
+    // Last, because the properties may be a reason not to store the message.
+    view.setInt32(start + RECORD.bodyCrc, copyBody(input, buffer, bodyAt));
     view.setInt32(start + RECORD.queueId, input.queueId);
     view.setInt32(start + RECORD.flag, input.flag);
     view.setInt32(start + RECORD.sysFlag, this.sysFlag);
@@ -148,7 +148,7 @@ export class RecordWriter {
     const extra = input.extraProperties;
     if (extra.length > 0) {
       end = closed(buffer, start, end);
-      copy(extra, 0, extra.length, buffer, end);
+      buffer.set(extra, end);
       if (input.extraIsWalked) walk.goOn(buffer, end, end + extra.length, input.reserved);
       end += extra.length;
     }
@@ -214,7 +214,7 @@ function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number
     copy(body, bodyStart, bodyEnd, into, at);
     return crc32(body, bodyStart, bodyEnd);
   }
-  const view = body.subarray(bodyStart, bodyEnd);
+  const view = bodyEnd - bodyStart === body.length ? body : body.subarray(bodyStart, bodyEnd);
   into.set(view, at);
   return crc32(view, 0, view.length);
 }
@@ -222,7 +222,8 @@ function copyBody({ body, bodyStart, bodyEnd }: Append, into: Buffer, at: number
 // oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated
 function copy(from: Buffer, start: number, end: number, into: Buffer, at: number): void {
   if (end - start > LOOP_COPY_BYTES) {
-    from.copy(into, at, start, end);
+    if (end - start === from.length) into.set(from, at);
+    else from.copy(into, at, start, end);
     return;
   }
   for (let position = start, to = at; position < end; position++, to++) {

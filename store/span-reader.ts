@@ -6,11 +6,13 @@
  * must follow each other without a gap, contain their own log offset and belong to the queue.
  * Consumers check the bodies.
  */
-import { LastView, MAGIC_V1, MAGIC_V2, RECORD, RECORD_BYTES_MIN, viewOf } from '../protocol/mod.ts';
+
+import { LastView, RECORD, RECORD_BYTES_MIN, viewOf } from '../protocol/mod.ts';
 import type { CommitLog } from './commit-log.ts';
 import { readInt64 } from './int64.ts';
 import { LentBytes } from './lent-bytes.ts';
 import type { QueueRead } from './reading.ts';
+import { isRecordAt } from './record-layout.ts';
 
 export class SpanReader {
   readonly #log: CommitLog;
@@ -76,13 +78,10 @@ function areRecords(
 ): boolean {
   let at = from;
   while (at + RECORD_BYTES_MIN <= end) {
-    const magic = view.getInt32(at + RECORD.magic);
     const size = view.getInt32(at);
     const queueOffset = readInt64(view, at + RECORD.queueOffset);
     const isRecord =
-      (magic === MAGIC_V1 || magic === MAGIC_V2) &&
-      size >= RECORD_BYTES_MIN &&
-      readInt64(view, at + RECORD.logOffset) === logOffset + at - from &&
+      isRecordAt(view, at, logOffset + at - from) &&
       view.getInt32(at + RECORD.queueId) === queueId &&
       queueOffset >= firstOffset &&
       queueOffset < nextOffset;

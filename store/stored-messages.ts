@@ -112,9 +112,12 @@ export class StoredMessages {
     return this.#spans.copy(read, into, to);
   }
 
-  /** A copy of the record at `offset`; undefined if there is none. */
-  findRecord(offset: number): Buffer | undefined {
-    return this.records.find(offset);
+  /**
+   * A copy of the record at `offset`; undefined if there is none. If the record fits into `memory`,
+   * it is copied to its start, and all of `memory` is returned.
+   */
+  findRecord(offset: number, memory?: Buffer): Buffer | undefined {
+    return this.records.find(offset, memory);
   }
 
   offsetByTime(queue: ConsumeQueue, timeMs: number, boundary: Boundary): QueueOffset {

@@ -1,7 +1,7 @@
 /**
  * Delay levels: a message requests one by its number, and the options define how long each one is.
  */
-import { Failure, PROPERTY, type Properties } from '../../protocol/mod.ts';
+import { Failure, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 
 const UNITS_MS: Readonly<Record<string, number>> = {
   s: 1000,
@@ -18,8 +18,9 @@ export function parseDelayLevels(text: string): number[] {
 }
 
 /** The delay level that a message requests; 0 or less means none. */
-export function delayLevelOf(properties: Properties): number {
-  const text = properties.get(PROPERTY.DELAY) ?? '0';
+export function delayLevelOf(properties: PropertyLookup): number {
+  const text = properties.get(PROPERTY.DELAY);
+  if (text === undefined) return 0;
   const level = /^[+-]?\d+$/.test(text) ? Number(text) : Number.NaN;
   if (level === (level | 0)) return level;
   throw new Failure(

@@ -1,14 +1,11 @@
 /** Delivers delayed messages while it runs. */
 import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import { logOffsetFrom } from '../storing/queue-messages.ts';
+import { logOffsetFrom } from '../storing/message-reader.ts';
 import { DelayedQueue, type DelayedQueueParts } from './delayed-queue.ts';
 
 export interface DelayServiceParts extends DelayedQueueParts {
-  readonly store: Pick<
-    MessageStore,
-    'findRecord' | 'isSound' | 'queuesOf' | 'topic' | 'useBatches'
-  >;
+  readonly store: DelayedQueueParts['store'] & Pick<MessageStore, 'queuesOf'>;
 }
 
 export class DelayService {

@@ -3,13 +3,7 @@
  * message of a queue is always the next one due. Properties of a waiting message contain its real
  * topic and queue; everything else is unchanged.
  */
-import {
-  Failure,
-  formatProperties,
-  PROPERTY,
-  type Properties,
-  SCHEDULE_TOPIC,
-} from '../../protocol/mod.ts';
+import { Failure, PROPERTY, type PropertyList, SCHEDULE_TOPIC } from '../../protocol/mod.ts';
 import { type ConsumeQueue, TOPIC_BYTES_MAX } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
@@ -49,19 +43,20 @@ export class DelayTopic {
 
   /**
    * Decides where a message for `target` is stored: in that queue, or in the delay topic if DELAY
-   * requests it. Throws if the message could wait but never be delivered.
+   * requests it; `properties` are changed then. Throws if the message could wait but never be
+   * delivered.
    */
-  route({ topic, queueId }: Target, properties: Properties): Destination {
+  route({ topic, queueId }: Target, properties: PropertyList): Destination {
     const level = Math.min(delayLevelOf(properties), this.levels);
-    if (level <= 0) return { topic, queueId, properties: encode(properties) };
+    if (level <= 0) return { topic, queueId, properties: properties.bytes() };
     if (topic.stored.nameBytes.length > TOPIC_BYTES_MAX) {
       throw new Failure('InternalError', 'the message is illegal: its topic is too long');
     }
-    const waiting = new Map(properties)
+    properties
       .set(PROPERTY.DELAY, String(level))
       .set(PROPERTY.REAL_TOPIC, topic.name)
       .set(PROPERTY.REAL_QUEUE_ID, String(queueId));
-    return { topic: this.#topic, queueId: level - 1, properties: encode(waiting) };
+    return { topic: this.#topic, queueId: level - 1, properties: properties.bytes() };
   }
 
   queueOf(level: number): ConsumeQueue {
@@ -76,8 +71,4 @@ export class DelayTopic {
     const found = this.#topics.find(SCHEDULE_TOPIC);
     return found ?? this.#topics.create(newTopic(SCHEDULE_TOPIC, this.levels));
   }
-}
-
-function encode(properties: Properties): Buffer {
-  return Buffer.from(formatProperties(properties));
 }

@@ -5,14 +5,14 @@
  * It sleeps until the first message is due. Progress is recorded when the copies are in the log. If
  * the log loses a copy, the message is delivered again.
  */
-import { type DecodedRecord, HALF_TOPIC, PROPERTY, parseProperties } from '../../protocol/mod.ts';
-import type { Clock, Log, Timer } from '../../runtime/mod.ts';
+
+import { HALF_TOPIC, PROPERTY, type PropertyList } from '../../protocol/mod.ts';
+import { type Clock, continueSoon, type Log, type Timer } from '../../runtime/mod.ts';
 import { EntryRun, type MessageStore } from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
+import { MessageReader } from '../storing/message-reader.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
-import { findMessage, storeMessage } from '../storing/store-message.ts';
-import { Topic } from '../topics/topic.ts';
-import { newTopic } from '../topics/topic-config.ts';
+import { COPIES_PER_TURN, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import type { DelayTopic, Destination } from './delay-topic.ts';
@@ -21,7 +21,7 @@ import { ElapsedDelay } from './elapsed-delay.ts';
 export interface DelayedQueueParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly store: Pick<MessageStore, 'findRecord' | 'isSound' | 'topic' | 'useBatches'>;
+  readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isSound'>;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly sent: SendCounts;
@@ -29,8 +29,6 @@ export interface DelayedQueueParts {
   readonly progress: DelayProgress;
 }
 
-/** Maximum number of messages to deliver in one turn of the event loop. */
-const ROUND_MESSAGES = 256;
 /** Longest sleep, because the wall clock may be changed meanwhile. */
 const SLEEP_MS_MAX = 1000;
 /** Delay before the next attempt if a message could not be stored. */
@@ -41,6 +39,7 @@ export class DelayedQueue {
   readonly #level: number;
   readonly #elapsed: ElapsedDelay;
   readonly #entry = new EntryRun();
+  readonly #reader: MessageReader;
   /** Offset of the next message to deliver. */
   #next: number;
   /** Number of copies that the log has not confirmed yet. */
@@ -51,6 +50,7 @@ export class DelayedQueue {
   constructor(parts: DelayedQueueParts, level: number) {
     const { clock, delayTopic, progress } = parts;
     this.#parts = parts;
+    this.#reader = new MessageReader(parts.store);
     this.#level = level;
     this.#elapsed = new ElapsedDelay(clock, delayTopic.delayMs(level));
     // If the queue ends before the saved offset, continue at its end. Otherwise new messages would
@@ -72,29 +72,34 @@ export class DelayedQueue {
 
   #sleep(ms: number): void {
     this.#timer?.cancel();
-    this.#timer = this.#parts.clock.after(Math.min(ms, SLEEP_MS_MAX), () => {
-      this.#timer = undefined;
-      this.#deliverDue();
-    });
+    this.#timer = this.#parts.clock.after(Math.min(ms, SLEEP_MS_MAX), this.#onTime);
   }
 
+  readonly #onTime = (): void => {
+    this.#timer = undefined;
+    this.#deliverDue();
+  };
+
   #deliverDue(): void {
-    const { clock, delayTopic } = this.#parts;
+    const { clock, delayTopic, store } = this.#parts;
+    const nowMs = clock.wallMs();
+    const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     const queue = delayTopic.queueOf(this.#level);
     // The oldest messages may have expired.
     this.#next = Math.max(this.#next, queue.minOffset);
     for (let count = 0; this.#next < queue.maxOffset; count++) {
       const entry = this.#entry;
-      queue.entries(this.#next, 1, entry);
+      queue.entries(this.#next, COPIES_PER_TURN.messages, entry);
       // Otherwise the entry stands for a message that was lost with a part of the log.
       const isMessage = entry.count > 0 && entry.isMessage(0);
-      const waitMs = isMessage ? Number(entry.tagsCode(0)) - clock.wallMs() : 0;
+      const waitMs = isMessage ? Number(entry.tagsCode(0)) - nowMs : 0;
       if (waitMs > 0 && !this.#elapsed.hasPassed(this.#next, queue.maxOffset)) {
         this.#sleep(waitMs);
         return;
       }
-      if (count === ROUND_MESSAGES) {
-        this.#sleep(0);
+      if (count === COPIES_PER_TURN.messages || store.appendedEnd >= logEndMax) {
+        this.#timer?.cancel();
+        this.#timer = continueSoon(clock, this.#onTime);
         return;
       }
       if (!isMessage && this.#isSound(this.#next)) this.#passOver();
@@ -107,9 +112,9 @@ export class DelayedQueue {
 
   /** Delivers the message at `logOffset`; returns false if it cannot be stored now. */
   #deliver(offset: number, logOffset: number): boolean {
-    const { intake, log, sent, store } = this.#parts;
-    const message = findMessage(store, logOffset);
-    const destination = message && this.#destinationOf(message);
+    const { intake, log, sent } = this.#parts;
+    const message = this.#reader.find(logOffset);
+    const destination = message && this.#destinationOf(this.#reader.properties);
     if (message === undefined || destination === undefined) {
       if (!this.#isSound(offset)) return false;
       log.warn('Skipped a delayed message that is missing or names no topic', { logOffset });
@@ -119,7 +124,7 @@ export class DelayedQueue {
     // Advance before storing: during the append, the log may report earlier messages as lost, which
     // sets `#next` back.
     this.#next++;
-    const copy = { ...message, ...destination, preparedTransactionOffset: 0 };
+    const copy = copyOf(message, destination);
     if (storeMessage(intake, copy) !== 'stored') {
       this.#next = Math.min(this.#next, offset);
       return false;
@@ -153,18 +158,15 @@ export class DelayedQueue {
   }
 
   /** Undefined if the message does not name its real topic. */
-  #destinationOf({ properties }: DecodedRecord): Destination | undefined {
-    const { delayTopic, store, topics } = this.#parts;
-    const named = parseProperties(properties);
-    const name = named.get(PROPERTY.REAL_TOPIC);
-    const queueId = Number(named.get(PROPERTY.REAL_QUEUE_ID));
+  #destinationOf(properties: PropertyList): Destination | undefined {
+    const { delayTopic, topics } = this.#parts;
+    const name = properties.get(PROPERTY.REAL_TOPIC);
+    const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID));
     if (name === undefined || name === HALF_TOPIC || !(queueId >= 0)) return undefined;
-    // Messages of a deleted topic are still stored and appear when it is created again, as in
-    // RocketMQ.
-    const topic = topics.find(name) ?? new Topic(newTopic(name, 1), store);
-    if (topic.unsupported === undefined) return { topic, queueId, properties };
+    const topic = topics.forDelivery(name);
+    if (topic.unsupported === undefined) return { topic, queueId, properties: properties.bytes() };
     // The message keeps waiting for a broker that supports this type of queue.
-    named.set(PROPERTY.DELAY, String(delayTopic.levels));
-    return delayTopic.route({ topic, queueId }, named);
+    properties.set(PROPERTY.DELAY, String(delayTopic.levels));
+    return delayTopic.route({ topic, queueId }, properties);
   }
 }

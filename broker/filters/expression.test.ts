@@ -13,7 +13,7 @@ const message: Readonly<Record<string, string>> = {
 };
 
 function evaluate(expression: string): unknown {
-  const value = readExpression(expression)({ find: (name) => message[name] ?? null });
+  const value = readExpression(expression)(new Map(Object.entries(message)));
   return value === FAILED ? 'failed' : value;
 }
 

@@ -7,6 +7,7 @@
  *                 name [NOT] IN ('text', …), name [NOT] CONTAINS|STARTSWITH|ENDSWITH 'text'
  *     value       name, 'text', number, TRUE, FALSE, NULL, -value, +value, NOT value, (expression)
  */
+import type { PropertyLookup } from '../../protocol/mod.ts';
 import {
   compareAsDecimals,
   compareValues,
@@ -18,12 +19,7 @@ import {
 } from './values.ts';
 import { FilterSyntaxError, Words } from './words.ts';
 
-export interface Properties {
-  /** The value of a property; null if the message has none of that name. */
-  find(name: string): string | null;
-}
-
-export type Evaluate = (properties: Properties) => Value;
+export type Evaluate = (properties: PropertyLookup) => Value;
 
 /** A part of an expression. */
 interface Part {
@@ -155,7 +151,11 @@ class Reader {
     this.#words.take();
     switch (kind) {
       case 'name':
-        return { name: text, evaluate: (properties) => properties.find(text), isCondition: false };
+        return {
+          name: text,
+          evaluate: (properties) => properties.get(text) ?? null,
+          isCondition: false,
+        };
       case 'keyword':
         return constant(CONSTANTS[text] as boolean | null);
       case 'text':
@@ -278,7 +278,8 @@ function equality(first: Part, second: Part): Part {
   });
 }
 
-function nullTest({ evaluate }: Part): Part {
+function nullTest({ name, evaluate }: Part): Part {
+  if (name !== undefined) return condition((properties) => !properties.has(name));
   return condition((properties) => {
     const value = evaluate(properties);
     return value === FAILED ? FAILED : value === null;

@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
+import { PropertyList } from '../../protocol/mod.ts';
 import { readExpression } from './expression.ts';
 import { recordFilter } from './record-filter.ts';
 
 function passes(expression: string, properties: string | undefined): boolean {
   const buffer = Buffer.from(`before${properties ?? ''}after`);
-  const bytes = { buffer, start: 6, end: buffer.length - 5 };
-  const find = () => (properties === undefined ? undefined : bytes);
+  const list = new PropertyList().read(buffer, 6, buffer.length - 5);
+  const find = () => (properties === undefined ? undefined : list);
   return recordFilter({ find }, readExpression(expression))(0, 100);
 }
 

@@ -6,7 +6,7 @@ const enabled = { enablePropertyFilter: true };
 
 test('an expression is read where filters by properties are enabled', () => {
   const stated = { expression: 'a IS NULL', expressionType: 'SQL92' };
-  expect(requireExpression(enabled, stated)({ find: () => null })).toBe(true);
+  expect(requireExpression(enabled, stated)(new Map())).toBe(true);
   expect(() => requireExpression({ enablePropertyFilter: false }, stated)).toThrow('by SQL92');
 });
 

@@ -54,6 +54,7 @@ export function answerAgain(
         keys,
         keyStart: 0,
         keyBytes: keys.length,
+        recallHandle: '',
       });
   const waits = (properties.get(PROPERTY.WAIT) ?? 'true').toLowerCase() === 'true';
   intake.acknowledgeAgain(connection, command, { fields: { ...fields, ...more }, waits });

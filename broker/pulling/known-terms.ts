@@ -2,13 +2,7 @@
  * Finds the terms of a pull by their bytes in the request. A consumer sends the same terms with
  * each pull, so they are parsed as text only once.
  */
-import {
-  type HeaderScan,
-  NamedFields,
-  PULL_FLAG,
-  parseDecimal,
-  type WireFields,
-} from '../../protocol/mod.ts';
+import { type HeaderScan, NamedFields, PULL_FLAG, type WireFields } from '../../protocol/mod.ts';
 import type { PullTerms } from './pull-terms.ts';
 
 /** The fields that contain the terms. One bit of `sysFlag` is also part of them. */
@@ -96,9 +90,7 @@ export class KnownTerms {
     name: keyof typeof NUMBERS,
     missing = Number.NaN,
   ): number {
-    const index = this.#fields.indexes[NUMBERS[name]] as number;
-    if (index < 0) return missing;
-    return parseDecimal(buffer, scan.valueStart(index), scan.valueEnd(index));
+    return this.#fields.number(scan, buffer, NUMBERS[name], missing);
   }
 
   #states(scan: HeaderScan, buffer: Buffer, texts: readonly Buffer[]): boolean {

@@ -13,6 +13,7 @@ import {
   offsetMessageId,
   PERMISSION,
   PROPERTY,
+  PropertyList,
   parseProperties,
   retryTopic,
 } from '../../protocol/mod.ts';
@@ -121,7 +122,7 @@ async function storeCopy(
   const properties = propertiesOf(message).set(PROPERTY.DELAY, String(delayLevel));
   const status = storeMessage(intake, {
     ...message,
-    ...delayTopic.route(target, properties),
+    ...delayTopic.route(target, PropertyList.of(properties)),
     reconsumeTimes: message.reconsumeTimes + 1,
     preparedTransactionOffset: 0,
   });

@@ -4,9 +4,12 @@ import {
   brokerRequests,
   decodeRecords,
   formatProperties,
+  HALF_TOPIC,
   type Int64,
   int64Of,
+  SCHEDULE_TOPIC,
   type Serialization,
+  TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
@@ -18,6 +21,15 @@ import {
 } from '../../test/fakes/broker-world.ts';
 
 const { SEND_MESSAGE_V2, PULL_MESSAGE } = brokerRequests;
+
+const CLIENT_KEY = '7F0000010BD418B4AAC2128F3C5A0000';
+const QUEUES = [
+  ...[0, 1, 2, 3].map((queueId) => ['orders', queueId] as const),
+  [SCHEDULE_TOPIC, 4],
+  [SCHEDULE_TOPIC, 17],
+  [TIMER_TOPIC, 0],
+  [HALF_TOPIC, 0],
+] as const;
 
 interface Frame {
   readonly serialization: Serialization;
@@ -48,11 +60,22 @@ const propertyName = fc.oneof(
   fc.constantFrom('DELAY', 'TRAN_MSG', 'TIMER_DELAY_MS', 'POP_CK', 'INNER_NUM'),
 );
 const propertyValue = fc.oneof(
-  fc.constantFrom('', '0', 'true', 'false', 'TagA', 'k1 k2', '7F0000010BD418B4AAC2128F3C5A0000'),
+  fc.constantFrom('', '0', 'true', 'false', 'TagA', 'k1 k2', CLIENT_KEY),
   fc.string({ unit: fc.constantFrom('a', '"', '\\', '/', '\n', 'ü', '绿', '😀'), maxLength: 80 }),
 );
+/** Far enough ahead that nothing is delivered during a test. */
+const waiting: [string, string][] = [
+  ['DELAY', '5'],
+  ['DELAY', '99'],
+  ['TIMER_DELIVER_MS', '2000000000000'],
+  ['TRAN_MSG', 'true'],
+];
+const property = fc.oneof(
+  { arbitrary: fc.tuple(propertyName, propertyValue), weight: 4 },
+  fc.constantFrom(...waiting, ['REAL_TOPIC', 'other'] as [string, string]),
+);
 const properties = fc
-  .tuple(fc.array(fc.tuple(propertyName, propertyValue), { maxLength: 6 }), fc.boolean())
+  .tuple(fc.array(property, { maxLength: 6 }), fc.boolean())
   .map(([items, isClosed]) => {
     const text = formatProperties(new Map(items));
     return isClosed ? text : text.slice(0, -1);
@@ -61,7 +84,7 @@ const properties = fc
 const frames: fc.Arbitrary<Frame> = fc.record({
   serialization: fc.constantFrom('JSON', 'ROCKETMQ'),
   queueId: fc.integer({ min: 0, max: 4 }),
-  sysFlag: fc.constantFrom(0, 1, 2, 0x301, 0x10, 4, 8, 12, 0x40, 0x80),
+  sysFlag: fc.constantFrom(0, 0, 0, 1, 2, 0x301, 0x10, 4, 8, 12, 0x40, 0x80),
   flag: fc.integer(),
   reconsumeTimes: fc.nat(),
   bornTimestamp: fc.oneof(
@@ -91,23 +114,28 @@ async function send(client: RemotingClient, frame: Frame, isSlow: boolean) {
     return undefined;
   }
   const answer = await client.call(BROKER_AT, request);
-  const { transactionId, ...rest } = answer.fields;
-  const isOurs =
-    /^[\dA-F]{32}$/.test(transactionId ?? '') && !frame.properties.includes('UNIQ_KEY');
+  const { transactionId, recallHandle, ...rest } = answer.fields;
+  const handle =
+    recallHandle === undefined ? '' : Buffer.from(recallHandle, 'base64url').toString();
   return {
     ...answer,
     opaque: 0,
-    fields: { ...rest, transactionId: isOurs ? 'ours' : transactionId },
+    fields: { ...rest, key: withoutOurKeys(transactionId), handle: withoutOurKeys(handle) },
   };
+}
+
+/** The keys that a broker creates depend on its clock. */
+function withoutOurKeys(text: string | undefined): string | undefined {
+  return text?.replaceAll(/7F000001[\dA-F]{24}/g, (key) => (key === CLIENT_KEY ? key : 'OURS'));
 }
 
 /** All stored messages, without times, ports and the keys created by the broker. */
 async function stored({ client }: BrokerWorld) {
   const all = [];
-  for (let queueId = 0; queueId < 4; queueId++) {
+  for (const [topic, queueId] of QUEUES) {
     const header = {
       consumerGroup: 'readers',
-      topic: 'orders',
+      topic,
       queueId,
       queueOffset: 0,
       maxMsgNums: 32,
@@ -126,7 +154,7 @@ async function stored({ client }: BrokerWorld) {
         storeTimestamp: 0,
         bornHost: record.bornHost.address.toString('hex'),
         body: record.body.toString('hex'),
-        properties: record.properties.toString().replaceAll(/7F000001[\dA-F]{24}/g, 'OURS'),
+        properties: withoutOurKeys(record.properties.toString()),
       });
     }
   }
@@ -134,7 +162,7 @@ async function stored({ client }: BrokerWorld) {
 }
 
 async function outcome(sends: readonly Frame[], isSlow: boolean) {
-  return withBroker([], async (world) => {
+  return withBroker(['timerMaxDelaySec=2000000000'], async (world) => {
     await world.ask('UPDATE_AND_CREATE_TOPIC', {
       topic: 'orders',
       defaultTopic: 'TBW102',
@@ -175,7 +203,7 @@ test('the fast path stores and answers exactly like the slow one', async () => {
   );
 });
 
-test('a plain message takes the fast path', async () => {
+test('plain, delayed and transactional messages take the fast path', async () => {
   const plain: Frame = {
     serialization: 'JSON',
     queueId: 1,
@@ -193,4 +221,12 @@ test('a plain message takes the fast path', async () => {
   );
   expect(slow).toBe(0);
   expect(records.map(({ queueOffset }) => queueOffset)).toEqual([0, 1]);
+
+  const sends = waiting.map((item) => ({
+    ...plain,
+    properties: formatProperties(new Map([item])),
+  }));
+  const others = await outcome(sends, false);
+  expect(others.slow).toBe(0);
+  expect(others.stored.map(({ topic, queueId }) => [topic, queueId])).toEqual(QUEUES.slice(4));
 });

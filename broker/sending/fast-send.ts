@@ -3,20 +3,33 @@
  * without creating a string or an object.
  *
  * It either stores and acknowledges a message exactly as `send.ts` would, or does nothing and
- * returns false. So it accepts only simple cases: a single message, no transaction, an existing
- * topic without special features, an existing queue, no property that asks the broker for anything,
- * and no message that may have been sent before and must be stored once. A property test checks that
- * both paths behave alike.
+ * returns false. So it accepts only simple cases: a single message, an existing topic without
+ * special features, an existing queue, and no message that may have been sent before and must be
+ * stored once. A property test checks that both paths behave alike.
+ *
+ * Delayed and transactional messages take it too, at the cost of a few small objects.
  */
-import { type HeaderScan, ONEWAY_FLAG, parseDecimal, SYS_FLAG } from '../../protocol/mod.ts';
-import type { FastHandler } from '../../remoting/mod.ts';
+
+import {
+  Failure,
+  type HeaderScan,
+  ONEWAY_FLAG,
+  PROPERTY,
+  PropertyList,
+  parseDecimal,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
+import type { FastHandler, ServerConnection } from '../../remoting/mod.ts';
 import type { Append } from '../../store/mod.ts';
+import type { Destination } from '../delays/delay-topic.ts';
 import type { Repeats } from '../idempotence/repeats.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
-import type { Topics } from '../topics/topics.ts';
+import type { TimedDestination } from '../timers/timer-topic.ts';
+import type { Topic } from '../topics/topic.ts';
 import type { Admission } from './admission.ts';
 import type { BornHosts } from './born-hosts.ts';
+import { type DestinationParts, destinationOf, recallHandleOf } from './destination.ts';
 import { featureProperties } from './features.ts';
 import { UNIQUE_KEY_BYTES, type UniqueKeys } from './unique-keys.ts';
 
@@ -34,8 +47,9 @@ const RECONSUME_TIMES = letter('j');
 const RECONSUME_TIMES_MAX = letter('l');
 const BATCH = letter('m');
 
-/** System flags that only describe the body. The store sets the host bits. */
-const PLAIN_FLAGS =
+/** System flags that describe the body or a transaction. The store sets the host bits. */
+const KNOWN_FLAGS =
+  SYS_FLAG.transactionMask |
   SYS_FLAG.compressed |
   SYS_FLAG.multiTags |
   SYS_FLAG.compressionMask |
@@ -45,8 +59,7 @@ const PLAIN_FLAGS =
 const F = letter('f');
 const UPPER_F = letter('F');
 
-export interface SendParts {
-  readonly topics: Topics;
+export interface SendParts extends DestinationParts {
   readonly admission: Admission;
   readonly bornHosts: BornHosts;
   readonly intake: Intake;
@@ -59,8 +72,9 @@ export interface SendParts {
 
 /** Returns the fast handler of SEND_MESSAGE_V2. */
 export function fastSend(parts: SendParts): FastHandler {
-  const { admission, intake, repeats, uniqueKeys } = parts;
+  const { admission, intake, uniqueKeys } = parts;
   const { input, output } = intake;
+  const properties = new PropertyList();
   return (scan, buffer, connection) => {
     if (!admission.isOpen || !isPlainRequest(scan, buffer)) return false;
     const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
@@ -73,17 +87,86 @@ export function fastSend(parts: SendParts): FastHandler {
     input.extraProperties = parts.extraProperties;
     input.extraIsWalked = false;
     input.reserved = featureProperties;
-    if (intake.append(topic) !== 'stored') return false;
-    if ((topic.isIdempotent || output.isIdempotent) && repeats.mayHave(topic, output)) {
-      intake.undo(topic);
-      return false;
+    const isTransactional = (input.sysFlag & SYS_FLAG.transactionMask) !== 0;
+    const status = isTransactional ? 'reserved' : intake.append(topic);
+    if (status === 'reserved') {
+      const destination = appendElsewhere(parts, topic, properties);
+      if (destination === undefined) return false;
+      const handle =
+        'outMs' in destination
+          ? recallHandleOf(parts, topic, destination.outMs, output.uniqueKeyText)
+          : undefined;
+      return acknowledge(parts, scan, connection, handle);
     }
-    uniqueKeys.takeIfUsed(output.uniqueKey, output.uniqueKeyStart, output.uniqueKeyEnd);
-    if ((scan.flag & ONEWAY_FLAG) === 0) {
-      intake.acknowledge(connection, scan.opaque, scan.serialization === 'ROCKETMQ');
-    }
-    return true;
+    return status === 'stored' && keepIfNew(parts, topic) && acknowledge(parts, scan, connection);
   };
+}
+
+/** Undoes the append and returns false if the message may have been stored before. */
+function keepIfNew({ intake, repeats }: SendParts, topic: Topic): boolean {
+  const { output } = intake;
+  if (!(topic.isIdempotent || output.isIdempotent) || !repeats.mayHave(topic, output)) return true;
+  intake.undo(topic);
+  return false;
+}
+
+function acknowledge(
+  { intake, uniqueKeys }: SendParts,
+  scan: HeaderScan,
+  connection: ServerConnection,
+  recallHandle?: string,
+): true {
+  const { output } = intake;
+  uniqueKeys.takeIfUsed(output.uniqueKey, output.uniqueKeyStart, output.uniqueKeyEnd);
+  if ((scan.flag & ONEWAY_FLAG) === 0) {
+    intake.acknowledge(connection, scan.opaque, scan.serialization === 'ROCKETMQ', recallHandle);
+  }
+  return true;
+}
+
+/** Stores the intake's input where its properties ask for; undefined if nothing was stored. */
+function appendElsewhere(
+  parts: SendParts,
+  topic: Topic,
+  properties: PropertyList,
+): Destination | TimedDestination | undefined {
+  const { input } = parts.intake;
+  const { queueId } = input;
+  const destination = findDestination(parts, topic, properties);
+  if (destination === undefined) return undefined;
+  if (!destination.topic.isSaved || destination.topic.waitingSends > 0) return undefined;
+  input.topic = destination.topic.stored;
+  input.queueId = destination.queueId;
+  input.sysFlag &= ~SYS_FLAG.transactionMask;
+  input.properties = destination.properties;
+  input.propertiesStart = 0;
+  input.propertiesEnd = destination.properties.length;
+  input.arePropertiesEscaped = false;
+  input.reserved = undefined;
+  if (parts.intake.append(destination.topic) !== 'stored') return undefined;
+  // The answer names the message's real queue.
+  input.queueId = queueId;
+  return destination;
+}
+
+/** Undefined if the slow path must look for a repeat, or tell why the message is refused. */
+function findDestination(
+  parts: SendParts,
+  topic: Topic,
+  properties: PropertyList,
+): Destination | TimedDestination | undefined {
+  const { input } = parts.intake;
+  const { propertiesStart: start, propertiesEnd: end } = input;
+  if (topic.isIdempotent) return undefined;
+  if (input.arePropertiesEscaped) properties.readEscaped(input.properties, start, end);
+  else properties.read(input.properties, start, end);
+  if (properties.has(PROPERTY.IDEMPOTENT)) return undefined;
+  try {
+    return destinationOf(parts, { topic, queueId: input.queueId }, properties, input);
+  } catch (error) {
+    if (error instanceof Failure) return undefined;
+    throw error;
+  }
 }
 
 /** Whether all required fields are present and no field needs the slow path. */
@@ -104,7 +187,7 @@ function fillNumbers(input: Append, scan: HeaderScan, buffer: Buffer, queuesMax:
   const flag = valueOf(scan, buffer, FLAG);
   // Written so that NaN is refused too.
   if (!(queueId >= 0 && queueId < queuesMax)) return false;
-  if (!isInt32(sysFlag) || (sysFlag & ~PLAIN_FLAGS) !== 0) return false;
+  if (!isInt32(sysFlag) || (sysFlag & ~KNOWN_FLAGS) !== 0) return false;
   if (Number.isNaN(bornTimestamp) || !isInt32(flag)) return false;
   const times = scan.start(RECONSUME_TIMES);
   const hasTimes = times >= 0 && times < scan.end(RECONSUME_TIMES);

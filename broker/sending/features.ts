@@ -1,8 +1,8 @@
 /**
- * Properties that ask the broker for more than storing the message. The fast path leaves such
- * messages to the slow path, which evaluates the properties.
+ * Properties that ask the broker for more than storing the message. The store does not take such a
+ * message before `destination.ts` has evaluated them.
  */
-import { Failure, PROPERTY } from '../../protocol/mod.ts';
+import { Failure, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 import { PropertyNames } from '../../store/mod.ts';
 
 /**
@@ -24,7 +24,7 @@ export const featureProperties: PropertyNames = new PropertyNames([
  * Throws if a message says that it is a batch but has no system flag of one: consumers would take it
  * for a plain message.
  */
-export function requireNoBatch(properties: ReadonlyMap<string, string>): void {
+export function requireNoBatch(properties: PropertyLookup): void {
   const count = properties.get(PROPERTY.INNER_NUM);
   if (count === undefined) return;
   throw new Failure(

@@ -8,6 +8,7 @@ import {
   Failure,
   PERMISSION,
   PROPERTY,
+  PropertyList,
   parseProperties,
   type RecallHandle,
 } from '../../protocol/mod.ts';
@@ -93,7 +94,7 @@ function recall(
     [PROPERTY.PRODUCER_GROUP, header.producerGroup ?? ''],
     ...parseProperties(extraProperties),
   ]);
-  const destination = topic && timerTopic.route({ topic, queueId: 0 }, properties);
+  const destination = topic && timerTopic.route({ topic, queueId: 0 }, PropertyList.of(properties));
   if (destination === undefined) {
     throw new Failure('IllegalOperation', 'Cannot take back the message: its time has come');
   }

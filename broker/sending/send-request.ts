@@ -7,24 +7,19 @@ import type { Request } from '../../remoting/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
 import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
-import type { BrokerConfig } from '../config.ts';
-import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
+import type { Destination } from '../delays/delay-topic.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import { fillAppend } from '../storing/store-message.ts';
-import type { TimerTopic } from '../timers/timer-topic.ts';
 import { offerUniqueKey, type SendParts } from './fast-send.ts';
 
 export type SendName = 'SEND_MESSAGE' | 'SEND_MESSAGE_V2' | 'SEND_BATCH_MESSAGE';
 export type SendRequest = Request<typeof brokerRequests, SendName>;
 
 export interface SlowSendParts extends SendParts {
-  readonly config: BrokerConfig;
   readonly random: Random;
   readonly metadata: SavedTables;
   readonly metrics: BrokerMeter;
-  readonly delayTopic: DelayTopic;
-  readonly timerTopic: TimerTopic;
   readonly groups: SubscriptionGroups;
   readonly locks: QueueLocks;
 }
@@ -41,7 +36,9 @@ export function fillRequest(
   const { input } = parts.intake;
   const hasSeveralTags = destination.topic.config.topicFilterType === 'MULTI_TAG';
   fillAppend(input, {
-    ...destination,
+    topic: destination.topic,
+    queueId: destination.queueId,
+    properties: destination.properties,
     flag: header.flag,
     // Messages of transactions wait in a queue like any other.
     sysFlag:

@@ -3,17 +3,17 @@
  * automatic creation of topics, retries and dead letters, and batches. Simple messages take the
  * fast path in `fast-send.ts` and never get here.
  */
+
 import {
   type brokerRequests,
-  encodeHandle,
   Failure,
-  formatProperties,
   isDeadLetterTopic,
   isOneway,
   isOpenToProducers,
   isRetryTopic,
   PERMISSION,
   PROPERTY,
+  PropertyList,
   parseProperties,
   requireTopicName,
   retryTopic,
@@ -21,8 +21,6 @@ import {
 } from '../../protocol/mod.ts';
 import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
-import type { Appended } from '../../store/mod.ts';
-import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
 import { answerAgain } from '../idempotence/answer-again.ts';
 import {
@@ -35,7 +33,7 @@ import { FAQ, requirePutOk } from '../storing/append-failures.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
 import type { Topic } from '../topics/topic.ts';
-import { isHalf, routeHalf } from '../transactions/half-topic.ts';
+import { destinationOf, recallHandleOf } from './destination.ts';
 import { requireNoBatch, STRIPPED } from './features.ts';
 import { sendBatch } from './send-batch.ts';
 import {
@@ -52,8 +50,9 @@ type Table = typeof brokerRequests;
 /** System flags of topics created by clients in unit mode. */
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
-/** Properties that are ignored if the message has a delay level. */
-const TIMES = [PROPERTY.TIMER_DELIVER_MS, PROPERTY.TIMER_DELAY_SECONDS, PROPERTY.TIMER_DELAY_MS];
+
+/** Shared by all sends: each is stored, or begins again later, before the next one is read. */
+const sentProperties = new PropertyList();
 
 export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendName> {
   return {
@@ -86,7 +85,7 @@ function send(
   const target = targetOf(parts, request, topic);
   if (isBatch) sendBatch(parts, request, target);
   else {
-    const destination = destinationOf(parts, request, target);
+    const destination = route(parts, request, target);
     if (mustWait(destination.topic, hasWaited)) return sendLater(parts, request, destination.topic);
     sendOne(parts, request, target, destination);
   }
@@ -133,7 +132,7 @@ function sendOne(
   target: SendTarget,
   destination: Destination | TimedDestination,
 ): void {
-  const { answer, intake } = parts;
+  const { intake } = parts;
   const { body, command, connection } = request;
   if (body.length === 0) {
     throw new Failure('IllegalMessage', 'Cannot store the message: it has no body');
@@ -151,35 +150,10 @@ function sendOne(
   intake.input.queueId = target.toldQueueId;
   intake.output.queueOffset = toldOffset(target, intake.output.queueOffset);
   const isRecallable = 'outMs' in destination && !isRetryTopic(topic.name);
-  const special = isRecallable
-    ? {
-        fields: {
-          ...answer.fieldsOf(intake),
-          recallHandle: makeRecallHandle(parts, topic, destination.outMs, storedKey(intake.output)),
-        },
-      }
+  const handle = isRecallable
+    ? recallHandleOf(parts, topic, destination.outMs, intake.output.uniqueKeyText)
     : undefined;
-  intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', special);
-}
-
-/** With this the producer can take back the message that was just stored. */
-function makeRecallHandle(
-  { config }: SlowSendParts,
-  topic: Topic,
-  outMs: number,
-  uniqueKey: string,
-): string {
-  return encodeHandle({
-    topic: topic.name,
-    brokerName: config.brokerName,
-    // The first time in its slot.
-    timeMs: outMs + 1,
-    uniqueKey,
-  });
-}
-
-function storedKey({ uniqueKey, uniqueKeyEnd, uniqueKeyStart }: Appended): string {
-  return uniqueKey.toString('utf8', uniqueKeyStart, uniqueKeyEnd);
+  intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', handle);
 }
 
 /** Whether the message was stored before. Its sender then gets that answer again. */
@@ -200,7 +174,7 @@ function isRepeat(
   const outMs = Number(parseProperties(first.properties).get(PROPERTY.TIMER_OUT_MS));
   const key = properties.get(PROPERTY.UNIQUE_KEY) ?? '';
   const more = 'outMs' in destination && {
-    recallHandle: makeRecallHandle(parts, topic, outMs, key),
+    recallHandle: recallHandleOf(parts, topic, outMs, key),
   };
   answerAgain(parts, { command, connection, topic, properties, isBatch: false, more }, stored);
   return true;
@@ -257,53 +231,22 @@ function createTopic(
   return created ?? (isRetry ? createForGroup(topics, header.topic, 1) : undefined);
 }
 
-/**
- * Decides where the message is stored: among the dead letters if it has no retries left, in the
- * half topic if it belongs to a transaction, in the delay topic or the timer topic if it requests a
- * delay, otherwise in its queue.
- */
-function destinationOf(
+/** Like `destinationOf`, but a message without retries left goes to the dead letters. */
+function route(
   parts: SlowSendParts,
   request: SendRequest,
   target: Target,
 ): Destination | TimedDestination {
   const { header } = request;
   const { topic } = target;
-  const properties = parseProperties(header.properties ?? '');
-  if (isRetryTopic(topic.name) && isDead(parts, request, groupOf(topic))) {
-    properties.set(PROPERTY.DELAY, '-1');
-    requireNoBatch(properties);
-    properties.delete(STRIPPED);
-    return parts.delayTopic.route(
-      { topic: deadLettersOf(parts.topics, groupOf(topic)), queueId: 0 },
-      properties,
-    );
+  const properties = sentProperties.read(Buffer.from(header.properties ?? ''));
+  if (!isRetryTopic(topic.name) || !isDead(parts, request, groupOf(topic))) {
+    return destinationOf(parts, target, properties, header);
   }
-  if (isHalf(properties, header.reconsumeTimes ?? 0)) {
-    requireNoBatch(properties);
-    if (delayLevelOf(properties) <= 0) parts.timerTopic.require(properties);
-    properties.delete(STRIPPED);
-    return routeHalf(parts, target, properties);
-  }
-  requireOrdinary(header);
-  if (delayLevelOf(properties) <= 0) {
-    requireNoBatch(properties);
-    parts.timerTopic.require(properties);
-    const stored = storedProperties(header.properties ?? '', properties);
-    return parts.timerTopic.route(target, properties) ?? { ...target, properties: stored };
-  }
-  for (const name of [STRIPPED, ...TIMES]) properties.delete(name);
   requireNoBatch(properties);
-  return parts.delayTopic.route(target, properties);
-}
-
-/** A transaction needs the property too: the flag alone would hide the message for ever. */
-function requireOrdinary({ sysFlag }: SendRequest['header']): void {
-  if ((sysFlag & SYS_FLAG.transactionMask) === 0) return;
-  throw new Failure(
-    'IllegalMessage',
-    `Cannot store the message: its flag is that of a transaction, and its property ${PROPERTY.TRANSACTION} is not "true"`,
-  );
+  properties.set(PROPERTY.DELAY, '-1').delete(STRIPPED);
+  const deadLetters = deadLettersOf(parts.topics, groupOf(topic));
+  return { topic: deadLetters, queueId: 0, properties: properties.bytes() };
 }
 
 /** The group of a retry topic. */
@@ -316,12 +259,6 @@ function isDead(parts: SlowSendParts, { header, command }: SendRequest, group: s
   // A group with queue locks consumes in order, and its clients have already done all retries
   // themselves.
   return (header.reconsumeTimes ?? 0) > timesMax || parts.locks.holds(group);
-}
-
-/** The properties exactly as sent, except those that are never stored. */
-function storedProperties(raw: string, properties: Map<string, string>): Buffer {
-  if (!properties.delete(STRIPPED)) return Buffer.from(raw);
-  return Buffer.from(formatProperties(properties));
 }
 
 function targetOf({ random }: SlowSendParts, { header }: SendRequest, topic: Topic): SendTarget {

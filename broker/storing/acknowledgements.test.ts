@@ -62,6 +62,7 @@ function stored(client: Answered, opaque: number, fields: Partial<Stored> = {}):
     keys,
     keyStart: 0,
     keyBytes: keys.length,
+    recallHandle: '',
     special: undefined,
     ...fields,
   };
@@ -169,6 +170,10 @@ test('answers from prepared pieces have the same bytes as those of the general e
     queueOffset: fc.maxSafeNat(),
     logOffset: fc.maxSafeNat(),
     key: fc.stringMatching(/^[\w -]{0,64}$/),
+    recallHandle: fc.oneof(
+      fc.constant(''),
+      fc.base64String({ minLength: 4, maxLength: 600, size: 'max' }),
+    ),
     isBinary: fc.boolean(),
   });
   const hosts = fc.constantFrom(8, 20).map((bytes) => Buffer.alloc(bytes, 0xab));
@@ -179,10 +184,11 @@ test('answers from prepared pieces have the same bytes as those of the general e
       const keys = Buffer.from(key);
       expect(keys.length).toBeLessThanOrEqual(KEY_BYTES_MAX);
       const full = { ...sent, keys, keyStart: 0, keyBytes: keys.length };
-      const output = Buffer.alloc(ANSWER_BYTES_MAX + 10);
+      const bytesMax = ANSWER_BYTES_MAX + sent.recallHandle.length;
+      const output = Buffer.alloc(bytesMax + 10);
       const end = answer.encode(output, 10, full, isBinary);
       const frame = output.subarray(10, end);
-      expect(end - 10).toBeLessThanOrEqual(ANSWER_BYTES_MAX);
+      expect(end - 10).toBeLessThanOrEqual(bytesMax);
       const command = decodeCommand(frame);
       expect(command).toMatchObject({ code: 0, flag: 1, opaque: sent.opaque });
       expect(command.fields).toEqual(answer.fields(full));

@@ -10,11 +10,14 @@
 import {
   ANSWER_FLAG,
   type Command,
+  copyShort,
   JAVA,
+  LastView,
   NO_BODY,
   NO_FIELDS,
   responseCodes,
   VERSION,
+  viewOf,
 } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock } from '../../runtime/mod.ts';
@@ -76,11 +79,14 @@ export class Acknowledgements {
   readonly #mask: number;
   readonly #connections: (Answered | undefined)[];
   readonly #specials: (SpecialAnswer | Told | undefined)[];
+  readonly #recallHandles: string[];
   /** Four numbers per entry: log offset, log end, queue offset, time of entry. */
   readonly #numbers: Float64Array;
   /** Four numbers per entry: opaque, queue id, 1 for binary, size of the key. */
   readonly #ints: Int32Array;
   readonly #keys: Buffer;
+  readonly #keysView: DataView;
+  readonly #sourceViews = new LastView();
   readonly #sent: Sent;
   #head = 0;
   #tail = 0;
@@ -95,9 +101,11 @@ export class Acknowledgements {
     this.#mask = capacity - 1;
     this.#connections = Array<Answered | undefined>(capacity).fill(undefined);
     this.#specials = Array<SpecialAnswer | Told | undefined>(capacity).fill(undefined);
+    this.#recallHandles = Array<string>(capacity).fill('');
     this.#numbers = new Float64Array(4 * capacity);
     this.#ints = new Int32Array(4 * capacity);
     this.#keys = Buffer.alloc(KEY_BYTES_MAX * capacity);
+    this.#keysView = viewOf(this.#keys);
     this.#sent = {
       opaque: 0,
       queueId: 0,
@@ -106,6 +114,7 @@ export class Acknowledgements {
       keys: this.#keys,
       keyStart: 0,
       keyBytes: 0,
+      recallHandle: '',
     };
   }
 
@@ -129,6 +138,7 @@ export class Acknowledgements {
     const keyTo = KEY_BYTES_MAX * slot;
     this.#connections[slot] = stored.connection;
     this.#specials[slot] = stored.special;
+    this.#recallHandles[slot] = stored.recallHandle;
     this.#numbers[numbers] = stored.logOffset;
     this.#numbers[numbers + 1] = stored.logEnd;
     this.#numbers[numbers + 2] = stored.queueOffset;
@@ -137,10 +147,8 @@ export class Acknowledgements {
     this.#ints[numbers + 1] = stored.queueId;
     this.#ints[numbers + 2] = stored.isBinary ? 1 : 0;
     this.#ints[numbers + 3] = stored.keyBytes;
-    const { keys, keyStart, keyBytes } = stored;
-    for (let at = 0; at < keyBytes; at++) {
-      this.#keys[keyTo + at] = keys[keyStart + at] as number;
-    }
+    const source = this.#sourceViews.of(stored.keys);
+    copyShort(source, stored.keyStart, stored.keyBytes, this.#keysView, keyTo);
     this.#tail++;
   }
 
@@ -220,7 +228,7 @@ export class Acknowledgements {
     const connection = this.#leave(slot);
     if (connection.closed) return;
     this.#load(slot);
-    const at = connection.reserve(ANSWER_BYTES_MAX);
+    const at = connection.reserve(ANSWER_BYTES_MAX + this.#sent.recallHandle.length);
     const isBinary = this.#ints[4 * slot + 2] === 1;
     connection.outputEnd = this.#answer.encode(connection.output, at, this.#sent, isBinary);
   }
@@ -265,6 +273,7 @@ export class Acknowledgements {
     sent.queueId = this.#ints[at + 1] ?? 0;
     sent.keyStart = KEY_BYTES_MAX * slot;
     sent.keyBytes = this.#ints[at + 3] ?? 0;
+    sent.recallHandle = this.#recallHandles[slot] ?? '';
   }
 }
 

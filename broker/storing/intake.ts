@@ -97,6 +97,7 @@ export class Intake {
       keys: Buffer.alloc(0),
       keyStart: 0,
       keyBytes: 0,
+      recallHandle: '',
       special: undefined,
     };
   }
@@ -160,12 +161,15 @@ export class Intake {
     if (from < appendedEnd) this.#log.takeBack(from);
   }
 
-  /** Answers the sender of the last appended message when it is stored safely. */
+  /**
+   * Answers the sender of the last appended message when it is stored safely. `special` replaces
+   * the usual answer, or is a recall handle to add to it.
+   */
   acknowledge(
     connection: ServerConnection,
     opaque: number,
     isBinary: boolean,
-    special?: SpecialAnswer,
+    special?: SpecialAnswer | string,
   ): void {
     const stored = this.#stored;
     const { output } = this;
@@ -180,8 +184,9 @@ export class Intake {
     stored.keys = output.uniqueKey;
     stored.keyStart = output.uniqueKeyStart;
     stored.keyBytes = keyBytes;
-    stored.special = special;
-    if (special === undefined && !this.#isKeyPlain(isBinary)) {
+    stored.recallHandle = typeof special === 'string' ? special : '';
+    stored.special = typeof special === 'string' ? undefined : special;
+    if (stored.special === undefined && !this.#isKeyPlain(isBinary)) {
       stored.special = { fields: this.#parts.answer.fields(stored) };
     }
     if (stored.special !== undefined) stored.keyBytes = 0;

@@ -5,6 +5,7 @@
 import {
   ANSWER_FLAG,
   binaryField,
+  copyShort,
   JAVA,
   LastView,
   Piece,
@@ -14,12 +15,12 @@ import {
   VERSION,
   type WireFields,
 } from '../../protocol/mod.ts';
-import type { Append, Appended } from '../../store/mod.ts';
 
 /** Longest unique key in an answer encoded here; others use the general encoder. */
 export const KEY_BYTES_MAX = 64;
 /**
- * Upper limit of an answer's size, including the bytes that the last `Piece` may write after it.
+ * Upper limit of an answer's size without its recall handle, including the bytes that the last
+ * `Piece` may write after it.
  */
 export const ANSWER_BYTES_MAX = 640;
 
@@ -37,6 +38,7 @@ export class SendAnswer {
   readonly #jsonStart: Piece;
   readonly #jsonQueue = new Piece(Buffer.from('","queueId":"'));
   readonly #jsonOffset = new Piece(Buffer.from('","queueOffset":"'));
+  readonly #jsonHandle = new Piece(Buffer.from('","recallHandle":"'));
   readonly #jsonKey = new Piece(Buffer.from('","transactionId":"'));
   readonly #jsonOpaque = new Piece(
     Buffer.from(`"},"flag":${ANSWER_FLAG},"language":"JAVA","opaque":`),
@@ -48,6 +50,7 @@ export class SendAnswer {
   readonly #binaryQueue = new Piece(binaryField('queueId', ''));
   readonly #binaryOffset = new Piece(binaryField('queueOffset', ''));
   readonly #binaryKey = new Piece(binaryField('transactionId', ''));
+  readonly #binaryHandle = new Piece(binaryField('recallHandle', ''));
   readonly #binaryEnd: Piece;
   readonly #outputs = new LastView();
   readonly #keys = new LastView();
@@ -76,27 +79,23 @@ export class SendAnswer {
   }
 
   /** The fields of the answer, for the general encoder. */
-  fields({ logOffset, queueId, queueOffset, keys, keyStart, keyBytes }: Sent): WireFields {
+  fields({
+    logOffset,
+    queueId,
+    queueOffset,
+    keys,
+    keyStart,
+    keyBytes,
+    recallHandle,
+  }: Sent): WireFields {
     return {
       ...this.#common,
       msgId: this.messageId(logOffset),
       queueId: String(queueId),
       queueOffset: String(queueOffset),
       transactionId: keys.toString('utf8', keyStart, keyStart + keyBytes),
+      ...(recallHandle !== '' && { recallHandle }),
     };
-  }
-
-  /** The fields of the answer to the message that `intake` stored last. */
-  fieldsOf({ input, output }: { readonly input: Append; readonly output: Appended }): WireFields {
-    return this.fields({
-      opaque: 0,
-      queueId: input.queueId,
-      queueOffset: output.queueOffset,
-      logOffset: output.logOffset,
-      keys: output.uniqueKey,
-      keyStart: output.uniqueKeyStart,
-      keyBytes: output.uniqueKeyEnd - output.uniqueKeyStart,
-    });
   }
 
   /** The fields of the answer to a batch: the ids of all its messages, the offset of the first. */
@@ -116,26 +115,31 @@ export class SendAnswer {
   }
 
   /**
-   * Encodes a complete frame at `at`, where `ANSWER_BYTES_MAX` bytes must be free; returns its end.
+   * Encodes a complete frame at `at`, where `ANSWER_BYTES_MAX` bytes and room for the recall handle
+   * must be free; returns its end.
    */
   encode(output: Buffer, at: number, sent: Sent, isBinary: boolean): number {
     const view = this.#outputs.of(output);
     const end = isBinary
-      ? this.#encodeBinary(view, at + 8, sent)
-      : this.#encodeJson(view, at + 8, sent);
+      ? this.#encodeBinary(output, view, at + 8, sent)
+      : this.#encodeJson(output, view, at + 8, sent);
     view.setInt32(at, end - at - 4);
     view.setInt32(at + 4, end - at - 8);
     if (isBinary) view.setInt8(at + 4, 1);
     return end;
   }
 
-  #encodeJson(view: DataView, start: number, sent: Sent): number {
+  #encodeJson(output: Buffer, view: DataView, start: number, sent: Sent): number {
     let at = this.#jsonStart.put(view, start);
     at = putHex16(view, at, sent.logOffset);
     at = this.#jsonQueue.put(view, at);
     at = putDecimal(view, at, sent.queueId);
     at = this.#jsonOffset.put(view, at);
     at = putDecimal(view, at, sent.queueOffset);
+    if (sent.recallHandle !== '') {
+      at = this.#jsonHandle.put(view, at);
+      at += output.write(sent.recallHandle, at, 'latin1');
+    }
     at = this.#jsonKey.put(view, at);
     at = this.#putKey(view, at, sent);
     at = this.#jsonOpaque.put(view, at);
@@ -143,7 +147,7 @@ export class SendAnswer {
     return this.#jsonEnd.put(view, at);
   }
 
-  #encodeBinary(view: DataView, start: number, sent: Sent): number {
+  #encodeBinary(output: Buffer, view: DataView, start: number, sent: Sent): number {
     const frame = start - 8;
     let at = this.#binaryStart.put(view, start);
     view.setInt32(frame + OPAQUE_AT, sent.opaque);
@@ -157,19 +161,18 @@ export class SendAnswer {
     from = this.#binaryKey.put(view, at);
     at = this.#putKey(view, from, sent);
     view.setInt32(from - 4, at - from);
+    if (sent.recallHandle !== '') {
+      from = this.#binaryHandle.put(view, at);
+      at = from + output.write(sent.recallHandle, from, 'latin1');
+      view.setInt32(from - 4, at - from);
+    }
     at = this.#binaryEnd.put(view, at);
     view.setInt32(frame + FIELDS_LENGTH_AT, at - frame - FIELDS_LENGTH_AT - 4);
     return at;
   }
 
   #putKey(view: DataView, at: number, { keys, keyStart, keyBytes }: Sent): number {
-    const source = this.#keys.of(keys);
-    let done = 0;
-    for (; done + 4 <= keyBytes; done += 4) {
-      view.setInt32(at + done, source.getInt32(keyStart + done));
-    }
-    for (; done < keyBytes; done++) view.setInt8(at + done, source.getInt8(keyStart + done));
-    return at + keyBytes;
+    return copyShort(this.#keys.of(keys), keyStart, keyBytes, view, at);
   }
 }
 
@@ -182,6 +185,8 @@ export interface Sent {
   keys: Buffer;
   keyStart: number;
   keyBytes: number;
+  /** Empty if the message cannot be taken back. */
+  recallHandle: string;
 }
 
 export interface SentBatch {

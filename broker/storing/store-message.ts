@@ -1,6 +1,7 @@
 /**
  * Stores messages without a client's request, such as retries and delayed messages. Each is a
- * changed copy of an existing message from `findMessage`. All such code must use this file.
+ * changed copy of an existing message from `findMessage` or a `MessageReader`. All such code must
+ * use this file.
  */
 import {
   type DecodedRecord,
@@ -24,6 +25,12 @@ export interface WholeMessage
   readonly topic: Topic;
 }
 
+/**
+ * How much of what is due a broker copies in one turn of the event loop: about two milliseconds of
+ * work, so that other requests hardly wait.
+ */
+export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
+
 const NOTHING = Buffer.alloc(0);
 
 /** The message at `logOffset`; undefined if there is none. */
@@ -38,6 +45,27 @@ export function findMessage(
     if (error instanceof MalformedFrame) return undefined;
     throw error;
   }
+}
+
+/** The message of `record` in another queue. Lists each field, because a spread is much slower. */
+export function copyOf(
+  record: DecodedRecord,
+  { topic, queueId, properties }: Pick<WholeMessage, 'topic' | 'queueId' | 'properties'>,
+  sysFlag: number = record.sysFlag,
+  preparedTransactionOffset = 0,
+): WholeMessage {
+  return {
+    topic,
+    queueId,
+    properties,
+    flag: record.flag,
+    sysFlag,
+    bornTimestamp: record.bornTimestamp,
+    bornHost: record.bornHost,
+    reconsumeTimes: record.reconsumeTimes,
+    preparedTransactionOffset,
+    body: record.body,
+  };
 }
 
 /**
@@ -83,39 +111,33 @@ export function storeTogether(intake: Intake, messages: readonly WholeMessage[])
   return 'stored';
 }
 
-/**
- * Sets all fields, so that none keeps the value of the previous message. The type of `whole`
- * ensures that none is missing.
- */
+/** Sets all fields, so that none keeps the value of the previous message. A test checks that. */
 export function fillAppend(input: Append, message: WholeMessage): void {
   const { bornHost, body, properties } = message;
   const isIpv4 = bornHost.address.length === 4;
-  const whole: Omit<Append, 'bornTimestampHigh' | 'bornTimestampLow'> = {
-    topic: message.topic.stored,
-    queueId: message.queueId,
-    flag: message.flag,
-    sysFlag: message.sysFlag,
-    bornTimestamp: message.bornTimestamp,
-    bornAddress4: isIpv4 ? bornHost.address.readInt32BE(0) : 0,
-    bornAddress6: isIpv4 ? undefined : bornHost.address,
-    bornPort: bornHost.port,
-    reconsumeTimes: message.reconsumeTimes,
-    preparedTransactionOffset: message.preparedTransactionOffset,
-    messages: 0,
-    body,
-    bodyStart: 0,
-    bodyEnd: body.length,
-    properties,
-    propertiesStart: 0,
-    propertiesEnd: properties.length,
-    arePropertiesEscaped: false,
-    extraProperties: NOTHING,
-    extraIsWalked: false,
-    missingUniqueKey: NOTHING,
-    missingUniqueKeyStart: 0,
-    missingUniqueKeyEnd: 0,
-    reserved: undefined,
-    isCopy: false,
-  };
-  Object.assign(input, whole);
+  input.topic = message.topic.stored;
+  input.queueId = message.queueId;
+  input.flag = message.flag;
+  input.sysFlag = message.sysFlag;
+  input.bornTimestamp = message.bornTimestamp;
+  input.bornAddress4 = isIpv4 ? bornHost.address.readInt32BE(0) : 0;
+  input.bornAddress6 = isIpv4 ? undefined : bornHost.address;
+  input.bornPort = bornHost.port;
+  input.reconsumeTimes = message.reconsumeTimes;
+  input.preparedTransactionOffset = message.preparedTransactionOffset;
+  input.messages = 0;
+  input.body = body;
+  input.bodyStart = 0;
+  input.bodyEnd = body.length;
+  input.properties = properties;
+  input.propertiesStart = 0;
+  input.propertiesEnd = properties.length;
+  input.arePropertiesEscaped = false;
+  input.extraProperties = NOTHING;
+  input.extraIsWalked = false;
+  input.missingUniqueKey = NOTHING;
+  input.missingUniqueKeyStart = 0;
+  input.missingUniqueKeyEnd = 0;
+  input.reserved = undefined;
+  input.isCopy = false;
 }

@@ -4,7 +4,7 @@
  */
 import { PROPERTY, reviveTopic, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { messageAt, messagesFrom, type ReadableStore } from '../storing/queue-messages.ts';
+import { MessageReader, type ReadableStore } from '../storing/message-reader.ts';
 import type { WaitingAtStart } from '../timers/timers.ts';
 import { PoppedMessages } from './popped-messages.ts';
 
@@ -23,13 +23,15 @@ export function findPopped(parts: PendingParts): string[] {
   const { store, offsets, clusterName } = parts;
   const revive = reviveTopic(clusterName);
   const popped = new PoppedMessages();
-  for (const { properties, body } of notesOfTimer(parts, revive)) {
+  const reader = new MessageReader(store);
+  const { properties } = reader;
+  for (const { body } of notesOfTimer(parts, reader, revive)) {
     popped.add(properties.get(PROPERTY.TAGS), body);
   }
-  for (const { queueId } of store.queuesOf(revive)) {
+  for (const queue of store.queuesOf(revive)) {
     // RocketMQ commits the offset of the last processed note, not of the next one.
-    const next = (offsets.find(revive, REVIVE_GROUP, queueId) ?? -1) + 1;
-    for (const { properties, body } of messagesFrom(store, revive, queueId, next)) {
+    const next = (offsets.find(revive, REVIVE_GROUP, queue.queueId) ?? -1) + 1;
+    for (const { body } of reader.from(queue, next)) {
       popped.add(properties.get(PROPERTY.TAGS), body);
     }
   }
@@ -37,10 +39,13 @@ export function findPopped(parts: PendingParts): string[] {
 }
 
 /** The notes about popped messages wait in the timer until these messages are due again. */
-function* notesOfTimer({ store, waiting }: PendingParts, revive: string) {
+function* notesOfTimer({ store, waiting }: PendingParts, reader: MessageReader, revive: string) {
   if (waiting === undefined) return;
-  for (const logOffset of waiting.onWheel(revive)) yield* messageAt(store, logOffset);
-  for (const message of messagesFrom(store, TIMER_TOPIC, 0, waiting.queueOffset)) {
-    if (message.properties.get(PROPERTY.REAL_TOPIC) === revive) yield message;
+  for (const logOffset of waiting.onWheel(revive)) {
+    const message = reader.find(logOffset);
+    if (message !== undefined) yield message;
+  }
+  for (const message of reader.from(store.topic(TIMER_TOPIC).queue(0), waiting.queueOffset)) {
+    if (reader.properties.get(PROPERTY.REAL_TOPIC) === revive) yield message;
   }
 }

@@ -2,29 +2,31 @@
  * Delivers a message whose time has come, by storing a copy in its real topic. A message that is due
  * much later is stored in the timer topic again instead.
  */
+
 import {
   type DecodedRecord,
-  formatProperties,
   HALF_TOPIC,
   PROPERTY,
-  parseProperties,
+  type PropertyList,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import type { Clock, Log } from '../../runtime/mod.ts';
 import type { AppendStatus, MessageStore } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
-import { findMessage, storeMessage } from '../storing/store-message.ts';
-import { Topic } from '../topics/topic.ts';
+import { MessageReader } from '../storing/message-reader.ts';
+import { copyOf, storeMessage } from '../storing/store-message.ts';
+import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
+import type { OpenSlot } from './open-slot.ts';
 import { readTimed } from './timed-message.ts';
 import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly store: Pick<MessageStore, 'findRecord' | 'topic' | 'useBatches'>;
+  readonly store: Pick<MessageStore, 'findRecord'>;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
@@ -41,33 +43,32 @@ const FOREIGN_WAIT_MS = 3_600_000;
 
 export class Delivery {
   readonly #parts: DeliveryParts;
+  readonly #reader: MessageReader;
 
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
+    this.#reader = new MessageReader(parts.store);
   }
 
   /** The key of the message that the one at `logOffset` takes back. */
   readonly recalledBy = (logOffset: number): string | undefined => {
-    const record = findMessage(this.#parts.store, logOffset);
-    return record && readTimed(record, this.#parts.precisionMs)?.recalls;
+    const record = this.#reader.find(logOffset);
+    return record && readTimed(record, this.#reader.properties, this.#parts.precisionMs)?.recalls;
   };
 
-  deliver(
-    logOffset: number,
-    slot: { readonly startMs: number; isRecalled(key: string): boolean },
-  ): Outcome {
-    const { log, precisionMs, store } = this.#parts;
-    const record = findMessage(store, logOffset);
+  deliver(logOffset: number, slot: Pick<OpenSlot, 'startMs' | 'isRecalled'>): Outcome {
+    const { log, precisionMs } = this.#parts;
+    const record = this.#reader.find(logOffset);
     if (record === undefined) {
       log.warn('Lost a timed message: the log was cleaned before its time', { logOffset });
       return 'lost';
     }
-    const timed = readTimed(record, precisionMs);
+    const properties = this.#reader.properties;
+    const timed = readTimed(record, properties, precisionMs);
     if (timed === undefined) return 'damaged';
-    const properties = parseProperties(record.properties);
     const isEarlier = slot.startMs < timed.outMs;
-    const key = `${timed.topic}+${properties.get(PROPERTY.UNIQUE_KEY)}`;
-    if (!isEarlier && (timed.recalls !== undefined || slot.isRecalled(key))) return 'recalled';
+    const isRecalled = timed.recalls !== undefined || slot.isRecalled(timed.topic, properties);
+    if (!isEarlier && isRecalled) return 'recalled';
     const outcome = isEarlier
       ? this.#storeAgain(record, properties)
       : this.#deliver(record, properties, timed.storedMs);
@@ -76,16 +77,15 @@ export class Delivery {
     return outcome;
   }
 
-  #deliver(record: DecodedRecord, properties: Map<string, string>, storedMs: number): Outcome {
-    const { clock, log, store, topics } = this.#parts;
+  #deliver(record: DecodedRecord, properties: PropertyList, storedMs: number): Outcome {
+    const { clock, log, topics } = this.#parts;
     const name = properties.get(PROPERTY.REAL_TOPIC) as string;
     const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID));
     if (name === HALF_TOPIC || !(queueId >= 0)) {
       log.warn('Skipped a timed message that names no queue', { logOffset: record.logOffset });
       return 'lost';
     }
-    // Messages of a deleted topic appear when it is created again, as in RocketMQ.
-    const topic = topics.find(name) ?? new Topic(newTopic(name, 1), store);
+    const topic = topics.forDelivery(name);
     if (topic.unsupported !== undefined) {
       const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS)) + FOREIGN_WAIT_MS;
       properties.set(PROPERTY.TIMER_OUT_MS, String(outMs));
@@ -93,20 +93,20 @@ export class Delivery {
     }
     properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(storedMs));
     properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(clock.wallMs()));
-    return this.#store(record, { topic, queueId, properties: encode(properties) }, 'delivered');
+    return this.#store(record, { topic, queueId, properties: properties.bytes() }, 'delivered');
   }
 
-  #storeAgain(record: DecodedRecord, properties: Map<string, string>): Outcome {
+  #storeAgain(record: DecodedRecord, properties: PropertyList): Outcome {
     const times = Number(properties.get(PROPERTY.TIMER_ROLL_TIMES) ?? 0) + 1;
     properties.set(PROPERTY.TIMER_ROLL_TIMES, String(times));
     const topic = timerTopic(this.#parts.topics);
-    const destination = { topic, queueId: 0, properties: encode(properties) };
+    const destination = { topic, queueId: 0, properties: properties.bytes() };
     return this.#store(record, destination, 'stored again');
   }
 
   #store(record: DecodedRecord, destination: Destination, done: Outcome): Outcome {
     const { intake, log } = this.#parts;
-    const copy = { ...record, ...destination, preparedTransactionOffset: 0 };
+    const copy = copyOf(record, destination);
     let status = storeMessage(intake, copy);
     if (status !== 'stored' && !TEMPORARY.includes(status)) {
       // There may be no room for the added properties, which are only for information.
@@ -122,8 +122,4 @@ export class Delivery {
 /** The topic in which messages wait; created again if an operator has deleted it. */
 export function timerTopic(topics: Topics): Topic {
   return topics.find(TIMER_TOPIC) ?? topics.create(newTopic(TIMER_TOPIC, 1));
-}
-
-function encode(properties: Map<string, string>): Buffer {
-  return Buffer.from(formatProperties(properties));
 }

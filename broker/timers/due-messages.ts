@@ -53,7 +53,7 @@ export class DueMessages {
     let at = 0;
     for (let child = 1; child < last; child = 2 * at + 1) {
       const right = child + 1;
-      const isRight = right < last && this.#isBefore(...this.#entry(right), child);
+      const isRight = right < last && this.#isEntryBefore(right, child);
       const first = isRight ? right : child;
       if (this.#isBefore(dueMs, logOffset, first)) break;
       this.#move(first, at);
@@ -67,8 +67,9 @@ export class DueMessages {
     this.#numbers = new Float64Array(2 * 64);
   }
 
-  #entry(at: number): [number, number] {
-    return [this.#numbers[2 * at] as number, this.#numbers[2 * at + 1] as number];
+  #isEntryBefore(at: number, other: number): boolean {
+    const numbers = this.#numbers;
+    return this.#isBefore(numbers[2 * at] as number, numbers[2 * at + 1] as number, other);
   }
 
   #isBefore(dueMs: number, logOffset: number, other: number): boolean {

@@ -5,6 +5,7 @@
  * Bound: it holds `MESSAGES_MAX` messages. Of a slot with more, the rest is read when these are
  * delivered.
  */
+import { PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 import { DueMessages } from './due-messages.ts';
 import { FLAG, type TimerLog } from './timer-log.ts';
 import type { TimerWheel } from './timer-wheel.ts';
@@ -88,7 +89,8 @@ export class OpenSlot {
     if (key !== undefined) this.#recalled.add(key);
   }
 
-  isRecalled(key: string): boolean {
-    return this.#recalled.size > 0 && this.#recalled.has(key);
+  isRecalled(topic: string, properties: PropertyLookup): boolean {
+    if (this.#recalled.size === 0) return false;
+    return this.#recalled.has(`${topic}+${properties.get(PROPERTY.UNIQUE_KEY)}`);
   }
 }

@@ -2,8 +2,10 @@
  * Delivers slot after slot, each message as soon as it is due. Says how far it has come, so that after
  * a failure it begins there again.
  */
+
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import { COPIES_PER_TURN } from '../storing/store-message.ts';
 import type { Delivery } from './delivery.ts';
 import { OpenSlot } from './open-slot.ts';
 import type { TimerCounts } from './timer-counts.ts';
@@ -29,8 +31,7 @@ export interface SlotDeliveryParts {
 }
 
 /** About a millisecond of work, so that other requests hardly wait. */
-const DELIVERIES_AT_ONCE = 128;
-const UNITS_AT_ONCE = 512;
+const UNITS_AT_ONCE = 2048;
 const SLOTS_AT_ONCE = 4096;
 /** Delay before the next attempt if a message cannot be stored. */
 const RETRY_MS = 100;
@@ -74,7 +75,7 @@ export class SlotDelivery {
   }
 
   /** Called for each message that was put on the wheel. */
-  arrive({ dueMs, logOffset, outMs, recalls, slotMs }: Arrival): void {
+  arrive({ timed: { dueMs, outMs, recalls }, logOffset, slotMs }: Arrival): void {
     const slot = this.#slot;
     if (slotMs !== slot.startMs) return;
     const isEarlier = slotMs < outMs;
@@ -84,7 +85,7 @@ export class SlotDelivery {
 
   /** Delivers some of what is due. Returns the time until something else is. */
   deliver(): number {
-    const { clock, onDamage } = this.#parts;
+    const { clock, onDamage, store } = this.#parts;
     const nowMs = clock.wallMs();
     const slot = this.#slot;
     const isOver = slot.isEmpty && nowMs >= slot.endMs;
@@ -95,8 +96,9 @@ export class SlotDelivery {
       return 0;
     }
     if (slot.isReading) return 0;
+    const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     for (let count = 0; slot.due.firstMs <= nowMs; count++) {
-      if (count === DELIVERIES_AT_ONCE) return 0;
+      if (count === COPIES_PER_TURN.messages || store.appendedEnd >= logEndMax) return 0;
       if (!this.#deliverFirst()) return RETRY_MS;
       if (this.#parts.isInterrupted()) return 0;
     }

@@ -5,12 +5,7 @@
  * stores the start as TIMER_OUT_MS and delivers at the end. We compute the exact time again from the
  * properties that the sender has set, and deliver then.
  */
-import {
-  type DecodedRecord,
-  PROPERTY,
-  type Properties,
-  parseProperties,
-} from '../../protocol/mod.ts';
+import { type DecodedRecord, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
 
 /**
  * A message that is due later than this many slots after it was stored waits in an earlier slot, and
@@ -30,26 +25,28 @@ export interface TimedMessage {
   readonly bornMs: number;
 }
 
+const WHOLE_NUMBER = /^[+-]?\d{1,19}$/;
 const REQUESTS = [
-  [PROPERTY.TIMER_DELAY_SECONDS, 1000, true],
-  [PROPERTY.TIMER_DELAY_MS, 1, true],
-  [PROPERTY.TIMER_DELIVER_MS, 1, false],
+  { name: PROPERTY.TIMER_DELAY_SECONDS, unitMs: 1000, isDelay: true },
+  { name: PROPERTY.TIMER_DELAY_MS, unitMs: 1, isDelay: true },
+  { name: PROPERTY.TIMER_DELIVER_MS, unitMs: 1, isDelay: false },
 ] as const;
 
 /** The property that requests a delivery time; a message that has waited already has none. */
-export function timeRequest(properties: Properties): string | undefined {
+export function timeRequest(properties: PropertyLookup): string | undefined {
   if (properties.has(PROPERTY.TIMER_OUT_MS)) return undefined;
-  return REQUESTS.find(([name]) => properties.has(name))?.[0];
+  return REQUESTS.find(({ name }) => properties.has(name))?.name;
 }
 
 /** The requested time, if the message was accepted at `acceptedMs`; NaN if it is no number. */
-export function requestedMs(properties: Properties, acceptedMs: number): number {
-  const request = REQUESTS.find(([name]) => properties.has(name));
-  if (request === undefined) return Number.NaN;
-  const [name, unitMs, isDelay] = request;
-  const text = properties.get(name) ?? '';
-  if (!/^[+-]?\d{1,19}$/.test(text)) return Number.NaN;
-  return Number(text) * unitMs + (isDelay ? acceptedMs : 0);
+export function requestedMs(properties: PropertyLookup, acceptedMs: number): number {
+  for (const { name, unitMs, isDelay } of REQUESTS) {
+    const text = properties.get(name);
+    if (text === undefined) continue;
+    if (!WHOLE_NUMBER.test(text)) break;
+    return Number(text) * unitMs + (isDelay ? acceptedMs : 0);
+  }
+  return Number.NaN;
 }
 
 /** The start of the slot that `dueMs` is in. */
@@ -58,8 +55,11 @@ export function outOf(dueMs: number, precisionMs: number): number {
 }
 
 /** Undefined if the record is no message with a delivery time. */
-export function readTimed(record: DecodedRecord, precisionMs: number): TimedMessage | undefined {
-  const properties = parseProperties(record.properties);
+export function readTimed(
+  record: DecodedRecord,
+  properties: PropertyLookup,
+  precisionMs: number,
+): TimedMessage | undefined {
   const topic = properties.get(PROPERTY.REAL_TOPIC);
   const outMs = Number(properties.get(PROPERTY.TIMER_OUT_MS) ?? Number.NaN);
   if (topic === undefined || !Number.isSafeInteger(outMs) || outMs < 0) return undefined;

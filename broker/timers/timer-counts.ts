@@ -12,7 +12,8 @@ export const STORAGE = { storage_type: 'local', storage_medium: 'disk' } as cons
 
 export interface TimerCount {
   waiting: number;
-  changedMs: number;
+  /** Undefined after a change: the clock is read when the counts are, not for each message. */
+  changedMs: number | undefined;
   /** Since the start of the broker. */
   arrived: number;
   delivered: number;
@@ -74,17 +75,20 @@ export class TimerCounts {
   }
 
   toBody(): TimerMetrics {
-    const entries = [...this.#topics].map(([topic, { waiting, changedMs }]) => {
-      return [topic, { count: Math.max(0, waiting), timeStamp: changedMs }] as const;
+    const entries = [...this.#topics].map(([topic, count]) => {
+      if (count.changedMs === undefined) {
+        count.changedMs = this.#wallMs();
+        this.#version = nextVersion(this.#version, count.changedMs);
+      }
+      return [topic, { count: Math.max(0, count.waiting), timeStamp: count.changedMs }] as const;
     });
     return { dataVersion: this.#version, timingCount: new Map(entries) };
   }
 
   #change(count: TimerCount, change: number): void {
     count.waiting += change;
-    count.changedMs = this.#wallMs();
+    count.changedMs = undefined;
     this.isUnsaved = true;
-    this.#version = nextVersion(this.#version, count.changedMs);
   }
 
   #of(topic: string): TimerCount {

@@ -5,10 +5,11 @@
  * Invariant: every message below `next` is in a slot, unless it was delivered before `add` saw it.
  * If the files are damaged, they are made anew from the topic.
  */
+
 import { type DecodedRecord, javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import { type ConsumeQueue, EntryRun, type MessageStore } from '../../store/mod.ts';
-import { findMessage } from '../storing/store-message.ts';
+import { MessageReader } from '../storing/message-reader.ts';
 import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
 import type { Delivered, SavedTimers } from './timer-check.ts';
 import type { TimerCounts } from './timer-counts.ts';
@@ -31,7 +32,8 @@ export interface TimerIndexParts {
 }
 
 /** A message that was just put on the wheel. */
-export interface Arrival extends TimedMessage {
+export interface Arrival {
+  readonly timed: TimedMessage;
   readonly slotMs: number;
   readonly logOffset: number;
 }
@@ -49,6 +51,7 @@ const SEARCHED_AT_ONCE = 8;
 export class TimerIndex {
   readonly #parts: TimerIndexParts;
   readonly #entry = new EntryRun();
+  readonly #reader: MessageReader;
   /** Messages that were beyond these ends are lost; their units are still there. */
   #lostFrom: Ends | undefined;
   /** Offset in the timer topic of the next message to put on the wheel. */
@@ -60,6 +63,7 @@ export class TimerIndex {
 
   constructor(parts: TimerIndexParts) {
     this.#parts = parts;
+    this.#reader = new MessageReader(parts.store);
     // A crash may have cut the log.
     this.noteLoss(parts.store.writtenEnd);
   }
@@ -186,7 +190,7 @@ export class TimerIndex {
     const { queue } = this;
     this.next = Math.max(this.next, queue.minOffset);
     for (let left = count; left > 0 && this.next < queue.maxOffset; left--) {
-      const record = this.#readNextRecord();
+      const record = this.#readNextRecord(queue);
       // Otherwise the entry stands for a message that was lost with a part of the log.
       if (record === undefined && !store.isSound(queue, this.next)) return false;
       if (record !== undefined && !this.#follow(record, arrived)) return false;
@@ -195,17 +199,17 @@ export class TimerIndex {
     return true;
   }
 
-  #readNextRecord(): DecodedRecord | undefined {
+  #readNextRecord(queue: ConsumeQueue): DecodedRecord | undefined {
     const entry = this.#entry;
-    this.queue.entries(this.next, 1, entry);
+    queue.entries(this.next, queue.maxOffset - this.next, entry);
     if (entry.count === 0 || !entry.isMessage(0)) return undefined;
-    return findMessage(this.#parts.store, entry.logOffset(0));
+    return this.#reader.find(entry.logOffset(0));
   }
 
   #follow(record: DecodedRecord, arrived: (message: Arrival) => void): boolean {
     const { log, precisionMs } = this.#parts;
     const { logOffset, size } = record;
-    const timed = readTimed(record, precisionMs);
+    const timed = readTimed(record, this.#reader.properties, precisionMs);
     if (timed === undefined) {
       log.warn('Skipped a message without a delivery time in the timer topic', { logOffset });
       return true;
@@ -213,7 +217,7 @@ export class TimerIndex {
     if (!this.#hasSlot(timed)) return false;
     const slotMs = this.#add(timed, logOffset, size);
     this.lastOffset = Math.max(this.lastOffset, logOffset);
-    if (slotMs !== undefined) arrived({ ...timed, slotMs, logOffset });
+    if (slotMs !== undefined) arrived({ timed, slotMs, logOffset });
     return true;
   }
 
@@ -275,9 +279,9 @@ export class TimerIndex {
 
   /** After RocketMQ the last unit says where to go on. */
   #readNext(fallback: number): void {
-    const { store, timerLog } = this.#parts;
+    const { timerLog } = this.#parts;
     const last: Unit | undefined = timerLog.read(timerLog.before(timerLog.end));
-    const record = last && findMessage(store, last.logOffset);
+    const record = last && this.#reader.find(last.logOffset);
     this.next = record === undefined ? fallback : record.queueOffset + 1;
   }
 }

@@ -22,6 +22,7 @@ const BLANK_MAGIC = 0xcbd4_3194 | 0;
 /** Units that are kept in memory. */
 const STAGED_MAX = 1024;
 const READ_UNITS = 4096;
+const WINDOW_UNITS = 64;
 const NAME = /^\d{20}$/;
 
 export const FLAG = { always: 1, rolls: 2, recalls: 4 } as const;
@@ -48,7 +49,10 @@ export class TimerLog {
   /** Positions of the files, ascending. */
   #starts: number[] = [];
   readonly #staged = Buffer.alloc(STAGED_MAX * UNIT_BYTES);
-  readonly #unit = Buffer.alloc(UNIT_BYTES);
+  /** The last unit read from a file and those before it: slots are read from the newest unit on. */
+  readonly #window = Buffer.alloc(WINDOW_UNITS * UNIT_BYTES);
+  #windowStart = 0;
+  #windowEnd = 0;
   /** Where the staged units begin; they all belong to one file. */
   #writtenEnd = 0;
   #end = 0;
@@ -104,9 +108,16 @@ export class TimerLog {
   read(position: number): Unit | undefined {
     if (position < this.start || position + UNIT_BYTES > this.#end) return undefined;
     if (position >= this.#writtenEnd) return decode(this.#staged, position - this.#writtenEnd);
-    const file = this.#file(this.#startOf(position));
-    const bytes = file.read(this.#unit, position % this.#fileBytes);
-    return bytes === UNIT_BYTES ? decode(this.#unit, 0) : undefined;
+    const end = position + UNIT_BYTES;
+    if (position < this.#windowStart || end > this.#windowEnd) {
+      const fileStart = this.#startOf(position);
+      const start = Math.max(fileStart, end - this.#window.length);
+      const into = this.#window.subarray(0, end - start);
+      // The window stays empty if the read fails.
+      this.#windowStart = this.#windowEnd = start;
+      this.#windowEnd += this.#file(fileStart).read(into, start - fileStart);
+    }
+    return end <= this.#windowEnd ? decode(this.#window, position - this.#windowStart) : undefined;
   }
 
   /**
@@ -148,6 +159,7 @@ export class TimerLog {
 
   /** Removes the units from `end` on. RocketMQ would take what is left of them for valid. */
   cut(end: number): void {
+    this.#windowEnd = 0;
     if (end >= this.#writtenEnd && end <= this.#end) {
       this.#end = end;
       return;
@@ -166,6 +178,7 @@ export class TimerLog {
 
   /** Removes everything. */
   clear(): void {
+    this.#windowEnd = 0;
     for (const start of this.#starts) this.#remove(start);
     this.#starts = [];
     this.#end = this.#writtenEnd = 0;

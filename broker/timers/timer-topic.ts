@@ -2,7 +2,7 @@
  * Decides which messages wait for a delivery time. They are stored in RocketMQ's timer topic; their
  * properties contain the real topic and queue, and the slot of the time.
  */
-import { Failure, formatProperties, PROPERTY, type Properties } from '../../protocol/mod.ts';
+import { Failure, PROPERTY, type PropertyList, type PropertyLookup } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { TOPIC_BYTES_MAX } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -31,15 +31,12 @@ export class TimerTopic {
   }
 
   /** Throws if the message requests a time that it cannot have. */
-  require(properties: Properties): void {
+  require(properties: PropertyLookup): void {
     const request = timeRequest(properties);
     if (request === undefined) return;
     const { clock, config } = this.#parts;
     const nowMs = clock.wallMs();
     const dueMs = requestedMs(properties, nowMs);
-    const refuse = (why: string): never => {
-      throw new Failure('IllegalMessage', `Cannot store the message: ${why}`);
-    };
     if (!config.timerWheelEnable) {
       const remark =
         'Cannot store the message: it has a delivery time, and timerWheelEnable is false';
@@ -59,8 +56,8 @@ export class TimerTopic {
     }
   }
 
-  /** Undefined if the message need not wait. Call `require` first. */
-  route({ topic, queueId }: Target, properties: Properties): TimedDestination | undefined {
+  /** Undefined if the message need not wait; otherwise changes `properties`. Call `require` first. */
+  route({ topic, queueId }: Target, properties: PropertyList): TimedDestination | undefined {
     if (timeRequest(properties) === undefined) return undefined;
     const { clock, config, topics } = this.#parts;
     const nowMs = clock.wallMs();
@@ -70,15 +67,19 @@ export class TimerTopic {
       throw new Failure('InternalError', 'the message is illegal: its topic is too long');
     }
     const outMs = outOf(dueMs, config.timerPrecisionMs);
-    const waiting = new Map(properties)
+    properties
       .set(PROPERTY.TIMER_OUT_MS, String(outMs))
       .set(PROPERTY.REAL_TOPIC, topic.name)
       .set(PROPERTY.REAL_QUEUE_ID, String(queueId));
     return {
       topic: timerTopic(topics),
       queueId: 0,
-      properties: Buffer.from(formatProperties(waiting)),
+      properties: properties.bytes(),
       outMs,
     };
   }
+}
+
+function refuse(why: string): never {
+  throw new Failure('IllegalMessage', `Cannot store the message: ${why}`);
 }

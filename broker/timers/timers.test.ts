@@ -1,4 +1,5 @@
 /** Messages with a delivery time, as seen by producers, consumers and operators. */
+
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { decodeRecords, encodeBatch, parseProperties, TIMER_TOPIC } from '../../protocol/mod.ts';
@@ -11,6 +12,8 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 import { outOf, readTimed, slotOf } from './timed-message.ts';
+import { TimerCheck } from './timer-check.ts';
+import { UNIT_BYTES } from './timer-log.ts';
 
 type Properties = Readonly<Record<string, string | number>>;
 
@@ -259,8 +262,6 @@ describe('after', () => {
 });
 
 test('a slot ends at or after the time, and is never longer than the log keeps messages', () => {
-  const record = (properties: Properties, storeTimestamp: number) =>
-    ({ storeTimestamp, properties: Buffer.from(text(properties)) }) as never;
   fc.assert(
     fc.property(
       fc.integer({ min: 1_600_000_000_000, max: 1_900_000_000_000 }),
@@ -269,7 +270,11 @@ test('a slot ends at or after the time, and is never longer than the log keeps m
       (storeTimestamp, delayMs, precisionMs) => {
         const outMs = outOf(storeTimestamp + delayMs, precisionMs);
         const properties = { REAL_TOPIC: 't', TIMER_OUT_MS: outMs, TIMER_DELAY_MS: delayMs };
-        const timed = readTimed(record(properties, storeTimestamp), precisionMs);
+        const timed = readTimed(
+          { storeTimestamp } as never,
+          parseProperties(text(properties)),
+          precisionMs,
+        );
         expect(timed?.dueMs).toBe(storeTimestamp + delayMs);
         const slotMs = slotOf(timed as never, precisionMs);
         expect(slotMs % precisionMs).toBe(0);
@@ -304,5 +309,37 @@ test('files of the log stay while a timed message in them waits', async () => {
     await sleep(runtime.clock, 1.5 * 3_600_000);
     expect(await oldest()).toBeGreaterThan(10);
     expect(await bodies(world)).toEqual(['waits']);
+  });
+});
+
+// RocketMQ puts the timer topic on the wheel again from the saved offset on.
+test.each(['SYNC_FLUSH', 'ASYNC_FLUSH'])(
+  'the offset saved at a stop includes every message on the wheel: %s',
+  async (mode) => {
+    for (let waitMs = 0; waitMs < 4; waitMs += 0.2) {
+      await withBroker([`flushDiskType=${mode}`], async (world) => {
+        const { clock, disk } = world.runtime;
+        await send(world, 'first', { TIMER_DELAY_SEC: 30 });
+        await sleep(clock, 1000);
+        const sent = Promise.allSettled([send(world, 'last', { TIMER_DELAY_SEC: 30 })]);
+        await sleep(clock, waitMs);
+        await Promise.all([world.broker.close(), sent]);
+        const { logEnd = Number.NaN, queueOffset } = new TimerCheck(disk, STORE).load() ?? {};
+        expect([waitMs, logEnd / UNIT_BYTES]).toEqual([waitMs, queueOffset]);
+      });
+    }
+  },
+);
+
+test('messages of any size are delivered whole, also when many are due together', async () => {
+  await withBroker([], async (world) => {
+    const sent = [10, 16_000, 16_200, 300_000, 700_000, 700_000, 20].map((bytes, index) =>
+      `${index}`.repeat(bytes),
+    );
+    const TIMER_DELIVER_MS = world.runtime.clock.wallMs() + 20_000;
+    for (const body of sent) await send(world, body, { TIMER_DELIVER_MS });
+    await world.restart();
+    await sleep(world.runtime.clock, 21_000);
+    expect((await bodies(world)).map((body) => sent.indexOf(body))).toEqual([...sent.keys()]);
   });
 });

@@ -8,8 +8,9 @@
  * A slave follows the topic too, and learns from its master what is delivered. So it can go on at
  * once when it is the master itself.
  */
+import type { HistogramSeries } from '../../metrics/mod.ts';
 import { javaHash, readLong, writeLong } from '../../protocol/mod.ts';
-import { DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
+import { continueSoon, DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
@@ -52,7 +53,7 @@ export interface WaitingAtStart {
 }
 
 /** Messages to put on the wheel in one turn of the event loop. */
-const ARRIVALS_AT_ONCE = 256;
+const ARRIVALS_AT_ONCE = 1024;
 /** Longest sleep, because the wall clock may be changed meanwhile. */
 const SLEEP_MS_MAX = 1000;
 /** Delay before the next attempt if something cannot be written or read. */
@@ -75,11 +76,13 @@ export class Timers {
   readonly #index: TimerIndex;
   readonly #save: TimerSave;
   readonly #delivery: SlotDelivery;
+  readonly #delaysOf: (topic: string) => HistogramSeries;
   /** Work that comes before everything else, such as opening the files. */
   #preparation: Generator<void> | undefined;
   #isOpen = false;
   #isMaster = false;
   #isClosed = false;
+  #closesAsMaster = false;
   #damage: string | undefined;
   #timer: Timer | undefined;
   #isSoon = false;
@@ -93,6 +96,8 @@ export class Timers {
     const precisionMs = config.timerPrecisionMs;
     this.#parts = parts;
     this.#precisionMs = precisionMs;
+    const delays = parts.metrics.rocketmq_delay_message_latency_seconds;
+    this.#delaysOf = delays.lookupBy((topic) => ({ ...STORAGE, topic }));
     this.#wheel = new TimerWheel(disk, `${folder}/timerwheel`, precisionMs);
     this.#timerLog = new TimerLog(runtime, folder, fileBytes);
     this.#check = new TimerCheck(disk, folder);
@@ -242,17 +247,26 @@ export class Timers {
     if (this.#isOpen) this.#save.changed();
   }
 
-  /** Saves everything, so that the next start delivers nothing again. */
+  /**
+   * Called when the broker begins to stop. No more messages are put on the wheel: the saved progress
+   * would not include them, so RocketMQ would add them again and deliver them twice.
+   */
+  beginClose(): void {
+    this.#closesAsMaster = this.#isMaster;
+    this.stop();
+    this.#isClosed = true;
+    this.#timer?.cancel();
+  }
+
+  /** After `beginClose`: saves everything, so that the next start delivers nothing again. */
   async close(): Promise<void> {
     const { runtime, store } = this.#parts;
     const { clock } = runtime;
-    this.#isClosed = true;
-    this.#timer?.cancel();
     const untilMs = clock.monotonicMs() + CLOSE_MS;
     this.#progress.settle(store, false);
-    // A slave has delivered nothing that could be delivered again.
-    const hasDelivered = this.#delivery.copiedEnd > 0;
-    while (hasDelivered && !this.#progress.isSettled && clock.monotonicMs() < untilMs) {
+    // A broker that was always a slave has no progress of its own.
+    const hasProgress = this.#closesAsMaster || this.#delivery.copiedEnd > 0;
+    while (hasProgress && !this.#progress.isSettled && clock.monotonicMs() < untilMs) {
       await sleep(clock, CLOSE_LOOK_MS);
       this.#progress.settle(store, false);
     }
@@ -276,15 +290,23 @@ export class Timers {
     return this.#index.next;
   }
 
-  #arm(ms: number): void {
+  #arm(ms: number, hasDelivered = false): void {
     if (ms === Number.POSITIVE_INFINITY || this.#isSoon || this.#isClosed) return;
     this.#timer?.cancel();
     this.#isSoon = ms === 0;
-    this.#timer = this.#parts.runtime.clock.after(Math.min(ms, SLEEP_MS_MAX), () => {
-      this.#isSoon = false;
-      this.#arm(this.#attempt());
-    });
+    const { clock } = this.#parts.runtime;
+    this.#timer =
+      this.#isSoon && hasDelivered
+        ? continueSoon(clock, this.#onTime)
+        : clock.after(Math.min(ms, SLEEP_MS_MAX), this.#onTime);
   }
+
+  readonly #onTime = (): void => {
+    const { copiedEnd } = this.#delivery;
+    this.#isSoon = false;
+    const ms = this.#attempt();
+    this.#arm(ms, this.#delivery.copiedEnd !== copiedEnd);
+  };
 
   #prepare(): void {
     this.#preparation = this.#preparations();
@@ -340,9 +362,8 @@ export class Timers {
   }
 
   readonly #arrived = (message: Arrival): void => {
-    const { dueMs, bornMs, topic } = message;
-    const delays = this.#parts.metrics.rocketmq_delay_message_latency_seconds;
-    delays.labelled({ ...STORAGE, topic }).observe((dueMs - bornMs) / 1000);
+    const { dueMs, bornMs, topic } = message.timed;
+    this.#delaysOf(topic).observe((dueMs - bornMs) / 1000);
     if (this.#isMaster) this.#delivery.arrive(message);
   };
 

@@ -14,7 +14,7 @@ import type {
 import { assert } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
 import { hashBytes, type StoredTopics, Topic } from './topic.ts';
-import { isSameConfig } from './topic-config.ts';
+import { isSameConfig, newTopic } from './topic-config.ts';
 
 /** Called with new or changed topics and with removed ones. */
 export type TopicListener = (changed: readonly Topic[], removed: readonly Topic[]) => void;
@@ -69,6 +69,14 @@ export class Topics {
       if (topic === undefined) return undefined;
       if (topic.hash === hash && isSame(topic.bytes, buffer, start, end)) return topic;
     }
+  }
+
+  /**
+   * The topic for a message that has waited. As in RocketMQ, messages of a deleted topic are still
+   * stored, and appear when it is created again.
+   */
+  forDelivery(name: string): Topic {
+    return this.find(name) ?? new Topic(newTopic(name, 1), this.#store);
   }
 
   listen(listener: TopicListener): void {

@@ -1,4 +1,5 @@
 /** END_TRANSACTION: a producer commits or rolls back the message of a transaction. */
+
 import {
   type brokerRequests,
   type DecodedRecord,
@@ -6,18 +7,24 @@ import {
   HALF_TOPIC,
   isOneway,
   PROPERTY,
-  parseProperties,
 } from '../../protocol/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { findMessage } from '../storing/store-message.ts';
+import { MessageReader } from '../storing/message-reader.ts';
 import type { Decision } from './transaction-counts.ts';
 import { immunityMs, type Transactions } from './transactions.ts';
 
 type Table = typeof brokerRequests;
-type Header = Request<Table, 'END_TRANSACTION'>['header'];
+type Header = Pick<
+  Request<Table, 'END_TRANSACTION'>['header'],
+  | 'producerGroup'
+  | 'tranStateTableOffset'
+  | 'commitLogOffset'
+  | 'commitOrRollback'
+  | 'fromTransactionCheck'
+>;
 
 export interface EndParts {
   readonly clock: Clock;
@@ -35,38 +42,28 @@ const decisions = new Map<number, Decision>([
 ]);
 
 export function endHandlers(parts: EndParts): Pick<Handlers<Table>, 'END_TRANSACTION'> {
+  const reader = new MessageReader(parts.store);
   return {
     END_TRANSACTION: ({ header, command }) => {
-      if (!parts.role.isMaster) {
-        throw new Failure(
-          'SlaveNotAvailable',
-          'this broker is a slave: its master ends transactions',
-        );
-      }
-      if (header.commitOrRollback === UNDECIDED) return NO_ANSWER;
-      const decision = decisions.get(header.commitOrRollback);
-      if (decision === undefined) {
-        throw new Failure('InternalError', 'commitOrRollback field wrong');
-      }
-      const half = requireHalf(parts, header);
-      if (!parts.transactions.end(half, decision)) {
-        throw new Failure(
-          'SystemBusy',
-          'the message cannot be stored now: the producer is asked later',
-        );
-      }
-      return isOneway(command) ? NO_ANSWER : {};
+      endTransaction(parts, header, reader);
+      return isOneway(command) || header.commitOrRollback === UNDECIDED ? NO_ANSWER : {};
     },
   };
 }
 
-/** The message in the half topic, if the request describes it correctly. */
-function requireHalf(parts: EndParts, header: Header): DecodedRecord {
-  const half = findMessage(parts.store, header.commitLogOffset ?? -1);
+/** After a `Failure` nothing has changed. */
+export function endTransaction(parts: EndParts, header: Header, reader: MessageReader): void {
+  if (!parts.role.isMaster) {
+    throw new Failure('SlaveNotAvailable', 'this broker is a slave: its master ends transactions');
+  }
+  if (header.commitOrRollback === UNDECIDED) return;
+  const decision = decisions.get(header.commitOrRollback);
+  if (decision === undefined) throw new Failure('InternalError', 'commitOrRollback field wrong');
+  const half = reader.find(header.commitLogOffset ?? -1);
   if (half?.topic !== HALF_TOPIC) {
     throw new Failure('InternalError', 'Find prepared transaction message failed');
   }
-  const properties = parseProperties(half.properties);
+  const { properties } = reader;
   if (properties.get(PROPERTY.PRODUCER_GROUP) !== header.producerGroup) {
     throw new Failure('InternalError', 'The producer group wrong');
   }
@@ -74,7 +71,8 @@ function requireHalf(parts: EndParts, header: Header): DecodedRecord {
     throw new Failure('InternalError', 'The transaction state table offset wrong');
   }
   requireInTime(parts, header, half, immunityMs(properties));
-  return half;
+  if (parts.transactions.end(half, properties, decision)) return;
+  throw new Failure('SystemBusy', 'the message cannot be stored now: the producer is asked later');
 }
 
 /** After the time that the producer has asked for, only its answer to a check counts. */

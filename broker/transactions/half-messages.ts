@@ -9,11 +9,11 @@ import {
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,
   PROPERTY,
-  type Properties,
+  type PropertyLookup,
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { logOffsetFrom, messagesFrom, type ReadableStore } from '../storing/queue-messages.ts';
+import { logOffsetFrom, MessageReader, type ReadableStore } from '../storing/message-reader.ts';
 
 /** RocketMQ keeps its progress in both topics as that of this group. */
 const GROUP = 'CID_RMQ_SYS_TRANS';
@@ -37,6 +37,7 @@ interface Operation {
 
 export class HalfMessages {
   readonly #store: ReadableStore;
+  readonly #reader: MessageReader;
   readonly #offsets: ConsumerOffsets;
   /** By queue offset, in ascending order. */
   readonly #open = new Map<number, HalfMessage>();
@@ -49,6 +50,7 @@ export class HalfMessages {
 
   constructor(store: ReadableStore, offsets: ConsumerOffsets) {
     this.#store = store;
+    this.#reader = new MessageReader(store);
     this.#offsets = offsets;
   }
 
@@ -78,7 +80,8 @@ export class HalfMessages {
   /** Reads messages that have arrived in the half topic. */
   readNew(): void {
     for (const message of this.#messages(HALF_TOPIC, this.#nextHalf)) {
-      const { queueOffset, logOffset, storeTimestamp, properties } = message;
+      const { queueOffset, logOffset, storeTimestamp } = message;
+      const { properties } = this.#reader;
       const key = keyOf(properties, logOffset);
       this.#nextHalf = queueOffset + 1;
       const topic = topicOf(properties);
@@ -153,7 +156,7 @@ export class HalfMessages {
   }
 
   #messages(topic: string, from: number) {
-    return messagesFrom(this.#store, topic, QUEUE, from);
+    return this.#reader.from(this.#store.topic(topic).queue(QUEUE), from);
   }
 
   /** The log may have lost messages after the progress was saved. */
@@ -169,12 +172,12 @@ export class HalfMessages {
 }
 
 /** Identifies all copies of a message. */
-export function keyOf(properties: Properties, logOffset: number): string {
+export function keyOf(properties: PropertyLookup, logOffset: number): string {
   return properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`;
 }
 
 /** The topic that the consumers of a half message read. */
-export function topicOf(properties: Properties): string {
+export function topicOf(properties: PropertyLookup): string {
   return properties.get(PROPERTY.REAL_TOPIC) ?? TRANSACTION_EXPIRED_TOPIC;
 }
 

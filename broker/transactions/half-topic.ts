@@ -1,10 +1,10 @@
 /** Sends messages of transactions to the half topic, where no consumer sees them. */
 import {
   Failure,
-  formatProperties,
   HALF_TOPIC,
   PROPERTY,
-  type Properties,
+  type PropertyList,
+  type PropertyLookup,
 } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
@@ -14,7 +14,7 @@ import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 
 /** A retry no longer belongs to the transaction of the original message. */
-export function isHalf(properties: Properties, reconsumeTimes: number): boolean {
+export function isHalf(properties: PropertyLookup, reconsumeTimes: number): boolean {
   const isTransactional = properties.get(PROPERTY.TRANSACTION)?.toLowerCase() === 'true';
   return isTransactional && !(reconsumeTimes > 0 && delayLevelOf(properties) > 0);
 }
@@ -23,21 +23,19 @@ export function isHalf(properties: Properties, reconsumeTimes: number): boolean 
 export function routeHalf(
   { config, topics }: { readonly config: BrokerConfig; readonly topics: Topics },
   { topic, queueId }: Target,
-  properties: Properties,
+  properties: PropertyList,
 ): Destination {
   if (config.rejectTransactionMessage) {
     const remark = `the broker[${config.brokerIP1}] sending transaction message is forbidden`;
     throw new Failure('NoPermission', remark);
   }
   const key = properties.get(PROPERTY.UNIQUE_KEY);
-  const waiting = new Map(properties)
-    .set(PROPERTY.REAL_TOPIC, topic.name)
-    .set(PROPERTY.REAL_QUEUE_ID, String(queueId));
-  if (key !== undefined) waiting.set(PROPERTY.TRANSACTION_ID, key);
+  properties.set(PROPERTY.REAL_TOPIC, topic.name).set(PROPERTY.REAL_QUEUE_ID, String(queueId));
+  if (key !== undefined) properties.set(PROPERTY.TRANSACTION_ID, key);
   return {
     topic: ownTopic(topics, HALF_TOPIC),
     queueId: 0,
-    properties: Buffer.from(formatProperties(waiting)),
+    properties: properties.bytes(),
   };
 }
 

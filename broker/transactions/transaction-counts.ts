@@ -11,13 +11,18 @@ type Meters = Pick<
 >;
 
 /** `ageMs` is the time since the producer made the message. */
-export function countEnd(metrics: Meters, decision: Decision, topic: string, ageMs: number): void {
-  if (decision === 'rollback') {
-    metrics.rocketmq_rollback_messages_total.labelled({ topic }).add(1);
-    return;
-  }
-  metrics.rocketmq_commit_messages_total.labelled({ topic }).add(1);
-  // RocketMQ shows whole seconds under this name, and its buckets are made for them.
-  const seconds = Math.max(0, Math.floor(ageMs / 1000));
-  metrics.rocketmq_finish_message_latency_milliseconds.labelled({ topic }).observe(seconds);
+export type CountEnd = (decision: Decision, topic: string, ageMs: number) => void;
+
+export function countEnds(metrics: Meters): CountEnd {
+  const labelsOf = (topic: string) => ({ topic });
+  const ends = {
+    commit: metrics.rocketmq_commit_messages_total.lookupBy(labelsOf),
+    rollback: metrics.rocketmq_rollback_messages_total.lookupBy(labelsOf),
+  };
+  const ages = metrics.rocketmq_finish_message_latency_milliseconds.lookupBy(labelsOf);
+  return (decision, topic, ageMs) => {
+    ends[decision](topic).add(1);
+    // RocketMQ shows whole seconds under this name, and its buckets are made for them.
+    if (decision === 'commit') ages(topic).observe(Math.max(0, Math.floor(ageMs / 1000)));
+  };
 }

@@ -243,3 +243,40 @@ test('wrong requests are refused with what is wrong', async () => {
     expect(code).toBe(16);
   });
 });
+
+test.each(['JSON', 'ROCKETMQ'] as const)(
+  'a decision without an answer has the same effect as one with an answer: %s',
+  async (serialization) => {
+    const cases = {
+      committed: {},
+      'rolled back': { commitOrRollback: '12' },
+      undecided: { commitOrRollback: '0' },
+      'no decision': { commitOrRollback: '9' },
+      'with a sign': { commitOrRollback: '+8' },
+      'other group': { producerGroup: 'others' },
+      'other offset': { tranStateTableOffset: '99' },
+      'no message': { commitLogOffset: '3' },
+      'no number': { commitLogOffset: 'x' },
+      'further field': { ns: 'shop' },
+    };
+    const outcome = (how: 'call' | 'notify') =>
+      withBroker([], async (world) => {
+        for (const [text, changes] of Object.entries(cases)) {
+          const { code, request } = brokerRequests.END_TRANSACTION;
+          const header = { producerGroup: 'producers', commitOrRollback: COMMIT, topic: 'orders' };
+          const usual = request.encode({ ...header, ...(await sendHalf(world, text)) });
+          const command = { code, fields: { ...usual, ...changes }, serialization };
+          // An undecided transaction is never answered.
+          await world.client[text === 'undecided' ? 'notify' : how](BROKER_AT, command);
+        }
+        await sleep(world.runtime.clock, 1000);
+        return [await textsIn(world), await textsIn(world, OPERATION_HALF_TOPIC, 0)];
+      });
+    const expected = [
+      ['committed', 'with a sign', 'further field'],
+      ['0,', '1,', '4,', '9,'],
+    ];
+    expect(await outcome('notify')).toEqual(expected);
+    expect(await outcome('call')).toEqual(expected);
+  },
+);

@@ -10,6 +10,8 @@ import {
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,
   PROPERTY,
+  type PropertyList,
+  type PropertyLookup,
   parseProperties,
   SYS_FLAG,
   TRANSACTION_EXPIRED_TOPIC,
@@ -24,22 +26,20 @@ import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
-import { findMessage, storeTogether, type WholeMessage } from '../storing/store-message.ts';
+import { copyOf, findMessage, storeTogether, type WholeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
-import { Topic } from '../topics/topic.ts';
-import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
 import { type HalfMessage, HalfMessages, keyOf, topicOf } from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
 import { askProducer } from './producer-check.ts';
-import { countEnd, type Decision } from './transaction-counts.ts';
+import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
 
 export interface TransactionParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
   readonly config: BrokerConfig;
-  readonly store: Pick<MessageStore, 'findRecord' | 'queuesOf' | 'topic' | 'useBatches'>;
+  readonly store: Pick<MessageStore, 'findRecord' | 'queuesOf' | 'topic'>;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
   readonly producers: Producers;
@@ -61,6 +61,7 @@ const HOUR_MS = 3_600_000;
 export class Transactions {
   readonly #parts: TransactionParts;
   readonly #loaded: HalfMessages;
+  readonly #countEnd: CountEnd;
   /** The log has lost something that `#loaded` still counts on. */
   #mustReload = false;
   #timer: Timer | undefined;
@@ -73,6 +74,7 @@ export class Transactions {
   constructor(parts: TransactionParts) {
     this.#parts = parts;
     this.#loaded = new HalfMessages(parts.store, parts.offsets);
+    this.#countEnd = countEnds(parts.metrics);
   }
 
   /** Reloads once however many appends were lost: a full disk loses many together. */
@@ -110,13 +112,13 @@ export class Transactions {
    * Ends the transaction of `half`. Returns false if the message cannot be stored now: the producer
    * is asked again later. A second decision about the same transaction changes nothing.
    */
-  end(half: DecodedRecord, decision: Decision): boolean {
-    const properties = parseProperties(half.properties);
+  end(half: DecodedRecord, properties: PropertyList, decision: Decision): boolean {
     const copies = this.#halves.copiesOf(keyOf(properties, half.logOffset));
     if (copies.length === 0) return true;
-    if (!this.#end(copies, decision === 'commit' ? [this.#committed(half)] : [])) return false;
-    const { clock, metrics } = this.#parts;
-    countEnd(metrics, decision, topicOf(properties), clock.wallMs() - Number(half.bornTimestamp));
+    const outcome = decision === 'commit' ? [this.#committed(half, properties)] : [];
+    if (!this.#end(copies, outcome)) return false;
+    const ageMs = this.#parts.clock.wallMs() - Number(half.bornTimestamp);
+    this.#countEnd(decision, topicOf(properties), ageMs);
     return true;
   }
 
@@ -147,21 +149,17 @@ export class Transactions {
     return true;
   }
 
-  #committed(half: DecodedRecord): WholeMessage {
+  #committed(half: DecodedRecord, properties: PropertyList): WholeMessage {
     const sysFlag = (half.sysFlag & ~SYS_FLAG.transactionMask) | SYS_FLAG.transactionCommit;
-    const preparedTransactionOffset = half.logOffset;
-    return { ...half, ...this.#destinationOf(half), sysFlag, preparedTransactionOffset };
+    return copyOf(half, this.#destinationOf(properties), sysFlag, half.logOffset);
   }
 
-  /** Messages of a deleted topic are still stored and appear when it is created again. */
-  #destinationOf({ properties }: DecodedRecord): Destination {
-    const { delayTopic, store, timerTopic, topics } = this.#parts;
-    const named = parseProperties(properties);
-    const name = topicOf(named);
-    const queueId = Number(named.get(PROPERTY.REAL_QUEUE_ID) ?? 0);
-    const topic = topics.find(name) ?? new Topic(newTopic(name, 1), store);
-    if (delayLevelOf(named) > 0) return delayTopic.route({ topic, queueId }, named);
-    return timerTopic.route({ topic, queueId }, named) ?? { topic, queueId, properties };
+  #destinationOf(properties: PropertyList): Destination {
+    const { delayTopic, timerTopic, topics } = this.#parts;
+    const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? 0);
+    const target = { topic: topics.forDelivery(topicOf(properties)), queueId };
+    const timed = delayLevelOf(properties) > 0 ? undefined : timerTopic.route(target, properties);
+    return timed ?? delayTopic.route(target, properties);
   }
 
   /**
@@ -173,14 +171,14 @@ export class Transactions {
     const note: WholeMessage = {
       topic: ownTopic(topics, OPERATION_HALF_TOPIC),
       queueId: 0,
+      properties: OPERATION_PROPERTIES,
       flag: 0,
       sysFlag: 0,
       bornTimestamp: clock.wallMs(),
       bornHost: host,
       reconsumeTimes: 0,
       preparedTransactionOffset: 0,
-      body: Buffer.from(copies.map((offset) => `${offset},`).join('')),
-      properties: OPERATION_PROPERTIES,
+      body: Buffer.from(`${copies.join(',')},`),
     };
     const isStored = this.#store([...outcome, note]);
     if (isStored) this.#halves.end(copies, intake.output.queueOffset);
@@ -280,7 +278,7 @@ const OPERATION_PROPERTIES = Buffer.from(
 );
 
 /** How long the producer of a message does not want to be asked; 0 if it did not say so. */
-export function immunityMs(properties: ReadonlyMap<string, string>): number {
+export function immunityMs(properties: PropertyLookup): number {
   const seconds = Number(properties.get(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS) ?? Number.NaN);
   return Number.isInteger(seconds) && seconds >= 0 ? seconds * 1000 : 0;
 }

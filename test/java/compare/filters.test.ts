@@ -92,7 +92,7 @@ function casesOf(prng: Prng): Case[] {
 
 function ourAnswer({ expression, properties }: Case): string {
   try {
-    const value = readExpression(expression)({ find: (name) => properties.get(name) ?? null });
+    const value = readExpression(expression)(properties);
     return value === FAILED ? 'failed' : JSON.stringify(value);
   } catch (error) {
     if (error instanceof FilterSyntaxError) return 'refused';

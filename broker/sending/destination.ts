@@ -1,0 +1,78 @@
+/**
+ * Decides where a client's message is stored, for the fast and the slow path: in the half topic if
+ * it belongs to a transaction, in the delay topic or the timer topic if it requests a delay,
+ * otherwise in its queue.
+ */
+import {
+  encodeHandle,
+  Failure,
+  PROPERTY,
+  type PropertyList,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { delayLevelOf } from '../delays/delay-levels.ts';
+import type { DelayTopic, Destination, Target } from '../delays/delay-topic.ts';
+import type { TimedDestination, TimerTopic } from '../timers/timer-topic.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { Topics } from '../topics/topics.ts';
+import { isHalf, routeHalf } from '../transactions/half-topic.ts';
+import { requireNoBatch, STRIPPED } from './features.ts';
+
+export interface DestinationParts {
+  readonly config: BrokerConfig;
+  readonly topics: Topics;
+  readonly delayTopic: DelayTopic;
+  readonly timerTopic: TimerTopic;
+}
+
+interface SendFlags {
+  readonly sysFlag: number;
+  readonly reconsumeTimes?: number | undefined;
+}
+
+/** Properties that are ignored if the message has a delay level. */
+const TIMES = [PROPERTY.TIMER_DELIVER_MS, PROPERTY.TIMER_DELAY_SECONDS, PROPERTY.TIMER_DELAY_MS];
+
+/** Changes `properties` to those that are stored. Throws a `Failure` if the message is refused. */
+export function destinationOf(
+  parts: DestinationParts,
+  target: Target,
+  properties: PropertyList,
+  { sysFlag, reconsumeTimes = 0 }: SendFlags,
+): Destination | TimedDestination {
+  const isTransactional = isHalf(properties, reconsumeTimes);
+  if (!isTransactional) requireOrdinary(sysFlag);
+  const hasLevel = delayLevelOf(properties) > 0;
+  requireNoBatch(properties);
+  if (!hasLevel) parts.timerTopic.require(properties);
+  properties.delete(STRIPPED);
+  if (isTransactional) return routeHalf(parts, target, properties);
+  if (hasLevel) for (const name of TIMES) properties.delete(name);
+  return parts.timerTopic.route(target, properties) ?? parts.delayTopic.route(target, properties);
+}
+
+/** With this a producer can take back a message that waits in the slot that begins at `outMs`. */
+export function recallHandleOf(
+  { config }: DestinationParts,
+  topic: Topic,
+  outMs: number,
+  uniqueKey: string,
+): string {
+  return encodeHandle({
+    topic: topic.name,
+    brokerName: config.brokerName,
+    // The first time in its slot.
+    timeMs: outMs + 1,
+    uniqueKey,
+  });
+}
+
+/** A transaction needs the property too: the flag alone would hide the message for ever. */
+function requireOrdinary(sysFlag: number): void {
+  if ((sysFlag & SYS_FLAG.transactionMask) === 0) return;
+  throw new Failure(
+    'IllegalMessage',
+    `Cannot store the message: its flag is that of a transaction, and its property ${PROPERTY.TRANSACTION} is not "true"`,
+  );
+}

@@ -1,0 +1,23 @@
+import { expect, test } from 'vitest';
+import { Append } from '../../store/mod.ts';
+import type { Topic } from '../topics/topic.ts';
+import { fillAppend } from './store-message.ts';
+
+test('no field of an append keeps the value of the message before', () => {
+  const input = new Append();
+  const stale = Symbol('stale');
+  for (const name of Object.keys(input)) Reflect.set(input, name, stale);
+  fillAppend(input, {
+    topic: {} as Topic,
+    queueId: 0,
+    properties: Buffer.alloc(0),
+    flag: 0,
+    sysFlag: 0,
+    bornTimestamp: 0,
+    bornHost: { address: Buffer.alloc(4), port: 0 },
+    reconsumeTimes: 0,
+    preparedTransactionOffset: 0,
+    body: Buffer.alloc(0),
+  });
+  expect(Object.entries(input).filter(([, value]) => value === stale)).toEqual([]);
+});

@@ -1,0 +1,53 @@
+/**
+ * The fast path of END_TRANSACTION, for requests that want no answer, as clients send them. It only
+ * reads the header faster. Requests to be refused are left to `end-handler.ts`.
+ */
+
+import type { HistogramSeries } from '../../metrics/mod.ts';
+import { type HeaderScan, NamedFields, ONEWAY_FLAG, responseCodes } from '../../protocol/mod.ts';
+import { type FastHandler, refusalOf, requestSeries } from '../../remoting/mod.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import { MessageReader } from '../storing/message-reader.ts';
+import { type EndParts, endTransaction } from './end-handler.ts';
+
+const FIELDS = {
+  producerGroup: 0,
+  tranStateTableOffset: 1,
+  commitLogOffset: 2,
+  commitOrRollback: 3,
+  fromTransactionCheck: 4,
+} as const;
+const IGNORED = ['topic', 'msgId', 'transactionId', 'bname'];
+
+export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): FastHandler {
+  const { clock, metrics } = parts;
+  const fields = new NamedFields([...Object.keys(FIELDS), ...IGNORED]);
+  const reader = new MessageReader(parts.store);
+  let times: HistogramSeries | undefined;
+  return (scan, buffer) => {
+    if ((scan.flag & ONEWAY_FLAG) === 0 || !fields.find(scan, buffer)) return false;
+    const header = readHeader(fields, scan, buffer);
+    if (header.producerGroup === undefined) return false;
+    const startMs = clock.monotonicMs();
+    try {
+      endTransaction(parts, header, reader);
+    } catch (error) {
+      if (refusalOf(error) === undefined) throw error;
+      return false;
+    }
+    times ??= requestSeries(metrics, 'END_TRANSACTION', responseCodes.SUCCESS, { isOneway: true });
+    times.observe(clock.monotonicMs() - startMs);
+    return true;
+  };
+}
+
+/** A value in an unusual form can only cause a refusal here; the slow path then reads it. */
+function readHeader(fields: NamedFields, scan: HeaderScan, buffer: Buffer) {
+  return {
+    producerGroup: fields.text(scan, buffer, FIELDS.producerGroup),
+    tranStateTableOffset: fields.number(scan, buffer, FIELDS.tranStateTableOffset),
+    commitLogOffset: fields.number(scan, buffer, FIELDS.commitLogOffset),
+    commitOrRollback: fields.number(scan, buffer, FIELDS.commitOrRollback),
+    fromTransactionCheck: fields.text(scan, buffer, FIELDS.fromTransactionCheck) === 'true',
+  };
+}

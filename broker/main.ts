@@ -275,9 +275,11 @@ async function close(
   // First leave the routes, so that clients use other brokers.
   await registration.stop();
   await parts.membership?.stop();
-  // Wait until the senders of stored messages have their answers, which may need a sync.
+  // Wait until the senders of stored messages have their answers, which may need a sync. So does
+  // the progress of delayed messages, without which the last ones would be delivered again.
+  const isBusy = (): boolean => intake.waiting > 0 || !parts.delays.isSettled;
   const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
-  while (intake.waiting > 0 && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_LOOK_MS);
+  while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_LOOK_MS);
   // Slaves were needed until here: senders may have waited for them.
   parts.role.stop();
   intake.stop();

@@ -46,8 +46,14 @@ export class DelayProgress {
     this.#hasMoved = true;
   }
 
+  /** Whether all progress may be saved. */
+  get isSettled(): boolean {
+    return this.#settling === undefined && !this.#hasMoved;
+  }
+
   /** Called once a turn; cheap if nothing was delivered. */
-  settle({ writtenEnd, flushedEnd }: Watermarks): void {
+  settle(watermarks: Watermarks): void {
+    const { writtenEnd, flushedEnd } = watermarks;
     if (this.#settling === undefined) {
       if (!this.#hasMoved) return;
       this.#settling = { offsets: new Map(this.#delivered), logEnd: writtenEnd };
@@ -58,6 +64,8 @@ export class DelayProgress {
     this.#settling = undefined;
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;
+    // Later progress must not wait for another turn: an idle broker has none.
+    this.settle(watermarks);
   }
 
   /** Loads the content of `delayOffset.json`. */

@@ -68,9 +68,11 @@ export function commitFrame(): Buffer {
     commitLogOffset: '0'.repeat(15),
     commitOrRollback: '8',
     fromTransactionCheck: 'false',
+    msgId: SAME_KEY,
     producerGroup: 'bench',
     topic: BENCH_TOPIC,
     tranStateTableOffset: '0'.repeat(12),
+    transactionId: SAME_KEY,
   };
   return jsonFrame(37, fields, Buffer.alloc(0), ONEWAY);
 }

@@ -24,12 +24,18 @@ let broker: BrokerProcess | undefined;
 beforeAll(async () => {
   nameServer = await startNameServer(NAME_SERVER, scratch.path);
   // Messages that are handed back are delivered again after three seconds, not ten.
-  const options = { messageDelayLevel: '1s 2s 3s 4s' };
+  const options = {
+    messageDelayLevel: '1s 2s 3s 4s',
+    enablePropertyFilter: true,
+    transactionCheckInterval: 3000,
+  };
   const place = { address: BROKER, folder: scratch.path, nameServer: NAME_SERVER, options };
   broker = await startBroker(place);
   await using admin = Admin.start(nodeRuntime(), { nameServers: NAME_SERVER });
   const topics = languages.flatMap((language) => [`retried-${language}`, `filtered-${language}`]);
-  for (const topic of ['shared', ...topics]) await admin.putTopic({ topic, broker: BROKER });
+  for (const topic of ['shared', 'delayed', 'decided', ...topics]) {
+    await admin.putTopic({ topic, broker: BROKER });
+  }
 });
 
 afterAll(async () => {
@@ -89,4 +95,26 @@ test('who wants more than the others of its group gets it when they have left', 
     const wanted = numbers.flatMap((number) => [`green-${number} 0`, `red-${number} 0`]).toSorted();
     expect(await after.received(...wanted)).toEqual(wanted);
   });
+});
+
+test('each language delays messages, by level and by timer', async () => {
+  await programs.send('go', 'delayed', 'red', 'first');
+  await using receiver = programs.consume('go', 'delayed', 'waiters');
+  await receiver.received('first 0');
+  await inEach(async (language) => {
+    const texts = [`level-${language}`, `timer-${language}`];
+    const sentMs = performance.now();
+    const arrivals = texts.map(async (text) => {
+      await receiver.received(`${text} 0`);
+      expect(performance.now() - sentMs).toBeGreaterThan(3000);
+    });
+    await Promise.all([programs.send(language, 'delayed', 'red', ...texts), ...arrivals]);
+  });
+});
+
+test('Go ends transactions, also when it is asked, and filters in SQL92', async () => {
+  await programs.send('go', 'decided', 'green', 'unwanted');
+  await using _sender = programs.transact('decided', 'red', 'rollback', 'commit', 'asked');
+  await using receiver = programs.consume('go', 'decided', 'choosers', "TAGS = 'red'");
+  expect(await receiver.received('asked 0', 'commit 0')).toEqual(['asked 0', 'commit 0']);
 });

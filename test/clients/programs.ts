@@ -23,6 +23,11 @@ export class ClientPrograms {
     await sender.done();
   }
 
+  /** Sends in transactions, and answers the broker's checks until it is stopped. */
+  transact(topic: string, tag: string, ...texts: readonly string[]): Running {
+    return this.#run('go', 'transact', topic, tag, ...texts);
+  }
+
   consume(language: Language, topic: string, group: string, expression = '*'): Receiver {
     return new Receiver(this.#run(language, 'consume', topic, group, expression));
   }

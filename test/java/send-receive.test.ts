@@ -1,7 +1,7 @@
 /** The acceptance programs of `clients/` against Gantry, through the unmodified Java client. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BrokerProcess } from '../processes/broker-process.ts';
-import { startBroker, startNameServer } from '../processes/gantry.ts';
+import { startBroker, startNameServer, writeServerCertificate } from '../processes/gantry.ts';
 import { peer } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
@@ -42,17 +42,17 @@ const features = [
   'sql92',
   'sql92-bad',
   'transaction',
+  'send-tls',
+  'request-reply',
+  'reset-offset',
+  'trace',
+  'admin',
 ];
 
 /** Features of SendReceive that Gantry lacks, each with what it depends on. */
 const later: Readonly<Record<string, string>> = {
-  'send-tls': 'TLS',
-  'request-reply': 'replies pushed to producers',
   pop: 'POP',
   'pop-retry': 'POP',
-  'reset-offset': 'resetting the offsets of a live group',
-  trace: 'the trace topic',
-  admin: 'the whole of the admin requests',
 };
 
 const nameServerAddress = '127.0.22.2:9876';
@@ -61,7 +61,8 @@ let nameServer: Running;
 let broker: BrokerProcess;
 
 beforeAll(async () => {
-  nameServer = await startNameServer(nameServerAddress, `${scratch.path}/nameserver`);
+  const tls = writeServerCertificate(scratch.path);
+  nameServer = await startNameServer(nameServerAddress, `${scratch.path}/nameserver`, tls);
   broker = await startBroker({
     address: '127.0.22.1:10911',
     folder: `${scratch.path}/broker`,
@@ -70,6 +71,8 @@ beforeAll(async () => {
       enablePropertyFilter: true,
       recallMessageEnable: true,
       transactionCheckInterval: 5000,
+      traceTopicEnable: true,
+      ...tls,
     },
   });
 });

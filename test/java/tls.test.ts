@@ -1,9 +1,6 @@
-/** RocketMQ's own tool and clients with TLS, on the ports that also accept plain connections. */
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { serverCertificate, serverKey } from '../fakes/certificates.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
-import { gantry, startBroker } from '../processes/gantry.ts';
+import { gantry, startBroker, writeServerCertificate } from '../processes/gantry.ts';
 import { peer } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
@@ -11,17 +8,11 @@ import { Scratch } from '../processes/scratch.ts';
 const nameServerAddress = '127.0.29.2:9876';
 const brokerAddress = '127.0.29.1:10911';
 const scratch = new Scratch();
-const options = {
-  'tls.server.certPath': `${scratch.path}/server.pem`,
-  'tls.server.keyPath': `${scratch.path}/server.key`,
-};
 let nameServer: Running;
 let broker: BrokerProcess;
 
 beforeAll(async () => {
-  mkdirSync(scratch.path, { recursive: true });
-  writeFileSync(options['tls.server.certPath'], serverCertificate);
-  writeFileSync(options['tls.server.keyPath'], serverKey);
+  const options = writeServerCertificate(scratch.path);
   const pairs = Object.entries(options).map(([key, value]) => `${key}=${value}`);
   const at = ['bindAddress=127.0.29.2', `kvConfigPath=${scratch.path}/kvConfig.json`];
   nameServer = gantry(['nameserver', ...at, ...pairs]);

@@ -1,7 +1,9 @@
 /** Starts `gantry` from the checkout, as a user would. */
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { serverCertificate, serverKey } from '../fakes/certificates.ts';
 import { type BrokerPlace, type BrokerProcess, ready } from './broker-process.ts';
 import { Running, type RunOptions } from './running.ts';
 import { Wire } from './wire.ts';
@@ -17,11 +19,15 @@ export function gantry(
   return new Running([join(checkout, 'bin/gantry'), ...command], options);
 }
 
-export async function startNameServer(address: string, folder: string): Promise<Running> {
+export async function startNameServer(
+  address: string,
+  folder: string,
+  more: BrokerPlace['options'] = {},
+): Promise<Running> {
   const [host = '', port = ''] = address.split(':');
   const options = { bindAddress: host, listenPort: port, managementAddress: host };
   const kvConfigPath = `${folder}/kvConfig.json`;
-  const file = optionFile(`${folder}/nameserver.conf`, { ...options, kvConfigPath });
+  const file = optionFile(`${folder}/nameserver.conf`, { ...options, kvConfigPath, ...more });
   const server = gantry(['nameserver', '-c', file]);
   (await Wire.connect(address))[Symbol.dispose]();
   return server;
@@ -71,4 +77,13 @@ export function optionFile(
       .join(''),
   );
   return path;
+}
+
+/** Writes a certificate and its key; returns the options with which a server accepts TLS. */
+export function writeServerCertificate(folder: string): Record<string, string> {
+  const [certificate, key] = [`${folder}/server.pem`, `${folder}/server.key`];
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(certificate, serverCertificate);
+  writeFileSync(key, serverKey);
+  return { 'tls.server.certPath': certificate, 'tls.server.keyPath': key };
 }

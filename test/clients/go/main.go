@@ -20,9 +20,12 @@ func main() {
 	rlog.SetLogLevel("error")
 	command, arguments := os.Args[1], os.Args[2:]
 	servers := primitive.NewPassthroughResolver([]string{arguments[0]})
-	if command == "send" {
+	switch command {
+	case "send":
 		send(servers, arguments[1], arguments[2], arguments[3:])
-	} else {
+	case "transact":
+		transact(servers, arguments[1], arguments[2], arguments[3:])
+	default:
 		consume(servers, arguments[1], arguments[2], arguments[3])
 	}
 }
@@ -33,6 +36,12 @@ func send(servers primitive.NsResolver, topic, tag string, texts []string) {
 	must(sender.Start())
 	for _, text := range texts {
 		message := primitive.NewMessage(topic, []byte(text)).WithTag(tag).WithKeys([]string{text})
+		if strings.HasPrefix(text, "level") {
+			message.WithDelayTimeLevel(3)
+		}
+		if strings.HasPrefix(text, "timer") {
+			message.WithProperty("TIMER_DELAY_SEC", "3")
+		}
 		result, err := sender.SendSync(context.Background(), message)
 		must(err)
 		if result.Status != primitive.SendOK {
@@ -41,6 +50,37 @@ func send(servers primitive.NsResolver, topic, tag string, texts []string) {
 		fmt.Println("sent", text)
 	}
 	must(sender.Shutdown())
+}
+
+// Runs until SIGTERM, so that the broker can ask it.
+func transact(servers primitive.NsResolver, topic, tag string, texts []string) {
+	sender, err := rocketmq.NewTransactionProducer(decider{}, producer.WithNsResolver(servers), producer.WithGroupName("deciders"))
+	must(err)
+	must(sender.Start())
+	for _, text := range texts {
+		message := primitive.NewMessage(topic, []byte(text)).WithTag(tag)
+		_, err := sender.SendMessageInTransaction(context.Background(), message)
+		must(err)
+	}
+	awaitStop()
+	must(sender.Shutdown())
+}
+
+type decider struct{}
+
+func (decider) ExecuteLocalTransaction(message *primitive.Message) primitive.LocalTransactionState {
+	switch text := string(message.Body); {
+	case strings.HasPrefix(text, "commit"):
+		return primitive.CommitMessageState
+	case strings.HasPrefix(text, "asked"):
+		return primitive.UnknowState
+	default:
+		return primitive.RollbackMessageState
+	}
+}
+
+func (decider) CheckLocalTransaction(*primitive.MessageExt) primitive.LocalTransactionState {
+	return primitive.CommitMessageState
 }
 
 func consume(servers primitive.NsResolver, topic, group, expression string) {
@@ -52,12 +92,13 @@ func consume(servers primitive.NsResolver, topic, group, expression string) {
 	)
 	must(err)
 	selector := consumer.MessageSelector{Type: consumer.TAG, Expression: expression}
+	if strings.Contains(expression, "=") {
+		selector.Type = consumer.SQL92
+	}
 	must(receiver.Subscribe(topic, selector, receive))
 	must(receiver.Start())
 	fmt.Println("started")
-	end := make(chan os.Signal, 1)
-	signal.Notify(end, syscall.SIGTERM)
-	<-end
+	awaitStop()
 	must(receiver.Shutdown())
 	fmt.Println("stopped")
 }
@@ -71,6 +112,12 @@ func receive(_ context.Context, messages ...*primitive.MessageExt) (consumer.Con
 		}
 	}
 	return consumer.ConsumeSuccess, nil
+}
+
+func awaitStop() {
+	end := make(chan os.Signal, 1)
+	signal.Notify(end, syscall.SIGTERM)
+	<-end
 }
 
 func must(err error) {

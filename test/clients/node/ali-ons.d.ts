@@ -3,6 +3,8 @@ declare module 'ali-ons' {
   export class Message {
     constructor(topic: string, tags: string, body: string | Buffer);
     keys: readonly string[];
+    delayTimeLevel: number;
+    readonly properties: Record<string, string>;
     readonly body: Buffer;
     /** Only for received messages: how often the message was handed back. */
     readonly reconsumeTimes: number;

@@ -12,6 +12,8 @@ async function send(tag: string, texts: readonly string[]): Promise<void> {
   for (const text of texts) {
     const message = new Message(topic, tag, text);
     message.keys = [text];
+    if (text.startsWith('level')) message.delayTimeLevel = 3;
+    if (text.startsWith('timer')) message.properties['TIMER_DELAY_SEC'] = '3';
     const { sendStatus } = await producer.send(message);
     if (sendStatus !== 'SEND_OK') throw new Error(`send status ${sendStatus}`);
     say('sent', text);

@@ -22,6 +22,10 @@ def send(servers, topic, tag, *texts):
         message.set_tags(tag)
         message.set_keys(text)
         message.set_body(text)
+        if text.startswith("level"):
+            message.set_delay_time_level(3)
+        if text.startswith("timer"):
+            message.set_property("TIMER_DELAY_SEC", "3")
         status = sender.send_sync(message).status
         if status != 0:
             sys.exit(f"send status {status}")

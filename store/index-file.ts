@@ -10,21 +10,18 @@
  * Entries are appended to a buffer and written many at once. Slots are changed in memory and
  * written later, page by page; until then the file's slots are out of date.
  */
+
 import { readLong, viewOf, writeLong } from '../protocol/mod.ts';
 import type { OpenFile } from '../runtime/mod.ts';
 import { syncOrEnd } from './fatal-sync.ts';
+import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
 import { readInt64, writeInt64 } from './int64.ts';
 import type { OpenFiles } from './open-files.ts';
 
 const HEADER_BYTES = 40;
-const SLOT_BYTES = 4;
 const ENTRY_BYTES = 20;
 /** A multiple of both the entry size and the slot size. */
 const BLOCK_BYTES = 65_520;
-const PAGE_BYTES = 4096;
-/** State of a page of slots; 0 means that it has not been read yet. */
-const AS_ON_DISK = 1;
-const CHANGED = 2;
 
 const AT = { beginTime: 0, endTime: 8, beginOffset: 16, endOffset: 24, slots: 32, next: 36 };
 const ENTRY = { hash: 0, logOffset: 4, seconds: 12, previous: 16 };
@@ -61,16 +58,9 @@ export class IndexFile {
   #slotsUsed = 0;
   /** The number that the next entry gets. */
   #next = 1;
-  /** The slots in memory, in the format of the file; undefined until the first one is needed. */
-  #slots: Buffer | undefined;
-  #slotsView: DataView = NO_VIEW;
-  /** The state of each page of slots. */
-  #pages: Uint8Array = new Uint8Array(0);
-  #changedPages = 0;
-  /**
-   * True if this process created the file: pages that were never written are zeros and need no
-   * read.
-   */
+  /** Undefined until the first slot is needed. */
+  #loadedSlots: IndexSlots | undefined;
+  /** This process has created the file, and has not used a slot of it yet. */
   #isNew = false;
   #staged: Buffer | undefined;
   #stagedView: DataView = NO_VIEW;
@@ -132,7 +122,7 @@ export class IndexFile {
   }
 
   get isWritten(): boolean {
-    return this.#changedPages === 0 && this.#stagedFirst === this.#next;
+    return this.#loadedSlots?.isWritten !== false && this.#stagedFirst === this.#next;
   }
 
   /** Creates the file; it continues where the previous one ended. */
@@ -178,7 +168,7 @@ export class IndexFile {
   prefetch(hashes: Int32Array, count: number): number {
     let mixed = 0;
     for (let index = 0; index < count; index++) {
-      mixed ^= this.#slotAt((hashes[index] as number) % this.#size.slots);
+      mixed ^= this.#slots.at((hashes[index] as number) % this.#size.slots);
     }
     return mixed;
   }
@@ -186,7 +176,7 @@ export class IndexFile {
   put(hash: number, logOffset: number, timestamp: number): void {
     const number = this.#next;
     const slot = hash % this.#size.slots;
-    const newest = this.#slotAt(slot);
+    const newest = this.#slots.at(slot);
     const previous = newest > 0 && newest < number ? newest : 0;
     const view = this.#stagedFor(number);
     const at = (number - this.#stagedFirst) * ENTRY_BYTES;
@@ -194,7 +184,7 @@ export class IndexFile {
     writeInt64(view, at + ENTRY.logOffset, logOffset);
     view.setInt32(at + ENTRY.seconds, secondsSince(this.#beginTime, timestamp));
     view.setInt32(at + ENTRY.previous, previous);
-    this.#setSlot(slot, number);
+    this.#slots.set(slot, number);
     if (number <= 1) {
       this.#beginTime = timestamp;
       this.#beginOffset = logOffset;
@@ -280,19 +270,17 @@ export class IndexFile {
    */
   writeSome(bytesMax: number): boolean {
     this.writeEntries();
-    let left = bytesMax;
-    for (let page = 0; page < this.#pages.length && this.#changedPages > 0 && left > 0; page++) {
-      if (this.#pages[page] !== CHANGED) continue;
-      const first = page;
-      while (this.#pages[page] === CHANGED && left > 0) {
-        this.#pages[page++] = AS_ON_DISK;
-        this.#changedPages--;
-        left -= PAGE_BYTES;
-      }
-      const [start, end] = this.#pageSpan(first, page);
-      this.#file.write(this.#slotsBuffer().subarray(start, end), HEADER_BYTES + start);
-    }
-    return this.#changedPages === 0;
+    this.#loadedSlots?.writeSome(bytesMax);
+    return this.isWritten;
+  }
+
+  mark(): void {
+    this.#loadedSlots?.mark();
+  }
+
+  /** Whether the slots that were changed before `mark` are written. */
+  get isMarkWritten(): boolean {
+    return this.#loadedSlots?.isMarkWritten !== false;
   }
 
   /**
@@ -326,20 +314,16 @@ export class IndexFile {
           this.#makeSlots();
           return;
         }
-        // Read the page first, so that only this slot of it changes.
-        this.#slotAt(slot);
-        this.#setSlot(slot, trusted);
+        this.#slots.set(slot, trusted);
       }
     }
   }
 
   /** Frees the memory of a full and written file. Its slots are read from disk from now on. */
   release(): void {
-    this.#slots = undefined;
-    this.#slotsView = NO_VIEW;
+    this.#loadedSlots = undefined;
     this.#staged = undefined;
     this.#stagedView = NO_VIEW;
-    this.#pages = new Uint8Array(0);
   }
 
   /** The newest entry below `limit` in the slot's chain; undefined if the chain is broken. */
@@ -359,16 +343,14 @@ export class IndexFile {
 
   /** Rebuilds all slots from the entries: each slot refers to the newest entry of its chain. */
   #makeSlots(): void {
-    this.#slotsBuffer().fill(0);
-    this.#pages.fill(CHANGED);
-    this.#changedPages = this.#pages.length;
+    this.#slots.clear();
     const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     for (let number = 1; number < this.#next; ) {
       const count = Math.min(this.#next - number, BLOCK_BYTES / ENTRY_BYTES);
       this.#file.read(block.subarray(0, count * ENTRY_BYTES), this.#entryAt(number));
       for (let index = 0; index < count; index++, number++) {
         const hash = block.readInt32BE(index * ENTRY_BYTES);
-        this.#slotsView.setInt32((hash % this.#size.slots) * SLOT_BYTES, number);
+        this.#slots.set(hash % this.#size.slots, number);
       }
     }
   }
@@ -403,51 +385,23 @@ export class IndexFile {
     return this.#stagedView;
   }
 
-  #slotsBuffer(): Buffer {
-    if (this.#slots === undefined) {
-      // The system allocates this memory page by page, on first access.
-      this.#slots = Buffer.alloc(this.#size.slots * SLOT_BYTES);
-      this.#slotsView = viewOf(this.#slots);
-      this.#pages = new Uint8Array(Math.ceil(this.#slots.length / PAGE_BYTES));
-    }
-    return this.#slots;
+  get #slots(): IndexSlots {
+    return this.#loadedSlots ?? this.#loadSlots();
   }
 
-  /**
-   * Like `#slotAt`, but without allocating memory for all slots of a file that is only searched.
-   */
+  #loadSlots(): IndexSlots {
+    const place = { file: () => this.#file, start: HEADER_BYTES, count: this.#size.slots };
+    this.#loadedSlots = new IndexSlots({ ...place, isEmpty: this.#isNew });
+    this.#isNew = false;
+    return this.#loadedSlots;
+  }
+
+  /** Reads a slot without allocating memory for all slots of a file that is only searched. */
   #newestIn(slot: number): number {
-    if (this.#slots !== undefined) return this.#slotAt(slot);
+    if (this.#loadedSlots !== undefined) return this.#loadedSlots.at(slot);
     const bytes = this.#entry.subarray(0, SLOT_BYTES);
     this.#file.read(bytes, HEADER_BYTES + slot * SLOT_BYTES);
     return bytes.readInt32BE(0);
-  }
-
-  #slotAt(slot: number): number {
-    const at = slot * SLOT_BYTES;
-    if (this.#slots === undefined) this.#slotsBuffer();
-    if (this.#pages[at >>> 12] === 0) this.#readPage(at >>> 12);
-    return this.#slotsView.getInt32(at);
-  }
-
-  #setSlot(slot: number, number: number): void {
-    const at = slot * SLOT_BYTES;
-    this.#slotsView.setInt32(at, number);
-    if (this.#pages[at >>> 12] === CHANGED) return;
-    this.#pages[at >>> 12] = CHANGED;
-    this.#changedPages++;
-  }
-
-  #readPage(page: number): void {
-    const [start, end] = this.#pageSpan(page, page + 1);
-    if (!this.#isNew) {
-      this.#file.read(this.#slotsBuffer().subarray(start, end), HEADER_BYTES + start);
-    }
-    this.#pages[page] = AS_ON_DISK;
-  }
-
-  #pageSpan(first: number, end: number): [number, number] {
-    return [first * PAGE_BYTES, Math.min(end * PAGE_BYTES, this.#size.slots * SLOT_BYTES)];
   }
 }
 

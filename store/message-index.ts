@@ -250,11 +250,16 @@ export class MessageIndex {
     file.writeEntries();
   }
 
-  /** The current state, for `loadAt`. Valid once all files that are unsynced now are synced. */
+  /** The current state, for `loadAt`. Valid once `isMarkWritten` and the files are synced. */
   mark(): IndexMark | undefined {
     this.#settle();
     const file = this.#files.at(-1);
+    file?.mark();
     return file && { name: file.name, header: file.copyHeader() };
+  }
+
+  get isMarkWritten(): boolean {
+    return this.#settling.length === 0 && this.#files.at(-1)?.isMarkWritten !== false;
   }
 
   /**

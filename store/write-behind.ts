@@ -2,23 +2,29 @@
  * Writes the in-memory entries of queues and index: a little at a time. From time to time it makes
  * everything durable and updates the checkpoint.
  *
- * A round: record the state of dispatch (`round-mark.ts`); write everything; wait until the log is
- * flushed up to there; sync every changed file and folder (`touched-files.ts`); only then write the
- * mark to the checkpoint.
+ * A pass writes the queues that had new entries when it began. A round: record the state of dispatch
+ * (`round-mark.ts`); make a pass and write the index; wait until the log is flushed up to there; sync
+ * every changed file and folder (`touched-files.ts`); only then write the mark to the checkpoint.
+ *
+ * Neither waits for changes that come after its beginning: under load it would never end.
  */
+
 import { type Clock, DiskError, type Timer } from '../runtime/mod.ts';
 import type { CommitLog } from './commit-log.ts';
+import type { ConsumeQueue } from './consume-queue.ts';
 import { syncOrEnd } from './fatal-sync.ts';
 import { type MarkParts, type RoundMark, setMark, takeMark } from './round-mark.ts';
 import { TouchedFiles, type TouchedParts } from './touched-files.ts';
 
 /** How long entries are only in memory. */
 const WRITE_DELAY_MS = 200;
+/** The pause after a pass grows with its queues, so that each write has many entries. */
+const PAUSE_MS_PER_QUEUE = 2;
 /** Delay between two slices of the same task. */
 const SLICE_DELAY_MS = 5;
 const RETRY_DELAY_MS = 1000;
 /** Size of a slice: small enough not to delay messages noticeably. */
-const SLICE_QUEUES = 64;
+const SLICE_QUEUES = 16;
 const SLICE_INDEX_BYTES = 256 * 1024;
 /** After this much new log a round starts, even if the interval has not passed. */
 const ROUND_BYTES = 256 * 1024 * 1024;
@@ -39,6 +45,9 @@ export class WriteBehind {
   #timer: Timer | undefined;
   #round: RoundMark | undefined;
   #roundEndMs: number;
+  /** The queues that the current pass still has to write. */
+  #pass: ConsumeQueue[] = [];
+  #nextPassMs = 0;
   /** Log offset in the checkpoint. */
   #durable: number;
   #isSyncing = false;
@@ -83,7 +92,7 @@ export class WriteBehind {
    */
   get isWorthFinishing(): boolean {
     const { dispatch } = this.#parts;
-    const files = this.#touched.count + dispatch.dirty.length;
+    const files = this.#touched.count + this.#pass.length + dispatch.dirty.length;
     const hasCheckpoint = this.#durable >= 0;
     const isShort = dispatch.end - this.#durable <= RECOVERED_BYTES_MAX;
     return files <= LAST_FILES_MAX || !hasCheckpoint || !isShort;
@@ -92,7 +101,8 @@ export class WriteBehind {
   /** Writes and syncs everything at once and updates the checkpoint. */
   finishNow(): void {
     const { checkpoint, dispatch, index, log } = this.#parts;
-    while (!this.#writeSlice());
+    this.#beginPass();
+    while (this.#pass.length > 0) this.#writeSlice();
     while (index?.writeSome(Number.POSITIVE_INFINITY) === false);
     const mark = takeMark(this.#parts);
     if (mark.index !== undefined) index?.writeHeader(mark.index);
@@ -134,42 +144,53 @@ export class WriteBehind {
   }
 
   #step(): void {
-    const { clock, dispatch, index, log } = this.#parts;
-    if (!this.#writeSlice()) {
+    const { clock, dispatch, index } = this.#parts;
+    const isFree = this.#pass.length === 0 && this.#round === undefined;
+    const beginsRound = isFree && this.#isRoundDue;
+    if (beginsRound || (isFree && clock.monotonicMs() >= this.#nextPassMs)) this.#beginPass();
+    this.#writeSlice();
+    if (beginsRound) this.#round = takeMark(this.#parts);
+    if (beginsRound || this.#pass.length > 0) {
       this.#arm(SLICE_DELAY_MS);
       return;
     }
     index?.writeEntries();
-    if (this.#round === undefined) {
-      const isDue =
-        clock.monotonicMs() - this.#roundEndMs >= this.#intervalMs ||
-        dispatch.end - this.#durable >= ROUND_BYTES;
-      if (dispatch.end === this.#durable) return;
-      if (isDue) this.#round = takeMark(this.#parts);
-      this.#arm(isDue ? SLICE_DELAY_MS : WRITE_DELAY_MS);
-      return;
-    }
-    const isWritten = index?.writeSome(SLICE_INDEX_BYTES) !== false;
-    if (!isWritten || log.flushedEnd < this.#round.logOffset) {
-      this.#arm(SLICE_DELAY_MS);
-      return;
-    }
-    this.#syncRound(this.#round);
+    if (this.#round !== undefined) this.#continueRound(this.#round);
+    else if (dispatch.end !== this.#durable) this.#arm(WRITE_DELAY_MS);
   }
 
-  /** Writes some queues; returns true when none is left. */
-  #writeSlice(): boolean {
-    const { dispatch, extents } = this.#parts;
-    const { dirty } = dispatch;
+  get #isRoundDue(): boolean {
+    const { clock, dispatch } = this.#parts;
+    const newBytes = dispatch.end - this.#durable;
+    const isTime = clock.monotonicMs() - this.#roundEndMs >= this.#intervalMs;
+    return newBytes >= ROUND_BYTES || (newBytes !== 0 && isTime);
+  }
+
+  #beginPass(): void {
+    const { clock, dispatch, extents } = this.#parts;
+    this.#pass = this.#pass.concat(dispatch.dirty.splice(0));
+    for (const queue of this.#pass) extents.note(queue);
+    this.#nextPassMs = clock.monotonicMs() + PAUSE_MS_PER_QUEUE * this.#pass.length;
+  }
+
+  #writeSlice(): void {
     for (let count = 0; count < SLICE_QUEUES; count++) {
-      const queue = dirty.at(-1);
-      if (queue === undefined) return true;
+      const queue = this.#pass.at(-1);
+      if (queue === undefined) return;
       if (!queue.isRemoved) queue.writeOut();
-      extents.note(queue);
+      // Again, because it may have grown since the mark.
+      this.#parts.extents.note(queue);
       queue.isDirty = false;
-      dirty.pop();
+      this.#pass.pop();
     }
-    return dirty.length === 0;
+  }
+
+  #continueRound(mark: RoundMark): void {
+    const { index, log } = this.#parts;
+    if (index?.isMarkWritten === false) index.writeSome(SLICE_INDEX_BYTES);
+    const isWritten = index?.isMarkWritten !== false && log.flushedEnd >= mark.logOffset;
+    if (isWritten) this.#syncRound(mark);
+    else this.#arm(SLICE_DELAY_MS);
   }
 
   #syncRound(mark: RoundMark): void {

@@ -88,15 +88,13 @@ export function uniqueLoad(
 function sendOptions(shape: Shape, folder: string): string[] {
   const { header = 'json', bodyBytes = 1024, kind = 'plain', topics } = shape;
   if (topics === undefined) {
-    // Half messages with the same key are copies of one, of which one is delivered.
-    const uniqueKey = kind === 'half' ? eachKey(0) : undefined;
-    const frame = sendFrame(header, bodyBytes, { kind, uniqueKey });
+    const frame = sendFrame(header, bodyBytes, { kind, uniqueKey: eachKey(0) });
     const send = frameFile(folder, `send-${header}-${kind}`, frame);
     if (kind !== 'half') return send;
     const [, commit = ''] = frameFile(folder, 'commit', commitFrame());
     return [...send, '-x', commit];
   }
-  const frame = sendFrame(header, bodyBytes, { topic: manyTopic(0) });
+  const frame = sendFrame(header, bodyBytes, { topic: manyTopic(0), uniqueKey: eachKey(0) });
   return [...frameFile(folder, 'send-many', frame), '-t', String(topics)];
 }
 

@@ -19,6 +19,8 @@ import { logOffsetFrom, MessageReader, type ReadableStore } from '../storing/mes
 const GROUP = 'CID_RMQ_SYS_TRANS';
 /** Both topics have one queue. */
 const QUEUE = 0;
+/** While one transaction stays open, millions may end. Beyond this many, as many share one entry. */
+const OPERATIONS_SHARED = 1024;
 
 export interface HalfMessage {
   readonly queueOffset: number;
@@ -29,10 +31,16 @@ export interface HalfMessage {
   readonly topic: string;
 }
 
-/** A message that names ended transactions. */
+/** Messages that name ended transactions, from `queueOffset` up to the next such entry. */
 interface Operation {
   readonly queueOffset: number;
-  readonly lastEnded: number;
+  lastEnded: number;
+}
+
+/** How far both topics are done. */
+export interface Progress {
+  readonly half: number;
+  readonly operation: number;
 }
 
 export class HalfMessages {
@@ -139,19 +147,25 @@ export class HalfMessages {
     return logOffsetFrom(this.#store.topic(HALF_TOPIC).queue(QUEUE), this.#saved(HALF_TOPIC));
   }
 
-  /** Saves how far both topics are done. */
-  saveProgress(): void {
-    const [first] = this.#open.keys();
-    const half = first ?? this.#nextHalf;
-    while (this.#operations[0] !== undefined && this.#operations[0].lastEnded < half) {
-      this.#operations.shift();
-    }
+  /** The current progress. It may be saved once all that was stored until now is safe. */
+  takeProgress(): Progress {
+    const [half = this.#nextHalf] = this.#open.keys();
+    const needed = this.#operations.findIndex(({ lastEnded }) => lastEnded >= half);
+    this.#operations.splice(0, needed < 0 ? this.#operations.length : needed);
+    return { half, operation: this.#operations[0]?.queueOffset ?? this.#nextOperation };
+  }
+
+  saveProgress({ half, operation }: Progress): void {
     this.#save(HALF_TOPIC, half);
-    this.#save(OPERATION_HALF_TOPIC, this.#operations[0]?.queueOffset ?? this.#nextOperation);
+    this.#save(OPERATION_HALF_TOPIC, operation);
   }
 
   #noteOperation(queueOffset: number, ended: readonly number[]): void {
-    this.#operations.push({ queueOffset, lastEnded: Math.max(...ended) });
+    const lastEnded = Math.max(...ended);
+    const last = this.#operations.length > OPERATIONS_SHARED ? this.#operations.at(-1) : undefined;
+    if (last !== undefined && queueOffset - last.queueOffset < OPERATIONS_SHARED) {
+      last.lastEnded = Math.max(last.lastEnded, lastEnded);
+    } else this.#operations.push({ queueOffset, lastEnded });
     this.#nextOperation = queueOffset + 1;
   }
 

@@ -280,3 +280,29 @@ test.each(['JSON', 'ROCKETMQ'] as const)(
     expect(await outcome('call')).toEqual(expected);
   },
 );
+
+test('the saved progress moves although some commit is always waiting for the disk', async () => {
+  await withBroker(['flushDiskType=SYNC_FLUSH'], async (world) => {
+    const texts = Array.from({ length: 2000 }, (_, number) => `m${number}`);
+    const halves = await Promise.all(texts.map((text) => sendHalf(world, text)));
+    const saved = async (topic: string): Promise<number> => {
+      const header = { consumerGroup: 'CID_RMQ_SYS_TRANS', topic, queueId: 0 };
+      return Number((await world.ask('QUERY_CONSUMER_OFFSET', header)).fields['offset']);
+    };
+    world.disk.syncUsMin = world.disk.syncUsMax = 20_000;
+    const commit = async (some: readonly Half[]): Promise<void> => {
+      for (const half of some) await end(world, half, COMMIT);
+    };
+    await commit(halves.slice(0, 500));
+    expect(await saved(HALF_TOPIC)).toBeGreaterThan(250);
+    expect(await saved(HALF_TOPIC)).toBeLessThan(500);
+
+    // One open transaction holds back the progress in both topics, however many end after it.
+    await commit(halves.slice(501));
+    await sleep(world.runtime.clock, 100);
+    expect([await saved(HALF_TOPIC), await saved(OPERATION_HALF_TOPIC)]).toEqual([500, 500]);
+    await commit(halves.slice(500, 501));
+    await sleep(world.runtime.clock, 100);
+    expect([await saved(HALF_TOPIC), await saved(OPERATION_HALF_TOPIC)]).toEqual([2000, 2000]);
+  });
+});

@@ -29,7 +29,7 @@ import type { SendAnswer } from '../storing/send-answer.ts';
 import { copyOf, findMessage, storeTogether, type WholeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import type { Topics } from '../topics/topics.ts';
-import { type HalfMessage, HalfMessages, keyOf, topicOf } from './half-messages.ts';
+import { type HalfMessage, HalfMessages, keyOf, type Progress, topicOf } from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
 import { askProducer } from './producer-check.ts';
 import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
@@ -66,8 +66,10 @@ export class Transactions {
   #mustReload = false;
   #timer: Timer | undefined;
   #isRunning = false;
-  /** Number of appends that may still be lost. The progress is saved when there are none. */
+  /** Number of appends that may still be lost. */
   #unsafe = 0;
+  /** Progress that waits for so many of them. Under load there is never a moment without any. */
+  #unsaved: { readonly progress: Progress; appends: number } | undefined;
   /** The transactions that are still to be looked at in this round. */
   #round: MapIterator<HalfMessage> | undefined;
 
@@ -94,6 +96,7 @@ export class Transactions {
 
   stop(): void {
     this.#isRunning = false;
+    this.#unsaved = undefined;
     this.#round = undefined;
     this.#timer?.cancel();
   }
@@ -199,9 +202,24 @@ export class Transactions {
       told?.(fate === 'stored' ? { logOffset, queueOffset } : undefined);
       // What the log has lost did not happen.
       if (fate === 'lost') this.#mustReload = true;
-      if (this.#unsafe === 0 && this.#isRunning) this.#halves.saveProgress();
+      if (fate !== 'stored') this.#unsaved = undefined;
+      if (this.#isRunning) this.#saveProgress();
     });
     return true;
+  }
+
+  /** Called once for each append whose fate is known. */
+  #saveProgress(): void {
+    if (this.#unsafe === 0) {
+      this.#unsaved = undefined;
+      this.#halves.saveProgress(this.#halves.takeProgress());
+    } else if (this.#unsaved === undefined) {
+      if (this.#mustReload) return;
+      this.#unsaved = { progress: this.#loaded.takeProgress(), appends: this.#unsafe };
+    } else if (--this.#unsaved.appends === 0) {
+      this.#loaded.saveProgress(this.#unsaved.progress);
+      this.#unsaved = undefined;
+    }
   }
 
   #checkIn(ms: number): void {

@@ -1,3 +1,4 @@
+/** RocketMQ's own tool and clients with TLS, on the ports that also accept plain connections. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { gantry, startBroker, writeServerCertificate } from '../processes/gantry.ts';

@@ -55,6 +55,13 @@ const someStatic = (steps: readonly Step[]): boolean =>
 const hasOddFlag = (step: Step | undefined): boolean =>
   !['true', 'false'].includes(step?.fields['lo'] ?? 'true');
 
+const someHeartbeatWith =
+  (text: string) =>
+  (steps: readonly Step[]): boolean =>
+    steps.some(
+      ({ request, body }) => request === 'HEART_BEAT' && JSON.stringify(body ?? '').includes(text),
+    );
+
 export const knownDifferences: readonly KnownDifference[] = [
   {
     reason: 'What cannot be read is refused before anything else is looked at',
@@ -296,6 +303,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     requests: [
       'GET_BROKER_CONSUME_STATS',
       'GET_ALL_SUBSCRIPTIONGROUP_CONFIG',
+      'INVOKE_BROKER_TO_RESET_OFFSET',
       'UPDATE_CONSUMER_OFFSET',
     ],
     place: ANY_PLACE,
@@ -364,6 +372,43 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'A logical queue can only be in a queue that the broker has',
     requests: ['UPDATE_AND_CREATE_STATIC_TOPIC'],
     gantry: /^Cannot map the queues of topic \S+: queueId \d+ of this broker is used/,
+  },
+  {
+    reason: 'For a logical queue Java calls itself, at an address that it has not learnt yet',
+    isRare: true,
+    requests: ['GET_EARLIEST_MSG_STORETIME'],
+    after: someStatic,
+    java: /^cannot find addr for broker /,
+    gantry: 0,
+  },
+  {
+    reason: 'A field that cannot be read is named, also if the transaction is undecided',
+    isRare: true,
+    requests: ['END_TRANSACTION'],
+    place: /^$/,
+    java: /^no answer$/,
+    gantry: /^Cannot read field /,
+  },
+  {
+    reason: 'An empty address is an absent one, as binary headers cannot tell them apart',
+    isRare: true,
+    requests: ['EXCHANGE_BROKER_HA_INFO'],
+    place: /^fields\.master/,
+    after: (steps) => steps.at(-1)?.fields['masterHaAddress'] === '',
+  },
+  {
+    reason: 'A client that leaves out unknown subscriptions is a member once it has sent them',
+    isRare: true,
+    requests: ['INVOKE_BROKER_TO_GET_CONSUMER_STATUS'],
+    place: /^body\.consumerTable/,
+    after: someHeartbeatWith('"withoutSub":true'),
+  },
+  {
+    reason: 'An expression without any tag is no subscription, whatever codes stand beside it',
+    isRare: true,
+    requests: ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'],
+    after: someHeartbeatWith('"subString":"||"'),
+    gantry: 24,
   },
 ];
 

@@ -9,6 +9,7 @@ import (
 	"github.com/argoproj/gitops-engine/pkg/utils/kube"
 	"github.com/argoproj/gitops-engine/pkg/utils/tracing"
 	"github.com/go-logr/logr"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/client-go/rest"
 	cmdutil "k8s.io/kubectl/pkg/cmd/util"
 )
@@ -16,6 +17,8 @@ import (
 const (
 	argoManager = "argocd-controller"
 	argoApp     = "shop"
+
+	comparisonsMax = 50
 )
 
 // How an application syncs and compares: "client" is the default; "server" is the sync option
@@ -71,12 +74,7 @@ func argoDiff(arguments []string) (any, error) {
 	differences := []difference{}
 	for _, one := range wanted {
 		name := fmt.Sprintf("%s %s", one.GetKind(), one.GetName())
-		live, err := argoKubectl().GetResource(
-			context.Background(), config, one.GroupVersionKind(), one.GetName(), one.GetNamespace())
-		if err != nil {
-			return nil, fmt.Errorf("%s: %w", name, err)
-		}
-		result, err := diff.Diff(one, live, options...)
+		result, err := argoCompare(one, config, options)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
@@ -85,6 +83,31 @@ func argoDiff(arguments []string) (any, error) {
 		}
 	}
 	return differences, nil
+}
+
+// Compares with one version of the live object. The dry run of a server-side diff reads the object
+// a second time, so a status that is written in between shows as a difference. Argo CD compares
+// again when an object has changed, and so does this.
+func argoCompare(
+	wanted *unstructured.Unstructured, config *rest.Config, options []diff.Option,
+) (*diff.DiffResult, error) {
+	var result *diff.DiffResult
+	var compared string
+	for range comparisonsMax {
+		live, err := argoKubectl().GetResource(
+			context.Background(), config, wanted.GroupVersionKind(), wanted.GetName(), wanted.GetNamespace())
+		if err != nil {
+			return nil, err
+		}
+		if live.GetResourceVersion() == compared {
+			return result, nil
+		}
+		compared = live.GetResourceVersion()
+		if result, err = diff.Diff(wanted, live, options...); err != nil || !result.Modified {
+			return result, err
+		}
+	}
+	return nil, fmt.Errorf("it differed and changed in each of %d comparisons", comparisonsMax)
 }
 
 func argoOptions(config *rest.Config, mode argoMode) ([]diff.Option, func(), error) {

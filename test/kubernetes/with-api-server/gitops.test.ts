@@ -134,7 +134,9 @@ describe('no difference is found', () => {
     await world.server.kubectl(['-n', namespace, ...restart]);
     await expectNone(tool);
     await world.patch('topics', 'events', { spec: { deletionPolicy: 'Retain' } }, namespace);
-    expect(await tool.differences(objectsIn(MANIFESTS, namespace))).toHaveLength(1);
+    const found = await tool.differences(objectsIn(MANIFESTS, namespace));
+    expect(found, JSON.stringify(found, undefined, 1)).toHaveLength(1);
+    expect(JSON.stringify(found)).toContain('Topic');
   });
 });
 

@@ -164,6 +164,7 @@ export class Kubelet {
       machine: this.#machine(namespace),
       process: (one) => containerProcess(one, this.#surroundings()),
       mounted: (one) => this.#mounted(one),
+      onError: this.#options.onError,
     });
     this.#runners.set(uid, runner);
     return runner;

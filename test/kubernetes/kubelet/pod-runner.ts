@@ -23,6 +23,7 @@ export interface PodRunnerParts {
   readonly process: (pod: KubeObject) => LocalProcess;
   /** Called once, before the first start. */
   readonly mounted: (pod: KubeObject) => Promise<void>;
+  readonly onError: (error: unknown) => void;
 }
 
 const IMAGE_PULL_BACK_OFF_MS = 2_000;
@@ -50,7 +51,8 @@ export class PodRunner {
     if (pod.metadata.deletionTimestamp !== undefined) {
       if (this.#isEnding) return;
       this.#isEnding = true;
-      await this.#end();
+      // A process may take its whole grace period, and the other pods of the node do not wait.
+      this.#end().catch(this.#parts.onError);
       return;
     }
     if (this.#process === undefined) await this.#start();

@@ -14,11 +14,12 @@ export async function until(
   isSo: () => boolean | Promise<boolean>,
   explain: () => string | Promise<string>,
   timeoutMs = PATIENCE_MS,
+  periodMs = PERIOD_MS,
 ): Promise<void> {
   let waitedMs = 0;
   for (let fromMs = Date.now(); !(await isSo()); fromMs = Date.now()) {
     if (waitedMs >= timeoutMs) throw new Error(await explain());
-    await sleep(PERIOD_MS);
+    await sleep(periodMs);
     waitedMs += Math.min(Date.now() - fromMs, ROUND_MS_MAX);
   }
 }

@@ -100,7 +100,10 @@ describe.each(operations)('$name', (operation) => {
         const what = `killed ${point.when} call ${point.call} of ${calls}`;
         if (wasKilled) reached++;
         else if (calls >= point.call) differing.push(`not ${what}`);
-        if (!isDeepStrictEqual(end, plain.end)) differing.push(`${what}: ${JSON.stringify(end)}`);
+        const isSame = isDeepStrictEqual(end, plain.end);
+        if (!isSame) differing.push(`${what}: ${JSON.stringify(end)}`);
+        const result = isSame ? 'the same end' : 'ANOTHER END';
+        if (isLong) console.log(`${operation.name}, ${wasKilled ? '' : 'not '}${what}: ${result}`);
       }
       console.log(
         `${operation.name}: ${plain.calls} calls, killed at ${reached} of ${points.length} points`,

@@ -6,15 +6,18 @@
  * Of the values that the schema allows, only those may be refused that a rule forbids. Otherwise
  * the test would not reach the operator.
  */
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { KubeApiError, type KubeObject } from '../kube-api.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
 import { type Lane, lanes } from './lanes.ts';
-import { isLong, sample } from './length.ts';
+import { isLong, POLL_MS, sample } from './length.ts';
 import { type Mutation, mutationsOf } from './mutations.ts';
 import { converged } from './operations.ts';
+import { NOBODY } from './samples.ts';
 import { snapshot } from './snapshot.ts';
 
 /** Number of values for each kind in the short form. */
@@ -24,13 +27,19 @@ const WRONG_SAMPLE = 10;
 /** Changes that Kubernetes cannot undo: a claim neither shrinks nor loses its attributes. */
 const irreversible = /(?:^|\.)storage\.(?:size|volumeAttributesClassName)$/;
 
+/** Fields that a rule lets be set and never be taken back. */
+const permanent: Partial<Record<Plural, RegExp>> = { brokersets: /^controllers\./ };
+
+/** For trying again what has failed: a pattern of fields, as in `brokersets pod.env`. */
+const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
+
 /** Values that only rules refuse: changes of an object's identity, and contradictions. */
 const forbidden: Partial<Record<Plural, RegExp>> = {
   rocketmqclusters:
     /^(?:nameServer|controller|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$/,
   nameservers: /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
-    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|clusterName|groupPrefix|nameServers\.addresses)$/,
+    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|clusterName|groupPrefix|replicas|nameServers\.addresses)$/,
   topics: /^(?:clusterRef\..*|topicName|messageType|queues\.write)$/,
   consumergroups: /^(?:clusterRef\..*|groupName)$/,
 };
@@ -44,7 +53,10 @@ const FAILURES_MAX = 40;
 
 let world: World;
 
+const nobody = createServer((socket) => socket.destroy()).unref();
+
 beforeAll(async () => {
+  await once(nobody.listen(0, '127.0.0.1'), 'listening');
   world = await World.start({ operator: { leaderElection: 'false' } });
 });
 
@@ -140,13 +152,19 @@ class Subject {
         return found !== undefined;
       },
       () => `it comes to no end: ${JSON.stringify(last?.['status'])}`,
+      undefined,
+      POLL_MS,
     );
     return found ?? 'ready';
   }
 
   async #replace(spec: object): Promise<void> {
     const where = `namespaces/${this.#namespace}/${this.#plural}/${this.#name}`;
-    const operations = [{ op: 'replace', path: '/spec', value: spec }];
+    const { address, port } = nobody.address() as AddressInfo;
+    const value: unknown = JSON.parse(
+      JSON.stringify(spec).replaceAll(NOBODY, `${address}:${port}`),
+    );
+    const operations = [{ op: 'replace', path: '/spec', value }];
     await world.api.patch(`/apis/gantrymq.io/v1alpha1/${where}`, operations, 'json');
   }
 }
@@ -164,13 +182,20 @@ function said({ field, value }: Mutation): string {
   return `${field} = ${JSON.stringify(value)}`;
 }
 
+function isPermanent(plural: Plural, { field, isValid }: Mutation): boolean {
+  return isValid && permanent[plural]?.test(field) === true;
+}
+
 /** Makes a change and undoes it; throws if a result is wrong. */
-async function tryOut(subject: Subject, mutation: Mutation, ground: Ground): Promise<void> {
-  const { plural, before } = ground;
+async function tryOut(mutation: Mutation, ground: Ground): Promise<void> {
+  const { plural, subject, before } = ground;
   const ending = await subject.become(mutation.spec);
   if (isLong && mutation.isValid) console.log(`${plural} ${said(mutation)}: ${ending}`);
   count(plural, mutation.isValid ? ending : `wrong, ${ending}`);
-  if (ending !== 'refused') {
+  if (isPermanent(plural, mutation)) {
+    const after = await subject.become(before);
+    if (after !== 'refused') throw new Error(`it can be taken back, and is ${after}`);
+  } else if (ending !== 'refused') {
     const after = await subject.goBackTo(before);
     if (after !== 'ready') throw new Error(`it is ${after} when ${ending} is taken back`);
     await expectSame(ground);
@@ -195,57 +220,93 @@ async function expectSame({ namespace, first }: Ground): Promise<void> {
 interface Ground {
   readonly plural: Plural;
   readonly namespace: string;
+  readonly subject: Subject;
   readonly before: object;
   readonly first: Record<string, unknown>;
 }
 
-async function prepare({ plural, name, namespace, manifests }: Lane): Promise<Subject> {
+let grounds = 0;
+
+async function prepare({ plural, name, manifests }: Lane): Promise<Ground> {
+  grounds++;
+  const namespace = `lane-${plural}-${grounds}`;
   await world.server.kubectl(['create', 'namespace', namespace]);
   for (const manifest of manifests) {
     await world.server.kubectl(['-n', namespace, 'apply', '--server-side', '-f', '-'], manifest);
     await converged({ world, namespace });
   }
   await world.awaitReady(plural, name, namespace);
-  return new Subject(plural, name, namespace);
+  const subject = new Subject(plural, name, namespace);
+  const before = (await subject.read())['spec'] as object;
+  return { plural, namespace, subject, before, first: await snapshot({ world, namespace }) };
+}
+
+async function clear({ namespace }: Ground): Promise<void> {
+  await world.server.kubectl(['delete', 'namespace', namespace, '--wait=false']);
 }
 
 function chosen({ plural, part, parts }: Lane, spec: object): readonly Mutation[] {
-  const all = mutationsOf(plural, spec);
+  const all = wanted(plural, spec);
   const valid = all.filter(({ field, isValid }) => isValid && !irreversible.test(field));
   const wrong = all.filter(({ isValid }) => !isValid);
-  return [...sample(valid, VALID_SAMPLE), ...sample(wrong, WRONG_SAMPLE)].filter((_, index) => {
-    return index % parts === part;
+  return [...sample(valid, VALID_SAMPLE), ...sample(wrong, WRONG_SAMPLE)].filter((one, index) => {
+    return index % parts === part && !takesTurns(plural, one);
   });
 }
 
+function wanted(plural: Plural, spec: object): readonly Mutation[] {
+  const only = new RegExp(ONLY ?? '');
+  return mutationsOf(plural, spec).filter(({ field }) => only.test(`${plural} ${field}`));
+}
+
+/** A cluster goes back to the version of the operator only while all other clusters are ready. */
+function takesTurns(plural: Plural, { field, isValid }: Mutation): boolean {
+  return isValid && plural === 'rocketmqclusters' && field === 'version';
+}
+
+async function failuresOf(lane: Lane, choose: typeof chosen): Promise<string[]> {
+  let ground = await prepare(lane);
+  const failures: string[] = [];
+  for (const mutation of choose(lane, ground.before)) {
+    let isSpoilt = isPermanent(lane.plural, mutation);
+    try {
+      await tryOut(mutation, ground);
+    } catch (error) {
+      const failure = `${said(mutation)}: ${(error as Error).message}`;
+      failures.push(failure);
+      console.log(`FAILED in ${ground.namespace}: ${failure}`);
+      isSpoilt = true;
+    }
+    if (failures.length === FAILURES_MAX) break;
+    // What one value has left behind must not fail those after it.
+    if (isSpoilt) {
+      await clear(ground);
+      ground = await prepare(lane);
+    }
+  }
+  await clear(ground);
+  return failures;
+}
+
+const TIMEOUT_MS = isLong ? 5_400_000 : 300_000;
+
 describe.concurrent.each(lanes)('$plural $part', (lane) => {
-  test(
-    'any field may be changed and changed back',
-    async () => {
-      const { plural, namespace } = lane;
-      const subject = await prepare(lane);
-      const before = (await subject.read())['spec'] as object;
-      const first = await snapshot({ world, namespace });
-      const failures: string[] = [];
-      for (const mutation of chosen(lane, before)) {
-        try {
-          await tryOut(subject, mutation, { plural, namespace, before, first });
-        } catch (error) {
-          const { message } = error as Error;
-          failures.push(`${said(mutation)}: ${message}`);
-          console.log(`${plural} ${said(mutation)}: ${message}`);
-          await subject.goBackTo(before);
-          await converged({ world, namespace });
-        }
-        if (failures.length === FAILURES_MAX) break;
-      }
-      expect(failures).toEqual([]);
-    },
-    isLong ? 5_400_000 : 300_000,
-  );
+  test('any field may be changed and changed back', { timeout: TIMEOUT_MS }, async () => {
+    expect(await failuresOf(lane, chosen)).toEqual([]);
+  });
 });
 
-describe('all kinds', () => {
+const alone = lanes.filter(({ plural, part }) => plural === 'rocketmqclusters' && part === 0);
+
+describe.runIf(isLong).each(alone)('$plural with no other beside it', (lane) => {
+  test('its version may be changed and changed back', { timeout: TIMEOUT_MS }, async () => {
+    const versions: typeof chosen = ({ plural }, spec) =>
+      wanted(plural, spec).filter((one) => takesTurns(plural, one));
+    expect(await failuresOf(lane, versions)).toEqual([]);
+  });
+});
+
+describe.runIf(ONLY === undefined)('all kinds', () => {
   test('most of what is allowed converges, and nothing is only refused', () => {
     for (const [plural, all] of endings) {
       console.log(plural, Object.fromEntries(all));

@@ -10,7 +10,6 @@ export interface Lane {
   readonly plural: Plural;
   /** Name of the object whose fields are changed. */
   readonly name: string;
-  readonly namespace: string;
   /** Applied one after another, each when the previous one is ready. */
   readonly manifests: readonly string[];
   /** The lane tries the `part`-th of `parts` shares of the values, counted from 0. */
@@ -81,7 +80,7 @@ interface Row {
 }
 
 const rows: readonly Row[] = [
-  { plural: 'rocketmqclusters', name: 'it', manifests: [CLUSTER], parts: 3 },
+  { plural: 'rocketmqclusters', name: 'it', manifests: [CLUSTER], parts: 5 },
   { plural: 'brokersets', name: 'alone', manifests: [NAME_SERVER, BROKER_SET], parts: 2 },
   { plural: 'nameservers', name: 'alone', manifests: [NAME_SERVER], parts: 1 },
   { plural: 'topics', name: 'orders', manifests: [CLUSTER, TOPIC], parts: 1 },
@@ -90,7 +89,5 @@ const rows: readonly Row[] = [
 
 export const lanes: readonly Lane[] = rows.flatMap(({ parts: long, ...row }) => {
   const parts = isLong ? long : 1;
-  return Array.from({ length: parts }, (_, part) => {
-    return { ...row, namespace: `lane-${row.plural}-${part}`, part, parts };
-  });
+  return Array.from({ length: parts }, (_, part) => ({ ...row, part, parts }));
 });

@@ -2,6 +2,9 @@
 
 export const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
 
+/** Many lanes that ask ten times a second leave no processor to the work that they wait for. */
+export const POLL_MS = isLong ? 400 : 100;
+
 /** Returns everything, or `count` evenly spread items, which are the same in each run. */
 export function sample<T>(all: readonly T[], count: number): readonly T[] {
   if (isLong || all.length <= count) return all;

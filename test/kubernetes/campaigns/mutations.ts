@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { isDeepStrictEqual } from 'node:util';
 import { parse } from 'yaml';
-import { samplesOf } from './samples.ts';
+import { NOBODY, samplesOf } from './samples.ts';
 
 interface Schema {
   readonly type?: string;
@@ -39,7 +39,7 @@ export interface Mutation {
 }
 
 /** Values to try if the schema only says "text". */
-const texts = ['other', '45s', '2Gi', '1.2.3', 'other.example:9876', 'ROCKETMQ'];
+const texts = ['other', '45s', '2Gi', '1.2.3', NOBODY, 'ROCKETMQ'];
 
 /** The kinds whose defaults apply to parts of a cluster, which have no defaults of their own. */
 const children: readonly [part: string, plural: string][] = [

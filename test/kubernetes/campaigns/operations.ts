@@ -2,6 +2,7 @@
 import { type ClusterOptions, clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import type { Plural, World } from '../world.ts';
+import { POLL_MS } from './length.ts';
 
 export interface Place {
   readonly world: World;
@@ -66,6 +67,8 @@ export async function converged({ world, namespace }: Place): Promise<void> {
       });
       return `${namespace} does not converge: ${states.join('\n')}`;
     },
+    undefined,
+    POLL_MS,
   );
 }
 

@@ -3,6 +3,9 @@
  * comes first, then one that only the API server recognizes as wrong when it creates a pod with it.
  */
 
+/** Stands for the address of a server of the test that closes every connection. */
+export const NOBODY = 'nobody.invalid:9876';
+
 const UNKNOWN = { other: '1' };
 
 const ofPods: Readonly<Record<string, readonly unknown[]>> = {
@@ -32,7 +35,7 @@ const ofPods: Readonly<Record<string, readonly unknown[]>> = {
 const others: Readonly<Record<string, readonly unknown[]>> = {
   config: [{ waitTimeMillsInSendQueue: '300' }, UNKNOWN],
   // `ref` has to go if there are `addresses`.
-  nameServers: [{ addresses: ['127.0.0.1:9'] }],
+  nameServers: [{ addresses: [NOBODY] }],
   'overrides.pod': [{ spec: { terminationGracePeriodSeconds: 7 } }, { spec: UNKNOWN }],
   version: ['1.2.3'],
   image: ['gantry:other', 'other'],

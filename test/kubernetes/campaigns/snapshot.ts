@@ -9,6 +9,7 @@ import type { Place } from './operations.ts';
 const plurals: readonly Plural[] = [
   'rocketmqclusters',
   'nameservers',
+  'controllers',
   'brokersets',
   'statefulsets',
   'services',

@@ -666,6 +666,27 @@ spec:
                   type: string
                   description: Revision that all pods are to have.
                   maxLength: 253
+                renderedBy:
+                  type: object
+                  description: The operator whose pod templates all pods had last.
+                  properties:
+                    operator:
+                      type: string
+                      description: Version of that operator.
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      description: Hash of what it rendered them from.
+                      maxLength: 64
+                    since:
+                      type: string
+                      description: Since when the pods are those of that operator.
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
                 volumeFloor:
                   type: string
                   description: "Largest size that every claim has: `storage.size` may go back to it."

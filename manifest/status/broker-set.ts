@@ -8,6 +8,7 @@ import {
   heldGates,
   observedGeneration,
   phase,
+  renderedBy,
   replicaFields,
   text,
   versionFields,
@@ -138,6 +139,7 @@ export const brokerSetStatus = block({
   ),
   ...versionFields,
   updateRevision: text('Revision that all pods are to have.'),
+  renderedBy: renderedBy(),
   volumeFloor: volumeFloor(),
   groupStatus: Type.Optional(
     listMap(group, ['index'], { maxItems: GROUPS_MAX, description: 'Each group, by its index.' }),

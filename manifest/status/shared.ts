@@ -41,6 +41,18 @@ export const versionFields = {
   targetVersion: text('Version that the pods are to run.'),
 };
 
+export const renderedBy = () =>
+  Type.Optional(
+    block(
+      {
+        operator: Type.String({ maxLength: 253, description: 'Version of that operator.' }),
+        inputs: Type.String({ maxLength: 64, description: 'Hash of what it rendered them from.' }),
+        since: time({ description: 'Since when the pods are those of that operator.' }),
+      },
+      { description: 'The operator whose pod templates all pods had last.' },
+    ),
+  );
+
 export const heldGates = () =>
   Type.Optional(
     Type.Array(Type.String({ maxLength: 64 }), {
@@ -67,6 +79,7 @@ export const volumeFloor = () =>
 /** Of workloads whose pods come from one StatefulSet. */
 export const serverFields = {
   updateRevision: text('Revision that all pods are to have.'),
+  renderedBy: renderedBy(),
   volumeFloor: volumeFloor(),
   operation: Type.Optional(
     block(

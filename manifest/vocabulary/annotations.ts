@@ -42,7 +42,7 @@ export const annotations = {
   upgradeTo: {
     name: 'gantrymq.io/upgrade-to',
     by: 'person',
-    doc: 'On a RocketMQCluster: the version that it may get now. Only with the operator option `supervisedUpgrades`.',
+    doc: 'On a RocketMQCluster: the version of the operator that it may get now, or whose pod templates if it names its own. Only with the operator option `supervisedUpgrades`.',
   },
   adopt: {
     name: 'gantrymq.io/adopt',
@@ -58,6 +58,11 @@ export const annotations = {
     name: 'gantrymq.io/operator',
     by: 'operator',
     doc: 'On every object of our kinds: the lease of the operator that acts on it. Others leave it alone.',
+  },
+  turn: {
+    name: 'gantrymq.io/turn',
+    by: 'operator',
+    doc: 'On a component of a RocketMQCluster: the version of the operator whose pod templates may replace its pods.',
   },
   scope: {
     name: 'gantrymq.io/scope',

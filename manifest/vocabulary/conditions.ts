@@ -90,7 +90,7 @@ export const conditionTypes = {
     },
   },
   UpgradePending: {
-    doc: 'Of a RocketMQCluster: it keeps its version for now, although the operator has a newer one.',
+    doc: 'Of a RocketMQCluster: it keeps its pods for now, although a new operator has another version or other pod templates for them.',
     isAsked: false,
     reasons: {
       WaitsForTurn: 'Another cluster gets the version first; the message names it.',

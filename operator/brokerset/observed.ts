@@ -72,6 +72,8 @@ export interface Observed {
   readonly isGoing: boolean;
   readonly nowMs: number;
   readonly version: string;
+  /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
+  readonly keepsPods?: boolean | undefined;
   /** host:port of each; undefined when the NameServer that the spec names does not exist. */
   readonly nameServers: readonly string[] | undefined;
   /**

@@ -137,6 +137,7 @@ export function workloadOf({ brokerSet, groups, ...observed }: Observed): Worklo
     storage: brokerSet.spec.storage,
     units: groups.flatMap(({ brokers }) => brokers),
     isSuspended: brokerSet.spec.suspend,
+    keepsPods: observed.keepsPods,
     nowMs: observed.nowMs,
     isExpandable: observed.isExpandable,
     conditions: observed.conditions,

@@ -103,6 +103,7 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
     return isGoing && 'manifest' in read ? { manifest: withoutGroups(read.manifest) } : read;
   },
   observe,
+  referred: ({ nameServers, controllers }) => ({ nameServers, controllers }),
   plan,
   objects: ({ manifest, plan: { groups }, keys, context: { version } }) => [
     brokerAccount(manifest, version),

@@ -67,15 +67,17 @@ async function actOne(
       return false;
     case 'Apply':
       return apply(cluster, action, context);
-    case 'SkipDrain': {
-      const { name: annotation } = annotations.deleteWithoutDrain;
-      const patch = { metadata: { annotations: { [annotation]: 'true' } } };
-      const { uid } = action.child;
-      await context.client.patch(resourceOf(action.child), keyIn(cluster, action.child), patch, {
-        uid,
-      });
+    case 'GiveTurn':
+      await annotate(cluster, action.child, { [annotations.turn.name]: context.version }, context);
       return false;
-    }
+    case 'SkipDrain':
+      await annotate(
+        cluster,
+        action.child,
+        { [annotations.deleteWithoutDrain.name]: 'true' },
+        context,
+      );
+      return false;
     case 'Remove': {
       const { uid } = action.child;
       const key = keyIn(cluster, action.child);
@@ -99,6 +101,16 @@ async function apply(
     report(context, cluster, 'Upgrading', `${name} gets ${upgradeTo}`);
   }
   return true;
+}
+
+async function annotate(
+  cluster: KubeObject,
+  child: LiveChild,
+  added: Readonly<Record<string, string>>,
+  { client }: Context,
+): Promise<void> {
+  const patch = { metadata: { annotations: added } };
+  await client.patch(resourceOf(child), keyIn(cluster, child), patch, { uid: child.uid });
 }
 
 /** Manifests of components are made by the operator, so they are complete. */

@@ -8,6 +8,7 @@ import {
   type StalledReason,
 } from '../../manifest/mod.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
+import type { RenderedBy } from '../workload/rendered-by.ts';
 
 export interface LiveComponent extends KubeObject {
   readonly kind: Child['kind'];
@@ -17,6 +18,7 @@ export interface LiveComponent extends KubeObject {
     readonly phase?: Phase;
     readonly conditions?: readonly Condition[];
     readonly version?: string;
+    readonly renderedBy?: RenderedBy;
     readonly groups?: number;
     readonly readyGroups?: number;
     readonly addresses?: readonly string[];

@@ -29,6 +29,8 @@ export interface Observed {
   readonly foreign: readonly string[];
   /** Version of the operator, which applies when the spec names none. */
   readonly version: string;
+  /** The component whose pods may now get the templates of a new operator. */
+  readonly renewed?: LiveChild | undefined;
 }
 
 export type ClusterAction =
@@ -41,6 +43,7 @@ export type ClusterAction =
       /** The new version, when it changes. */
       readonly upgradeTo: string | undefined;
     }
+  | { readonly kind: 'GiveTurn'; readonly child: LiveChild }
   /** Lets it be deleted at once, with its messages. */
   | { readonly kind: 'SkipDrain'; readonly child: LiveChild }
   | { readonly kind: 'Remove'; readonly child: LiveChild };
@@ -84,6 +87,7 @@ export function planCluster(observed: Observed): ClusterPlan {
     actions: [
       ...(hasFinalizer ? [] : [{ kind: 'AddFinalizer' } as const]),
       ...applies,
+      ...(waiting.length === 0 ? planRenewal(observed, applies) : []),
       ...removal.actions,
     ],
     waiting,
@@ -217,6 +221,12 @@ function withRelease(child: Child, release: Release): Child {
   const kept = Object.entries(release).filter(([, value]) => value !== undefined);
   const spec = { ...Object.fromEntries(kept), ...rest };
   return { ...child, manifest: { ...child.manifest, spec } };
+}
+
+/** A new version brings the new templates along, so pods are not replaced twice. */
+function planRenewal({ renewed }: Observed, applies: readonly ClusterAction[]): ClusterAction[] {
+  const isUpgrading = applies.some((one) => one.kind === 'Apply' && one.upgradeTo !== undefined);
+  return renewed === undefined || isUpgrading ? [] : [{ kind: 'GiveTurn', child: renewed }];
 }
 
 interface Removals {

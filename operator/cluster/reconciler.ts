@@ -27,6 +27,7 @@ import {
 } from './components.ts';
 import { applyMonitoring } from './monitoring.ts';
 import { childName, type Observed, planCluster, shownChild, wantedChildren } from './plan.ts';
+import { type Renewal, renewalOf } from './renewal.ts';
 import { ServedKinds } from './served-kinds.ts';
 import { clusterStatus } from './status.ts';
 import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './turns.ts';
@@ -50,8 +51,8 @@ async function reconcile(
   context: Context,
 ): Promise<Outcome> {
   const read = readObject('RocketMQCluster', object);
-  const { wait, version } = turnOf(object, turns, context);
-  const observed = observe(object, read, { ...context, version });
+  const { wait, version, renewed } = turnOf(object, turns, context);
+  const observed = { ...observe(object, read, { ...context, version }), renewed };
   const plan = planCluster(observed);
   const told = await act(object, plan.actions, context);
   // The object is gone with its last finalizer.
@@ -83,11 +84,18 @@ function turnOf(
   object: LiveCluster,
   turns: TurnOptions,
   { caches, clock, version: newest }: Context,
-): { readonly version: string; readonly wait: Wait | undefined } {
+): Pick<Observed, 'version' | 'renewed'> & { readonly wait: Wait | undefined } {
   const all = caches.of<LiveCluster>(resources.rocketMQClusters).all();
-  const wait = waitForTurn(object, all, { ...turns, version: newest, nowMs: clock.wallMs() });
-  const version = wait === undefined ? newest : (object.status?.version ?? newest);
-  return { version, wait };
+  const renewal = ({ metadata: { uid } }: LiveCluster): Renewal =>
+    renewalOf(
+      COMPONENTS.flatMap((resource) => caches.of<LiveComponent>(resource).ownedBy(uid)),
+      newest,
+    );
+  const now = { ...turns, version: newest, nowMs: clock.wallMs(), renewalOf: renewal };
+  const wait = waitForTurn(object, all, now);
+  if (wait !== undefined) return { version: object.status?.version ?? newest, wait };
+  const next = object.status?.upgrade === undefined ? renewal(object).next : undefined;
+  return { version: newest, wait, renewed: next && liveChild(next) };
 }
 
 /** The status of a component whose spec was just changed does not count any more. */

@@ -45,6 +45,7 @@ const wait = (
     nowMs: NOW_MS,
     pauseMs: 60_000,
     isSupervised,
+    renewalOf: () => ({ isUnderWay: false, endedMs: 0 }),
   });
 
 describe('after an upgrade of the operator', () => {
@@ -102,6 +103,11 @@ describe('after an upgrade of the operator', () => {
     const paused = cluster('a', { annotations: { 'gantrymq.io/paused': 'true' } });
     expect(wait(cluster('b'), [own, paused])).toBeUndefined();
     expect(wait(own, [cluster('0')])).toBeUndefined();
+  });
+
+  test('a cluster with an image of its own waits too: the version is a label of its pods', () => {
+    const own = cluster('b', { spec: { image: 'mirror/gantry:1.0.0' } });
+    expect(wait(own, [cluster('a')])?.reason).toBe('WaitsForTurn');
   });
 
   test('a stalled cluster, which may never begin, holds up nobody', () => {

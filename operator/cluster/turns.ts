@@ -1,10 +1,11 @@
 /**
  * A new operator brings a new version. Clusters whose spec names none get it one after another, each
  * once the one before has been ready for a while: what is wrong with a version then hits one cluster.
- * Pure.
+ * Clusters that only get other pod templates (`renewal.ts`) stand in the same line. Pure.
  */
 import { annotations, type ClusterStatus, type ReasonOf } from '../../manifest/mod.ts';
 import { type KubeObject, timeText } from '../kube/mod.ts';
+import type { Renewal } from './renewal.ts';
 import { isOpen } from './upgrade-window.ts';
 
 export interface LiveCluster extends KubeObject {
@@ -29,17 +30,22 @@ export interface Wait {
 interface Now extends TurnOptions {
   readonly version: string;
   readonly nowMs: number;
+  readonly renewalOf: (cluster: LiveCluster) => Renewal;
 }
 
-/** Why `own` keeps its version for now; undefined if it may get that of the operator. */
+/** Why `own` keeps its version and pods for now; undefined if it may get those of the operator. */
 export function waitForTurn(
   own: LiveCluster,
   all: readonly LiveCluster[],
   now: Now,
 ): Wait | undefined {
-  const { version, nowMs, pauseMs, isSupervised, window } = now;
-  if (!isBehind(own, version) || own.status?.upgrade !== undefined) return undefined;
-  const available = `version ${version} is available`;
+  const { version, nowMs, isSupervised, window, renewalOf } = now;
+  if (!isDue(own, now) || own.status?.upgrade !== undefined || renewalOf(own).isUnderWay) {
+    return undefined;
+  }
+  const available = isBehind(own, version)
+    ? `version ${version} is available`
+    : `a restart with the pod templates of operator ${version} is due`;
   if (isSupervised && !isApproved(own, version)) {
     const message = `${available}: annotate the cluster with ${annotations.upgradeTo.name}=${version} when it may begin`;
     return { reason: 'Supervised', message };
@@ -51,29 +57,49 @@ export function waitForTurn(
     };
   }
   const others = all.filter(
-    (one) => one.metadata.uid !== own.metadata.uid && followsOperator(one) && isOfSame(one, own),
+    (one) => one.metadata.uid !== own.metadata.uid && !isGoing(one) && isOfSame(one, own),
   );
-  const busy = others.find((one) => isUpgrading(one, version));
-  const mayGo = (one: LiveCluster): boolean =>
-    isBehind(one, version) && !isHeldUp(one) && (!isSupervised || isApproved(one, version));
-  if (busy !== undefined) {
-    const message = `${available}: ${nameOf(busy)} has to be ready with it first`;
-    return { reason: 'WaitsForTurn', message };
-  }
-  const [first = own] = [own, ...others.filter(mayGo)].toSorted(byName);
-  if (first !== own) {
-    return { reason: 'WaitsForTurn', message: `${available}: ${nameOf(first)} gets it first` };
-  }
-  const done = others.filter(({ status }) => status?.version === version).map(readySinceMs);
-  const untilMs = Math.max(...done) + pauseMs;
-  if (untilMs <= nowMs) return undefined;
-  return { reason: 'WaitsForPause', message: `${available}: it begins at ${timeText(untilMs)}` };
+  const wait = waitForOthers(own, others, now);
+  return wait && { ...wait, message: `${available}: ${wait.message}` };
 }
 
-/** Whether its spec leaves the version to the operator. */
-function followsOperator({ metadata, spec = {} }: LiveCluster): boolean {
-  const isGoing = metadata.deletionTimestamp !== undefined;
-  return spec.version === undefined && spec.image === undefined && !isGoing;
+function waitForOthers(
+  own: LiveCluster,
+  others: readonly LiveCluster[],
+  now: Now,
+): Wait | undefined {
+  const { version, nowMs, pauseMs, isSupervised, renewalOf } = now;
+  const following = others.filter(followsOperator);
+  const busy =
+    following.find((one) => isUpgrading(one, version)) ??
+    others.find((one) => renewalOf(one).isUnderWay);
+  if (busy !== undefined) {
+    return { reason: 'WaitsForTurn', message: `${nameOf(busy)} has to be ready with it first` };
+  }
+  const mayGo = (one: LiveCluster): boolean =>
+    isDue(one, now) && !isHeldUp(one) && (!isSupervised || isApproved(one, version));
+  const [first = own] = [own, ...others.filter(mayGo)].toSorted(byName);
+  if (first !== own) return { reason: 'WaitsForTurn', message: `${nameOf(first)} gets it first` };
+  const upgraded = following.filter(({ status }) => status?.version === version).map(readySinceMs);
+  const untilMs = Math.max(...upgraded, ...others.map((one) => renewalOf(one).endedMs)) + pauseMs;
+  if (untilMs <= nowMs) return undefined;
+  return { reason: 'WaitsForPause', message: `it begins at ${timeText(untilMs)}` };
+}
+
+function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {
+  return isBehind(cluster, version) || renewalOf(cluster).next !== undefined;
+}
+
+/**
+ * Whether its spec leaves the version to the operator. Also one with an image of its own: the
+ * version is a label of its pods, so a new one restarts them.
+ */
+function followsOperator(cluster: LiveCluster): boolean {
+  return cluster.spec?.version === undefined && !isGoing(cluster);
+}
+
+function isGoing({ metadata }: LiveCluster): boolean {
+  return metadata.deletionTimestamp !== undefined;
 }
 
 /** Whether both belong to one operator; a cluster that no operator has seen yet may be anybody's. */

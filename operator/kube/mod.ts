@@ -5,6 +5,7 @@ export { ApiServer } from './api-server.ts';
 export { applyChild, sweep } from './apply.ts';
 export { isBug } from './bug.ts';
 export type { Cache, Caches } from './caches.ts';
+export { canonicalHash } from './canonical-json.ts';
 export type {
   ApplyOptions,
   KubeClient,

@@ -34,6 +34,8 @@ export interface Workload {
   readonly units: readonly ObservedUnit[];
   /** Whether it should have no pods for now. */
   readonly isSuspended: boolean;
+  /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
+  readonly keepsPods?: boolean | undefined;
   readonly nowMs: number;
   /** Whether the storage class lets volumes grow. */
   readonly isExpandable: boolean | undefined;
@@ -61,6 +63,8 @@ export interface UnitPlan {
   /** Why the pod of a unit must not stop, by its name. */
   readonly lastCopies: ReadonlyMap<string, string>;
   readonly isPaused: boolean;
+  /** Whether every wanted unit has a ready pod of the newest template, and no roll is under way. */
+  readonly isUpToDate: boolean;
 }
 
 /** What the plan of every kind has. */
@@ -80,7 +84,12 @@ export function planUnits(workload: Workload, rules: PlanRules): UnitPlan {
   const volumes = planVolumes(volumeOwners(workload, rules), { storage, nowMs, isExpandable });
   const copies = lastCopies(workload.units);
   const roll = rollOf(workload, volumes, { ...rules, isPaused, lastCopies: copies });
-  return { volumes, roll, lastCopies: copies, isPaused };
+  const isUpToDate = !isPaused && roll.busy.size === 0 && workload.units.every(needsNoNewPod);
+  return { volumes, roll, lastCopies: copies, isPaused, isUpToDate };
+}
+
+function needsNoNewPod({ isWanted, pod, set }: ObservedUnit): boolean {
+  return !isWanted || (pod?.isReady === true && pod.revision === set?.updateRevision);
 }
 
 /** Each StatefulSet with the claims of its pods. */
@@ -95,7 +104,7 @@ function volumeOwners({ units }: Workload, { dataOwnerOf }: PlanRules): VolumeOw
 }
 
 function rollOf(
-  { annotations: own, units, isSuspended, nowMs, conditions }: Workload,
+  { annotations: own, units, isSuspended, keepsPods = false, nowMs, conditions }: Workload,
   { recreate, restart }: VolumePlan,
   {
     isPaused,
@@ -111,7 +120,8 @@ function rollOf(
     (isSuspended ? [] : rolled).map((unit) => ({
       name: unit.name,
       pod: unit.pod,
-      updateRevision: unit.set?.updateRevision,
+      updateRevision:
+        keepsPods && unit.pod?.isReady === true ? unit.pod.revision : unit.set?.updateRevision,
       replaced: replacedBefore(unit.pod, unit.was?.operation),
       answers: unit.answers,
       node: unit.node,

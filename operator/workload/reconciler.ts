@@ -19,8 +19,9 @@ import {
   resources,
 } from '../kube/mod.ts';
 import { actionsOf, carryOut, type Findings, sayUnusable } from './carry-out.ts';
-import type { WorkloadPlan } from './plan.ts';
+import type { Workload, WorkloadPlan } from './plan.ts';
 import type { Refusals } from './refusals.ts';
+import { keepsPods, type RenderedBy, renderedNote, renderingOf } from './rendered-by.ts';
 import { unlessTold } from './rolling/plan.ts';
 
 /** Interval while steps follow each other, such as a pod that settles. */
@@ -50,6 +51,8 @@ export interface Look<Live, Manifest, Observed, Plan> {
 export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   readonly read: (object: Live) => { readonly manifest: Manifest } | Unusable;
   readonly observe: (object: Live, manifest: Manifest, context: Context) => Promise<Observed>;
+  /** What its pod templates take from other objects. */
+  readonly referred?: (observed: Observed) => unknown;
   readonly plan: (observed: Observed, keys: KeyTable) => Plan;
   readonly objects: (look: Look<Live, Manifest, Observed, Plan>) => readonly Desired[];
   readonly act: (action: Action, look: Look<Live, Manifest, Observed, Plan>) => Promise<Refusals>;
@@ -65,10 +68,10 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
 export async function reconcileWorkload<
   Live extends LiveWorkload<Status>,
   Manifest extends { readonly spec: ImageSpec },
-  Observed,
+  Observed extends Pick<Workload, 'keepsPods'>,
   Action extends { readonly kind: string },
   Plan extends WorkloadPlan<Action, Action>,
-  Status extends { readonly conditions?: readonly Condition[] },
+  Status extends { readonly conditions?: readonly Condition[]; readonly renderedBy?: RenderedBy },
 >(
   kind: WorkloadKind<Live, Manifest, Observed, Plan, Action, Status>,
   object: Live,
@@ -81,15 +84,26 @@ export async function reconcileWorkload<
     return {};
   }
   const manifest = withImage(read.manifest, images, context.version);
-  const observed = await kind.observe(object, manifest, context);
+  const seen = await kind.observe(object, manifest, context);
+  const rendering = renderingOf(object, context.version, kind.referred?.(seen));
+  const observed = { ...seen, keepsPods: keepsPods(object, rendering) };
   const plan = kind.plan(observed, keys);
   const look = { object, manifest, observed, plan, keys, context };
   const status = await carryOut<Action, Status>(object, context, {
     plan,
     desired: kind.objects(look),
     act: (action) => kind.act(action, look),
-    statusOf: (findings) =>
-      kind.statusOf({ observed, plan: unlessTold(plan, findings.unsettled), ...findings }),
+    statusOf: (findings) => {
+      const { unsettled, problems } = findings;
+      const renderedBy =
+        plan.isUpToDate && unsettled.length === 0 && problems.length === 0
+          ? renderedNote(object, rendering, context.clock.wallMs())
+          : object.status?.renderedBy;
+      return {
+        ...kind.statusOf({ observed, plan: unlessTold(plan, unsettled), ...findings }),
+        ...(renderedBy !== undefined && { renderedBy }),
+      };
+    },
     reportMore: (after) => kind.reportMore?.(look, after),
   });
   if (isBusy(plan)) return { requeueAfterMs: BUSY_MS };

@@ -41,6 +41,8 @@ export interface ObservedServers<Manifest, Unit extends ObservedUnit = ObservedU
   readonly manifest: Manifest;
   readonly nowMs: number;
   readonly version: string;
+  /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
+  readonly keepsPods?: boolean | undefined;
   readonly set: SetFacts | undefined;
   readonly file: Properties | undefined;
   /** Wanted servers, and others whose pods still exist; named as their pods. */

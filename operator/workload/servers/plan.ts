@@ -86,6 +86,7 @@ export function serversWorkload({
     storage: spec.storage,
     units: servers,
     isSuspended: false,
+    keepsPods: observed.keepsPods,
     nowMs: observed.nowMs,
     isExpandable: observed.isExpandable,
     conditions: was?.conditions ?? [],

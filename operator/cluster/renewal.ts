@@ -1,0 +1,34 @@
+/**
+ * The renewal of a cluster: its components get the pod templates of a new operator, one after
+ * another. One whose templates are the same as before needs no turn, and says so by itself with its
+ * first reconcile. Pure.
+ */
+import { annotations } from '../../manifest/mod.ts';
+import { hasTurn, isOfFormerOperator } from '../workload/rendered-by.ts';
+import { type LiveComponent, liveChild } from './components.ts';
+
+export interface Renewal {
+  /** The component that gets the turn next; none while another one has it. */
+  readonly next?: LiveComponent | undefined;
+  readonly isUnderWay: boolean;
+  /** When the last turn of a component ended; 0 if none has. */
+  readonly endedMs: number;
+}
+
+/** `components` are in the order of upgrades. One that is not ready gets no turn until it is. */
+export function renewalOf(components: readonly LiveComponent[], operator: string): Renewal {
+  const left = components.filter((one) => isOfFormerOperator(one, operator) && !isAtRest(one));
+  if (left.some((one) => hasTurn(one, operator))) return { isUnderWay: true, endedMs: 0 };
+  const next = left.find((one) => liveChild(one).isReady);
+  const ends = components
+    .filter((one) => hasTurn(one, operator) && !isOfFormerOperator(one, operator))
+    .flatMap(({ status }) => status?.renderedBy?.since ?? [])
+    .map((since) => Date.parse(since));
+  return { next, isUnderWay: next !== undefined && ends.length > 0, endedMs: Math.max(0, ...ends) };
+}
+
+/** Whether it replaces no pods, so that nobody may wait for that. */
+function isAtRest({ metadata, status }: LiveComponent): boolean {
+  const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
+  return isPaused || status?.phase === 'Suspended' || metadata.deletionTimestamp !== undefined;
+}

@@ -1,0 +1,53 @@
+/**
+ * A new operator may render other pod templates from the same spec. A component of a cluster then
+ * keeps its serving pods until the cluster gives it the turn. Pure.
+ *
+ * Invariant: a change by a person never waits. The status notes what the templates were rendered
+ * from when all pods had them last, and pods are kept only while that is the same.
+ */
+import { annotations, type NameServerStatus } from '../../manifest/mod.ts';
+import { canonicalHash, controllerOf, type KubeObject, timeText } from '../kube/mod.ts';
+
+export type RenderedBy = NonNullable<NameServerStatus['renderedBy']>;
+
+type Rendering = Omit<RenderedBy, 'since'>;
+
+interface Component extends KubeObject {
+  readonly status?: { readonly renderedBy?: RenderedBy };
+}
+
+/** `referred`: what the templates take from other objects. */
+export function renderingOf(
+  { metadata }: KubeObject,
+  operator: string,
+  referred?: unknown,
+): Rendering {
+  const restartedAt = metadata.annotations?.[annotations.restartedAt.name];
+  return {
+    operator,
+    inputs: canonicalHash({ generation: metadata.generation, restartedAt, referred }),
+  };
+}
+
+export function keepsPods(component: Component, { operator, inputs }: Rendering): boolean {
+  return (
+    controllerOf(component)?.kind === 'RocketMQCluster' &&
+    isOfFormerOperator(component, operator) &&
+    component.status?.renderedBy?.inputs === inputs &&
+    !hasTurn(component, operator)
+  );
+}
+
+export function isOfFormerOperator({ status }: Component, operator: string): boolean {
+  return status?.renderedBy !== undefined && status.renderedBy.operator !== operator;
+}
+
+export function hasTurn({ metadata }: KubeObject, operator: string): boolean {
+  return metadata.annotations?.[annotations.turn.name] === operator;
+}
+
+/** For the status of a component whose pods all have the newest templates. */
+export function renderedNote({ status }: Component, now: Rendering, nowMs: number): RenderedBy {
+  const before = status?.renderedBy;
+  return { ...now, since: before?.operator === now.operator ? before.since : timeText(nowMs) };
+}

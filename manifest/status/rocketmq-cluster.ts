@@ -27,7 +27,7 @@ export const clusterStatus = block({
   ),
   groups: count('Broker groups that the sets are to have.'),
   readyGroups: count('Broker groups that take messages.'),
-  version: text('Version that every component runs.'),
+  version: text('Version that every component runs, except those that name another one.'),
   upgrade: Type.Optional(
     block(
       {

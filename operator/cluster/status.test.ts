@@ -144,6 +144,13 @@ describe('a cluster', () => {
 describe('an upgrade', () => {
   const old = { release: { version: '0.9.0', image: undefined }, version: '0.9.0' };
 
+  test('has its new version in the end although a set names the old one', () => {
+    const brokerSets = manifest.spec.brokerSets.map((set) => ({ ...set, version: '0.9.0' }));
+    const mixed = { ...manifest, spec: { ...manifest.spec, brokerSets } };
+    const observed = { manifest: mixed, children: [servers(), main(old)] };
+    expect(statusOf(observed, { before: { version: '0.9.0' } }).version).toBe('1.0.0');
+  });
+
   test('shows the old and the new version, and which component is being upgraded', () => {
     const before = { version: '0.9.0' };
     const first = statusOf({ children: [servers(old), main(old)] }, { before });

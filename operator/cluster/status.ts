@@ -3,12 +3,13 @@ import {
   annotations,
   type Child,
   type ClusterStatus,
+  childrenOf,
   type Phase,
   type ReasonOf,
   type StatedCondition,
 } from '../../manifest/mod.ts';
 import { stampConditions } from '../kube/mod.ts';
-import type { LiveChild } from './components.ts';
+import type { LiveChild, Release } from './components.ts';
 import { type MonitoringCondition, NOT_LOOKED } from './monitoring.ts';
 import {
   type ClusterPlan,
@@ -45,7 +46,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const upgrade = upgradeOf(facts);
   const sets = children.filter(({ kind, isGoing }) => kind === 'BrokerSet' && !isGoing);
   const conditions = conditionsOf(facts, { missing, upgrade });
-  const version = commonVersion(children) ?? before.version;
+  const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
   // Left out when empty: the API server drops empty lists, and the status would be written again.
   const components = [...children.map(componentOf), ...absent.map(absentComponent)];
   const endpoints = endpointsOf(children, key);
@@ -86,6 +87,24 @@ function commonVersion(children: readonly LiveChild[]): string | undefined {
   const versions = new Set(children.map(({ version }) => version));
   const [only] = versions;
   return versions.size === 1 ? only : undefined;
+}
+
+/**
+ * The version of the cluster beside components that name another one. Without it the cluster would
+ * seem to be behind for ever: it would hold up others, and go back whenever it has to wait.
+ */
+function reachedVersion(
+  { manifest, version, children }: Observed,
+  upgrade: ClusterStatus['upgrade'],
+): string | undefined {
+  if (manifest === undefined || upgrade !== undefined) return undefined;
+  const wanted = manifest.spec.version ?? version;
+  const named = new Set(
+    childrenOf(manifest)
+      .filter((child) => ((child.manifest['spec'] as Release).version ?? wanted) !== wanted)
+      .map(childName),
+  );
+  return commonVersion(children.filter((child) => !named.has(shownChild(child))));
 }
 
 /**

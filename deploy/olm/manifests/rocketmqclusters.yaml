@@ -2303,7 +2303,7 @@ spec:
                   maximum: 2147483647
                 version:
                   type: string
-                  description: Version that every component runs.
+                  description: Version that every component runs, except those that name another one.
                   maxLength: 253
                 upgrade:
                   type: object

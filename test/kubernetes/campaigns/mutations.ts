@@ -64,7 +64,16 @@ export function mutationsOf(plural: string, spec: object): Mutation[] {
   });
 }
 
+/** Parsing a CRD for each field would stop this process, and the operator's proxy in it, for long. */
+const schemas = new Map<string, Schema>();
+
 function schemaOf(plural: string): Schema {
+  const schema = schemas.get(plural) ?? readSchema(plural);
+  schemas.set(plural, schema);
+  return schema;
+}
+
+function readSchema(plural: string): Schema {
   const file = fileURLToPath(new URL(`../../../crds/${plural}.yaml`, import.meta.url));
   const crd = parse(readFileSync(file, 'utf8')) as {
     spec: { versions: { schema: { openAPIV3Schema: Schema } }[] };

@@ -39,9 +39,11 @@ export function findApiProblem(error: unknown, what: string): ApiProblem | undef
   return undefined;
 }
 
-/** A field that the schema does not have: server-side apply answers with status 500. */
+/** An unknown field, or a quantity that is none: server-side apply answers with status 500. */
 function isUntyped(message: string): boolean {
-  return message.includes('typed patch object');
+  return (
+    message.includes('typed patch object') || message.includes('unable to convert unstructured')
+  );
 }
 
 export function isQuota(message: string): boolean {

@@ -30,6 +30,7 @@ describe('a refusal of the API server', () => {
     [403, 'services is forbidden: cannot patch', 'Service', 'Forbidden'],
     [422, 'spec.template is invalid', 'StatefulSet', 'InvalidPodOptions'],
     [500, 'failed to create typed patch object', 'StatefulSet', 'InvalidPodOptions'],
+    [500, 'unable to convert unstructured object to apps/v1', 'StatefulSet', 'InvalidPodOptions'],
     [422, 'name is invalid', 'Service', 'InvalidSpec'],
   ])('with %i %s is %s', (status, message, kind, reason) => {
     expect(findApiProblem(refusedWith(status, message), kind)?.reason).toBe(reason);

@@ -162,6 +162,31 @@ describe('a name server without a pod', () => {
     );
   });
 
+  const refuse = (): void => {
+    const uid = kube.find(resources.statefulSets, SET)?.metadata.uid;
+    tell('FailedCreate', 'pod is forbidden: no such runtime class', { uid });
+  };
+  const stalledBy = async () => conditionOf(await look(), 'Stalled')?.reason;
+
+  test('is not stalled by the refusal of a template that was corrected', async () => {
+    put({ pod: { runtimeClassName: 'other' } });
+    await look();
+    refuse();
+    expect(await stalledBy()).toBe('PodRefused');
+    put();
+    expect([await stalledBy(), await stalledBy()]).toEqual([undefined, undefined]);
+  });
+
+  test('is not stalled by an old refusal while its pod is replaced', async () => {
+    put();
+    await serve();
+    refuse();
+    put({ pod: { annotations: { roll: '1' } } });
+    expect(conditionOf(await serve(), 'Stalled')).toBeUndefined();
+    kube.nowMs += 6000;
+    expect(await stalledBy()).toBe('PodRefused');
+  });
+
   test('is reported as stalled after repeated evictions by its node', async () => {
     put();
     await serve();

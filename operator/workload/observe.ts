@@ -10,33 +10,47 @@ import { type Context, type KubeObject, resources } from '../kube/mod.ts';
 import { type ClaimFacts, claimFacts, type LiveClaim } from './claim-facts.ts';
 import { nodeState } from './node-state.ts';
 import { findCreationFailure, withWarning } from './pod-events.ts';
-import type { SetFacts } from './stateful-set-facts.ts';
 import { findExpandable, withClass } from './storage-class.ts';
 import type { ObservedUnit } from './unit.ts';
 
 type Troubles = Pick<ObservedUnit, 'creationFailure' | 'node'>;
+type Whereabouts = Pick<ObservedUnit, 'name' | 'set' | 'pod' | 'was'>;
 
 /** Adds to each unit why it has no pod, or the state of the node that runs its pod. */
-export function withTroubles<Unit extends Pick<ObservedUnit, 'set' | 'pod'>>(
+export function withTroubles<Unit extends Whereabouts>(
   units: readonly Unit[],
   namespace: string,
   context: Context,
 ): Promise<(Unit & Troubles)[]> {
   // Several units may belong to one StatefulSet, whose events are read once.
   const failures = new Map<string, Promise<string | undefined>>();
-  const failureOf = (set: SetFacts | undefined): Promise<string | undefined> | undefined => {
+  const failureOf = async (unit: Whereabouts): Promise<string | undefined> => {
+    const { name, set } = unit;
     if (set === undefined || set.replicas === 0) return undefined;
+    if (set.hasUntriedChange || wasJustDeleted(unit, context.clock.wallMs())) return undefined;
     const failure = failures.get(set.uid) ?? findCreationFailure(context, namespace, set);
     failures.set(set.uid, failure);
-    return failure;
+    if ((await failure) === undefined) return undefined;
+    // The event of a success comes late or never, and the cache may not have the new pod yet.
+    const pod = await context.client.find(resources.pods, { namespace, name });
+    return pod === undefined ? failure : undefined;
   };
   return Promise.all(
     units.map(async (unit) => ({
       ...unit,
       pod: unit.pod && (await withWarning(context, namespace, unit.pod)),
-      creationFailure: unit.pod === undefined ? await failureOf(unit.set) : undefined,
+      creationFailure: unit.pod === undefined ? await failureOf(unit) : undefined,
       node: unit.pod === undefined ? 'Unknown' : await nodeState(context, unit.pod),
     })),
+  );
+}
+
+const REPLACEMENT_MS = 5000;
+
+/** Until Kubernetes has tried to replace a pod, its last failure may be that of a former one. */
+function wasJustDeleted({ was }: Whereabouts, nowMs: number): boolean {
+  return (
+    was?.operation !== undefined && nowMs - Date.parse(was.operation.startedAt) < REPLACEMENT_MS
   );
 }
 

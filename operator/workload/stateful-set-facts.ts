@@ -26,6 +26,8 @@ export interface SetFacts {
    * template, since it is unknown before which pods are outdated.
    */
   readonly updateRevision: string | undefined;
+  /** Whether it was changed, and Kubernetes has not tried to create pods from the change yet. */
+  readonly hasUntriedChange: boolean;
   readonly claimTemplates: readonly ClaimTemplate[];
   readonly createdAtMs: number;
   readonly isGoing: boolean;
@@ -38,6 +40,7 @@ export function setFacts({ metadata, spec, status }: LiveStatefulSet): SetFacts 
     uid: metadata.uid,
     replicas: spec.replicas ?? 1,
     updateRevision: isSeen ? status?.updateRevision : undefined,
+    hasUntriedChange: !isSeen && (metadata.generation ?? 0) > 1,
     claimTemplates: spec.volumeClaimTemplates ?? [],
     createdAtMs: Date.parse(metadata.creationTimestamp),
     isGoing: metadata.deletionTimestamp !== undefined,

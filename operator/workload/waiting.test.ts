@@ -14,6 +14,7 @@ const set: SetFacts = {
   uid: 'u1',
   replicas: 1,
   updateRevision: 'r1',
+  hasUntriedChange: false,
   claimTemplates: [],
   createdAtMs: 0,
   isGoing: false,

@@ -82,7 +82,7 @@ interface Row {
 const rows: readonly Row[] = [
   { plural: 'rocketmqclusters', name: 'it', manifests: [CLUSTER], parts: 5 },
   { plural: 'brokersets', name: 'alone', manifests: [NAME_SERVER, BROKER_SET], parts: 2 },
-  { plural: 'nameservers', name: 'alone', manifests: [NAME_SERVER], parts: 1 },
+  { plural: 'nameservers', name: 'alone', manifests: [NAME_SERVER], parts: 3 },
   { plural: 'topics', name: 'orders', manifests: [CLUSTER, TOPIC], parts: 1 },
   { plural: 'consumergroups', name: 'billing', manifests: [CLUSTER, CONSUMER_GROUP], parts: 1 },
 ];

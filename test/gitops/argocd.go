@@ -86,8 +86,8 @@ func argoDiff(arguments []string) (any, error) {
 }
 
 // Compares with one version of the live object. The dry run of a server-side diff reads the object
-// a second time, so a status that is written in between shows as a difference. Argo CD compares
-// again when an object has changed, and so does this.
+// a second time, so a field that leaves the status in between shows as a difference. Argo CD
+// compares again when an object has changed, and so does this.
 func argoCompare(
 	wanted *unstructured.Unstructured, config *rest.Config, options []diff.Option,
 ) (*diff.DiffResult, error) {

@@ -170,6 +170,19 @@ describe('a broker set', () => {
     expect(conditionOf(await look(), 'Stalled')).toBeUndefined();
   });
 
+  test.each(['nameServers', 'controllers'] as const)(
+    'is reconciled when its %s change',
+    (servers) => {
+      putSet({ [servers]: { ref: { name: 'ours' } } });
+      const { namespace } = kube.find(resources.brokerSets, 'it')?.metadata ?? {};
+      const follow = reconciler.follows?.find(({ resource }) => resource === resources[servers]);
+      const affectedBy = (name: string) =>
+        follow?.keysOf({ metadata: { namespace, name } } as KubeObject, kube.context.caches);
+      expect(affectedBy('ours')).toEqual([{ namespace, name: 'it' }]);
+      expect(affectedBy('other')).toEqual([]);
+    },
+  );
+
   test('retries temporary failures, after it has written the status', async () => {
     putSet();
     kube.refusal = {

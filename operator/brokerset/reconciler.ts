@@ -64,18 +64,28 @@ export function brokerSetReconciler(keys: KeyTable, images = 'gantry'): Reconcil
 
 const FOLLOWS: readonly Follow[] = [
   ...followUnits('broker'),
-  {
-    resource: resources.nameServers,
+  followReferred('nameServers'),
+  followReferred('controllers'),
+];
+
+type Servers = 'nameServers' | 'controllers';
+
+interface Referring extends KubeObject {
+  readonly spec?: Partial<Record<Servers, { readonly ref?: { readonly name?: string } }>>;
+}
+
+/** The addresses of these servers are in the files of brokers. */
+function followReferred(servers: Servers): Follow {
+  return {
+    resource: resources[servers],
     keysOf: ({ metadata: { name, namespace } }, caches) =>
       caches
-        .of<KubeObject & { readonly spec?: { nameServers?: { ref?: { name?: string } } } }>(
-          resources.brokerSets,
-        )
+        .of<Referring>(resources.brokerSets)
         .all(namespace)
-        .filter(({ spec }) => spec?.nameServers?.ref?.name === name)
+        .filter(({ spec }) => spec?.[servers]?.ref?.name === name)
         .map(({ metadata }) => ({ namespace: metadata.namespace, name: metadata.name })),
-  },
-];
+  };
+}
 
 async function reconcile(
   object: LiveBrokerSet,

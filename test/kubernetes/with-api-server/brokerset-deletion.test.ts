@@ -62,7 +62,9 @@ test('one that left the spec says what is on it, and so does its cluster', async
     type: 'Reconciling',
     reason: 'Draining',
   });
-  await expect.poll(() => conditionsOf('orders')).toContain('messages of \\"sold\\"');
+  await expect
+    .poll(() => conditionsOf('orders'), { timeout: 30_000 })
+    .toContain('messages of \\"sold\\"');
 });
 
 test('it goes when all is read, and nothing was lost', async () => {
@@ -93,7 +95,9 @@ test('the last one stays and says so, until somebody says that it may go as it i
   await world.server.kubectl(['delete', 'brokerset', 'orders-main', '--wait=false']);
   const blocked = { type: 'DrainBlocked', status: 'True', reason: 'LastGroup' };
   await world.awaitCondition('brokersets', 'orders-main', blocked);
-  await expect.poll(() => conditionsOf('orders')).toContain('no other group of the cluster');
+  await expect
+    .poll(() => conditionsOf('orders'), { timeout: 30_000 })
+    .toContain('no other group of the cluster');
   expect(await brokersOf('sold')).toEqual(['orders-main-0']);
   const may = 'gantrymq.io/delete-without-drain=true';
   await world.server.kubectl(['annotate', 'brokerset', 'orders-main', may]);

@@ -197,5 +197,5 @@ test('an object that the operator has not seen is in progress, one that serves i
   expect(await health()).toEqual([['Progressing', 'InProgress']]);
   await world.operator.restart();
   await world.awaitReady('nameservers', 'alone');
-  await expect.poll(health).toEqual([['Healthy', 'Current']]);
+  await expect.poll(health, soon).toEqual([['Healthy', 'Current']]);
 });

@@ -13,7 +13,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { KubeApiError, type KubeObject } from '../kube-api.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
-import { type Lane, lanes } from './lanes.ts';
+import { type Lane, lanes, lanesAlone } from './lanes.ts';
 import { isLong, POLL_MS, sample } from './length.ts';
 import { type Mutation, mutationsOf } from './mutations.ts';
 import { converged } from './operations.ts';
@@ -296,9 +296,7 @@ describe.concurrent.each(lanes)('$plural $part', (lane) => {
   });
 });
 
-const alone = lanes.filter(({ plural, part }) => plural === 'rocketmqclusters' && part === 0);
-
-describe.runIf(isLong).each(alone)('$plural with no other beside it', (lane) => {
+describe.each(lanesAlone)('$plural with no other beside it', (lane) => {
   test('its version may be changed and changed back', { timeout: TIMEOUT_MS }, async () => {
     const versions: typeof chosen = ({ plural }, spec) =>
       wanted(plural, spec).filter((one) => takesTurns(plural, one));
@@ -306,7 +304,7 @@ describe.runIf(isLong).each(alone)('$plural with no other beside it', (lane) => 
   });
 });
 
-describe.runIf(ONLY === undefined)('all kinds', () => {
+describe('all kinds', () => {
   test('most of what is allowed converges, and nothing is only refused', () => {
     for (const [plural, all] of endings) {
       console.log(plural, Object.fromEntries(all));

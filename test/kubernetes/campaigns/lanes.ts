@@ -91,3 +91,8 @@ export const lanes: readonly Lane[] = rows.flatMap(({ parts: long, ...row }) => 
   const parts = isLong ? long : 1;
   return Array.from({ length: parts }, (_, part) => ({ ...row, part, parts }));
 });
+
+/** For values that need all other lanes to have ended. The sample of the short form has none. */
+export const lanesAlone: readonly Lane[] = isLong
+  ? lanes.filter(({ plural, part }) => plural === 'rocketmqclusters' && part === 0)
+  : [];

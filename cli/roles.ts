@@ -1,6 +1,8 @@
 /** The roles that a process can run. Each is loaded only when needed. */
+
 import { type RoleArguments, runRole } from './role.ts';
 import { ownVersion } from './version.ts';
+import { limitYoungHeap } from './young-heap.ts';
 
 export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<void>>> = {
   nameserver: async (options) => {
@@ -9,8 +11,11 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   },
   broker: async (options) => {
     const { brokerSchema, startBroker } = await import('../broker/mod.ts');
-    await runRole({ schema: brokerSchema, start: startBroker }, options);
-    await keepYoungHeapSmall();
+    const start: typeof startBroker = (runtime, ...rest) => {
+      limitYoungHeap(runtime.clock);
+      return startBroker(runtime, ...rest);
+    };
+    await runRole({ schema: brokerSchema, start }, options);
   },
   controller: async (options) => {
     const { controllerSchema, startController } = await import('../controller/mod.ts');
@@ -38,14 +43,3 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     );
   },
 };
-
-/**
- * Under load V8 enlarges its space for new objects to 128 MiB, more than all else that a broker
- * needs, and the broker is no faster for it. A size that the user has chosen stays in effect.
- */
-async function keepYoungHeapSmall(): Promise<void> {
-  const flags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
-  if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
-  const { setFlagsFromString } = await import('node:v8');
-  setFlagsFromString('--semi-space-growth-factor=1');
-}

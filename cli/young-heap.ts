@@ -1,0 +1,25 @@
+/**
+ * Limits V8's space for new objects. Under load it grows to 128 MiB, more than all else that a broker
+ * needs. Its maximum can only be set before Node starts, but its growth can be switched off.
+ */
+import type { Clock } from '../runtime/mod.ts';
+
+/** Growth stops at the first size above this. The smallest size costs transactions a sixth of their speed. */
+const ENOUGH_BYTES = 6 * 1024 * 1024;
+const LOOK_MS = 500;
+
+/** A size that the user has chosen stays in effect. */
+export function limitYoungHeap(clock: Clock): void {
+  const flags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
+  if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
+  let mayGrow = true;
+  // Again and again, because V8 shrinks the space of an idle process.
+  clock.every(LOOK_MS, () => {
+    const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8');
+    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+    if (young === undefined) return;
+    const isSmall = young.space_used_size + young.space_available_size < ENOUGH_BYTES;
+    if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`);
+    mayGrow = isSmall;
+  });
+}

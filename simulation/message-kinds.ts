@@ -110,7 +110,9 @@ export class MessageKinds {
       unwanted: bodies.filter((body) => !isWanted(body) && seen.has(body)),
       early: orders.flatMap(({ body, ageMs = 0 }) => {
         const delayMs = this.#acknowledged.get(body)?.delayMs ?? 0;
-        return ageMs < delayMs - SKEW_MS ? [`${body} after ${ageMs} of ${delayMs} ms`] : [];
+        // Messages without a delay get the time at which the broker's turn began.
+        const isEarly = delayMs > 0 && ageMs < delayMs - SKEW_MS;
+        return isEarly ? [`${body} after ${ageMs} of ${delayMs} ms`] : [];
       }),
       asked: this.#asked,
       repeated: repeatedIn(orders.map(({ body }) => body)),

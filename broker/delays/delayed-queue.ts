@@ -102,8 +102,8 @@ export class DelayedQueue {
         this.#timer = continueSoon(clock, this.#onTime);
         return;
       }
-      if (!isMessage && this.#isSound(this.#next)) this.#passOver();
-      else if (!isMessage || !this.#deliver(this.#next, entry.logOffset(0))) {
+      const isDone = isMessage ? this.#deliver(this.#next, entry.logOffset(0)) : this.#skipLost();
+      if (!isDone) {
         this.#sleep(RETRY_MS);
         return;
       }
@@ -139,6 +139,13 @@ export class DelayedQueue {
   #isSound(offset: number): boolean {
     const { delayTopic, store } = this.#parts;
     return store.isSound(delayTopic.queueOf(this.#level), offset);
+  }
+
+  /** Skips an entry without a message; returns false if the queue must be repaired first. */
+  #skipLost(): boolean {
+    const isSound = this.#isSound(this.#next);
+    if (isSound) this.#passOver();
+    return isSound;
   }
 
   #passOver(): void {

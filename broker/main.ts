@@ -146,6 +146,7 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
     {
       address: { host, port },
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
+      gatheringMs: () => config.requestGatheringMicros / 1000,
       tls: serverTlsOf(runtime, config),
     },
     {

@@ -111,6 +111,23 @@ export class HeaderScan extends ScannedFields {
   }
 }
 
+/** A power of two. */
+const SCANS = 32;
+
+/**
+ * A scan remembers one header, but a server gets sends, pulls and commits of many clients in turn.
+ * Similar headers have the same length, so the length chooses the scan.
+ */
+export class HeaderScans {
+  readonly #scans = Array<HeaderScan | undefined>(SCANS).fill(undefined);
+
+  /** The scan to use for the frame at `frameStart`. */
+  for(buffer: Buffer, frameStart: number): HeaderScan {
+    const index = (buffer[frameStart + PREFIX_BYTES - 1] as number) & (SCANS - 1);
+    return (this.#scans[index] ??= new HeaderScan());
+  }
+}
+
 function int16(b: Buffer, p: number): number {
   return (((b[p] as number) << 24) >> 16) | (b[p + 1] as number);
 }

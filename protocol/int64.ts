@@ -47,7 +47,7 @@ export function printLong(value: Int64): string {
 }
 
 export function readLong(buffer: Buffer, position: number): number {
-  const value = buffer.readInt32BE(position) * TWO_32 + buffer.readUInt32BE(position + 4);
+  const value = readInt(buffer, position) * TWO_32 + (readInt(buffer, position + 4) >>> 0);
   if (value > MAX) return MAX;
   return value < -MAX ? -MAX : value;
 }
@@ -64,6 +64,25 @@ export function writeLong(buffer: Buffer, value: Int64, position: number): numbe
     buffer.writeInt32BE(value > 0 ? 0x7fff_ffff : -0x8000_0000, position);
     return buffer.writeInt32BE(value > 0 ? -1 : 0, position + 4);
   }
-  buffer.writeInt32BE(Math.floor(value / TWO_32), position);
-  return buffer.writeInt32BE(value | 0, position + 4);
+  return writeInt(buffer, value | 0, writeInt(buffer, Math.floor(value / TWO_32), position));
+}
+
+/** Like `readInt32BE`, but small enough for the engine to inline it. */
+export function readInt(b: Buffer, at: number): number {
+  if (!(at >= 0 && at + 4 <= b.length)) return b.readInt32BE(at);
+  return (
+    ((b[at] as number) << 24) |
+    ((b[at + 1] as number) << 16) |
+    ((b[at + 2] as number) << 8) |
+    (b[at + 3] as number)
+  );
+}
+
+function writeInt(b: Buffer, value: number, at: number): number {
+  if (!(at >= 0 && at + 4 <= b.length)) return b.writeInt32BE(value, at);
+  b[at] = value >> 24;
+  b[at + 1] = value >> 16;
+  b[at + 2] = value >> 8;
+  b[at + 3] = value;
+  return at + 4;
 }

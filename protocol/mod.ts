@@ -22,9 +22,9 @@ export {
 } from './fields.ts';
 export { javaHash, javaHashBytes } from './hash.ts';
 export { type Described, type HeaderCodec, type HeaderOf, type HeaderRow } from './header.ts';
-export { HeaderScan } from './header-scan.ts';
+export { HeaderScan, HeaderScans } from './header-scan.ts';
 export { formatIp, type Host, hostBytes, parseIp } from './host.ts';
-export { clampLong, type Int64, int64Of, readLong, writeLong } from './int64.ts';
+export { clampLong, type Int64, int64Of, readInt, readLong, writeLong } from './int64.ts';
 export {
   type Json,
   type JsonObject,

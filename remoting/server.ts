@@ -9,17 +9,20 @@
  * trusted. A connection with neither input nor output for `idleMs` is closed by a sweep over all of
  * them; no connection has a timer of its own.
  */
+
 import {
   ANSWER_FLAG,
   decodeCommand,
   type Failure,
-  HeaderScan,
+  type HeaderScan,
+  HeaderScans,
   isResponse,
 } from '../protocol/mod.ts';
 import type { Address, Connection, ConnectionEvents, Listener, Runtime } from '../runtime/mod.ts';
 import { AcceptedConnection, type AcceptedParts } from './accepted-connection.ts';
 import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import type { Dispatcher } from './dispatcher.ts';
+import { Gathering } from './gathering.ts';
 import { SampledWarning } from './sampled-warning.ts';
 import {
   type ConnectionOwner,
@@ -45,6 +48,8 @@ export interface ServerOptions {
   readonly outputBytesMax?: number;
   /** Further connections are closed at once. */
   readonly connectionsMax?: number;
+  /** How long requests may wait for others, so that fewer turns handle them; by default 0. */
+  readonly gatheringMs?: () => number;
   /** Lets clients come by TLS; without it they are refused. */
   readonly tls?: ServerTls | undefined;
 }
@@ -105,7 +110,8 @@ export class RemotingServer implements AsyncDisposable {
   readonly #connectionsMax: number;
   readonly #accepted: AcceptedParts;
   readonly #turn: Turn;
-  readonly #scan = new HeaderScan();
+  readonly #gathering: Gathering;
+  readonly #scans = new HeaderScans();
   readonly #fast: ReadonlyMap<number, FastHandler>;
   readonly #connections = new Set<ServerConnection>();
   readonly #listeners = new Map<ListenerOptions, Listener>();
@@ -126,7 +132,8 @@ export class RemotingServer implements AsyncDisposable {
       tls: options.tls,
       refuse: (connection, reason) => this.#refuse(connection, reason),
     };
-    this.#turn = new Turn(runtime.clock, parts);
+    this.#gathering = new Gathering(runtime.clock, options.gatheringMs ?? (() => 0));
+    this.#turn = new Turn(runtime.clock, { ...parts, afterTurn: () => this.#gathering.endTurn() });
     this.#fast = parts.fast ?? new Map();
     this.#warning = new SampledWarning(runtime, 'Closed connections that sent malformed frames');
     const idleMs = options.idleMs ?? 120_000;
@@ -244,14 +251,15 @@ export class RemotingServer implements AsyncDisposable {
 
   #onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void {
     this.counts.bytesIn += end - start;
+    this.#gathering.requests++;
     const { access } = this.#parts;
-    const scan = this.#scan;
+    const scan = this.#scans.for(buffer, start);
     let refusal: Failure | undefined;
     let isAsked = false;
     if (scan.scan(buffer, start, end) && (scan.flag & ANSWER_FLAG) === 0) {
       refusal = access?.(buffer, start, end, connection);
       isAsked = true;
-      if (refusal === undefined && this.#serveFast(connection, buffer)) return;
+      if (refusal === undefined && this.#serveFast(connection, scan, buffer)) return;
     }
     // A copy: handlers may keep the body beyond this turn.
     const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
@@ -264,8 +272,7 @@ export class RemotingServer implements AsyncDisposable {
   }
 
   /** Whether the fast handler of its code has served the request that was scanned. */
-  #serveFast(connection: ServerConnection, buffer: Buffer): boolean {
-    const scan = this.#scan;
+  #serveFast(connection: ServerConnection, scan: HeaderScan, buffer: Buffer): boolean {
     const fast = this.#fast.get(scan.code);
     return fast !== undefined && connection.serves(scan.code) && fast(scan, buffer, connection);
   }

@@ -20,6 +20,8 @@ export interface TurnHooks {
   readonly beforeAnswers?: (() => void) | undefined;
   /** Answers have left; what this marks leaves too. */
   readonly afterAnswers?: (() => void) | undefined;
+  /** Everything has left. */
+  readonly afterTurn?: (() => void) | undefined;
 }
 
 export class Turn {
@@ -66,6 +68,7 @@ export class Turn {
     }
     this.#runAndFlush(this.#hooks.beforeAnswers);
     this.#runAndFlush(this.#hooks.afterAnswers);
+    this.#hooks.afterTurn?.();
   }
 
   #runAndFlush(hook: (() => void) | undefined): void {

@@ -19,6 +19,11 @@ export interface Clock {
    * point where a batch is written. Callbacks run in the order they were given.
    */
   endOfTurn(run: () => void): void;
+  /**
+   * Stops the whole thread without using the processor, for times too short for a timer. Absent where
+   * time passes only between events, as in a simulation.
+   */
+  block?(durationMs: number): void;
 }
 
 /** Resolves after `delayMs`; rejects with the signal's reason when it is aborted first. */

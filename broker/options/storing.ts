@@ -53,6 +53,13 @@ export const storing = {
     fallback: 'ASYNC_FLUSH',
     doc: 'Whether a send is answered only when the message is on disk (SYNC_FLUSH).',
   }),
+  requestGatheringMicros: integer({
+    fallback: 400,
+    min: 0,
+    max: 5000,
+    live: true,
+    doc: 'Microseconds that a request may wait to be handled together with others, which saves CPU at moderate load. It does not wait at low load, or if that slows clients down. 0 switches it off. An option of Gantry.',
+  }),
   flushIntervalCommitLog: integer({
     fallback: 10,
     ...milliseconds,

@@ -6,12 +6,14 @@ const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export function nodeClock(): Clock {
   const endOfTurn = new EndOfTurn();
+  const neverNotified = new Int32Array(new SharedArrayBuffer(4));
   return {
     monotonicMs: () => performance.now(),
     wallMs: () => Date.now(),
     after: (delayMs, run) => new Timeout(delayMs, run),
     every: (periodMs, run) => new Interval(periodMs, run),
     endOfTurn: (run) => endOfTurn.add(run),
+    block: (durationMs) => void Atomics.wait(neverNotified, 0, 0, durationMs),
   };
 }
 

@@ -18,7 +18,11 @@ export interface OpenFile {
   /** Fills `into` from `position`; returns how many bytes there were, fewer only at the end. */
   read(into: Buffer, position: number): number;
   /** As `read`, off the caller's thread: for what may have to come from the disk. */
-  readLater(into: Buffer, position: number, done: (error?: DiskError) => void): void;
+  readLater(
+    into: Buffer,
+    position: number,
+    done: (error?: DiskError, bytes?: number) => void,
+  ): void;
   /** Calls back once everything written before the call survives a power cut. Never two at once. */
   sync(done: (error?: DiskError) => void): void;
   /** As `sync`, holding up the caller: for starts, stops and metadata. */

@@ -46,12 +46,15 @@ export class SimulatedFile implements OpenFile {
     return this.#file.read(into, position);
   }
 
-  readLater(into: Buffer, position: number, done: (error?: DiskError) => void): void {
+  readLater(
+    into: Buffer,
+    position: number,
+    done: (error?: DiskError, bytes?: number) => void,
+  ): void {
     this.#assertUsable();
     const { prng, faults } = this.#disk;
     this.#process.after(prng.between(faults.readUsMin, faults.readUsMax), () => {
-      this.#file.read(into, position);
-      done();
+      done(undefined, this.#file.read(into, position));
     });
   }
 

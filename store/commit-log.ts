@@ -8,11 +8,13 @@
  * flushed bytes a crash of the machine. Bytes after the end must never look like a record: where
  * old data may follow, each write ends with zeros.
  */
+
 import { MAGIC_BLANK } from '../protocol/mod.ts';
 import { assert, DiskError } from '../runtime/mod.ts';
 import { orEnd, syncOrEnd } from './fatal-sync.ts';
 import { type LentBytes, ReadBuffers } from './lent-bytes.ts';
 import { LogBlocks } from './log-blocks.ts';
+import { LogStream } from './log-stream.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { NextFile } from './next-file.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
@@ -30,6 +32,7 @@ export type LogMemory = Readonly<Pick<Chunk, 'buffer' | 'view' | 'start' | 'end'
 
 export class CommitLog {
   readonly segments: Segments;
+  readonly stream: LogStream;
   readonly #files: OpenFiles;
   readonly #tail: LogTail;
   readonly #buffers = new ReadBuffers();
@@ -58,7 +61,8 @@ export class CommitLog {
   ) {
     this.segments = segments;
     this.#files = files;
-    this.#blocks = new LogBlocks(segments);
+    this.#blocks = new LogBlocks(segments, (offset) => this.stream.offer(offset));
+    this.stream = new LogStream(segments, files, () => Math.min(this.tailStart, this.#writtenEnd));
     this.#nextFile = new NextFile(segments, files.disk);
     this.#tail = new LogTail(tailBytes, end, segments.fileBytes);
     this.#tail.unwrittenFrom = end;
@@ -169,6 +173,7 @@ export class CommitLog {
     assert(this.stagedBytes === 0, 'nothing staged when the log is cut');
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
     this.#blocks.clear();
+    this.stream.clear();
     this.#cut(offset);
     this.#writtenEnd = offset;
     this.#tail.unwrittenFrom = offset;
@@ -228,6 +233,7 @@ export class CommitLog {
   /** Ignores the result of a running sync. */
   stop(): void {
     this.#isStopped = true;
+    this.stream.clear();
     this.#nextFile.forget();
   }
 
@@ -279,7 +285,7 @@ export class CommitLog {
         continue;
       }
       isFromFiles = true;
-      const block = this.#blocks.at(at, this.#writtenEnd);
+      const block = this.#findLoaded(at);
       let limit = Math.min(end, this.#tail.nextStart(at));
       if (block === undefined) {
         const count = this.segments.read(into.subarray(start, start + limit - at), at);
@@ -298,13 +304,14 @@ export class CommitLog {
    * read or append. Throws `DiskError`.
    */
   findInMemory(offset: number, bytes: number): LogMemory | undefined {
-    const memory = this.#tail.find(offset) ?? this.#blocks.at(offset, this.#writtenEnd);
+    const memory = this.#tail.find(offset) ?? this.#findLoaded(offset);
     return memory !== undefined && offset + bytes <= memory.end ? memory : undefined;
   }
 
   /** Frees memory that readers have not used since the last call. */
   trim(): void {
     this.#blocks.trim();
+    this.stream.trim();
   }
 
   /**
@@ -327,6 +334,10 @@ export class CommitLog {
       }
       at = limit;
     }
+  }
+
+  #findLoaded(offset: number): LogMemory | undefined {
+    return this.stream.at(offset) ?? this.#blocks.at(offset, this.#writtenEnd);
   }
 
   /** Whether an end mark at `end` lies in the same file as the bytes before it. */

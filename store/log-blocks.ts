@@ -43,6 +43,7 @@ export class LogBlock {
 
 export class LogBlocks {
   readonly #segments: Segments;
+  readonly #onSequence: ((offset: number) => void) | undefined;
   readonly #blocks: LogBlock[] = [];
   #recent: LogBlock | undefined;
   #reads = 0;
@@ -54,7 +55,9 @@ export class LogBlocks {
   readonly #gone = new Float64Array(REMEMBERED).fill(-1);
   #blocksMax = BLOCKS_MIN;
 
-  constructor(segments: Segments) {
+  /** `onSequence` gets the offset of each block that is loaded because the one before it was. */
+  constructor(segments: Segments, onSequence?: (offset: number) => void) {
+    this.#onSequence = onSequence;
     this.#segments = segments;
   }
 
@@ -105,7 +108,10 @@ export class LogBlocks {
   /** Counts a read of a block that is not loaded; returns whether loading it pays off. */
   #isWorth(number: number): boolean {
     const before = this.#known(number - 1);
-    if (before !== undefined && before.reads >= READS_WORTH) return true;
+    if (before !== undefined && before.reads >= READS_WORTH) {
+      this.#onSequence?.(number * BLOCK_BYTES);
+      return true;
+    }
     const slot = number % COUNTED;
     if (this.#counted[slot] !== number) {
       this.#counted[slot] = number;

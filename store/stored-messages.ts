@@ -95,7 +95,10 @@ export class StoredMessages {
    * is called afterwards.
    */
   readAhead(read: QueueRead, done: () => void): boolean {
-    const isOnDisk = (read.starts[0] as number) < this.parts.log.tailStart;
+    const { stream, tailStart } = this.parts.log;
+    const start = read.starts[0] as number;
+    const end = (read.starts[read.spans - 1] as number) + (read.lengths[read.spans - 1] as number);
+    const isOnDisk = start < tailStart && !stream.hasPassed(start, end);
     return isOnDisk && this.#readAhead.begin(read, done);
   }
 

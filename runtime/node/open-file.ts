@@ -83,13 +83,17 @@ class NodeFile implements OpenFile {
     return filled;
   }
 
-  readLater(into: Buffer, position: number, done: (error?: DiskError) => void): void {
+  readLater(
+    into: Buffer,
+    position: number,
+    done: (error?: DiskError, bytes?: number) => void,
+  ): void {
     this.#assertOpen();
     this.#running++;
-    read(this.#descriptor, into, 0, into.length, position, (error) => {
+    read(this.#descriptor, into, 0, into.length, position, (error, bytes) => {
       this.#ended();
       if (error) done(diskError(`read ${this.path}`, error));
-      else done();
+      else done(undefined, bytes);
     });
   }
 

@@ -96,17 +96,13 @@ export class TouchedFiles {
   }
 
   /** Syncs the files one after another and keeps each open during its sync. */
-  #syncNext(index: number, ended: Ended): void {
-    const { files } = this.#parts;
-    const path = this.#syncing[index];
+  #syncNext(from: number, ended: Ended): void {
     if (this.#isStopped) return;
+    const { files } = this.#parts;
+    const index = this.#skipRemoved(this.#syncing, from);
+    const path = this.#syncing[index];
     if (path === undefined) {
       ended.done();
-      return;
-    }
-    // Retention or an administrator may have removed the file.
-    if (!files.disk.exists(path)) {
-      this.#syncNext(index + 1, ended);
       return;
     }
     let file: OpenFile;
@@ -124,12 +120,19 @@ export class TouchedFiles {
     );
   }
 
-  #syncNextFolder(index: number, done: () => void): void {
-    const { disk } = this.#parts.files;
-    const folder = this.#syncingFolders[index];
+  /** Retention or an administrator may have removed any number of them. */
+  #skipRemoved(paths: readonly string[], from: number): number {
+    let index = from;
+    while (index < paths.length && !this.#parts.files.disk.exists(paths[index] as string)) index++;
+    return index;
+  }
+
+  #syncNextFolder(from: number, done: () => void): void {
     if (this.#isStopped) return;
+    const { disk } = this.#parts.files;
+    const index = this.#skipRemoved(this.#syncingFolders, from);
+    const folder = this.#syncingFolders[index];
     if (folder === undefined) done();
-    else if (!disk.exists(folder)) this.#syncNextFolder(index + 1, done);
     else {
       syncOrEnd(() => {
         disk.syncFolderLater(

@@ -105,9 +105,10 @@ export class QueueFiles {
 
   /**
    * The end of the valid entries at the beginning of the files: those that ascend without a gap and
-   * point below `logEnd`.
+   * point below `logEnd`. `expected` is tried first, because a search reads a dozen pages.
    */
-  findEnd(logEnd: number): number {
+  findEnd(logEnd: number, expected: number = this.first): number {
+    if (this.#endsAt(expected, logEnd)) return expected;
     // The last file that begins with a valid entry contains the end.
     let low = this.first;
     for (const start of this.#segments.starts.toReversed()) {
@@ -141,6 +142,18 @@ export class QueueFiles {
 
   removeAll(): void {
     this.#segments.removeFrom(0);
+  }
+
+  /** Whether `offset` has the first entry from `logEnd` on, after a valid one. */
+  #endsAt(offset: number, logEnd: number): boolean {
+    const here = this.#memory.scratchRun;
+    const isBeyond = (at: number): boolean => {
+      this.readOne(at, here);
+      return here.count === 1 && here.isMessage(0) && here.logOffset(0) >= logEnd;
+    };
+    // Two entries, because one could be damaged.
+    if (!isBeyond(offset) || !isBeyond(offset + 1)) return false;
+    return offset === this.first || this.#holds(offset - 1, logEnd);
   }
 
   /**

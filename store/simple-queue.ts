@@ -98,7 +98,7 @@ export class SimpleQueue extends ConsumeQueue {
   recover(logMin: number, logEnd: number, extent?: QueueExtent): FilesState {
     const state = extent === undefined ? 'whole' : this.#files.restore(extent);
     this.#files.load('derived');
-    const end = this.#files.findEnd(logEnd);
+    const end = this.#files.findEnd(logEnd, extent?.end);
     this.#files.clearFrom(end);
     this.#setEnd(end);
     this.correctMin(logMin);

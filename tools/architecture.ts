@@ -95,7 +95,16 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       failover: ['config.ts', 'replication'],
       pulling: ['config.ts', 'topics', 'static-topics', 'clients', 'offsets', 'filters'],
-      retries: ['config.ts', 'metrics.ts', 'metadata', 'topics', 'clients', 'storing', 'delays'],
+      retries: [
+        'config.ts',
+        'metrics.ts',
+        'metadata',
+        'topics',
+        'clients',
+        'storing',
+        'delays',
+        'timers',
+      ],
       sending: [
         'config.ts',
         'metrics.ts',

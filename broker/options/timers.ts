@@ -34,6 +34,11 @@ export const timing = {
     max: 1024 * MiB,
     doc: 'Size of a timer log file. With another size the timer log is made anew.',
   }),
+  applyGroupRetryPolicy: flag({
+    fallback: false,
+    live: true,
+    doc: 'Whether the retry policy of a group sets the delays of its retries; RocketMQ ignores it for remoting consumers. Needs `timerWheelEnable`. An option of Gantry.',
+  }),
   recallMessageEnable: flag({
     fallback: false,
     live: true,

@@ -115,6 +115,42 @@ test('a group limits retries if its consumers do not; its retry policy is kept f
   });
 });
 
+test.each([
+  [{ type: 'CUSTOMIZED', customizedRetryPolicy: { next: [500, 2500] } }, [500, 2500, 2500]],
+  [
+    { type: 'EXPONENTIAL', exponentialRetryPolicy: { initial: 700, max: 4000, multiplier: 3 } },
+    [700, 2100, 4000],
+  ],
+  [{ type: 'EXPONENTIAL' }, [5000, 10_000]],
+  [{ type: 'CUSTOMIZED' }, [10_000, 30_000]],
+])(
+  'with applyGroupRetryPolicy, retries of %j wait for %j ms',
+  async (groupRetryPolicy, delaysMs) => {
+    await withBroker(['applyGroupRetryPolicy=true'], async (world) => {
+      const { ask, runtime } = world;
+      const group = { groupName: 'g', retryMaxTimes: delaysMs.length, groupRetryPolicy };
+      await ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, Buffer.from(JSON.stringify(group)));
+      // The message's own delay must not count again.
+      await ask('SEND_MESSAGE', sendHeader({ properties: 'TIMER_DELAY_SEC\u00011\u0002' }), body);
+      await sleep(runtime.clock, 1100);
+      let [message] = await records(world, 'orders');
+      for (const [retry, delayMs] of delaysMs.entries()) {
+        expect(await answers(world, { offset: message?.logOffset })).toEqual([0, '']);
+        await sleep(runtime.clock, delayMs - 100);
+        expect(await records(world, '%RETRY%g')).toHaveLength(retry);
+        await sleep(runtime.clock, 200);
+        message = (await records(world, '%RETRY%g'))[retry];
+        expect(message).toMatchObject({
+          reconsumeTimes: retry + 1,
+          properties: { RETRY_TOPIC: 'orders' },
+        });
+      }
+      await answers(world, { offset: message?.logOffset });
+      expect(await records(world, '%DLQ%g')).toHaveLength(1);
+    });
+  },
+);
+
 test('with a negative delay level a message becomes a dead letter at once, any other level is used', async () => {
   await withBroker([], async (world) => {
     await world.ask('SEND_MESSAGE', sendHeader(), body);

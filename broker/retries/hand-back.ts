@@ -1,9 +1,10 @@
 /**
  * Handles messages that consumers hand back because they could not consume them. A copy is stored
- * for the group's retry topic and waits in the delay topic, longer after each attempt. After the
+ * for the group's retry topic and waits before it gets there, longer after each attempt. After the
  * last attempt it goes to the group's dead letters. The consumer then continues as if it had
  * consumed the message.
  */
+import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
   type brokerRequests,
   type DecodedRecord,
@@ -29,9 +30,11 @@ import type { Fate } from '../storing/acknowledgements.ts';
 import { reasonOf } from '../storing/append-failures.ts';
 import type { Intake } from '../storing/intake.ts';
 import { findMessage, storeMessage } from '../storing/store-message.ts';
+import type { TimerTopic } from '../timers/timer-topic.ts';
 import { createForGroup } from '../topics/auto-create.ts';
 import type { Topics } from '../topics/topics.ts';
 import { countDeadLetter, deadLettersOf, requireGroup, retriesMax } from './dead-letters.ts';
+import { retryDelayMs } from './retry-policy.ts';
 
 type Table = typeof brokerRequests;
 type Name = 'CONSUMER_SEND_MSG_BACK';
@@ -47,8 +50,15 @@ export interface HandBackParts {
   readonly metrics: BrokerMeter;
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
+  readonly timerTopic: TimerTopic;
   /** Counts what groups hand back. */
   readonly delivered: { returned(topic: string, group: string): void };
+}
+
+interface Delay {
+  readonly delayLevel: number;
+  /** If this is set, the message waits for a timer instead. */
+  readonly delayMs?: number;
 }
 
 /** System flag of the retry topic of clients in unit mode. */
@@ -97,9 +107,22 @@ async function handBack(parts: HandBackParts, { header, command }: HandBack): Pr
     return;
   }
   const target = { topic: retries, queueId: random.below(group.retryQueueNums) };
-  const delayLevel =
-    header.delayLevel === 0 ? FIRST_LEVEL + message.reconsumeTimes : header.delayLevel;
-  await storeCopy(parts, message, target, { group: header.group, delayLevel });
+  const delay = delayOf(config, group, header.delayLevel, message.reconsumeTimes);
+  await storeCopy(parts, message, target, { group: header.group, ...delay });
+}
+
+/** The consumer's own level comes first, then the group's policy, then the usual levels. */
+function delayOf(
+  config: BrokerConfig,
+  group: SubscriptionGroupConfig,
+  askedLevel: number,
+  retries: number,
+): Delay {
+  if (askedLevel !== 0) return { delayLevel: askedLevel };
+  const usesPolicy = config.applyGroupRetryPolicy && config.timerWheelEnable;
+  const delayMs = usesPolicy ? retryDelayMs(group.groupRetryPolicy, retries) : undefined;
+  if (delayMs === undefined) return { delayLevel: FIRST_LEVEL + retries };
+  return { delayLevel: 0, delayMs: Math.min(delayMs, config.timerMaxDelaySec * 1000) };
 }
 
 /** The message of a batch is known by its unique key. */
@@ -112,17 +135,19 @@ function messageIn(record: DecodedRecord, key: string | undefined): DecodedRecor
 }
 
 async function storeCopy(
-  { config, delayTopic, delivered, intake, metadata }: HandBackParts,
+  { config, delayTopic, delivered, intake, metadata, timerTopic }: HandBackParts,
   message: DecodedRecord,
   target: Target,
-  { group, delayLevel }: Pick<HandBack['header'], 'group' | 'delayLevel'>,
+  { group, delayLevel, delayMs }: Delay & { readonly group: string },
 ): Promise<void> {
   // The topic must be on disk before its first message is stored.
   if (!target.topic.isSaved) await metadata.saved();
   const properties = propertiesOf(message).set(PROPERTY.DELAY, String(delayLevel));
+  const list = PropertyList.of(properties);
+  const timed = delayMs === undefined ? undefined : timerTopic.routeAfter(delayMs, target, list);
   const status = storeMessage(intake, {
     ...message,
-    ...delayTopic.route(target, PropertyList.of(properties)),
+    ...(timed ?? delayTopic.route(target, list)),
     reconsumeTimes: message.reconsumeTimes + 1,
     preparedTransactionOffset: 0,
   });

@@ -23,6 +23,13 @@ export interface TimerTopicParts {
   readonly topics: Topics;
 }
 
+const FORMER_TIMER = [
+  PROPERTY.TIMER_DELAY_SECONDS,
+  PROPERTY.TIMER_DELIVER_MS,
+  PROPERTY.TIMER_OUT_MS,
+  PROPERTY.TIMER_DELETE_UNIQUE_KEY,
+];
+
 export class TimerTopic {
   readonly #parts: TimerTopicParts;
 
@@ -54,6 +61,16 @@ export class TimerTopic {
     if (dueMs <= nowMs && properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY)) {
       refuse('it takes back another one, whose time has passed');
     }
+  }
+
+  /** Like `route`, with a delay that replaces whatever timer the message had before. */
+  routeAfter(
+    delayMs: number,
+    target: Target,
+    properties: PropertyList,
+  ): TimedDestination | undefined {
+    for (const name of FORMER_TIMER) properties.delete(name);
+    return this.route(target, properties.set(PROPERTY.TIMER_DELAY_MS, String(delayMs)));
   }
 
   /** Undefined if the message need not wait; otherwise changes `properties`. Call `require` first. */

@@ -3,8 +3,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kind } from './frames.ts';
 import { consumeLoad, pullLoad } from './load.ts';
-import { memoryOf } from './machine.ts';
-import { closed, type Part, type Run, send } from './run.ts';
+import { cpuSecondsOf, memoryOf } from './machine.ts';
+import { backlogEnd, closed, type Part, type Run, send } from './run.ts';
 import { storedByQueue } from './sides.ts';
 
 /** A million timers, sent before the first is due. */
@@ -14,16 +14,28 @@ const POLL_MS = 20;
 const PATIENCE_MS = 120_000;
 
 /** Measures the second of two loads: during the first, both brokers compile the code for this kind. */
-async function delivered(run: Run, kind: Kind, delayMs: number): Promise<number> {
-  if (!run.size.brief) await deliverOnce(run, kind, delayMs);
-  return deliverOnce(run, kind, delayMs);
+function storedTwice(
+  name: 'delayed' | 'timed' | 'transactions',
+  kind: Kind,
+  delayMs: number,
+): Part {
+  return {
+    session: 'features',
+    whole: true,
+    async run(run) {
+      if (!run.size.brief) await deliverOnce(run, kind, delayMs);
+      const { perSecond, cpuUs } = await deliverOnce(run, kind, delayMs);
+      return { [name]: perSecond, [`${name}Cpu`]: cpuUs };
+    },
+  };
 }
 
-/** Sends, and waits until consumers can see every message; returns messages a second, all in all. */
-async function deliverOnce(run: Run, kind: Kind, delayMs: number): Promise<number> {
+/** Sends, and waits until consumers can see every message. */
+async function deliverOnce(run: Run, kind: Kind, delayMs: number) {
   const stored = async (): Promise<number> =>
     (await storedByQueue(run.bench.address)).reduce((sum, count) => sum + count, 0);
   const before = await stored();
+  const cpuBefore = cpuSecondsOf(run.bench.pid);
   const startedMs = performance.now();
   const load = await send(run, { ...closed(run, 16, 16), kind });
   while ((await stored()) < before + load.accepted) {
@@ -31,25 +43,16 @@ async function deliverOnce(run: Run, kind: Kind, delayMs: number): Promise<numbe
     if (isLate) throw new Error(`Messages are missing: ${kind}`);
     await sleep(POLL_MS);
   }
-  return (load.accepted * 1000) / (performance.now() - startedMs - delayMs);
+  return {
+    perSecond: (load.accepted * 1000) / (performance.now() - startedMs - delayMs),
+    cpuUs: ((cpuSecondsOf(run.bench.pid) - cpuBefore) * 1e6) / load.accepted,
+  };
 }
 
 export const featureParts = {
-  delayed: {
-    session: 'features',
-    whole: true,
-    run: async (run) => ({ delayed: await delivered(run, 'delayed', DELAY_MS) }),
-  },
-  timed: {
-    session: 'features',
-    whole: true,
-    run: async (run) => ({ timed: await delivered(run, 'timed', DELAY_MS) }),
-  },
-  transactions: {
-    session: 'features',
-    whole: true,
-    run: async (run) => ({ transactions: await delivered(run, 'half', 0) }),
-  },
+  delayed: storedTwice('delayed', 'delayed', DELAY_MS),
+  timed: storedTwice('timed', 'timed', DELAY_MS),
+  transactions: storedTwice('transactions', 'half', 0),
   pending: {
     session: 'pending',
     whole: true,
@@ -75,8 +78,7 @@ export const featureParts = {
     session: 'features',
     whole: true,
     async run(run) {
-      const stored = Math.min(...(await storedByQueue(run.bench.address)));
-      const end = Math.min(40_000, stored - (stored % 32));
+      const end = await backlogEnd(run);
       const shape = { ...closed(run, 8, 4), end, filters: true };
       const load = await pullLoad(run.bench, shape, run.folder);
       return { filtered: load.messagesPerSecond, filteredCpu: load.brokerCpuUs };

@@ -7,17 +7,19 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figures } from './figures.ts';
-import { manyTopic } from './frames.ts';
-import { consumeLoad, type Load, sendLoad } from './load.ts';
+import { BENCH_QUEUES, manyTopic } from './frames.ts';
+import { consumeLoad, type Load, type Shape, sendLoad } from './load.ts';
 import { memoryOf, settleDisk } from './machine.ts';
-import { open, type Part, type Run, send } from './run.ts';
-import { makeTopics } from './sides.ts';
+import { closed, open, type Part, type Run, send } from './run.ts';
+import { makeTopics, storedByQueue } from './sides.ts';
 
 const GROWN_TO = [10, 1000, 10_000] as const;
-const STORED_MILLIONS = [1, 10] as const;
 const RATE = 20_000;
 /** The requests that a timed start sends. */
 const FIRST_SEND = { sent: 1, answered: 1, accepted: 1 };
+const FILLING = { connections: 16, depth: 16, seconds: 3600, warmSeconds: 0 };
+/** More than one of very many queues keeps in memory. */
+const FIRST_MESSAGES = 17;
 const TOPICS_BESIDE = 60_000;
 /** Time for a broker to save all topics. */
 const SAVED_MS = 3000;
@@ -28,16 +30,50 @@ const BACKLOG_MESSAGES = 6_500_000;
 function grown<N extends string>(name: N, load: Load, run: Run) {
   return {
     [`${name}P99`]: load.p99Ms,
+    [`${name}Max`]: load.maxMs,
     [`${name}Cpu`]: load.brokerCpuUs,
     [`${name}Memory`]: memoryOf(run.bench.pid).anonymousMiB,
   } as Figures;
 }
 
-/** Sends until the broker has stored `messages` in total. */
-async function fill(run: Run, messages: number, stored: number): Promise<void> {
-  if (messages <= stored) return;
-  const shape = { connections: 16, depth: 16, seconds: 3600, warmSeconds: 0 };
-  await send(run, { ...shape, answersMax: messages - stored });
+async function fill(run: Run, messages: number, bodyBytes = 1024): Promise<void> {
+  if (messages <= 0) return;
+  await send(run, { ...FILLING, bodyBytes, answersMax: messages });
+}
+
+/** Sends at the fixed rate, then at full speed. Loads to many topics are not in the checked totals. */
+async function measure(run: Run, name: string, shape: Partial<Shape> = {}): Promise<Figures> {
+  const { connections = 16, topics } = shape;
+  const load = (pace: Shape): Promise<Load> =>
+    topics === undefined ? send(run, pace) : sendLoad(run.bench, { ...pace, topics }, run.folder);
+  const figures = grown(name, await load(open(run, connections, RATE)), run);
+  const full = await load({ ...closed(run, connections, shape.depth ?? 16), seconds: 2 });
+  return { ...figures, [`${name}Rate`]: full.perSecond };
+}
+
+async function restart(run: Run, name: string): Promise<Figures> {
+  settleDisk();
+  await run.bench.restart();
+  run.ran(FIRST_SEND);
+  return { [`${name}Start`]: run.bench.readyMs };
+}
+
+function storedPart(session: 'stored' | 'huge', steps: readonly number[], bodyBytes: number): Part {
+  return {
+    session,
+    whole: true,
+    isLong: true,
+    async run(run) {
+      const figures: Figures = {};
+      for (const millions of steps) {
+        const name = `stored${millions}`;
+        const stored = (await storedByQueue(run.bench.address)).reduce((sum, count) => sum + count);
+        await fill(run, millions * 1e6 - stored, bodyBytes);
+        Object.assign(figures, await restart(run, name), await measure(run, name));
+      }
+      return figures;
+    },
+  };
 }
 
 export const growthParts = {
@@ -52,14 +88,11 @@ export const growthParts = {
         const names = Array.from({ length: topics - made }, (_, index) => manyTopic(made + index));
         await makeTopics(run.bench.address, names);
         made = topics;
-        // The first message of each queue creates its files, which is not measured here.
-        await sendLoad(
-          run.bench,
-          { ...open(run, 16, RATE), seconds: topics / 1000, topics },
-          run.folder,
-        );
-        const load = await sendLoad(run.bench, { ...open(run, 16, RATE), topics }, run.folder);
-        Object.assign(figures, grown(`topics${topics}`, load, run));
+        // The first messages of each queue create its files, which is not measured here.
+        const answersMax = topics * BENCH_QUEUES * FIRST_MESSAGES;
+        await sendLoad(run.bench, { ...FILLING, topics, answersMax }, run.folder);
+        const name = `topics${topics}`;
+        Object.assign(figures, await measure(run, name, { topics }), await restart(run, name));
       }
       return figures;
     },
@@ -96,40 +129,22 @@ export const growthParts = {
     async run(run) {
       const figures: Figures = {};
       for (const connections of GROWN_TO) {
-        const load = await send(run, open(run, connections, RATE));
-        Object.assign(figures, grown(`connections${connections}`, load, run));
+        const name = `connections${connections}`;
+        Object.assign(figures, await measure(run, name, { connections, depth: 1 }));
       }
       return figures;
     },
   },
-  stored: {
-    session: 'stored',
-    whole: true,
-    isLong: true,
-    async run(run) {
-      const figures: Figures = {};
-      let stored = 0;
-      for (const millions of STORED_MILLIONS) {
-        await fill(run, millions * 1e6, stored);
-        stored = millions * 1e6;
-        settleDisk();
-        await run.bench.restart();
-        run.ran(FIRST_SEND);
-        const load = await send(run, open(run, 16, RATE));
-        stored += load.accepted;
-        Object.assign(figures, grown(`stored${millions}`, load, run));
-        Object.assign(figures, { [`stored${millions}Start`]: run.bench.readyMs });
-      }
-      return figures;
-    },
-  },
+  stored: storedPart('stored', [1, 10], 1024),
+  // With small bodies, so that they need 30 GB and not 130.
+  huge: storedPart('huge', [100], 16),
   backlog: {
     session: 'backlog',
     whole: true,
     isLong: true,
     async run(run) {
       const { bench, folder } = run;
-      await fill(run, BACKLOG_MESSAGES, 0);
+      await fill(run, BACKLOG_MESSAGES);
       const beside = open(run, 4, 5000);
       const alone = await send(run, beside);
       settleDisk();

@@ -161,18 +161,13 @@ export interface ClientLoad {
 }
 
 /** Sends through the unmodified Java client, which finds the broker through its name server. */
-export async function clientLoad(
-  nameServer: string,
-  shape: Shape,
-  folder: string,
-): Promise<ClientLoad> {
+export function clientLoad(nameServer: string, shape: Shape, folder: string): Promise<ClientLoad> {
   const pace =
     shape.ratePerSecond === undefined
       ? `inflight=${shape.depth ?? 1}`
       : `rate=${shape.ratePerSecond}`;
-  const client = peer(
+  return runClient(
     [
-      'client',
       'LoadClient',
       `namesrv=${nameServer}`,
       `topic=${BENCH_TOPIC}`,
@@ -181,10 +176,24 @@ export async function clientLoad(
       `seconds=${shape.seconds}`,
       `warm=${shape.warmSeconds}`,
     ],
-    { folder },
+    folder,
   );
+}
+
+/** Like `pullLoad`, through the unmodified Java client. `cores`: what the client itself used. */
+export function clientPullLoad(
+  nameServer: string,
+  { end, warmSeconds, seconds }: Pick<Shape, 'seconds' | 'warmSeconds'> & { end: number },
+  folder: string,
+): Promise<{ readonly perSecond: number; readonly cores: number }> {
+  const numbers = [end, warmSeconds, seconds].map(String);
+  return runClient(['BacklogClient', nameServer, BENCH_TOPIC, ...numbers], folder);
+}
+
+async function runClient<T>(command: readonly string[], folder: string): Promise<T> {
+  const client = peer(['client', ...command], { folder });
   await client.done();
   const line = client.output.split('\n').find((text) => text.startsWith('{'));
-  if (line === undefined) throw new Error(`LoadClient printed no figures: ${client.tail()}`);
-  return JSON.parse(line) as ClientLoad;
+  if (line === undefined) throw new Error(`${command[0]} printed no figures: ${client.tail()}`);
+  return JSON.parse(line) as T;
 }

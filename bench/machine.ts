@@ -57,18 +57,16 @@ const GIB = 1024 ** 3;
 const TOUCHED_GIB_MAX = 4;
 const TOUCH = `const kept = []; for (let count = Number(process.argv[1]); count > 0; count--)
   kept.push(Buffer.alloc(${GIB}, 1));`;
-/** The host needs some seconds to handle the freed memory. */
-const FREED_PAUSE_MS = 10_000;
 
 /**
  * Writes to free memory once. The host of a virtual machine takes back memory that earlier runs
  * have freed, and the next process that writes to it pays for getting it again: up to a third of a
  * broker's CPU.
  */
-export async function settleMemory(): Promise<void> {
+export async function settleMemory(pauseSeconds: number): Promise<void> {
   const count = Math.min(TOUCHED_GIB_MAX, Math.floor(freemem() / 2 / GIB));
   execFileSync(process.execPath, ['-e', TOUCH, String(count)]);
-  await new Promise((resolve) => setTimeout(resolve, FREED_PAUSE_MS));
+  await new Promise((resolve) => setTimeout(resolve, pauseSeconds * 1000));
 }
 
 function readOrEmpty(path: string): string {

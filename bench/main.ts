@@ -21,6 +21,7 @@ const HELP = `usage: npm run bench -- [options]
   --only a,b           parts: ${partNames.join(', ')}
                        those that take minutes run only when they are named: ${longNames.join(', ')}
   --minutes n          of the long run, ${sizes.full.minutes} by default
+  --pause n            seconds before each part, ${sizes.full.pauseSeconds} by default; with 0 free memory is not touched
   --sides a,b          the first is compared with each other: ${sideNames.join(', ')}
   --repeats n          runs of each side, in alternation
 
@@ -55,13 +56,15 @@ async function main(): Promise<void> {
       sides: { type: 'string' },
       repeats: { type: 'string' },
       minutes: { type: 'string' },
+      pause: { type: 'string' },
       help: { type: 'boolean', default: false },
     },
   });
   if (values.help) return console.log(HELP);
   const [sizeName = 'full'] = listOf(values.size, ['full', 'smoke'] as const, []);
   const minutes = Number(values.minutes ?? sizes[sizeName].minutes);
-  const size: Size = { ...sizes[sizeName], minutes };
+  const pauseSeconds = Number(values.pause ?? sizes[sizeName].pauseSeconds);
+  const size: Size = { ...sizes[sizeName], minutes, pauseSeconds };
   const sides = listOf(values.sides, sideNames, ['gantry', 'java']);
   const chosen = listOf(
     values.only,

@@ -8,14 +8,14 @@ import { growthParts } from './growth.ts';
 import {
   type ClientLoad,
   clientLoad,
+  clientPullLoad,
   consumeLoad,
   type Load,
   pullLoad,
   type Shape,
 } from './load.ts';
 import { cpuSecondsOf, memoryOf } from './machine.ts';
-import { closed, open, type Part, type Run, send } from './run.ts';
-import { storedByQueue } from './sides.ts';
+import { backlogEnd, closed, open, type Part, type Run, send } from './run.ts';
 
 async function client(run: Run, shape: Shape): Promise<ClientLoad & { brokerCpuUs: number }> {
   const before = cpuSecondsOf(run.bench.pid);
@@ -101,10 +101,18 @@ export const parts = {
     session: 'plain',
     whole: true,
     async run(run) {
-      const stored = Math.min(...(await storedByQueue(run.bench.address)));
-      const end = Math.min(40_000, stored - (stored % 32));
+      const end = await backlogEnd(run);
       const load = await pullLoad(run.bench, { ...closed(run, 8, 4), end }, run.folder);
       return { pull: load.messagesPerSecond, pullCpu: load.brokerCpuUs };
+    },
+  },
+  'client-pull': {
+    session: 'plain',
+    whole: true,
+    async run(run) {
+      const shape = { ...run.size, end: await backlogEnd(run) };
+      const load = await clientPullLoad(run.bench.nameServer, shape, run.folder);
+      return { clientPull: load.perSecond, clientPullCores: load.cores };
     },
   },
   push: {

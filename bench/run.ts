@@ -1,7 +1,9 @@
 /** What the parts of the benchmark share: their sizes, and loads whose totals are checked. */
+
 import type { Figures } from './figures.ts';
+import { PULL_MESSAGES } from './frames.ts';
 import { type Load, type Shape, sendLoad } from './load.ts';
-import type { Bench, SideOptions } from './sides.ts';
+import { type Bench, type SideOptions, storedByQueue } from './sides.ts';
 
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 
@@ -17,6 +19,7 @@ export const sessions = {
   create: {},
   connections: {},
   stored: {},
+  huge: {},
   // Messages count as on disk if more than a twentieth of memory follows them, for both brokers.
   backlog: { options: { accessMessageInMemoryMaxRatio: 5 } },
   // An hour writes 90 GB, so full files are removed at once.
@@ -34,11 +37,29 @@ export interface Size {
   readonly brief: boolean;
   /** Duration of the long run. */
   readonly minutes: number;
+  /** Pause before each part: the host of a virtual machine may need it to handle freed memory. */
+  readonly pauseSeconds: number;
 }
 
 export const sizes = {
-  smoke: { seconds: 0.5, warmSeconds: 0.5, idleSeconds: 0, repeats: 1, brief: true, minutes: 0 },
-  full: { seconds: 5, warmSeconds: 10, idleSeconds: 5, repeats: 5, brief: false, minutes: 5 },
+  smoke: {
+    seconds: 0.5,
+    warmSeconds: 0.5,
+    idleSeconds: 0,
+    repeats: 1,
+    brief: true,
+    minutes: 0,
+    pauseSeconds: 0,
+  },
+  full: {
+    seconds: 5,
+    warmSeconds: 10,
+    idleSeconds: 5,
+    repeats: 5,
+    brief: false,
+    minutes: 5,
+    pauseSeconds: 10,
+  },
 } as const satisfies Readonly<Record<string, Size>>;
 
 export interface Run {
@@ -84,6 +105,12 @@ export async function send(run: Run, shape: Shape): Promise<Load> {
   const load = await sendLoad(run.bench, shape, run.folder);
   run.ran(load);
   return load;
+}
+
+/** The offset up to which loads pull each queue. */
+export async function backlogEnd({ bench }: Run): Promise<number> {
+  const stored = Math.min(...(await storedByQueue(bench.address)));
+  return Math.min(40_000, stored - (stored % PULL_MESSAGES));
 }
 
 /** Limit of the warm-up run. More would only fill memory that a virtual machine gets on demand. */

@@ -49,7 +49,7 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
         isWarm = true;
       }
       settleDisk();
-      if (!plan.size.brief) await settleMemory();
+      if (plan.size.pauseSeconds > 0) await settleMemory(plan.size.pauseSeconds);
       loads.length = 0;
       const before = await settled(stored);
       const others = await besides(bench, async () => {

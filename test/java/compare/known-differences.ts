@@ -410,6 +410,20 @@ export const knownDifferences: readonly KnownDifference[] = [
     after: someHeartbeatWith('"subString":"||"'),
     gantry: 24,
   },
+  {
+    reason: 'Java reads an empty topic name in a binary header as null, and fails without a remark',
+    isRare: true,
+    requests: ['GET_MIN_OFFSET'],
+    after: (steps) => steps.at(-1)?.fields['topic'] === '',
+    java: /^$/,
+    gantry: 0,
+  },
+  {
+    reason: 'A stored reply keeps its flags: without them nobody could read a compressed body',
+    isRare: true,
+    place: /\.sysFlag$/,
+    after: (steps) => steps.some(({ request }) => request.startsWith('SEND_REPLY_MESSAGE')),
+  },
 ];
 
 export function findKnown(difference: Difference): KnownDifference | undefined {

@@ -20,9 +20,30 @@ const long = value.map((short) => `x${short}`.repeat(20));
 const change = fc.tuple(name, fc.option(fc.oneof(name, long)));
 const message = fc.record({ text, isEscaped: fc.boolean(), changes: fc.array(change) });
 
+/** Messages of one length, each with one other byte than the last, and with similar changes. */
+const alike = fc
+  .array(
+    fc.record({
+      at: fc.nat(23),
+      byte: fc.constantFrom('a', 'b', 'x', 'y', '\u0001', '\u0002'),
+      changes: fc.array(
+        fc.tuple(fc.constantFrom('bb', 'REAL_TOPIC'), fc.constantFrom('1', '2', 'ü', '1ü', '33')),
+        { maxLength: 2 },
+      ),
+    }),
+    { minLength: 20 },
+  )
+  .map((steps) => {
+    const bytes = Buffer.from('a\u0001first one\u0002ab\u0001second\u0002b\u0001c');
+    return steps.map(({ at, byte, changes }) => {
+      bytes.write(byte, at + 1);
+      return { text: bytes.toString(), isEscaped: false, changes };
+    });
+  });
+
 test('a reused list is the map of parseProperties, whatever is set and deleted', () => {
   fc.assert(
-    fc.property(fc.array(message), (messages) => {
+    fc.property(fc.oneof(fc.array(message), alike), (messages) => {
       const list = new PropertyList();
       for (const { changes, isEscaped, text } of messages) {
         const quoted = isEscaped ? JSON.stringify(text) : `"${text}"`;
@@ -42,7 +63,7 @@ test('a reused list is the map of parseProperties, whatever is set and deleted',
         expect(source.toString()).toBe(quoted);
       }
     }),
-    { numRuns: 300, seed: 1 },
+    { numRuns: 600, seed: 1 },
   );
 });
 

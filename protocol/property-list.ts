@@ -3,8 +3,8 @@
  * for very many messages. It gives the same answers as the map of `parseProperties`. The names that
  * it is asked for must be ASCII.
  *
- * One list can be reused for all messages. It never changes the bytes that it was given: the first
- * change copies them to memory of its own.
+ * One list can be reused for all messages, and is fastest then. Successive messages mostly differ
+ * only inside a few values, so all positions and the other texts stay valid (ADR 10).
  */
 
 import { copyUnescaped } from './json-unescape.ts';
@@ -28,19 +28,35 @@ const NO_VIEW = viewOf(NOTHING);
 /** Room for the properties that a broker usually adds. */
 const SPARE_BYTES = 256;
 const UTF8_BYTES_PER_UNIT = 3;
+const WORD_BYTES = 4;
+
+/** A property's positions in the list's memory, and its texts once they were needed. */
+class Item {
+  start = 0;
+  nameEnd = 0;
+  end = 0;
+  /** `keyOf` its name. */
+  key = 0;
+  name: string | undefined = undefined;
+  value: string | undefined = undefined;
+}
 
 export class PropertyList implements PropertyLookup {
-  #buffer: Buffer = NOTHING;
+  #memory: Buffer = NOTHING;
   #view: DataView = NO_VIEW;
-  #start = 0;
-  #end = 0;
-  #own: Buffer = NOTHING;
-  #ownView: DataView = NO_VIEW;
-  /** For each property, counted from `#start`: its start, the end of its name, its end. */
-  readonly #positions: number[] = [];
-  /** `keyOf` each name. */
-  readonly #keys: number[] = [];
+  /** The last result of `bytes`. */
+  #encoded: Buffer = NOTHING;
+  #unescaped: Buffer = NOTHING;
+  readonly #items: Item[] = [];
   #count = 0;
+  #end = 0;
+  /** Both without what `set` has appended. */
+  #readCount = 0;
+  #readEnd = 0;
+  /** The items from `#count` up to here were appended to the last message and are still in memory. */
+  #intactCount = 0;
+  /** A bit for each key, so that most searches for an absent name end at once. */
+  #keyBits = 0;
   readonly #views = new LastView();
   readonly #values = new LastTexts();
 
@@ -48,33 +64,27 @@ export class PropertyList implements PropertyLookup {
     return new PropertyList().read(Buffer.from(formatProperties(properties)));
   }
 
-  /** Replaces the content. The bytes must not change while the list is used. */
+  /** Replaces the content by a copy of these bytes. */
   read(buffer: Buffer, start = 0, end: number = buffer.length): this {
-    if (this.#end - this.#start > PROPERTIES_BYTES_MAX) this.#freeMemory();
-    this.#buffer = buffer;
-    this.#start = start;
-    this.#end = end;
-    this.#count = 0;
-    const view = buffer === this.#own ? this.#ownView : this.#views.of(buffer);
-    this.#view = view;
-    for (let item = start; item < end; ) {
-      const nameEnd = findNameEnd(view, item, end);
-      const valueEnd = findValueEnd(view, nameEnd, end);
-      this.#add(item - start, nameEnd - start, valueEnd - start);
-      item = valueEnd + 1;
-    }
+    const isAlike = end - start === this.#readEnd && this.#update(this.#views.of(buffer), start);
+    if (!isAlike) this.#parse(buffer, start, end);
+    this.#count = this.#readCount;
+    this.#end = this.#readEnd;
     return this;
   }
 
   /** Like `read`, for the content of a JSON string whose escapes were checked. */
   readEscaped(buffer: Buffer, start: number, end: number): this {
-    const own = this.#ownMemory(end - start);
-    return this.read(own, 0, copyUnescaped(own, 0, buffer, start, end));
+    const bytes = end - start;
+    const into = bytes > this.#unescaped.length ? Buffer.allocUnsafe(bytes) : this.#unescaped;
+    if (bytes <= PROPERTIES_BYTES_MAX) this.#unescaped = into;
+    return this.read(into, 0, copyUnescaped(into, 0, buffer, start, end));
   }
 
-  /** The encoded properties; valid until the next `read`. */
+  /** The encoded properties; valid until the list changes. */
   bytes(): Buffer {
-    return this.#buffer.subarray(this.#start, this.#end);
+    if (this.#encoded.length !== this.#end) this.#encoded = this.#memory.subarray(0, this.#end);
+    return this.#encoded;
   }
 
   has(name: string): boolean {
@@ -84,12 +94,16 @@ export class PropertyList implements PropertyLookup {
   get(name: string): string | undefined {
     const index = this.#indexOf(name);
     if (index < 0) return undefined;
-    const start = this.#start + (this.#positions[3 * index + 1] as number) + 1;
-    const end = this.#start + (this.#positions[3 * index + 2] as number);
-    return this.#values.read(index, this.#buffer, this.#view, start, end);
+    const item = this.#items[index] as Item;
+    item.value ??= this.#values.read(index, this.#memory, this.#view, item.nameEnd + 1, item.end);
+    return item.value;
   }
 
   set(name: string, value: string): this {
+    const last = this.#count < this.#intactCount ? this.#items[this.#count] : undefined;
+    if (last?.name === name && last.value?.length === value.length && this.#reuse(last, value)) {
+      return this;
+    }
     const former = this.get(name);
     if (former === undefined) this.#append(name, value);
     else if (former !== value) this.#replace(parseProperties(this.bytes()).set(name, value));
@@ -103,65 +117,138 @@ export class PropertyList implements PropertyLookup {
     this.#replace(properties);
   }
 
+  /** Takes over as many bytes as were read last; returns false unless only values differ. */
+  #update(source: DataView, start: number): boolean {
+    const view = this.#view;
+    const end = this.#readEnd;
+    let index = 0;
+    let at = findDifference(view, 0, end, source, start);
+    while (at < end) {
+      while (index < this.#readCount && (this.#items[index] as Item).end <= at) index++;
+      if (index === this.#readCount) return false;
+      const item = this.#items[index] as Item;
+      if (at <= item.nameEnd) return false;
+      copyShort(source, start + at, item.end - at, view, at);
+      if (findLowByte(view, at, item.end) < item.end) return false;
+      item.value = undefined;
+      at = findDifference(view, item.end, end, source, start);
+    }
+    return true;
+  }
+
+  #parse(buffer: Buffer, start: number, sourceEnd: number): void {
+    const end = sourceEnd - start;
+    // What was needed for more properties than a record can hold is not kept.
+    if (this.#end > PROPERTIES_BYTES_MAX) {
+      this.#memory = NOTHING;
+      this.#items.length = 0;
+    }
+    this.#count = this.#intactCount = this.#end = this.#keyBits = 0;
+    this.#reserve(end);
+    if (end > 0) buffer.copy(this.#memory, 0, start, sourceEnd);
+    const view = this.#view;
+    for (let at = 0; at < end; ) {
+      const nameEnd = findNameEnd(view, at, end);
+      const valueEnd = findValueEnd(view, nameEnd, end);
+      this.#add(at, nameEnd, valueEnd);
+      at = valueEnd + 1;
+    }
+    this.#readCount = this.#count;
+    this.#readEnd = end;
+  }
+
   /** Ignores an item without a name or a value. */
-  #add(start: number, nameEnd: number, end: number): void {
-    if (nameEnd === start || end - nameEnd <= 1) return;
-    this.#keys[this.#count] = keyOf(
-      nameEnd - start,
-      this.#buffer[this.#start + nameEnd - 1] as number,
-    );
-    const at = 3 * this.#count++;
-    this.#positions[at] = start;
-    this.#positions[at + 1] = nameEnd;
-    this.#positions[at + 2] = end;
+  #add(start: number, nameEnd: number, end: number): Item | undefined {
+    if (nameEnd === start || end - nameEnd <= 1) return undefined;
+    if (this.#count === this.#items.length) this.#items.push(new Item());
+    const item = this.#items[this.#count++] as Item;
+    item.start = start;
+    item.nameEnd = nameEnd;
+    item.end = end;
+    item.key = keyOf(nameEnd - start, this.#memory[nameEnd - 1] as number);
+    item.name = item.value = undefined;
+    this.#keyBits |= bitOf(item.key);
+    return item;
   }
 
   /** Of several properties with this name, the last one; -1 if there is none. */
   #indexOf(name: string): number {
-    const keys = this.#keys;
     const key = keyOf(name.length, name.charCodeAt(name.length - 1));
+    return (this.#keyBits & bitOf(key)) === 0 ? -1 : this.#search(name, key);
+  }
+
+  #search(name: string, key: number): number {
+    const items = this.#items;
     for (let index = this.#count - 1; index >= 0; index--) {
-      if (keys[index] !== key) continue;
-      const start = this.#start + (this.#positions[3 * index] as number);
-      if (areSame(this.#view, start, name.length, encodeName(name), 0)) return index;
+      const item = items[index] as Item;
+      if (item.key !== key) continue;
+      if (item.name === name) return index;
+      if (!areSame(this.#view, item.start, name.length, encodeName(name), 0)) continue;
+      item.name = name;
+      return index;
     }
     return -1;
   }
 
+  /** Appends what was appended here last time, with a value of that length; false unless it is ASCII. */
+  #reuse(item: Item, value: string): boolean {
+    if (item.value !== value && !writeAscii(this.#memory, item.nameEnd + 1, value)) return false;
+    if (item.end - item.nameEnd - 1 !== value.length) return false;
+    item.value = value;
+    this.#count++;
+    this.#end = item.end + 1;
+    return true;
+  }
+
   #append(name: string, value: string): void {
-    let start = this.#end - this.#start;
-    const own = this.#ownMemory(start + name.length + UTF8_BYTES_PER_UNIT * value.length + 3);
-    if (own !== this.#buffer) copyShort(this.#view, this.#start, start, this.#ownView, 0);
-    if (start > 0 && own[start - 1] !== PROPERTY_SEPARATOR) own[start++] = PROPERTY_SEPARATOR;
-    const nameEnd = copyShort(encodeName(name), 0, name.length, this.#ownView, start);
-    own[nameEnd] = NAME_SEPARATOR;
-    const end = writeText(own, nameEnd + 1, value);
-    own[end] = PROPERTY_SEPARATOR;
-    this.#buffer = own;
-    this.#view = this.#ownView;
-    this.#start = 0;
+    if (value === '') return;
+    let start = this.#end;
+    this.#reserve(start + name.length + UTF8_BYTES_PER_UNIT * value.length + 3);
+    const memory = this.#memory;
+    if (start > 0 && memory[start - 1] !== PROPERTY_SEPARATOR) memory[start++] = PROPERTY_SEPARATOR;
+    const nameEnd = copyShort(encodeName(name), 0, name.length, this.#view, start);
+    memory[nameEnd] = NAME_SEPARATOR;
+    const isAscii = writeAscii(memory, nameEnd + 1, value);
+    const end = nameEnd + 1 + (isAscii ? value.length : memory.write(value, nameEnd + 1));
+    memory[end] = PROPERTY_SEPARATOR;
     this.#end = end + 1;
-    this.#add(start, nameEnd, end);
+    const item = this.#add(start, nameEnd, end);
+    this.#intactCount = this.#count;
+    if (item === undefined || !isAscii) return;
+    item.name = name;
+    item.value = value;
   }
 
   #replace(properties: Properties): void {
     this.read(Buffer.from(formatProperties(properties)));
   }
 
-  /** What was needed for more properties than a record can hold is not kept. */
-  #freeMemory(): void {
-    this.#own = NOTHING;
-    this.#ownView = NO_VIEW;
-    this.#positions.length = this.#keys.length = 0;
+  /** Makes the memory large enough, and keeps its content. */
+  #reserve(bytes: number): void {
+    if (this.#memory.length >= bytes) return;
+    const larger = Buffer.allocUnsafe(bytes + SPARE_BYTES);
+    this.#memory.copy(larger, 0, 0, this.#end);
+    this.#memory = larger;
+    this.#view = viewOf(larger);
+    this.#encoded = NOTHING;
   }
+}
 
-  #ownMemory(bytes: number): Buffer {
-    if (this.#own.length < bytes) {
-      this.#own = Buffer.allocUnsafe(bytes + SPARE_BYTES);
-      this.#ownView = viewOf(this.#own);
-    }
-    return this.#own;
+/** The first position in `own[from, end)` whose byte is not that of `other`, `shift` later; or `end`. */
+// oxlint-disable-next-line eslint/max-params -- two spans; an object would be allocated
+function findDifference(
+  own: DataView,
+  from: number,
+  end: number,
+  other: DataView,
+  shift: number,
+): number {
+  let at = from;
+  while (at + WORD_BYTES <= end && own.getInt32(at, true) === other.getInt32(shift + at, true)) {
+    at += WORD_BYTES;
   }
+  while (at < end && own.getInt8(at) === other.getInt8(shift + at)) at++;
+  return at;
 }
 
 /** Position of the first separator of either kind, or `end`. */
@@ -196,12 +283,16 @@ function keyOf(length: number, lastByte: number): number {
   return (length << 8) | lastByte;
 }
 
-/** Returns the position after the text. For short ASCII texts a loop is faster than `write`. */
-function writeText(buffer: Buffer, start: number, text: string): number {
+function bitOf(key: number): number {
+  return 1 << (key + (key >> 8));
+}
+
+/** For short texts a loop is faster than `write`. Stops and returns false if the text is not ASCII. */
+function writeAscii(buffer: Buffer, start: number, text: string): boolean {
   for (let index = 0; index < text.length; index++) {
     const unit = text.charCodeAt(index);
-    if (unit >= 0x80) return start + buffer.write(text, start);
+    if (unit >= 0x80) return false;
     buffer[start + index] = unit;
   }
-  return start + text.length;
+  return true;
 }

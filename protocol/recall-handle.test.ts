@@ -16,3 +16,14 @@ test('recall handles are those of RocketMQ', () => {
     expect(() => decodeHandle(wrong)).toThrow(/handle/);
   }
 });
+
+test('each character is encoded in the alphabet for URLs, wherever it stands', () => {
+  for (let code = 33; code < 300; code++) {
+    for (const other of '_o9 %-z') {
+      const uniqueKey = `${String.fromCharCode(code)}${other}`.repeat(4);
+      const handle = encodeHandle({ topic: 't', brokerName: 'b', timeMs: 1, uniqueKey });
+      const expected = Buffer.from(`v1 t b 1 ${uniqueKey}`).toString('base64url');
+      expect([handle.replaceAll('=', ''), handle.length % 4]).toEqual([expected, 0]);
+    }
+  }
+});

@@ -13,10 +13,13 @@ export interface RecallHandle {
 }
 
 const BASE64 = /^[\w-]+={0,2}$/;
+/** For these characters both alphabets of Base64 give the same result. */
+const USUAL = /^[\w %-]*$/;
 
 export function encodeHandle({ topic, brokerName, timeMs, uniqueKey }: RecallHandle): string {
-  const text = Buffer.from(`v1 ${topic} ${brokerName} ${timeMs} ${uniqueKey}`);
-  return text.toString('base64url').padEnd(4 * Math.ceil(text.length / 3), '=');
+  const text = `v1 ${topic} ${brokerName} ${timeMs} ${uniqueKey}`;
+  if (USUAL.test(text)) return btoa(text);
+  return Buffer.from(text).toString('base64').replaceAll('+', '-').replaceAll('/', '_');
 }
 
 export function decodeHandle(handle: string): RecallHandle {

@@ -14,9 +14,10 @@
 import { assert } from '../runtime/mod.ts';
 import { crc32 } from './crc32.ts';
 import { type Host, hostBytes, readHost, writeHost } from './host.ts';
-import { type Int64, readInt64, readLong, writeLong } from './int64.ts';
+import { type Int64, readInt, readInt64, readLong, writeLong } from './int64.ts';
 import { MalformedFrame } from './malformed-frame.ts';
 import { PROPERTIES_BYTES_MAX } from './properties.ts';
+import { isAt } from './scanned-fields.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
 /** Positions in a record. Those from `storeTimestamp` on are valid if both hosts are IPv4. */
@@ -127,13 +128,13 @@ export class RecordView implements DecodedRecord {
   /** Shows the record that `bytes` begin with. Throws `MalformedFrame` if there is none. */
   read(bytes: Buffer): this {
     if (bytes.length < RECORD_BYTES_MIN) refuse('a record is cut');
-    const size = bytes.readInt32BE(RECORD.size);
-    const magic = bytes.readInt32BE(RECORD.magic);
+    const size = readInt(bytes, RECORD.size);
+    const magic = readInt(bytes, RECORD.magic);
     if (magic !== MAGIC_V1 && magic !== MAGIC_V2) refuse(`the magic is ${magic >>> 0}`);
     if (size < RECORD_BYTES_MIN || size > bytes.length) refuse(`its size is ${size}`);
     this.#bytes = bytes;
     this.size = size;
-    this.sysFlag = bytes.readInt32BE(RECORD.sysFlag);
+    this.sysFlag = readInt(bytes, RECORD.sysFlag);
     this.#bornHostBytes = hostBytes((this.sysFlag & SYS_FLAG.bornHostIpv6) !== 0);
     this.#storeHostBytes = hostBytes((this.sysFlag & SYS_FLAG.storeHostIpv6) !== 0);
     this.#hostsEnd = RECORD.bornHost + this.#bornHostBytes + 8 + this.#storeHostBytes;
@@ -148,15 +149,15 @@ export class RecordView implements DecodedRecord {
   }
 
   get bodyCrc(): number {
-    return this.#bytes.readInt32BE(RECORD.bodyCrc);
+    return readInt(this.#bytes, RECORD.bodyCrc);
   }
 
   get queueId(): number {
-    return this.#bytes.readInt32BE(RECORD.queueId);
+    return readInt(this.#bytes, RECORD.queueId);
   }
 
   get flag(): number {
-    return this.#bytes.readInt32BE(RECORD.flag);
+    return readInt(this.#bytes, RECORD.flag);
   }
 
   get queueOffset(): number {
@@ -184,7 +185,7 @@ export class RecordView implements DecodedRecord {
   }
 
   get reconsumeTimes(): number {
-    return this.#bytes.readInt32BE(this.#hostsEnd);
+    return readInt(this.#bytes, this.#hostsEnd);
   }
 
   get preparedTransactionOffset(): number {
@@ -197,6 +198,14 @@ export class RecordView implements DecodedRecord {
 
   get topic(): string {
     return this.#bytes.toString('utf8', this.#topicStart, this.propertiesStart - 2);
+  }
+
+  /** Faster than a comparison with `topic`; `name` must be ASCII. */
+  hasTopic(name: string): boolean {
+    return (
+      this.propertiesStart - 2 - this.#topicStart === name.length &&
+      isAt(this.#bytes, this.#topicStart, name)
+    );
   }
 
   get properties(): Buffer {

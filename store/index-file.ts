@@ -15,7 +15,7 @@ import { readLong, viewOf, writeLong } from '../protocol/mod.ts';
 import type { OpenFile } from '../runtime/mod.ts';
 import { syncOrEnd } from './fatal-sync.ts';
 import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
-import { readInt64, writeInt64 } from './int64.ts';
+import { allocateViewed, readInt64, writeInt64 } from './int64.ts';
 import type { OpenFiles } from './open-files.ts';
 
 const HEADER_BYTES = 40;
@@ -380,9 +380,10 @@ export class IndexFile {
       this.writeEntries();
       return this.#stagedView;
     }
-    this.#staged = Buffer.allocUnsafeSlow(BLOCK_BYTES);
-    this.#stagedView = viewOf(this.#staged);
-    return this.#stagedView;
+    const { buffer, view } = allocateViewed(BLOCK_BYTES);
+    this.#staged = buffer;
+    this.#stagedView = view;
+    return view;
   }
 
   get #slots(): IndexSlots {

@@ -12,3 +12,12 @@ export function writeInt64(view: DataView, position: number, value: number): voi
 export function readInt64(view: DataView, position: number): number {
   return view.getInt32(position) * HIGH + view.getUint32(position + 4);
 }
+
+/**
+ * Memory for writes through a `DataView` whose speed matters. The view is longer than the buffer:
+ * after one write to the last bytes of a view, V8 never again inlines the code that made it.
+ */
+export function allocateViewed(bytes: number): { buffer: Buffer; view: DataView } {
+  const { buffer: memory } = Buffer.allocUnsafeSlow(bytes + 8);
+  return { buffer: Buffer.from(memory, 0, bytes), view: new DataView(memory) };
+}

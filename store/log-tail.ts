@@ -98,6 +98,8 @@ export class LogTail {
 
   /** The chunks with bytes from `offset` on, oldest first. */
   chunksFrom(offset: number): Chunk[] {
+    const { current } = this;
+    if (offset >= current.start) return current.end > offset ? [current] : [];
     return this.#chunks.filter((chunk) => chunk.end > offset);
   }
 

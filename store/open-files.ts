@@ -15,6 +15,9 @@ export class OpenFiles {
   /** Least recently used first. */
   readonly #entries = new Map<string, Entry>();
 
+  /** The last of `#entries`, if it is known. Most accesses go to the same file as before. */
+  #newest: Entry | undefined;
+
   constructor(disk: Disk, filesMax: number) {
     this.disk = disk;
     this.#filesMax = filesMax;
@@ -56,6 +59,8 @@ export class OpenFiles {
   #entry(path: string, mode: 'create' | 'existing'): Entry {
     const known = this.#entries.get(path);
     if (known !== undefined) {
+      if (known === this.#newest) return known;
+      this.#newest = known;
       this.#entries.delete(path);
       this.#entries.set(path, known);
       return known;
@@ -63,6 +68,7 @@ export class OpenFiles {
     if (this.#entries.size >= this.#filesMax) this.#closeOldest();
     const entry: Entry = { file: this.disk.open(path, mode), pins: 0 };
     this.#entries.set(path, entry);
+    this.#newest = entry;
     return entry;
   }
 

@@ -3,7 +3,7 @@
  * few values, each byte is copied the same way, and everything found in them is at the same
  * position.
  */
-import { isPlain, PROPERTY, SeenBytes } from '../protocol/mod.ts';
+import { findNameEnd, findValueEnd, isPlain, PROPERTY, SeenBytes } from '../protocol/mod.ts';
 import type { Target } from './log-tail.ts';
 import { PropertyFacts } from './property-facts.ts';
 import type { PropertyNames } from './property-names.ts';
@@ -104,7 +104,8 @@ export class PropertyMemo {
         continue;
       }
       const runEnd = backslashFrom(source, from, end);
-      if (isValue && !isJudged(source, nameStart)) this.#freeRun(source, start, from, runEnd);
+      const isFree = isValue && !isJudged(source, nameStart, backslashFrom(source, nameStart, end));
+      if (isFree) this.#freeRun(source, start, from, runEnd);
       this.#planRun(from - start, to, runEnd - from);
       to += runEnd - from;
       from = runEnd;
@@ -146,11 +147,60 @@ const judged = [PROPERTY.WAIT, PROPERTY.DELAY, PROPERTY.IDEMPOTENT].map((name) =
   return Buffer.from(name);
 });
 
-/** Whether the name that begins at `start` and ends before an escape is in `judged`. */
-function isJudged(source: DataView, start: number): boolean {
+/** Whether the name in [start, end) is in `judged`. */
+function isJudged(source: DataView, start: number, end: number): boolean {
   return judged.some(
     (name) =>
-      source.getUint8(start + name.length) === BACKSLASH &&
+      name.length === end - start &&
       name.every((byte, index) => source.getUint8(start + index) === byte),
   );
+}
+
+/** Like `PropertyMemo`, for properties without escapes, which need no copy. */
+export class PlainPropertyMemo {
+  readonly #seen = new SeenBytes(SOURCE_BYTES_MAX);
+  readonly #facts = new PropertyFacts();
+  #reserved: PropertyNames | undefined;
+  #start = 0;
+
+  /** Sets `facts` if [start, end) matches the remembered properties; returns false if it does not. */
+  // oxlint-disable-next-line eslint/max-params -- a span; an object per message is what to avoid
+  recall(
+    facts: PropertyFacts,
+    view: DataView,
+    start: number,
+    end: number,
+    reserved: PropertyNames | undefined,
+  ): boolean {
+    if (reserved !== this.#reserved || !this.#seen.knows(view, start, end)) return false;
+    facts.take(this.#facts, start - this.#start);
+    return true;
+  }
+
+  /** Called after [start, end) was parsed, with the result `facts`. Remembers it if that pays off. */
+  // oxlint-disable-next-line eslint/max-params -- as above
+  consider(
+    facts: PropertyFacts,
+    view: DataView,
+    start: number,
+    end: number,
+    reserved: PropertyNames | undefined,
+  ): void {
+    if (!this.#seen.isWorth(end - start)) return;
+    const free = new Uint8Array(end - start);
+    for (let item = start; item < end; ) {
+      const nameEnd = findNameEnd(view, item, end);
+      const valueEnd = findValueEnd(view, nameEnd, end);
+      if (!isJudged(view, item, nameEnd)) {
+        for (let at = nameEnd + 1; at < valueEnd; at++) {
+          free[at - start] = isPlain(view.getUint8(at)) ? 1 : 0;
+        }
+      }
+      item = valueEnd + 1;
+    }
+    this.#seen.take(view, start, end, free);
+    this.#facts.take(facts, 0);
+    this.#reserved = reserved;
+    this.#start = start;
+  }
 }

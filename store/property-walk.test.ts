@@ -131,3 +131,35 @@ test('a reserved name is found among any other properties', () => {
   // Without a value it does not count as a property.
   expect(isReserved('DELAY\u0001\u0002')).toBe(false);
 });
+
+test('properties that differ from the last ones in any one byte are read as by a new walk', () => {
+  const reserved = new PropertyNames(['TAGX']);
+  const items = [
+    'TAGS=tag',
+    'WAIT=true',
+    'DELAY=3',
+    'KEYS=a b',
+    'UNIQ_KEY=0123',
+    '__IDEMPOTENT=true',
+  ];
+  const usual = Buffer.from(items.join('\u0002').replaceAll('=', '\u0001'));
+  const read = (walk: PropertyWalk, bytes: Buffer, start: number) => {
+    walk.run(bytes, start, bytes.length, reserved);
+    const spans = [
+      [walk.tagsStart, walk.tagsEnd],
+      [walk.keysStart, walk.keysEnd],
+      [walk.uniqueKeyStart, walk.uniqueKeyEnd],
+    ] as const;
+    const texts = spans.map(([from, to]) => bytes.toString('utf8', from, to));
+    return [...texts, walk.waits, walk.delayLevel, walk.isIdempotent, walk.isReserved];
+  };
+  for (let at = 0; at < usual.length; at++) {
+    for (const byte of 'X7 \u0001\u0002') {
+      const walk = new PropertyWalk();
+      for (let times = 0; times < 3; times++) read(walk, usual, 0);
+      const other = Buffer.concat([Buffer.alloc(5), usual]);
+      other.write(byte, 5 + at);
+      expect(read(walk, other, 5)).toEqual(read(new PropertyWalk(), other, 5));
+    }
+  }
+});

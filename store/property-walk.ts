@@ -14,7 +14,7 @@ import {
 } from '../protocol/mod.ts';
 import type { Target } from './log-tail.ts';
 import { PropertyFacts } from './property-facts.ts';
-import { PropertyMemo } from './property-memo.ts';
+import { PlainPropertyMemo, PropertyMemo } from './property-memo.ts';
 import type { PropertyNames } from './property-names.ts';
 
 const NAME_END = NAME_SEPARATOR;
@@ -26,6 +26,8 @@ const U = 0x75;
 const ESCAPE_BYTES = 6;
 /** Number of bytes copied at once if they contain no escape. */
 const WORD_BYTES = 4;
+
+const PLAIN_MEMOS = 32;
 
 const TAGS = Buffer.from(PROPERTY.TAGS);
 const KEYS = Buffer.from(PROPERTY.KEYS);
@@ -40,11 +42,17 @@ export class PropertyWalk extends PropertyFacts {
   readonly #views = new LastView();
   readonly #walkedViews = new LastView();
   readonly #memo = new PropertyMemo();
+  /** By length, because messages and the broker's copies of them come in turn. */
+  readonly #plainMemos = Array<PlainPropertyMemo | undefined>(PLAIN_MEMOS).fill(undefined);
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
   run(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
+    const view = this.#walkedViews.of(buffer);
+    const memo = (this.#plainMemos[(end - start) % PLAIN_MEMOS] ??= new PlainPropertyMemo());
+    if (memo.recall(this, view, start, end, reserved)) return;
     this.reset();
     this.goOn(buffer, start, end, reserved);
+    memo.consider(this, view, start, end, reserved);
   }
 
   /** Like `run`, for further properties of the same record. */

@@ -2,10 +2,12 @@
  * Memory shared by all consume queues: the budget for entries in memory, the cache of entries read
  * from files, and the list of files that were written but not yet synced.
  */
+
 import { viewOf } from '../protocol/mod.ts';
 import type { DiskError } from '../runtime/mod.ts';
 import { EntryPages } from './entry-pages.ts';
 import { ENTRY_BYTES, EntryRun } from './entry-run.ts';
+import { allocateViewed } from './int64.ts';
 
 /** Room for 8 entries, enough for an idle queue, as most are. Rings of this size share buffers. */
 const RING_BYTES_MIN = 160;
@@ -74,13 +76,12 @@ export class QueueMemory {
 
   #make(bytes: number): Ring {
     this.#bytes += bytes;
-    const buffer = Buffer.allocUnsafeSlow(bytes);
-    return { buffer, view: viewOf(buffer), start: 0, bytes };
+    const { buffer, view } = allocateViewed(bytes);
+    return { buffer, view, start: 0, bytes };
   }
 
   #makeSmallRings(): void {
-    const buffer = Buffer.allocUnsafeSlow(SMALL_RINGS_A_BUFFER * RING_BYTES_MIN);
-    const view = viewOf(buffer);
+    const { buffer, view } = allocateViewed(SMALL_RINGS_A_BUFFER * RING_BYTES_MIN);
     for (let start = 0; start < buffer.length; start += RING_BYTES_MIN) {
       this.#smallRings.push({ buffer, view, start, bytes: RING_BYTES_MIN });
     }

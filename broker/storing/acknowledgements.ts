@@ -162,6 +162,8 @@ export class Acknowledgements {
       this.#accept(slot);
     }
     if (this.#head > first) this.#noteTimes(first, this.#head, nowMs);
+    // The first slots are still in the processor's cache; the whole ring would not fit there.
+    if (this.#head === this.#tail) this.#head = this.#tail = 0;
   }
 
   /** Those that came in one turn have the same time, and are mostly answered together. */

@@ -94,11 +94,11 @@ export const RECORD_BYTES_MAX = 256;
  * tells about the last one is true of all.
  */
 export function storeTogether(intake: Intake, messages: readonly WholeMessage[]): AppendStatus {
-  const sizes = messages.map(
-    ({ topic, properties, body }) =>
-      RECORD_BYTES_MAX + topic.bytes.length + properties.length + body.length,
-  );
-  intake.beginBatch(sizes.reduce((sum, bytes) => sum + bytes, 0));
+  let bytes = 0;
+  for (const { topic, properties, body } of messages) {
+    bytes += RECORD_BYTES_MAX + topic.bytes.length + properties.length + body.length;
+  }
+  intake.beginBatch(bytes);
   let first: LogOffset | undefined;
   for (const message of messages) {
     const status = storeMessage(intake, message);

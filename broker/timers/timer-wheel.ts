@@ -11,7 +11,7 @@
  * The file says nothing about damage, so `sum` does: a number about all slots, which is saved with
  * the progress.
  */
-import { readLong, writeLong } from '../../protocol/mod.ts';
+import { readInt, readLong, writeLong } from '../../protocol/mod.ts';
 import type { Disk, OpenFile } from '../../runtime/mod.ts';
 
 const SLOT_BYTES = 32;
@@ -79,9 +79,9 @@ export class TimerWheel {
 
   /** Adds a unit to a slot. `change`: how many messages more there are now. */
   add(slotMs: number, position: number, change: number): void {
-    const isEmpty = this.#find(slotMs) < 0;
     const page = this.#changing(slotMs);
     const at = this.#placeOf(slotMs);
+    const isEmpty = readLong(page, at) * this.#precisionMs !== slotMs;
     this.#sum = (this.#sum - hash(page, at)) | 0;
     if (isEmpty) {
       writeLong(page, slotMs / this.#precisionMs, at);
@@ -195,7 +195,8 @@ export class TimerWheel {
   }
 
   #indexOf(slotMs: number): number {
-    return (slotMs / this.#precisionMs) % SLOTS;
+    // An integer, so that the callers' remainders are fast.
+    return ((slotMs / this.#precisionMs) % SLOTS) | 0;
   }
 
   #page(slotMs: number): Buffer {
@@ -225,7 +226,7 @@ export class TimerWheel {
 function hash(bytes: Buffer, at: number): number {
   let sum = 0;
   for (let word = at; word < at + SLOT_BYTES; word += 4) {
-    sum = Math.imul(sum ^ bytes.readInt32BE(word), 0x9e37_79b1);
+    sum = Math.imul(sum ^ readInt(bytes, word), 0x9e37_79b1);
     sum ^= sum >>> 15;
   }
   return sum;

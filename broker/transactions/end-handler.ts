@@ -60,7 +60,7 @@ export function endTransaction(parts: EndParts, header: Header, reader: MessageR
   const decision = decisions.get(header.commitOrRollback);
   if (decision === undefined) throw new Failure('InternalError', 'commitOrRollback field wrong');
   const half = reader.find(header.commitLogOffset ?? -1);
-  if (half?.topic !== HALF_TOPIC) {
+  if (half?.hasTopic(HALF_TOPIC) !== true) {
     throw new Failure('InternalError', 'Find prepared transaction message failed');
   }
   const { properties } = reader;

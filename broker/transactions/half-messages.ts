@@ -10,7 +10,9 @@ import {
   OPERATION_HALF_TOPIC,
   PROPERTY,
   type PropertyLookup,
+  putDecimal,
   TRANSACTION_EXPIRED_TOPIC,
+  viewOf,
 } from '../../protocol/mod.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { logOffsetFrom, MessageReader, type ReadableStore } from '../storing/message-reader.ts';
@@ -29,6 +31,8 @@ export interface HalfMessage {
   readonly key: string;
   /** The topic that its consumers read. */
   readonly topic: string;
+  /** Queue offsets of all copies, which share this array. */
+  readonly copies: number[];
 }
 
 /** Messages that name ended transactions, from `queueOffset` up to the next such entry. */
@@ -93,12 +97,13 @@ export class HalfMessages {
       const key = keyOf(properties, logOffset);
       this.#nextHalf = queueOffset + 1;
       const topic = topicOf(properties);
-      this.#open.set(queueOffset, { queueOffset, logOffset, storeTimestamp, key, topic });
-      const copies = this.#copies.get(key);
+      let copies = this.#copies.get(key);
       if (copies === undefined) {
-        this.#copies.set(key, [queueOffset]);
+        copies = [queueOffset];
+        this.#copies.set(key, copies);
         this.#count(topic, 1);
       } else copies.push(queueOffset);
+      this.#open.set(queueOffset, { queueOffset, logOffset, storeTimestamp, key, topic, copies });
     }
   }
 
@@ -121,7 +126,13 @@ export class HalfMessages {
    * `keyOf`.
    */
   copiesOf(key: string): readonly number[] {
-    return this.#copies.get(key) ?? [];
+    return this.#copies.get(key)?.slice() ?? [];
+  }
+
+  /** Like `copiesOf`, without the cost of a key; undefined if this copy is not open. */
+  copiesAt(queueOffset: number, logOffset: number): readonly number[] | undefined {
+    const half = this.#open.get(queueOffset);
+    return half?.logOffset === logOffset ? half.copies.slice() : undefined;
   }
 
   /** Ends the transactions that a new message in the operation topic names. */
@@ -135,11 +146,11 @@ export class HalfMessages {
     const half = this.#open.get(queueOffset);
     if (half === undefined) return;
     this.#open.delete(queueOffset);
-    const left = this.copiesOf(half.key).filter((offset) => offset !== queueOffset);
-    if (left.length === 0) {
+    const { copies } = half;
+    if (copies.length === 1) {
       this.#copies.delete(half.key);
       this.#count(half.topic, -1);
-    } else this.#copies.set(half.key, left);
+    } else copies.splice(copies.indexOf(queueOffset), 1);
   }
 
   /** Log offset of the oldest message that may be open, by the saved progress; or infinite. */
@@ -193,6 +204,19 @@ export function keyOf(properties: PropertyLookup, logOffset: number): string {
 /** The topic that the consumers of a half message read. */
 export function topicOf(properties: PropertyLookup): string {
   return properties.get(PROPERTY.REAL_TOPIC) ?? TRANSACTION_EXPIRED_TOPIC;
+}
+
+const DIGITS = viewOf(Buffer.alloc(32));
+const COMMA = 0x2c;
+
+/** The body of a message in the operation topic. The usual one, for one copy, needs no string. */
+export function encodeEnded(queueOffsets: readonly number[]): Buffer {
+  if (queueOffsets.length !== 1) return Buffer.from(`${queueOffsets.join(',')},`);
+  const digits = putDecimal(DIGITS, 0, queueOffsets[0] as number);
+  const body = Buffer.alloc(digits + 1);
+  for (let at = 0; at < digits; at++) body[at] = DIGITS.getUint8(at);
+  body[digits] = COMMA;
+  return body;
 }
 
 function endedIn(body: Buffer): number[] {

@@ -29,7 +29,14 @@ import type { SendAnswer } from '../storing/send-answer.ts';
 import { copyOf, findMessage, storeTogether, type WholeMessage } from '../storing/store-message.ts';
 import type { TimerTopic } from '../timers/timer-topic.ts';
 import type { Topics } from '../topics/topics.ts';
-import { type HalfMessage, HalfMessages, keyOf, type Progress, topicOf } from './half-messages.ts';
+import {
+  encodeEnded,
+  type HalfMessage,
+  HalfMessages,
+  keyOf,
+  type Progress,
+  topicOf,
+} from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
 import { askProducer } from './producer-check.ts';
 import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
@@ -116,7 +123,10 @@ export class Transactions {
    * is asked again later. A second decision about the same transaction changes nothing.
    */
   end(half: DecodedRecord, properties: PropertyList, decision: Decision): boolean {
-    const copies = this.#halves.copiesOf(keyOf(properties, half.logOffset));
+    const { queueOffset, logOffset } = half;
+    const halves = this.#halves;
+    const copies =
+      halves.copiesAt(queueOffset, logOffset) ?? halves.copiesOf(keyOf(properties, logOffset));
     if (copies.length === 0) return true;
     const outcome = decision === 'commit' ? [this.#committed(half, properties)] : [];
     if (!this.#end(copies, outcome)) return false;
@@ -181,7 +191,7 @@ export class Transactions {
       bornHost: host,
       reconsumeTimes: 0,
       preparedTransactionOffset: 0,
-      body: Buffer.from(`${copies.join(',')},`),
+      body: encodeEnded(copies),
     };
     const isStored = this.#store([...outcome, note]);
     if (isStored) this.#halves.end(copies, intake.output.queueOffset);

@@ -120,6 +120,14 @@ export class PendingRing {
     return found;
   }
 
+  /** Log offset of the newest message; undefined if there is none. */
+  get newestStart(): number | undefined {
+    const place = (this.#tail - 1) & this.#mask;
+    return this.length === 0
+      ? undefined
+      : (this.#ends[place] as number) - (this.#sizes[place] as number);
+  }
+
   // The fields of the oldest message:
 
   /** The log offset after the message; infinite if there is none. */

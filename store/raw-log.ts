@@ -54,7 +54,7 @@ export class RawLog {
   /** Where the newest record begins; undefined if there is none. */
   lastRecord(): number | undefined {
     const { dispatch, log } = this.#parts;
-    const { lastRecord } = dispatch;
+    const lastRecord = dispatch.pending.newestStart ?? dispatch.lastRecord;
     if (lastRecord >= 0 && this.recordEnd(lastRecord) === log.writtenEnd) return lastRecord;
     return log.segments.isEmpty ? undefined : this.recordStarts(log.writtenEnd - 1).at(-1);
   }

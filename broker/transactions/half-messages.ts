@@ -112,6 +112,12 @@ export class HalfMessages {
     return this.#openByTopic;
   }
 
+  /** Whether a transaction is open, or its message is not confirmed yet. */
+  get mayHaveOpen(): boolean {
+    const { maxOffset, nextOffset } = this.#store.topic(HALF_TOPIC).queue(QUEUE);
+    return this.#open.size > 0 || nextOffset > maxOffset;
+  }
+
   #count(topic: string, change: number): void {
     this.#openByTopic.set(topic, (this.#openByTopic.get(topic) ?? 0) + change);
   }

@@ -2,8 +2,10 @@
  * Ends transactions as their producers decide, and asks producers that have not decided.
  *
  * A commit stores the message in its real topic, and the operation topic notes that the transaction
- * has ended. The log has both or neither: no commit is forgotten, and none is repeated after a kill.
+ * has ended. Both are written at once. Only a power cut or a failover can leave a log that ends
+ * between them; then the next master adds the note. So no commit is forgotten or repeated.
  */
+
 import {
   type DecodedRecord,
   formatProperties,
@@ -40,13 +42,14 @@ import {
 import { ownTopic } from './half-topic.ts';
 import { askProducer } from './producer-check.ts';
 import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
+import { findUnnotedCommit, type UnnotedCommit } from './unnoted-commit.ts';
 
 export interface TransactionParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Log;
   readonly config: BrokerConfig;
-  readonly store: Pick<MessageStore, 'findRecord' | 'queuesOf' | 'topic'>;
+  readonly store: Pick<MessageStore, 'findRecord' | 'queuesOf' | 'rawLog' | 'topic'>;
   readonly topics: Topics;
   readonly offsets: ConsumerOffsets;
   readonly producers: Producers;
@@ -79,6 +82,10 @@ export class Transactions {
   #unsaved: { readonly progress: Progress; appends: number } | undefined;
   /** The transactions that are still to be looked at in this round. */
   #round: MapIterator<HalfMessage> | undefined;
+  /** Kept after its note is added, because the log may lose that. */
+  #unnoted: UnnotedCommit | undefined;
+  /** The end of the operation topic at the start, until all of it is confirmed and can be read. */
+  #unreadNotesEnd = 0;
 
   constructor(parts: TransactionParts) {
     this.#parts = parts;
@@ -98,6 +105,11 @@ export class Transactions {
   start(): void {
     this.#isRunning = true;
     this.#halves.load();
+    const { maxOffset, nextOffset } = this.#notes;
+    this.#unreadNotesEnd = nextOffset > maxOffset ? nextOffset : 0;
+    this.#unnoted = this.#halves.mayHaveOpen ? findUnnotedCommit(this.#parts.store) : undefined;
+    // Not at once, because the store may still be changing its role.
+    if (this.#unnoted !== undefined) this.#parts.clock.endOfTurn(() => this.#catchUp());
     this.#checkIn(this.#parts.config.transactionCheckInterval);
   }
 
@@ -123,6 +135,7 @@ export class Transactions {
    * is asked again later. A second decision about the same transaction changes nothing.
    */
   end(half: DecodedRecord, properties: PropertyList, decision: Decision): boolean {
+    if (!this.#catchUp()) return false;
     const { queueOffset, logOffset } = half;
     const halves = this.#halves;
     const copies =
@@ -160,6 +173,26 @@ export class Transactions {
     if (!this.#store([copy], (place) => told(place !== undefined))) return false;
     for (const former of copies) this.#halves.forget(former);
     return true;
+  }
+
+  get #notes(): ConsumeQueue {
+    return this.#parts.store.topic(OPERATION_HALF_TOPIC).queue(0);
+  }
+
+  /**
+   * Learns what the former master has ended last. Returns false if that is not possible yet: a
+   * decision could then repeat a commit.
+   */
+  #catchUp(): boolean {
+    if (this.#unreadNotesEnd > 0) {
+      if (this.#notes.maxOffset < this.#unreadNotesEnd) return false;
+      this.#unreadNotesEnd = 0;
+      this.#mustReload = true;
+    }
+    if (this.#unnoted === undefined || !this.#isRunning) return true;
+    const { key, halvesEnd } = this.#unnoted;
+    const copies = this.#halves.copiesOf(key).filter((offset) => offset < halvesEnd);
+    return copies.length === 0 || this.#end(copies, []);
   }
 
   #committed(half: DecodedRecord, properties: PropertyList): WholeMessage {
@@ -241,10 +274,10 @@ export class Transactions {
   #check(): void {
     const { clock, config } = this.#parts;
     const nowMs = clock.wallMs();
+    let nextMs = this.#catchUp() ? 0 : config.transactionTimeOut;
     // Also in the middle of a round, so that it never goes on with what the log has lost.
     const halves = this.#halves;
     const round = (this.#round ??= halves.all());
-    let nextMs = 0;
     for (let count = 0; count < ROUND_MESSAGES && nextMs === 0; count++) {
       const { done, value: half } = round.next();
       const isOver = done === true || nowMs - half.storeTimestamp < config.transactionTimeOut;

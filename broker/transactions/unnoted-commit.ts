@@ -1,0 +1,27 @@
+/** Finds a committed message at the end of the log: the note that ends its transaction is missing. */
+import { HALF_TOPIC, parseProperties, SYS_FLAG } from '../../protocol/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { findMessage } from '../storing/store-message.ts';
+import { keyOf } from './half-messages.ts';
+
+export interface UnnotedCommit {
+  readonly key: string;
+  /** Half messages from this queue offset on belong to later transactions, whatever their key. */
+  readonly halvesEnd: number;
+}
+
+/** After a cut of the log this reads its last file, so call it only if a transaction may be open. */
+export function findUnnotedCommit(
+  store: Pick<MessageStore, 'findRecord' | 'rawLog' | 'topic'>,
+): UnnotedCommit | undefined {
+  const last = findMessage(store, store.rawLog.lastRecord() ?? -1);
+  if (last === undefined) return undefined;
+  if ((last.sysFlag & SYS_FLAG.transactionMask) !== SYS_FLAG.transactionCommit) return undefined;
+  const half = findMessage(store, last.preparedTransactionOffset);
+  // Retries and delivered delayed messages have the flag too, but name no half message.
+  if (half?.topic !== HALF_TOPIC) return undefined;
+  const key = keyOf(parseProperties(half.properties), half.logOffset);
+  const isCopy =
+    key === keyOf(parseProperties(last.properties), half.logOffset) && last.body.equals(half.body);
+  return isCopy ? { key, halvesEnd: store.topic(HALF_TOPIC).queue(0).nextOffset } : undefined;
+}

@@ -27,3 +27,8 @@ test('each character is encoded in the alphabet for URLs, wherever it stands', (
     }
   }
 });
+
+test('a key keeps its blanks', () => {
+  const handle = { topic: 't', brokerName: 'b', timeMs: 1, uniqueKey: 'order 17  paid' };
+  expect(decodeHandle(encodeHandle(handle))).toEqual(handle);
+});

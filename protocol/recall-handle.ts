@@ -24,7 +24,9 @@ export function encodeHandle({ topic, brokerName, timeMs, uniqueKey }: RecallHan
 
 export function decodeHandle(handle: string): RecallHandle {
   const text = BASE64.test(handle) ? Buffer.from(handle, 'base64url').toString() : '';
-  const [version, topic, brokerName, time, uniqueKey] = text.split(' ');
+  const [version, topic, brokerName, time, ...rest] = text.split(' ');
+  // A key that an application has chosen may contain blanks.
+  const uniqueKey = rest.join(' ');
   if (version !== 'v1' || !topic || !brokerName || !time || !uniqueKey) {
     throw new Failure(
       'IllegalOperation',

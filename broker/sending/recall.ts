@@ -2,6 +2,7 @@
  * Takes back a message that waits for its time. That is a message too, which waits in the same slot:
  * when the slot opens, it keeps the other one from being delivered.
  */
+
 import {
   type brokerRequests,
   decodeHandle,
@@ -11,17 +12,20 @@ import {
   PropertyList,
   parseProperties,
   type RecallHandle,
+  TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
-import { fillAppend } from '../storing/store-message.ts';
+import { fillAppend, findMessage } from '../storing/store-message.ts';
 import type { SlowSendParts } from './send-request.ts';
 
 type Table = typeof brokerRequests;
 
 export interface RecallParts extends SlowSendParts {
   readonly clock: Clock;
+  readonly store: Pick<MessageStore, 'findRecord' | 'keys'>;
   readonly role: { readonly isMaster: boolean };
 }
 
@@ -34,7 +38,15 @@ export function recallHandlers(parts: RecallParts): Pick<Handlers<Table>, 'RECAL
       requireRecall(parts, request.header.topic);
       const handle = decodeHandle(request.header.recallHandle);
       requireFitting(parts, request.header.topic, handle);
-      recall(parts, request, handle);
+      const { command, connection } = request;
+      const fields = { msgId: handle.uniqueKey, MSG_REGION: parts.config.regionId };
+      if (isRecalled(parts, handle)) {
+        parts.intake.acknowledgeAgain(connection, command, { fields, waits: true });
+        return NO_ANSWER;
+      }
+      storeRecall(parts, request, handle);
+      const isBinary = command.serialization === 'ROCKETMQ';
+      parts.intake.acknowledge(connection, command.opaque, isBinary, { fields });
       return NO_ANSWER;
     },
   };
@@ -79,9 +91,28 @@ function requireFitting({ clock, config }: RecallParts, topic: string, handle: R
   throw new Failure('IllegalOperation', `Cannot take back the message: ${problem[1]}`);
 }
 
-function recall(
+/** A second recall would be subtracted from the number of waiting messages too. */
+function isRecalled(
+  { store }: RecallParts,
+  { timeMs, topic, uniqueKey: key }: RecallHandle,
+): boolean {
+  const offsets = store.keys.find({
+    topic: TIMER_TOPIC,
+    key,
+    hitsMax: 1,
+    beginMs: 0,
+    endMs: timeMs,
+  });
+  const properties = parseProperties(findMessage(store, offsets[0] ?? -1)?.properties ?? '');
+  return (
+    properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) === `${topic}+${key}` &&
+    properties.get(PROPERTY.TIMER_DELIVER_MS) === String(timeMs)
+  );
+}
+
+function storeRecall(
   parts: RecallParts,
-  { command, connection, header }: Request<Table, 'RECALL_MESSAGE'>,
+  { connection, header }: Request<Table, 'RECALL_MESSAGE'>,
   { timeMs, topic: name, uniqueKey }: RecallHandle,
 ): void {
   const { bornHosts, clock, config, extraProperties, intake, timerTopic, topics } = parts;
@@ -109,6 +140,4 @@ function recall(
     body: BODY,
   });
   requirePutOk(intake.append(destination.topic), config);
-  const fields = { msgId: uniqueKey, MSG_REGION: config.regionId };
-  intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', { fields });
 }

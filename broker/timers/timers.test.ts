@@ -174,6 +174,15 @@ describe('a message that is taken back', () => {
     });
   });
 
+  test('twice is noted once, so that it is counted once', async () => {
+    await withBroker(enabled, async (world) => {
+      const { recallHandle } = (await send(world, 'a', { TIMER_DELAY_SEC: 60 })).fields;
+      const { fields } = await recall(world, recallHandle);
+      expect(await recall(world, recallHandle)).toMatchObject({ code: 0, fields });
+      expect(await records(world, TIMER_TOPIC)).toHaveLength(2);
+    });
+  });
+
   test('is refused if the option is off, or the handle is of something else', async () => {
     await withBroker([], async (world) => expect((await recall(world, 'x')).code).toBe(16));
     await withBroker(enabled, async (world) => {

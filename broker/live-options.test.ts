@@ -9,6 +9,7 @@ import {
   HALF_TOPIC,
   nameServerRequests,
   PROPERTY,
+  TIMER_TOPIC,
 } from '../protocol/mod.ts';
 import { dispatcher, RemotingServer } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
@@ -339,6 +340,38 @@ const experiments: Readonly<Record<string, Experiment>> = {
     look: (world) => world.send({ properties: 'TIMER_DELAY_SEC\u000110\u0002' }),
     before: 0,
     after: 13,
+  },
+  applyGroupRetryPolicy: {
+    prepare: async (world) => {
+      const group = { groupName: 'g', groupRetryPolicy: { type: 'EXPONENTIAL' } };
+      await world.ask(
+        'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP',
+        {},
+        Buffer.from(JSON.stringify(group)),
+      );
+      await world.send();
+    },
+    to: 'true',
+    look: async (world) => {
+      await world.ask('CONSUMER_SEND_MSG_BACK', { offset: 0, group: 'g', delayLevel: 0 });
+      return (await world.ask('GET_MAX_OFFSET', { topic: TIMER_TOPIC, queueId: 0 })).fields[
+        'offset'
+      ];
+    },
+    before: '0',
+    after: '1',
+  },
+  requestGatheringMicros: {
+    given: ['requestGatheringMicros=5000'],
+    to: '0',
+    look: async (world) => {
+      const pauses: number[] = [];
+      world.runtime.clock.block = (ms) => void pauses.push(ms);
+      for (let count = 0; count < 500; count++) await world.send();
+      return pauses.length > 0;
+    },
+    before: true,
+    after: false,
   },
   recallMessageEnable: {
     prepare: (world) => world.send(),

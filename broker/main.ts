@@ -146,7 +146,8 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
     {
       address: { host, port },
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
-      gatheringMs: () => config.requestGatheringMicros / 1000,
+      // Senders that wait for the disk or for slaves need several turns, and would wait in each.
+      gatheringMs: () => (parts.intake.waiting > 0 ? 0 : config.requestGatheringMicros / 1000),
       tls: serverTlsOf(runtime, config),
     },
     {

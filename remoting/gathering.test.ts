@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Gathering } from './gathering.ts';
+import { ClientRequests, Gathering } from './gathering.ts';
 
 const PERIOD_MS = 0.4;
 const RUN_MS = 20_000;
@@ -9,6 +9,9 @@ class Server {
   nowMs = 0;
   periodMs = PERIOD_MS;
   turns = 0;
+  /** A further client, which has one request in each turn. */
+  waitingClient: ClientRequests | undefined;
+  readonly #client = new ClientRequests();
   readonly pausesMs: number[] = [];
   readonly #gathering = new Gathering(
     {
@@ -24,7 +27,8 @@ class Server {
   turn(requests: number, workMs: number): void {
     this.turns++;
     this.nowMs += workMs;
-    this.#gathering.requests += requests;
+    for (let count = 0; count < requests; count++) this.#gathering.count(this.#client);
+    if (this.waitingClient !== undefined) this.#gathering.count(this.waitingClient);
     this.#gathering.endTurn();
   }
 
@@ -64,6 +68,18 @@ test.each([0.05, 0.1, 0.19, 0.3])(
     expect(server.turns * roundMs).toBeGreaterThan(0.99 * RUN_MS);
   },
 );
+
+test('one such client keeps its rate beside many requests of others', () => {
+  const server = new Server();
+  server.waitingClient = new ClientRequests();
+  const roundMs = 0.15;
+  for (let served = 0; server.nowMs < RUN_MS; ) {
+    const due = Math.floor(server.nowMs * 40);
+    server.turn(due - served, roundMs);
+    served = due;
+  }
+  expect(server.turns * roundMs).toBeGreaterThan(0.99 * RUN_MS);
+});
 
 test('turns that have many requests already never wait', () => {
   const server = new Server();

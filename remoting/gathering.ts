@@ -3,7 +3,8 @@
  * has a turn of its own, and the wake-up and the write of the log cost more than the request.
  *
  * Clients that wait for each answer before they send again would only be slowed down. So the rate of
- * requests is compared with and without pauses, and gathering stops if it has fallen.
+ * requests is compared with and without pauses, in total and for each busy client, and gathering
+ * stops if one has fallen.
  */
 import type { Clock } from '../runtime/mod.ts';
 
@@ -15,10 +16,22 @@ const TURNS_JOINED_MIN = 2;
 const TURN_REQUESTS_MAX = 8;
 /** Gathering stops if the rate falls below this share of the rate without it. */
 const RATE_SHARE_MIN = 0.85;
+/** The same for one client, whose rate varies more. */
+const CLIENT_SHARE_MIN = 0.7;
+/** Requests of a busy client in a window. A slower one loses less than a third by the pauses. */
+const BUSY_REQUESTS = 20;
 /** After this many windows the rate without pauses is measured again. */
 const WINDOWS_MAX = 50;
 /** The number of windows between two attempts doubles up to this while they fail. */
 const BACKOFF_WINDOWS_MAX = 256;
+
+/** A client's requests in one span: a window without pauses, or all windows of an attempt. */
+export class ClientRequests {
+  span = 0;
+  count = 0;
+  /** Requests a millisecond without pauses; only for busy clients. */
+  plainRate = 0;
+}
 
 export class Gathering {
   readonly #clock: Pick<Clock, 'monotonicMs' | 'block'>;
@@ -33,13 +46,25 @@ export class Gathering {
   /** Windows that are left until the next attempt. */
   #waitingWindows = 0;
   #backoffWindows = 0;
-  /** Requests in this window; the server counts them. */
-  requests = 0;
+  #requests = 0;
+  #span = 0;
+  #spanStartMs = 0;
+  readonly #busy: ClientRequests[] = [];
 
   /** `periodMs`: the shortest time from one turn to the next while requests gather; 0 for never. */
   constructor(clock: Pick<Clock, 'monotonicMs' | 'block'>, periodMs: () => number) {
     this.#clock = clock;
     this.#periodMs = periodMs;
+  }
+
+  /** Call this for each request. */
+  count(client: ClientRequests): void {
+    this.#requests++;
+    if (client.span !== this.#span) {
+      client.span = this.#span;
+      client.count = 0;
+    }
+    if (++client.count === BUSY_REQUESTS && this.#gatheringWindows === 0) this.#busy.push(client);
   }
 
   /** Call this when the answers of a turn have left. It may block for the rest of the period. */
@@ -55,24 +80,37 @@ export class Gathering {
 
   #endWindow(nowMs: number): void {
     const elapsedMs = nowMs - this.#windowStartMs;
-    const rate = this.requests / elapsedMs;
-    if (this.#gatheringWindows > 0) this.#checkRate(rate);
+    const rate = this.#requests / elapsedMs;
+    if (this.#gatheringWindows > 0) this.#checkRates(rate, nowMs);
     else if (this.#waitingWindows > 0) this.#waitingWindows--;
     else if (this.#wouldSave(elapsedMs)) {
       this.#plainRate = rate;
       this.#gatheringWindows = WINDOWS_MAX;
+      this.#span++;
+      this.#spanStartMs = nowMs;
+      for (const client of this.#busy) {
+        client.plainRate = client.count / elapsedMs;
+        client.count = 0;
+      }
+    }
+    if (this.#gatheringWindows === 0) {
+      this.#span++;
+      this.#busy.length = 0;
     }
     this.#windowStartMs = nowMs;
-    this.#turns = this.requests = 0;
+    this.#turns = this.#requests = 0;
   }
 
   #wouldSave(elapsedMs: number): boolean {
     const areFrequent = (this.#turns / elapsedMs) * this.#periodMs() >= TURNS_JOINED_MIN;
-    return areFrequent && this.requests <= TURN_REQUESTS_MAX * this.#turns;
+    return areFrequent && this.#requests <= TURN_REQUESTS_MAX * this.#turns;
   }
 
-  #checkRate(rate: number): void {
-    if (rate >= RATE_SHARE_MIN * this.#plainRate) {
+  #checkRates(rate: number, nowMs: number): void {
+    const spanMs = nowMs - this.#spanStartMs;
+    const isSlowed = ({ count, plainRate }: ClientRequests): boolean =>
+      count / spanMs < CLIENT_SHARE_MIN * plainRate;
+    if (rate >= RATE_SHARE_MIN * this.#plainRate && !this.#busy.some(isSlowed)) {
       this.#gatheringWindows--;
       this.#backoffWindows >>= 1;
       return;

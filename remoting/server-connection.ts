@@ -1,6 +1,8 @@
 /** One client as a server's handlers see it. */
+
 import type { Connection, ListenAddress } from '../runtime/mod.ts';
 import { Channel, type ChannelParts } from './channel.ts';
+import { ClientRequests } from './gathering.ts';
 import type { Turn } from './turn.ts';
 
 /** The server, as its connections see it. */
@@ -24,6 +26,7 @@ export interface ListenerOptions {
 export class ServerConnection extends Channel {
   /** Requests of this client that are being worked on beyond the turn they came in. */
   openRequests = 0;
+  readonly recentRequests: ClientRequests = new ClientRequests();
 
   readonly #owner: ConnectionOwner;
   readonly listener: ListenerOptions;

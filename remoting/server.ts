@@ -251,7 +251,7 @@ export class RemotingServer implements AsyncDisposable {
 
   #onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void {
     this.counts.bytesIn += end - start;
-    this.#gathering.requests++;
+    this.#gathering.count(connection.recentRequests);
     const { access } = this.#parts;
     const scan = this.#scans.for(buffer, start);
     let refusal: Failure | undefined;

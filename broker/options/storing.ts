@@ -58,7 +58,7 @@ export const storing = {
     min: 0,
     max: 5000,
     live: true,
-    doc: 'Microseconds that a request may wait to be handled together with others, which saves CPU at moderate load. It does not wait at low load, or if that slows clients down. 0 switches it off. An option of Gantry.',
+    doc: 'Microseconds that a request may wait to be handled together with others, which saves CPU at moderate load. There is no wait at low load, while senders wait for the disk or for slaves, or if the rate of a busy client falls. 0 switches it off. An option of Gantry.',
   }),
   flushIntervalCommitLog: integer({
     fallback: 10,

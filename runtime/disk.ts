@@ -17,7 +17,7 @@ export interface OpenFile {
   writeAll(buffers: readonly Buffer[], position: number): void;
   /** Fills `into` from `position`; returns how many bytes there were, fewer only at the end. */
   read(into: Buffer, position: number): number;
-  /** As `read`, off the caller's thread: for what may have to come from the disk. */
+  /** As `read`, off the caller's thread: for slow reads. The file may be closed meanwhile. */
   readLater(
     into: Buffer,
     position: number,

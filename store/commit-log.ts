@@ -62,7 +62,7 @@ export class CommitLog {
     this.segments = segments;
     this.#files = files;
     this.#blocks = new LogBlocks(segments, (offset) => this.stream.offer(offset));
-    this.stream = new LogStream(segments, files, () => Math.min(this.tailStart, this.#writtenEnd));
+    this.stream = new LogStream(segments, () => Math.min(this.tailStart, this.#writtenEnd));
     this.#nextFile = new NextFile(segments, files.disk);
     this.#tail = new LogTail(tailBytes, end, segments.fileBytes);
     this.#tail.unwrittenFrom = end;

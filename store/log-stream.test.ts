@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { DiskError, type OpenFile } from '../runtime/mod.ts';
+import { DrivenStore } from '../test/stores/driven-store.ts';
 import { LogStream, STREAM_PART_BYTES as PART } from './log-stream.ts';
-import type { OpenFiles } from './open-files.ts';
 import type { Segments } from './segments.ts';
 
 /** A log whose parts begin with their number, on a disk whose reads end on request. */
@@ -15,16 +15,14 @@ class Log {
     const segments = {
       fileBytes: this.limit,
       has: (position: number) => position >= 0,
-      startFor: () => 0,
-      pathOf: () => 'log',
+      fileAt: () => ({ readLater }),
     };
     const readLater: OpenFile['readLater'] = (into, position, done) => {
       into[0] = position / PART;
       this.loaded.push(position / PART);
       this.running.push(done);
     };
-    const files = { pin: () => ({ readLater }), unpin: () => undefined } as unknown as OpenFiles;
-    this.stream = new LogStream(segments as unknown as Segments, files, () => this.limit);
+    this.stream = new LogStream(segments as unknown as Segments, () => this.limit);
   }
 
   endReads(): void {
@@ -70,6 +68,7 @@ test('what was being loaded when the log was cut is never served', () => {
   log.stream.clear();
   log.endReads();
   expect([log.stream.at(PART), log.loaded]).toEqual([undefined, [1]]);
+  expect(log.stream.hasPassed(PART, PART + 1)).toBe(false);
 });
 
 test('bytes that may still change are not loaded', () => {
@@ -92,4 +91,28 @@ test('the stream moves to another reader only when it is not used', () => {
   log.read(100);
   log.endReads();
   expect(log.read(101)).toBe(101);
+});
+
+test('a store serves a backlog through the stream, and the new messages after a cut', async () => {
+  const driven = new DrivenStore({
+    commitLogFileBytes: 4 * PART,
+    consumeQueueFileBytes: 200_000,
+    tailBytes: 8 * PART,
+    isIndexed: false,
+  });
+  const store = await driven.open();
+  for (const letter of 'ab') {
+    const bodyOf = (number: number): string => String(number).padEnd(16_000, letter);
+    const offsets = Array.from({ length: 2000 }, (_, number) => {
+      driven.put({ body: bodyOf(number) });
+      return driven.output.logOffset;
+    });
+    const wrong: number[] = [];
+    for (const [number, offset] of offsets.slice(0, 500).entries()) {
+      if (driven.bodyAt(offset) !== bodyOf(number)) wrong.push(number);
+      await driven.pass(1);
+    }
+    expect(wrong).toEqual([]);
+    store.truncate(store.minOffset);
+  }
 });

@@ -7,7 +7,6 @@
  */
 import { viewOf } from '../protocol/mod.ts';
 import { DiskError } from '../runtime/mod.ts';
-import type { OpenFiles } from './open-files.ts';
 import type { Segments } from './segments.ts';
 
 export const STREAM_PART_BYTES = 2 * 1024 * 1024;
@@ -28,7 +27,6 @@ class Part {
 
 export class LogStream {
   readonly #segments: Segments;
-  readonly #files: OpenFiles;
   /** The end of what may be loaded. */
   readonly #limit: () => number;
   /** By number modulo `PARTS`. */
@@ -45,9 +43,8 @@ export class LogStream {
   /** One read at a time, because syncs need threads too. */
   #isLoading = false;
 
-  constructor(segments: Segments, files: OpenFiles, limit: () => number) {
+  constructor(segments: Segments, limit: () => number) {
     this.#segments = segments;
-    this.#files = files;
     this.#limit = limit;
   }
 
@@ -115,15 +112,16 @@ export class LogStream {
     const start = this.#next * STREAM_PART_BYTES;
     if (this.#isLoading || this.#next > this.#head + PARTS_AHEAD) return;
     if (!segments.has(start) || start + STREAM_PART_BYTES > this.#limit()) return;
-    const part = (this.#parts[this.#next++ % PARTS] ??= new Part());
-    const path = segments.pathOf(segments.startFor(start));
+    const number = this.#next++;
+    if ((start % segments.fileBytes) + STREAM_PART_BYTES > segments.fileBytes) return;
+    const parts = this.#parts;
+    const part = (parts[number % PARTS] ??= new Part());
     part.start = part.end = start;
-    // After an error or at the end of a file the part stays empty, and readers read by themselves.
+    // After an error the part stays empty, and readers read by themselves.
     try {
-      this.#files.pin(path).readLater(part.buffer, start % segments.fileBytes, (_error, bytes) => {
-        this.#files.unpin(path);
+      segments.fileAt(start).readLater(part.buffer, start % segments.fileBytes, (_error, bytes) => {
         this.#isLoading = false;
-        if (bytes === STREAM_PART_BYTES) this.#noteLoaded(part);
+        if (bytes === STREAM_PART_BYTES && parts === this.#parts) this.#noteLoaded(part);
         this.#loadNext();
       });
       this.#isLoading = true;

@@ -48,6 +48,8 @@ export class Queues {
   readonly #names: Set<string>;
   readonly #batchFolder: string;
   readonly #batchTopics: Set<string>;
+  /** Paths. Kept in memory, because each checkpoint needs their number. */
+  readonly #topicFolders = new Set<string>();
   readonly #unitPage = new UnitPage();
   /** Called with missing entries of a queue, which must be rebuilt from the log. */
   onDamage: DamageListener = () => undefined;
@@ -59,12 +61,20 @@ export class Queues {
   logMin = 0;
 
   constructor(deps: QueuesDeps, options: QueuesOptions, memory: QueueMemory, table: QueueTable) {
-    this.#deps = deps;
+    const onFolder = (folder: string): void => {
+      this.#topicFolders.add(folder.slice(0, folder.lastIndexOf('/')));
+    };
+    this.#deps = { ...deps, onFolder };
     this.#options = options;
     this.#memory = memory;
     this.#table = table;
     this.#batchFolder = `${deps.root}/batchconsumequeue`;
     this.#batchTopics = findBatchTopics(deps.files.disk, deps.root, this.#batchFolder);
+    for (const parent of [options.folder, this.#batchFolder]) {
+      for (const name of foldersIn(deps.files.disk, parent)) {
+        this.#topicFolders.add(`${parent}/${name}`);
+      }
+    }
     // If a topic's folder is missing, its queues are rebuilt from the log.
     const names = [...this.#folders(), ...deps.extents.topics()];
     this.#names = new Set(names.filter((name) => !isLightQueue(name)));
@@ -82,7 +92,7 @@ export class Queues {
 
   /** Number of topics with a folder. */
   countFolders(): number {
-    return this.#folders().length;
+    return this.#topicFolders.size;
   }
 
   /** The handle of a topic. */
@@ -198,8 +208,7 @@ export class Queues {
 
   /** The folders of all topics. */
   #folders(): string[] {
-    const { disk } = this.#deps.files;
-    return [...foldersIn(disk, this.#options.folder), ...foldersIn(disk, this.#batchFolder)];
+    return Array.from(this.#topicFolders, (path) => path.slice(path.lastIndexOf('/') + 1));
   }
 
   #folderOf(topic: string): string {
@@ -209,6 +218,7 @@ export class Queues {
   #removeFolder(parent: string, name: string, discarded: Discarded): void {
     const { files, unsyncedFolders } = this.#deps;
     const folder = `${parent}/${name}`;
+    this.#topicFolders.delete(folder);
     if (!files.disk.exists(folder)) return;
     files.closeIn(folder);
     for (const path of this.#memory.unsynced) {

@@ -19,6 +19,8 @@ export interface SegmentsDeps {
   readonly discarded: Discarded;
   /** Folders to sync before anything relies on the names in them. */
   readonly unsyncedFolders: Set<string>;
+  /** Called when the folder was created. */
+  readonly onFolder?: (folder: string) => void;
 }
 
 /** Which faults are accepted in the files of a folder. */
@@ -251,6 +253,7 @@ export class Segments {
       unsyncedFolders.add(folder);
     }
     files.disk.makeFolder(this.folder);
+    this.#deps.onFolder?.(this.folder);
   }
 
   #requireStart(name: string): number {

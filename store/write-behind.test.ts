@@ -1,5 +1,5 @@
 /** Checkpoints under a load that never pauses: recovery and the removal of old files need them. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { DrivenStore, FOLDER, type Message } from '../test/stores/driven-store.ts';
 import { Checkpoint } from './checkpoint.ts';
 
@@ -58,3 +58,21 @@ test.each(Object.entries(loads))(
     expect(missing).toEqual([]);
   },
 );
+
+test('a checkpoint counts the topics without listing their folders', async () => {
+  const driven = new DrivenStore(options);
+  const store = await driven.open();
+  driven.put({ topic: 'a' }, { topic: 'a', queueId: 1 }, { topic: 'b' }, { topic: 'c' });
+  await driven.pass(1000);
+  store.removeTopic('b');
+  const list = vi.spyOn(driven.runtime.disk, 'list');
+  driven.put({ topic: 'a' });
+  await driven.pass(1000);
+  expect(list).not.toHaveBeenCalledWith(`${FOLDER}/consumequeue`);
+  const { point } = new Checkpoint(
+    driven.runtime.disk,
+    `${FOLDER}/checkpoint`,
+    Number.POSITIVE_INFINITY,
+  );
+  expect(point).toMatchObject({ logOffset: store.writtenEnd, topics: 2 });
+});

@@ -151,12 +151,14 @@ interface Pull {
   readonly offset: number;
   /** How long to wait at the end of the queue; 0 does not wait. */
   readonly suspendMs: number;
+  /** A filter in SQL92. */
+  readonly expression?: string;
 }
 
 export async function pull(
   client: RemotingClient,
   broker: string,
-  { topic = TOPIC, queueId, offset, suspendMs }: Pull,
+  { topic = TOPIC, queueId, offset, suspendMs, expression }: Pull,
 ) {
   const header = {
     consumerGroup: READERS,
@@ -167,9 +169,9 @@ export async function pull(
     sysFlag: PULL_FLAG.subscription | (suspendMs > 0 ? PULL_FLAG.suspend : 0),
     commitOffset: 0,
     suspendTimeoutMillis: suspendMs,
-    subscription: '*',
+    subscription: expression ?? '*',
     subVersion: 0,
-    expressionType: 'TAG',
+    expressionType: expression === undefined ? 'TAG' : 'SQL92',
   };
   const reply = await client.request(broker, brokerRequests.PULL_MESSAGE, {
     header,

@@ -26,7 +26,19 @@ async function search(live: (seed: number) => Promise<Outcome>, count: number) {
   return { complaints, reached };
 }
 
-const all = ['plain', 'delayed', 'timed', 'committed', 'rolled back', 'handed back', 'asked'];
+const all = [
+  'plain',
+  'delayed',
+  'timed',
+  'committed',
+  'rolled back',
+  'recalled',
+  'idempotent',
+  'batch queue',
+  'static',
+  'handed back',
+  'asked',
+];
 
 test.each([
   ['kill', 'ASYNC_FLUSH'],
@@ -40,6 +52,7 @@ test.each([
 
 test('a new master finishes what the former ones began', async () => {
   const { complaints, reached } = await search(failover, 8);
+  expect(reached.get('repeated commits')).toBe(0);
   expect(complaints).toEqual([]);
   expect(all.filter((what) => (reached.get(what) ?? 0) < 20)).toEqual([]);
 });

@@ -1,24 +1,30 @@
 /**
  * Clients that send messages of every kind, and the account of what must become of each: plain ones
  * are there, delayed ones are delivered and not before their time, a transaction ends as its
- * producer has decided, and what a consumer hands back is delivered to its group again.
+ * producer has decided, and what a consumer hands back is delivered to its group again. A
+ * recalled message never arrives, an idempotent one once, and a filter passes only what matches.
  *
  * They run on any `Runtime`: against simulated brokers, and against real processes.
  */
+
 import { heartbeatData } from '../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, retryTopic } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { pull, READERS, readAll, TOPIC } from './clients.ts';
 import type { Placed } from './message-promises.ts';
+import { BATCH_TOPIC, createSpecialTopics, STATIC_TOPIC } from './special-topics.ts';
 
 const LEVELS_MS = [1000, 3000];
-/** What brokers need so that short runs are long enough. */
+/** What brokers need so that short runs are long enough, and reach all features. */
 export const SHORT_WAITS = [
   'messageDelayLevel=1s 3s',
   'transactionTimeOut=500',
   'transactionCheckInterval=700',
   'transactionCheckMax=1000',
+  'recallMessageEnable=true',
+  'enablePropertyFilter=true',
+  'applyGroupRetryPolicy=true',
 ];
 /** Time until every message has become what it must, once all is well. */
 export const OUTCOME_MS = 10_000;
@@ -33,8 +39,27 @@ const QUEUES = 2;
 /** How far the clocks of two processes may differ. */
 const SKEW_MS = 5;
 
-const kinds = ['plain', 'delayed', 'timed', 'committed', 'rolled back'] as const;
+const kinds = [
+  'plain',
+  'delayed',
+  'timed',
+  'committed',
+  'rolled back',
+  'recalled',
+  'idempotent',
+  'batch queue',
+  'static',
+] as const;
 export type Kind = (typeof kinds)[number];
+
+const specialTopics: Partial<Record<Kind, string>> = {
+  'batch queue': BATCH_TOPIC,
+  static: STATIC_TOPIC,
+};
+const fixedProperties: Partial<Record<Kind, Message['properties']>> = {
+  recalled: { TIMER_DELAY_MS: '4000' },
+  idempotent: { __IDEMPOTENT: 'true' },
+};
 
 interface Message {
   readonly kind: Kind;
@@ -47,7 +72,7 @@ export interface KindsOutcome {
   readonly acknowledged: Readonly<Record<Kind | 'handed back', number>>;
   /** Messages that must be there and are not. */
   readonly lost: readonly string[];
-  /** Delivered although it was rolled back. */
+  /** Delivered although it was rolled back, recalled, filtered out or an idempotent repeat. */
   readonly unwanted: readonly string[];
   readonly early: readonly string[];
   /** How often producers were asked how a transaction ended. */
@@ -69,6 +94,9 @@ export class MessageKinds {
   isOver = false;
   #asked = 0;
   #count = 0;
+  #hasTopics = false;
+  /** What the consumers' filter should not have passed. */
+  readonly #unfiltered: string[] = [];
   /** Acknowledged messages, by their bodies. */
   readonly #acknowledged = new Map<string, Message>();
   /** The bodies of those whose return the broker has acknowledged. */
@@ -81,6 +109,7 @@ export class MessageKinds {
       onRequest: (command) => this.#answer(client, load.broker, command),
     });
     void this.#beat(runtime, client, load.broker);
+    void this.#prepare(runtime, client, load.broker);
     for (let sender = 0; sender < load.senders; sender++) void this.#send(runtime, client, load);
     for (let queueId = 0; queueId < QUEUES; queueId++) {
       void this.#consume(runtime, client, load.broker, queueId);
@@ -91,14 +120,18 @@ export class MessageKinds {
   async compare(runtime: Runtime, broker: string): Promise<KindsOutcome> {
     const queues: Placed[][] = [];
     for (let queueId = 0; queueId < QUEUES; queueId++) {
-      queues.push(await readAll(runtime, broker, queueId));
+      for (const topic of [TOPIC, BATCH_TOPIC, STATIC_TOPIC]) {
+        queues.push(await readAll(runtime, broker, queueId, topic));
+      }
     }
     const orders = queues.flat();
     const again = await readAll(runtime, broker, 0, retryTopic(READERS));
     const seen = new Set(orders.map(({ body }) => body));
     const seenAgain = new Set(again.map(({ body }) => body));
     const bodies = [...this.#acknowledged.keys()];
-    const isWanted = (body: string): boolean => this.#kindOf(body) !== 'rolled back';
+    const isWanted = (body: string): boolean =>
+      this.#kindOf(body) !== 'rolled back' && this.#kindOf(body) !== 'recalled';
+    const repeated = repeatedIn(orders.map(({ body }) => body));
     return {
       acknowledged: this.#counts(),
       lost: [
@@ -107,7 +140,11 @@ export class MessageKinds {
           .filter((body) => !seenAgain.has(body))
           .map((body) => `${body}, handed back`),
       ],
-      unwanted: bodies.filter((body) => !isWanted(body) && seen.has(body)),
+      unwanted: [
+        ...bodies.filter((body) => !isWanted(body) && seen.has(body)),
+        ...repeated.filter((body) => this.#kindOf(body) === 'idempotent'),
+        ...this.#unfiltered,
+      ],
       early: orders.flatMap(({ body, ageMs = 0 }) => {
         const delayMs = this.#acknowledged.get(body)?.delayMs ?? 0;
         // Messages without a delay get the time at which the broker's turn began.
@@ -115,7 +152,7 @@ export class MessageKinds {
         return isEarly ? [`${body} after ${ageMs} of ${delayMs} ms`] : [];
       }),
       asked: this.#asked,
-      repeated: repeatedIn(orders.map(({ body }) => body)),
+      repeated,
     };
   }
 
@@ -128,6 +165,17 @@ export class MessageKinds {
 
   #kindOf(body: string): Kind | undefined {
     return this.#acknowledged.get(body)?.kind;
+  }
+
+  async #prepare({ clock }: Runtime, client: RemotingClient, broker: string): Promise<void> {
+    while (!this.#hasTopics && !this.isOver) {
+      try {
+        await createSpecialTopics(client, broker, QUEUES);
+        this.#hasTopics = true;
+      } catch {
+        await sleep(clock, 100);
+      }
+    }
   }
 
   /** The broker asks only clients that send heartbeats. */
@@ -147,6 +195,7 @@ export class MessageKinds {
   async #send({ clock, random }: Runtime, client: RemotingClient, load: Load): Promise<void> {
     while (!this.isOver) {
       const message = draw((below) => random.below(below));
+      if (message.kind in specialTopics && !this.#hasTopics) continue;
       const body = `${message.kind} ${this.#count++}`;
       try {
         const place = await sendOne(client, load.broker, {
@@ -192,7 +241,7 @@ export class MessageKinds {
     client.notify(broker, { code, fields }).catch(() => undefined);
   }
 
-  /** Follows a queue and hands every tenth message back, to get it again after a second. */
+  /** Follows a queue through a filter and hands every fifth message back, to get it again soon. */
   async #consume(
     { clock, random }: Runtime,
     client: RemotingClient,
@@ -201,9 +250,15 @@ export class MessageKinds {
   ): Promise<void> {
     for (let offset = 0; !this.isOver; ) {
       try {
-        const { messages, next } = await pull(client, broker, { queueId, offset, suspendMs: 500 });
+        const { messages, next } = await pull(client, broker, {
+          queueId,
+          offset,
+          suspendMs: 500,
+          expression: "kind <> 'idempotent'",
+        });
         for (const message of messages) {
-          if (random.below(10) === 0) await this.#handBack(client, broker, message);
+          if (message.body.startsWith('idempotent')) this.#unfiltered.push(message.body);
+          if (random.below(5) === 0) await this.#handBack(client, broker, message);
         }
         offset = next;
       } catch {
@@ -217,7 +272,13 @@ export class MessageKinds {
     broker: string,
     { logOffset, body }: { readonly logOffset: number; readonly body: string },
   ): Promise<void> {
-    const header = { offset: logOffset, group: READERS, delayLevel: 1, originTopic: TOPIC };
+    // With level 0 the group's retry policy decides.
+    const header = {
+      offset: logOffset,
+      group: READERS,
+      delayLevel: logOffset % 2,
+      originTopic: TOPIC,
+    };
     await client.request(broker, brokerRequests.CONSUMER_SEND_MSG_BACK, { header });
     this.#returned.add(body);
   }
@@ -240,7 +301,11 @@ function draw(below: (limit: number) => number): Message {
     return { kind, properties: { TIMER_DELAY_MS: String(delayMs) }, delayMs };
   }
   const isHalf = kind === 'committed' || kind === 'rolled back';
-  return { kind, properties: isHalf ? { TRAN_MSG: 'true', PGROUP: PRODUCERS } : {}, delayMs: 0 };
+  return {
+    kind,
+    properties: isHalf ? { TRAN_MSG: 'true', PGROUP: PRODUCERS } : (fixedProperties[kind] ?? {}),
+    delayMs: 0,
+  };
 }
 
 function decisionOf(kind: Kind): number {
@@ -267,13 +332,13 @@ interface Sending extends Message {
 async function sendOne(
   client: RemotingClient,
   broker: string,
-  { body, queueId, bornTimestamp, properties }: Sending,
+  { body, kind, queueId, bornTimestamp, properties }: Sending,
 ): Promise<Place | undefined> {
   const isHalf = properties['TRAN_MSG'] !== undefined;
-  const all = Object.entries({ ...properties, UNIQ_KEY: body });
+  const all = Object.entries({ ...properties, kind, UNIQ_KEY: body });
   const header = {
     producerGroup: PRODUCERS,
-    topic: TOPIC,
+    topic: specialTopics[kind] ?? TOPIC,
     defaultTopic: 'TBW102',
     defaultTopicQueueNums: 8,
     queueId,
@@ -283,11 +348,17 @@ async function sendOne(
     properties: all.map(([name, value]) => `${name}\u0001${value}\u0002`).join(''),
     reconsumeTimes: 0,
     unitMode: false,
-    maxReconsumeTimes: 0,
+    // This field makes a send take the slow path.
+    ...(bornTimestamp % 2 === 0 && { maxReconsumeTimes: 0 }),
     batch: false,
   };
   const request = { header, body: Buffer.from(body) };
   const reply = await client.request(broker, brokerRequests.SEND_MESSAGE_V2, request);
+  if (kind === 'idempotent') await client.request(broker, brokerRequests.SEND_MESSAGE_V2, request);
+  if (kind === 'recalled') {
+    const recall = { topic: TOPIC, recallHandle: reply.header.recallHandle ?? '' };
+    await client.request(broker, brokerRequests.RECALL_MESSAGE, { header: recall });
+  }
   if (!isHalf) return undefined;
   return {
     tranStateTableOffset: reply.header.queueOffset,

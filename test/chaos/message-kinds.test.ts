@@ -1,6 +1,6 @@
 /**
- * Brokers killed again and again while clients send messages of every kind: plain, delayed, timed,
- * transactional, and handed back by consumers. `npm run chaos` kills more often.
+ * Brokers killed again and again while clients send messages of every kind, as
+ * `simulation/message-kinds.ts` lists them. `npm run chaos` kills more often.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';

@@ -9,7 +9,7 @@ test('a figure shows its median, its spread and the spread of the ratios run by 
     ] as const),
   );
   expect(table.split('\n').at(-1)).toBe(
-    '| send 1 × 64 | 300 msg/s (200–400) | 100 msg/s (50–100) | 3.00× (2.00–8.00) | ≥ 4×   |',
+    '| send 1 × 64 | 300 msg/s (200–400) | 100 msg/s (50–100) | 3.00× (2.00–8.00) | ≥ 6×   |',
   );
 });
 
@@ -32,8 +32,8 @@ test('goals, which are beside the Java broker, are not held against a prototype'
         [side, results.theirs],
       ]),
     );
-  expect(beside('java')).toContain('≥ 4×');
-  expect(beside('prototype')).not.toContain('≥ 4×');
+  expect(beside('java')).toContain('≥ 6×');
+  expect(beside('prototype')).not.toContain('≥ 6×');
 });
 
 test('figures that nobody measured have no row', () => {

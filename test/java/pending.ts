@@ -1,7 +1,7 @@
 /**
  * Messages that wait inside a broker, sent as clients send them: delayed messages, timed messages,
  * half messages of transactions, and popped but not acknowledged messages. Also batch topics, whose
- * queues have their own format. Only for brokers with these features: the Java broker.
+ * queues have their own format. Only the Java broker can pop.
  */
 import type { Wire } from '../processes/wire.ts';
 

@@ -20,6 +20,7 @@ export interface Call {
 interface Header {
   readonly code: number;
   readonly opaque: number;
+  readonly flag: number;
   readonly remark?: string;
   readonly extFields?: Readonly<Record<string, string>>;
 }
@@ -51,6 +52,8 @@ export function frameOf(
 export class Wire implements Disposable {
   /** Resolves when the other side has closed the connection. */
   readonly closed: Promise<void>;
+  /** What the server has asked of this client. */
+  readonly requests: Answer[] = [];
   readonly #socket: Socket;
   readonly #waiting = new Map<number, (answer: Answer) => void>();
   #held = Buffer.alloc(0);
@@ -129,12 +132,14 @@ export class Wire implements Disposable {
       if (this.#held.length < frameBytes) return;
       const headerEnd = 8 + this.#held.readUIntBE(5, 3);
       const header = JSON.parse(this.#held.toString('utf8', 8, headerEnd)) as Header;
-      this.#waiting.get(header.opaque)?.({
+      const frame = {
         code: header.code,
         remark: header.remark ?? '',
         fields: header.extFields ?? {},
         body: Buffer.from(this.#held.subarray(headerEnd, frameBytes)),
-      });
+      };
+      if (header.flag % 2 === 0) this.requests.push(frame);
+      else this.#waiting.get(header.opaque)?.(frame);
       this.#held = this.#held.subarray(frameBytes);
     }
   }

@@ -12,7 +12,13 @@ export interface Subscription {
   readonly version: number;
 }
 
-export function subscriptionOf(topic: string, expression: string, version: number): Subscription {
+export function subscriptionOf(topic: string, expression: unknown, version: number): Subscription {
+  if (typeof expression !== 'string') {
+    throw new Failure(
+      'SubscriptionUnparsable',
+      `Cannot subscribe to "${topic}": the filter is of type ${typeof expression}, expected a text such as "*" or "TagA || TagB"`,
+    );
+  }
   const parts = expression.split('||').map((part) => part.trim());
   const tags = new Set(parts.filter((part) => part !== '' && part !== '*'));
   if (parts.includes('*') && tags.size > 0) {

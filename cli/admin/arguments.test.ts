@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   assignment,
+  delayArgument,
   oneMore,
   queueArgument,
   secondsMs,
@@ -69,4 +70,11 @@ describe('what was typed', () => {
       expect(() => secondsMs(wrong), wrong).toThrow('seconds');
     }
   });
+});
+
+test('a delay may be longer than a day', () => {
+  expect(delayArgument('172800')).toBe(172_800_000);
+  for (const wrong of ['', '0', '-1', 'soon', 'Infinity']) {
+    expect(() => delayArgument(wrong)).toThrow('Expected seconds');
+  }
 });

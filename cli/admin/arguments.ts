@@ -24,6 +24,13 @@ export function secondsMs(text: string): number {
   throw new InvalidArgumentError('Expected seconds, more than 0 and at most 86400.');
 }
 
+/** Like `secondsMs`; the broker knows how long a message may wait. */
+export function delayArgument(text: string): number {
+  const ms = Math.ceil(Number(text) * 1000);
+  if (ms > 0 && Number.isSafeInteger(ms)) return ms;
+  throw new InvalidArgumentError('Expected seconds, more than 0.');
+}
+
 /** Collects the `name=value` pairs of an option that may be given several times. */
 export function assignment(
   text: string,

@@ -84,7 +84,10 @@ export async function requireMessages(
 ): Promise<readonly [ReceivedMessage, ...ReceivedMessage[]]> {
   const [first, ...others] = await findMessages(search, id, topic);
   if (first !== undefined) return [first, ...others];
-  const more = topic === undefined ? '; one that a producer made needs --topic too' : '';
+  const more =
+    topic === undefined
+      ? '; one that a producer made needs --topic too'
+      : '; one that still waits is shown by `delayed list` or `transaction list`';
   throw new CommandError('NotFound', `There is no message with id ${id}${more}`);
 }
 

@@ -1,6 +1,7 @@
 /** The commands for messages: to send, consume and find them. */
 import {
   assignment,
+  delayArgument,
   oneMore,
   queueArgument,
   secondsMs,
@@ -27,7 +28,7 @@ export const sendCommand = command({
       assignment,
     ),
     queue: option('--queue <queue>', 'this one, such as broker-a:3', queueArgument),
-    delay: option('--delay <seconds>', 'consumers see it so much later', secondsMs),
+    delay: option('--delay <seconds>', 'consumers see it so much later', delayArgument),
     at: {
       ...option('--at <time>', 'consumers see it at this time', timeArgument),
       excludes: 'delay',

@@ -47,3 +47,14 @@ test('slots that a full disk has refused are written later', () => {
   slots.writeSome(1);
   expect([stored(5000), slots.isWritten]).toEqual([7, true]);
 });
+
+test('a large table lies in memory that the C library gives back, and ends with its last slot', () => {
+  const written: Buffer[] = [];
+  const file = () => ({ read: () => 0, write: (bytes: Buffer) => void written.push(bytes) });
+  const slots = new IndexSlots({ file, start: 0, count: 5_000_000, isEmpty: true });
+  slots.set(4_999_999, 7);
+  while (!slots.isWritten) slots.writeSome(Number.POSITIVE_INFINITY);
+  const last = written.at(-1) as Buffer;
+  expect(last.buffer.byteLength).toBeGreaterThan(32 * 1024 * 1024);
+  expect(last.byteOffset + last.length).toBe(20_000_000);
+});

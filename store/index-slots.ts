@@ -13,6 +13,16 @@ const UNREAD = 0;
 const AS_ON_DISK = 1;
 const CHANGED = 2;
 
+/** Above this size glibc always maps memory by itself, and gives it back when it is freed. */
+const MAPPED_BYTES_MIN = 33 * 1024 * 1024;
+const SMALL_BYTES_MAX = 1024 * 1024;
+
+/** On the heap, the tables of full files would stay with the process. Unused pages cost nothing. */
+function allocateZeros(bytes: number): Buffer {
+  if (bytes <= SMALL_BYTES_MAX) return Buffer.alloc(bytes);
+  return Buffer.alloc(Math.max(bytes, MAPPED_BYTES_MIN)).subarray(0, bytes);
+}
+
 export interface SlotsPlace {
   readonly file: () => Pick<OpenFile, 'read' | 'write'>;
   /** Position of the first slot in the file. */
@@ -35,7 +45,7 @@ export class IndexSlots {
 
   constructor(place: SlotsPlace) {
     this.#place = place;
-    this.#bytes = Buffer.alloc(place.count * SLOT_BYTES);
+    this.#bytes = allocateZeros(place.count * SLOT_BYTES);
     this.#view = viewOf(this.#bytes);
     this.#pages = new Uint8Array(Math.ceil(this.#bytes.length / PAGE_BYTES));
     if (place.isEmpty) this.#pages.fill(AS_ON_DISK);

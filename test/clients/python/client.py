@@ -34,6 +34,9 @@ def send(servers, topic, tag, *texts):
 
 
 def consume(servers, topic, group, expression):
+    # The traceback of the intended failure could begin in the middle of a line that tests read.
+    sys.unraisablehook = lambda _: None
+
     def receive(message):
         text = message.body.decode()
         say("got", text, message.reconsume_times)

@@ -131,6 +131,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'The other topics of a list that Java skipped are not there',
+    isRare: true,
     after: (steps) => steps.some(({ request }) => request === 'UPDATE_AND_CREATE_TOPIC_LIST'),
     java: 17,
   },
@@ -187,6 +188,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'A namespace whose last key was deleted is no more',
+    isRare: true,
     requests: ['GET_KVLIST_BY_NAMESPACE'],
     java: 0,
     gantry: 22,
@@ -243,6 +245,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'Java does not say here what a group has pulled',
+    isRare: true,
     requests: ['GET_BROKER_CONSUME_STATS'],
     place: /\.pullOffset$/,
     java: 0,
@@ -271,6 +274,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'Java hands out whatever bytes are at an offset',
+    isRare: true,
     requests: ['VIEW_MESSAGE_BY_ID'],
     java: 0,
     gantry: /^can not find message by the offset/,
@@ -351,6 +355,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   {
     reason:
       'Gantry tells offsets of groups that mqadmin can compare with the end of a logical queue',
+    isRare: true,
     requests: ['GET_CONSUME_STATS', 'GET_BROKER_CONSUME_STATS'],
     place: /\.(?:consumerOffset|pullOffset|lastTimestamp)$/,
     after: someStatic,

@@ -76,6 +76,7 @@ export function fastSend(parts: SendParts): FastHandler {
   const { input, output } = intake;
   const properties = new PropertyList();
   return (scan, buffer, connection) => {
+    intake.makeRoom();
     if (!admission.isOpen || !isPlainRequest(scan, buffer)) return false;
     const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
     if (topic === undefined || !topic.isPlain) return false;

@@ -68,6 +68,7 @@ function send(
   request: SendRequest,
   hasWaited = false,
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
+  parts.intake.makeRoom();
   const { hold } = parts.admission;
   if (hold !== undefined) return hold.then(() => send(parts, request, hasWaited));
   const topic = requireTopic(parts, request);

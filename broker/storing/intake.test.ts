@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import type { LogOffset } from '../../store/mod.ts';
-import { Intake, type SendLog } from './intake.ts';
+import { BROKER_AT, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
+import { Intake, type SendLog, WAITING_MAX } from './intake.ts';
 import { SendAnswer } from './send-answer.ts';
 import { SendCounts } from './send-counts.ts';
 
@@ -66,3 +70,22 @@ test('half a batch that has been written is a bug', async () => {
 test('half a batch that a failed write has dropped is not taken back again', async () => {
   expect(await undone(120, 100)).toEqual([]);
 });
+
+test.each(['SEND_MESSAGE_V2', 'SEND_MESSAGE'] as const)(
+  'a turn with more of %s than can wait for its end refuses none',
+  async (name) => {
+    await withBroker(['messageIndexEnable=false'], async ({ client, runtime }) => {
+      await using second = new RemotingClient(runtime, { callTimeoutMs: 60_000 });
+      const { code, request } = brokerRequests[name];
+      const call = { code, fields: request.encode(sendHeader()), body: Buffer.from('x') };
+      const send = (number: number) => (number % 2 === 0 ? client : second).call(BROKER_AT, call);
+      await Promise.all([0, 1].map(send));
+      await sleep(runtime.clock, 1500);
+      // As if the process had stood still.
+      runtime.clock.endOfTurn = (run) => void runtime.clock.after(1000, run);
+      const count = WAITING_MAX + 100;
+      const answers = await Promise.all(Array.from({ length: count }, (_, number) => send(number)));
+      expect(new Set(answers.map(({ fields }) => fields['queueOffset'])).size).toBe(count);
+    });
+  },
+);

@@ -116,6 +116,16 @@ export class Intake {
     return nowMs - Math.min(writtenMs, safeMs);
   }
 
+  /**
+   * Call this before a client's send. After a stall one turn may bring more sends than can wait for
+   * its end. To refuse the others would cost more than to store them, so the first are answered now.
+   */
+  makeRoom(): void {
+    if (!this.#written.isFull) return;
+    this.#log.commit();
+    this.#written.release(this.#log.writtenEnd, this.#parts.clock.monotonicMs());
+  }
+
   /** Stores `input` in `topic`. Unless the result is `stored`, nothing has changed. */
   append(topic: Topic): AppendStatus {
     if (this.#written.isFull || this.#safe.isFull) return 'busy';

@@ -50,7 +50,7 @@ export class PropertyList implements PropertyLookup {
   readonly #items: Item[] = [];
   #count = 0;
   #end = 0;
-  /** Both without what `set` has appended. */
+  /** `#count` and `#end` before `set` appended anything. */
   #readCount = 0;
   #readEnd = 0;
   /** The items from `#count` up to here were appended to the last message and are still in memory. */
@@ -117,7 +117,7 @@ export class PropertyList implements PropertyLookup {
     this.#replace(properties);
   }
 
-  /** Takes over as many bytes as were read last; returns false unless only values differ. */
+  /** Copies the values that differ from the last message; returns false if anything else differs. */
   #update(source: DataView, start: number): boolean {
     const view = this.#view;
     const end = this.#readEnd;
@@ -190,7 +190,7 @@ export class PropertyList implements PropertyLookup {
     return -1;
   }
 
-  /** Appends what was appended here last time, with a value of that length; false unless it is ASCII. */
+  /** Reuses an item that was appended to the last message. Returns false if a value is not ASCII. */
   #reuse(item: Item, value: string): boolean {
     if (item.value !== value && !writeAscii(this.#memory, item.nameEnd + 1, value)) return false;
     if (item.end - item.nameEnd - 1 !== value.length) return false;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { crash, failover, type Outcome } from './kinds-and-crash.ts';
+import { kinds } from './message-kinds.ts';
 import { replay, seeds } from './seeds.ts';
 
 /** Runs the seeds; returns what was wrong, and what all of them reached. */
@@ -26,19 +27,7 @@ async function search(live: (seed: number) => Promise<Outcome>, count: number) {
   return { complaints, reached };
 }
 
-const all = [
-  'plain',
-  'delayed',
-  'timed',
-  'committed',
-  'rolled back',
-  'recalled',
-  'idempotent',
-  'batch queue',
-  'static',
-  'handed back',
-  'asked',
-];
+const all = [...kinds, 'handed back', 'asked'];
 
 test.each([
   ['kill', 'ASYNC_FLUSH'],

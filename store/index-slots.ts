@@ -17,7 +17,7 @@ const CHANGED = 2;
 const MAPPED_BYTES_MIN = 33 * 1024 * 1024;
 const SMALL_BYTES_MAX = 1024 * 1024;
 
-/** On the heap, the tables of full files would stay with the process. Unused pages cost nothing. */
+/** Allocates more than needed, so that the system gets the memory back. Unused pages cost nothing. */
 function allocateZeros(bytes: number): Buffer {
   if (bytes <= SMALL_BYTES_MAX) return Buffer.alloc(bytes);
   return Buffer.alloc(Math.max(bytes, MAPPED_BYTES_MIN)).subarray(0, bytes);

@@ -15,7 +15,7 @@ export function readInt64(view: DataView, position: number): number {
 
 /**
  * Memory for writes through a `DataView` whose speed matters. The view is longer than the buffer:
- * after one write to the last bytes of a view, V8 never again inlines the code that made it.
+ * after one write to the last bytes of a view, V8 never again inlines that write.
  */
 export function allocateViewed(bytes: number): { buffer: Buffer; view: DataView } {
   const { buffer: memory } = Buffer.allocUnsafeSlow(bytes + 8);

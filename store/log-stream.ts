@@ -2,7 +2,7 @@
  * Loads the log in large parts on another thread, ahead of consumers that read it from old to new.
  * The copy from the page cache is a third of the work of such a pull, and a read from disk far more.
  *
- * There is one stream, which follows the foremost of its readers. It moves to other readers when
+ * There is one stream, which follows the leading reader. It moves to other readers when
  * nobody uses it. Like a block, a part holds only bytes that no write can change any more.
  */
 import { viewOf } from '../protocol/mod.ts';
@@ -13,6 +13,7 @@ export const STREAM_PART_BYTES = 2 * 1024 * 1024;
 const PARTS = 6;
 /** The other parts are for readers that are a little behind. */
 const PARTS_AHEAD = 3;
+/** The page cache is assumed to keep this much of what was loaded last. */
 const CACHED_BYTES = 64 * 1024 * 1024;
 /** The stream moves after this many offers without a read in between. */
 const OFFERS_TO_MOVE = 8;
@@ -32,7 +33,7 @@ export class LogStream {
   /** By number modulo `PARTS`. */
   #parts: (Part | undefined)[] = [];
   #recent: Part | undefined;
-  /** Number of the foremost reader's part, and of the next part to load; -1 without a stream. */
+  /** Number of the leading reader's part, and of the next part to load; -1 without a stream. */
   #head = -1;
   #next = -1;
   /** What was loaded last without a gap. */

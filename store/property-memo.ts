@@ -165,7 +165,7 @@ export class PlainPropertyMemo {
 
   /** Sets `facts` if [start, end) matches the remembered properties; returns false if it does not. */
   // oxlint-disable-next-line eslint/max-params -- a span; an object per message is what to avoid
-  recall(
+  match(
     facts: PropertyFacts,
     view: DataView,
     start: number,

@@ -49,7 +49,7 @@ export class PropertyWalk extends PropertyFacts {
   run(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
     const view = this.#walkedViews.of(buffer);
     const memo = (this.#plainMemos[(end - start) % PLAIN_MEMOS] ??= new PlainPropertyMemo());
-    if (memo.recall(this, view, start, end, reserved)) return;
+    if (memo.match(this, view, start, end, reserved)) return;
     this.reset();
     this.goOn(buffer, start, end, reserved);
     memo.consider(this, view, start, end, reserved);

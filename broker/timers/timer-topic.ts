@@ -23,7 +23,7 @@ export interface TimerTopicParts {
   readonly topics: Topics;
 }
 
-const FORMER_TIMER = [
+const OLD_TIMER_PROPERTIES = [
   PROPERTY.TIMER_DELAY_SECONDS,
   PROPERTY.TIMER_DELIVER_MS,
   PROPERTY.TIMER_OUT_MS,
@@ -69,7 +69,7 @@ export class TimerTopic {
     target: Target,
     properties: PropertyList,
   ): TimedDestination | undefined {
-    for (const name of FORMER_TIMER) properties.delete(name);
+    for (const name of OLD_TIMER_PROPERTIES) properties.delete(name);
     return this.route(target, properties.set(PROPERTY.TIMER_DELAY_MS, String(delayMs)));
   }
 

@@ -84,7 +84,7 @@ export class Transactions {
   #round: MapIterator<HalfMessage> | undefined;
   /** Kept after its note is added, because the log may lose that. */
   #unnoted: UnnotedCommit | undefined;
-  /** The end of the operation topic at the start, until all of it is confirmed and can be read. */
+  /** End of the former master's notes that are not confirmed yet; 0 once all are read. */
   #unreadNotesEnd = 0;
 
   constructor(parts: TransactionParts) {

@@ -15,15 +15,17 @@ import {
 } from '../body.ts';
 import { dataVersion } from './blocks.ts';
 
+const exponentialRetryPolicy = body({
+  initial: orElse(5000, whole),
+  max: orElse(7_200_000, whole),
+  multiplier: orElse(2, whole),
+});
+
+export const DEFAULT_EXPONENTIAL_RETRIES = exponentialRetryPolicy.fallback();
+
 const retryPolicy = body({
   customizedRetryPolicy: maybe(body({ next: listOf(whole) })),
-  exponentialRetryPolicy: maybe(
-    body({
-      initial: orElse(5000, whole),
-      max: orElse(7_200_000, whole),
-      multiplier: orElse(2, whole),
-    }),
-  ),
+  exponentialRetryPolicy: maybe(exponentialRetryPolicy),
   type: oneOf(['CUSTOMIZED', 'EXPONENTIAL']),
 });
 

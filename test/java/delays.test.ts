@@ -1,15 +1,15 @@
 /** Delayed messages that wait in a store while it moves from one broker to the other. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { decodeRecords } from '../../protocol/mod.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { startJavaBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
+import { pull } from './pending.ts';
 import { settingsOf } from './stores.ts';
 
-const PULL_MESSAGE = 11;
 const SEND_MESSAGE_V2 = 310;
 const TOPIC = 'Later';
 
@@ -56,22 +56,8 @@ async function sendLater({ address }: BrokerProcess, body: string): Promise<void
 /** The bodies of all delivered messages, as soon as there are at least `count`. */
 async function delivered({ address }: BrokerProcess, count: number): Promise<string[]> {
   using wire = await Wire.connect(address);
-  const fields = {
-    consumerGroup: 'reader',
-    topic: TOPIC,
-    queueId: 0,
-    queueOffset: 0,
-    maxMsgNums: 32,
-    sysFlag: 4,
-    commitOffset: 0,
-    suspendTimeoutMillis: 0,
-    subscription: '*',
-    subVersion: 0,
-    expressionType: 'TAG',
-  };
   for (const deadline = performance.now() + 60_000; ; await sleep(200)) {
-    const { code, body } = await wire.call({ code: PULL_MESSAGE, fields });
-    const found = code === 0 ? [...decodeRecords(body)] : [];
+    const found = await pull(wire, TOPIC);
     if (found.length >= count || performance.now() > deadline) {
       return found.map((record) => record.body.toString());
     }

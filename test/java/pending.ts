@@ -3,8 +3,10 @@
  * half messages of transactions, and popped but not acknowledged messages. Also batch topics, whose
  * queues have their own format. Only the Java broker can pop.
  */
+import { type DecodedRecord, decodeRecords } from '../../protocol/mod.ts';
 import type { Wire } from '../processes/wire.ts';
 
+const PULL_MESSAGE = 11;
 const CREATE_TOPIC = 17;
 const SEND_MESSAGE_V2 = 310;
 const SEND_BATCH_MESSAGE = 320;
@@ -91,6 +93,28 @@ export async function endHalf(
       2000,
     )
     .catch(() => undefined);
+}
+
+/** The first messages of queue 0 of the topic; `expression` is a filter in SQL92. */
+export async function pull(
+  wire: Wire,
+  topic: string,
+  expression?: string,
+): Promise<DecodedRecord[]> {
+  const fields = {
+    consumerGroup: 'reader',
+    topic,
+    queueId: 0,
+    queueOffset: 0,
+    maxMsgNums: 32,
+    sysFlag: 4,
+    commitOffset: 0,
+    suspendTimeoutMillis: 0,
+    subscription: expression ?? '*',
+    subVersion: 0,
+    expressionType: expression === undefined ? 'TAG' : 'SQL92',
+  };
+  return [...decodeRecords((await wire.call({ code: PULL_MESSAGE, fields })).body)];
 }
 
 /** The body of a batch of `count` messages. */

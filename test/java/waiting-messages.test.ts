@@ -1,16 +1,15 @@
 /** Transactions, timers and delays that succeed, beside the Java broker and in stores shared with it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import { type DecodedRecord, decodeRecords, parseProperties } from '../../protocol/mod.ts';
+import { type DecodedRecord, parseProperties } from '../../protocol/mod.ts';
 import type { BrokerPlace } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { startJavaBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { type Answer, Wire } from '../processes/wire.ts';
-import { COMMIT, createTopic, endHalf, ROLLBACK, send, sendHalf } from './pending.ts';
+import { COMMIT, createTopic, endHalf, pull, ROLLBACK, send, sendHalf } from './pending.ts';
 import { settingsOf } from './stores.ts';
 
-const PULL_MESSAGE = 11;
 const HEART_BEAT = 34;
 const CHECK_TRANSACTION_STATE = 39;
 const RECALL_MESSAGE = 370;
@@ -30,23 +29,6 @@ function placeIn(folder: string): BrokerPlace {
     transactionCheckMax: 1000,
   };
   return { address: '127.0.21.19:10911', folder, options };
-}
-
-async function pull(wire: Wire, topic = TOPIC, expression?: string): Promise<DecodedRecord[]> {
-  const fields = {
-    consumerGroup: 'reader',
-    topic,
-    queueId: 0,
-    queueOffset: 0,
-    maxMsgNums: 32,
-    sysFlag: 4,
-    commitOffset: 0,
-    suspendTimeoutMillis: 0,
-    subscription: expression ?? '*',
-    subVersion: 0,
-    expressionType: expression === undefined ? 'TAG' : 'SQL92',
-  };
-  return [...decodeRecords((await wire.call({ code: PULL_MESSAGE, fields })).body)];
 }
 
 const keyOf = ({ properties }: DecodedRecord) => parseProperties(properties).get('UNIQ_KEY');
@@ -94,7 +76,7 @@ test.each([
     expect(await answerChecks(second.address, 1)).toEqual([open]);
     using after = await Wire.connect(second.address);
     await expect
-      .poll(async () => (await pull(after)).map(keyOf), PATIENCE)
+      .poll(async () => (await pull(after, TOPIC)).map(keyOf), PATIENCE)
       .toEqual([committed, open]);
   },
 );
@@ -121,14 +103,16 @@ async function observe(start: typeof startBroker) {
     await send(wire, TOPIC, { TIMER_DELAY_MS: 2000, size: 2 }),
     await send(wire, TOPIC, { TIMER_DELIVER_MS: Date.now() + 10_000, size: 3 }),
   ];
-  await expect.poll(async () => (await pull(wire)).length, PATIENCE).toBeGreaterThanOrEqual(4);
+  await expect
+    .poll(async () => (await pull(wire, TOPIC)).length, PATIENCE)
+    .toBeGreaterThanOrEqual(4);
   const shown = (records: DecodedRecord[]) =>
     records
       .toSorted((a, b) => String(keyOf(a)).localeCompare(String(keyOf(b))))
       .map(({ sysFlag, properties }) => ({ sysFlag, ...masked(parseProperties(properties)) }));
   return {
     answers: answers.map((answer) => masked(Object.entries(answer))),
-    all: shown(await pull(wire)),
+    all: shown(await pull(wire, TOPIC)),
     filtered: shown(await pull(wire, TOPIC, 'size >= 2')),
   };
 }

@@ -50,10 +50,12 @@ test('a pod stays while its claim is being deleted, and the status says how to s
   await it.world.server.kubectl(['delete', 'pvc', CLAIM, '--wait=false']);
   await it.condition({ type: 'VolumesReady', reason: 'BeingDeleted' });
   expect(await messageOf('VolumesReady')).toContain('has the reclaim policy Retain');
-  // Kubernetes may say more about other objects in the same second.
+  // People sort events by this time. It is in whole seconds, so the order itself is not known.
   const ofSet = ['get', 'events', '--field-selector=involvedObject.kind=BrokerSet'];
-  const sorted = [...ofSet, '--sort-by=.lastTimestamp', '-o', 'custom-columns=:.reason'];
-  expect(await it.world.server.kubectl(sorted)).toMatch(/VolumeBeingDeleted\s*$/);
+  const events = [...ofSet, '-o', 'custom-columns=:.reason,:.lastTimestamp'];
+  await expect
+    .poll(() => it.world.server.kubectl(events), { timeout: 20_000, interval: 500 })
+    .toMatch(/VolumeBeingDeleted +\d{4}-/);
   await it.patch({ config: { defaultTopicQueueNums: '6' } });
   await it.until(
     ({ status }) => status?.['gates']?.includes('VolumeKept'),

@@ -4,7 +4,9 @@
  * and used, or a note names its key, or the start is refused with a list of all problems and their
  * places.
  */
+
 import { ConfigError, type Problem } from './config-error.ts';
+import { readJsonSettings } from './json-settings.ts';
 import { findNearest } from './nearest.ts';
 import { type ConfigOf, type Host, isDerived, type Known, type Options } from './options.ts';
 import { isKnown, ownMember, readSetting } from './read-setting.ts';
@@ -13,7 +15,7 @@ import { environmentName, type Schema } from './schema.ts';
 import { readSettingsFile, type Setting, type SettingsFile } from './settings-file.ts';
 
 export interface Sources {
-  /** RocketMQ's properties file. */
+  /** RocketMQ's file for this role. */
   readonly file?: SettingsFile | undefined;
   /** `key=value`, as on the command line. */
   readonly assignments?: readonly string[];
@@ -32,7 +34,8 @@ export interface Loaded<T extends Options> {
 /** Throws a `ConfigError` that lists everything wrong in all sources. */
 export function loadConfig<T extends Options>(schema: Schema<T>, sources: Sources): Loaded<T> {
   const { file } = sources;
-  const reading = file && readSettingsFile(file, (key) => isKnown(schema, key));
+  const read = schema.fileFormat === 'json' ? readJsonSettings : readSettingsFile;
+  const reading = file && read(file, (key) => isKnown(schema, key));
   const problems: Problem[] = [...(reading?.problems ?? [])];
   const given = [
     ...(reading?.settings ?? []),

@@ -5,6 +5,7 @@ export { decodeFile } from './file-encoding.ts';
 export { brokerElsewhere } from './known-elsewhere/broker.ts';
 export { controllerElsewhere } from './known-elsewhere/controller.ts';
 export { nameServerElsewhere } from './known-elsewhere/nameserver.ts';
+export { proxyElsewhere } from './known-elsewhere/proxy.ts';
 export { type Loaded, loadConfig, type Sources } from './load.ts';
 export { findNearest } from './nearest.ts';
 export {

@@ -24,6 +24,8 @@ export interface Elsewhere {
 export interface Schema<T extends Options> {
   /** The role's name in `GANTRY_<ROLE>_<OPTION>` and in messages: `broker`, `nameserver`. */
   readonly role: string;
+  /** The format of the role's file, if it is not Java properties. */
+  readonly fileFormat?: 'json';
   readonly options: T;
   /** If a key is also in `options`, the option applies. `ignored` is checked last. */
   readonly elsewhere: Elsewhere;

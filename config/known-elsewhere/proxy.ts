@@ -1,0 +1,71 @@
+/** The keys of RocketMQ's `rmq-proxy.json` that are not options here. */
+import type { Elsewhere } from '../schema.ts';
+import { atDefault, keyList } from './lists.ts';
+import { tlsElsewhere } from './tls.ts';
+
+const refused = {
+  ...tlsElsewhere,
+  ...atDefault('authentication and authorization are not here yet', {
+    enableACL: 'false',
+    authenticationEnabled: 'false',
+    authorizationEnabled: 'false',
+    enableAclRpcHookForClusterMode: 'false',
+  }),
+  ...atDefault('name servers are given in namesrvAddr', { namesrvDomain: undefined }),
+};
+
+const unsupported = {
+  ...atDefault('messages are delivered at their exact time', { useDelayLevel: 'false' }),
+  ...atDefault('the remoting port always serves gRPC too', {
+    enableRemotingLocalProxyGrpc: 'true',
+  }),
+  ...atDefault('answers carry the setting of the broker', {
+    regionId: undefined,
+    traceOn: 'false',
+  }),
+};
+
+const ignored = keyList(`
+  aclCacheExpiredSecond aclCacheExpiredSeconds aclCacheMaxNum aclCacheRefreshSecond
+  aclCacheRefreshSeconds authConfigPath authenticationMetadataProvider authenticationProvider
+  authenticationStrategy authenticationWhitelist authorizationMetadataProvider authorizationProvider
+  authorizationStrategy authorizationWhitelist channelExpiredInSeconds clusterName configName
+  consumerProcessorThreadPoolNums consumerProcessorThreadPoolQueueCapacity contextExpiredInSeconds
+  delayLevelTable detectInterval detectTimeout enableGrpcEpoll enablePrintJstack grpcBossLoopNum
+  grpcClientManagerThreadPoolNums grpcClientManagerThreadQueueCapacity grpcConsumerThreadPoolNums
+  grpcConsumerThreadQueueCapacity grpcProducerThreadPoolNums grpcProxyRelayRequestTimeoutInSeconds
+  grpcRouteThreadPoolNums grpcRouteThreadQueueCapacity grpcThreadPoolNums
+  grpcThreadPoolQueueCapacity grpcTransactionThreadPoolNums grpcTransactionThreadQueueCapacity
+  grpcWorkerLoopNum heartbeatSyncerThreadPoolNums heartbeatSyncerThreadPoolQueueCapacity
+  heartbeatSyncerTopicClusterName heartbeatSyncerTopicName initAuthenticationUser
+  innerClientAuthenticationCredentials localProxyConnectTimeoutMs lockTimeoutMsInHandleGroup
+  longPollingReserveTimeInMillis maxRenewRetryTimes messageDelayLevel metadataThreadPoolNums
+  metadataThreadPoolQueueCapacity metricGrpcExporterIntervalInMills metricGrpcExporterTimeOutInMills
+  metricLoggingExporterIntervalInMills metricsGrpcExporterHeader metricsGrpcExporterTarget
+  metricsInDelta migrateAuthFromV1Enabled namesrvDomainSubgroup printJstackInMillis
+  printThreadPoolStatusInMillis producerProcessorThreadPoolNums
+  producerProcessorThreadPoolQueueCapacity remotingDefaultThreadPoolNums
+  remotingDefaultThreadPoolQueueCapacity remotingHeartbeatThreadPoolNums
+  remotingHeartbeatThreadPoolQueueCapacity remotingPullMessageThreadPoolNums
+  remotingPullThreadPoolQueueCapacity remotingSendMessageThreadPoolNums
+  remotingSendThreadPoolQueueCapacity remotingTopicRouteThreadPoolNums
+  remotingTopicRouteThreadPoolQueueCapacity remotingUpdateOffsetThreadPoolNums
+  remotingUpdateOffsetThreadPoolQueueCapacity remotingWaitTimeMillsInDefaultQueue
+  remotingWaitTimeMillsInHeartbeatQueue remotingWaitTimeMillsInPullQueue
+  remotingWaitTimeMillsInSendQueue remotingWaitTimeMillsInTopicRouteQueue
+  remotingWaitTimeMillsInUpdateOffsetQueue renewMaxThreadPoolNums renewThreadPoolNums
+  renewThreadPoolQueueCapacity rocketmqMQClientNum sendLatencyEnable startDetectorEnable
+  statefulAuthenticationCacheExpiredSecond statefulAuthenticationCacheMaxNum
+  statefulAuthorizationCacheExpiredSecond statefulAuthorizationCacheMaxNum
+  subscriptionGroupConfigCacheExpiredSeconds subscriptionGroupConfigCacheMaxNum
+  tlsCertWatchIntervalMs topicConfigCacheExpiredSeconds topicConfigCacheMaxNum
+  topicConfigCacheRefreshSeconds topicRouteServiceCacheExpiredSeconds topicRouteServiceCacheMaxNum
+  topicRouteServiceThreadPoolNums topicRouteServiceThreadPoolQueueCapacity
+  transactionDataExpireMillis transactionDataExpireScanPeriodMillis transactionDataMaxNum
+  transactionDataMaxWaitClearMillis transactionHeartbeatBatchNum transactionHeartbeatPeriodSecond
+  transactionHeartbeatThreadPoolNums transactionHeartbeatThreadPoolQueueCapacity
+  userCacheExpiredSecond userCacheExpiredSeconds userCacheMaxNum userCacheRefreshSecond
+  userCacheRefreshSeconds
+`);
+
+export const proxyElsewhere: Elsewhere = { ignored, refused, unsupported };

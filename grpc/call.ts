@@ -1,0 +1,41 @@
+/** What a service sees of gRPC: methods and their calls. Messages are bytes here. */
+import type { Address } from '../runtime/mod.ts';
+
+export const GRPC_STATUS = {
+  OK: 0,
+  INVALID_ARGUMENT: 3,
+  DEADLINE_EXCEEDED: 4,
+  RESOURCE_EXHAUSTED: 8,
+  UNIMPLEMENTED: 12,
+  INTERNAL: 13,
+  UNAVAILABLE: 14,
+} as const;
+
+export interface Method {
+  /** The client sends any number of messages. Otherwise it sends exactly one. */
+  readonly isClientStream: boolean;
+  /** A whole message, uncompressed. Its bytes are valid only until this returns. */
+  onMessage(call: Call, buffer: Buffer, start: number, end: number): void;
+}
+
+export interface Call {
+  /** The client, or the address that a PROXY header gives for it. */
+  readonly remote: Address;
+  /** The values of the server's `metadataNames`, in their order. */
+  readonly metadata: readonly (string | undefined)[];
+  /** The time that the client allowed when the call began; `Infinity` without a deadline. */
+  readonly timeoutMs: number;
+  /** False after `end` or a cancellation. `write` and `end` then do nothing. */
+  readonly isOpen: boolean;
+  /** Bytes of all calls on this connection that were written and have not left. */
+  readonly unsentBytes: number;
+  /**
+   * Called once if the call ends without `end`: the client cancelled it, its connection closed, or
+   * the client ended its stream of messages (which the server answers with OK).
+   */
+  onCancel: (() => void) | undefined;
+  /** Sends a copy of one message at the end of the turn, or when flow control allows it. */
+  write(buffer: Buffer, start: number, end: number): void;
+  /** Ends the call after its messages, by default with OK. */
+  end(status?: number, message?: string): void;
+}

@@ -1,0 +1,1 @@
+export { type Call, GRPC_STATUS, type Method } from './call.ts';

@@ -1,0 +1,245 @@
+/** Every option of a proxy, with RocketMQ's names and units, so that an `rmq-proxy.json` works. */
+import {
+  addresses,
+  bytes,
+  type ConfigOf,
+  checkTls,
+  everyRole,
+  flag,
+  host,
+  integer,
+  type Known,
+  oneOf,
+  port,
+  proxyElsewhere,
+  type Schema,
+  text,
+  tlsOptions,
+} from '../config/mod.ts';
+
+const MIB = 1024 * 1024;
+const HOUR_MS = 3_600_000;
+const YEAR_MS = 365 * 24 * HOUR_MS;
+
+function millis(fallback: number, doc: string, min = 0) {
+  return integer({ java: 'long', fallback, min, max: YEAR_MS, doc });
+}
+
+function count(fallback: number, doc: string, min = 1) {
+  return integer({ fallback, min, max: 1_000_000, doc });
+}
+
+function sameAs(option: string) {
+  return { says: `\`${option}\``, of: (known: Known) => known.text(option) };
+}
+
+const identity = {
+  namesrvAddr: addresses({
+    fallback: { says: 'the environment variable NAMESRV_ADDR', of: () => [] },
+    doc: 'The name servers. The proxy serves all brokers that they know.',
+  }),
+  rocketMQClusterName: text({ fallback: 'DefaultCluster', doc: 'Name of the cluster.' }),
+  proxyClusterName: text({
+    fallback: sameAs('rocketMQClusterName'),
+    doc: 'The label `cluster` of all metrics.',
+  }),
+  proxyName: text({
+    fallback: { says: 'the name of the machine', of: (known) => known.host.name },
+    doc: 'The label `node_id` of all metrics.',
+  }),
+  proxyMode: text({
+    fallback: 'CLUSTER',
+    pattern: /^(?:CLUSTER|LOCAL|cluster|local)$/,
+    expected: 'CLUSTER or LOCAL',
+    doc: '`LOCAL` runs a broker in the same process, like `gantry broker --enable-proxy`.',
+  }),
+  brokerConfigPath: text({ fallback: '', doc: 'The `broker.conf` of the broker in local mode.' }),
+};
+
+const network = {
+  grpcServerPort: port({ fallback: 8081, doc: 'Port of gRPC; 0 takes any free one.' }),
+  remotingListenPort: port({
+    fallback: 8080,
+    doc: 'Port of the remoting protocol; it serves gRPC too. 0 takes any free one.',
+  }),
+  useEndpointPortFromRequest: flag({
+    fallback: true,
+    doc: 'Routes for gRPC clients name the port that the client has dialled, so that port mappings work. With `false`, the default of RocketMQ, they name `grpcServerPort`.',
+  }),
+  localServeAddr: host({ fallback: '', doc: 'The default of `remotingAccessAddr`.' }),
+  remotingAccessAddr: host({
+    fallback: sameAs('localServeAddr'),
+    doc: 'The host in routes for remoting clients; empty: the address at which the request arrived.',
+  }),
+  remotingAccessPort: port({
+    fallback: 0,
+    doc: 'The port in routes for remoting clients; 0: `remotingListenPort`.',
+  }),
+  grpcMaxInboundMessageSize: bytes({
+    fallback: 130 * MIB,
+    min: 1024,
+    max: 1024 * MIB,
+    doc: 'The largest gRPC request.',
+  }),
+  grpcClientIdleTimeMills: millis(
+    120_000,
+    'A connection that is idle for so long is closed.',
+    1000,
+  ),
+  grpcShutdownTimeSeconds: count(30, 'How long a stopping proxy waits for open calls.', 0),
+  channelExpiredTimeout: millis(
+    120_000,
+    'A gRPC client that is silent for so long is forgotten.',
+    1000,
+  ),
+  topicRouteServiceCacheRefreshSeconds: count(
+    20,
+    'Age at which the route and the message type of a topic are read again. After a failed call to a broker they are read at once.',
+  ),
+  subscriptionGroupConfigCacheRefreshSeconds: count(
+    20,
+    'Age at which the settings of a consumer group are read again.',
+  ),
+  accessLog: oneOf(['off', 'errors', 'all'], {
+    fallback: 'errors',
+    doc: 'Which calls are written to the log. With `errors`, at most ten a second.',
+  }),
+};
+
+const sending = {
+  maxMessageSize: bytes({
+    fallback: 4 * MIB,
+    min: 0,
+    max: 15 * MIB,
+    doc: 'The largest body of a message; 0: only the limit of the broker applies.',
+  }),
+  enableMessageBodyEmptyCheck: flag({ fallback: true, doc: 'Refuse messages without a body.' }),
+  maxUserPropertySize: count(
+    16_384,
+    'The most bytes in the properties, tag and keys of a message.',
+  ),
+  userPropertyMaxNum: count(128, 'The most properties of a message.'),
+  maxMessageGroupSize: count(64, 'A message group must have fewer bytes; 0: no limit.', 0),
+  maxDelayTimeMills: millis(
+    24 * HOUR_MS,
+    'The longest delay; 0: only the limit of the broker applies.',
+  ),
+  maxTransactionRecoverySecond: count(
+    3600,
+    'The longest time that a producer may ask for before its transaction is checked; 0: no limit.',
+    0,
+  ),
+  enableTopicMessageTypeCheck: flag({
+    fallback: true,
+    doc: 'Refuse messages that do not fit the attribute `message.type` of their topic.',
+  }),
+  grpcClientProducerMaxAttempts: count(3, 'How often producers try to send a message.'),
+  grpcClientProducerBackoffInitialMillis: millis(10, 'The first pause of a throttled producer.'),
+  grpcClientProducerBackoffMaxMillis: millis(1000, 'The longest pause of a throttled producer.'),
+  grpcClientProducerBackoffMultiplier: count(2, 'The factor from one such pause to the next.'),
+  grpcProducerThreadQueueCapacity: count(
+    10_000,
+    'Sends that may wait for one broker. More are refused with TOO_MANY_REQUESTS.',
+  ),
+};
+
+const receiving = {
+  grpcClientConsumerMinLongPollingTimeoutMillis: millis(
+    5000,
+    'The shortest wait for messages, unless the deadline of the call is earlier.',
+  ),
+  grpcClientConsumerMaxLongPollingTimeoutMillis: millis(20_000, 'The longest wait for messages.'),
+  grpcClientConsumerLongPollingBatchSize: integer({
+    fallback: 32,
+    min: 1,
+    max: 32,
+    doc: 'How many messages push consumers ask for at a time.',
+  }),
+  minInvisibleTimeMillsForRecv: millis(10_000, 'The shortest invisible time of a receive.'),
+  maxInvisibleTimeMills: millis(12 * HOUR_MS, 'The longest invisible time; 0: no limit.'),
+  defaultInvisibleTimeMills: millis(
+    60_000,
+    'The invisible time for push consumers, and of each renewal.',
+    1000,
+  ),
+  enableProxyAutoRenew: flag({
+    fallback: true,
+    doc: 'Keep messages invisible while a push consumer works on them.',
+  }),
+  renewSchedulePeriodMillis: millis(5000, 'How often the proxy looks for messages to renew.', 10),
+  renewAheadTimeMillis: millis(10_000, 'A message is renewed when less invisible time is left.'),
+  renewMaxTimeMillis: millis(3 * HOUR_MS, 'How long a message is renewed at most.'),
+  invisibleTimeMillisWhenClear: millis(
+    1000,
+    'When others get the messages of a consumer that has shut down.',
+  ),
+  enableBatchAck: flag({
+    fallback: true,
+    doc: 'Acknowledgements that arrive together go to the broker in one request. None waits for this.',
+  }),
+  metricCollectorMode: oneOf(['off', 'on'], {
+    fallback: 'off',
+    missing: { proxy: 'the proxy does not collect the metrics of clients' },
+    doc: '`on` tells clients to send their own metrics to `metricCollectorAddress`.',
+  }),
+  metricCollectorAddress: addresses({ fallback: [], doc: 'An OpenTelemetry collector.' }),
+};
+
+function unlessTestMode(option: string) {
+  return {
+    says: `\`${option}\`, unless \`tlsTestModeEnable\``,
+    of: (known: Known) => (known.text('tlsTestModeEnable') === 'true' ? '' : known.text(option)),
+  };
+}
+
+const tls = {
+  ...tlsOptions,
+  tlsTestModeEnable: flag({
+    fallback: {
+      says: '`true` without `tlsCertPath`',
+      of: (known) => known.text('tlsCertPath') === '',
+    },
+    doc: 'Use a self-signed certificate, made at each start.',
+  }),
+  tlsCertPath: text({ fallback: '', doc: 'PEM file of the certificate.' }),
+  tlsKeyPath: text({ fallback: '', doc: 'PEM file of its key.' }),
+  'tls.server.mode': oneOf(['disabled', 'permissive', 'enforcing'], {
+    fallback: 'permissive',
+    doc: tlsOptions['tls.server.mode'].doc,
+  }),
+  'tls.server.certPath': {
+    ...tlsOptions['tls.server.certPath'],
+    fallback: unlessTestMode('tlsCertPath'),
+  },
+  'tls.server.keyPath': {
+    ...tlsOptions['tls.server.keyPath'],
+    fallback: unlessTestMode('tlsKeyPath'),
+  },
+};
+
+const proxyOptions = { ...identity, ...network, ...sending, ...receiving, ...tls, ...everyRole };
+
+export type ProxyConfig = ConfigOf<typeof proxyOptions>;
+
+export const proxySchema: Schema<typeof proxyOptions> = {
+  role: 'proxy',
+  fileFormat: 'json',
+  options: proxyOptions,
+  elsewhere: proxyElsewhere,
+  variables: { NAMESRV_ADDR: 'namesrvAddr' },
+  check: (config) => [
+    // In test mode no certificate file is needed.
+    ...checkTls(config.tlsTestModeEnable ? { ...config, 'tls.server.mode': 'disabled' } : config),
+    ...(config.metricCollectorMode === 'on' && config.metricCollectorAddress.length === 0
+      ? ['metricCollectorMode is "on": expected host:port in metricCollectorAddress']
+      : []),
+  ],
+  checkAtStart: (config) =>
+    config.namesrvAddr.length === 0 && !isLocalMode(config)
+      ? ['namesrvAddr is empty; expected the name servers, such as namesrvAddr=127.0.0.1:9876']
+      : [],
+};
+
+export function isLocalMode({ proxyMode }: Pick<ProxyConfig, 'proxyMode'>): boolean {
+  return proxyMode.toUpperCase() === 'LOCAL';
+}

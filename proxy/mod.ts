@@ -1,0 +1,1 @@
+export { isLocalMode, type ProxyConfig, proxySchema } from './config.ts';

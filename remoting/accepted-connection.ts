@@ -2,14 +2,14 @@
  * The layer between the network and the channel: finds out what an accepted connection speaks.
  *
  * It looks at the first bytes, reads a PROXY header and does the TLS handshake where there are
- * such, and hands the connection to the channel at the first frame. After that no code of this file
- * runs.
+ * such, and hands the connection to the channel at the first frame, or to the HTTP/2 server at its
+ * preface. After that no code of this file runs.
  *
  * Bounds: it keeps at most one PROXY header. A client that has begun to send has `OPENING_MS_MAX`
  * to get to its first frame; one that sends nothing is closed like any idle connection.
  */
 import { decodeCommand, isResponse, MalformedFrame } from '../protocol/mod.ts';
-import type { Clock, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
+import type { Address, Clock, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
 import { answer } from './answer.ts';
 import { recogniseOpening } from './first-bytes.ts';
 import { FrameCutter } from './frame-cutter.ts';
@@ -18,12 +18,20 @@ import type { ServerConnection } from './server-connection.ts';
 import { type ServerTls, serveTls } from './tls-server.ts';
 
 const OPENING_MS_MAX = 10_000;
+const TLS_ONLY = 'This server takes connections with TLS only, and this one has none';
 const NOTHING = Buffer.alloc(0);
+
+/** Takes a connection over. The result gets all its bytes, from the HTTP/2 preface on. */
+export type Http2Acceptor = (connection: Connection, remote: Address) => ConnectionEvents;
 
 export interface AcceptedParts {
   readonly clock: Clock;
   /** Without it, TLS is refused. */
   readonly tls: ServerTls | undefined;
+  /** Without it, HTTP/2 is refused. */
+  readonly http2: Http2Acceptor | undefined;
+  /** The connection of this channel now belongs to the HTTP/2 server. */
+  readonly release: (channel: ServerConnection) => void;
   /** Records why the connection is about to be closed. */
   readonly refuse: (channel: ServerConnection, reason: string) => void;
 }
@@ -65,9 +73,11 @@ export class AcceptedConnection implements ConnectionEvents {
   }
 
   #look(bytes: Buffer): void {
+    const { http2 } = this.#parts;
     const opening = recogniseOpening(bytes);
     if (opening === undefined) this.#keep(bytes);
     else if (opening === 'frames') this.#beginFrames(bytes);
+    else if (opening === 'HTTP/2' && http2 !== undefined) this.#beginHttp2(bytes, http2);
     else if (opening === 'PROXY protocol' && !this.#isProxied && !this.#isSecure) {
       this.#takeProxyHeader(bytes);
     } else if (opening === 'TLS' && !this.#isSecure) this.#beginTls(bytes);
@@ -107,6 +117,7 @@ export class AcceptedConnection implements ConnectionEvents {
     });
     serveTls(this.#connection, bytes, tls, {
       clock,
+      offersHttp2: this.#parts.http2 !== undefined,
       onFailed: (reason) => this.#fail(reason),
       onSecure: (connection) => {
         this.#endWaiting();
@@ -126,15 +137,23 @@ export class AcceptedConnection implements ConnectionEvents {
     else events.onData(bytes);
   }
 
+  #beginHttp2(bytes: Buffer, accept: Http2Acceptor): void {
+    if (this.#parts.tls?.isEnforced === true && !this.#isSecure) throw new MalformedFrame(TLS_ONLY);
+    this.#endWaiting();
+    this.#parts.release(this.#channel);
+    const events = accept(this.#connection, this.#channel.remote);
+    this.#connection.handTo(events);
+    events.onData(bytes);
+  }
+
   /** Answers the first request with the reason, if all of it has arrived. */
   #refusePlain(bytes: Buffer): void {
-    const reason = 'This server takes connections with TLS only, and this one has none';
     new FrameCutter().push(bytes, (buffer, start, end) => {
       const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
-      if (!isResponse(command)) answer(command, { code: 1, remark: reason }, this.#channel);
+      if (!isResponse(command)) answer(command, { code: 1, remark: TLS_ONLY }, this.#channel);
       return false;
     });
-    this.#parts.refuse(this.#channel, reason);
+    this.#parts.refuse(this.#channel, TLS_ONLY);
     this.#channel.close();
   }
 

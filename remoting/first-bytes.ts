@@ -4,7 +4,7 @@
  * A frame is shorter than 16 MiB, so its length word starts with a zero. The other protocols start
  * with a larger byte.
  */
-export type Opening = 'frames' | 'TLS' | 'PROXY protocol' | 'HTTP' | 'something else';
+export type Opening = 'frames' | 'TLS' | 'PROXY protocol' | 'HTTP' | 'HTTP/2' | 'something else';
 
 /** Leaves room for a frame limit raised above 16 MiB. */
 const FRAME_FIRST_BYTE_MAX = 0x0c;
@@ -15,7 +15,8 @@ export const PROXY_V2 = Buffer.from('\r\n\r\n\0\r\nQUIT\n');
 const starts: readonly (readonly [Opening, Buffer])[] = [
   ['PROXY protocol', PROXY_V1],
   ['PROXY protocol', PROXY_V2],
-  ...['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'CONNECT', 'TRACE', 'PRI'].map(
+  ['HTTP/2', Buffer.from('PRI ')],
+  ...['GET', 'HEAD', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS', 'CONNECT', 'TRACE'].map(
     (method) => ['HTTP', Buffer.from(`${method} `)] as const,
   ),
 ];

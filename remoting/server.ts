@@ -18,12 +18,22 @@ import {
   HeaderScans,
   isResponse,
 } from '../protocol/mod.ts';
-import type { Address, Connection, ConnectionEvents, Listener, Runtime } from '../runtime/mod.ts';
-import { AcceptedConnection, type AcceptedParts } from './accepted-connection.ts';
+import {
+  type Address,
+  type Connection,
+  type ConnectionEvents,
+  type Listener,
+  type Runtime,
+  SampledWarning,
+} from '../runtime/mod.ts';
+import {
+  AcceptedConnection,
+  type AcceptedParts,
+  type Http2Acceptor,
+} from './accepted-connection.ts';
 import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { Gathering } from './gathering.ts';
-import { SampledWarning } from './sampled-warning.ts';
 import {
   type ConnectionOwner,
   type ListenerOptions,
@@ -81,6 +91,8 @@ export interface ServerParts {
   readonly beforeAnswers?: () => void;
   /** Runs once a turn, when the answers have left; what it writes leaves in the same turn. */
   readonly afterAnswers?: () => void;
+  /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
+  readonly http2?: Http2Acceptor;
   readonly onClosed?: (connection: ServerConnection) => void;
 }
 
@@ -130,6 +142,8 @@ export class RemotingServer implements AsyncDisposable {
     this.#accepted = {
       clock: runtime.clock,
       tls: options.tls,
+      http2: parts.http2,
+      release: (connection) => this.#forget(connection),
       refuse: (connection, reason) => this.#refuse(connection, reason),
     };
     this.#gathering = new Gathering(runtime.clock, options.gatheringMs ?? (() => 0));
@@ -199,6 +213,11 @@ export class RemotingServer implements AsyncDisposable {
     await closed;
   }
 
+  /** Closes all listeners. Connections stay open. */
+  async stopAccepting(): Promise<void> {
+    await Promise.all([...this.#listeners.values()].map((listener) => listener.close()));
+  }
+
   /** Where it listens first. */
   get address(): Address {
     const [listener] = this.#listeners.values();
@@ -223,7 +242,7 @@ export class RemotingServer implements AsyncDisposable {
     if (this.#closed) return;
     this.#closed = true;
     this.#sweeps?.cancel();
-    await Promise.all([...this.#listeners.values()].map((listener) => listener.close()));
+    await this.stopAccepting();
     for (const connection of this.#connections) connection.close();
     if (this.#connections.size === 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();
@@ -242,12 +261,16 @@ export class RemotingServer implements AsyncDisposable {
     onFrame: (connection, buffer, start, end) => this.#onFrame(connection, buffer, start, end),
     onMalformed: (connection, reason) => this.#refuse(connection, reason),
     onEnd: (connection) => {
-      this.#connections.delete(connection);
-      this.counts.connections = this.#connections.size;
+      this.#forget(connection);
       this.#parts.onClosed?.(connection);
-      if (this.#connections.size === 0) this.#onEmpty?.();
     },
   };
+
+  #forget(connection: ServerConnection): void {
+    this.#connections.delete(connection);
+    this.counts.connections = this.#connections.size;
+    if (this.#connections.size === 0) this.#onEmpty?.();
+  }
 
   #onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void {
     this.counts.bytesIn += end - start;

@@ -8,6 +8,7 @@ import type { SecureContext } from 'node:tls';
 import { DiskError, type Runtime, readText } from '../runtime/mod.ts';
 import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
+import { makeSelfSigned } from './tls-self-signed.ts';
 
 const LOOK_MS = 5_000;
 
@@ -19,9 +20,13 @@ export interface PemFiles {
   readonly keyPassword?: string;
   /** Authorities whose certificates are trusted; those of the system when absent. */
   readonly trusted?: string;
+  /** Shows a certificate that is made in memory when it is first needed. */
+  readonly isSelfSigned?: boolean;
 }
 
 export type PemTexts = Readonly<Record<'certificate' | 'key' | 'trusted', string>>;
+
+type KeyPair = ReturnType<typeof makeSelfSigned>;
 
 export class Certificates {
   readonly #runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>;
@@ -29,18 +34,21 @@ export class Certificates {
   #nextLookMs: number;
   /** What the files held when they were last looked at. */
   #texts: PemTexts;
-  #context: SecureContext;
+  #context: SecureContext | undefined;
+  #selfSigned: KeyPair | undefined;
 
   /** Throws a `TlsError` that says which file is wrong, and how. */
   constructor(runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>, files: PemFiles) {
     this.#runtime = runtime;
     this.#files = files;
     this.#texts = this.#read();
-    this.#context = contextOf(this.#texts, files);
+    if (files.isSelfSigned === true) checkTexts(this.#texts, files);
+    else this.#context = this.#makeContext();
     this.#nextLookMs = runtime.clock.monotonicMs() + LOOK_MS;
   }
 
   get context(): SecureContext {
+    this.#context ??= this.#makeContext();
     const nowMs = this.#runtime.clock.monotonicMs();
     if (nowMs >= this.#nextLookMs) {
       this.#nextLookMs = nowMs + LOOK_MS;
@@ -49,13 +57,19 @@ export class Certificates {
     return this.#context;
   }
 
+  #makeContext(): SecureContext {
+    if (this.#files.isSelfSigned === true)
+      this.#selfSigned ??= makeSelfSigned(this.#runtime.clock.wallMs());
+    return contextOf(this.#texts, this.#files, this.#selfSigned);
+  }
+
   #lookAgain(): void {
     const { log } = this.#runtime;
     try {
       const texts = this.#read();
       if (isSame(texts, this.#texts)) return;
       this.#texts = texts;
-      this.#context = contextOf(texts, this.#files);
+      this.#context = this.#makeContext();
       log.info('Read new certificates', { ...this.#files, keyPassword: undefined });
     } catch (error) {
       if (!(error instanceof TlsError)) throw error;
@@ -85,8 +99,21 @@ export class Certificates {
 }
 
 /** `files` names the texts, for what is said about them; one without a name is not used. */
-export function contextOf({ certificate, key, trusted }: PemTexts, files: PemFiles): SecureContext {
+export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair): SecureContext {
+  checkTexts(texts, files);
+  const { certificate, key, trusted } = texts;
   const { keyPassword = '' } = files;
+  return tlsModule().createSecureContext({
+    ...selfSigned,
+    ...(files.certificate && { cert: certificate, key }),
+    ...(keyPassword !== '' && { passphrase: keyPassword }),
+    ...(files.trusted && { ca: trusted }),
+    // Without it, clients that show a certificate could not come again by a session ticket.
+    sessionIdContext: 'gantry',
+  });
+}
+
+function checkTexts({ certificate, key, trusted }: PemTexts, files: PemFiles): void {
   if (files.trusted) requireCertificate(trusted, files.trusted);
   if (files.key && !files.certificate) {
     throw new TlsError('Cannot use TLS: a key is named and no certificate');
@@ -100,13 +127,6 @@ export function contextOf({ certificate, key, trusted }: PemTexts, files: PemFil
       );
     }
   }
-  return tlsModule().createSecureContext({
-    ...(files.certificate && { cert: certificate, key }),
-    ...(keyPassword !== '' && { passphrase: keyPassword }),
-    ...(files.trusted && { ca: trusted }),
-    // Without it, clients that show a certificate could not come again by a session ticket.
-    sessionIdContext: 'gantry',
-  });
 }
 
 function requireCertificate(text: string, path: string): X509Certificate {

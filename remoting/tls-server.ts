@@ -22,6 +22,8 @@ export interface ServerTls {
 
 export interface Handshake {
   readonly clock: Clock;
+  /** Whether `h2` is chosen for a client that offers it by ALPN. */
+  readonly offersHttp2: boolean;
   /** Answers who is told what the secure connection brings. */
   readonly onSecure: (connection: Connection) => ConnectionEvents;
   /** At most once, and not after `onSecure`. */
@@ -33,7 +35,7 @@ export function serveTls(
   connection: Connection,
   bytes: Buffer,
   tls: ServerTls,
-  { clock, onSecure, onFailed }: Handshake,
+  { clock, offersHttp2, onSecure, onFailed }: Handshake,
 ): void {
   const duplex = new ConnectionDuplex(connection);
   connection.handTo(duplex.events);
@@ -43,6 +45,7 @@ export function serveTls(
     secureContext: tls.certificates.context,
     requestCert: tls.clientCertificate !== 'none',
     rejectUnauthorized: false,
+    ...(offersHttp2 && { ALPNProtocols: ['h2'] }),
   });
   let isOver = false;
   const fail = (reason: string): void => {

@@ -22,7 +22,10 @@ export interface TlsSettings {
 
 type Machine = Pick<Runtime, 'disk' | 'log' | 'clock'>;
 
-/** Undefined when it is disabled. Throws a `TlsError` that says which file is wrong, and how. */
+/**
+ * Undefined when it is disabled. Without a certificate file it shows a self-signed certificate.
+ * Throws a `TlsError` that says which file is wrong, and how.
+ */
 export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls | undefined {
   const mode = settings['tls.server.mode'];
   if (mode === 'disabled') return undefined;
@@ -32,6 +35,7 @@ export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls 
       key: settings['tls.server.keyPath'],
       keyPassword: settings['tls.server.keyPassword'],
       trusted: settings['tls.server.trustCertPath'],
+      isSelfSigned: settings['tls.server.certPath'] === '',
     }),
     isEnforced: mode === 'enforcing',
     clientCertificate: settings['tls.server.need.client.auth'],

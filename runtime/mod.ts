@@ -28,4 +28,5 @@ export {
 } from './network.ts';
 export { type Random, uuid } from './random.ts';
 export type { Runtime } from './runtime.ts';
+export { SampledWarning } from './sampled-warning.ts';
 export { StreamConnection } from './stream-connection.ts';

@@ -2,7 +2,8 @@
  * A warning that a peer can cause as often as it likes: logged at most once in `PERIOD_MS`, with
  * how often it happened in between. What happened is counted elsewhere; this only tells people.
  */
-import type { Facts, Runtime } from '../runtime/mod.ts';
+import type { Facts } from './log.ts';
+import type { Runtime } from './runtime.ts';
 
 const PERIOD_MS = 10_000;
 

@@ -1,0 +1,146 @@
+/**
+ * Encodes the frames of a connection into one buffer, which is written at the end of the turn.
+ *
+ * Only one write is under way at a time. Meanwhile frames go into a second buffer, so a slow peer
+ * holds two buffers, not one for each turn.
+ */
+import type { Clock, Connection } from '../runtime/mod.ts';
+import { NO_BYTES } from './byte-queue.ts';
+import { FLAG, FRAME, FRAME_HEAD_BYTES, MESSAGE_HEAD_BYTES, PAYLOAD_BYTES_MAX } from './frames.ts';
+
+const BUFFER_BYTES_MIN = 2048;
+/** Below this, a loop is faster than `Buffer.copy`. */
+const LOOP_BYTES_MAX = 48;
+const TABLE_SIZE_ZERO = Buffer.of(0x20);
+
+export class FrameWriter {
+  /** HPACK requires that the next header block confirms a smaller table. */
+  owesTableSize = false;
+
+  readonly #connection: Connection;
+  readonly #clock: Clock;
+  readonly #onRoom: () => void;
+  #buffer = NO_BYTES;
+  #other = NO_BYTES;
+  #end = 0;
+  #lentBytes = 0;
+
+  /** `onRoom` is called whenever a write has left. */
+  constructor(connection: Connection, clock: Clock, onRoom: () => void) {
+    this.#connection = connection;
+    this.#clock = clock;
+    this.#onRoom = onRoom;
+  }
+
+  get unsentBytes(): number {
+    return this.#end + this.#lentBytes;
+  }
+
+  writeFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
+    const at = this.#beginFrame(type, flags, streamId, payload.length);
+    this.#buffer.set(payload, at);
+  }
+
+  /** RST_STREAM or WINDOW_UPDATE. */
+  writeNumber(type: number, streamId: number, value: number): void {
+    const at = this.#beginFrame(type, 0, streamId, 4);
+    putInt32(this.#buffer, at, value);
+  }
+
+  writeGoAway(lastStreamId: number, code: number, reason: string): void {
+    const at = this.#beginFrame(FRAME.GOAWAY, 0, 0, 8 + reason.length);
+    putInt32(this.#buffer, at, lastStreamId);
+    putInt32(this.#buffer, at + 4, code);
+    this.#buffer.write(reason, at + 8, 'latin1');
+  }
+
+  writeHeaders(streamId: number, flags: number, block: Buffer): void {
+    const payload = this.owesTableSize ? Buffer.concat([TABLE_SIZE_ZERO, block]) : block;
+    this.owesTableSize = false;
+    this.writeFrame(FRAME.HEADERS, flags | FLAG.END_HEADERS, streamId, payload);
+  }
+
+  writeData(streamId: number, source: Buffer, start: number, end: number): void {
+    const at = this.#beginFrame(FRAME.DATA, 0, streamId, end - start);
+    source.copy(this.#buffer, at, start, end);
+  }
+
+  /** One gRPC message, in as many DATA frames as it needs. */
+  writeMessage(streamId: number, source: Buffer, start: number, end: number): void {
+    const firstEnd = Math.min(end, start + PAYLOAD_BYTES_MAX - MESSAGE_HEAD_BYTES);
+    let at = this.#beginFrame(FRAME.DATA, 0, streamId, MESSAGE_HEAD_BYTES + firstEnd - start);
+    const buffer = this.#buffer;
+    buffer[at] = 0;
+    putInt32(buffer, at + 1, end - start);
+    at += MESSAGE_HEAD_BYTES;
+    if (end - start > LOOP_BYTES_MAX) source.copy(buffer, at, start, firstEnd);
+    else for (let from = start; from < end; from++) buffer[at++] = source[from] ?? 0;
+    for (let from = firstEnd; from < end; from += PAYLOAD_BYTES_MAX) {
+      this.writeData(streamId, source, from, Math.min(end, from + PAYLOAD_BYTES_MAX));
+    }
+  }
+
+  onDrain(): void {
+    this.#lentBytes = 0;
+    this.#onRoom();
+    this.#flush();
+  }
+
+  /** Frees the buffers that are not in use. */
+  trim(): void {
+    this.#other = NO_BYTES;
+    if (this.#end === 0) this.#buffer = NO_BYTES;
+  }
+
+  /** Closes the connection after all frames so far. */
+  close(): void {
+    if (this.#end > 0) this.#connection.write(this.#buffer.subarray(0, this.#end));
+    this.discard();
+    this.#connection.close();
+  }
+
+  discard(): void {
+    this.#end = 0;
+    this.#lentBytes = 0;
+    this.trim();
+  }
+
+  readonly #flush = (): void => {
+    if (this.#end === 0 || this.#lentBytes > 0) return;
+    const buffer = this.#buffer;
+    const bytes = this.#end;
+    this.#end = 0;
+    if (this.#connection.write(buffer.subarray(0, bytes))) {
+      this.#onRoom();
+      return;
+    }
+    this.#lentBytes = bytes;
+    this.#buffer = this.#other;
+    this.#other = buffer;
+  };
+
+  /** Returns where the payload goes. It may replace `#buffer`. */
+  #beginFrame(type: number, flags: number, streamId: number, payloadBytes: number): number {
+    const at = this.#end;
+    if (at === 0) this.#clock.endOfTurn(this.#flush);
+    this.#end = at + FRAME_HEAD_BYTES + payloadBytes;
+    if (this.#end > this.#buffer.length) {
+      const grown = Buffer.allocUnsafeSlow(Math.max(BUFFER_BYTES_MIN, 2 * this.#end));
+      this.#buffer.copy(grown, 0, 0, at);
+      this.#buffer = grown;
+    }
+    const buffer = this.#buffer;
+    putInt32(buffer, at, (payloadBytes << 8) | type);
+    buffer[at + 4] = flags;
+    putInt32(buffer, at + 5, streamId);
+    return at + FRAME_HEAD_BYTES;
+  }
+}
+
+/** `writeInt32BE` without its argument checks. */
+function putInt32(buffer: Buffer, at: number, value: number): void {
+  buffer[at] = value >>> 24;
+  buffer[at + 1] = value >>> 16;
+  buffer[at + 2] = value >>> 8;
+  buffer[at + 3] = value;
+}

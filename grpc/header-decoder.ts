@@ -1,0 +1,143 @@
+/**
+ * Decodes the request headers of one connection (HPACK, RFC 7541) into slots.
+ *
+ * Clients send new values with every call, so whole blocks cannot be cached. A value without a slot
+ * is skipped, or only measured if it enters the table. A value with a slot becomes a string once:
+ * the table keeps it, and a small cache does so for clients that repeat it as a literal.
+ */
+import { ConnectionError, ERROR, HEADER_LIST_BYTES_MAX } from './frames.ts';
+import { type HeaderField, type HeaderNames, type HeaderValue, SLOT } from './header-names.ts';
+import { emptyField, HeaderTable, sizeOf } from './header-table.ts';
+import { decodeHuffman } from './huffman.ts';
+import { LiteralCache } from './literal-cache.ts';
+import { parseTimeoutMs } from './timeout.ts';
+
+/** Up to here, headers that are too large fail their call only, not the connection. */
+export const HEADER_BLOCK_BYTES_MAX = 4 * HEADER_LIST_BYTES_MAX;
+const scratch = Buffer.allocUnsafeSlow(Math.ceil((HEADER_BLOCK_BYTES_MAX * 8) / 5));
+
+export class HeaderDecoder {
+  /** The values of the last block, by slot. If a name is repeated, the last value counts. */
+  readonly values: HeaderValue[];
+  /** The size of the last block's fields. Skipped values count with their encoded length. */
+  listBytes = 0;
+  /** The last block has a forbidden name, or a pseudo-header that is repeated or comes late. */
+  isMalformed = false;
+
+  readonly #names: HeaderNames;
+  readonly #table: HeaderTable;
+  readonly #literals = new LiteralCache();
+  readonly #field = emptyField();
+  #hasRegularField = false;
+  #at = 0;
+  #end = 0;
+  /** The string that was read last. */
+  #textStart = 0;
+  #textEnd = 0;
+  #isHuffman = false;
+
+  constructor(names: HeaderNames) {
+    this.#names = names;
+    this.#table = new HeaderTable(names.staticTable);
+    this.values = Array.from({ length: names.slotCount }, () => undefined);
+  }
+
+  /** Throws a `ConnectionError`: after a broken block the table is unknown. */
+  decode(block: Buffer, start: number, end: number): void {
+    const { values } = this;
+    for (let slot = 0; slot < values.length; slot++) values[slot] = undefined;
+    this.listBytes = 0;
+    this.isMalformed = false;
+    this.#hasRegularField = false;
+    this.#at = start;
+    this.#end = end;
+    while (this.#at < end) {
+      const first = block[this.#at] ?? 0;
+      if (first >= 0x80) this.#take(this.#table.require(this.#readInteger(block, 0x7f)));
+      else if (first >= 0x40) this.#readLiteral(block, true);
+      else if (first < 0x20) this.#readLiteral(block, false);
+      else if (this.listBytes === 0) this.#table.resize(this.#readInteger(block, 0x1f));
+      else throw broken('a table size update only before the first field');
+    }
+  }
+
+  #take(field: HeaderField): void {
+    const { slot } = field;
+    this.listBytes += sizeOf(field);
+    if (slot === SLOT.FORBIDDEN) this.isMalformed = true;
+    else if (slot === SLOT.IGNORED || slot > SLOT.AUTHORITY) this.#hasRegularField = true;
+    else if (this.#hasRegularField || this.values[slot] !== undefined) this.isMalformed = true;
+    if (slot >= 0) this.values[slot] = field.value;
+  }
+
+  #readLiteral(block: Buffer, isIndexed: boolean): void {
+    const field = this.#field;
+    const nameIndex = this.#readInteger(block, isIndexed ? 0x3f : 0x0f);
+    if (nameIndex === 0) {
+      this.#readString(block);
+      const name = this.#expandString(block);
+      field.slot = this.#names.slotOf(name, this.#textStart, this.#textEnd);
+      field.nameBytes = this.#textEnd - this.#textStart;
+    } else {
+      const named = this.#table.require(nameIndex);
+      field.slot = named.slot;
+      field.nameBytes = named.nameBytes;
+    }
+    this.#readValue(block, isIndexed);
+    if (isIndexed) this.#table.add(field);
+    this.#take(field);
+  }
+
+  #readValue(block: Buffer, isIndexed: boolean): void {
+    const field = this.#field;
+    const start = this.#at;
+    this.#readString(block);
+    let value: HeaderValue;
+    if (field.slot === SLOT.TIMEOUT) {
+      const text = this.#expandString(block);
+      value = parseTimeoutMs(text, this.#textStart, this.#textEnd);
+    } else if (field.slot >= 0) {
+      value = this.#literals.find(block, start, this.#at);
+      if (value === undefined) {
+        value = this.#expandString(block).toString('latin1', this.#textStart, this.#textEnd);
+        this.#literals.add(block, start, this.#at, value);
+      }
+    } else if (isIndexed) this.#expandString(block);
+    field.value = value;
+    field.valueBytes = typeof value === 'string' ? value.length : this.#textEnd - this.#textStart;
+  }
+
+  #readString(block: Buffer): void {
+    if (this.#at === this.#end) throw broken('a string, but the block ends');
+    this.#isHuffman = (block[this.#at] ?? 0) >= 0x80;
+    const bytes = this.#readInteger(block, 0x7f);
+    if (bytes > this.#end - this.#at)
+      throw broken(`a string of ${bytes} bytes, but the block ends`);
+    this.#textStart = this.#at;
+    this.#at += bytes;
+    this.#textEnd = this.#at;
+  }
+
+  /** Returns the buffer that now holds the plain text from `#textStart` to `#textEnd`. */
+  #expandString(block: Buffer): Buffer {
+    if (!this.#isHuffman) return block;
+    this.#textEnd = decodeHuffman(block, this.#textStart, this.#textEnd, scratch);
+    this.#textStart = 0;
+    return scratch;
+  }
+
+  #readInteger(block: Buffer, mask: number): number {
+    let value = (block[this.#at++] ?? 0) & mask;
+    if (value < mask) return value;
+    for (let shift = 0; shift < 28 && this.#at < this.#end; shift += 7) {
+      const byte = block[this.#at++] ?? 0;
+      value += (byte & 0x7f) << shift;
+      if (byte < 0x80) return value;
+    }
+    throw broken('a complete integer of at most 5 bytes');
+  }
+}
+
+function broken(expected: string): ConnectionError {
+  return new ConnectionError(ERROR.COMPRESSION, `Cannot decode headers: expected ${expected}`);
+}

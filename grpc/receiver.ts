@@ -1,0 +1,152 @@
+/**
+ * Cuts the DATA of streams into gRPC messages and gives them to their methods.
+ *
+ * A method that takes one message gets it when the request has ended, so a request with two
+ * messages has no effect. A message is copied only if it spans frames, or if the end of its request
+ * comes in a later read. All copies share one budget; a call that exceeds it fails.
+ */
+import { gunzipSync } from 'node:zlib';
+import { type Budget, ByteQueue } from './byte-queue.ts';
+import { GRPC_STATUS } from './call.ts';
+import { MESSAGE_HEAD_BYTES } from './frames.ts';
+import type { Stream } from './stream.ts';
+
+const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
+
+export class Receiver {
+  readonly #messageBytesMax: number;
+  readonly #budget: Budget;
+  /** Streams whose `request` may point into the current read. */
+  readonly #borrowers: Stream[] = [];
+
+  constructor(messageBytesMax: number, budget: Budget) {
+    this.#messageBytesMax = messageBytesMax;
+    this.#budget = budget;
+  }
+
+  receive(stream: Stream, buffer: Buffer, start: number, end: number): void {
+    let at = start;
+    while (at < end && stream.isOpen) {
+      if (stream.request !== undefined) {
+        stream.abort(UNIMPLEMENTED, 'Expected one request message, but a second one follows');
+        return;
+      }
+      stream.stalledSweeps = 0;
+      const hasHead = stream.input === undefined && end - at >= MESSAGE_HEAD_BYTES;
+      const next = hasHead ? at + framedBytesAt(buffer, at) : end + 1;
+      if (next > end) {
+        at = this.#gather(stream, buffer, at, end);
+        continue;
+      }
+      if (this.#checkHead(stream, buffer, at)) this.#take(stream, buffer, at);
+      at = next;
+    }
+  }
+
+  /** Called after the last `receive` of a stream. */
+  endRequest(stream: Stream): void {
+    if (!stream.isOpen) return;
+    if (stream.request !== undefined) this.#deliver(stream, stream.request, stream.requestStart);
+    else if (stream.input !== undefined)
+      stream.abort(INTERNAL, 'Expected the rest of a message, but the request ends');
+    else if (stream.method.isClientStream) stream.abort(OK, '');
+    else stream.abort(UNIMPLEMENTED, 'Expected one request message, but there is none');
+  }
+
+  /** Must be called before the buffers given to `receive` change. */
+  copyBorrowed(): void {
+    for (let stream = this.#borrowers.pop(); stream !== undefined; stream = this.#borrowers.pop()) {
+      const { request, requestStart } = stream;
+      if (request === undefined) continue;
+      const end = requestStart + framedBytesAt(request, requestStart);
+      const input = new ByteQueue(this.#budget);
+      stream.input = input;
+      stream.requestStart = 0;
+      if (input.append(request, requestStart, end)) stream.request = input.buffer;
+      else abortForMemory(stream);
+    }
+  }
+
+  /** Copies up to the end of the head or of the message. Returns where it stopped. */
+  #gather(stream: Stream, buffer: Buffer, start: number, end: number): number {
+    stream.input ??= new ByteQueue(this.#budget);
+    const { input } = stream;
+    const goal =
+      input.length < MESSAGE_HEAD_BYTES ? MESSAGE_HEAD_BYTES : framedBytesAt(input.buffer, 0);
+    const stop = Math.min(end, start + goal - input.length);
+    if (!input.append(buffer, start, stop, goal)) abortForMemory(stream);
+    else if (
+      input.length === goal &&
+      this.#checkHead(stream, input.buffer, 0) &&
+      goal === framedBytesAt(input.buffer, 0)
+    ) {
+      this.#take(stream, input.buffer, 0);
+    }
+    return stop;
+  }
+
+  /** False: the call has failed. */
+  #checkHead(stream: Stream, buffer: Buffer, at: number): boolean {
+    const flag = buffer[at] ?? 0;
+    const bytes = buffer.readUInt32BE(at + 1);
+    if (flag > (stream.isGzip ? 1 : 0)) {
+      stream.abort(
+        INTERNAL,
+        `Expected the compression flag 0, or 1 with grpc-encoding gzip, is ${flag}`,
+      );
+    } else if (bytes > this.#messageBytesMax) {
+      stream.abort(
+        RESOURCE_EXHAUSTED,
+        `Expected a message of at most ${this.#messageBytesMax} bytes, is ${bytes}`,
+      );
+    }
+    return stream.isOpen;
+  }
+
+  #take(stream: Stream, buffer: Buffer, at: number): void {
+    if (stream.method.isClientStream) {
+      this.#deliver(stream, buffer, at);
+      return;
+    }
+    stream.request = buffer;
+    stream.requestStart = at;
+    if (stream.input === undefined && !stream.hasRequestEnded) this.#borrowers.push(stream);
+  }
+
+  #deliver(stream: Stream, buffer: Buffer, at: number): void {
+    stream.releaseInput();
+    const start = at + MESSAGE_HEAD_BYTES;
+    const end = at + framedBytesAt(buffer, at);
+    if (buffer[at] === 0) {
+      stream.method.onMessage(stream, buffer, start, end);
+      return;
+    }
+    const message = this.#decompress(stream, buffer.subarray(start, end));
+    if (message !== undefined) stream.method.onMessage(stream, message, 0, message.length);
+  }
+
+  #decompress(stream: Stream, compressed: Buffer): Buffer | undefined {
+    try {
+      return gunzipSync(compressed, { maxOutputLength: this.#messageBytesMax });
+    } catch (error) {
+      if (error instanceof RangeError) {
+        stream.abort(
+          RESOURCE_EXHAUSTED,
+          `Expected a message of at most ${this.#messageBytesMax} bytes after decompression`,
+        );
+      } else stream.abort(INTERNAL, `Cannot decompress a gzip message: ${String(error)}`);
+      return undefined;
+    }
+  }
+}
+
+function framedBytesAt(buffer: Buffer, at: number): number {
+  return MESSAGE_HEAD_BYTES + buffer.readUInt32BE(at + 1);
+}
+
+function abortForMemory(stream: Stream): void {
+  stream.abort(
+    RESOURCE_EXHAUSTED,
+    'Cannot receive the message now: other unfinished messages fill the memory for requests',
+  );
+}

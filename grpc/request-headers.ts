@@ -1,0 +1,97 @@
+/** What the last header block of a connection means for gRPC: a call, or a reason to refuse it. */
+import { GRPC_STATUS } from './call.ts';
+import { HEADER_LIST_BYTES_MAX } from './frames.ts';
+import { HeaderDecoder } from './header-decoder.ts';
+import { type HeaderNames, SLOT } from './header-names.ts';
+import { refusalHeaders } from './response-headers.ts';
+import { INVALID_TIMEOUT } from './timeout.ts';
+
+const { INTERNAL, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
+
+export class RequestHeaders extends HeaderDecoder {
+  readonly #metadataSlots: readonly number[];
+  #metadata: readonly (string | undefined)[];
+  #acceptedType = 'application/grpc';
+
+  constructor(names: HeaderNames) {
+    super(names);
+    this.#metadataSlots = names.metadataSlots;
+    this.#metadata = this.#copyMetadata();
+  }
+
+  get isHttpRequest(): boolean {
+    const { values } = this;
+    const isComplete = values[SLOT.METHOD] !== undefined && values[SLOT.SCHEME] !== undefined;
+    return isComplete && this.path !== '' && !this.isMalformed;
+  }
+
+  get path(): string {
+    return this.#text(SLOT.PATH) ?? '';
+  }
+
+  get isGzip(): boolean {
+    return this.values[SLOT.ENCODING] === 'gzip';
+  }
+
+  get timeoutMs(): number {
+    const value = this.values[SLOT.TIMEOUT];
+    return typeof value === 'number' ? value : Infinity;
+  }
+
+  /** The same array as for the previous call, unless a value has changed. */
+  get metadata(): readonly (string | undefined)[] {
+    const slots = this.#metadataSlots;
+    for (let index = 0; index < slots.length; index++) {
+      if (this.#metadata[index] !== this.#text(slots[index] ?? 0)) {
+        this.#metadata = this.#copyMetadata();
+      }
+    }
+    return this.#metadata;
+  }
+
+  /** The header block that answers a request which is not a valid gRPC call. */
+  findRefusal(): Buffer | undefined {
+    if (this.listBytes > HEADER_LIST_BYTES_MAX) {
+      return refusalHeaders(
+        431,
+        RESOURCE_EXHAUSTED,
+        `Expected at most ${HEADER_LIST_BYTES_MAX} bytes of headers, is ${this.listBytes}`,
+      );
+    }
+    const method = this.#text(SLOT.METHOD) ?? '';
+    if (method !== 'POST')
+      return refusalHeaders(405, INTERNAL, `Expected the method POST, is "${method}"`);
+    const type = this.#text(SLOT.CONTENT_TYPE) ?? '';
+    if (type !== this.#acceptedType && !/^application\/grpc(?:$|[+;])/i.test(type)) {
+      return refusalHeaders(
+        415,
+        INTERNAL,
+        `Expected the content type application/grpc, is "${type}"`,
+      );
+    }
+    this.#acceptedType = type;
+    const encoding = this.#text(SLOT.ENCODING) ?? 'identity';
+    if (encoding !== 'identity' && encoding !== 'gzip') {
+      return refusalHeaders(
+        200,
+        UNIMPLEMENTED,
+        `Expected the encoding identity or gzip, is "${encoding}"`,
+      );
+    }
+    if (this.timeoutMs !== INVALID_TIMEOUT) return undefined;
+    return refusalHeaders(
+      200,
+      INTERNAL,
+      'Expected digits and a unit in grpc-timeout, such as 3000m',
+    );
+  }
+
+  #copyMetadata(): (string | undefined)[] {
+    return this.#metadataSlots.map((slot) => this.#text(slot));
+  }
+
+  #text(slot: number): string | undefined {
+    const value = this.values[slot];
+    return typeof value === 'string' ? value : undefined;
+  }
+}

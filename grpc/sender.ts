@@ -1,0 +1,156 @@
+/**
+ * Sends the responses of a connection as the peer's flow-control windows allow.
+ *
+ * What cannot go into the writer now waits in the queue of its stream, and waiting streams take
+ * turns frame by frame. Queues are bounded for the connection and, by a budget, for the server.
+ */
+import { type Budget, ByteQueue } from './byte-queue.ts';
+import type { FrameWriter } from './frame-writer.ts';
+import {
+  ConnectionError,
+  DEFAULT_WINDOW_BYTES,
+  ERROR,
+  FLAG,
+  FRAME,
+  INT31_MAX,
+  MESSAGE_HEAD_BYTES,
+  PAYLOAD_BYTES_MAX,
+} from './frames.ts';
+import { RESPONSE_HEADERS } from './response-headers.ts';
+import type { Stream } from './stream.ts';
+
+/** With more in the writer, messages wait in queues, where the budget counts them. */
+export const WRITER_BYTES_MAX = 1024 * 1024;
+const QUEUED_BYTES_MAX = 128 * 1024 * 1024;
+const messageHead = Buffer.alloc(MESSAGE_HEAD_BYTES);
+
+export class Sender {
+  queuedBytes = 0;
+
+  readonly #writer: FrameWriter;
+  readonly #budget: Budget;
+  readonly #onFinished: (stream: Stream) => void;
+  /** Streams with a queue, except those that wait for their own window. */
+  readonly #waiting = new Set<Stream>();
+  #window = DEFAULT_WINDOW_BYTES;
+  #initialWindow = DEFAULT_WINDOW_BYTES;
+
+  /** `onFinished` is called when the trailers of a stream are in the writer. */
+  constructor(writer: FrameWriter, budget: Budget, onFinished: (stream: Stream) => void) {
+    this.#writer = writer;
+    this.#budget = budget;
+    this.#onFinished = onFinished;
+  }
+
+  sendHeaders(stream: Stream): void {
+    stream.hasSentHeaders = true;
+    this.#writer.writeHeaders(stream.id, 0, RESPONSE_HEADERS);
+  }
+
+  /** False: the queues are full, and the stream must be reset. */
+  sendMessage(stream: Stream, buffer: Buffer, start: number, end: number): boolean {
+    if (!stream.hasSentHeaders) this.sendHeaders(stream);
+    const bytes = MESSAGE_HEAD_BYTES + end - start;
+    const hasRoom =
+      bytes <= this.#windowOf(stream) && this.#writer.unsentBytes + bytes <= WRITER_BYTES_MAX;
+    if (!hasRoom || stream.output !== undefined) return this.#enqueue(stream, buffer, start, end);
+    this.#window -= bytes;
+    stream.windowOffset -= bytes;
+    this.#writer.writeMessage(stream.id, buffer, start, end);
+    return true;
+  }
+
+  sendTrailers(stream: Stream, trailers: Buffer): void {
+    if (stream.output !== undefined) {
+      stream.trailers = trailers;
+      return;
+    }
+    const block = stream.hasSentHeaders ? trailers : Buffer.concat([RESPONSE_HEADERS, trailers]);
+    this.sendLastHeaders(stream.id, block, stream.hasRequestEnded);
+    this.#onFinished(stream);
+  }
+
+  /** A client that is still sending is told to stop (RFC 9113, section 8.1). */
+  sendLastHeaders(streamId: number, block: Buffer, hasRequestEnded: boolean): void {
+    this.#writer.writeHeaders(streamId, FLAG.END_STREAM, block);
+    if (!hasRequestEnded) this.#writer.writeNumber(FRAME.RST_STREAM, streamId, ERROR.NONE);
+  }
+
+  growWindow(bytes: number): void {
+    if (bytes === 0)
+      throw new ConnectionError(ERROR.PROTOCOL, 'Expected a window increment above 0');
+    this.#window += bytes;
+    if (this.#window > INT31_MAX) throw windowTooLarge();
+  }
+
+  /** False: the window is now larger than the protocol allows. */
+  growStreamWindow(stream: Stream, bytes: number): boolean {
+    stream.windowOffset += bytes;
+    if (stream.output !== undefined) this.#waiting.add(stream);
+    return this.#initialWindow + stream.windowOffset <= INT31_MAX;
+  }
+
+  changeInitialWindow(bytes: number, streams: Iterable<Stream>): void {
+    this.#initialWindow = bytes;
+    for (const stream of streams) if (!this.growStreamWindow(stream, 0)) throw windowTooLarge();
+  }
+
+  /** Call it after a window has grown or a write has left. */
+  sendQueued(writerBytesMax = WRITER_BYTES_MAX): void {
+    if (this.#waiting.size === 0) return;
+    // The loop also visits the streams that it adds again.
+    for (const stream of this.#waiting) {
+      if (this.#window === 0 || this.#writer.unsentBytes >= writerBytesMax) return;
+      this.#waiting.delete(stream);
+      if (stream.output !== undefined) this.#sendFrame(stream, stream.output);
+    }
+  }
+
+  dropQueue(stream: Stream): void {
+    if (stream.output === undefined) return;
+    this.queuedBytes -= stream.output.length;
+    stream.output.release();
+    stream.output = undefined;
+    this.#waiting.delete(stream);
+  }
+
+  #enqueue(stream: Stream, buffer: Buffer, start: number, end: number): boolean {
+    if (this.queuedBytes >= QUEUED_BYTES_MAX) return false;
+    stream.output ??= new ByteQueue(this.#budget);
+    const { output } = stream;
+    const bytesBefore = output.length;
+    messageHead.writeUInt32BE(end - start, 1);
+    const fits =
+      output.append(messageHead, 0, MESSAGE_HEAD_BYTES) && output.append(buffer, start, end);
+    this.queuedBytes += output.length - bytesBefore;
+    if (!fits) return false;
+    this.#waiting.add(stream);
+    this.sendQueued();
+    return true;
+  }
+
+  #sendFrame(stream: Stream, output: ByteQueue): void {
+    const bytes = Math.min(output.length, this.#windowOf(stream), PAYLOAD_BYTES_MAX);
+    if (bytes <= 0) return;
+    this.#writer.writeData(stream.id, output.buffer, output.start, output.start + bytes);
+    output.start += bytes;
+    this.queuedBytes -= bytes;
+    this.#window -= bytes;
+    stream.windowOffset -= bytes;
+    stream.stalledSweeps = 0;
+    if (output.length > 0) {
+      this.#waiting.add(stream);
+      return;
+    }
+    this.dropQueue(stream);
+    if (stream.trailers !== undefined) this.sendTrailers(stream, stream.trailers);
+  }
+
+  #windowOf(stream: Stream): number {
+    return Math.min(this.#window, this.#initialWindow + stream.windowOffset);
+  }
+}
+
+function windowTooLarge(): ConnectionError {
+  return new ConnectionError(ERROR.FLOW_CONTROL, `Expected a window of at most ${INT31_MAX} bytes`);
+}

@@ -1,0 +1,111 @@
+/**
+ * A gRPC server for connections that somebody else has accepted (docs/adr/0016). It owns what they
+ * share: the methods, the memory budgets, and the one timer that finds idle and dead connections.
+ */
+import {
+  type Address,
+  type Connection,
+  type ConnectionEvents,
+  formatAddress,
+  type Runtime,
+  SampledWarning,
+  type Timer,
+} from '../runtime/mod.ts';
+import type { Method } from './call.ts';
+import { HeaderNames } from './header-names.ts';
+import { Receiver } from './receiver.ts';
+import { Session, SWEEPS } from './session.ts';
+import type { SharedParts } from './streams.ts';
+
+/** For partly received messages, and once more for responses that wait for their clients. */
+const BUDGET_BYTES = 256 * 1024 * 1024;
+const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
+
+export interface GrpcServerOptions {
+  /** By path, such as `/package.Service/Method`. */
+  readonly methods: ReadonlyMap<string, Method>;
+  /** The request headers that calls show, in lower case. */
+  readonly metadataNames: readonly string[];
+  /** For a request message, before and after decompression. */
+  readonly messageBytesMax: number;
+  /**
+   * After this time, a connection without calls is drained, one that answers no PING is cut, and a
+   * call whose client stopped in the middle of a message is reset. 0: never.
+   */
+  readonly idleMs: number;
+  /** Further connections are closed at once. */
+  readonly connectionsMax?: number;
+  /** The size of each memory budget. By default 256 MiB, or two of the largest messages. */
+  readonly budgetBytes?: number;
+}
+
+export class GrpcServer {
+  /** A call counts as open until its trailers are written. */
+  readonly counts = { connections: 0, openCalls: 0, protocolErrors: 0 };
+
+  readonly #parts: SharedParts;
+  readonly #sessions = new Set<Session>();
+  readonly #connectionsMax: number;
+  readonly #refusals: SampledWarning;
+  readonly #sweeps: Timer | undefined;
+  #isDraining = false;
+  #isClosed = false;
+
+  constructor(runtime: Pick<Runtime, 'clock' | 'log'>, options: GrpcServerOptions) {
+    const { messageBytesMax, idleMs } = options;
+    const freeBytes = options.budgetBytes ?? Math.max(BUDGET_BYTES, 2 * messageBytesMax);
+    const warning = new SampledWarning(runtime, 'Clients broke the HTTP/2 protocol');
+    this.#parts = {
+      clock: runtime.clock,
+      methods: options.methods,
+      names: new HeaderNames(options.metadataNames),
+      receiver: new Receiver(messageBytesMax, { freeBytes }),
+      outputBudget: { freeBytes },
+      counts: this.counts,
+      onProtocolError: (remote, reason) => {
+        this.counts.protocolErrors++;
+        warning.raise({ remote: formatAddress(remote), reason });
+      },
+    };
+    this.#connectionsMax = options.connectionsMax ?? 20_000;
+    this.#refusals = new SampledWarning(runtime, 'Refused gRPC connections above the limit');
+    this.#sweeps =
+      idleMs > 0 ? runtime.clock.every(idleMs / SWEEPS, () => this.#sweep()) : undefined;
+  }
+
+  /** The result must get all bytes of the connection, from the preface on. */
+  accept(connection: Connection, remote: Address): ConnectionEvents {
+    const isFull = this.#sessions.size >= this.#connectionsMax;
+    if (isFull)
+      this.#refusals.raise({ remote: formatAddress(remote), limit: this.#connectionsMax });
+    if (isFull || this.#isClosed) {
+      connection.destroy();
+      return REFUSED;
+    }
+    const session = new Session(this.#parts, connection, remote, () => {
+      this.#sessions.delete(session);
+      this.counts.connections = this.#sessions.size;
+    });
+    this.#sessions.add(session);
+    this.counts.connections = this.#sessions.size;
+    if (this.#isDraining) session.drain();
+    return session;
+  }
+
+  /** Asks all clients to leave. Open calls go on, and a connection closes after its last one. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const session of this.#sessions) session.drain();
+  }
+
+  /** Cancels open calls, and closes all connections after the output that flow control allows. */
+  close(): void {
+    this.#isClosed = true;
+    this.#sweeps?.cancel();
+    for (const session of this.#sessions) session.close();
+  }
+
+  #sweep(): void {
+    for (const session of this.#sessions) session.sweep();
+  }
+}

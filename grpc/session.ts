@@ -1,0 +1,197 @@
+/**
+ * One HTTP/2 connection from its preface to its end: settings, pings, draining and idleness.
+ *
+ * Draining has two steps (RFC 9113, section 6.8). The first GOAWAY only asks the client to start no
+ * more calls. When it answers the PING behind it, all its calls have arrived, and the second GOAWAY
+ * names the last one.
+ */
+import type { Address, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
+import { NO_BYTES } from './byte-queue.ts';
+import { type Frame, FrameReader, type FrameSink } from './frame-reader.ts';
+import { FrameWriter } from './frame-writer.ts';
+import {
+  ConnectionError,
+  DEFAULT_WINDOW_BYTES,
+  ERROR,
+  FLAG,
+  FRAME,
+  INT31_MAX,
+  RECEIVE_WINDOW_BYTES,
+} from './frames.ts';
+import { WRITER_BYTES_MAX } from './sender.ts';
+import { readSettings, SERVER_SETTINGS } from './settings.ts';
+import { type SharedParts, Streams } from './streams.ts';
+
+/** Sweeps in `idleMs`. */
+export const SWEEPS = 8;
+/** How long the second GOAWAY waits for the answer to the PING. */
+const DRAIN_PING_MS = 2000;
+const DRAIN_PING = Buffer.from('draining');
+const LIVENESS_PING = Buffer.from('liveness');
+/** Flow control does not limit headers and acknowledgements, so above this, input is paused. */
+const PAUSE_BYTES = 2 * WRITER_BYTES_MAX;
+
+export class Session implements ConnectionEvents, FrameSink {
+  readonly #parts: SharedParts;
+  readonly #connection: Connection;
+  readonly #onEnd: () => void;
+  readonly #reader: FrameReader = new FrameReader(this);
+  readonly #writer: FrameWriter;
+  readonly #streams: Streams;
+  #drainTimer: Timer | undefined;
+  #isPaused = false;
+  #hasEnded = false;
+  #sweepsWithoutInput = 0;
+  #sweepsWithoutCalls = 0;
+
+  /** `onEnd` is called when the connection has closed. */
+  constructor(parts: SharedParts, connection: Connection, remote: Address, onEnd: () => void) {
+    this.#parts = parts;
+    this.#connection = connection;
+    this.#onEnd = onEnd;
+    this.#writer = new FrameWriter(connection, parts.clock, () => this.#advance());
+    this.#streams = new Streams(parts, this.#writer, remote);
+    this.#writer.writeFrame(FRAME.SETTINGS, 0, 0, SERVER_SETTINGS);
+    this.#writer.writeNumber(FRAME.WINDOW_UPDATE, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
+  }
+
+  onData(bytes: Buffer): void {
+    if (this.#hasEnded) return;
+    this.#sweepsWithoutInput = 0;
+    try {
+      this.#reader.push(bytes);
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      this.#parts.onProtocolError(this.#streams.remote, error.message);
+      this.#closeWith(error.code, error.message);
+    }
+    this.#advance();
+  }
+
+  onDrain(): void {
+    this.#writer.onDrain();
+  }
+
+  onClose(): void {
+    this.#end();
+    this.#onEnd();
+  }
+
+  onFrame(frame: Frame): void {
+    if (this.#hasEnded) return;
+    switch (frame.type) {
+      case FRAME.DATA:
+        this.#streams.onData(frame);
+        break;
+      case FRAME.HEADERS:
+        this.#sweepsWithoutCalls = 0;
+        this.#streams.onHeaders(frame);
+        break;
+      case FRAME.WINDOW_UPDATE:
+        this.#streams.onWindowUpdate(frame);
+        break;
+      case FRAME.RST_STREAM:
+        this.#streams.onReset(frame);
+        break;
+      case FRAME.SETTINGS:
+        this.#onSettings(frame);
+        break;
+      case FRAME.PING:
+        this.#onPing(frame);
+        break;
+      case FRAME.GOAWAY:
+        this.drain();
+        break;
+      case FRAME.PUSH_PROMISE:
+        throw new ConnectionError(ERROR.PROTOCOL, 'Expected no PUSH_PROMISE from a client');
+      default:
+      // PRIORITY and unknown types are ignored.
+    }
+  }
+
+  onInputEnd(): void {
+    this.#parts.receiver.copyBorrowed();
+  }
+
+  drain(): void {
+    if (this.#hasEnded || this.#drainTimer !== undefined) return;
+    this.#writer.writeGoAway(INT31_MAX, ERROR.NONE, '');
+    this.#writer.writeFrame(FRAME.PING, 0, 0, DRAIN_PING);
+    this.#drainTimer = this.#parts.clock.after(DRAIN_PING_MS, () => this.#stopAccepting());
+  }
+
+  /** Sends what the windows allow, and cancels the calls that are still open. */
+  close(): void {
+    this.#streams.sender.sendQueued(Infinity);
+    this.#closeWith(ERROR.NONE, '');
+  }
+
+  sweep(): void {
+    if (this.#hasEnded) return;
+    this.#writer.trim();
+    this.#sweepsWithoutInput++;
+    this.#sweepsWithoutCalls = this.#streams.open.size > 0 ? 0 : this.#sweepsWithoutCalls + 1;
+    if (this.#sweepsWithoutInput > SWEEPS) {
+      this.#end();
+      this.#connection.destroy();
+      return;
+    }
+    if (this.#sweepsWithoutInput === SWEEPS / 2)
+      this.#writer.writeFrame(FRAME.PING, 0, 0, LIVENESS_PING);
+    if (this.#sweepsWithoutCalls > SWEEPS) this.drain();
+    this.#streams.resetStalled(SWEEPS);
+  }
+
+  #onSettings(frame: Frame): void {
+    const settings = readSettings(frame);
+    if (settings === undefined) return;
+    const { sender, open } = this.#streams;
+    if (settings.hasSmallerTable) this.#writer.owesTableSize = true;
+    if (settings.initialWindow !== undefined)
+      sender.changeInitialWindow(settings.initialWindow, open.values());
+    this.#writer.writeFrame(FRAME.SETTINGS, FLAG.ACK, 0, NO_BYTES);
+  }
+
+  #onPing({ flags, buffer, start, end }: Frame): void {
+    const payload = buffer.subarray(start, end);
+    if ((flags & FLAG.ACK) === 0) this.#writer.writeFrame(FRAME.PING, FLAG.ACK, 0, payload);
+    else if (this.#drainTimer !== undefined && payload.equals(DRAIN_PING)) this.#stopAccepting();
+  }
+
+  #stopAccepting(): void {
+    if (!this.#streams.isAccepting) return;
+    this.#streams.isAccepting = false;
+    this.#writer.writeGoAway(this.#streams.lastAcceptedId, ERROR.NONE, '');
+  }
+
+  /** Runs after each read and each write. */
+  #advance(): void {
+    if (this.#hasEnded) return;
+    const streams = this.#streams;
+    streams.sender.sendQueued();
+    if (!streams.isAccepting && streams.open.size === 0) {
+      this.#writer.close();
+      this.#end();
+      return;
+    }
+    const isFull = this.#writer.unsentBytes > PAUSE_BYTES;
+    if (isFull === this.#isPaused) return;
+    this.#isPaused = isFull;
+    if (isFull) this.#connection.pause();
+    else this.#connection.resume();
+  }
+
+  #closeWith(code: number, reason: string): void {
+    if (this.#hasEnded) return;
+    this.#writer.writeGoAway(this.#streams.lastAcceptedId, code, reason);
+    this.#writer.close();
+    this.#end();
+  }
+
+  #end(): void {
+    this.#hasEnded = true;
+    this.#drainTimer?.cancel();
+    this.#writer.discard();
+    this.#streams.cancelAll();
+  }
+}

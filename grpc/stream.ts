@@ -1,0 +1,91 @@
+/**
+ * An HTTP/2 stream, which a service sees as a `Call`. It is the only object made for a call, so it
+ * holds the state of both directions: `Receiver` changes one half, `Sender` the other.
+ */
+import type { Address } from '../runtime/mod.ts';
+import type { ByteQueue } from './byte-queue.ts';
+import { type Call, GRPC_STATUS, type Method } from './call.ts';
+import type { RequestHeaders } from './request-headers.ts';
+
+export interface StreamOwner {
+  readonly remote: Address;
+  readonly unsentBytes: number;
+  write(stream: Stream, buffer: Buffer, start: number, end: number): void;
+  end(stream: Stream, status: number, message: string): void;
+}
+
+export class Stream implements Call {
+  readonly id: number;
+  readonly method: Method;
+  readonly metadata: readonly (string | undefined)[];
+  readonly timeoutMs: number;
+  readonly isGzip: boolean;
+  isOpen = true;
+  onCancel: (() => void) | undefined;
+  /** Sweeps since a part of a message was received or sent. */
+  stalledSweeps = 0;
+
+  hasRequestEnded = false;
+  /** Received since the last WINDOW_UPDATE. */
+  receivedBytes = 0;
+  /** A copy of the message that is arriving, with its head. */
+  input: ByteQueue | undefined;
+  /** Holds the only message of the request, at `requestStart`, until the request ends. */
+  request: Buffer | undefined;
+  requestStart = 0;
+
+  hasSentHeaders = false;
+  /** The send window minus the peer's initial window size, which may change at any time. */
+  windowOffset = 0;
+  /** What flow control holds back, and the trailers that follow it. */
+  output: ByteQueue | undefined;
+  trailers: Buffer | undefined;
+
+  readonly #owner: StreamOwner;
+
+  constructor(owner: StreamOwner, id: number, method: Method, headers: RequestHeaders) {
+    this.#owner = owner;
+    this.id = id;
+    this.method = method;
+    this.metadata = headers.metadata;
+    this.timeoutMs = headers.timeoutMs;
+    this.isGzip = headers.isGzip;
+  }
+
+  get remote(): Address {
+    return this.#owner.remote;
+  }
+
+  get unsentBytes(): number {
+    return this.#owner.unsentBytes;
+  }
+
+  /** The client owes the rest of a message, or a window for the response. */
+  get isWaitingForClient(): boolean {
+    if (this.input !== undefined || this.output !== undefined) return true;
+    return !this.hasRequestEnded && !this.method.isClientStream;
+  }
+
+  write(buffer: Buffer, start: number, end: number): void {
+    if (this.isOpen) this.#owner.write(this, buffer, start, end);
+  }
+
+  end(status: number = GRPC_STATUS.OK, message = ''): void {
+    if (!this.isOpen) return;
+    this.isOpen = false;
+    this.#owner.end(this, status, message);
+  }
+
+  /** Ends the call in place of the service, and tells the service. */
+  abort(status: number, message: string): void {
+    if (!this.isOpen) return;
+    this.end(status, message);
+    this.onCancel?.();
+  }
+
+  releaseInput(): void {
+    this.input?.release();
+    this.input = undefined;
+    this.request = undefined;
+  }
+}

@@ -1,0 +1,217 @@
+/**
+ * The open streams of one connection, and the frames that belong to a stream.
+ *
+ * A stream is forgotten when its trailers are written or it is reset. Later frames for it are
+ * ignored, because the client may have sent them before it knew. Input is used up as it arrives,
+ * so receive windows are refilled at once and a client cannot overrun them.
+ */
+import type { Address, Clock } from '../runtime/mod.ts';
+import type { Budget } from './byte-queue.ts';
+import { GRPC_STATUS, type Method } from './call.ts';
+import type { Frame } from './frame-reader.ts';
+import type { FrameWriter } from './frame-writer.ts';
+import {
+  ConnectionError,
+  ERROR,
+  FLAG,
+  FRAME,
+  RECEIVE_WINDOW_BYTES,
+  readInt31,
+  STREAMS_MAX,
+} from './frames.ts';
+import type { HeaderNames } from './header-names.ts';
+import type { Receiver } from './receiver.ts';
+import { RequestHeaders } from './request-headers.ts';
+import { refusalHeaders, trailersOf } from './response-headers.ts';
+import { Sender } from './sender.ts';
+import { Stream, type StreamOwner } from './stream.ts';
+
+/** What all connections of a server share. */
+export interface SharedParts {
+  readonly clock: Clock;
+  readonly methods: ReadonlyMap<string, Method>;
+  readonly names: HeaderNames;
+  readonly receiver: Receiver;
+  readonly outputBudget: Budget;
+  readonly counts: { openCalls: number };
+  readonly onProtocolError: (remote: Address, reason: string) => void;
+}
+
+export class Streams implements StreamOwner {
+  readonly remote: Address;
+  readonly sender: Sender;
+  readonly open = new Map<number, Stream>();
+  lastAcceptedId = 0;
+  isAccepting = true;
+
+  readonly #parts: SharedParts;
+  readonly #writer: FrameWriter;
+  readonly #headers: RequestHeaders;
+  #lastSeenId = 0;
+  #receivedBytes = 0;
+
+  constructor(parts: SharedParts, writer: FrameWriter, remote: Address) {
+    this.remote = remote;
+    this.sender = new Sender(writer, parts.outputBudget, (stream) => this.#forget(stream));
+    this.#parts = parts;
+    this.#writer = writer;
+    this.#headers = new RequestHeaders(parts.names);
+  }
+
+  get unsentBytes(): number {
+    return this.#writer.unsentBytes + this.sender.queuedBytes;
+  }
+
+  write(stream: Stream, buffer: Buffer, start: number, end: number): void {
+    if (!this.sender.sendMessage(stream, buffer, start, end)) this.#resetOverfull(stream);
+  }
+
+  end(stream: Stream, status: number, message: string): void {
+    this.sender.sendTrailers(stream, trailersOf(status, message));
+  }
+
+  onHeaders(frame: Frame): void {
+    const id = frame.streamId;
+    const isLast = (frame.flags & FLAG.END_STREAM) !== 0;
+    // Even a block that is ignored changes the HPACK table.
+    this.#headers.decode(frame.buffer, frame.start, frame.end);
+    if (id > this.#lastSeenId && (id & 1) === 1) {
+      this.#lastSeenId = id;
+      if (this.isAccepting && this.open.size < STREAMS_MAX) this.#begin(id, isLast);
+      else this.#reset(id, ERROR.REFUSED_STREAM);
+      return;
+    }
+    const stream = this.#findReceiving(id);
+    if (stream === undefined) return;
+    stream.hasRequestEnded = true;
+    if (isLast) this.#parts.receiver.endRequest(stream);
+    else this.#fail(id, ERROR.PROTOCOL, 'Expected END_STREAM on the trailers of a request');
+  }
+
+  onData(frame: Frame): void {
+    this.#receivedBytes = this.#refill(0, this.#receivedBytes + frame.payloadBytes);
+    const stream = this.#findReceiving(frame.streamId);
+    if (stream === undefined) return;
+    const isLast = (frame.flags & FLAG.END_STREAM) !== 0;
+    if (isLast) stream.hasRequestEnded = true;
+    else stream.receivedBytes = this.#refill(stream.id, stream.receivedBytes + frame.payloadBytes);
+    this.#parts.receiver.receive(stream, frame.buffer, frame.start, frame.end);
+    if (isLast) this.#parts.receiver.endRequest(stream);
+  }
+
+  onReset({ streamId }: Frame): void {
+    const stream = this.#find(streamId);
+    if (stream !== undefined) this.#cancel(stream);
+  }
+
+  onWindowUpdate({ streamId, buffer, start }: Frame): void {
+    const bytes = readInt31(buffer, start);
+    if (streamId === 0) {
+      this.sender.growWindow(bytes);
+      return;
+    }
+    const stream = this.#find(streamId);
+    if (stream === undefined) return;
+    if (bytes === 0) this.#fail(streamId, ERROR.PROTOCOL, 'Expected a window increment above 0');
+    else if (!this.sender.growStreamWindow(stream, bytes)) {
+      this.#fail(streamId, ERROR.FLOW_CONTROL, 'Expected a stream window below 2 GiB');
+    }
+  }
+
+  /** Without this, a client could hold its share of the budgets for ever. */
+  resetStalled(sweepsMax: number): void {
+    for (const stream of this.open.values()) {
+      stream.stalledSweeps = stream.isWaitingForClient ? stream.stalledSweeps + 1 : 0;
+      if (stream.stalledSweeps > sweepsMax) this.#reset(stream.id, ERROR.CANCEL);
+    }
+  }
+
+  /** All calls are closed first, so that no `onCancel` can write to another one. */
+  cancelAll(): void {
+    const cancelled = [...this.open.values()].filter((stream) => stream.isOpen);
+    for (const stream of this.open.values()) this.#forget(stream);
+    for (const stream of cancelled) stream.onCancel?.();
+  }
+
+  #begin(id: number, isLast: boolean): void {
+    const headers = this.#headers;
+    this.lastAcceptedId = id;
+    if (!headers.isHttpRequest) {
+      this.#fail(
+        id,
+        ERROR.PROTOCOL,
+        'Expected :method, :scheme and :path once, then valid header names',
+      );
+      return;
+    }
+    const method = this.#parts.methods.get(headers.path);
+    const refusal = headers.findRefusal();
+    if (method === undefined || refusal !== undefined) {
+      const unknown = `Cannot call ${headers.path}: this server has no such method`;
+      const block = refusal ?? refusalHeaders(200, GRPC_STATUS.UNIMPLEMENTED, unknown);
+      this.sender.sendLastHeaders(id, block, isLast);
+      return;
+    }
+    const stream = new Stream(this, id, method, headers);
+    stream.hasRequestEnded = isLast;
+    this.open.set(id, stream);
+    this.#parts.counts.openCalls++;
+    // Some clients wait for the response headers before they send their first message.
+    if (method.isClientStream) this.sender.sendHeaders(stream);
+    if (isLast) this.#parts.receiver.endRequest(stream);
+  }
+
+  #find(id: number): Stream | undefined {
+    if (id <= this.#lastSeenId && (id & 1) === 1) return this.open.get(id);
+    throw new ConnectionError(
+      ERROR.PROTOCOL,
+      `Expected an odd stream id that HEADERS has opened, is ${id}`,
+    );
+  }
+
+  #findReceiving(id: number): Stream | undefined {
+    const stream = this.#find(id);
+    if (stream === undefined || !stream.hasRequestEnded) return stream;
+    this.#fail(id, ERROR.STREAM_CLOSED, 'Expected no DATA or HEADERS after END_STREAM');
+    return undefined;
+  }
+
+  /** Returns how much of the receive window is still used. */
+  #refill(id: number, usedBytes: number): number {
+    if (usedBytes < RECEIVE_WINDOW_BYTES / 2) return usedBytes;
+    this.#writer.writeNumber(FRAME.WINDOW_UPDATE, id, usedBytes);
+    return 0;
+  }
+
+  #fail(id: number, code: number, reason: string): void {
+    this.#parts.onProtocolError(this.remote, reason);
+    this.#reset(id, code);
+  }
+
+  /** Clients report this code as RESOURCE_EXHAUSTED. `onCancel` must not run inside `write`. */
+  #resetOverfull(stream: Stream): void {
+    this.#forget(stream);
+    this.#reset(stream.id, ERROR.ENHANCE_YOUR_CALM);
+    this.#parts.clock.endOfTurn(() => stream.onCancel?.());
+  }
+
+  #reset(id: number, code: number): void {
+    this.#writer.writeNumber(FRAME.RST_STREAM, id, code);
+    const stream = this.open.get(id);
+    if (stream !== undefined) this.#cancel(stream);
+  }
+
+  #cancel(stream: Stream): void {
+    const wasOpen = stream.isOpen;
+    this.#forget(stream);
+    if (wasOpen) stream.onCancel?.();
+  }
+
+  #forget(stream: Stream): void {
+    stream.isOpen = false;
+    stream.releaseInput();
+    this.sender.dropQueue(stream);
+    this.open.delete(stream.id);
+    this.#parts.counts.openCalls--;
+  }
+}

@@ -28,10 +28,12 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     const { nameServerSchema } = await import('../nameserver/mod.ts');
     const { controllerSchema } = await import('../controller/mod.ts');
     const { brokerSchema } = await import('../broker/mod.ts');
+    const { proxySchema } = await import('../proxy/mod.ts');
     const keys = {
       broker: keyTable(brokerSchema),
       nameServer: keyTable(nameServerSchema),
       controller: keyTable(controllerSchema),
+      proxy: keyTable(proxySchema),
     };
     const version = ownVersion();
     await runRole(

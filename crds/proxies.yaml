@@ -29,12 +29,22 @@ spec:
         - name: Endpoint
           type: string
           jsonPath: .status.endpoints[0].internal
+        - name: External
+          type: string
+          jsonPath: .status.endpoints[0].external
         - name: Version
           type: string
           jsonPath: .status.version
+        - name: Phase
+          type: string
+          jsonPath: .status.phase
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
       subresources:
         status: {}
         scale:
@@ -44,7 +54,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Where clients of the gRPC protocol connect. Not implemented yet.
+          description: "Proxies: where gRPC clients and clients outside of Kubernetes connect."
           required:
             - spec
           properties:
@@ -105,8 +115,13 @@ spec:
                       properties:
                         port:
                           type: integer
-                          description: Port of gRPC.
+                          description: Port of the Service.
                           default: 8081
+                          minimum: 1
+                          maximum: 65535
+                        nodePort:
+                          type: integer
+                          description: Port on every node; by default Kubernetes chooses one.
                           minimum: 1
                           maximum: 65535
                         service:
@@ -132,7 +147,8 @@ spec:
                                 maxLength: 4096
                         advertised:
                           type: string
-                          description: Address that clients are told.
+                          description: "The external host:port, shown in the status. Routes do not need it: they name the address that the client has dialled."
+                          pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
                           maxLength: 1024
                     remoting:
                       type: object
@@ -141,12 +157,17 @@ spec:
                       properties:
                         enabled:
                           type: boolean
-                          description: Whether it listens.
+                          description: Whether it has a Service.
                           default: true
                         port:
                           type: integer
-                          description: Port of the remoting protocol.
+                          description: Port of the Service.
                           default: 8080
+                          minimum: 1
+                          maximum: 65535
+                        nodePort:
+                          type: integer
+                          description: Port on every node; by default Kubernetes chooses one.
                           minimum: 1
                           maximum: 65535
                         service:
@@ -172,7 +193,8 @@ spec:
                                 maxLength: 4096
                         advertised:
                           type: string
-                          description: Address that clients are told.
+                          description: The host:port in the routes of clients; by default that of the Service. Required with NodePort and LoadBalancer.
+                          pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
                           maxLength: 1024
                 config:
                   type: object
@@ -193,7 +215,7 @@ spec:
                     mode:
                       type: string
                       description: Whether clients may, or must, use TLS.
-                      default: Disabled
+                      default: Permissive
                       enum:
                         - Disabled
                         - Permissive
@@ -532,34 +554,83 @@ spec:
                         type: string
                         pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
                       x-kubernetes-list-type: atomic
-                controllers:
-                  type: object
-                  description: "The Controller: one of `ref` and `addresses`."
-                  properties:
-                    ref:
-                      type: object
-                      description: A Controller of the same namespace.
-                      properties:
-                        name:
-                          type: string
-                          description: Name of the Controller.
-                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
-                          maxLength: 63
-                      required:
-                        - name
-                    addresses:
-                      type: array
-                      description: Addresses as host:port.
-                      minItems: 1
-                      items:
-                        type: string
-                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
-                      x-kubernetes-list-type: atomic
               x-kubernetes-validations:
                 - rule: has(self.clusterRef) != has(self.nameServers)
                   message: exactly one of `clusterRef` and `nameServers` says where the brokers are
                   reason: FieldValueForbidden
                   fieldPath: .clusterRef
+                - rule: "!has(self.nameServers) || has(self.nameServers.ref) != has(self.nameServers.addresses)"
+                  message: exactly one of `ref` and `addresses` says where the name servers are
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServers
+                - rule: "!has(self.listeners.grpc.nodePort) || self.listeners.grpc.service.type != 'ClusterIP'"
+                  message: a node port needs `service.type` NodePort or LoadBalancer
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.grpc.nodePort
+                - rule: "!has(self.listeners.remoting.nodePort) || self.listeners.remoting.service.type != 'ClusterIP'"
+                  message: a node port needs `service.type` NodePort or LoadBalancer
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting.nodePort
+                - rule: has(self.listeners.remoting.advertised) || self.listeners.remoting.service.type == 'ClusterIP'
+                  message: "remoting clients outside of Kubernetes need `advertised`: the host:port at which they reach the Service"
+                  reason: FieldValueForbidden
+                  fieldPath: .listeners.remoting
+                - rule: (self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: self.tls.clientAuth == 'None' || has(self.tls.issuer.secretName)
+                  message: certificates of clients are checked against the `ca.crt` of a Secret; set `issuer.secretName`
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.clientAuth
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                  message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.bindAddress
+                - rule: "!has(self.config) || !('managementPort' in self.config)"
+                  message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.managementPort
+                - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                  message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.namesrvAddr
+                - rule: "!has(self.config) || !('proxyMode' in self.config)"
+                  message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.proxyMode
+                - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
+                  message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.grpcServerPort
+                - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
+                  message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingListenPort
+                - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
+                  message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingAccessAddr
+                - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
+                  message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.remotingAccessPort
+                - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
+                  message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsTestModeEnable
+                - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
+                  message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsCertPath
+                - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
+                  message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.tlsKeyPath
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
                   message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
                   reason: FieldValueForbidden
@@ -662,6 +733,27 @@ spec:
                   type: string
                   description: Version that the pods are to run.
                   maxLength: 253
+                renderedBy:
+                  type: object
+                  description: The operator whose pod templates all pods had last.
+                  properties:
+                    operator:
+                      type: string
+                      description: Version of that operator.
+                      maxLength: 253
+                    inputs:
+                      type: string
+                      description: Hash of what it rendered them from.
+                      maxLength: 64
+                    since:
+                      type: string
+                      description: Since when the pods are those of that operator.
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - operator
+                    - inputs
+                    - since
                 endpoints:
                   type: array
                   description: Where clients connect.

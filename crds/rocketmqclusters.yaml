@@ -95,388 +95,6 @@ spec:
                     type: string
                     minLength: 1
                   x-kubernetes-list-type: atomic
-                proxy:
-                  type: object
-                  description: Proxies for clients of the gRPC protocol.
-                  properties:
-                    version:
-                      type: string
-                      description: Version of Gantry to run; the version of the operator when left out.
-                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
-                    image:
-                      type: string
-                      description: Full image reference; overrides `version`.
-                      minLength: 1
-                    imagePullPolicy:
-                      type: string
-                      description: When the node pulls the image.
-                      enum:
-                        - Always
-                        - IfNotPresent
-                        - Never
-                    imagePullSecrets:
-                      type: array
-                      description: Names of Secrets with registry credentials.
-                      items:
-                        type: string
-                        minLength: 1
-                      x-kubernetes-list-type: atomic
-                    replicas:
-                      type: integer
-                      description: Number of proxies.
-                      minimum: 0
-                      maximum: 1000
-                    listeners:
-                      type: object
-                      description: Where clients connect.
-                      properties:
-                        grpc:
-                          type: object
-                          description: For clients of the gRPC protocol.
-                          properties:
-                            port:
-                              type: integer
-                              description: Port of gRPC.
-                              minimum: 1
-                              maximum: 65535
-                            service:
-                              type: object
-                              description: The Service that clients use.
-                              properties:
-                                type:
-                                  type: string
-                                  description: Type of the Service.
-                                  enum:
-                                    - ClusterIP
-                                    - NodePort
-                                    - LoadBalancer
-                                annotations:
-                                  type: object
-                                  description: Annotations of the Service.
-                                  maxProperties: 256
-                                  additionalProperties:
-                                    type: string
-                                    maxLength: 4096
-                            advertised:
-                              type: string
-                              description: Address that clients are told.
-                              maxLength: 1024
-                        remoting:
-                          type: object
-                          description: For clients of the remoting protocol.
-                          properties:
-                            enabled:
-                              type: boolean
-                              description: Whether it listens.
-                            port:
-                              type: integer
-                              description: Port of the remoting protocol.
-                              minimum: 1
-                              maximum: 65535
-                            service:
-                              type: object
-                              description: The Service that clients use.
-                              properties:
-                                type:
-                                  type: string
-                                  description: Type of the Service.
-                                  enum:
-                                    - ClusterIP
-                                    - NodePort
-                                    - LoadBalancer
-                                annotations:
-                                  type: object
-                                  description: Annotations of the Service.
-                                  maxProperties: 256
-                                  additionalProperties:
-                                    type: string
-                                    maxLength: 4096
-                            advertised:
-                              type: string
-                              description: Address that clients are told.
-                              maxLength: 1024
-                    config:
-                      type: object
-                      description: Options of the role's own file, by RocketMQ's names; values are text.
-                      maxProperties: 100
-                      additionalProperties:
-                        type: string
-                        maxLength: 4096
-                      x-kubernetes-validations:
-                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
-                          message: each key must be the name of an option
-                    tls:
-                      type: object
-                      description: Transport encryption.
-                      properties:
-                        mode:
-                          type: string
-                          description: Whether clients may, or must, use TLS.
-                          enum:
-                            - Disabled
-                            - Permissive
-                            - Enforcing
-                        issuer:
-                          type: object
-                          description: Who signs.
-                          properties:
-                            type:
-                              type: string
-                              description: Where certificates come from.
-                              enum:
-                                - Operator
-                                - Secret
-                                - CertManager
-                            secretName:
-                              type: string
-                              description: For type Secret.
-                            issuerRef:
-                              type: object
-                              description: For type CertManager.
-                              properties:
-                                name:
-                                  type: string
-                                  description: Name of the issuer.
-                                  minLength: 1
-                                kind:
-                                  type: string
-                                  description: Kind of the issuer.
-                                  enum:
-                                    - Issuer
-                                    - ClusterIssuer
-                        clientAuth:
-                          type: string
-                          description: Whether clients show a certificate.
-                          enum:
-                            - None
-                            - Optional
-                            - Required
-                    auth:
-                      type: object
-                      description: Authentication and authorization.
-                      properties:
-                        enabled:
-                          type: boolean
-                          description: Whether users must authenticate.
-                        adminSecretName:
-                          type: string
-                          description: Secret with the first administrator.
-                    probes:
-                      type: object
-                      description: Probes of the container.
-                      properties:
-                        startup:
-                          type: object
-                          description: The other probes start after it succeeds. Recovery of a large store takes time.
-                          properties:
-                            initialDelaySeconds:
-                              type: integer
-                              description: Wait before the first.
-                              minimum: 0
-                              maximum: 3600
-                            periodSeconds:
-                              type: integer
-                              description: Time between two.
-                              minimum: 1
-                              maximum: 3600
-                            timeoutSeconds:
-                              type: integer
-                              description: Longest wait for an answer.
-                              minimum: 1
-                              maximum: 3600
-                            failureThreshold:
-                              type: integer
-                              description: Failures in a row that count.
-                              minimum: 1
-                              maximum: 3600
-                        readiness:
-                          type: object
-                          description: Whether it serves.
-                          properties:
-                            initialDelaySeconds:
-                              type: integer
-                              description: Wait before the first.
-                              minimum: 0
-                              maximum: 3600
-                            periodSeconds:
-                              type: integer
-                              description: Time between two.
-                              minimum: 1
-                              maximum: 3600
-                            timeoutSeconds:
-                              type: integer
-                              description: Longest wait for an answer.
-                              minimum: 1
-                              maximum: 3600
-                            failureThreshold:
-                              type: integer
-                              description: Failures in a row that count.
-                              minimum: 1
-                              maximum: 3600
-                        liveness:
-                          type: object
-                          description: Whether it still runs.
-                          properties:
-                            initialDelaySeconds:
-                              type: integer
-                              description: Wait before the first.
-                              minimum: 0
-                              maximum: 3600
-                            periodSeconds:
-                              type: integer
-                              description: Time between two.
-                              minimum: 1
-                              maximum: 3600
-                            timeoutSeconds:
-                              type: integer
-                              description: Longest wait for an answer.
-                              minimum: 1
-                              maximum: 3600
-                            failureThreshold:
-                              type: integer
-                              description: Failures in a row that count.
-                              minimum: 1
-                              maximum: 3600
-                    pod:
-                      type: object
-                      description: Options of the pods.
-                      properties:
-                        labels:
-                          type: object
-                          description: More labels of the pods.
-                          maxProperties: 256
-                          additionalProperties:
-                            type: string
-                            maxLength: 4096
-                        annotations:
-                          type: object
-                          description: More annotations of the pods.
-                          maxProperties: 256
-                          additionalProperties:
-                            type: string
-                            maxLength: 4096
-                        resources:
-                          type: object
-                          description: Requests and limits of the container.
-                          x-kubernetes-preserve-unknown-fields: true
-                        env:
-                          type: array
-                          description: More environment variables.
-                          maxItems: 256
-                          items:
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
-                        nodeSelector:
-                          type: object
-                          description: Labels a node must have.
-                          maxProperties: 256
-                          additionalProperties:
-                            type: string
-                            maxLength: 4096
-                        priorityClassName:
-                          type: string
-                          description: Priority of the pods.
-                        serviceAccountName:
-                          type: string
-                          description: Account of the pods; one without a token when left out.
-                        terminationGracePeriodSeconds:
-                          type: integer
-                          description: How long a clean stop may take.
-                          minimum: 1
-                          maximum: 3600
-                        runtimeClassName:
-                          type: string
-                          description: Container runtime.
-                        schedulerName:
-                          type: string
-                          description: Scheduler of the pods.
-                        affinity:
-                          type: object
-                          description: As in a Pod.
-                          x-kubernetes-preserve-unknown-fields: true
-                        tolerations:
-                          type: array
-                          description: As in a Pod.
-                          maxItems: 256
-                          items:
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
-                        topologySpreadConstraints:
-                          type: array
-                          description: As in a Pod; replaces what `spread` renders.
-                          maxItems: 256
-                          items:
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
-                        volumes:
-                          type: array
-                          description: More volumes, as in a Pod.
-                          maxItems: 256
-                          items:
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
-                        volumeMounts:
-                          type: array
-                          description: More mounts, as in a container.
-                          maxItems: 256
-                          items:
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
-                        sidecars:
-                          type: array
-                          description: More containers, as in a Pod.
-                          maxItems: 256
-                          items:
-                            type: object
-                            x-kubernetes-preserve-unknown-fields: true
-                          x-kubernetes-list-type: atomic
-                        securityContext:
-                          type: object
-                          description: Of the pod; merged over the restricted one.
-                          x-kubernetes-preserve-unknown-fields: true
-                        containerSecurityContext:
-                          type: object
-                          description: Of the container; merged over the restricted one.
-                          x-kubernetes-preserve-unknown-fields: true
-                    overrides:
-                      type: object
-                      description: Patches for everything that has no field.
-                      properties:
-                        pod:
-                          type: object
-                          description: JSON merge patch of the pod template, applied last.
-                          x-kubernetes-preserve-unknown-fields: true
-                          properties:
-                            metadata:
-                              type: object
-                              description: Annotations.
-                              x-kubernetes-preserve-unknown-fields: true
-                              properties:
-                                labels:
-                                  type: object
-                                  description: "Refused: use `pod.labels`."
-                                  x-kubernetes-preserve-unknown-fields: true
-                            spec:
-                              type: object
-                              description: As in a Pod.
-                              x-kubernetes-preserve-unknown-fields: true
-                              properties:
-                                containers:
-                                  type: array
-                                  description: "Refused: use `pod`."
-                                  maxItems: 256
-                                  items:
-                                    type: object
-                                    x-kubernetes-preserve-unknown-fields: true
-                                  x-kubernetes-list-type: atomic
-                    autoscaled:
-                      type: boolean
-                      description: Leaves `replicas` to an autoscaler.
                 tls:
                   type: object
                   description: Transport encryption of all components.
@@ -1427,6 +1045,453 @@ spec:
                                     type: object
                                     x-kubernetes-preserve-unknown-fields: true
                                   x-kubernetes-list-type: atomic
+                proxy:
+                  type: object
+                  description: "Proxies for gRPC clients and for clients outside of Kubernetes: a Proxy of the name of the cluster. Left out, there are none."
+                  x-kubernetes-validations:
+                    - rule: "!has(self.config) || !('bindAddress' in self.config)"
+                      message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.bindAddress
+                    - rule: "!has(self.config) || !('managementPort' in self.config)"
+                      message: "managementPort is rendered from the spec: it is always 8090; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.managementPort
+                    - rule: "!has(self.config) || !('namesrvAddr' in self.config)"
+                      message: "namesrvAddr is rendered from the spec: use `clusterRef` or `nameServers`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.namesrvAddr
+                    - rule: "!has(self.config) || !('proxyMode' in self.config)"
+                      message: "proxyMode is rendered from the spec: brokers are a component of their own; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.proxyMode
+                    - rule: "!has(self.config) || !('grpcServerPort' in self.config)"
+                      message: "grpcServerPort is rendered from the spec: use `listeners.grpc.port`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.grpcServerPort
+                    - rule: "!has(self.config) || !('remotingListenPort' in self.config)"
+                      message: "remotingListenPort is rendered from the spec: use `listeners.remoting.port`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingListenPort
+                    - rule: "!has(self.config) || !('remotingAccessAddr' in self.config)"
+                      message: "remotingAccessAddr is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingAccessAddr
+                    - rule: "!has(self.config) || !('remotingAccessPort' in self.config)"
+                      message: "remotingAccessPort is rendered from the spec: use `listeners.remoting.advertised`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.remotingAccessPort
+                    - rule: "!has(self.config) || !('tlsTestModeEnable' in self.config)"
+                      message: "tlsTestModeEnable is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsTestModeEnable
+                    - rule: "!has(self.config) || !('tlsCertPath' in self.config)"
+                      message: "tlsCertPath is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsCertPath
+                    - rule: "!has(self.config) || !('tlsKeyPath' in self.config)"
+                      message: "tlsKeyPath is rendered from the spec: use `tls`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.tlsKeyPath
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
+                      message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.spec.containers
+                    - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.metadata) || !has(self.overrides.pod.metadata.labels)"
+                      message: labels select the pods of a component; add more of them under `pod.labels`
+                      reason: FieldValueForbidden
+                      fieldPath: .overrides.pod.metadata.labels
+                  properties:
+                    version:
+                      type: string
+                      description: Version of Gantry to run; the version of the operator when left out.
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      description: Full image reference; overrides `version`.
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      description: When the node pulls the image.
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      description: Names of Secrets with registry credentials.
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    replicas:
+                      type: integer
+                      description: Number of proxies.
+                      minimum: 0
+                      maximum: 1000
+                    listeners:
+                      type: object
+                      description: Where clients connect.
+                      properties:
+                        grpc:
+                          type: object
+                          description: For clients of the gRPC protocol.
+                          properties:
+                            port:
+                              type: integer
+                              description: Port of the Service.
+                              minimum: 1
+                              maximum: 65535
+                            nodePort:
+                              type: integer
+                              description: Port on every node; by default Kubernetes chooses one.
+                              minimum: 1
+                              maximum: 65535
+                            service:
+                              type: object
+                              description: The Service that clients use.
+                              properties:
+                                type:
+                                  type: string
+                                  description: Type of the Service.
+                                  enum:
+                                    - ClusterIP
+                                    - NodePort
+                                    - LoadBalancer
+                                annotations:
+                                  type: object
+                                  description: Annotations of the Service.
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                            advertised:
+                              type: string
+                              description: "The external host:port, shown in the status. Routes do not need it: they name the address that the client has dialled."
+                              pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                              maxLength: 1024
+                        remoting:
+                          type: object
+                          description: For clients of the remoting protocol.
+                          properties:
+                            enabled:
+                              type: boolean
+                              description: Whether it has a Service.
+                            port:
+                              type: integer
+                              description: Port of the Service.
+                              minimum: 1
+                              maximum: 65535
+                            nodePort:
+                              type: integer
+                              description: Port on every node; by default Kubernetes chooses one.
+                              minimum: 1
+                              maximum: 65535
+                            service:
+                              type: object
+                              description: The Service that clients use.
+                              properties:
+                                type:
+                                  type: string
+                                  description: Type of the Service.
+                                  enum:
+                                    - ClusterIP
+                                    - NodePort
+                                    - LoadBalancer
+                                annotations:
+                                  type: object
+                                  description: Annotations of the Service.
+                                  maxProperties: 256
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                            advertised:
+                              type: string
+                              description: The host:port in the routes of clients; by default that of the Service. Required with NodePort and LoadBalancer.
+                              pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                              maxLength: 1024
+                    config:
+                      type: object
+                      description: Options of the role's own file, by RocketMQ's names; values are text.
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    tls:
+                      type: object
+                      description: Transport encryption.
+                      properties:
+                        mode:
+                          type: string
+                          description: Whether clients may, or must, use TLS.
+                          enum:
+                            - Disabled
+                            - Permissive
+                            - Enforcing
+                        issuer:
+                          type: object
+                          description: Who signs.
+                          properties:
+                            type:
+                              type: string
+                              description: Where certificates come from.
+                              enum:
+                                - Operator
+                                - Secret
+                                - CertManager
+                            secretName:
+                              type: string
+                              description: For type Secret.
+                            issuerRef:
+                              type: object
+                              description: For type CertManager.
+                              properties:
+                                name:
+                                  type: string
+                                  description: Name of the issuer.
+                                  minLength: 1
+                                kind:
+                                  type: string
+                                  description: Kind of the issuer.
+                                  enum:
+                                    - Issuer
+                                    - ClusterIssuer
+                        clientAuth:
+                          type: string
+                          description: Whether clients show a certificate.
+                          enum:
+                            - None
+                            - Optional
+                            - Required
+                    auth:
+                      type: object
+                      description: Authentication and authorization.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether users must authenticate.
+                        adminSecretName:
+                          type: string
+                          description: Secret with the first administrator.
+                    probes:
+                      type: object
+                      description: Probes of the container.
+                      properties:
+                        startup:
+                          type: object
+                          description: The other probes start after it succeeds. Recovery of a large store takes time.
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              description: Wait before the first.
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              description: Time between two.
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              description: Longest wait for an answer.
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              description: Failures in a row that count.
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          description: Whether it serves.
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              description: Wait before the first.
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              description: Time between two.
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              description: Longest wait for an answer.
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              description: Failures in a row that count.
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          description: Whether it still runs.
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              description: Wait before the first.
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              description: Time between two.
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              description: Longest wait for an answer.
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              description: Failures in a row that count.
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      description: Options of the pods.
+                      properties:
+                        labels:
+                          type: object
+                          description: More labels of the pods.
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          description: More annotations of the pods.
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          description: Requests and limits of the container.
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          description: More environment variables.
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          description: Labels a node must have.
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                          description: Priority of the pods.
+                        serviceAccountName:
+                          type: string
+                          description: Account of the pods; one without a token when left out.
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          description: How long a clean stop may take.
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                          description: Container runtime.
+                        schedulerName:
+                          type: string
+                          description: Scheduler of the pods.
+                        affinity:
+                          type: object
+                          description: As in a Pod.
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          description: As in a Pod.
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          description: As in a Pod; replaces what `spread` renders.
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          description: More volumes, as in a Pod.
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          description: More mounts, as in a container.
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          description: More containers, as in a Pod.
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          description: Of the pod; merged over the restricted one.
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          description: Of the container; merged over the restricted one.
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      description: Patches for everything that has no field.
+                      properties:
+                        pod:
+                          type: object
+                          description: JSON merge patch of the pod template, applied last.
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              description: Annotations.
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  description: "Refused: use `pod.labels`."
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              description: As in a Pod.
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  description: "Refused: use `pod`."
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
+                    autoscaled:
+                      type: boolean
+                      description: "`replicas` is not passed on to the Proxy, so that an autoscaler can set it."
                 brokerSets:
                   type: array
                   description: The broker sets, by name.

@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart bcf8b5e80ff2c6ce
-# text de79839140e78d17
+# chart 402fc3db6d7863fb
+# text 28c81eec183ca111
 ---
 apiVersion: v1
 kind: Namespace
@@ -64,6 +64,7 @@ rules:
       - brokersets/finalizers
       - controllers/finalizers
       - nameservers/finalizers
+      - proxies/finalizers
       - rocketmqclusters/finalizers
     verbs:
       - update
@@ -73,6 +74,7 @@ rules:
       - brokersets
       - controllers
       - nameservers
+      - proxies
     verbs:
       - get
       - list
@@ -80,14 +82,6 @@ rules:
       - create
       - patch
       - delete
-  - apiGroups:
-      - gantrymq.io
-    resources:
-      - proxies
-    verbs:
-      - get
-      - list
-      - watch
   - apiGroups:
       - apps
     resources:
@@ -99,6 +93,16 @@ rules:
       - create
       - patch
       - delete
+  - apiGroups:
+      - apps
+    resources:
+      - deployments
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
   - apiGroups:
       - ""
     resources:

@@ -5,6 +5,7 @@
 export type { ClusterReference } from './fields/cluster-reference.ts';
 export type { ImageSpec } from './fields/image.ts';
 export { API_VERSION, type Metadata } from './fields/metadata.ts';
+export type { Reference } from './fields/references.ts';
 export type { StorageSpec } from './fields/storage.ts';
 export {
   activeGroups,
@@ -31,6 +32,14 @@ export {
   type StatedRule,
 } from './kinds/kinds.ts';
 export type { NameServer } from './kinds/name-server.ts';
+export {
+  PROXY_PORTS,
+  type Proxy,
+  proxyAddress,
+  proxyNameServers,
+  proxyServiceName,
+  servedListeners,
+} from './kinds/proxy.ts';
 export { clusterManifest, type RocketMQCluster } from './kinds/rocketmq-cluster.ts';
 export { type Topic, topicName } from './kinds/topic.ts';
 export {
@@ -54,6 +63,7 @@ export type {
   ClaimTemplate,
   ConfigMap,
   Container,
+  Deployment,
   KubernetesObject,
   PodSpec,
   PodTemplate,
@@ -79,6 +89,7 @@ export {
   workloadName,
 } from './objects/name-server.ts';
 export { DATA_VOLUME } from './objects/pod-template.ts';
+export { PROXY_FILE, proxyName, proxyObjects } from './objects/proxy.ts';
 export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts';
 export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';
@@ -94,6 +105,7 @@ export {
 export { controllerProperties, peerId } from './role-files/controller-conf.ts';
 export { type KeyTable, keyTable, type Properties } from './role-files/key-table.ts';
 export { nameServerProperties } from './role-files/namesrv-conf.ts';
+export { proxyProperties } from './role-files/proxy-json.ts';
 export { formatRoleFile, hashText, parseRoleFile } from './role-files/role-file.ts';
 export { check } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
@@ -106,7 +118,7 @@ export {
   type MemberStatus,
 } from './status/broker-set.ts';
 export type { Condition } from './status/conditions.ts';
-export type { ControllerStatus } from './status/controller-and-proxy.ts';
+export type { ControllerStatus, ProxyStatus } from './status/controller-and-proxy.ts';
 export type { NameServerStatus } from './status/name-server.ts';
 export { type ClusterStatus } from './status/rocketmq-cluster.ts';
 export type { Phase } from './status/shared.ts';

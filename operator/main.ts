@@ -22,13 +22,14 @@ import { httpTransport } from './kube/transport.ts';
 import { operatorMeter, timeCalls } from './metrics.ts';
 import { nameServerReconciler } from './nameserver/reconciler.ts';
 import type { OperatorConfig } from './options.ts';
+import { proxyReconciler } from './proxy/reconciler.ts';
 import { topicReconciler } from './topic/reconciler.ts';
-import { laterReconcilers } from './unimplemented-kinds.ts';
 
 export interface RoleKeys {
   readonly broker: KeyTable;
   readonly nameServer: KeyTable;
   readonly controller: KeyTable;
+  readonly proxy: KeyTable;
 }
 
 export interface OperatorOptions {
@@ -114,9 +115,9 @@ function allReconcilers(keys: RoleKeys, config: OperatorConfig): readonly Reconc
     nameServerReconciler(keys.nameServer, images),
     controllerReconciler(keys.controller, images),
     brokerSetReconciler(keys.broker, images),
+    proxyReconciler(keys.proxy, images),
     topicReconciler(),
     consumerGroupReconciler(),
-    ...laterReconcilers(),
   ] as Reconciler[];
 }
 

@@ -67,7 +67,7 @@ test('without an API server it serves its management port, says what it waits fo
   );
   const runtime = nodeRuntime({ log: silent });
   const none = keyTable(noKeys);
-  const keys = { broker: none, nameServer: none, controller: none };
+  const keys = { broker: none, nameServer: none, controller: none, proxy: none };
   const operator = await startOperator(runtime, config, { version: '0.0.0', keys });
   const answer = await fetch(`http://${formatAddress(operator.address)}/readyz`);
   expect(answer.status).toBe(503);

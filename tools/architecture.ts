@@ -174,6 +174,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       kube: ['admin', 'metrics.ts'],
       workload: ['admin', 'kube'],
       'topics-and-groups': ['admin', 'kube', 'workload'],
+      proxy: ['kube', 'workload'],
       nameserver: ['admin', 'kube', 'workload'],
       controller: ['admin', 'kube', 'workload'],
       brokerset: ['admin', 'kube', 'workload'],
@@ -182,7 +183,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       cluster: ['kube', 'monitoring', 'workload'],
     },
     layers: [
-      ['cluster', 'nameserver', 'controller', 'brokerset', 'topic', 'consumergroup'],
+      ['cluster', 'nameserver', 'controller', 'brokerset', 'proxy', 'topic', 'consumergroup'],
       ['topics-and-groups'],
       ['workload'],
       ['kube'],

@@ -100,7 +100,7 @@ function objectSchema(kind: KindName, doc: string): Json {
 
 /** The blocks of children get those rules that do not depend on defaults of the child. */
 function umbrella(spec: unknown): Json {
-  const { brokerSets, nameServer, controller, ...rest } = propertiesOf(spec);
+  const { brokerSets, nameServer, controller, proxy, ...rest } = propertiesOf(spec);
   const sets = record(brokerSets);
   return {
     ...record(spec),
@@ -108,13 +108,17 @@ function umbrella(spec: unknown): Json {
       ...rest,
       nameServer: withChildRules(nameServer, 'NameServer'),
       controller: withChildRules(controller, 'Controller'),
+      proxy: withChildRules(proxy, 'Proxy', ['config', 'overrides']),
       brokerSets: { ...sets, items: withChildRules(sets['items'], 'BrokerSet') },
     },
   };
 }
 
-function withChildRules(block: unknown, kind: KindName): Json {
-  const fields = Object.keys(propertiesOf(block));
+function withChildRules(
+  block: unknown,
+  kind: KindName,
+  fields = Object.keys(propertiesOf(block)),
+): Json {
   const rules = kinds[kind].rules.filter(({ at, path, stated }) => {
     const field = path.split('.')[1] ?? '';
     return at !== 'root' && stated === undefined && fields.includes(field);

@@ -20,9 +20,11 @@ export function nextSteps(
   const broker = found?.name;
   const measured = found ?? pods[0];
   const stopped = pods.find(({ state }) => state === 'stopped')?.name;
+  const proxies = pods.filter(({ role }) => role === 'proxy').map(({ address }) => address);
   const steps: (readonly [string, string])[] = [
     ['send', hint(`admin send -n ${nameServer} --topic Hello --body hi`)],
     ['consume', hint(`admin consume -n ${nameServer} --topic Hello`)],
+    ...(proxies.length === 0 ? [] : [['gRPC endpoints', proxies.join(';')] as const]),
     ['from Java', `producer.setNamesrvAddr("${nameServers.join(';')}");`],
     ...(measured === undefined
       ? []

@@ -11,6 +11,7 @@ import { requireAddresses } from '../local/listen-addresses.ts';
 import { lastLines } from '../local/log-file.ts';
 import type { ClusterStatus } from '../local/messages.ts';
 import { howEnded, type PodStatus } from '../local/pod-process.ts';
+import { isFree } from '../local/port-holder.ts';
 import type { StateFolder } from '../local/state-folder.ts';
 import {
   checkVersion,
@@ -27,6 +28,7 @@ export interface UpOptions {
   readonly file?: string | undefined;
   readonly name?: string | undefined;
   readonly nameserver?: string | undefined;
+  readonly proxy?: string | undefined;
   readonly state: string;
   readonly timeout: string;
   readonly attach?: boolean | undefined;
@@ -35,13 +37,14 @@ export interface UpOptions {
 export async function up(options: UpOptions): Promise<void> {
   const { file = ownFile(QUICKSTART), name, state: root } = options;
   const timeoutMs = secondsOf(options.timeout) * 1000;
-  const nameServer = options.nameserver === undefined ? undefined : addressOf(options.nameserver);
+  const nameServer = findAddress('--nameserver', options.nameserver, 9876);
+  const proxy = findAddress('--proxy', options.proxy, 8081);
   const text = readManifestFile(file);
   const progress = new Progress();
   try {
     progress.wait(`Reading ${file}`);
     const { prepare } = await import('../local/cluster.ts');
-    const prepared = await prepare({ file, text, root, name, nameServer });
+    const prepared = await prepare({ file, text, root, name, nameServer, proxy, isFree });
     for (const note of prepared.notes) progress.line(note);
     const status = await withGroups(await bringUp(prepared, text, { progress, timeoutMs }));
     progress.end();
@@ -181,10 +184,15 @@ function readManifestFile(file: string): string {
   }
 }
 
-function addressOf(text: string): Address {
+function findAddress(
+  option: string,
+  text: string | undefined,
+  usualPort: number,
+): Address | undefined {
+  if (text === undefined) return undefined;
   const address = parseAddress(text);
   if (address !== undefined && address.port > 0) return address;
-  const message = `--nameserver is "${text}", expected host:port such as 127.0.0.1:9876`;
+  const message = `${option} is "${text}", expected host:port such as 127.0.0.1:${usualPort}`;
   throw new CommandError('Usage', message);
 }
 

@@ -78,6 +78,20 @@ describe('restart', () => {
     expect(restartProgress({ ...live, cluster }, workloads).isDone).toBe(isDone);
   });
 
+  test('waits for the proxies of the cluster, and for no others', () => {
+    const proxy = { kind: 'Proxy', metadata: orders.metadata } as const;
+    const isDoneWith = (instance: string): boolean => {
+      const labels = {
+        'app.kubernetes.io/component': 'proxy',
+        'app.kubernetes.io/instance': instance,
+      };
+      const deployment = { ...set, kind: 'Deployment', metadata: { ...set.metadata, labels } };
+      return restartProgress({ cluster, components: [proxy] }, [set, fresh, fresh, deployment])
+        .isDone;
+    };
+    expect(['orders', 'edge'].map(isDoneWith)).toEqual([false, true]);
+  });
+
   test('says what is under way, and is not over before', () => {
     const conditions = [condition('Reconciling', 'True', 'RollingUpdate', 'it waits')];
     const busy = { ...main, status: { ...main.status, conditions } };

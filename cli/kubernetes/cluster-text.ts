@@ -20,6 +20,7 @@ export function clusterText(view: ClusterView, nowMs: number): string {
     section('Under way', work),
     componentTable(view),
     groupTable(view),
+    endpointTable(view),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -80,4 +81,9 @@ function groupTable({ brokerGroups }: ClusterView): string {
     `${inSync} of ${brokers}`,
   ]);
   return rows.length === 0 ? '' : table(['BROKER GROUP', 'PHASE', 'MASTER', 'IN SYNC'], rows);
+}
+
+function endpointTable({ proxyEndpoints }: ClusterView): string {
+  const rows = proxyEndpoints.map(({ name, address }) => [name, address]);
+  return rows.length === 0 ? '' : table(['ENDPOINT', 'ADDRESS'], rows);
 }

@@ -13,7 +13,7 @@ import type { OperatorLife } from './operator-life.ts';
 export interface ClusterView {
   readonly namespace: string;
   readonly name: string;
-  /** `Partly`: some broker groups take messages. */
+  /** `Partly`: only some broker groups take messages, or none of its proxies is ready. */
   readonly serves: 'Yes' | 'Partly' | 'No';
   readonly groups: number;
   readonly readyGroups: number;
@@ -30,6 +30,8 @@ export interface ClusterView {
   readonly work: readonly WorkView[];
   readonly components: readonly ComponentView[];
   readonly brokerGroups: readonly GroupView[];
+  /** Where clients reach its proxies. */
+  readonly proxyEndpoints: readonly { readonly name: string; readonly address: string }[];
 }
 
 interface WorkView {
@@ -86,6 +88,7 @@ export function clusterView(
     brokerGroups: sets.flatMap((set) =>
       (set.status?.groupStatus ?? []).map((group) => groupView(group, set)),
     ),
+    proxyEndpoints: proxyEndpointsOf(cluster),
   };
 }
 
@@ -119,6 +122,10 @@ function wantedGroups({ cluster: { metadata, spec }, components }: LiveCluster):
   }, 0);
 }
 
+function proxyEndpointsOf({ status }: LiveCluster['cluster']): ClusterView['proxyEndpoints'] {
+  return status?.endpoints?.filter(({ name }) => name.startsWith('proxy-')) ?? [];
+}
+
 /** Clients need a name server and a broker group. */
 function servesOf(
   components: readonly ComponentObject[],
@@ -128,7 +135,11 @@ function servesOf(
     ({ kind, status }) => kind === 'NameServer' && (status?.readyReplicas ?? 0) > 0,
   );
   if (!hasNameServer || readyGroups === 0) return 'No';
-  return readyGroups < groups ? 'Partly' : 'Yes';
+  const lacksProxy = components.some(
+    ({ kind, status }) =>
+      kind === 'Proxy' && status?.phase !== 'Ready' && (status?.readyReplicas ?? 0) === 0,
+  );
+  return readyGroups < groups || lacksProxy ? 'Partly' : 'Yes';
 }
 
 export function shownName({ kind, metadata }: Pick<ComponentObject, 'kind' | 'metadata'>): string {

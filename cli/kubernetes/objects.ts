@@ -36,7 +36,7 @@ export interface BrokerSetObject extends KubeObject {
 }
 
 export interface ServersObject extends KubeObject {
-  readonly kind: 'NameServer' | 'Controller';
+  readonly kind: 'NameServer' | 'Controller' | 'Proxy';
   readonly status?: NameServerStatus & ControllerStatus;
 }
 
@@ -49,8 +49,8 @@ export interface LiveCluster {
 }
 
 const GROUP = 'gantrymq.io';
-const COMPONENTS = ['NameServer', 'Controller', 'BrokerSet'];
-const PLURALS = ['rocketmqclusters', 'nameservers', 'controllers', 'brokersets'];
+const COMPONENTS = ['NameServer', 'Controller', 'BrokerSet', 'Proxy'];
+const PLURALS = ['rocketmqclusters', 'nameservers', 'controllers', 'brokersets', 'proxies'];
 
 /** A name for the command line of `kubectl`, which could not be taken for another kind. */
 export function typedName({ kind, metadata }: KubeObject): string {

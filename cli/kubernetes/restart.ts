@@ -1,5 +1,5 @@
 /** `kubectl gantry restart`: the operator replaces all pods of a cluster, one after another. */
-import { annotations } from '../../manifest/mod.ts';
+import { annotations, labels } from '../../manifest/mod.ts';
 import { print } from '../output.ts';
 import { annotate, warnWithoutOperator } from './changes.ts';
 import { findCondition, shownName, workOf } from './cluster-view.ts';
@@ -12,7 +12,7 @@ import {
   typedName,
 } from './objects.ts';
 import { type Look, type WaitOptions, waitUntilDone } from './waiting.ts';
-import { podsOf } from './workloads.ts';
+import { containerOf, podsOf } from './workloads.ts';
 
 const RESTARTED_AT = annotations.restartedAt.name;
 
@@ -32,7 +32,7 @@ export async function restart(kubectl: Kubectl, name: string, options: WaitOptio
 async function lookAt(kubectl: Kubectl, name: string): Promise<Look> {
   const [live, workloads] = await Promise.all([
     requireCluster(kubectl, name),
-    listObjects<KubeObject>(kubectl, ['statefulsets,pods', podsOf(name)]),
+    listObjects<KubeObject>(kubectl, ['statefulsets,deployments,pods', podsOf(name)]),
   ]);
   return restartProgress(live, workloads as readonly Workload[]);
 }
@@ -50,11 +50,17 @@ interface Workload extends KubeObject {
  */
 export function restartProgress(
   { cluster, components }: LiveCluster,
-  workloads: readonly Workload[],
+  labelled: readonly Workload[],
 ): Look {
+  // A Proxy that only refers to the cluster has its label too, but is not restarted with it.
+  const ownProxy = components.find(({ kind }) => kind === 'Proxy')?.metadata.name;
+  const workloads = labelled.filter(
+    (one) =>
+      containerOf(one) !== 'proxy' || one.metadata.labels?.[labels.instance.name] === ownProxy,
+  );
   const value = cluster.metadata.annotations?.[RESTARTED_AT];
   const wanted = workloads
-    .filter(({ kind }) => kind === 'StatefulSet')
+    .filter(({ kind }) => kind !== 'Pod')
     .reduce((sum, { spec }) => sum + (spec?.replicas ?? 0), 0);
   const restarted = workloads.filter(
     (one) =>

@@ -18,7 +18,7 @@ afterEach(() => {
 });
 
 const wanted = (text: string, name?: string, nameServer?: Address): Promise<Prepared> =>
-  prepare({ file: 'it.yaml', text, root, name, nameServer });
+  prepare({ file: 'it.yaml', text, root, name, nameServer, isFree: () => Promise.resolve(true) });
 
 /** The state folder as `up` leaves it. */
 async function started(text: string, name?: string, nameServer?: Address): Promise<Prepared> {

@@ -20,8 +20,9 @@ import { hint } from '../hint.ts';
 import { ownVersion } from '../version.ts';
 import { localProcesses } from './local-process.ts';
 import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
-import { podsOf } from './pods.ts';
+import { type Pod, podsOf, workloadsOf } from './pods.ts';
 import { canBind } from './port-holder.ts';
+import { exposeProxy } from './proxy-address.ts';
 import { keyChecks, refusedFiles, remarksOn } from './role-files.ts';
 import { type Desired, StateFolder } from './state-folder.ts';
 
@@ -33,6 +34,9 @@ export interface Wanted {
   readonly name?: string | undefined;
   /** Where the first name server listens; without it, where it did before. */
   readonly nameServer?: Address | undefined;
+  /** Where the first proxy serves gRPC: see `proxy-address.ts`. */
+  readonly proxy?: Address | undefined;
+  readonly isFree: (address: Address) => Promise<boolean>;
 }
 
 export interface Prepared {
@@ -43,7 +47,8 @@ export interface Prepared {
 }
 
 /** Throws if the manifest is wrong, or if the running cluster may not be changed to match it. */
-export async function prepare({ file, text, root, name, nameServer }: Wanted): Promise<Prepared> {
+export async function prepare(wanted: Wanted): Promise<Prepared> {
+  const { file, text, root, name } = wanted;
   const components = readManifest(text, { file, name, keyChecks });
   refuseOtherVersions(components, file);
   const folder = new StateFolder(root, name ?? clusterName(components));
@@ -51,18 +56,11 @@ export async function prepare({ file, text, root, name, nameServer }: Wanted): P
 
   const objects = componentObjects(components, ownVersion());
   const pods = podsOf(objects);
-  const before = folder.findDesired();
-  const nameServerBefore = before?.processes.find(({ role }) => role === 'nameserver');
-  const prefix = loopbackPrefix(folder.path);
-  const networks = allocate(placesOf(pods, objects), {
-    prefix: (await canBind(`${prefix}.1`)) ? prefix : undefined,
-    firstPort: firstLocalPort(folder.path),
-    before: before?.networks ?? {},
-  });
+  const { networks, nameServer, notes } = await chooseAddresses(wanted, folder, pods, objects);
   const processes = localProcesses({
     objects,
     pods,
-    networks: expose(networks, pods, nameServer ?? nameServerBefore ?? DEFAULT_ADDRESS),
+    networks: expose(networks, pods, nameServer),
     folders: { claims: folder.claims, pods: folder.pods },
   });
   refuse(file, refusedFiles(processes));
@@ -72,7 +70,29 @@ export async function prepare({ file, text, root, name, nameServer }: Wanted): P
   return {
     folder,
     desired: { cluster: folder.cluster, networks, nameServers, processes },
-    notes: [...notesOn(objects), ...remarksOn(processes)],
+    notes: [...notes, ...notesOn(objects), ...remarksOn(processes)],
+  };
+}
+
+async function chooseAddresses(
+  wanted: Wanted,
+  folder: StateFolder,
+  pods: readonly Pod[],
+  objects: readonly Rendered[],
+) {
+  const { networks: before = {}, processes = [] } = folder.findDesired() ?? {};
+  const nameServer: Address =
+    wanted.nameServer ?? processes.find(({ role }) => role === 'nameserver') ?? DEFAULT_ADDRESS;
+  const prefix = loopbackPrefix(folder.path);
+  const networks = allocate(placesOf(pods, objects), {
+    prefix: (await canBind(`${prefix}.1`)) ? prefix : undefined,
+    firstPort: firstLocalPort(folder.path),
+    before,
+  });
+  const { proxy: given, isFree } = wanted;
+  return {
+    nameServer,
+    ...(await exposeProxy(networks, pods, { given, nameServer, before, isFree })),
   };
 }
 
@@ -132,8 +152,13 @@ function refuseForbiddenChanges(
   ]);
 }
 
-function componentsOf({ nameServers, controllers, brokerSets }: Components): ComponentManifest[] {
-  return [...nameServers, ...controllers, ...brokerSets];
+function componentsOf({
+  nameServers,
+  controllers,
+  brokerSets,
+  proxies,
+}: Components): ComponentManifest[] {
+  return [...nameServers, ...controllers, ...brokerSets, ...proxies];
 }
 
 function refuse(file: string, problems: readonly ManifestProblem[]): void {
@@ -142,7 +167,7 @@ function refuse(file: string, problems: readonly ManifestProblem[]): void {
 
 /** These limits are reported, so that nobody believes they apply. */
 function notesOn(objects: readonly Rendered[]): string[] {
-  const sets = objects.filter((object) => object.kind === 'StatefulSet');
+  const sets = workloadsOf(objects);
   const has = (field: string): boolean =>
     sets.some(({ spec }) => spec.template.spec[field] !== undefined);
   const containers = sets.map(({ spec }) => spec.template.spec.containers[0]);

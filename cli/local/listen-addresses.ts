@@ -2,7 +2,7 @@
  * Checks whether the servers of a cluster can listen on their addresses. The check runs before a
  * change stops anything, because a server that cannot listen would only end right after its start.
  */
-import { parseProperties } from '../../config/mod.ts';
+import { environmentName, parseProperties } from '../../config/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
 import type { LocalProcess } from './local-process.ts';
@@ -41,22 +41,19 @@ export async function requireAddresses(
 }
 
 /** The addresses for clients, for health and metrics, and for RocketMQ's own metrics port. */
-function placesOf({ role, host, port, probes, files }: LocalProcess): Place[] {
-  const settings = new Map(
-    files.flatMap(({ text }) =>
-      parseProperties(text).entries.map(({ key, value }) => [key, value] as const),
-    ),
-  );
+function placesOf({ role, host, port, probes, files, env }: LocalProcess): Place[] {
+  const settings = new Map(files.flatMap(settingsIn));
   const exporter = {
     host: settings.get('metricsPromExporterHost') ?? host,
     port: Number(settings.get('metricsPromExporterPort') ?? 5557),
   };
   const otherCluster = 'choose another cluster name with --name';
+  const remedy = findOtherAddress(role, { host, port }) ?? otherCluster;
+  const remotingPort =
+    role === 'proxy' ? Number(env[environmentName(role, 'remotingListenPort')]) : 0;
   return [
-    {
-      address: { host, port },
-      remedy: role === 'nameserver' ? otherNameServer({ host, port }) : otherCluster,
-    },
+    { address: { host, port }, remedy },
+    ...(remotingPort === 0 ? [] : [{ address: { host, port: remotingPort }, remedy }]),
     { address: { host: probes.readiness.host, port: probes.readiness.port }, remedy: otherCluster },
     ...(settings.get('metricsExporterType') === 'PROM' && exporter.port !== 0
       ? [{ address: exporter, remedy: 'change metricsPromExporterHost or metricsPromExporterPort' }]
@@ -64,8 +61,22 @@ function placesOf({ role, host, port, probes, files }: LocalProcess): Place[] {
   ];
 }
 
+/** The files were rendered a moment ago, so they are well formed. */
+function settingsIn({ path, text }: LocalProcess['files'][number]): [string, string][] {
+  if (path.endsWith('.json')) return Object.entries(JSON.parse(text) as Record<string, string>);
+  return parseProperties(text).entries.map(({ key, value }) => [key, value]);
+}
+
+/** The roles whose address is an option of `up`, with the number of ports that they take. */
+const MOVABLE: Readonly<Record<string, number>> = { nameserver: 1, proxy: 2 };
+
 /** Suggests an address on this machine, whatever host was requested. */
-function otherNameServer({ host, port }: Address): string {
-  const near = { host: host.startsWith('127.') ? host : '127.0.0.1', port: (port % 65_535) + 1 };
-  return `choose another address: --nameserver ${formatAddress(near)}`;
+function findOtherAddress(role: string, { host, port }: Address): string | undefined {
+  const step = MOVABLE[role];
+  if (step === undefined) return undefined;
+  const near = {
+    host: host.startsWith('127.') ? host : '127.0.0.1',
+    port: ((port + step - 1) % 65_535) + 1,
+  };
+  return `choose another address: --${role} ${formatAddress(near)}`;
 }

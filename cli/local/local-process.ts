@@ -106,7 +106,7 @@ function localProcess(pod: Pod, { network, mounts, substitute, configMaps }: Pla
   const variables = environmentOf(pod, container, network);
   const expand = (text: string): string => substitute(expandVariables(text, variables));
   const data = mounts.find(({ kind }) => kind === 'claim') ?? scratchData(mounts);
-  const listenPort = portNamed(container, 'remoting');
+  const listenPort = portNamed(container, pod.role === 'proxy' ? 'grpc' : 'remoting');
   const whole = {
     pod: pod.name,
     role: pod.role,
@@ -219,7 +219,14 @@ function addressesFor(
   const options = {
     bindAddress: host,
     // A controller listens on the port that its peers have for it.
-    ...(role !== 'controller' && { listenPort: port('remoting') }),
+    ...(role !== 'controller' && role !== 'proxy' && { listenPort: port('remoting') }),
+    // There is no Service in front of the proxies, so each names itself in routes.
+    ...(role === 'proxy' && {
+      grpcServerPort: port('grpc'),
+      remotingListenPort: port('remoting'),
+      remotingAccessAddr: '',
+      remotingAccessPort: '0',
+    }),
     // All brokers are on this machine, so the master can take over the address of the group.
     ...(role === 'broker' && { groupListenPort: '0' }),
     managementAddress: address,

@@ -12,7 +12,7 @@ import type { Pod } from './pods.ts';
 export interface PodNetwork {
   /** The pod's own address: the kubelet would tell it to the pod, and probes use it. */
   readonly address: string;
-  /** The address for clients: the pod's own address, except for the first name server. */
+  /** The address for clients: the pod's own address, except for the first name server and proxy. */
   readonly host: string;
   /** The port on this machine for each port of the container. */
   readonly ports: Readonly<Record<number, number>>;

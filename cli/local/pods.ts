@@ -1,5 +1,6 @@
-/** The pods of rendered StatefulSets, as the controllers of Kubernetes would create them. Pure. */
+/** The pods of rendered StatefulSets and Deployments; those of both are numbered. Pure. */
 import {
+  type Deployment,
   POD_INDEX_LABEL,
   type PodTemplate,
   type Rendered,
@@ -10,7 +11,7 @@ import {
 export interface Pod {
   readonly name: string;
   readonly namespace: string;
-  /** `nameserver`, `controller` or `broker`. */
+  /** `nameserver`, `controller`, `broker` or `proxy`. */
   readonly role: string;
   /** Name of its Service, which is part of its host name. */
   readonly serviceName: string;
@@ -20,11 +21,17 @@ export interface Pod {
 }
 
 export function podsOf(objects: readonly Rendered[]): Pod[] {
-  return objects.filter((object) => object.kind === 'StatefulSet').flatMap(podsOfSet);
+  return workloadsOf(objects).flatMap(podsOfWorkload);
 }
 
-function podsOfSet({ metadata, spec }: StatefulSet): Pod[] {
+export function workloadsOf(objects: readonly Rendered[]): (StatefulSet | Deployment)[] {
+  return objects.filter((object) => object.kind === 'StatefulSet' || object.kind === 'Deployment');
+}
+
+function podsOfWorkload({ kind, metadata, spec }: StatefulSet | Deployment): Pod[] {
   const { template } = spec;
+  const { serviceName = metadata.name, volumeClaimTemplates = [] } =
+    kind === 'StatefulSet' ? spec : {};
   return Array.from({ length: spec.replicas }, (_, ordinal) => {
     const name = `${metadata.name}-${ordinal}`;
     const labels = { ...template.metadata.labels, [POD_INDEX_LABEL]: String(ordinal) };
@@ -32,10 +39,10 @@ function podsOfSet({ metadata, spec }: StatefulSet): Pod[] {
       name,
       namespace: metadata.namespace,
       role: template.metadata.labels[vocabulary.labels.component.name] ?? '',
-      serviceName: spec.serviceName,
+      serviceName,
       template: { ...template, metadata: { ...template.metadata, labels } },
       claims: Object.fromEntries(
-        spec.volumeClaimTemplates.map((claim) => [
+        volumeClaimTemplates.map((claim) => [
           claim.metadata.name,
           `${claim.metadata.name}-${name}`,
         ]),

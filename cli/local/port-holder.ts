@@ -13,6 +13,10 @@ export async function canBind(host: string): Promise<boolean> {
   return (await listenError({ host, port: 0 })) === undefined;
 }
 
+export async function isFree(address: Address): Promise<boolean> {
+  return (await listenError(address)) === undefined;
+}
+
 const REASONS: Readonly<Record<string, string>> = {
   EADDRNOTAVAIL: 'it is not an address of this machine',
   ENOTFOUND: 'there is no such host name',
@@ -105,7 +109,7 @@ function findOwnPod(words: readonly string[], pid: string): Holder | undefined {
     if (new StateFolder(state, name).exists()) {
       return { what, remedy: `stop it with \`${hint('down', { name, state })}\`` };
     }
-    if (!words.some((one) => one === 'broker' || one === 'nameserver')) continue;
+    if (!words.some((one) => ['broker', 'nameserver', 'proxy'].includes(one))) continue;
     const remedy = `it ends in a moment, or with \`kill ${pid}\``;
     return { what: `${what}, which has been deleted,`, remedy };
   }

@@ -3,10 +3,15 @@
  * stops anything: a server that refuses its file would only end right after its start.
  */
 import { brokerSchema } from '../../broker/mod.ts';
-import { parseProperties } from '../../config/mod.ts';
 import { controllerSchema } from '../../controller/mod.ts';
-import { type KeyTable, keyTable, type ManifestProblem } from '../../manifest/mod.ts';
+import {
+  type KeyTable,
+  keyTable,
+  type ManifestProblem,
+  parseRoleFile,
+} from '../../manifest/mod.ts';
 import { nameServerSchema } from '../../nameserver/mod.ts';
+import { proxySchema } from '../../proxy/mod.ts';
 import type { LocalProcess } from './local-process.ts';
 
 /** Checks for the keys in a manifest, by kind of object. */
@@ -14,19 +19,21 @@ export const keyChecks = {
   NameServer: keyTable(nameServerSchema),
   Controller: keyTable(controllerSchema),
   BrokerSet: keyTable(brokerSchema),
+  Proxy: keyTable(proxySchema),
 } as const;
 
 const TABLES: Readonly<Record<string, KeyTable>> = {
   nameserver: keyChecks.NameServer,
   controller: keyChecks.Controller,
   broker: keyChecks.BrokerSet,
+  proxy: keyChecks.Proxy,
 };
 
 /** Settings that the servers accept but that do not take effect as written. */
 export function remarksOn(processes: readonly LocalProcess[]): string[] {
   return processes.flatMap(({ pod, role, files }) =>
-    files.flatMap(({ text }) => {
-      const remarks = TABLES[role]?.remarks(settingsOf(text)) ?? [];
+    files.flatMap(({ path, text }) => {
+      const remarks = TABLES[role]?.remarks(parseRoleFile(text, path)) ?? [];
       return remarks.map((remark) => `${pod}: ${remark}`);
     }),
   );
@@ -35,13 +42,9 @@ export function remarksOn(processes: readonly LocalProcess[]): string[] {
 /** Reasons to refuse a whole rendered file although each key in the manifest is valid. */
 export function refusedFiles(processes: readonly LocalProcess[]): ManifestProblem[] {
   return processes.flatMap(({ pod, role, files }) =>
-    files.flatMap(({ text }) => {
-      const refused = TABLES[role]?.refusals(settingsOf(text)) ?? new Map();
+    files.flatMap(({ path, text }) => {
+      const refused = TABLES[role]?.refusals(parseRoleFile(text, path)) ?? new Map();
       return [...refused.values()].map((message) => ({ place: pod, path: '', message }));
     }),
   );
-}
-
-function settingsOf(text: string): Record<string, string> {
-  return Object.fromEntries(parseProperties(text).entries.map(({ key, value }) => [key, value]));
 }

@@ -1,4 +1,4 @@
-/** The cluster of a topic or consumer group, which cannot change. */
+/** A reference to a cluster. That of a topic or consumer group cannot change. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import type { TransitionRule } from '../schema/rule.ts';

@@ -3,6 +3,13 @@ import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { dnsLabel } from '../schema/scalars.ts';
 
+export const hostAndPort = (options: { maxLength?: number; description?: string } = {}) =>
+  Type.String({
+    pattern: '^([^:\\s;]+|\\[[0-9a-fA-F:]+\\]):[0-9]{1,5}$',
+    expected: 'host:port',
+    ...options,
+  });
+
 export const referenceBlock = (kind: string) =>
   block(
     {
@@ -13,13 +20,7 @@ export const referenceBlock = (kind: string) =>
         ),
       ),
       addresses: Type.Optional(
-        Type.Array(
-          Type.String({
-            pattern: '^([^:\\s;]+|\\[[0-9a-fA-F:]+\\]):[0-9]{1,5}$',
-            expected: 'host:port',
-          }),
-          { minItems: 1, description: 'Addresses as host:port.' },
-        ),
+        Type.Array(hostAndPort(), { minItems: 1, description: 'Addresses as host:port.' }),
       ),
     },
     { description: `The ${kind}: one of \`ref\` and \`addresses\`.` },

@@ -3,11 +3,11 @@ import Type from 'typebox';
 import { block } from '../schema/block.ts';
 import { oneOf } from '../schema/scalars.ts';
 
-export const tlsBlock = () =>
+export const tlsBlock = (mode: 'Disabled' | 'Permissive' = 'Disabled') =>
   block(
     {
       mode: oneOf(['Disabled', 'Permissive', 'Enforcing'], {
-        default: 'Disabled',
+        default: mode,
         description: 'Whether clients may, or must, use TLS.',
       }),
       issuer: block(

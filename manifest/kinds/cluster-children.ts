@@ -8,7 +8,7 @@ import { INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
 
 /** A component, and for each field of its spec the place of that field in the RocketMQCluster. */
 export interface Child {
-  readonly kind: 'NameServer' | 'Controller' | 'BrokerSet';
+  readonly kind: 'NameServer' | 'Controller' | 'BrokerSet' | 'Proxy';
   readonly manifest: Readonly<Record<string, unknown>>;
   /** The path in the RocketMQCluster for a path in the component's spec. */
   readonly placeOf: (field: string) => string;
@@ -45,7 +45,19 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
       },
     }),
   );
-  return [nameServer, ...(hasControllers ? [controller] : []), ...brokerSets];
+  return [nameServer, ...(hasControllers ? [controller] : []), ...brokerSets, ...proxyOf(cluster)];
+}
+
+function proxyOf(cluster: RocketMQCluster): Child[] {
+  const {
+    metadata: { name },
+    spec,
+  } = cluster;
+  if (spec.proxy === undefined) return [];
+  const { autoscaled = false, replicas, ...rest } = spec.proxy;
+  const given = autoscaled || replicas === undefined ? rest : { replicas, ...rest };
+  const extra = { clusterRef: { name } };
+  return [child(cluster, 'Proxy', { name, path: 'spec.proxy', given, extra })];
 }
 
 /** A group of one broker needs no controllers, except to get more brokers later. */
@@ -85,7 +97,12 @@ function child(
         labels: labelsOfChildren(metadata),
         annotations: {},
       },
-      spec: { ...Object.fromEntries(inherited), ...given, ...storageOf(spec, given), ...extra },
+      spec: {
+        ...Object.fromEntries(inherited),
+        ...given,
+        ...(kind !== 'Proxy' && storageOf(spec, given)),
+        ...extra,
+      },
     },
     placeOf: (field) => {
       const [top = ''] = field.split(/[.[]/, 1);

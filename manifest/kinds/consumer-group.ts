@@ -11,7 +11,11 @@ import {
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
 import type { Later, Named, Rule, TransitionRule } from '../schema/rule.ts';
-import { integer, oneOf } from '../schema/scalars.ts';
+import { duration, integer, oneOf } from '../schema/scalars.ts';
+
+/** A duration that is short enough to be sent as a whole number of milliseconds. */
+const pause = (options: { default?: string; description?: string } = {}) =>
+  Type.String({ ...duration(options), pattern: '^([0-9]{1,6}(ms|s|m|h))+$' });
 
 const consumerGroupSpec = block({
   clusterRef: clusterReference(),
@@ -27,7 +31,8 @@ const consumerGroupSpec = block({
       }),
       orderly: Type.Boolean({
         default: false,
-        description: 'Whether a queue is consumed one message after another.',
+        description:
+          'A FIFO group: gRPC consumers get the messages of a message group one after another.',
       }),
     },
     { default: {}, description: 'What its consumers may do.' },
@@ -37,13 +42,33 @@ const consumerGroupSpec = block({
       maxTimes: integer(0, 1000, {
         default: 16,
         description:
-          'How often a message is redelivered before it counts as dead. Kept by the brokers, and without effect until they take messages back.',
+          'How often a message is redelivered before it counts as dead. Remoting consumers bring their own limit.',
       }),
       queues: integer(1, 1024, {
         default: 1,
-        description:
-          'Queues for redelivered messages. Kept by the brokers, and without effect like `maxTimes`.',
+        description: 'Queues for redelivered messages.',
       }),
+      delays: Type.Optional(
+        Type.Array(pause(), {
+          minItems: 1,
+          maxItems: 64,
+          description:
+            'The pause before each retry of a gRPC push consumer; the last one is repeated. Without `delays` and `exponential`, the brokers keep the pauses that they have.',
+        }),
+      ),
+      exponential: Type.Optional(
+        block(
+          {
+            initial: pause({ default: '5s', description: 'The first pause.' }),
+            max: pause({ default: '2h', description: 'The longest pause.' }),
+            multiplier: integer(1, 100, {
+              default: 2,
+              description: 'The factor from one pause to the next.',
+            }),
+          },
+          { description: 'Growing pauses, instead of `delays`.' },
+        ),
+      ),
     },
     { default: {}, description: 'What happens to messages that are not consumed.' },
   ),
@@ -65,12 +90,20 @@ export function consumerGroupName({ metadata, spec }: Named<ConsumerGroupSpec>):
   return spec.groupName ?? metadata.name;
 }
 
-export const consumerGroupRules: readonly Rule<ConsumerGroupSpec>[] = nameRules({
-  field: 'groupName',
-  noun: 'group',
-  lengthMax: GROUP_NAME_LENGTH_MAX,
-  reserved: reservedGroups,
-});
+export const consumerGroupRules: readonly Rule<ConsumerGroupSpec>[] = [
+  ...nameRules({
+    field: 'groupName',
+    noun: 'group',
+    lengthMax: GROUP_NAME_LENGTH_MAX,
+    reserved: reservedGroups,
+  }),
+  {
+    path: 'spec.retry',
+    cel: '!has(self.retry.delays) || !has(self.retry.exponential)',
+    holds: ({ spec: { retry } }) => retry.delays === undefined || retry.exponential === undefined,
+    message: 'expected `delays` or `exponential`, not both',
+  },
+];
 
 export const consumerGroupTransitions: readonly TransitionRule<ConsumerGroupSpec>[] = [
   {

@@ -133,12 +133,15 @@ export const definitions: Readonly<Record<KindName, Definition>> = {
   Proxy: {
     plural: 'proxies',
     shortName: 'rmqpx',
-    doc: 'Where clients of the gRPC protocol connect. Not implemented yet.',
+    doc: 'Proxies: where gRPC clients and clients outside of Kubernetes connect.',
     columns: [
       ...pods,
       { name: 'Endpoint', type: 'string', jsonPath: '.status.endpoints[0].internal' },
+      { name: 'External', type: 'string', jsonPath: '.status.endpoints[0].external' },
       version,
+      phase,
       age,
+      reason,
     ],
     scale: byReplicas,
   },

@@ -7,6 +7,7 @@ import { readManifest } from '../reading/manifest-file.ts';
 import { brokerSetSpec } from './broker-set.ts';
 import { controllerSpec } from './controller.ts';
 import { nameServerSpec } from './name-server.ts';
+import { proxySpec } from './proxy.ts';
 
 interface Field {
   readonly type?: string;
@@ -82,6 +83,7 @@ function outcomeOf(kind: string, spec: Values, usual: string): string {
 const kinds = {
   NameServer: { schema: nameServerSpec as Field, base: { storage: {} } },
   Controller: { schema: controllerSpec as Field, base: {} },
+  Proxy: { schema: proxySpec as Field, base: { nameServers: { addresses: ['10.0.0.1:9876'] } } },
   BrokerSet: {
     schema: brokerSetSpec as Field,
     base: {

@@ -48,9 +48,9 @@ import {
   nameServerRules,
   nameServerTransitions,
 } from './name-server.ts';
-import { proxyLater, proxyManifest, proxyRules, proxyTransitions } from './proxy.ts';
+import { type Proxy, proxyLater, proxyManifest, proxyRules, proxyTransitions } from './proxy.ts';
 import { clusterLater, clusterManifest, clusterRules } from './rocketmq-cluster.ts';
-import { topicLater, topicManifest, topicRules, topicTransitions } from './topic.ts';
+import { topicManifest, topicRules, topicTransitions } from './topic.ts';
 
 export interface Kind<Manifest> {
   /** Of the whole manifest, without its status. */
@@ -159,7 +159,7 @@ export const kinds = {
     status: topicStatus,
     rules: topicRules,
     transitions: topicTransitions,
-    later: topicLater,
+    later: [],
   }),
   ConsumerGroup: kind({
     schema: consumerGroupManifest,
@@ -173,7 +173,7 @@ export const kinds = {
 export type KindName = keyof typeof kinds;
 
 /** The kinds that run as processes. */
-export type ComponentManifest = NameServer | Controller | BrokerSet;
+export type ComponentManifest = NameServer | Controller | BrokerSet | Proxy;
 
 /**
  * Rules that forbid the change from `before` to `now` under `gantry up`. Both have defaults and the

@@ -1,4 +1,4 @@
-/** `Proxy`: the endpoint for clients of the gRPC protocol. Not implemented yet. */
+/** `Proxy`: the endpoint for gRPC clients, and for all clients outside of Kubernetes. */
 import Type, { type Static } from 'typebox';
 import { authBlock } from '../fields/access.ts';
 import { clusterReference } from '../fields/cluster-reference.ts';
@@ -6,20 +6,34 @@ import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
 import { probesBlock } from '../fields/probes.ts';
-import { referenceBlock } from '../fields/references.ts';
-import { configField, overrideRules } from '../fields/role-config.ts';
+import { hostAndPort, type Reference, referenceBlock } from '../fields/references.ts';
+import {
+  configField,
+  overrideRules,
+  type ReservedKeys,
+  reservedRule,
+} from '../fields/role-config.ts';
 import { serviceBlock } from '../fields/service.ts';
 import { tlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
-import type { Later, Rule, TransitionRule } from '../schema/rule.ts';
+import type { Later, Named, Rule, TransitionRule } from '../schema/rule.ts';
 import { integer } from '../schema/scalars.ts';
+import { labels } from '../vocabulary/labels.ts';
 
-const listener = (port: number, description: string) => ({
-  port: integer(1, 65_535, { default: port, description }),
-  service: serviceBlock(),
-  advertised: Type.Optional(
-    Type.String({ maxLength: 1024, description: 'Address that clients are told.' }),
+/** The ports of the container, by listener. */
+export const PROXY_PORTS = { grpc: 8081, remoting: 8080 } as const;
+
+export type Listener = keyof typeof PROXY_PORTS;
+
+const LISTENERS: readonly Listener[] = ['grpc', 'remoting'];
+
+const listener = (port: number, advertised: string) => ({
+  port: integer(1, 65_535, { default: port, description: 'Port of the Service.' }),
+  nodePort: Type.Optional(
+    integer(1, 65_535, { description: 'Port on every node; by default Kubernetes chooses one.' }),
   ),
+  service: serviceBlock(),
+  advertised: Type.Optional(hostAndPort({ maxLength: 1024, description: advertised })),
 });
 
 /** Fields without references to other components. */
@@ -28,14 +42,23 @@ const ownFields = {
   replicas: integer(0, 1000, { default: 2, description: 'Number of proxies.' }),
   listeners: block(
     {
-      grpc: block(listener(8081, 'Port of gRPC.'), {
-        default: {},
-        description: 'For clients of the gRPC protocol.',
-      }),
+      grpc: block(
+        listener(
+          PROXY_PORTS.grpc,
+          'The external host:port, shown in the status. Routes do not need it: they name the address that the client has dialled.',
+        ),
+        {
+          default: {},
+          description: 'For clients of the gRPC protocol.',
+        },
+      ),
       remoting: block(
         {
-          enabled: Type.Boolean({ default: true, description: 'Whether it listens.' }),
-          ...listener(8080, 'Port of the remoting protocol.'),
+          enabled: Type.Boolean({ default: true, description: 'Whether it has a Service.' }),
+          ...listener(
+            PROXY_PORTS.remoting,
+            'The host:port in the routes of clients; by default that of the Service. Required with NodePort and LoadBalancer.',
+          ),
         },
         { default: {}, description: 'For clients of the remoting protocol.' },
       ),
@@ -43,7 +66,8 @@ const ownFields = {
     { default: {}, description: 'Where clients connect.' },
   ),
   config: configField(),
-  tls: tlsBlock(),
+  // The Java and Go clients use TLS by default.
+  tls: tlsBlock('Permissive'),
   auth: authBlock(),
   probes: probesBlock(),
   pod: podBlock(60),
@@ -53,21 +77,62 @@ const ownFields = {
 /** As part of a RocketMQCluster, which adds the references. */
 export const proxyBlock = block({
   ...ownFields,
-  autoscaled: Type.Boolean({ default: false, description: 'Leaves `replicas` to an autoscaler.' }),
+  autoscaled: Type.Boolean({
+    default: false,
+    description: '`replicas` is not passed on to the Proxy, so that an autoscaler can set it.',
+  }),
 });
 
-const proxySpec = block({
+export const proxySpec = block({
   ...ownFields,
   clusterRef: Type.Optional(clusterReference()),
   nameServers: Type.Optional(referenceBlock('NameServer')),
-  controllers: Type.Optional(referenceBlock('Controller')),
 });
 
-type ProxySpec = Static<typeof proxySpec>;
+export type ProxySpec = Static<typeof proxySpec>;
 
 export const proxyManifest = manifestOf('Proxy', proxySpec);
 
 export type Proxy = Static<typeof proxyManifest>;
+
+/** The listeners that have a Service. */
+export function servedListeners({ listeners }: ProxySpec): readonly Listener[] {
+  return listeners.remoting.enabled ? LISTENERS : ['grpc'];
+}
+
+export function proxyServiceName({ metadata }: Named<unknown>, name: Listener): string {
+  return `${metadata.name}-proxy${name === 'grpc' ? '' : `-${name}`}`;
+}
+
+/** The address of a listener inside of Kubernetes. */
+export function proxyAddress(proxy: Proxy, name: Listener): string {
+  const { metadata, spec } = proxy;
+  return `${proxyServiceName(proxy, name)}.${metadata.namespace}.svc:${spec.listeners[name].port}`;
+}
+
+export function proxyClusterName({ metadata, spec }: Proxy): string {
+  return spec.clusterRef?.name ?? metadata.labels[labels.cluster.name] ?? metadata.name;
+}
+
+/** The NameServer of a RocketMQCluster has the name of the cluster. */
+export function proxyNameServers({ clusterRef, nameServers = {} }: Partial<ProxySpec>): Reference {
+  return clusterRef === undefined ? nameServers : { ref: { name: clusterRef.name } };
+}
+
+/** Keys of rmq-proxy.json that the operator renders itself. */
+export const reservedProxyKeys: ReservedKeys = {
+  bindAddress: 'the pod decides it',
+  managementPort: 'it is always 8090',
+  namesrvAddr: 'use `clusterRef` or `nameServers`',
+  proxyMode: 'brokers are a component of their own',
+  grpcServerPort: 'use `listeners.grpc.port`',
+  remotingListenPort: 'use `listeners.remoting.port`',
+  remotingAccessAddr: 'use `listeners.remoting.advertised`',
+  remotingAccessPort: 'use `listeners.remoting.advertised`',
+  tlsTestModeEnable: 'use `tls`',
+  tlsCertPath: 'use `tls`',
+  tlsKeyPath: 'use `tls`',
+};
 
 export const proxyRules: readonly Rule<ProxySpec>[] = [
   {
@@ -76,12 +141,84 @@ export const proxyRules: readonly Rule<ProxySpec>[] = [
     holds: ({ spec }) => (spec.clusterRef === undefined) !== (spec.nameServers === undefined),
     message: 'exactly one of `clusterRef` and `nameServers` says where the brokers are',
   },
+  {
+    path: 'spec.nameServers',
+    cel: '!has(self.nameServers) || has(self.nameServers.ref) != has(self.nameServers.addresses)',
+    holds: ({ spec: { nameServers: given } }) =>
+      given === undefined || (given.ref === undefined) !== (given.addresses === undefined),
+    message: 'exactly one of `ref` and `addresses` says where the name servers are',
+  },
+  ...LISTENERS.map(
+    (name): Rule<ProxySpec> => ({
+      path: `spec.listeners.${name}.nodePort`,
+      cel: `!has(self.listeners.${name}.nodePort) || self.listeners.${name}.service.type != 'ClusterIP'`,
+      holds: ({ spec: { listeners } }) =>
+        listeners[name].nodePort === undefined || listeners[name].service.type !== 'ClusterIP',
+      message: 'a node port needs `service.type` NodePort or LoadBalancer',
+    }),
+  ),
+  {
+    path: 'spec.listeners.remoting',
+    cel: "has(self.listeners.remoting.advertised) || self.listeners.remoting.service.type == 'ClusterIP'",
+    holds: ({ spec: { listeners } }) =>
+      listeners.remoting.advertised !== undefined ||
+      listeners.remoting.service.type === 'ClusterIP',
+    message:
+      'remoting clients outside of Kubernetes need `advertised`: the host:port at which they reach the Service',
+  },
+  {
+    path: 'spec.tls.issuer',
+    cel: "(self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)",
+    holds: ({ spec: { tls } }) =>
+      (tls.issuer.type === 'Secret') === (tls.issuer.secretName !== undefined),
+    message: 'expected both `type: Secret` and `secretName`, or neither',
+  },
+  {
+    path: 'spec.tls.clientAuth',
+    cel: "self.tls.clientAuth == 'None' || has(self.tls.issuer.secretName)",
+    holds: ({ spec: { tls } }) => tls.clientAuth === 'None' || tls.issuer.secretName !== undefined,
+    message:
+      'certificates of clients are checked against the `ca.crt` of a Secret; set `issuer.secretName`',
+  },
+  {
+    path: 'spec.tls.mode',
+    cel: "self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'",
+    holds: ({ spec: { tls } }) => tls.clientAuth !== 'Required' || tls.mode === 'Enforcing',
+    message:
+      '`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS',
+  },
+  ...Object.entries(reservedProxyKeys).map(([key, why]) => reservedRule<ProxySpec>(key, why)),
   ...overrideRules<ProxySpec>(),
 ];
 
 export const proxyTransitions: readonly TransitionRule<ProxySpec>[] = [];
 
-/** The whole spec is refused. */
+const NO_CERT_MANAGER = {
+  reason: 'the operator creates no Certificate',
+  remedy: 'create one, and name its Secret with `type: Secret` and `secretName`',
+};
+
 export const proxyLater: readonly Later[] = [
-  { path: 'kind', reason: 'the gRPC proxy comes later', remedy: 'leave it out', works: [] },
+  { path: 'spec.auth', reason: 'authentication comes later', remedy: 'leave it out' },
+  {
+    path: 'spec.clusterRef.namespace',
+    reason: 'a proxy finds clusters only in its own namespace',
+    remedy: 'use `nameServers.addresses`',
+  },
+  { path: 'spec.tls.issuer.type', ...NO_CERT_MANAGER, works: ['Operator', 'Secret'] },
+  { path: 'spec.tls.issuer.issuerRef', ...NO_CERT_MANAGER },
+  {
+    path: 'spec.tls.issuer.secretName',
+    reason: 'only Kubernetes has Secrets',
+    remedy: 'leave `issuer` out for a self-signed certificate',
+    onlyIn: 'operator',
+  },
+  ...['grpc.port', 'grpc.advertised', 'remoting.port', 'remoting.advertised'].map(
+    (field): Later => ({
+      path: `spec.listeners.${field}`,
+      reason: 'only Kubernetes has Services',
+      remedy: 'leave it out, and choose the address with --proxy',
+      onlyIn: 'operator',
+    }),
+  ),
 ];

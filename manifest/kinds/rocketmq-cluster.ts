@@ -1,7 +1,7 @@
 /**
  * `RocketMQCluster`: a whole cluster in one object, for the common case. The operator makes a
- * NameServer, a Controller and BrokerSets from it. It passes on only what its user wrote: other fields get their
- * defaults on the component, where an autoscaler or a person may set them.
+ * NameServer, a Controller, BrokerSets and a Proxy from it. It passes on only what its user wrote:
+ * other fields get their defaults on the component, where an autoscaler or a person may set them.
  */
 import Type, { type Static } from 'typebox';
 import { authBlock, monitoringBlock, networkPolicyBlock } from '../fields/access.ts';
@@ -53,7 +53,10 @@ const clusterSpec = block({
     ['name'],
     { minItems: 1, maxItems: 32, description: 'The broker sets, by name.' },
   ),
-  proxy: template(proxyBlock, 'Proxies for clients of the gRPC protocol.'),
+  proxy: template(
+    proxyBlock,
+    'Proxies for gRPC clients and for clients outside of Kubernetes: a Proxy of the name of the cluster. Left out, there are none.',
+  ),
   tls: template(tlsBlock(), 'Transport encryption of all components.'),
   auth: template(authBlock(), 'Authentication at all brokers.'),
   monitoring: monitoringBlock(),
@@ -85,7 +88,6 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
 ];
 
 export const clusterLater: readonly Later[] = [
-  { path: 'spec.proxy', reason: 'the gRPC proxy comes later', remedy: 'leave it out' },
   {
     path: 'spec.monitoring',
     reason: 'only the operator creates monitoring objects; metrics are served already',

@@ -10,7 +10,7 @@ import {
 } from '../fields/remoting-names.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
-import type { Later, Named, Rule, TransitionRule } from '../schema/rule.ts';
+import type { Named, Rule, TransitionRule } from '../schema/rule.ts';
 import { dnsLabel, integer, oneOf, textMap } from '../schema/scalars.ts';
 
 const QUEUES_MAX = 1024;
@@ -22,7 +22,7 @@ const topicSpec = block({
   ),
   messageType: oneOf(['Normal', 'FIFO', 'Delay', 'Transaction'], {
     default: 'Normal',
-    description: 'What its messages may ask for.',
+    description: 'The type of its messages. A proxy refuses messages of other types.',
   }),
   idempotent: Type.Boolean({
     default: false,
@@ -116,13 +116,4 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     stated: 'it cannot change',
   },
   clusterReferenceTransition<TopicSpec>(),
-];
-
-export const topicLater: readonly Later[] = [
-  {
-    path: 'spec.messageType',
-    reason: 'delayed and transactional messages come later',
-    remedy: 'say Normal or FIFO',
-    works: ['Normal', 'FIFO'],
-  },
 ];

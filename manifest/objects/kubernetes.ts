@@ -47,6 +47,7 @@ export interface Container {
   readonly startupProbe: Probe;
   readonly readinessProbe: Probe;
   readonly livenessProbe: Probe;
+  readonly lifecycle?: Opaque;
   readonly terminationMessagePolicy: string;
   readonly securityContext: Opaque;
   readonly volumeMounts: readonly VolumeMount[];
@@ -55,6 +56,7 @@ export interface Container {
 export interface Volume {
   readonly name: string;
   readonly configMap?: { readonly name: string };
+  readonly secret?: { readonly secretName: string };
   readonly emptyDir?: Opaque;
 }
 
@@ -95,6 +97,15 @@ export interface StatefulSet extends KubernetesObject<'StatefulSet'> {
   };
 }
 
+export interface Deployment extends KubernetesObject<'Deployment'> {
+  readonly spec: {
+    readonly replicas: number;
+    readonly strategy: Opaque;
+    readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
+    readonly template: PodTemplate;
+  };
+}
+
 export interface Service extends KubernetesObject<'Service'> {
   readonly spec: {
     readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
@@ -107,6 +118,7 @@ export interface Service extends KubernetesObject<'Service'> {
       readonly name: string;
       readonly port: number;
       readonly targetPort: string | number;
+      readonly nodePort?: number;
     }[];
   };
 }
@@ -127,4 +139,10 @@ export interface PodDisruptionBudget extends KubernetesObject<'PodDisruptionBudg
 }
 
 /** Every kind of object that components consist of. */
-export type Rendered = StatefulSet | Service | ConfigMap | ServiceAccount | PodDisruptionBudget;
+export type Rendered =
+  | StatefulSet
+  | Deployment
+  | Service
+  | ConfigMap
+  | ServiceAccount
+  | PodDisruptionBudget;

@@ -8,6 +8,7 @@ import { type Owner, selectorOf } from './labels.ts';
 import type { Role } from './pod-template.ts';
 import { APART, spreadConstraints } from './spread.ts';
 import {
+  clientService,
   configMap,
   headlessService,
   metadataOf,
@@ -50,24 +51,16 @@ export function nameServerObjects(
     serviceAccount: name,
     spreadConstraints: spreadConstraints(APART, { all: selectorOf(owner) }),
   };
-  const meta = metadataOf(owner, name);
   const serviceName = headlessName(nameServer);
   return [
-    serviceAccount(meta),
+    serviceAccount(metadataOf(owner, name)),
     configMap(role, properties),
     headlessService(role, serviceName),
-    {
-      apiVersion: 'v1',
-      kind: 'Service',
-      metadata: { ...meta, annotations: spec.service.annotations },
-      spec: {
-        type: spec.service.type,
-        // Cloud providers may replace a load balancer when its IP families change.
-        ...(spec.service.type === 'ClusterIP' && { ipFamilyPolicy: 'PreferDualStack' }),
-        selector: selectorOf(owner),
-        ports: [{ name: 'remoting', port: NAME_SERVER_PORT, targetPort: 'remoting' }],
-      },
-    },
+    clientService(owner, name, spec.service, {
+      name: 'remoting',
+      port: NAME_SERVER_PORT,
+      targetPort: 'remoting',
+    }),
     statefulSet(role, {
       name,
       serviceName,

@@ -1,13 +1,13 @@
 /**
  * The pod template of a role: one container that runs `gantry <role>` with a rendered file, within
- * the Pod Security level "restricted". `Role` has the differences between roles. Users set options
+ * the Pod Security level "restricted". `PodRole` has the differences between roles. Users set options
  * in the `pod` block of the spec; `overrides.pod` is applied last.
  */
 import type { ImageSpec } from '../fields/image.ts';
 import type { PodOptions } from '../fields/pod.ts';
 import type { ProbesSpec } from '../fields/probes.ts';
 import type { StorageSpec } from '../fields/storage.ts';
-import { CONFIG_FOLDER, DATA_FOLDER } from '../role-files/role-file.ts';
+import { CONFIG_FOLDER, DATA_FOLDER, TLS_FOLDER } from '../role-files/role-file.ts';
 import { annotations } from '../vocabulary/annotations.ts';
 import { labels, MANAGED_BY } from '../vocabulary/labels.ts';
 import type {
@@ -30,11 +30,11 @@ export const DATA_VOLUME = 'data';
 interface PodOwnerSpec extends ImageSpec {
   readonly pod: PodOptions;
   readonly probes: ProbesSpec;
-  readonly storage: StorageSpec;
+  readonly storage?: StorageSpec;
   readonly overrides: { readonly pod?: unknown };
 }
 
-export interface Role {
+export interface PodRole {
   readonly owner: Owner;
   readonly spec: PodOwnerSpec;
   /** `broker.conf`, in the ConfigMap `configMap`. */
@@ -47,6 +47,16 @@ export interface Role {
   readonly env: readonly EnvironmentVariable[];
   readonly serviceAccount: string;
   readonly spreadConstraints: readonly Readonly<Record<string, unknown>>[];
+  /** Ports besides those for remoting and management. */
+  readonly morePorts?: Container['ports'];
+  readonly lifecycle?: Container['lifecycle'];
+  /** The Secret that is mounted at `TLS_FOLDER`. */
+  readonly tlsSecret?: string | undefined;
+}
+
+/** A role that keeps data. */
+export interface Role extends PodRole {
+  readonly spec: PodOwnerSpec & { readonly storage: StorageSpec };
 }
 
 /** The image from the spec, or the default image of the version. */
@@ -54,7 +64,7 @@ function imageOf({ image, version }: ImageSpec, ownVersion: string): string {
   return image ?? `gantry:${version ?? ownVersion}`;
 }
 
-export function podTemplate(role: Role): PodTemplate {
+export function podTemplate(role: PodRole): PodTemplate {
   const { owner, spec, restartHash } = role;
   const { pod } = spec;
   const restartedAt = owner.metadata.annotations[annotations.restartedAt.name];
@@ -72,7 +82,7 @@ export function podTemplate(role: Role): PodTemplate {
   return mergePatch(template, spec.overrides.pod ?? {});
 }
 
-function podSpec(role: Role): PodSpec {
+function podSpec(role: PodRole): PodSpec {
   const { spec, serviceAccount, spreadConstraints } = role;
   const { pod } = spec;
   const spread =
@@ -108,8 +118,18 @@ function podSpec(role: Role): PodSpec {
   };
 }
 
-function container(role: Role): Container {
-  const { owner, spec, file, listenPort, assignments, env } = role;
+function container(role: PodRole): Container {
+  const {
+    owner,
+    spec,
+    file,
+    listenPort,
+    assignments,
+    env,
+    morePorts = [],
+    lifecycle,
+    tlsSecret,
+  } = role;
   const { pod, probes } = spec;
   return {
     name: owner.component,
@@ -126,11 +146,13 @@ function container(role: Role): Container {
     ports: [
       { name: 'remoting', containerPort: listenPort },
       { name: 'management', containerPort: MANAGEMENT_PORT },
+      ...morePorts,
     ],
     resources: pod.resources,
     startupProbe: probe('/readyz', probes.startup),
     readinessProbe: probe('/readyz', probes.readiness),
     livenessProbe: probe('/livez', probes.liveness),
+    ...(lifecycle !== undefined && { lifecycle }),
     // The last log lines become the termination message, which the operator shows in the status.
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: {
@@ -141,7 +163,8 @@ function container(role: Role): Container {
     },
     volumeMounts: [
       { name: 'config', mountPath: CONFIG_FOLDER, readOnly: true },
-      { name: DATA_VOLUME, mountPath: DATA_FOLDER },
+      ...(spec.storage === undefined ? [] : [{ name: DATA_VOLUME, mountPath: DATA_FOLDER }]),
+      ...(tlsSecret === undefined ? [] : [{ name: 'tls', mountPath: TLS_FOLDER, readOnly: true }]),
       { name: 'tmp', mountPath: '/tmp' },
       ...(pod.volumeMounts as readonly unknown[] as Container['volumeMounts']),
     ],
@@ -152,13 +175,14 @@ function probe(path: string, times: ProbesSpec['startup']): Probe {
   return { httpGet: { path, port: 'management' }, ...times };
 }
 
-function volumesOf({ spec, file }: Role): PodSpec['volumes'] {
-  const { ephemeral } = spec.storage;
+function volumesOf({ spec, file, tlsSecret }: PodRole): PodSpec['volumes'] {
+  const ephemeral = spec.storage?.ephemeral;
   const data: Volume[] =
     ephemeral === undefined ? [] : [{ name: DATA_VOLUME, emptyDir: ephemeral }];
   return [
     { name: 'config', configMap: { name: file.configMap } },
     ...data,
+    ...(tlsSecret === undefined ? [] : [{ name: 'tls', secret: { secretName: tlsSecret } }]),
     { name: 'tmp', emptyDir: {} },
     ...(spec.pod.volumes as readonly unknown[] as readonly Volume[]),
   ];

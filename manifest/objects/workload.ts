@@ -1,4 +1,5 @@
 /** The objects that components with pods have in common. Pure. */
+import type { ServiceSpec } from '../fields/service.ts';
 import type { StorageSpec } from '../fields/storage.ts';
 import type { Properties } from '../role-files/key-table.ts';
 import { formatRoleFile } from '../role-files/role-file.ts';
@@ -12,7 +13,7 @@ import type {
   StatefulSet,
 } from './kubernetes.ts';
 import { labelsOf, type Owner, selectorOf } from './labels.ts';
-import { claimTemplates, podTemplate, type Role } from './pod-template.ts';
+import { claimTemplates, type PodRole, podTemplate, type Role } from './pod-template.ts';
 
 export function metadataOf(owner: Owner, name: string): ObjectMeta {
   return { name, namespace: owner.metadata.namespace, labels: labelsOf(owner) };
@@ -28,12 +29,12 @@ export function serviceAccount(metadata: ObjectMeta): ServiceAccount {
   };
 }
 
-export function configMap({ owner, file }: Role, properties: Properties): ConfigMap {
+export function configMap({ owner, file }: PodRole, properties: Properties): ConfigMap {
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: metadataOf(owner, file.configMap),
-    data: { [file.name]: formatRoleFile(properties) },
+    data: { [file.name]: formatRoleFile(properties, file.name) },
   };
 }
 
@@ -54,8 +55,29 @@ export function headlessService({ owner, listenPort }: Role, name: string): Serv
   };
 }
 
+/** Leads clients to any ready pod. */
+export function clientService(
+  owner: Owner,
+  name: string,
+  { type, annotations }: ServiceSpec,
+  port: Service['spec']['ports'][number],
+): Service {
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { ...metadataOf(owner, name), annotations },
+    spec: {
+      type,
+      // Cloud providers may replace a load balancer when its IP families change.
+      ...(type === 'ClusterIP' && { ipFamilyPolicy: 'PreferDualStack' }),
+      selector: selectorOf(owner),
+      ports: [port],
+    },
+  };
+}
+
 export function disruptionBudget(
-  { owner }: Role,
+  { owner }: PodRole,
   name: string,
   maxUnavailable: number,
 ): PodDisruptionBudget {

@@ -9,6 +9,7 @@ import { reservedBrokerKeys } from '../kinds/broker-set-rules.ts';
 import { reservedControllerKeys } from '../kinds/controller.ts';
 import type { ComponentManifest } from '../kinds/kinds.ts';
 import { reservedNameServerKeys } from '../kinds/name-server.ts';
+import { reservedProxyKeys } from '../kinds/proxy.ts';
 import type { Problem } from '../schema/problem.ts';
 
 type Role = ComponentManifest['kind'];
@@ -26,6 +27,7 @@ const RESERVED: Readonly<Record<Role, ReservedKeys>> = {
   NameServer: reservedNameServerKeys,
   Controller: reservedControllerKeys,
   BrokerSet: reservedBrokerKeys,
+  Proxy: reservedProxyKeys,
 };
 
 export function settingsProblems(manifest: unknown, keyChecks: KeyChecks): Problem[] {
@@ -67,6 +69,7 @@ function configsOf(manifest: unknown): Written[] {
   return [
     ...written('NameServer', 'spec.nameServer', member(spec, 'nameServer')),
     ...written('Controller', 'spec.controller', member(spec, 'controller')),
+    ...written('Proxy', 'spec.proxy', member(spec, 'proxy')),
     ...(Array.isArray(sets) ? sets : []).flatMap((set: unknown, index) =>
       written('BrokerSet', `spec.brokerSets[${index}]`, set),
     ),

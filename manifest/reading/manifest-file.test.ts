@@ -203,7 +203,7 @@ describe('what comes later', () => {
   brokerSets:
     - name: main
       update: { handover: { timeout: 3s } }
-  proxy: { replicas: 2 }
+  proxy: { auth: { enabled: true } }
   tls: { mode: Permissive }
   auth: { enabled: true }
   monitoring: { dashboards: true }
@@ -214,7 +214,7 @@ describe('what comes later', () => {
       [
         "5:30 spec.controller.tls.mode: "Enforcing" is not possible yet: encryption comes with the security of all listeners; leave it out",
         "8:38 spec.brokerSets[0].update.handover.timeout: "3s" is not possible yet: the master role is always handed over, with fixed limits; leave it out",
-        "9:3 spec.proxy: this block is not possible yet: the gRPC proxy comes later; leave it out",
+        "9:29 spec.proxy.auth.enabled: true is not possible yet: authentication comes later; leave it out",
         "10:16 spec.tls.mode: "Permissive" is not possible yet: encryption comes with the security of all listeners; leave it out",
         "11:20 spec.auth.enabled: true is not possible yet: authentication comes later; leave it out",
         "12:29 spec.monitoring.dashboards: true is not possible with \`gantry up\`: only the operator creates monitoring objects; metrics are served already; leave it out",
@@ -236,13 +236,12 @@ describe('what comes later', () => {
   test.each([
     [
       'Topic',
-      'is for the operator: `gantry up` runs RocketMQCluster, NameServer, Controller and BrokerSet; create topics with `gantry admin topic create`',
+      'is for the operator: `gantry up` runs RocketMQCluster, NameServer, Controller, BrokerSet and Proxy; create topics with `gantry admin topic create`',
     ],
     [
       'ConsumerGroup',
-      'is for the operator: `gantry up` runs RocketMQCluster, NameServer, Controller and BrokerSet; a group is made when its first consumer connects',
+      'is for the operator: `gantry up` runs RocketMQCluster, NameServer, Controller, BrokerSet and Proxy; a group is made when its first consumer connects',
     ],
-    ['Proxy', 'is not possible yet: the gRPC proxy comes later; leave it out'],
   ])('%s is no unknown kind', (kind, message) => {
     expect(problemsIn(`kind: ${kind}`)).toEqual([`1:7 kind: "${kind}" ${message}`]);
   });

@@ -5,11 +5,13 @@
  */
 import { type Document, LineCounter, parseAllDocuments } from 'yaml';
 import { findNearest } from '../../config/mod.ts';
+import type { Reference } from '../fields/references.ts';
 import type { BrokerSet } from '../kinds/broker-set.ts';
 import { childrenOf } from '../kinds/cluster-children.ts';
 import type { Controller } from '../kinds/controller.ts';
 import type { ComponentManifest, KindName } from '../kinds/kinds.ts';
 import type { NameServer } from '../kinds/name-server.ts';
+import { type Proxy, proxyNameServers } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import type { Problem } from '../schema/problem.ts';
 import { type KeyChecks, settingsProblems } from './config-keys.ts';
@@ -22,6 +24,7 @@ export interface Components {
   readonly nameServers: readonly NameServer[];
   readonly controllers: readonly Controller[];
   readonly brokerSets: readonly BrokerSet[];
+  readonly proxies: readonly Proxy[];
 }
 
 /** `name` replaces the name of every RocketMQCluster in the file. */
@@ -57,6 +60,7 @@ export function readManifest(text: string, { file, name, keyChecks }: Reading): 
     nameServers: components.filter((component) => component.kind === 'NameServer'),
     controllers: components.filter((component) => component.kind === 'Controller'),
     brokerSets: components.filter((component) => component.kind === 'BrokerSet'),
+    proxies: components.filter((component) => component.kind === 'Proxy'),
   };
 }
 
@@ -112,6 +116,7 @@ function readDocument(value: unknown, report: Report): Opened {
     case 'NameServer':
     case 'Controller':
     case 'BrokerSet':
+    case 'Proxy':
       return { clusters: [], components: readAs(kind, value, report) };
     default:
       report(wrongKind(value, kind));
@@ -160,14 +165,13 @@ function wrongKind(value: unknown, kind: unknown): Problem {
   return { path: 'kind', message: `there is no kind "${kind}": ${hint}` };
 }
 
-const LOCAL_KINDS = ['RocketMQCluster', 'NameServer', 'Controller', 'BrokerSet'];
-const RUNS = '`gantry up` runs RocketMQCluster, NameServer, Controller and BrokerSet';
+const LOCAL_KINDS = ['RocketMQCluster', 'NameServer', 'Controller', 'BrokerSet', 'Proxy'];
+const RUNS = '`gantry up` runs RocketMQCluster, NameServer, Controller, BrokerSet and Proxy';
 
 /** Valid kinds that `gantry up` does not run. */
 const NOT_LOCAL: Readonly<Record<string, string>> = {
   Topic: `for the operator: ${RUNS}; create topics with \`gantry admin topic create\``,
   ConsumerGroup: `for the operator: ${RUNS}; a group is made when its first consumer connects`,
-  Proxy: 'not possible yet: the gRPC proxy comes later; leave it out',
   User: 'not possible yet: authentication comes later; leave it out',
 };
 
@@ -183,20 +187,25 @@ function unresolved(file: string, components: readonly ComponentManifest[]): Man
       problems.push({ place: file, path: '', message });
     }
     seen.add(id);
-    const { nameServers, controllers } = kind === 'BrokerSet' ? component.spec : {};
-    for (const [target, reference] of Object.entries({
-      NameServer: nameServers,
-      Controller: controllers,
-    })) {
+    for (const [target, reference] of Object.entries(referencesOf(component))) {
       const name = reference?.ref?.name;
       const wanted = name && idOf(target, { ...metadata, name });
       const isThere = components.some((one) => idOf(one.kind, one.metadata) === wanted);
       if (name === undefined || isThere) continue;
-      const message = `BrokerSet "${metadata.name}" refers to ${target} "${name}", which is not in this file`;
+      const message = `${kind} "${metadata.name}" refers to ${target} "${name}", which is not in this file`;
       problems.push({ place: file, path: '', message });
     }
     return problems;
   });
+}
+
+/** By the kind that they refer to. */
+function referencesOf({
+  kind,
+  spec,
+}: ComponentManifest): Readonly<Record<string, Reference | undefined>> {
+  if (kind === 'Proxy') return { NameServer: proxyNameServers(spec) };
+  return kind === 'BrokerSet' ? { NameServer: spec.nameServers, Controller: spec.controllers } : {};
 }
 
 function idOf(kind: string, { namespace, name }: { namespace: string; name: string }): string {

@@ -90,12 +90,14 @@ describe('what cannot be made real', () => {
     [brokerSet({ drain: { policy: 'Manual' } }), 'spec.drain.policy: "Manual" is not possible yet'],
     [brokerSet({ update: { supervised: true } }), 'spec.update.supervised: true is not possible'],
     [brokerSet({ networkPolicy: { enabled: true } }), 'spec.networkPolicy.enabled: true is not'],
-    [cluster({ proxy: {} }), 'spec.proxy: this block is not possible yet'],
-    [object('Controller', { profile: 'Fast' }), 'spec.profile: "Fast" is not possible yet'],
-    [object('Proxy', { clusterRef: { name: 'a' } }), 'kind: "Proxy" is not possible yet'],
     [
-      object('Topic', { clusterRef: { name: 'a' }, messageType: 'Delay' }),
-      'spec.messageType: "Delay" is not possible yet',
+      cluster({ proxy: { auth: { enabled: true } } }),
+      'spec.proxy.auth.enabled: true is not possible yet',
+    ],
+    [object('Controller', { profile: 'Fast' }), 'spec.profile: "Fast" is not possible yet'],
+    [
+      object('Proxy', { clusterRef: { name: 'a', namespace: 'b' } }),
+      'spec.clusterRef.namespace: "b" is not possible yet',
     ],
   ] as const)('comes later: %j', (raw, message) => {
     expect(readObject(raw.kind as 'Proxy', raw)).toMatchObject({

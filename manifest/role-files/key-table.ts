@@ -62,7 +62,7 @@ export function keyTable<T extends Options>(schema: Schema<T>): KeyTable {
   };
 }
 
-/** For `gantry up`, where every change restarts the process. */
+/** For proxies and `gantry up`, where every change restarts the process. */
 export const everyKeyRestarts: Pick<KeyTable, 'isLive'> = { isLive: () => false };
 
 function byKey({ problems }: ConfigError, keys: readonly string[]): Map<string, string> {

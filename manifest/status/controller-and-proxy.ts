@@ -1,4 +1,4 @@
-/** The status of a `Controller`, and the future one of a `Proxy`. */
+/** The status of a `Controller`, and that of a `Proxy`. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap } from '../schema/scalars.ts';
@@ -8,6 +8,7 @@ import {
   heldGates,
   observedGeneration,
   phase,
+  renderedBy,
   replicaFields,
   serverFields,
   text,
@@ -45,6 +46,7 @@ export const proxyStatus = block({
   conditions: conditionList(),
   ...replicaFields,
   ...versionFields,
+  renderedBy: renderedBy(),
   endpoints: Type.Optional(
     listMap(
       block({

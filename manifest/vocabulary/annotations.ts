@@ -79,6 +79,11 @@ export const annotations = {
     by: 'operator',
     doc: 'Hash of what takes a restart to change, on the pod template.',
   },
+  templateHash: {
+    name: 'gantrymq.io/template-hash',
+    by: 'operator',
+    doc: 'On a Deployment: hash of its pod template as it was rendered.',
+  },
   configApplied: {
     name: 'gantrymq.io/config-applied',
     by: 'operator',

@@ -13,7 +13,7 @@ export const fieldManagers = {
   NameServer: { name: 'gantry-nameserver', doc: 'What a NameServer renders, and its status.' },
   BrokerSet: { name: 'gantry-brokerset', doc: 'What a BrokerSet renders, and its status.' },
   Controller: { name: 'gantry-controller', doc: 'Status of Controllers.' },
-  Proxy: { name: 'gantry-proxy', doc: 'Status of Proxies.' },
+  Proxy: { name: 'gantry-proxy', doc: 'What a Proxy renders, and its status.' },
   Topic: { name: 'gantry-topic', doc: 'Status and finalizer of Topics.' },
   ConsumerGroup: {
     name: 'gantry-consumergroup',

@@ -11,6 +11,7 @@ import type {
   GroupSettings,
   PendingMessages,
   ReplicaSet,
+  RetryPauses,
   TopicContents,
   TopicSettings,
 } from './cluster-access.ts';
@@ -91,6 +92,8 @@ export function topicSettingsOf({ attributes, ...rest }: TopicDetails): TopicSet
 }
 
 export function groupSettingsOf(config: GroupConfig): GroupSettings {
+  const { type, customizedRetryPolicy, exponentialRetryPolicy } = config.groupRetryPolicy;
+  const retryPauses = type === 'EXPONENTIAL' ? exponentialRetryPolicy : customizedRetryPolicy;
   return {
     group: config.groupName,
     consumeEnabled: config.consumeEnable,
@@ -98,6 +101,7 @@ export function groupSettingsOf(config: GroupConfig): GroupSettings {
     consumeOrderly: config.consumeMessageOrderly,
     retryTimesMax: config.retryMaxTimes,
     retryQueues: config.retryQueueNums,
+    ...(retryPauses !== undefined && { retryPauses }),
   };
 }
 
@@ -111,7 +115,14 @@ export function withSettings(config: GroupConfig, settings: GroupSettings): Grou
     consumeMessageOrderly: settings.consumeOrderly,
     retryMaxTimes: settings.retryTimesMax,
     retryQueueNums: settings.retryQueues,
+    ...(settings.retryPauses !== undefined && { groupRetryPolicy: policyOf(settings.retryPauses) }),
   };
+}
+
+function policyOf(pauses: RetryPauses): GroupConfig['groupRetryPolicy'] {
+  return 'next' in pauses
+    ? { type: 'CUSTOMIZED', customizedRetryPolicy: pauses, exponentialRetryPolicy: undefined }
+    : { type: 'EXPONENTIAL', customizedRetryPolicy: undefined, exponentialRetryPolicy: pauses };
 }
 
 /** By topic, by queue, by group. */

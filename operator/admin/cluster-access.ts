@@ -206,7 +206,14 @@ export interface GroupSettings {
   readonly consumeOrderly: boolean;
   readonly retryTimesMax: number;
   readonly retryQueues: number;
+  /** Absent when read: the defaults. Absent when written: the broker keeps what it has. */
+  readonly retryPauses?: RetryPauses;
 }
+
+/** In milliseconds: a list, or pauses that grow. */
+export type RetryPauses =
+  | { readonly next: readonly number[] }
+  | { readonly initial: number; readonly max: number; readonly multiplier: number };
 
 export interface TopicContents {
   readonly topic: string;

@@ -104,6 +104,16 @@ describe('a broker that answers', () => {
       expect(await access.groups(BROKER_AT)).toEqual([]);
     }));
 
+  test.each([{ next: [500, 2500] }, { initial: 700, max: 4000, multiplier: 3 }])(
+    'stores the retry pauses %j, and keeps them when none are sent',
+    (retryPauses) =>
+      world(async (access) => {
+        await access.putGroup(BROKER_AT, { ...billing, retryPauses });
+        await access.putGroup(BROKER_AT, billing);
+        expect(await access.groups(BROKER_AT)).toEqual([{ ...billing, retryPauses }]);
+      }),
+  );
+
   test('reports what it stores and how far every consumer group has read', () =>
     world(async (access, { ask }) => {
       await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));

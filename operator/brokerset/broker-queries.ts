@@ -10,7 +10,6 @@ import {
   controllerAddresses,
   labels,
   NAME_SERVER_PORT,
-  nameServerAddresses,
   readObject,
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
@@ -33,19 +32,6 @@ export interface QueriedSet {
   readonly object: LiveBrokerSet;
   readonly brokerSet: BrokerSet;
   readonly context: Context;
-}
-
-export function findNameServers({
-  brokerSet,
-  context: { caches },
-}: QueriedSet): string[] | undefined {
-  const { ref, addresses } = brokerSet.spec.nameServers;
-  if (ref === undefined) return [...(addresses ?? [])];
-  const key = { namespace: brokerSet.metadata.namespace, name: ref.name };
-  const live = caches.of(resources.nameServers).find(key);
-  if (live === undefined) return undefined;
-  const read = readObject('NameServer', live);
-  return 'manifest' in read ? nameServerAddresses(read.manifest) : undefined;
 }
 
 /** Undefined when the Controller that the spec names does not exist, and empty when it names none. */

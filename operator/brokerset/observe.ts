@@ -16,6 +16,7 @@ import type { ClaimFacts } from '../workload/claim-facts.ts';
 import {
   claimsOf,
   findGrowable,
+  findNameServers,
   type LiveConfigMap,
   propertiesIn,
   withTroubles,
@@ -27,7 +28,6 @@ import { type Foreign, memoryOf } from '../workload/unit.ts';
 import { foreignClaim } from '../workload/volumes/plan.ts';
 import {
   findControllers,
-  findNameServers,
   type QueriedSet,
   queryBroker,
   queryContents,
@@ -79,7 +79,7 @@ export async function observe(
     otherGroups: await queryOtherGroups(groups, queried),
     nowMs: context.clock.wallMs(),
     version: context.version,
-    nameServers: findNameServers(queried),
+    nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),
     controllers: findControllers(queried),
     leader,
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),

@@ -126,6 +126,7 @@ const resourceByKind: Readonly<Record<LiveChild['kind'], Resource>> = {
   NameServer: resources.nameServers,
   Controller: resources.controllers,
   BrokerSet: resources.brokerSets,
+  Proxy: resources.proxies,
 };
 
 function resourceOf({ kind }: LiveChild): Resource {

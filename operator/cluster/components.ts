@@ -4,6 +4,7 @@ import {
   type ConditionType,
   conditionTypes,
   type Phase,
+  type ProxyStatus,
   type ReasonOf,
   type StalledReason,
 } from '../../manifest/mod.ts';
@@ -22,6 +23,7 @@ export interface LiveComponent extends KubeObject {
     readonly groups?: number;
     readonly readyGroups?: number;
     readonly addresses?: readonly string[];
+    readonly endpoints?: ProxyStatus['endpoints'];
   };
 }
 
@@ -62,6 +64,7 @@ export interface LiveChild {
   readonly groups: number;
   readonly readyGroups: number;
   readonly addresses: readonly string[];
+  readonly endpoints?: ProxyStatus['endpoints'];
   readonly annotations: Readonly<Record<string, string>>;
 }
 
@@ -85,6 +88,7 @@ export function liveChild(component: LiveComponent): LiveChild {
     groups,
     readyGroups,
     addresses,
+    endpoints: status.endpoints,
     annotations: metadata.annotations ?? {},
   };
 }

@@ -82,13 +82,15 @@ export function planCluster(observed: Observed): ClusterPlan {
   }
   const wanted = wantedChildren(manifest, observed.version);
   const { applies, waiting, heldBy } = planChildren(wanted, observed.children);
-  const removal = planRemovals(manifest, wanted, observed.children);
+  const others = observed.children.filter(({ kind }) => kind !== 'Proxy');
+  const removal = planRemovals(manifest, wanted, others);
   return {
     actions: [
       ...(hasFinalizer ? [] : [{ kind: 'AddFinalizer' } as const]),
       ...applies,
       ...(waiting.length === 0 ? planRenewal(observed, applies) : []),
       ...removal.actions,
+      ...planProxyRemoval(manifest, observed.children),
     ],
     waiting,
     heldBy,
@@ -114,7 +116,7 @@ export function wantedChildren(cluster: RocketMQCluster, version: string): Child
           ),
         },
         // Always written: otherwise a new operator would upgrade all components at once.
-        spec: { version, ...spec, ...storageOf(cluster, spec) },
+        spec: { version, ...spec, ...(child.kind !== 'Proxy' && storageOf(cluster, spec)) },
       },
     };
   });
@@ -227,6 +229,14 @@ function withRelease(child: Child, release: Release): Child {
 function planRenewal({ renewed }: Observed, applies: readonly ClusterAction[]): ClusterAction[] {
   const isUpgrading = applies.some((one) => one.kind === 'Apply' && one.upgradeTo !== undefined);
   return renewed === undefined || isUpgrading ? [] : [{ kind: 'GiveTurn', child: renewed }];
+}
+
+/** Proxies hold no messages, so their removal waits for nothing. */
+function planProxyRemoval({ spec }: RocketMQCluster, live: readonly LiveChild[]): ClusterAction[] {
+  if (spec.proxy !== undefined) return [];
+  return live
+    .filter(({ kind, isGoing }) => kind === 'Proxy' && !isGoing)
+    .map((child) => ({ kind: 'Remove', child }));
 }
 
 interface Removals {

@@ -33,7 +33,12 @@ import { clusterStatus } from './status.ts';
 import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './turns.ts';
 
 /** In the order in which they are created. */
-const COMPONENTS = [resources.nameServers, resources.controllers, resources.brokerSets];
+const COMPONENTS = [
+  resources.nameServers,
+  resources.controllers,
+  resources.brokerSets,
+  resources.proxies,
+];
 
 export function clusterReconciler(turns: TurnOptions): Reconciler<LiveCluster> {
   const served = new ServedKinds();

@@ -290,5 +290,13 @@ function endpointsOf(children: readonly LiveChild[], { name, namespace }: Status
   return [
     ...(all === '' ? [] : [{ name: 'nameservers', address: all }]),
     { name: 'nameserver-service', address: service },
+    ...children.flatMap(proxyEndpoints),
   ];
+}
+
+function proxyEndpoints({ endpoints = [] }: LiveChild) {
+  return endpoints.flatMap(({ name, internal, external }) => [
+    ...(internal === undefined ? [] : [{ name: `proxy-${name}`, address: internal }]),
+    ...(external === undefined ? [] : [{ name: `proxy-${name}-external`, address: external }]),
+  ]);
 }

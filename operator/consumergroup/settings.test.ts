@@ -2,14 +2,18 @@ import { expect, test } from 'vitest';
 import { readObject } from '../../manifest/mod.ts';
 import { differences, settingsOf } from './settings.ts';
 
-const read = readObject('ConsumerGroup', {
-  apiVersion: 'gantrymq.io/v1alpha1',
-  kind: 'ConsumerGroup',
-  metadata: { name: 'billing' },
-  spec: { clusterRef: { name: 'shop' }, retry: { maxTimes: 3 } },
-});
-if (!('manifest' in read)) throw new Error(read.message);
-const wanted = settingsOf(read.manifest);
+function withRetry(retry: object) {
+  const read = readObject('ConsumerGroup', {
+    apiVersion: 'gantrymq.io/v1alpha1',
+    kind: 'ConsumerGroup',
+    metadata: { name: 'billing' },
+    spec: { clusterRef: { name: 'shop' }, retry },
+  });
+  if (!('manifest' in read)) throw new Error(read.message);
+  return settingsOf(read.manifest);
+}
+
+const wanted = withRetry({ maxTimes: 3 });
 
 test('a group has the settings of its spec, and otherwise the defaults of RocketMQ', () => {
   expect(wanted).toEqual({
@@ -39,4 +43,19 @@ test('every setting that differs is named by its field', () => {
     'retry.maxTimes is 16, wanted 3',
     'retry.queues is 2, wanted 1',
   ]);
+});
+
+test.each([
+  [{ delays: ['1s', '1m'] }, '1000, 60000 ms'],
+  [{ exponential: { max: '1m' } }, '5000 ms, times 2 up to 60000 ms'],
+])('the pauses %j are compared only if the spec has them', (retry, shown) => {
+  expect(differences(withRetry(retry), withRetry({}))).toEqual([
+    `the pause before retries is the default, wanted ${shown}`,
+  ]);
+  expect(differences(withRetry({}), withRetry(retry))).toEqual([]);
+});
+
+test('two kinds of pauses, and absurdly long ones, are refused', () => {
+  expect(() => withRetry({ delays: ['1s'], exponential: {} })).toThrow('not both');
+  expect(() => withRetry({ delays: ['99999999999999999999h'] })).toThrow('a duration such as');
 });

@@ -57,7 +57,7 @@ export const resources = {
   nameServers: owner('NameServer', 'nameservers', owning),
   brokerSets: owner('BrokerSet', 'brokersets', owning),
   controllers: owner('Controller', 'controllers', owning),
-  proxies: ours('Proxy', 'proxies', watching),
+  proxies: owner('Proxy', 'proxies', owning),
   topics: ours('Topic', 'topics', [...watching, 'patch']),
   consumerGroups: ours('ConsumerGroup', 'consumergroups', [...watching, 'patch']),
 
@@ -67,6 +67,13 @@ export const resources = {
     kind: 'StatefulSet',
     plural: 'statefulsets',
     verbs: owning,
+  },
+  deployments: {
+    ...MANAGED,
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    plural: 'deployments',
+    verbs: applying,
   },
   pods: {
     ...MANAGED,

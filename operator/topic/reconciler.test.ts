@@ -90,10 +90,20 @@ describe('a topic', () => {
     expect(condition('Stalled')).toMatchObject({ reason: 'Conflict' });
   });
 
-  test('that is not supported yet is stalled without querying brokers', async () => {
-    world.put('Topic', { name: 'orders' }, { messageType: 'Delay' });
+  test.each(['Delay', 'Transaction'])(
+    'of the type %s has it on every broker',
+    async (messageType) => {
+      world.put('Topic', { name: 'orders' }, { messageType });
+      await settle();
+      const typed = { attributes: { 'message.type': messageType.toUpperCase() } };
+      expect(onBrokers()).toMatchObject([typed, typed]);
+    },
+  );
+
+  test('with an invalid spec is stalled without querying brokers', async () => {
+    world.put('Topic', { name: 'orders' }, { messageType: 'Other' });
     await settle();
-    expect(condition('Stalled')).toMatchObject({ reason: 'NotImplemented' });
+    expect(condition('Stalled')).toMatchObject({ reason: 'InvalidSpec' });
     expect(onBrokers()).toEqual([undefined, undefined]);
   });
 });

@@ -1,8 +1,13 @@
 /** Observes the objects of units in Kubernetes, and why their pods do not run. */
 import {
+  type Component,
   DATA_VOLUME,
+  labels,
+  nameServerAddresses,
   type Properties,
   parseRoleFile,
+  type Reference,
+  readObject,
   requireBytes,
   type StorageSpec,
 } from '../../manifest/mod.ts';
@@ -10,6 +15,7 @@ import { type Context, type KubeObject, resources } from '../kube/mod.ts';
 import { type ClaimFacts, claimFacts, type LiveClaim } from './claim-facts.ts';
 import { nodeState } from './node-state.ts';
 import { findCreationFailure, withWarning } from './pod-events.ts';
+import type { LivePod } from './pod-facts.ts';
 import { findExpandable, withClass } from './storage-class.ts';
 import type { ObservedUnit } from './unit.ts';
 
@@ -93,5 +99,31 @@ export interface LiveConfigMap extends KubeObject {
 /** The properties in the role's file in a ConfigMap. */
 export function propertiesIn(map: LiveConfigMap | undefined, file: string): Properties | undefined {
   const text = map?.data?.[file];
-  return text === undefined ? undefined : parseRoleFile(text);
+  return text === undefined ? undefined : parseRoleFile(text, file);
+}
+
+/** All pods of the component with this name. */
+export function podsOfComponent(
+  component: Component,
+  { namespace, name }: { readonly namespace: string; readonly name: string },
+  { caches }: Pick<Context, 'caches'>,
+): LivePod[] {
+  return caches
+    .of<LivePod>(resources.pods)
+    .labelled(labels.instance.name, name)
+    .filter(({ metadata }) => metadata.namespace === namespace)
+    .filter(({ metadata }) => metadata.labels?.[labels.component.name] === component);
+}
+
+/** Their addresses; undefined while the NameServer is missing or invalid. */
+export function findNameServers(
+  { ref, addresses = [] }: Reference,
+  namespace: string,
+  { caches }: Pick<Context, 'caches'>,
+): string[] | undefined {
+  if (ref === undefined) return [...addresses];
+  const live = caches.of(resources.nameServers).find({ namespace, name: ref.name });
+  if (live === undefined) return undefined;
+  const read = readObject('NameServer', live);
+  return 'manifest' in read ? nameServerAddresses(read.manifest) : undefined;
 }

@@ -24,6 +24,7 @@ export interface LivePod extends KubeObject {
     readonly reason?: string;
     readonly message?: string;
     readonly podIP?: string;
+    readonly hostIP?: string;
     readonly conditions?: readonly {
       readonly type: string;
       readonly status: string;

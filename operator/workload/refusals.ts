@@ -34,9 +34,13 @@ export function findApiProblem(error: unknown, what: string): ApiProblem | undef
   if (status === 403 && isQuota(message)) return { reason: 'QuotaExceeded', message };
   if (status === 403) return { reason: 'Forbidden', message };
   if (status === 422 || status === 400 || isUntyped(message)) {
-    return { reason: what === 'StatefulSet' ? 'InvalidPodOptions' : 'InvalidSpec', message };
+    return { reason: makesPods(what) ? 'InvalidPodOptions' : 'InvalidSpec', message };
   }
   return undefined;
+}
+
+export function makesPods(kind: string): boolean {
+  return kind === 'StatefulSet' || kind === 'Deployment';
 }
 
 /** An unknown field, or a quantity that is none: server-side apply answers with status 500. */

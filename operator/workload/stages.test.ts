@@ -86,14 +86,14 @@ describe('stages', () => {
       kube.refusal = { plural: 'configmaps', error: refusedWith(status, 'not now') };
       expect(await applyAll(stages(), all)).toMatchObject({
         problems,
-        changed: ['with-elsewhere'],
+        changed: ['StatefulSet with-elsewhere'],
       });
       expect(kube.find(statefulSets, 'with-a')).toBeUndefined();
       expect(kube.find(resources.services, 'a')).toBeDefined();
       kube.refusal = { plural: 'services', error: refusedWith(500, 'not now') };
       const changed = { ...service, metadata: { ...service.metadata, annotations: { b: 'c' } } };
       const again = await applyAll(stages(), [...all.slice(0, 3), changed]);
-      expect(again.changed).toEqual(['with-a']);
+      expect(again.changed).toEqual(['StatefulSet with-a']);
     },
   );
 

@@ -13,7 +13,7 @@ import {
   type KubeObject,
 } from '../kube/mod.ts';
 import { report } from './events.ts';
-import { type ApiProblem, findApiProblem } from './refusals.ts';
+import { type ApiProblem, findApiProblem, makesPods } from './refusals.ts';
 
 /** Children of one object that are applied at once. */
 const APPLIES_AT_ONCE = 4;
@@ -27,12 +27,12 @@ export interface Stages {
 
 export interface Applied {
   readonly problems: readonly ApiProblem[];
-  /** StatefulSets that were just created or changed: the effect on their pods is not known yet. */
+  /** Kind and name of workloads that were just changed: the effect on pods is not known yet. */
   readonly changed: readonly string[];
 }
 
 /**
- * Applies every object by itself, so that a refused one does not stop the others. StatefulSets are
+ * Applies every object by itself, so that a refused one does not stop the others. Workloads are
  * applied last, and not at all while a ConfigMap that they mount could not be written: their pods
  * would start with the old file, and nothing would restart them for the new one.
  */
@@ -64,7 +64,7 @@ async function applyOne(context: Context, object: KubeObject, one: Desired): Pro
   context.signal.throwIfAborted();
   try {
     const hasChanged = await applyChild(context, object, one);
-    return { changed: hasChanged ? one.metadata.name : undefined };
+    return { changed: hasChanged ? `${one.kind} ${one.metadata.name}` : undefined };
   } catch (error) {
     const problem = findApiProblem(error, one.kind);
     const isFailure = problem === undefined || isOfFormer(object, error);
@@ -73,7 +73,7 @@ async function applyOne(context: Context, object: KubeObject, one: Desired): Pro
 }
 
 function isWorkload({ kind }: Desired): boolean {
-  return kind === 'StatefulSet';
+  return makesPods(kind);
 }
 
 function isFile({ kind }: Desired): boolean {
@@ -84,7 +84,7 @@ function isDone(outcome: Outcome | undefined): boolean {
   return outcome?.problem === undefined && outcome?.failure === undefined;
 }
 
-/** The fields of a StatefulSet that say what its pods mount. */
+/** The fields of a StatefulSet or Deployment that say what its pods mount. */
 interface Mounting extends Desired {
   readonly spec?: {
     readonly template?: {
@@ -103,7 +103,7 @@ function mountsAny(workload: Mounting, configMaps: readonly Desired[]): boolean 
 /** Changes that the status must not call done: those just made, and those that failed. */
 export function unsettledOf({ failures }: Stages, { changed }: Applied): string[] {
   const failed = failures.map(({ message }) => `it is tried again: ${message}`);
-  return [...changed.map((name) => `StatefulSet ${name} was just changed`), ...failed];
+  return [...changed.map((name) => `${name} was just changed`), ...failed];
 }
 
 /** The results of those that did not fail. */

@@ -99,5 +99,9 @@ export function whyNotServing(unit: ObservedUnit): string {
   }
   if (pod.isGoing) return `pod ${pod.name} is stopping`;
   if (pod.isReady) return `pod ${pod.name} does not answer the operator`;
+  return whyNotReady(pod);
+}
+
+export function whyNotReady(pod: PodFacts): string {
   return `pod ${pod.name} is not ready${pod.trouble === undefined ? '' : `: ${pod.trouble.message}`}`;
 }

@@ -39,6 +39,7 @@ watched:
       - brokersets/finalizers
       - controllers/finalizers
       - nameservers/finalizers
+      - proxies/finalizers
       - rocketmqclusters/finalizers
     verbs:
       - update
@@ -48,6 +49,7 @@ watched:
       - brokersets
       - controllers
       - nameservers
+      - proxies
     verbs: &a1
       - get
       - list
@@ -56,18 +58,20 @@ watched:
       - patch
       - delete
   - apiGroups:
-      - gantrymq.io
-    resources:
-      - proxies
-    verbs:
-      - get
-      - list
-      - watch
-  - apiGroups:
       - apps
     resources:
       - statefulsets
     verbs: *a1
+  - apiGroups:
+      - apps
+    resources:
+      - deployments
+    verbs: &a2
+      - get
+      - list
+      - watch
+      - create
+      - patch
   - apiGroups:
       - ""
     resources:
@@ -97,12 +101,7 @@ watched:
       - ""
     resources:
       - serviceaccounts
-    verbs:
-      - get
-      - list
-      - watch
-      - create
-      - patch
+    verbs: *a2
   - apiGroups:
       - policy
     resources:

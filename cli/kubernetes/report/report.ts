@@ -17,7 +17,14 @@ export interface ReportOptions {
 }
 
 /** What the operator makes, each in a file of its own. */
-const RENDERED = ['statefulsets', 'pods', 'services', 'configmaps', 'poddisruptionbudgets'];
+const RENDERED = [
+  'statefulsets',
+  'deployments',
+  'pods',
+  'services',
+  'configmaps',
+  'poddisruptionbudgets',
+];
 
 const NOTICE = `Look through it before you send it to anybody.
 Secrets were not read; passwords, tokens, keys and environment variables are left out. Names of

@@ -100,7 +100,7 @@ spec:
                       default: true
                     orderly:
                       type: boolean
-                      description: Whether a queue is consumed one message after another.
+                      description: "A FIFO group: gRPC consumers get the messages of a message group one after another."
                       default: false
                 retry:
                   type: object
@@ -109,16 +109,48 @@ spec:
                   properties:
                     maxTimes:
                       type: integer
-                      description: How often a message is redelivered before it counts as dead. Kept by the brokers, and without effect until they take messages back.
+                      description: How often a message is redelivered before it counts as dead. Remoting consumers bring their own limit.
                       default: 16
                       minimum: 0
                       maximum: 1000
                     queues:
                       type: integer
-                      description: Queues for redelivered messages. Kept by the brokers, and without effect like `maxTimes`.
+                      description: Queues for redelivered messages.
                       default: 1
                       minimum: 1
                       maximum: 1024
+                    delays:
+                      type: array
+                      description: The pause before each retry of a gRPC push consumer; the last one is repeated. Without `delays` and `exponential`, the brokers keep the pauses that they have.
+                      minItems: 1
+                      maxItems: 64
+                      items:
+                        type: string
+                        pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                        maxLength: 32
+                      x-kubernetes-list-type: atomic
+                    exponential:
+                      type: object
+                      description: Growing pauses, instead of `delays`.
+                      properties:
+                        initial:
+                          type: string
+                          description: The first pause.
+                          default: 5s
+                          pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                          maxLength: 32
+                        max:
+                          type: string
+                          description: The longest pause.
+                          default: 2h
+                          pattern: ^([0-9]{1,6}(ms|s|m|h))+$
+                          maxLength: 32
+                        multiplier:
+                          type: integer
+                          description: The factor from one pause to the next.
+                          default: 2
+                          minimum: 1
+                          maximum: 100
                 deletionPolicy:
                   type: string
                   description: Whether it is removed from the brokers, with its offsets, when this object is deleted.
@@ -133,6 +165,10 @@ spec:
                   message: brokers keep that group for themselves; use another name
                   reason: FieldValueForbidden
                   fieldPath: .groupName
+                - rule: "!has(self.retry.delays) || !has(self.retry.exponential)"
+                  message: expected `delays` or `exponential`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .retry
                 - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
                   message: "it cannot change: the other cluster would keep what is there"
                   reason: FieldValueForbidden

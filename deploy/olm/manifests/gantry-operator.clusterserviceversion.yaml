@@ -154,7 +154,7 @@ spec:
         version: v1alpha1
         kind: Proxy
         displayName: Proxy
-        description: Where clients of the gRPC protocol connect. Not implemented yet.
+        description: "Proxies: where gRPC clients and clients outside of Kubernetes connect."
       - name: topics.gantrymq.io
         version: v1alpha1
         kind: Topic
@@ -209,6 +209,7 @@ spec:
                 - brokersets/finalizers
                 - controllers/finalizers
                 - nameservers/finalizers
+                - proxies/finalizers
                 - rocketmqclusters/finalizers
               verbs:
                 - update
@@ -218,6 +219,7 @@ spec:
                 - brokersets
                 - controllers
                 - nameservers
+                - proxies
               verbs:
                 - get
                 - list
@@ -225,14 +227,6 @@ spec:
                 - create
                 - patch
                 - delete
-            - apiGroups:
-                - gantrymq.io
-              resources:
-                - proxies
-              verbs:
-                - get
-                - list
-                - watch
             - apiGroups:
                 - apps
               resources:
@@ -244,6 +238,16 @@ spec:
                 - create
                 - patch
                 - delete
+            - apiGroups:
+                - apps
+              resources:
+                - deployments
+              verbs:
+                - get
+                - list
+                - watch
+                - create
+                - patch
             - apiGroups:
                 - ""
               resources:

@@ -22,7 +22,10 @@ export function isRiskAnnounced(written: readonly Condition[]): boolean {
   return written.some(({ type, status }) => type === 'AvailabilityRisk' && status === 'True');
 }
 
-export function pausedCondition({ stuck, outdated }: RollPlan, isPaused: boolean): StatedCondition {
+export function pausedCondition(
+  { stuck, outdated }: Pick<RollPlan, 'stuck' | 'outdated'>,
+  isPaused: boolean,
+): StatedCondition {
   const type = 'Paused';
   if (isPaused) {
     const message = `the annotation ${annotations.paused.name} is set`;

@@ -294,9 +294,17 @@ function findStuck(
   units: readonly RollUnit[],
   { nowMs, progressDeadlineMs }: RollOptions,
 ): Stuck | undefined {
-  for (const unit of units) {
-    const { pod } = unit;
-    if (pod === undefined || !isComingUp(unit)) continue;
+  const starting = units.filter(isComingUp).flatMap(({ pod }) => pod ?? []);
+  return findStuckPod(starting, nowMs, progressDeadlineMs);
+}
+
+/** The first of the starting pods that has not become ready in time. */
+export function findStuckPod(
+  starting: readonly PodFacts[],
+  nowMs: number,
+  progressDeadlineMs: number,
+): Stuck | undefined {
+  for (const pod of starting) {
     const { trouble, readinessSinceMs } = pod;
     // Waiting does not help when the volume belongs to another broker.
     const isFinal = trouble?.reason === 'IdentityMismatch';

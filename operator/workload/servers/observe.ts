@@ -4,7 +4,6 @@
  */
 import {
   type Component,
-  labels,
   type NameServerStatus,
   type Properties,
   type StorageSpec,
@@ -14,6 +13,7 @@ import {
   claimsOf,
   findGrowable,
   type LiveConfigMap,
+  podsOfComponent,
   propertiesIn,
   withTroubles,
 } from '../observe.ts';
@@ -120,15 +120,10 @@ export async function observeServers<Manifest extends ServersManifest, Answer ex
 function serverNames(
   { metadata, spec }: ServersManifest,
   { component, setName }: Pick<ServerRules<never>, 'component' | 'setName'>,
-  { caches }: Context,
+  context: Context,
 ): string[] {
   const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => `${setName}-${ordinal}`);
-  const present = caches
-    .of<LivePod>(resources.pods)
-    .labelled(labels.instance.name, metadata.name)
-    .filter(({ metadata: { namespace } }) => namespace === metadata.namespace)
-    .filter((pod) => pod.metadata.labels?.[labels.component.name] === component)
-    .map((pod) => pod.metadata.name);
+  const present = podsOfComponent(component, metadata, context).map((pod) => pod.metadata.name);
   return [...new Set([...wanted, ...present])];
 }
 

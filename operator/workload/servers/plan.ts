@@ -46,7 +46,7 @@ interface Manifest {
   readonly spec: { readonly storage: StorageSpec };
 }
 
-const PROGRESS_DEADLINE_MS = 600_000;
+export const PROGRESS_DEADLINE_MS = 600_000;
 
 export function planServers(
   observed: ObservedServers<Manifest>,

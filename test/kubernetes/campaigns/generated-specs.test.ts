@@ -36,7 +36,7 @@ const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
 /** Values that only rules refuse: changes of an object's identity, and contradictions. */
 const forbidden: Partial<Record<Plural, RegExp>> = {
   rocketmqclusters:
-    /^(?:nameServer|controller|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$/,
+    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$/,
   nameservers: /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
     /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|clusterName|groupPrefix|replicas|nameServers\.addresses)$/,

@@ -88,19 +88,16 @@ const OTHERS = ['Topic', 'ConsumerGroup'].map((kind) =>
     spec: { clusterRef: { name: 'it' }, deletionPolicy: 'Delete' },
   }),
 );
-const LATER = stringify({
-  apiVersion: 'gantrymq.io/v1alpha1',
-  kind: 'Proxy',
-  metadata: { name: 'later', namespace },
-  spec: { nameServers: { ref: { name: 'it' } } },
-});
 
-/** With a controller; a group may leave after two seconds without messages, not two minutes. */
+/** With a controller and a Proxy; an empty group may leave after two seconds, not two minutes. */
 function hasty(options: ClusterOptions): string {
   const manifest = parse(clusterManifest(options)) as { spec: { brokerSets: object[] } };
   const brokerSets = manifest.spec.brokerSets.map((set) => ({ ...set, drain: { settle: '2s' } }));
   const controller = { replicas: 1 };
-  return stringify({ ...manifest, spec: { ...manifest.spec, controller, brokerSets } });
+  return stringify({
+    ...manifest,
+    spec: { ...manifest.spec, controller, brokerSets, proxy: { replicas: 0 } },
+  });
 }
 
 const settled = () => converged({ world, namespace });
@@ -113,7 +110,7 @@ const isGone = (plural: Parameters<World['find']>[0], name: string) =>
 test('all that is asked is granted, and all that is granted is asked', async () => {
   await world.server.apply(hasty({ groups: 2 }));
   await settled();
-  for (const manifest of [...OTHERS, LATER]) await world.server.apply(manifest);
+  for (const manifest of OTHERS) await world.server.apply(manifest);
   await world.awaitReady('topics', 'orders');
   await world.awaitReady('consumergroups', 'orders');
   // A roll, larger volumes, and one group less.

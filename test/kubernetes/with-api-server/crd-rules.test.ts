@@ -67,6 +67,11 @@ const reference = oneOf(
     addresses: ['a:1'],
   },
 );
+const listener = some({
+  nodePort: oneOf(30_081),
+  advertised: oneOf('a:1'),
+  service: some({ type: oneOf('ClusterIP', 'NodePort') }),
+});
 const percent = fc.integer({ min: 35, max: 95 });
 const clusterRef = oneOf({ name: 'a' }, { name: 'b' }, { name: 'a', namespace: 'c' });
 const clientName = fc.oneof(
@@ -98,7 +103,17 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       }),
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
-  Proxy: some({ ...shared, clusterRef, nameServers: fc.constant({ ref: { name: 'a' } }) }),
+  Proxy: some({
+    ...shared,
+    clusterRef,
+    nameServers: reference,
+    listeners: some({ grpc: listener, remoting: listener }),
+    tls: some({
+      mode: oneOf('Permissive', 'Enforcing'),
+      issuer: some({ type: oneOf('Operator', 'Secret'), secretName: oneOf('a') }),
+      clientAuth: oneOf('None', 'Optional', 'Required'),
+    }),
+  }),
   Topic: fc
     .tuple(
       fc.record({ clusterRef }),
@@ -114,7 +129,13 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
   ConsumerGroup: fc
-    .tuple(fc.record({ clusterRef }), some({ groupName: clientName }))
+    .tuple(
+      fc.record({ clusterRef }),
+      some({
+        groupName: clientName,
+        retry: some({ delays: oneOf(['1s']), exponential: oneOf({}) }),
+      }),
+    )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
 };
 

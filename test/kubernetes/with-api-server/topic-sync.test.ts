@@ -104,10 +104,11 @@ test('one that is not managed is left as it is', async () => {
   expect(await onBrokers('same')).toMatchObject([{ readQueues: 5 }, { readQueues: 5 }]);
 });
 
-test('what this version cannot do is refused by name', async () => {
+test('the message type reaches all brokers', async () => {
   await cluster.apply('Topic', 'name: delayed', 'messageType: Delay');
-  await stalled('delayed', 'NotImplemented');
-  expect(await onBrokers('delayed')).toEqual(['none', 'none']);
+  await ready('delayed');
+  const typed = { attributes: { 'message.type': 'DELAY' } };
+  expect(await onBrokers('delayed')).toMatchObject([typed, typed]);
 });
 
 test('what a broker refuses stands in the condition in its words', async () => {

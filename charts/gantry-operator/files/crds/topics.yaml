@@ -97,7 +97,7 @@ spec:
                   maxLength: 127
                 messageType:
                   type: string
-                  description: What its messages may ask for.
+                  description: The type of its messages. A proxy refuses messages of other types.
                   default: Normal
                   enum:
                     - Normal

@@ -1,0 +1,105 @@
+/**
+ * The Kubernetes objects of a `Proxy`. Proxies keep no data, so Kubernetes replaces them: a new pod
+ * is ready before an old one stops, and the old one serves until no Service leads to it. Pure.
+ */
+import { CLUSTER_LABEL } from '../kinds/cluster-children.ts';
+import {
+  type Listener,
+  PROXY_PORTS,
+  type Proxy,
+  proxyClusterName,
+  proxyServiceName,
+  servedListeners,
+} from '../kinds/proxy.ts';
+import { everyKeyRestarts, type Properties } from '../role-files/key-table.ts';
+import { hashText, restartHash } from '../role-files/role-file.ts';
+import { annotations } from '../vocabulary/annotations.ts';
+import type { Container, Deployment, Rendered, Service } from './kubernetes.ts';
+import { type Owner, selectorOf } from './labels.ts';
+import { type PodRole, podTemplate } from './pod-template.ts';
+import { APART, spreadConstraints } from './spread.ts';
+import {
+  clientService,
+  configMap,
+  disruptionBudget,
+  metadataOf,
+  serviceAccount,
+} from './workload.ts';
+
+export const PROXY_FILE = 'rmq-proxy.json';
+
+/** `version` is that of the operator, which applies when the spec names none. */
+export function proxyObjects(proxy: Proxy, version: string, properties: Properties): Rendered[] {
+  const { metadata, spec } = proxy;
+  const name = proxyName(proxy);
+  // With this label, the PodMonitor of the cluster also selects proxies that it does not own.
+  const labels = { [CLUSTER_LABEL]: proxyClusterName(proxy) };
+  const owner: Owner = {
+    component: 'proxy',
+    metadata: { ...metadata, labels },
+    version: spec.version ?? version,
+  };
+  const role: PodRole = {
+    owner,
+    spec,
+    file: { name: PROXY_FILE, configMap: name },
+    restartHash: restartHash(properties, everyKeyRestarts),
+    listenPort: PROXY_PORTS.remoting,
+    morePorts: [{ name: 'grpc', containerPort: PROXY_PORTS.grpc }],
+    assignments: [],
+    env: [],
+    serviceAccount: name,
+    spreadConstraints: spreadConstraints(APART, { all: selectorOf(owner) }),
+    lifecycle: pauseBeforeStop(spec.pod.terminationGracePeriodSeconds),
+    tlsSecret: spec.tls.issuer.secretName,
+  };
+  return [
+    serviceAccount(metadataOf(owner, name)),
+    configMap(role, properties),
+    ...servedListeners(spec).map((listener) => listenerService(proxy, owner, listener)),
+    disruptionBudget(role, name, 1),
+    deployment(role, name, spec.replicas),
+  ];
+}
+
+/** The name of its Deployment and ConfigMap. */
+export function proxyName({ metadata }: Proxy): string {
+  return `${metadata.name}-proxy`;
+}
+
+/**
+ * Nodes and load balancers need some time to learn that a pod stops. They get a sixth of the grace
+ * period. Node does the waiting: the image has no `sleep`, and Kubernetes 1.29 has no sleep action.
+ */
+function pauseBeforeStop(graceSeconds: number): Container['lifecycle'] {
+  const pauseMs = Math.round((graceSeconds * 1000) / 6);
+  return { preStop: { exec: { command: ['node', '-e', `setTimeout(() => {}, ${pauseMs})`] } } };
+}
+
+function listenerService(proxy: Proxy, owner: Owner, listener: Listener): Service {
+  const { service, port, nodePort } = proxy.spec.listeners[listener];
+  return clientService(owner, proxyServiceName(proxy, listener), service, {
+    name: listener,
+    port,
+    targetPort: listener,
+    ...(nodePort !== undefined && { nodePort }),
+  });
+}
+
+function deployment(role: PodRole, name: string, replicas: number): Deployment {
+  const template = podTemplate(role);
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: {
+      ...metadataOf(role.owner, name),
+      annotations: { [annotations.templateHash.name]: hashText(JSON.stringify(template)) },
+    },
+    spec: {
+      replicas,
+      strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } },
+      selector: { matchLabels: selectorOf(role.owner) },
+      template,
+    },
+  };
+}

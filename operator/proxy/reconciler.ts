@@ -1,0 +1,100 @@
+/** `Proxy`: one Deployment, and a Service for each listener. */
+import {
+  type KeyTable,
+  type ProxyStatus,
+  proxyNameServers,
+  readObject,
+} from '../../manifest/mod.ts';
+import {
+  type Context,
+  type Follow,
+  keyOf,
+  type Outcome,
+  type Reconciler,
+  resources,
+  sweep,
+} from '../kube/mod.ts';
+import { carryOut, sayUnusable } from '../workload/carry-out.ts';
+import { followUnits, outcomeOf, type WorkloadOptions, withImage } from '../workload/reconciler.ts';
+import { NO_REFUSALS } from '../workload/refusals.ts';
+import { keepsPods, renderedNote, renderingOf } from '../workload/rendered-by.ts';
+import { type LiveProxy, observe } from './observe.ts';
+import { planProxy } from './plan.ts';
+import { isUpToDate, proxyStatus } from './status.ts';
+
+/** `images`: the repository of images that no manifest names. */
+export function proxyReconciler(keys: KeyTable, images = 'gantry'): Reconciler<LiveProxy> {
+  return {
+    name: 'proxy',
+    resource: resources.proxies,
+    owns: [
+      resources.deployments,
+      resources.services,
+      resources.configMaps,
+      resources.disruptionBudgets,
+      resources.serviceAccounts,
+    ],
+    follows: [...followUnits('proxy'), followNameServers],
+    reconcile: async (object, context) =>
+      object.metadata.deletionTimestamp === undefined
+        ? reconcile(object, context, { keys, images })
+        : {},
+  };
+}
+
+/** Their addresses are in the file of the proxies. */
+const followNameServers: Follow = {
+  resource: resources.nameServers,
+  matter: ({ spec }) => spec,
+  keysOf: ({ metadata: { name, namespace } }, caches) =>
+    caches
+      .of<LiveProxy>(resources.proxies)
+      .all(namespace)
+      .filter(({ spec = {} }) => proxyNameServers(spec).ref?.name === name)
+      .map(keyOf),
+};
+
+/** Deletes the Service of a listener that was turned off. */
+const SWEEP = { kind: 'DeleteUnusedServices' };
+
+async function reconcile(
+  object: LiveProxy,
+  context: Context,
+  { keys, images }: WorkloadOptions,
+): Promise<Outcome> {
+  const read = readObject('Proxy', object);
+  if (!('manifest' in read)) {
+    await sayUnusable(object, context, read);
+    return {};
+  }
+  const observed = await observe(
+    object,
+    withImage(read.manifest, images, context.version),
+    context,
+  );
+  const rendering = renderingOf(object, context.version, observed.nameServers);
+  const plan = planProxy(observed, keys, keepsPods(object, rendering));
+  const { objects, isPaused } = plan;
+  const services = objects
+    .filter(({ kind }) => kind === 'Service')
+    .map(({ metadata }) => metadata.name);
+  const quiet = isPaused || objects.length === 0 ? [] : [SWEEP];
+  const status = await carryOut<typeof SWEEP, ProxyStatus>(object, context, {
+    plan: { quiet, disruptive: undefined, roll: { gates: [], skipped: [] }, isPaused },
+    desired: objects,
+    act: async () => {
+      await sweep(context, object, resources.services, services);
+      return NO_REFUSALS;
+    },
+    statusOf: (findings) => {
+      const renderedBy = isUpToDate(observed, plan, findings)
+        ? renderedNote(object, rendering, observed.nowMs)
+        : object.status?.renderedBy;
+      return {
+        ...proxyStatus(observed, plan, findings),
+        ...(renderedBy !== undefined && { renderedBy }),
+      };
+    },
+  });
+  return outcomeOf(status);
+}

@@ -44,6 +44,7 @@ export {
   uniqueKeys,
 } from './message-id.ts';
 export { NamedFields } from './named-fields.ts';
+export * from './pop-handle.ts';
 export {
   formatProperties,
   NAME_SEPARATOR,

@@ -3,6 +3,7 @@ export * from './clients.ts';
 export * from './groups.ts';
 export * from './offsets.ts';
 export * from './operations.ts';
+export * from './pop.ts';
 export * from './registration.ts';
 export * from './route.ts';
 export * from './topics.ts';

@@ -12,6 +12,7 @@ import { Consumers } from './clients/consumers.ts';
 import { MemberNotices } from './clients/member-notices.ts';
 import { Producers } from './clients/producers.ts';
 import { QueueLocks } from './clients/queue-locks.ts';
+import { RequestModes } from './clients/request-modes.ts';
 import { SubscriptionGroups } from './clients/subscription-groups.ts';
 import type { BrokerConfig } from './config.ts';
 import { parseDelayLevels } from './delays/delay-levels.ts';
@@ -24,6 +25,8 @@ import { sizesOf } from './message-sizes.ts';
 import { Metadata } from './metadata/metadata.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
+import { OrderTable } from './pop/order-table.ts';
+import { PopService } from './pop/pop-service.ts';
 import { ColdReads } from './pulling/cold-reads.ts';
 import { KnownTerms } from './pulling/known-terms.ts';
 import { LongPolling } from './pulling/long-polling.ts';
@@ -42,10 +45,9 @@ import { Intake } from './storing/intake.ts';
 import { SendAnswer } from './storing/send-answer.ts';
 import { SendCounts } from './storing/send-counts.ts';
 import { findMessage } from './storing/store-message.ts';
-import { takeOver } from './takeover/take-over.ts';
 import { TimerCounts } from './timers/timer-counts.ts';
 import { TimerTopic } from './timers/timer-topic.ts';
-import { Timers, type TimersParts } from './timers/timers.ts';
+import { Timers } from './timers/timers.ts';
 import { predefinedTopics } from './topics/predefined.ts';
 import { restoreTopics } from './topics/restored.ts';
 import { Topics } from './topics/topics.ts';
@@ -97,7 +99,9 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       log: runtime.log,
       findMessage: (logOffset) => findMessage(store, logOffset),
     });
+    const pop = new PopService({ ...parts, ...options, log: runtime.log, host: storeHost });
     const users = {
+      'unacknowledged popped messages': pop,
       'delayed messages': delayService,
       'timed messages': timers,
       'open transactions': transactions,
@@ -107,15 +111,8 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       if (user !== undefined) store.keepFor({ name, neededFrom: () => user.neededFrom() });
     }
     const role = makeRole(config, store);
-    for (const service of [
-      replication.replicas,
-      delayService,
-      timers,
-      transactions,
-      lateMessages,
-    ]) {
-      if (service !== undefined) role.whileMaster(service);
-    }
+    const services = [replication.replicas, delayService, timers, transactions, lateMessages, pop];
+    for (const service of services) if (service !== undefined) role.whileMaster(service);
     role.whileSlave(replication.following);
     return {
       ...parts,
@@ -127,6 +124,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       delayService,
       lateMessages,
       transactions,
+      pop,
     };
   } catch (error) {
     await store.decline();
@@ -146,28 +144,8 @@ function storedParts(
   const own = { runtime, config, store };
   const replication = new Replication({ ...tables, ...options, ...own, timers: () => timers });
   const sending = sendingParts(runtime, config, store, { ...options, replication });
-  timers = openTimers({ ...tables, ...sending, ...own });
+  timers = config.timerWheelEnable ? new Timers({ ...tables, ...sending, ...own }) : undefined;
   return { ...tables, ...sending, replication, timers };
-}
-
-/** Also refuses a store of RocketMQ with messages that only RocketMQ can deliver. */
-function openTimers(
-  parts: TimersParts & { readonly offsets: ConsumerOffsets },
-): Timers | undefined {
-  const { config, offsets, runtime, store } = parts;
-  const timers = config.timerWheelEnable ? new Timers(parts) : undefined;
-  const { wasOurs } = store.facts();
-  takeOver({
-    log: runtime.log,
-    folder: config.storePathRootDir,
-    store,
-    offsets,
-    clusterName: config.brokerClusterName,
-    waiting: wasOurs ? undefined : timers?.waitingAtStart,
-    mayLeave: config.leavePendingMessages,
-    wasOurs,
-  });
-  return timers;
 }
 
 function makeRole(config: BrokerConfig, store: MessageStore): BrokerRole {
@@ -233,7 +211,16 @@ function openTables(
   const offsets = new ConsumerOffsets(wallMs);
   const delays = new DelayProgress(wallMs);
   const timerCounts = new TimerCounts(wallMs);
-  const tables = { topics, mappings, groups, offsets, delays, timerCounts };
+  const tables = {
+    topics,
+    mappings,
+    groups,
+    offsets,
+    delays,
+    timerCounts,
+    modes: new RequestModes(),
+    orders: new OrderTable(),
+  };
   const metadata = new Metadata(
     { runtime, folder: `${config.storePathRootDir}/config`, schedule },
     tables,

@@ -19,6 +19,7 @@ import {
   tlsOptions,
 } from '../config/mod.ts';
 import { idempotence } from './options/idempotence.ts';
+import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
 import { cleaning, storing } from './options/storing.ts';
 import { timing } from './options/timers.ts';
@@ -342,6 +343,7 @@ const brokerOptions = {
   ...network,
   ...admission,
   ...consuming,
+  ...popping,
   ...storing,
   ...delaying,
   ...timing,

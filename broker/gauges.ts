@@ -13,6 +13,7 @@ import type { RemotingServer } from '../remoting/mod.ts';
 import type { Member } from './clients/consumers.ts';
 import type { BrokerParts } from './components.ts';
 import { type Lag, Lags } from './offsets/lag.ts';
+import { observePop } from './pop/pop-gauges.ts';
 import type { Delivered } from './pulling/pull-counts.ts';
 import { observeTimers } from './timers/timer-gauges.ts';
 
@@ -25,6 +26,7 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   observeConnections(parts);
   observeLag(parts);
   observeStorage(parts);
+  observePop(parts.pop);
   if (parts.timers !== undefined) observeTimers(parts.metrics, parts.timers, parts.timerCounts);
   const { counts } = server;
   const { metrics } = parts;

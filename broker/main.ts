@@ -24,7 +24,7 @@ import { pullNames } from './pulling/pull-request.ts';
 import { Registration } from './registration/registration.ts';
 import type { Replication } from './replication/replication.ts';
 import { timeOthers } from './request-times.ts';
-import { type BrokerHandlers, handlersOf, type KnownRequests, requestsOf } from './requests.ts';
+import { type BrokerHandlers, handlersOf } from './requests.ts';
 import type { BrokerRole } from './role.ts';
 import { fastSend } from './sending/fast-send.ts';
 import { fastEnd } from './transactions/fast-end.ts';
@@ -43,8 +43,8 @@ export interface Broker extends AsyncDisposable {
   /** The address that the broker listens on. */
   readonly address: Address;
   readonly registry: MetricsRegistry;
-  /** The names of the known requests. */
-  readonly requests: KnownRequests;
+  /** The names of the served requests. */
+  readonly requests: readonly string[];
   /** The current role, master or slave. */
   readonly role: BrokerRole;
   /** What it has stored and copied, for tools in the same process. */
@@ -121,7 +121,7 @@ export async function startBroker(
   return {
     address,
     registry,
-    requests: requestsOf(handlers),
+    requests: Object.keys(handlers),
     role: parts.role,
     store: parts.store,
     replication: parts.replication,
@@ -155,7 +155,10 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
       fast,
       beforeAnswers: () => makeSafe(parts),
       afterAnswers: () => parts.store.commit(),
-      onClosed: (connection) => disconnect(parts, connection),
+      onClosed: (connection) => {
+        disconnect(parts, connection);
+        parts.pop.polls.disconnect(connection);
+      },
     },
   );
   try {
@@ -202,7 +205,8 @@ async function serveGroup(
 }
 
 /** Writes messages before their answers are sent, and starts to save changed metadata. */
-function makeSafe({ store, metadata, intake, delays, replication }: BrokerParts): void {
+function makeSafe({ store, metadata, intake, delays, pop, replication }: BrokerParts): void {
+  pop.endTurn();
   store.write();
   metadata.settle();
   intake.release(store.writtenEnd, replication.takeSafeEnd());
@@ -211,7 +215,7 @@ function makeSafe({ store, metadata, intake, delays, replication }: BrokerParts)
 
 /** Must be called before the first request, so that no loss of a message goes unnoticed. */
 function watchStore(
-  { store, polling, intake, delayService, timers, transactions }: BrokerParts,
+  { store, polling, pop, intake, delayService, timers, transactions }: BrokerParts,
   schedule: () => void,
 ): void {
   let { flushedEnd } = store;
@@ -221,6 +225,7 @@ function watchStore(
       delayService.onArrival(queue);
       timers?.onArrival(queue);
       transactions.onArrival(queue);
+      pop.onArrival(queue);
     },
     onWatermark: () => {
       // Written messages are answered in the same turn. Only syncs end between turns and need a new
@@ -232,6 +237,7 @@ function watchStore(
     onLost: (from) => {
       intake.refuse(from);
       timers?.onLost(from);
+      pop.onLost();
     },
   });
 }
@@ -273,13 +279,15 @@ async function close(
   parts.timers?.beginClose();
   parts.transactions.stop();
   polling.giveUpAll();
+  parts.pop.finish();
   parts.coldReads.stop();
   // First leave the routes, so that clients use other brokers.
   await registration.stop();
   await parts.membership?.stop();
   // Wait until the senders of stored messages have their answers, which may need a sync. So does
   // the progress of delayed messages, without which the last ones would be delivered again.
-  const isBusy = (): boolean => intake.waiting > 0 || !parts.delays.isSettled;
+  const isBusy = (): boolean =>
+    !parts.pop.finish() || intake.waiting > 0 || !parts.delays.isSettled;
   const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
   while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_LOOK_MS);
   // Slaves were needed until here: senders may have waited for them.

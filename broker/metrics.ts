@@ -5,6 +5,7 @@ import { requestMetrics } from '../remoting/mod.ts';
 const message = ['topic', 'message_type', 'is_system'] as const;
 const delivered = ['topic', 'consumer_group', 'is_system'] as const;
 const lag = ['consumer_group', 'topic', 'is_retry', 'is_system'] as const;
+const popped = ['topic', 'consumer_group'] as const;
 const creation = [10, 100, 1000, 3000, 5000];
 const storage = ['storage_type', 'storage_medium'] as const;
 const timed = [...storage, 'topic'] as const;
@@ -115,6 +116,33 @@ export const brokerMetrics = {
     'Requested delays.',
     [60, 600, 3600, 43_200, 86_400, 259_200],
     timed,
+  ),
+  gantry_held_pops: gauge('Pops and notifications that wait for messages.'),
+  rocketmq_pop_checkpoint_buffer_size: gauge('Pops whose messages are not all acknowledged.'),
+  rocketmq_pop_offset_buffer_size: gauge('Offsets of POP groups that are not committed yet.'),
+  rocketmq_pop_buffer_scan_time_consume_milliseconds: histogram(
+    'Time to write one round of revive notes and offsets.',
+    [1, 10, 100, 1000, 2000, 3000],
+  ),
+  rocketmq_pop_revive_in_message_total: counter(
+    'Checkpoints and acknowledgements written for the revive topic. Pops that are acknowledged at once need none.',
+    [...popped, 'revive_message_type', 'put_status'],
+  ),
+  rocketmq_pop_revive_out_message_total: counter(
+    'Checkpoints and acknowledgements read to take over from a Java broker.',
+    [...popped, 'queue_id', 'revive_message_type'],
+  ),
+  rocketmq_pop_revive_retry_messages_total: counter(
+    'Unacknowledged messages copied to a retry topic.',
+    [...popped, 'put_status'],
+  ),
+  rocketmq_pop_revive_lag_milliseconds: gauge(
+    'Number of unfinished notes in a revive queue, despite the name.',
+    ['queue_id'],
+  ),
+  rocketmq_pop_revive_latency_milliseconds: gauge(
+    'How late unacknowledged messages are copied to their retry topic.',
+    ['queue_id'],
   ),
   gantry_disk_total_bytes: gauge(
     'Size of the disk with the store; if there are several, of the fullest.',

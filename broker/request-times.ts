@@ -11,6 +11,8 @@ import { pullNames } from './pulling/pull-request.ts';
 import type { OnAnswered } from './storing/acknowledgements.ts';
 
 const sendNames: readonly string[] = ['SEND_MESSAGE', 'SEND_MESSAGE_V2', 'SEND_BATCH_MESSAGE'];
+/** They count as long polling whenever they may wait. */
+const polls: readonly string[] = ['POP_MESSAGE', 'NOTIFICATION'];
 const pulls: readonly string[] = pullNames;
 
 export function timeSends(metrics: BrokerMeter): OnAnswered {
@@ -38,7 +40,10 @@ export function timeOthers(metrics: BrokerMeter): NonNullable<DispatchHooks['onD
     const isSend = sendNames.includes(name);
     if (isSend) metrics.gantry_slow_sends_total.labelled().add(1);
     const isAnsweredLater = code === responseCodes.SUCCESS && !isOneway(command);
-    if (!isAnsweredLater || !(isSend || pulls.includes(name))) {
+    if (polls.includes(name)) {
+      const hasWaited = command.fields['pollTime'] !== '0';
+      requestSeries(metrics, name, code, { hasWaited }).observe(durationMs);
+    } else if (!isAnsweredLater || !(isSend || pulls.includes(name))) {
       time(name, code, durationMs, command);
     }
     const invocation_status = code === responseCodes.SUCCESS ? 'success' : 'failure';

@@ -13,10 +13,13 @@ import { statsHandlers } from './admin/stats-handlers.ts';
 import { topicHandlers } from './admin/topic-handlers.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
 import type { BrokerParts } from './components.ts';
+import { forgetGroup, forgetTopic } from './deletions.ts';
 import { roleHandlers } from './failover/role-handlers.ts';
-import { forgetSizes } from './message-sizes.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
 import { resetHandlers } from './offsets/reset-handlers.ts';
+import { ackHandlers } from './pop/ack-handlers.ts';
+import { assignmentHandlers } from './pop/assignment-handlers.ts';
+import { popHandlers } from './pop/pop-handlers.ts';
 import { coldReadHandlers } from './pulling/cold-read-handlers.ts';
 import { lookupHandlers } from './pulling/lookup-handlers.ts';
 import { pullHandlers } from './pulling/pull.ts';
@@ -27,7 +30,6 @@ import { handBackHandlers } from './retries/hand-back.ts';
 import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
 import { sendHandlers } from './sending/send.ts';
-import { unavailableHandlers } from './sending/unavailable.ts';
 import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
 import { timerHandlers } from './timers/timer-handlers.ts';
 import { endHandlers } from './transactions/end-handler.ts';
@@ -35,24 +37,12 @@ import { resumeHandlers } from './transactions/resume-handler.ts';
 
 export type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
 
-/** The names of the known requests. */
-export interface KnownRequests {
-  readonly served: readonly string[];
-  readonly refused: readonly string[];
-}
-
-export function requestsOf(handlers: BrokerHandlers): KnownRequests {
-  const refused = Object.keys(unavailableHandlers());
-  const served = Object.keys(handlers).filter((name) => !refused.includes(name));
-  return { served, refused };
-}
-
 export function handlersOf(
   parts: BrokerParts,
   registration: Registration,
   configFile: string | undefined,
 ): BrokerHandlers {
-  const { topics, offsets, polling, store, delivered, runtime } = parts;
+  const { topics, store, delivered, runtime } = parts;
   const address = formatAddress(parts.address);
   const wallMs = (): number => runtime.clock.wallMs();
   return {
@@ -60,7 +50,9 @@ export function handlersOf(
     ...replyHandlers({ ...parts, address }),
     ...recallHandlers(parts),
     ...timerHandlers(parts),
-    ...unavailableHandlers(),
+    ...popHandlers(parts.pop),
+    ...ackHandlers(parts.pop),
+    ...assignmentHandlers(parts),
     ...endHandlers(parts),
     ...resumeHandlers(parts),
     ...handBackHandlers(parts),
@@ -71,27 +63,13 @@ export function handlersOf(
     ...logicalOffsetHandlers({ ...parts, ordinary: offsetHandlers(parts) }),
     ...resetHandlers(parts),
     ...relayHandlers(parts),
-    ...topicHandlers({
-      ...parts,
-      forgetTopic: ({ name, stored }) => {
-        // Wake the pulls that wait for its queues, so that they learn of the deletion.
-        for (const queue of stored.openQueues()) polling.onArrival(queue);
-        store.removeTopic(name);
-        offsets.forgetTopic(name);
-        delivered.forgetTopic(name);
-        forgetSizes(parts.metrics, name);
-        parts.statistics.forgetTopic(name);
-      },
-    }),
+    ...topicHandlers({ ...parts, forgetTopic: (topic) => forgetTopic(parts, topic) }),
     ...staticTopicHandlers({ ...parts, clock: runtime.clock }),
     ...groupHandlers({
       ...parts,
       address,
       wallMs,
-      forgetGroup: (group) => {
-        delivered.forgetGroup(group);
-        parts.coldReads.forgetGroup(group);
-      },
+      forgetGroup: (group, withOffsets) => forgetGroup(parts, group, withOffsets),
     }),
     ...replicationStatusHandlers({ ...parts, wallMs }),
     ...roleHandlers(parts),

@@ -11,7 +11,11 @@ const DEAD_LETTER_PREFIX = '%DLQ%';
 const SYSTEM_PREFIX = 'rmq_sys_';
 /** Messages with a delivery time wait in this topic. */
 export const TIMER_TOPIC = `${SYSTEM_PREFIX}wheel_timer`;
+/** Gantry keeps the state of POP consumers in this topic. */
+export const POP_JOURNAL_TOPIC = `${SYSTEM_PREFIX}pop_journal`;
 const SYSTEM_GROUP_PREFIX = 'CID_RMQ_SYS_';
+/** The progress in the revive topic is stored as the offsets of this group. */
+export const REVIVE_GROUP = `${SYSTEM_GROUP_PREFIX}REVIVE_GROUP`;
 
 /** Topics that are created by a first send inherit the settings of this topic. */
 export const AUTO_CREATE_TOPIC = 'TBW102';
@@ -42,6 +46,7 @@ const systemTopicSet: ReadonlySet<string> = new Set(systemTopics);
 
 /** Producers may not send to these topics. */
 const closedTopics: ReadonlySet<string> = new Set([
+  POP_JOURNAL_TOPIC,
   SCHEDULE_TOPIC,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,

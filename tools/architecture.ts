@@ -74,7 +74,17 @@ export const inside: Readonly<Record<string, Layering>> = {
       offsets: ['config.ts', 'metadata', 'topics', 'clients'],
       delays: ['metadata', 'topics', 'storing'],
       timers: ['config.ts', 'metrics.ts', 'metadata', 'topics', 'storing', 'delays'],
-      takeover: ['offsets', 'storing', 'timers'],
+      pop: [
+        'config.ts',
+        'metrics.ts',
+        'metadata',
+        'topics',
+        'filters',
+        'clients',
+        'offsets',
+        'storing',
+        'timers',
+      ],
       transactions: [
         'config.ts',
         'metrics.ts',
@@ -137,7 +147,7 @@ export const inside: Readonly<Record<string, Layering>> = {
     },
     layers: [
       ['admin', 'sending', 'failover'],
-      ['retries', 'transactions', 'pulling', 'takeover', 'replication'],
+      ['retries', 'transactions', 'pulling', 'pop', 'replication'],
       ['timers'],
       ['offsets', 'delays', 'idempotence'],
       ['clients', 'storing', 'registration'],

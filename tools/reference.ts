@@ -40,8 +40,7 @@ export function requestsPage(ofBroker: StateOf): string {
   return page('Requests', [
     'Every request of the remoting protocol: its code, who may be asked, and the fields of its header',
     'both ways. A field with `?` may be left out; `name=key` is called `key` on the wire. *Here* says',
-    'what this version makes of it: yes, refused with the name of the feature, or no: answered as a',
-    'code that nobody knows.',
+    'what this version makes of it: yes, or no: answered as a code that nobody knows.',
     ...tables.flatMap(([heading, requests, stateOf]) => [
       '',
       `## ${heading}`,

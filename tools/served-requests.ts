@@ -3,7 +3,7 @@ import { brokerSchema, startBroker } from '../broker/mod.ts';
 import { loadConfig } from '../config/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
 
-export type RequestState = 'yes' | 'refused' | 'no';
+export type RequestState = 'yes' | 'no';
 
 const SETTLED_MS = 60_000;
 
@@ -19,8 +19,8 @@ export async function brokerRequestStates(): Promise<(name: string) => RequestSt
     await using broker = await startBroker(host.boot(), config);
     return broker.requests;
   };
-  const { served, refused } = await simulation.settle(ask(), SETTLED_MS);
-  return (name) => (served.includes(name) ? 'yes' : refused.includes(name) ? 'refused' : 'no');
+  const served = await simulation.settle(ask(), SETTLED_MS);
+  return (name) => (served.includes(name) ? 'yes' : 'no');
 }
 
 const SMALL_FILES = [

@@ -187,10 +187,3 @@ test('a request changes settings or is answered with the reason why it cannot', 
     expect(settings).toContain('brokerName=broker-a\n');
   });
 });
-
-test('missing features are refused by name', async () => {
-  await withBroker([], async ({ ask }) => {
-    const popped = await ask('SET_MESSAGE_REQUEST_MODE', {});
-    expect(popped.remark).toContain('pop consumption');
-  });
-});

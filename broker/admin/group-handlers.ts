@@ -49,14 +49,14 @@ export interface GroupParts {
   /** `host:port` of this broker. */
   readonly address: string;
   readonly wallMs: () => number;
-  readonly forgetGroup: (group: string) => void;
+  readonly forgetGroup: (group: string, withOffsets: boolean) => void;
 }
 
 export function groupHandlers(parts: GroupParts): Pick<Handlers<typeof brokerRequests>, Names> {
   return { ...settingHandlers(parts), ...connectionHandlers(parts), ...topicHandlers(parts) };
 }
 
-function settingHandlers({ groups, offsets, forgetGroup, metadata }: GroupParts) {
+function settingHandlers({ groups, forgetGroup, metadata }: GroupParts) {
   /** Answers once the change is on disk. */
   const done = () => metadata.saved().then(() => ({}));
   return {
@@ -87,9 +87,7 @@ function settingHandlers({ groups, offsets, forgetGroup, metadata }: GroupParts)
 
     DELETE_SUBSCRIPTIONGROUP: ({ header: { groupName, cleanOffset } }) => {
       groups.remove(groupName);
-      if (cleanOffset === true) offsets.forgetGroup(groupName);
-      else offsets.forgetPulls(groupName);
-      forgetGroup(groupName);
+      forgetGroup(groupName, cleanOffset === true);
       return done();
     },
 

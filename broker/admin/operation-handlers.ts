@@ -7,7 +7,6 @@ import {
   dataVersion,
   delayOffsetTable,
   kvTable,
-  requestModeTable,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
@@ -26,7 +25,6 @@ type Names =
   | 'GET_BROKER_RUNTIME_INFO'
   | 'GET_ALL_CONSUMER_OFFSET'
   | 'GET_ALL_DELAY_OFFSET'
-  | 'GET_ALL_MESSAGE_REQUEST_MODE'
   | 'VIEW_BROKER_STATS_DATA'
   | 'CLEAN_EXPIRED_CONSUMEQUEUE'
   | 'CLEAN_UNUSED_TOPIC'
@@ -81,10 +79,6 @@ export function operationHandlers(
 
     GET_ALL_DELAY_OFFSET: () => ({
       body: delayOffsetTable.encode(delays.toBody()),
-    }),
-
-    GET_ALL_MESSAGE_REQUEST_MODE: () => ({
-      body: requestModeTable.encode({ messageRequestModeMap: new Map() }),
     }),
 
     VIEW_BROKER_STATS_DATA: ({ header: { statsName, statsKey } }) => {

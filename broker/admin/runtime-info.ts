@@ -43,6 +43,8 @@ export interface RuntimeFacts {
   }[];
   /** Transactions that their producers have not ended. */
   readonly openTransactions: number;
+  /** Unacknowledged popped messages, if known, and the timed messages that only describe pops. */
+  readonly pop: { readonly inflight: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
   /** Messages with a delivery time. */
   readonly timed: {
@@ -91,6 +93,7 @@ export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
     ...timed(facts),
     // Ours: whoever removes a broker waits for them.
     openTransactions: String(facts.openTransactions),
+    ...popped(facts.pop),
     ...storage(facts),
     ...absent(),
   };
@@ -240,4 +243,9 @@ function duration(ms: number): string {
   const hours = Math.floor((seconds % 86_400) / 3600);
   const minutes = Math.floor((seconds % 3600) / 60);
   return `[ ${days} days, ${hours} hours, ${minutes} minutes, ${seconds % 60} seconds ]`;
+}
+
+function popped({ inflight, waitingNotes }: RuntimeFacts['pop']): Record<string, string> {
+  if (inflight === undefined) return {};
+  return { popInflightMessages: String(inflight), popTimerNotes: String(waitingNotes) };
 }

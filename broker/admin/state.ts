@@ -11,7 +11,7 @@ import type { Timers } from '../timers/timers.ts';
 import type { RuntimeFacts } from './runtime-info.ts';
 
 export interface StateParts
-  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics'> {
+  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics' | 'pop'> {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
@@ -62,6 +62,7 @@ export function brokerState(parts: StateParts): RuntimeFacts {
       end: delayTopic.queueOf(index + 1).maxOffset,
     })).filter(({ end }) => end > 0),
     openTransactions: [...transactions.open.values()].reduce((sum, count) => sum + count, 0),
+    pop: parts.pop,
     disks: store.disks,
     timed: {
       ...(parts.timers?.facts() ?? { notOnWheel: 0, lateMs: 0 }),

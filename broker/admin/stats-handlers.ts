@@ -12,8 +12,13 @@ import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { type Progress, progressIn, queuesOf } from '../offsets/progress.ts';
+import {
+  isSubscribed,
+  type Progress,
+  type ProgressParts,
+  progressIn,
+  queuesOf,
+} from '../offsets/progress.ts';
 import { findOwnPart, logicalOffset } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -25,12 +30,11 @@ type Names =
   | 'GET_BROKER_CONSUME_STATS'
   | 'QUERY_CONSUME_TIME_SPAN';
 
-export interface StatsParts {
+export interface StatsParts extends ProgressParts {
   readonly config: BrokerConfig;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly offsets: ConsumerOffsets;
   readonly store: Pick<MessageStore, 'storeTimeOf'>;
   readonly wallMs: () => number;
   readonly statistics: Statistics;
@@ -113,9 +117,11 @@ function* progressOf(
   for (const name of wanted ?? parts.offsets.topicsOf(group)) {
     const topic = parts.topics.find(name);
     const isDropped =
-      subscriptions !== undefined && subscriptions.size > 0 && !subscriptions.has(name);
+      subscriptions !== undefined &&
+      subscriptions.size > 0 &&
+      !isSubscribed(subscriptions, group, name);
     if (topic === undefined || (isDropped && !isListed)) continue;
-    yield* progressIn(parts.offsets, topic, group);
+    yield* progressIn(parts, topic, group);
   }
 }
 

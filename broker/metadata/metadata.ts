@@ -14,6 +14,10 @@ import {
   consumerOffsetTable,
   type DelayOffsetTable,
   delayOffsetTable,
+  type OrderInfoTable,
+  orderInfoTable,
+  type RequestModeTable,
+  requestModeTable,
   type SubscriptionGroupTable,
   subscriptionGroupTable,
   type TimerMetrics,
@@ -40,6 +44,8 @@ export interface MetadataTables {
   readonly offsets: Saved<ConsumerOffsetTable>;
   readonly delays: Saved<DelayOffsetTable>;
   readonly timerCounts: Saved<TimerMetrics>;
+  readonly modes: Saved<RequestModeTable>;
+  readonly orders: Saved<OrderInfoTable>;
 }
 
 export interface MetadataParts {
@@ -55,6 +61,12 @@ const mappingsCodec: TableCodec<TopicQueueMappingTable> = {
   encodeInParts: (table) => [topicQueueMappingTable.encode(table, 'legacy')],
 };
 
+/** Queue ids and offsets without quotes, as RocketMQ writes them. */
+const ordersCodec: TableCodec<OrderInfoTable> = {
+  decode: (bytes) => orderInfoTable.decode(bytes),
+  encodeInParts: (table) => [orderInfoTable.encode(table, 'legacy')],
+};
+
 export class Metadata {
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
   readonly #topics: TableFile<TopicConfigTable>;
@@ -63,12 +75,14 @@ export class Metadata {
     | TableFile<TopicConfigTable>
     | TableFile<TopicQueueMappingTable>
     | TableFile<SubscriptionGroupTable>
+    | TableFile<RequestModeTable>
   )[];
   /** Offsets, saved every few seconds. */
   readonly #offsets: readonly (
     | TableFile<ConsumerOffsetTable>
     | TableFile<DelayOffsetTable>
     | TableFile<TimerMetrics>
+    | TableFile<OrderInfoTable>
   )[];
   readonly #schedule: () => void;
   #timer: Timer | undefined;
@@ -93,11 +107,13 @@ export class Metadata {
       this.#topics,
       open('topicQueueMapping.json', mappingsCodec, mappings),
       open('subscriptionGroup.json', subscriptionGroupTable, groups),
+      open('messageRequestMode.json', requestModeTable, tables.modes),
     ];
     this.#offsets = [
       open('consumerOffset.json', consumerOffsetTable, offsets),
       open('delayOffset.json', delayOffsetTable, delays),
       open('timermetrics', timerMetrics, timerCounts),
+      open('consumerOrderInfo.json', ordersCodec, tables.orders),
     ];
   }
 

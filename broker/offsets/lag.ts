@@ -13,8 +13,7 @@ import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { ConsumerOffsets } from './consumer-offsets.ts';
-import { progressIn } from './progress.ts';
+import { isSubscribed, type ProgressParts, progressIn } from './progress.ts';
 
 const WITHOUT_MEMBERS_MAX = 500;
 const READS_MAX = 500;
@@ -35,12 +34,11 @@ export interface Lag {
   readonly queueingMs: number | undefined;
 }
 
-export interface LagParts {
+export interface LagParts extends ProgressParts {
   readonly clock: Clock;
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly offsets: ConsumerOffsets;
   readonly store: Pick<MessageStore, 'storeTimeOf'>;
 }
 
@@ -106,7 +104,9 @@ export class Lags {
     for (const { name, subscriptions } of consumers.all()) {
       const topics = offsets.topicsOf(name);
       const wanted =
-        subscriptions.size === 0 ? topics : topics.filter((topic) => subscriptions.has(topic));
+        subscriptions.size === 0
+          ? topics
+          : topics.filter((topic) => isSubscribed(subscriptions, name, topic));
       yield* this.#lagsOf(name, wanted, true);
     }
     yield* this.#withoutMembers(leaveOut);
@@ -122,7 +122,7 @@ export class Lags {
       const subscribed = left.get(group);
       const topics = offsets
         .topicsOf(group)
-        .filter((topic) => subscribed === undefined || subscribed.has(topic));
+        .filter((topic) => subscribed === undefined || isSubscribed(subscribed, group, topic));
       if (count + topics.length > WITHOUT_MEMBERS_MAX) {
         leaveOut();
         continue;
@@ -135,7 +135,7 @@ export class Lags {
   }
 
   *#lagsOf(group: string, topics: readonly string[], hasMembers: boolean): Generator<Lag> {
-    const { clock, offsets } = this.#parts;
+    const { clock } = this.#parts;
     for (const name of topics) {
       const topic = this.#parts.topics.find(name);
       if (topic === undefined) continue;
@@ -143,15 +143,15 @@ export class Lags {
       let inflight = 0;
       const uncommitted = new Oldest(clock.wallMs());
       const undelivered = new Oldest(clock.wallMs());
-      for (const [queue, progress] of progressIn(offsets, topic, group)) {
-        const { brokerOffset, consumerOffset, pullOffset } = progress;
+      for (const [queue, progress] of progressIn(this.#parts, topic, group)) {
+        const { brokerOffset, consumerOffset, oldestOffset, pullOffset } = progress;
         messages += brokerOffset - consumerOffset;
         inflight += pullOffset - consumerOffset;
         if (hasMembers) {
-          uncommitted.see(this.#times.read(queue, consumerOffset));
+          uncommitted.see(this.#times.read(queue, oldestOffset));
           undelivered.see(this.#times.read(queue, pullOffset));
         } else {
-          uncommitted.see(this.#times.recall(queue, consumerOffset));
+          uncommitted.see(this.#times.recall(queue, oldestOffset));
         }
       }
       const ages = { latencyMs: uncommitted.ageMs, queueingMs: undelivered.ageMs };

@@ -1,4 +1,6 @@
 /** The progress of a group in the queues of a topic. */
+
+import { popRetryTopic, popRetryTopicV1 } from '../../protocol/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
@@ -11,6 +13,33 @@ export interface Progress {
   readonly consumerOffset: number;
   /** The offset of the first message that was not delivered to the group. */
   readonly pullOffset: number;
+  /** The offset of the oldest message that the group has not finished. */
+  readonly oldestOffset: number;
+}
+
+/**
+ * POP consumers acknowledge in any order. Their `consumerOffset` is `pullOffset` minus the number of
+ * messages in flight, so that the differences between the offsets are still numbers of messages.
+ */
+export type PoppedProgress = Omit<Progress, 'brokerOffset'>;
+
+export interface ProgressParts {
+  readonly offsets: ConsumerOffsets;
+  readonly pop: {
+    findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined;
+  };
+}
+
+/** Whether `topic` is one of the subscribed topics, or the group's POP retry topic for one. */
+export function isSubscribed(
+  subscribed: { has(topic: string): boolean },
+  group: string,
+  topic: string,
+): boolean {
+  const prefixes = ['', popRetryTopic(group, ''), popRetryTopicV1(group, '')];
+  return prefixes.some(
+    (prefix) => topic.startsWith(prefix) && subscribed.has(topic.slice(prefix.length)),
+  );
 }
 
 /** All queues of a topic, including those that never had messages. */
@@ -22,7 +51,7 @@ export function queuesOf({ queuesMax, stored }: Topic): ConsumeQueue[] {
 
 /** The progress of a group in each readable queue of a topic. */
 export function* progressIn(
-  offsets: ConsumerOffsets,
+  { offsets, pop }: ProgressParts,
   topic: Topic,
   group: string,
 ): Generator<readonly [ConsumeQueue, Progress]> {
@@ -31,6 +60,8 @@ export function* progressIn(
   for (const queue of queuesOf(topic).slice(0, topic.config.readQueueNums)) {
     const consumerOffset = Math.max(0, committed.get(queue.queueId) ?? 0);
     const pullOffset = Math.max(consumerOffset, pulled.get(queue.queueId) ?? 0);
-    yield [queue, { brokerOffset: queue.maxOffset, consumerOffset, pullOffset }];
+    const popped = pop.findProgress(topic.name, group, queue.queueId);
+    const progress = popped ?? { consumerOffset, pullOffset, oldestOffset: consumerOffset };
+    yield [queue, { brokerOffset: queue.maxOffset, ...progress }];
   }
 }

@@ -19,6 +19,11 @@ export interface ResetParts {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly store: Pick<MessageStore, 'offsetByTime'>;
+  readonly pop: {
+    restart(
+      isAffected: (queue: { topic: string; group: string; queueId: number }) => boolean,
+    ): void;
+  };
 }
 
 /** RocketMQ's value for a group that needs no correction. */
@@ -62,6 +67,12 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
           target,
         );
       }
+      parts.pop.restart(
+        (queue) =>
+          queue.topic === name &&
+          queue.group === group &&
+          (queueId < 0 || queue.queueId === queueId),
+      );
       return { body: resetOffsets.encode({ offsetTable }) };
     },
 

@@ -47,7 +47,7 @@ export const storing = {
   }),
   leavePendingMessages: flag({
     fallback: false,
-    doc: 'Whether to open a store of RocketMQ with popped messages that were not acknowledged. They are kept for RocketMQ and not delivered by this broker. An option of Gantry.',
+    doc: 'Has no effect: messages that were popped from RocketMQ and not acknowledged are always delivered again. An option of Gantry.',
   }),
   flushDiskType: oneOf(['SYNC_FLUSH', 'ASYNC_FLUSH'], {
     fallback: 'ASYNC_FLUSH',

@@ -21,6 +21,7 @@ test('a slave knows of delivered messages only when it has them', () =>
       21: () => topicConfigTable.encode(topicConfigTable.fallback()),
       201: () => subscriptionGroupTable.encode(subscriptionGroupTable.fallback()),
       43: () => consumerOffsetTable.encode(consumerOffsetTable.fallback()),
+      402: () => Buffer.from('{}'),
       45: () => {
         const offsetTable = new Map([[1, master.delivered]]);
         return delayOffsetTable.encode({ ...delayOffsetTable.fallback(), offsetTable });
@@ -44,6 +45,7 @@ test('a slave knows of delivered messages only when it has them', () =>
       store,
       topics: { putAll: () => undefined },
       mappings: { copy: () => undefined },
+      modes: { copy: () => undefined },
       groups: table,
       offsets: table,
       timers: () => undefined,

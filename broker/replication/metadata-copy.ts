@@ -3,14 +3,16 @@
  * What a master has deleted stays here until the slave is a master itself and is told to delete it.
  */
 import {
+  type ConsumerOffsetTable,
   consumerOffsetTable,
   type DelayOffsetTable,
   delayOffsetTable,
   haRuntimeInfo,
+  requestModeTable,
   subscriptionGroupTable,
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, Failure } from '../../protocol/mod.ts';
+import { brokerRequests, Failure, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import {
   type Address,
@@ -21,6 +23,7 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { RequestModes } from '../clients/request-modes.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
@@ -40,7 +43,8 @@ export interface MetadataCopyParts {
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
   readonly timers: () => Timers | undefined;
-  readonly store: Pick<MessageStore, 'writtenEnd'>;
+  readonly store: Pick<MessageStore, 'flushedEnd' | 'topic' | 'writtenEnd'>;
+  readonly modes: RequestModes;
 }
 
 /** The master's progress with delayed messages, when its log ended at `logEnd`. */
@@ -57,6 +61,8 @@ export class MetadataCopy {
   #hasFailed = false;
   /** Not taken over yet, because this log may lack some of the delivered messages. */
   #delivered: Delivered | undefined;
+  /** Not taken over yet, because this log lacks the pops that led to them. */
+  #earlyOffsets: ConsumerOffsetTable | undefined;
 
   constructor(parts: MetadataCopyParts) {
     this.#parts = parts;
@@ -68,6 +74,7 @@ export class MetadataCopy {
     this.#master = master;
     if (master === undefined || this.#timer === undefined) return;
     if (former === undefined || !isSame(former, master)) {
+      this.#earlyOffsets = undefined;
       this.#delivered = undefined;
       void this.#copyAll();
     }
@@ -85,6 +92,7 @@ export class MetadataCopy {
   stop(): void {
     this.#timer?.cancel();
     this.#timer = undefined;
+    this.#earlyOffsets = undefined;
   }
 
   async #copyAll(): Promise<void> {
@@ -106,7 +114,7 @@ export class MetadataCopy {
   }
 
   async #copy(master: Address): Promise<void> {
-    const { client, groups, mappings, offsets, topics } = this.#parts;
+    const { client, groups, mappings, topics } = this.#parts;
     const header = {};
     const all = await Promise.all([
       client.request(master, brokerRequests.GET_ALL_TOPIC_CONFIG, { header }),
@@ -121,10 +129,36 @@ export class MetadataCopy {
     topics.putAll(configs.map(([topicName, config]) => ({ ...config, topicName })));
     mappings.copy(table);
     groups.load(subscriptionGroupTable.decode(theirGroups.body));
-    offsets.load(consumerOffsetTable.decode(theirOffsets.body));
-    for (const table of [groups, offsets]) table.isUnsaved = true;
+    groups.isUnsaved = true;
+    this.#copyOffsets(consumerOffsetTable.decode(theirOffsets.body));
     await this.#copyDelays(master);
     await this.#copyTimers(master);
+    const modes = await client.request(master, brokerRequests.GET_ALL_MESSAGE_REQUEST_MODE, {
+      header,
+    });
+    if (this.#timer !== undefined) this.#parts.modes.copy(requestModeTable.decode(modes.body));
+  }
+
+  /** A POP group's offset is past its unacknowledged messages, which only the log knows about. */
+  #copyOffsets(newest: ConsumerOffsetTable): void {
+    const { offsets } = this.#parts;
+    const table = [newest, this.#earlyOffsets].find(
+      (one) => one !== undefined && this.#hasPopsOf(one),
+    );
+    if (table !== undefined) {
+      offsets.load(table);
+      offsets.isUnsaved = true;
+      this.#earlyOffsets = undefined;
+    }
+    if (table !== newest) this.#earlyOffsets ??= newest;
+  }
+
+  #hasPopsOf({ offsetTable }: ConsumerOffsetTable): boolean {
+    const { store } = this.#parts;
+    const end = offsetTable.get(`${POP_JOURNAL_TOPIC}@${REVIVE_GROUP}`)?.get(0) ?? 0;
+    if (end <= 0) return true;
+    const journal = store.topic(POP_JOURNAL_TOPIC).queue(0);
+    return journal.maxOffset >= end && journal.logOffsetOf(end - 1) < store.flushedEnd;
   }
 
   /**

@@ -47,6 +47,12 @@ export class Admission {
     this.isOpen = true;
   }
 
+  /** Why nothing that clients rely on may be stored now; undefined if it may. */
+  get whyUnsafe(): string | undefined {
+    if (this.#isStopping) return 'the broker is stopping';
+    return this.#isHandingOver ? 'another master takes over' : this.#lacksReplicas;
+  }
+
   /** Messages are refused while fewer than `min` replicas are in sync. */
   inSync(replicas: number, min: number): void {
     const lacks =

@@ -2,7 +2,7 @@
  * Asks other brokers about the parts of logical queues that they hold. Their addresses come from the
  * name servers, and are looked up again after a broker did not answer.
  *
- * The client is made when it is first needed: brokers without static topics have none.
+ * The client is made when it is first needed: most brokers have none.
  */
 import { type TopicRouteData, topicRouteData } from '../../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests } from '../../protocol/mod.ts';
@@ -60,6 +60,11 @@ export class OtherBrokers {
     if (leader !== undefined) return leader;
     const message = `No name server knows which broker serves queue ${queueId} of topic ${topic}`;
     throw new NetworkError('UnknownHost', message);
+  }
+
+  /** Undefined if no name server knows the topic. */
+  findRoute(topic: string): Promise<TopicRouteData | undefined> {
+    return this.#firstIn(topic, (route) => route);
   }
 
   async close(): Promise<void> {

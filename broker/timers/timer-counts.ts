@@ -42,6 +42,10 @@ export class TimerCounts {
     return sum;
   }
 
+  waitingFor(topic: string): number {
+    return Math.max(0, this.#topics.get(topic)?.waiting ?? 0);
+  }
+
   arrive(topic: string, change: number): void {
     const count = this.#of(topic);
     count.arrived++;

@@ -44,12 +44,14 @@ export interface TimerFacts {
   readonly lateMs: number;
 }
 
-/** Messages that waited when the broker started. */
-export interface WaitingAtStart {
-  /** Log offsets of those for `topic` that were on the wheel. */
-  onWheel(topic: string): Iterable<number>;
-  /** Those from this offset of the timer topic on were not on the wheel yet. */
+/** The messages whose delivery is not certain yet. */
+export interface WaitingMessages {
+  /** Log offsets of those for `topic` that are on the wheel, in parts. */
+  onWheel(topic: string): Iterable<readonly number[]>;
+  /** All from this offset of the timer topic on. */
   readonly queueOffset: number;
+  /** The others that were due before this time are delivered. */
+  readonly deliveredMs: number;
 }
 
 /** Messages to put on the wheel in one turn of the event loop. */
@@ -217,18 +219,22 @@ export class Timers {
     );
   }
 
-  /** For a store that was just taken over from RocketMQ. Valid until `open`. */
-  get waitingAtStart(): WaitingAtStart {
-    const { queueOffset = 0, readMs = 0 } = this.#saved ?? {};
+  /** Undefined while the wheel is being opened or repaired. Throws `DiskError`. */
+  findWaiting(): WaitingMessages | undefined {
+    if (this.#isPreparing) return undefined;
+    const { queueOffset, readMs } = this.#progress.settled;
     const timerLog = this.#timerLog;
+    if (this.#isOpen) timerLog.flush();
+    const { end } = timerLog;
     return {
-      queueOffset,
+      queueOffset: Math.min(queueOffset, this.#index.next),
+      deliveredMs: readMs,
       *onWheel(topic) {
         const hash = javaHash(topic);
-        for (const part of timerLog.parts(Number.POSITIVE_INFINITY)) {
-          for (const [, { logOffset, slotMs, topicHash }] of part) {
-            if (topicHash === hash && slotMs >= readMs) yield logOffset;
-          }
+        for (const part of timerLog.parts(end)) {
+          yield part
+            .filter(([, { slotMs, topicHash }]) => topicHash === hash && slotMs >= readMs)
+            .map(([, { logOffset }]) => logOffset);
         }
       },
     };

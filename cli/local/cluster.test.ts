@@ -71,7 +71,7 @@ test('settings that a server takes without effect are said with the reason', asy
   const { notes } = await wanted(QUICKSTART.replace('durability: Async', config));
   expect(notes).toEqual([
     expect.stringMatching(
-      /-broker-0-0: popReviveMaxAttemptTimes is "1000": pop consumption is not here yet$/,
+      /-broker-0-0: popReviveMaxAttemptTimes is "1000": a message is copied to its retry topic until that succeeds$/,
     ),
   ]);
 });

@@ -50,6 +50,6 @@ test('what a server takes without effect is said with the reason', () => {
   const text =
     'popReviveMaxAttemptTimes=1000\nsendMessageThreadPoolNums=4\nflushDiskType=SYNC_FLUSH\n';
   expect(remarksOn([pod('broker', text)])).toEqual([
-    'shop-broker-0: popReviveMaxAttemptTimes is "1000": pop consumption is not here yet',
+    'shop-broker-0: popReviveMaxAttemptTimes is "1000": a message is copied to its retry topic until that succeeds',
   ]);
 });

@@ -80,9 +80,7 @@ const unsupported = {
     timerStopDequeue: 'false',
     timerStopEnqueue: 'false',
   }),
-  ...atDefault('pop consumption is not here yet', {
-    defaultMessageRequestMode: 'PULL',
-    enableRetryTopicV2: 'false',
+  ...atDefault('a message is copied to its retry topic until that succeeds', {
     popReviveMaxAttemptTimes: '16',
   }),
   ...atDefault('name servers are given by namesrvAddr', {

@@ -1,17 +1,16 @@
 import { describe, expect, test } from 'vitest';
-import { topicConfigTable } from '../../protocol/bodies/mod.ts';
-import { decodeRecords, messagesIn, parseProperties, TIMER_TOPIC } from '../../protocol/mod.ts';
-import { type Disk, sleep } from '../../runtime/mod.ts';
+import { topicConfigTable } from '../protocol/bodies/mod.ts';
+import { decodeRecords, messagesIn, parseProperties, TIMER_TOPIC } from '../protocol/mod.ts';
+import { type Disk, sleep } from '../runtime/mod.ts';
 import {
   type BrokerWorld,
-  brokerConfig,
   pullHeader,
   STORE,
   sendHeader,
   withBroker,
-} from '../../test/fakes/broker-world.ts';
-import { layOut } from '../../test/stores/archive.ts';
-import { startBroker } from '../mod.ts';
+} from '../test/fakes/broker-world.ts';
+import { popperOf } from '../test/fakes/pop-world.ts';
+import { layOut } from '../test/stores/archive.ts';
 
 /** A store written by the Java broker; the fixture's README describes its content. */
 const prepare = (disk: Disk): void => layOut(disk, 'pending', '/data');
@@ -20,43 +19,33 @@ const settings = [
   'maxIndexNum=4000',
   'mapperFileSizeBatchConsumeQueue=46000',
 ];
-const leaving = [...settings, 'leavePendingMessages=true'];
 
 const withStore = <T>(of: readonly string[], body: (world: BrokerWorld) => Promise<T>) =>
   withBroker(of, body, 1, prepare);
 
-describe('a store with messages that only RocketMQ can deliver', () => {
-  const refusal =
-    'Cannot open /data/store: it has messages that RocketMQ has not delivered yet and this version cannot deliver (popped and not acknowledged: 2 (poppers 2)). Run RocketMQ on the store until it has delivered them, or set leavePendingMessages=true to leave them in the store for RocketMQ';
-
-  test('is refused at every start, with the pending messages and a remedy', async () => {
-    // Both starts use the same disk, so that the second finds the store of the first.
-    await withStore(leaving, async ({ runtime, broker }) => {
-      await broker.close();
-      layOut(runtime.disk, 'pending', '/data');
-      for (let start = 0; start < 3; start++) {
-        await expect(startBroker(runtime, brokerConfig(settings))).rejects.toMatchObject({
-          code: 'PendingMessages',
-          message: refusal,
-        });
-      }
+test.each([[[]], [['leavePendingMessages=true']]])(
+  'popped messages come again at their time, without the acknowledged one %j',
+  async (more) => {
+    await withStore([...settings, ...more], async (world) => {
+      const { ask, runtime, wallClock } = world;
+      const popper = popperOf(world, { consumerGroup: 'poppers', topic: 'Popped', pollTime: 5000 });
+      const { body } = await ask('PULL_MESSAGE', pullHeader({ topic: 'Popped' }));
+      const [first, ...unacked] = decodeRecords(body);
+      wallClock.offsetMs += (first?.storeTimestamp ?? 0) + 590_000 - runtime.clock.wallMs();
+      expect(await popper.pop()).toEqual([]);
+      await world.restart();
+      await sleep(runtime.clock, 10_000);
+      const again = await popper.pop();
+      expect(again.map(({ properties }) => properties.get('UNIQ_KEY'))).toEqual(
+        unacked.map(({ properties }) => parseProperties(properties).get('UNIQ_KEY')),
+      );
+      expect(again).toHaveLength(2);
     });
-  });
-
-  test('opens if they may be left undelivered, and also at later starts', async () => {
-    await withStore(leaving, async ({ runtime, broker, ask }) => {
-      expect(
-        (await ask('SEND_MESSAGE', sendHeader({ topic: 'Waiting' }), Buffer.from('a'))).code,
-      ).toBe(0);
-      await broker.close();
-      const again = await startBroker(runtime, brokerConfig(settings));
-      await again.close();
-    });
-  });
-});
+  },
+);
 
 test('timed messages are delivered at their time, without the one that was taken back', async () => {
-  await withStore(leaving, async ({ runtime, ask, wallClock }) => {
+  await withStore(settings, async ({ runtime, ask, wallClock }) => {
     const waiting = pullHeader({ topic: 'Waiting' });
     const delivered = async () => {
       const { body } = await ask('PULL_MESSAGE', waiting);
@@ -101,11 +90,11 @@ describe('a topic with batches', () => {
       });
       expect(topics.get('Waiting')?.attributes.size).toBe(0);
     };
-    await withBroker(leaving, lost, 1, loseTopics);
+    await withBroker(settings, lost, 1, loseTopics);
   });
 
   test('is served, and takes more messages', async () => {
-    await withStore(leaving, async ({ ask }) => {
+    await withStore(settings, async ({ ask }) => {
       const { fields } = await ask('SEND_MESSAGE', sendHeader(queue), Buffer.from('a'));
       expect(fields).toMatchObject({ queueOffset: '8' });
       const { body } = await ask('PULL_MESSAGE', pullHeader(queue));

@@ -1,0 +1,51 @@
+/** Removes what the parts of a broker keep for a topic or a group that an operator has deleted. */
+import { popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
+import type { BrokerParts } from './components.ts';
+import { forgetSizes } from './message-sizes.ts';
+import type { Topic } from './topics/topic.ts';
+
+export function forgetTopic(parts: BrokerParts, { name, stored }: Topic): void {
+  const { delivered, groups, metrics, modes, offsets, polling, pop, statistics, store } = parts;
+  const readers = new Set([...groups.names(), ...offsets.groupsOf(name)]);
+  // Wake the pulls that wait for its queues, so that they learn of the deletion.
+  for (const queue of stored.openQueues()) polling.onArrival(queue);
+  store.removeTopic(name);
+  offsets.forgetTopic(name);
+  delivered.forgetTopic(name);
+  forgetSizes(metrics, name);
+  statistics.forgetTopic(name);
+  modes.forgetTopic(name);
+  pop.restart(({ topic }) => topic === name);
+  for (const group of readers) removePopRetries(parts, group, name);
+}
+
+/** A group that keeps its offsets also keeps its unacknowledged messages, in case it comes back. */
+export function forgetGroup(parts: BrokerParts, name: string, withOffsets: boolean): void {
+  const { coldReads, delivered, modes, offsets, pop } = parts;
+  delivered.forgetGroup(name);
+  coldReads.forgetGroup(name);
+  modes.forgetGroup(name);
+  pop.polls.wakeAll();
+  if (!withOffsets) {
+    offsets.forgetPulls(name);
+    return;
+  }
+  for (const topic of offsets.topicsOf(name)) removePopRetries(parts, name, topic);
+  offsets.forgetGroup(name);
+  pop.restart(({ group }) => group === name);
+}
+
+function removePopRetries(parts: BrokerParts, group: string, topic: string): void {
+  const { groups, offsets, topics } = parts;
+  // A name with `_` may also be that of another group's retry topic.
+  const isShared = groups.peek(`${group}_${topic}`) !== undefined;
+  for (const name of [
+    popRetryTopic(group, topic),
+    ...(isShared ? [] : [popRetryTopicV1(group, topic)]),
+  ]) {
+    const retries = topics.find(name);
+    if (retries === undefined || offsets.groupsOf(name).some((other) => other !== group)) continue;
+    topics.remove(name);
+    forgetTopic(parts, retries);
+  }
+}

@@ -1,0 +1,178 @@
+/**
+ * Requests about popped messages: acknowledgements and changes of the invisible time. As in RocketMQ, a
+ * handle that has expired or was used before is answered with success. It changes nothing.
+ */
+import { batchAck, decodeAckBits } from '../../protocol/bodies/mod.ts';
+import {
+  type brokerRequests,
+  Failure,
+  ORDERED_REVIVE_QUEUE,
+  type PopHandle,
+  parsePopHandle,
+  type RetryFlag,
+  realTopicOf,
+} from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import { bitsOf } from './message-bits.ts';
+import { lockAfterAck, lockAfterChange, offsetsOf, unackedOf } from './order-lock.ts';
+import type { PopParts } from './parts.ts';
+import { type Addressed, requireInvisibleTime, requireTopic } from './permit.ts';
+import type { PopService } from './pop-service.ts';
+import { whenSafe } from './safe-answer.ts';
+import type { GroupQueue, PopState } from './state.ts';
+import { unusedPopMs } from './take.ts';
+
+type Names = 'ACK_MESSAGE' | 'BATCH_ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME';
+
+/** The pop that a request is about. */
+interface Target extends Pick<PopHandle, 'startOffset' | 'popMs' | 'reviveQueueId'> {
+  readonly queue: GroupQueue | undefined;
+}
+
+interface OneMessage extends Addressed {
+  readonly extraInfo: string;
+  readonly offset: number;
+}
+
+interface Change {
+  readonly offset: number;
+  readonly invisibleTime: number;
+}
+
+export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequests>, Names> {
+  const { parts } = pop;
+  return {
+    ACK_MESSAGE: ({ header }) =>
+      pop.serve((session) => {
+        const target = requireTarget(parts, session.state, header);
+        acknowledge(pop, session.state, target, (offset) => offset === header.offset);
+        return whenSafe(parts, session, 'ack', {});
+      }),
+
+    BATCH_ACK_MESSAGE: ({ body }) =>
+      pop.serve((session) => {
+        const { state } = session;
+        const acks = body.length === 0 ? [] : batchAck.decode(body).acks;
+        if (acks.length === 0)
+          throw new Failure('MessageNotFound', 'Cannot acknowledge: the list is empty');
+        for (const { b, c, pt, q, r, rq, so, t } of acks) {
+          const queue = state.findQueues(realTopicOf(t, c, requireRetryFlag(r)), c)?.get(q);
+          acknowledge(
+            pop,
+            state,
+            { queue, startOffset: so, popMs: pt, reviveQueueId: rq },
+            decodeAckBits(so, b),
+          );
+        }
+        return whenSafe(parts, session, 'ack', {});
+      }),
+
+    CHANGE_MESSAGE_INVISIBLETIME: ({ header }) =>
+      pop.serve((session) => {
+        const target = requireTarget(parts, session.state, header);
+        requireInvisibleTime(parts, header.invisibleTime);
+        const change =
+          target.reviveQueueId === ORDERED_REVIVE_QUEUE ? changeLock : changeCheckpoint;
+        return whenSafe(parts, session, 'handle', {
+          header: change(pop, session.state, target, header),
+        });
+      }),
+  };
+}
+
+function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
+  const { consumerGroup, offset, queueId, topic } = header;
+  const { queuesMax, stored } = requireTopic(parts, topic);
+  if (queueId < 0 || queueId >= queuesMax) {
+    throw new Failure('IllegalMessage', `queueId is ${queueId}, expected 0 to ${queuesMax - 1}`);
+  }
+  const { minOffset, maxOffset } = stored.queue(queueId);
+  if (offset < minOffset || offset > maxOffset) {
+    throw new Failure(
+      'MessageNotFound',
+      `offset is ${offset}, expected ${minOffset} to ${maxOffset}`,
+    );
+  }
+  const { startOffset, popMs, reviveQueueId } = parsePopHandle(header.extraInfo);
+  const queue = state.findQueues(topic, consumerGroup)?.get(queueId);
+  const locked = queue?.lock?.popTime === popMs ? offsetsOf(queue.lock) : [offset];
+  if (offset > (locked[0] as number) && !locked.includes(offset)) {
+    throw new Failure(
+      'IllegalMessage',
+      `offset is ${offset}, but the pop took ${locked.join(', ')}`,
+    );
+  }
+  return { queue, startOffset, popMs, reviveQueueId };
+}
+
+function requireRetryFlag(text: string): RetryFlag {
+  if (text === '0' || text === '1' || text === '2') return Number(text) as RetryFlag;
+  throw new Failure(
+    'MalformedRequest',
+    `Cannot acknowledge: the retry flag is "${text.slice(0, 20)}", expected 0, 1 or 2`,
+  );
+}
+
+function acknowledge(
+  { polls }: PopService,
+  state: PopState,
+  { queue, startOffset, popMs, reviveQueueId }: Target,
+  isAcked: (offset: number) => boolean,
+): void {
+  if (reviveQueueId !== ORDERED_REVIVE_QUEUE) {
+    const checkpoint = queue?.findCheckpoint(startOffset, popMs);
+    if (checkpoint !== undefined) state.ack(checkpoint, bitsOf(checkpoint.offsets, isAcked));
+  } else if (queue?.lock?.popTime === popMs) {
+    const lock = lockAfterAck(queue.lock, isAcked);
+    const [first] = unackedOf(lock);
+    if (first === undefined) state.move(queue, Math.max(...offsetsOf(lock)) + 1);
+    else state.move(queue, first, lock);
+    // The lock ends earlier only if it is finished, or if its messages have different times.
+    if (first === undefined || lock.ot !== undefined) polls.wakeGroup(queue.topic, queue.group);
+  }
+}
+
+/** Moves the message to a checkpoint of its own, which begins at its offset. */
+function changeCheckpoint(
+  { parts }: PopService,
+  state: PopState,
+  target: Target,
+  { offset, invisibleTime }: Change,
+) {
+  const former = target.queue?.findCheckpoint(target.startOffset, target.popMs);
+  const bit =
+    former === undefined ? 0 : bitsOf(former.offsets, (at) => at === offset) & ~former.acked;
+  const nowMs = parts.clock.wallMs();
+  if (former === undefined || bit === 0)
+    return { popTime: nowMs, invisibleTime, reviveQid: target.reviveQueueId };
+  const { queue, reviveQueueId } = former;
+  const popMs = unusedPopMs([{ queue, startOffset: offset }], Math.max(nowMs, former.popMs));
+  state.add(queue, {
+    startOffset: offset,
+    popMs,
+    invisibleMs: invisibleTime,
+    reviveQueueId,
+    offsets: [offset],
+  });
+  state.ack(former, bit);
+  return { popTime: popMs, invisibleTime, reviveQid: reviveQueueId };
+}
+
+/** The pop time stays, because acknowledgements find the lock by it. */
+function changeLock(
+  { parts, polls }: PopService,
+  state: PopState,
+  { queue, popMs }: Target,
+  { offset, invisibleTime }: Change,
+) {
+  const visibleMs = parts.clock.wallMs() + invisibleTime;
+  if (queue?.lock?.popTime === popMs && unackedOf(queue.lock).includes(offset)) {
+    state.move(queue, queue.next, lockAfterChange(queue.lock, offset, visibleMs));
+    polls.wakeGroup(queue.topic, queue.group);
+  }
+  return {
+    popTime: popMs,
+    invisibleTime: Math.max(0, visibleMs - popMs),
+    reviveQid: ORDERED_REVIVE_QUEUE,
+  };
+}

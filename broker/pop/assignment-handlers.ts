@@ -1,0 +1,100 @@
+/** Requests about which queues a push consumer reads, and whether it pulls or pops them. */
+import {
+  type AssignmentRequest,
+  assignmentAnswer,
+  assignmentRequest,
+  type MessageQueue,
+  requestModeSetting,
+  requestModeTable,
+  type TopicRouteData,
+} from '../../protocol/bodies/mod.ts';
+import { type brokerRequests, Failure, isRetryTopic, PERMISSION } from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import type { Consumers } from '../clients/consumers.ts';
+import type { RequestModes } from '../clients/request-modes.ts';
+import type { SavedTables } from '../metadata/metadata.ts';
+import { type Asking, assign } from './assignment.ts';
+import type { PopParts } from './parts.ts';
+
+type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';
+
+export interface AssignmentParts extends Pick<PopParts, 'config' | 'groups' | 'topics'> {
+  readonly consumers: Consumers;
+  readonly modes: RequestModes;
+  readonly metadata: SavedTables;
+  readonly others: { findRoute(topic: string): Promise<TopicRouteData | undefined> };
+}
+
+export function assignmentHandlers(
+  parts: AssignmentParts,
+): Pick<Handlers<typeof brokerRequests>, Names> {
+  const { config, consumers, groups, metadata, modes, others, topics } = parts;
+  return {
+    QUERY_ASSIGNMENT: async ({ body }) => {
+      const request = assignmentRequest.decode(body);
+      const route = await others.findRoute(request.topic);
+      const asking = askingOf(parts, request);
+      const members = consumers.find(request.consumerGroup)?.members.values() ?? [];
+      const clientIds = [...new Set(Array.from(members, ({ clientId }) => clientId))];
+      const getsAll = request.messageModel === 'BROADCASTING' || !config.serverLoadBalancerEnable;
+      const all = route && readableQueues(request.topic, route);
+      const queues = all === undefined || getsAll ? all : assign(all, clientIds, asking);
+      const messageQueueAssignments = queues?.map((messageQueue) => ({
+        messageQueue,
+        mode: asking.mode,
+      }));
+      return { body: assignmentAnswer.encode({ messageQueueAssignments }) };
+    },
+
+    SET_MESSAGE_REQUEST_MODE: async ({ body }) => {
+      const setting = requestModeSetting.decode(body);
+      const { topic, consumerGroup } = setting;
+      if (isRetryTopic(topic))
+        throw new Failure(
+          'NoPermission',
+          `Cannot set the mode: ${topic} is a retry topic, which is always pulled`,
+        );
+      if (topics.find(topic) === undefined)
+        throw new Failure('TopicNotFound', `Cannot set the mode: topic ${topic} does not exist`);
+      if (groups.find(consumerGroup) === undefined)
+        throw new Failure(
+          'GroupNotFound',
+          `Cannot set the mode: group ${consumerGroup} does not exist`,
+        );
+      modes.put(setting);
+      await metadata.saved();
+      return {};
+    },
+
+    GET_ALL_MESSAGE_REQUEST_MODE: () => ({ body: requestModeTable.encode(modes.toBody()) }),
+  };
+}
+
+function askingOf({ config, modes }: AssignmentParts, request: AssignmentRequest): Asking {
+  const { topic, consumerGroup } = request;
+  const mode = isRetryTopic(topic) ? 'PULL' : config.defaultMessageRequestMode;
+  return {
+    ...request,
+    mode,
+    popShareQueueNum: config.defaultPopShareQueueNum,
+    ...modes.find(topic, consumerGroup),
+  };
+}
+
+/** The queues on all brokers, sorted. Those of a static topic are on a broker that stands for all. */
+function readableQueues(topic: string, route: TopicRouteData): MessageQueue[] {
+  const queuesOn = (brokerName: string, length: number): MessageQueue[] =>
+    Array.from({ length }, (_, queueId) => ({ brokerName, queueId, topic }));
+  const [mapping] = [...(route.topicQueueMappingByBroker?.values() ?? [])].toSorted(
+    (a, b) => b.epoch - a.epoch,
+  );
+  if (mapping !== undefined)
+    return queuesOn(
+      `__syslo__${mapping.scope.replace(/^__global__$/, 'global__')}`,
+      mapping.totalQueues,
+    );
+  return route.queueDatas
+    .filter(({ perm }) => (perm & PERMISSION.read) !== 0)
+    .toSorted((a, b) => (a.brokerName < b.brokerName ? -1 : 1))
+    .flatMap(({ brokerName, readQueueNums }) => queuesOn(brokerName, readQueueNums));
+}

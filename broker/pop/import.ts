@@ -1,0 +1,180 @@
+/**
+ * Adds what a Java broker has done to the state: its revive notes, committed offsets and order locks.
+ * It may have used this store, or have been the master. Importing our own export changes nothing, so
+ * a wrong suspicion only costs time. All functions work in small steps.
+ */
+import { type ReviveNote, reviveNote } from '../../protocol/bodies/mod.ts';
+import {
+  javaHash,
+  PROPERTY,
+  REVIVE_GROUP,
+  type RecordView,
+  reviveTopic,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
+import { EntryRun } from '../../store/mod.ts';
+import { MessageReader } from '../storing/message-reader.ts';
+import type { WaitingMessages } from '../timers/timers.ts';
+import { bitsOf, POP_MESSAGES_MAX } from './message-bits.ts';
+import { unackedOf } from './order-lock.ts';
+import { decodeOwn } from './own-messages.ts';
+import type { PopParts } from './parts.ts';
+import { NOTE_TAGS } from './revive-notes.ts';
+import { type Checkpoint, type PopState, visibleMsOf } from './state.ts';
+
+const ENTRIES_PER_STEP = 256;
+const TAG_HASHES: ReadonlySet<number> = new Set(NOTE_TAGS.map(javaHash));
+
+/** Whether there are notes that the journal does not know. */
+export function* hasForeignNotes(parts: PopParts, notesEnd: number): Generator<void, boolean> {
+  const { store } = parts;
+  const queue = store.topic(TIMER_TOPIC).queue(0);
+  const run = new EntryRun();
+  for (let at = Math.max(notesEnd, queue.minOffset); at < queue.maxOffset; at += run.count) {
+    queue.entries(at, Math.min(ENTRIES_PER_STEP, queue.maxOffset - at), run);
+    if (run.count === 0) return true;
+    for (let index = 0; index < run.count; index++)
+      if (TAG_HASHES.has(run.tagsHash(index))) return true;
+    yield;
+  }
+  const reader = new MessageReader(store);
+  for (const _ of arrivedNotes(parts, reader)) {
+    // Only RocketMQ stores notes without the timer.
+    if (!reader.properties.has(PROPERTY.TIMER_OUT_MS)) return true;
+    yield;
+  }
+  return false;
+}
+
+export function* importNotes(
+  parts: PopParts,
+  state: PopState,
+  waiting: WaitingMessages,
+): Generator<void> {
+  const reader = new MessageReader(parts.store);
+  const pending = new Set<Checkpoint>();
+  // Checkpoints first, because their acknowledgements may be found before them.
+  for (const tags of [['ck'], ['ack', 'bAck']]) {
+    for (const message of pendingNotes(parts, reader, waiting)) {
+      const isWanted =
+        message !== undefined && tags.includes(reader.properties.get(PROPERTY.TAGS) ?? '');
+      const note = isWanted ? readNote(parts, message, reader) : undefined;
+      const checkpoint = note && applyNote(state, note);
+      if (checkpoint !== undefined && note?.isCheckpoint === true) pending.add(checkpoint);
+      yield;
+    }
+  }
+  finishRevived(state, pending, waiting.deliveredMs);
+}
+
+export function importPositions({ offsets, orders, topics }: PopParts, state: PopState): void {
+  for (const queue of state.queues()) {
+    const committed = offsets.find(queue.topic, queue.group, queue.queueId) ?? 0;
+    if (committed > (queue.next ?? committed)) state.move(queue, committed);
+  }
+  for (const [key, locks] of orders.toBody().table) {
+    const [topic = '', group = ''] = key.split('@');
+    const queuesMax = topics.find(topic)?.queuesMax ?? 0;
+    for (const [queueId, lock] of locks) {
+      if (queueId < 0 || queueId >= queuesMax) continue;
+      const queue = state.queue(topic, group, queueId);
+      const next = queue.next ?? offsets.find(topic, group, queueId) ?? 0;
+      const [first = -1] = unackedOf(lock);
+      if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0))
+        state.move(queue, first, lock);
+    }
+  }
+}
+
+/** In the order in which notes travel, so that none is missed. Undefined only ends a step. */
+function* pendingNotes(
+  parts: PopParts,
+  reader: MessageReader,
+  waiting: WaitingMessages,
+): Generator<RecordView | undefined> {
+  const revive = reviveTopic(parts.config.brokerClusterName);
+  const ifNote = (message: RecordView | undefined) =>
+    reader.properties.get(PROPERTY.REAL_TOPIC) === revive ? message : undefined;
+  for (const logOffsets of waiting.onWheel(revive)) {
+    for (const logOffset of logOffsets) yield ifNote(reader.find(logOffset));
+    yield undefined;
+  }
+  const timed = parts.store.topic(TIMER_TOPIC).queue(0);
+  for (const message of reader.from(timed, waiting.queueOffset)) yield ifNote(message);
+  yield* arrivedNotes(parts, reader);
+}
+
+function* arrivedNotes(
+  { config, offsets, store }: PopParts,
+  reader: MessageReader,
+): Generator<RecordView> {
+  const revive = reviveTopic(config.brokerClusterName);
+  for (const queue of store.queuesOf(revive)) {
+    yield* reader.from(queue, (offsets.find(revive, REVIVE_GROUP, queue.queueId) ?? -1) + 1);
+  }
+}
+
+interface FoundNote extends ReviveNote {
+  readonly isCheckpoint: boolean;
+  readonly reviveQueueId: number;
+}
+
+/** Undefined unless it is a note about a queue that exists. */
+function readNote(
+  { metrics, topics }: PopParts,
+  message: RecordView,
+  { properties }: MessageReader,
+): FoundNote | undefined {
+  const note = decodeOwn(reviveNote, message.body);
+  if (note === undefined || !GROUP_NAME.test(note.c)) return undefined;
+  if (note.q < 0 || note.q >= (topics.find(note.t)?.queuesMax ?? 0)) return undefined;
+  const isCheckpoint = properties.get(PROPERTY.TAGS) === 'ck';
+  const reviveQueueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? message.queueId) | 0;
+  metrics.rocketmq_pop_revive_out_message_total
+    .labelled({
+      topic: note.t,
+      consumer_group: note.c,
+      queue_id: String(reviveQueueId),
+      revive_message_type: isCheckpoint ? 'CK' : 'ACK',
+    })
+    .add(1);
+  return { ...note, isCheckpoint, reviveQueueId };
+}
+
+const GROUP_NAME = /^[%|\w-]{1,255}$/;
+
+function applyNote(state: PopState, note: FoundNote): Checkpoint | undefined {
+  const { so: startOffset, pt: popMs, it: invisibleMs = 0, reviveQueueId } = note;
+  const queue = state.queue(note.t, note.c, note.q);
+  let checkpoint = queue.findCheckpoint(startOffset, popMs);
+  const offsets = offsetsOf(note);
+  if (note.isCheckpoint && offsets.length > 0) {
+    checkpoint ??= state.add(queue, { startOffset, popMs, invisibleMs, reviveQueueId, offsets });
+  }
+  if (checkpoint === undefined) return undefined;
+  const bits = note.isCheckpoint
+    ? (note.bm ?? 0)
+    : bitsOf(checkpoint.offsets, (offset) => offsets.includes(offset));
+  state.note(checkpoint, (checkpoint.noted ?? 0) | bits);
+  return checkpoint;
+}
+
+function offsetsOf({ isCheckpoint, ao = -1, aol, d, n = 0, so }: FoundNote): readonly number[] {
+  if (!isCheckpoint) return aol ?? [ao];
+  const length = Math.min(d?.length ?? n, POP_MESSAGES_MAX);
+  return Array.from({ length }, (_, index) => so + (d?.[index] ?? index));
+}
+
+/** RocketMQ writes no note when it revives a checkpoint. It only moves its offset past it. */
+function finishRevived(
+  state: PopState,
+  pending: ReadonlySet<Checkpoint>,
+  deliveredMs: number,
+): void {
+  for (const queue of state.queues()) {
+    for (const checkpoint of queue.checkpoints.values()) {
+      const hasArrived = checkpoint.noted !== undefined && visibleMsOf(checkpoint) < deliveredMs;
+      if (hasArrived && !pending.has(checkpoint)) state.note(checkpoint, -1);
+    }
+  }
+}

@@ -1,0 +1,60 @@
+/**
+ * Turns the state into entries of the journal and back. A checkpoint is a row of numbers: start
+ * offset, pop time, invisible time, revive queue, acknowledged bits, the same according to its revive
+ * notes (-1 if it has none), then the distance of each message from the start offset.
+ */
+import { type OrderInfo, type PopJournalEntry } from '../../protocol/bodies/mod.ts';
+import { POP_MESSAGES_MAX } from './message-bits.ts';
+import { type Checkpoint, GroupQueue, type PopState } from './state.ts';
+
+/** A checkpoint, or the position and the lock of a queue. */
+export type Item = Checkpoint | GroupQueue;
+
+type Row = readonly [number, number, number, number, number, number, ...number[]];
+
+/** As JSON. Written without the codec, which is too slow for every pop. */
+export function formatEntries(items: readonly Item[]): string {
+  const entries = new Map<GroupQueue, { position: string; rows: string[] }>();
+  for (const item of items) {
+    const queue = item instanceof GroupQueue ? item : item.queue;
+    const entry = entries.get(queue) ?? { position: '', rows: [] };
+    entries.set(queue, entry);
+    if (item instanceof GroupQueue)
+      entry.position = `"next":${item.next ?? -1},${formatLock(item.lock)}`;
+    else entry.rows.push(formatRow(item));
+  }
+  const texts = Array.from(
+    entries,
+    ([{ topic, group, queueId }, { position, rows }]) =>
+      `{"topic":${JSON.stringify(topic)},"group":${JSON.stringify(group)},"queueId":${queueId},${position}"checkpoints":[${rows.join(',')}]}`,
+  );
+  return `[${texts.join(',')}]`;
+}
+
+export function applyEntry(state: PopState, entry: PopJournalEntry): void {
+  const { topic, group, queueId, next, lock } = entry;
+  const queue = state.queue(topic, group, queueId);
+  if (next !== undefined) state.move(queue, next < 0 ? undefined : next, lock);
+  for (const row of entry.checkpoints) {
+    const [startOffset, popMs, invisibleMs, reviveQueueId, acked, noted, ...distances] = row as Row;
+    if (distances.length === 0 || distances.length > POP_MESSAGES_MAX) continue;
+    const offsets = distances.map((distance) => startOffset + distance);
+    const checkpoint =
+      queue.findCheckpoint(startOffset, popMs) ??
+      state.add(queue, { startOffset, popMs, invisibleMs, reviveQueueId, offsets });
+    if (noted >= 0) state.note(checkpoint, noted);
+    state.ack(checkpoint, acked);
+  }
+}
+
+function formatLock(lock: OrderInfo | undefined): string {
+  if (lock === undefined) return '';
+  const [oc, ot] = [lock.oc, lock.ot].map((table) => table && Object.fromEntries(table));
+  return `"lock":${JSON.stringify({ ...lock, oc, ot })},`;
+}
+
+function formatRow(checkpoint: Checkpoint): string {
+  const { startOffset, popMs, invisibleMs, reviveQueueId, acked, noted, offsets } = checkpoint;
+  const distances = offsets.map((offset) => offset - startOffset).join(',');
+  return `[${startOffset},${popMs},${invisibleMs},${reviveQueueId},${acked >>> 0},${noted === undefined ? -1 : noted >>> 0},${distances}]`;
+}

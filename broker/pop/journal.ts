@@ -1,0 +1,208 @@
+/**
+ * Keeps the state of POP in the log: the changes of a turn are one message in the journal topic. So
+ * pops and acknowledgements reach disk and replicas like sends, and a new master finds them there.
+ *
+ * Every beginning of the journal is a state that loses no message: new checkpoints are written before
+ * acknowledgements, and both before positions. From time to time the whole state is written again, a
+ * part in each turn, which bounds what a start has to read and what retention has to keep.
+ */
+import { type PopJournalRecord, popJournalRecord } from '../../protocol/bodies/mod.ts';
+import { NO_BODY, PERMISSION, POP_JOURNAL_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { Fate } from '../storing/acknowledgements.ts';
+import { logOffsetFrom, MessageReader } from '../storing/message-reader.ts';
+import { findMessage } from '../storing/store-message.ts';
+import { newTopic } from '../topics/topic-config.ts';
+import { applyEntry, formatEntries, type Item } from './journal-entries.ts';
+import { decodeOwn, storeOwn } from './own-messages.ts';
+import type { PopParts } from './parts.ts';
+import { GroupQueue, type PopState } from './state.ts';
+
+const ITEMS_PER_RECORD = 256;
+/** The state is written again after this many changes plus three times its size, or after this time. */
+const REWRITE_CHANGES = 10_000;
+const REWRITE_MS = 600_000;
+
+interface Rewrite {
+  readonly rest: Item[];
+  readonly from: number;
+  neededFrom: number;
+}
+
+export function journalQueue(store: MessageStore): ConsumeQueue {
+  return store.topic(POP_JOURNAL_TOPIC).queue(0);
+}
+
+export function findLastRecord(store: MessageStore): PopJournalRecord | undefined {
+  if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return undefined;
+  const queue = journalQueue(store);
+  for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
+    const message = findMessage(store, queue.logOffsetOf(offset));
+    const record = message && decodeOwn(popJournalRecord, message.body);
+    if (record !== undefined) return record;
+  }
+  return undefined;
+}
+
+export class Journal {
+  readonly #parts: PopParts;
+  readonly #state: PopState;
+  /** See `popJournalRecord`. */
+  notesEnd = -1;
+  neededFrom: number = Number.MAX_SAFE_INTEGER;
+  #from = 0;
+  #rewrite: Rewrite | undefined;
+  #changesLeft = REWRITE_CHANGES;
+  #rewrittenMs: number;
+  /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
+  #turn: PromiseWithResolvers<Fate> | undefined;
+  readonly #waiting = new Set<PromiseWithResolvers<Fate>>();
+  #isClosed = false;
+
+  constructor(parts: PopParts, state: PopState) {
+    this.#parts = parts;
+    this.#state = state;
+    this.#rewrittenMs = parts.clock.monotonicMs();
+  }
+
+  get hasUnsaved(): boolean {
+    const { added, changed, moved } = this.#state.unsaved;
+    return added.size + changed.size + moved.size > 0;
+  }
+
+  /** Fills the state, a record in each step. The whole journal must be confirmed. */
+  *load(): Generator<void> {
+    const { store } = this.#parts;
+    const last = findLastRecord(store);
+    if (last === undefined) return;
+    this.#from = last.from;
+    this.notesEnd = last.notesEnd;
+    this.neededFrom = last.neededFrom;
+    for (const { body } of new MessageReader(store).from(journalQueue(store), last.from)) {
+      for (const entry of decodeOwn(popJournalRecord, body)?.entries ?? []) {
+        applyEntry(this.#state, entry);
+        this.#changesLeft -= Math.max(1, entry.checkpoints.length);
+      }
+      this.#clearUnsaved();
+      yield;
+    }
+  }
+
+  /** Resolves when the current state is as safe as a message whose sender is answered. */
+  saved(): Promise<Fate> {
+    if (this.#isClosed) return Promise.resolve('lost');
+    if (this.#turn === undefined) {
+      this.#turn = Promise.withResolvers();
+      this.#waiting.add(this.#turn);
+      this.#parts.schedule();
+    }
+    return this.#turn.promise;
+  }
+
+  /** Keeps the message at `logOffset` from retention while it is in flight. */
+  keep(logOffset: number): void {
+    this.neededFrom = Math.min(this.neededFrom, logOffset);
+    if (this.#rewrite !== undefined) {
+      this.#rewrite.neededFrom = Math.min(this.#rewrite.neededFrom, logOffset);
+    }
+  }
+
+  keepInflight(): void {
+    const { topics } = this.#parts;
+    for (const { topic, queueId, oldestOffset } of this.#state.queues()) {
+      const queue = topics.find(topic)?.stored.queue(queueId);
+      if (queue !== undefined) this.keep(logOffsetFrom(queue, oldestOffset));
+    }
+  }
+
+  /** Begins to write the whole state again if the journal has become long or old. */
+  shorten(): void {
+    const { clock, schedule, store } = this.#parts;
+    const isDue = this.#changesLeft <= 0 || clock.monotonicMs() - this.#rewrittenMs >= REWRITE_MS;
+    if (!isDue || this.#rewrite !== undefined || this.notesEnd < 0) return;
+    this.#state.prune();
+    const rest = [...this.#state.queues()].flatMap((queue) => [
+      queue,
+      ...queue.checkpoints.values(),
+    ]);
+    this.#rewrite = { rest, from: journalQueue(store).nextOffset, neededFrom: store.appendedEnd };
+    this.keepInflight();
+    this.#rewrittenMs = clock.monotonicMs();
+    this.#changesLeft = REWRITE_CHANGES + 3 * rest.length;
+    schedule();
+  }
+
+  /** Appends the changes; false if there were none. What the store refuses stays unsaved. */
+  write(): boolean {
+    const turn = this.#turn;
+    if (turn === undefined && this.#rewrite === undefined && !this.hasUnsaved) return false;
+    this.#turn = undefined;
+    const isStored = !this.#isClosed && this.#parts.store.isWritable && this.#appendAll();
+    if (turn === undefined) return true;
+    const tell = (fate: Fate): void => {
+      this.#waiting.delete(turn);
+      turn.resolve(fate);
+    };
+    if (isStored) this.#parts.intake.tell(tell);
+    else tell('lost');
+    return true;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { resolve } of this.#waiting) resolve('lost');
+  }
+
+  #appendAll(): boolean {
+    const { store, schedule } = this.#parts;
+    const { added, changed, moved } = this.#state.unsaved;
+    const rewrite = this.#rewrite;
+    for (const item of rewrite?.rest.splice(-ITEMS_PER_RECORD) ?? []) {
+      if (item instanceof GroupQueue) moved.add(item);
+      else changed.add(item);
+    }
+    const items: Item[] = [...added];
+    for (const checkpoint of changed) if (!added.has(checkpoint)) items.push(checkpoint);
+    for (const queue of moved) items.push(queue);
+    this.#changesLeft -= Math.max(1, items.length);
+    this.keep(store.appendedEnd);
+    let first = 0;
+    const before = { from: this.#from, neededFrom: this.neededFrom, notesEnd: this.notesEnd };
+    for (; first + ITEMS_PER_RECORD < items.length; first += ITEMS_PER_RECORD) {
+      if (!this.#append(before, items.slice(first, first + ITEMS_PER_RECORD))) return false;
+    }
+    // Only the last record may say that something is complete.
+    const { from, neededFrom } = rewrite?.rest.length === 0 ? rewrite : before;
+    const notesEnd = store.topic(TIMER_TOPIC).queue(0).nextOffset;
+    if (!this.#append({ from, neededFrom, notesEnd }, items.slice(first))) return false;
+    this.#from = from;
+    this.neededFrom = neededFrom;
+    this.notesEnd = notesEnd;
+    this.#clearUnsaved();
+    if (rewrite?.rest.length === 0) this.#rewrite = undefined;
+    if (this.#rewrite !== undefined) schedule();
+    return true;
+  }
+
+  #append(
+    { from, neededFrom, notesEnd }: Omit<PopJournalRecord, 'entries'>,
+    items: readonly Item[],
+  ): boolean {
+    const { intake, topics } = this.#parts;
+    const topic =
+      topics.find(POP_JOURNAL_TOPIC) ??
+      topics.create(newTopic(POP_JOURNAL_TOPIC, 1, PERMISSION.read));
+    const json = `{"from":${from},"neededFrom":${neededFrom},"notesEnd":${notesEnd},"entries":${formatEntries(items)}}`;
+    if (storeOwn(this.#parts, topic, json, NO_BODY) !== 'stored') return false;
+    // The append may have caused a failed write, which lost messages that this record relies on.
+    if (this.#isClosed) intake.takeBack(intake.output.logOffset);
+    return !this.#isClosed;
+  }
+
+  #clearUnsaved(): void {
+    const { added, changed, moved } = this.#state.unsaved;
+    added.clear();
+    changed.clear();
+    moved.clear();
+  }
+}

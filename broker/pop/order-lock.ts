@@ -1,0 +1,60 @@
+/**
+ * The lock of an ordered pop on its queue, in the format of `consumerOrderInfo.json`. The group gets
+ * nothing more from the queue until each popped message is acknowledged or visible again. Pure.
+ */
+import type { OrderInfo } from '../../protocol/bodies/mod.ts';
+import { bitsOf, offsetsIn } from './message-bits.ts';
+
+export interface OrderedPop {
+  readonly attemptId: string | undefined;
+  readonly popMs: number;
+  readonly invisibleMs: number;
+}
+
+/** The lock after `offsets` were popped. Messages of the former lock count one more delivery. */
+export function lockAfterPop(
+  former: OrderInfo | undefined,
+  offsets: readonly number[],
+  { attemptId, popMs, invisibleMs }: OrderedPop,
+): OrderInfo {
+  const [first = 0] = offsets;
+  const counts = new Map<number, number>();
+  if (former !== undefined) {
+    const delivered = isSameAttempt(former, attemptId) ? [] : offsetsOf(former);
+    for (const offset of offsets) {
+      const count = (former.oc?.get(offset) ?? 0) + (delivered.includes(offset) ? 1 : 0);
+      if (count > 0) counts.set(offset, count);
+    }
+  }
+  const o = offsets.map((offset, index) => (index === 0 ? offset : offset - first));
+  return { a: attemptId, cm: 0, i: invisibleMs, l: popMs, o, oc: counts, popTime: popMs };
+}
+
+export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boolean): OrderInfo {
+  return { ...lock, cm: (lock.cm | bitsOf(offsetsOf(lock), isAcked)) >>> 0 };
+}
+
+export function lockAfterChange(lock: OrderInfo, offset: number, visibleMs: number): OrderInfo {
+  return { ...lock, ot: new Map(lock.ot).set(offset, visibleMs) };
+}
+
+/** A consumer repeats its attempt id if it got no answer. It then gets the same messages again. */
+export function isSameAttempt(lock: OrderInfo | undefined, attemptId: string | undefined): boolean {
+  return attemptId !== undefined && lock?.a === attemptId;
+}
+
+export function lockedUntilMs(lock: OrderInfo): number {
+  return Math.max(
+    0,
+    ...unackedOf(lock).map((offset) => lock.ot?.get(offset) ?? lock.popTime + lock.i),
+  );
+}
+
+export function offsetsOf({ o }: OrderInfo): number[] {
+  const [first = 0] = o;
+  return o.map((distance, index) => (index === 0 ? first : first + distance));
+}
+
+export function unackedOf(lock: OrderInfo): number[] {
+  return offsetsIn(offsetsOf(lock), ~lock.cm);
+}

@@ -1,0 +1,38 @@
+/** The parts of a broker that POP uses. */
+
+import type { Host } from '../../protocol/mod.ts';
+import type { Clock, Log, Random } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { Intake } from '../storing/intake.ts';
+import type { TimerCounts } from '../timers/timer-counts.ts';
+import type { Timers } from '../timers/timers.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { OrderTable } from './order-table.ts';
+
+export interface PopParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly random: Random;
+  readonly config: BrokerConfig;
+  /** The address of this broker. */
+  readonly host: Host;
+  readonly store: MessageStore;
+  readonly intake: Intake;
+  readonly topics: Topics;
+  readonly groups: SubscriptionGroups;
+  readonly offsets: ConsumerOffsets;
+  readonly orders: OrderTable;
+  readonly timers: Pick<Timers, 'findWaiting'> | undefined;
+  readonly timerCounts: TimerCounts;
+  readonly metrics: BrokerMeter;
+  readonly admission: { readonly whyUnsafe: string | undefined };
+  readonly delivered: {
+    pulled(topic: string, group: string, read: { messages: number; bytes: number }): void;
+  };
+  /** Requests the end-of-turn work of this turn. */
+  readonly schedule: () => void;
+}

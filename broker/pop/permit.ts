@@ -1,0 +1,90 @@
+/** The checks of POP requests, with RocketMQ's codes. A waiting pop is checked again when it wakes. */
+import { Failure, PERMISSION, realTopicOf } from '../../protocol/mod.ts';
+import { type QueueQuery, TOPIC_BYTES_MAX } from '../../store/mod.ts';
+import { filterOf, isTagType, tagSubscription } from '../clients/subscription.ts';
+import { recordFilter } from '../filters/record-filter.ts';
+import { requireExpression } from '../filters/required-expression.ts';
+import { FAQ } from '../storing/append-failures.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { PopParts } from './parts.ts';
+
+export interface Addressed {
+  readonly consumerGroup: string;
+  readonly topic: string;
+  /** Negative for all queues. */
+  readonly queueId: number;
+}
+
+export type Filter = Pick<QueueQuery, 'matches' | 'accepts'>;
+
+export const NO_FILTER: Filter = { matches: undefined, accepts: undefined };
+
+/** Returns the topic if the group may read it. */
+export function requireReadable(
+  parts: PopParts,
+  { consumerGroup, topic: name, queueId }: Addressed,
+): Topic {
+  const { config, groups } = parts;
+  if ((config.brokerPermission & PERMISSION.read) === 0) {
+    throw new Failure('NoPermission', `Cannot pop: broker ${config.brokerName} is not readable`);
+  }
+  const topic = requireTopic(parts, name);
+  if (!topic.may(PERMISSION.read))
+    throw new Failure('NoPermission', `Cannot pop: topic ${name} is not readable`);
+  if (queueId >= 0) requireWithin('queueId', queueId, -1, topic.config.readQueueNums - 1);
+  const group = groups.peek(consumerGroup);
+  if (group === undefined) {
+    throw new Failure(
+      'GroupNotFound',
+      `subscription group [${consumerGroup}] does not exist, ${FAQ}`,
+    );
+  }
+  if (!group.consumeEnable || !groups.mayRead(consumerGroup, name)) {
+    throw new Failure('NoPermission', `Cannot pop: group ${consumerGroup} may not consume ${name}`);
+  }
+  const reason = whyUnsupported(topic, consumerGroup);
+  if (reason !== undefined) throw new Failure('InvalidParameter', `Cannot pop: ${reason}`);
+  return topic;
+}
+
+export function requireTopic({ topics }: PopParts, name: string): Topic {
+  const topic = topics.find(name);
+  if (topic !== undefined) return topic;
+  throw new Failure('TopicNotFound', `topic[${name}] not exist, apply first please!${FAQ}`);
+}
+
+export function requireInvisibleTime({ config }: PopParts, invisibleMs: number): void {
+  requireWithin('invisibleTime', invisibleMs, 0, config.timerMaxDelaySec * 1000);
+}
+
+export function requireWithin(name: string, value: number, min: number, max: number): void {
+  if (value >= min && value <= max) return;
+  throw new Failure('InvalidParameter', `${name} is ${value}, expected ${min} to ${max}`);
+}
+
+export function requireFilter(
+  { config, store }: PopParts,
+  expression: string | undefined,
+  expressionType: string | undefined,
+): Filter {
+  if (expression === undefined || expression === '') return NO_FILTER;
+  if (!isTagType(expressionType)) {
+    const evaluate = requireExpression(config, { expression, expressionType });
+    return { matches: undefined, accepts: recordFilter(store.properties, evaluate) };
+  }
+  const subscription = tagSubscription('', expression, 0);
+  if (subscription !== undefined) return { matches: filterOf(subscription), accepts: undefined };
+  throw new Failure(
+    'SubscriptionUnparsable',
+    `Cannot read the filter "${expression}": expected * or tags separated by ||`,
+  );
+}
+
+function whyUnsupported(topic: Topic, group: string): string | undefined {
+  const { name } = topic;
+  if (topic.mapping !== undefined) return `${name} is a static topic, which can only be pulled`;
+  if (topic.stored.hasBatches) return `${name} has queue.type BatchCQ, which can only be pulled`;
+  const { length } = realTopicOf(name, group, 1);
+  if (length <= TOPIC_BYTES_MAX) return topic.unsupported;
+  return `the retry topic of this group and topic would have ${length} characters, limit is ${TOPIC_BYTES_MAX}`;
+}

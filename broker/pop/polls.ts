@@ -1,0 +1,156 @@
+/**
+ * Long polling: pops and notifications that found nothing wait here, in one line for each group and
+ * topic. A line wakes when its topic or a retry topic grows, or when an order lock ends. The options
+ * `popPollingSize` and `maxPopPollingSize` bound the lines.
+ */
+import { realTopicOf } from '../../protocol/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Timer } from '../../runtime/mod.ts';
+import type { PopParts } from './parts.ts';
+
+export interface Poll {
+  readonly topic: string;
+  readonly group: string;
+  readonly queueId: number;
+  /** If one poll of a line finds nothing, so do the others of its kind. */
+  readonly kind: string;
+  readonly connection: ServerConnection;
+  /** Looks again. Unless that ends the poll: in how many milliseconds to look without being woken. */
+  attempt(): 'ended' | number;
+  /** Ends the poll without messages. */
+  giveUp(): void;
+}
+
+interface Line {
+  readonly key: string;
+  /** The topic and its retry topics. */
+  readonly topics: readonly string[];
+  /** Each with the timer of its deadline, the oldest first. */
+  readonly polls: Map<Poll, Timer>;
+  alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
+}
+
+/** Locks end by the wall clock, which may be changed meanwhile. */
+const ALARM_MS_MAX = 1000;
+
+export class Polls {
+  readonly #parts: Pick<PopParts, 'clock' | 'config'>;
+  readonly #lines = new Map<string, Line>();
+  readonly #byTopic = new Map<string, Set<Line>>();
+  readonly #byConnection = new Map<ServerConnection, Set<Poll>>();
+  #held = 0;
+
+  constructor(parts: Pick<PopParts, 'clock' | 'config'>) {
+    this.#parts = parts;
+  }
+
+  get held(): number {
+    return this.#held;
+  }
+
+  count(topic: string, group: string, queueId: number): number {
+    const polls = this.#lines.get(`${topic}@${group}`)?.polls.keys() ?? [];
+    return [...polls].filter((poll) => poll.queueId === queueId).length;
+  }
+
+  /** False if too many wait. `againMs` is the result of its first attempt. */
+  hold(poll: Poll, waitMs: number, againMs: number): boolean {
+    const { clock, config } = this.#parts;
+    const known = this.#findLine(poll);
+    if (this.#held >= config.maxPopPollingSize || (known?.polls.size ?? 0) >= config.popPollingSize)
+      return false;
+    const line = known ?? this.#addLine(poll);
+    line.polls.set(
+      poll,
+      clock.after(waitMs, () => this.#giveUp(poll)),
+    );
+    addTo(this.#byConnection, poll.connection, poll);
+    this.#held++;
+    this.#setAlarm(line, againMs);
+    return true;
+  }
+
+  wake(topic: string): void {
+    const lines = this.#byTopic.get(topic);
+    if (lines !== undefined) for (const line of lines) this.#wake(line);
+  }
+
+  wakeGroup(topic: string, group: string): void {
+    const line = this.#findLine({ topic, group });
+    if (line !== undefined) this.#wake(line);
+  }
+
+  wakeAll(): void {
+    for (const line of this.#lines.values()) this.#wake(line);
+  }
+
+  disconnect(connection: ServerConnection): void {
+    for (const poll of this.#byConnection.get(connection) ?? []) this.#giveUp(poll);
+  }
+
+  #wake(line: Line): void {
+    const emptyKinds = new Set<string>();
+    for (const poll of line.polls.keys()) {
+      if (emptyKinds.has(poll.kind)) continue;
+      const outcome = poll.attempt();
+      if (outcome === 'ended') this.#remove(poll);
+      else {
+        emptyKinds.add(poll.kind);
+        this.#setAlarm(line, outcome);
+      }
+    }
+  }
+
+  #setAlarm(line: Line, againMs: number): void {
+    if (againMs === Number.POSITIVE_INFINITY) return;
+    const { clock } = this.#parts;
+    const delayMs = Math.min(againMs, ALARM_MS_MAX);
+    const atMs = clock.monotonicMs() + delayMs;
+    if (line.alarm !== undefined && line.alarm.atMs <= atMs) return;
+    line.alarm?.timer.cancel();
+    const timer = clock.after(delayMs, () => {
+      line.alarm = undefined;
+      this.#wake(line);
+    });
+    line.alarm = { timer, atMs };
+  }
+
+  #findLine({ topic, group }: Pick<Poll, 'topic' | 'group'>): Line | undefined {
+    return this.#lines.get(`${topic}@${group}`);
+  }
+
+  #addLine({ topic, group }: Poll): Line {
+    const topics = [topic, realTopicOf(topic, group, 1), realTopicOf(topic, group, 2)];
+    const line: Line = { key: `${topic}@${group}`, topics, polls: new Map(), alarm: undefined };
+    this.#lines.set(line.key, line);
+    for (const name of topics) addTo(this.#byTopic, name, line);
+    return line;
+  }
+
+  #giveUp(poll: Poll): void {
+    this.#remove(poll);
+    poll.giveUp();
+  }
+
+  #remove(poll: Poll): void {
+    const line = this.#findLine(poll);
+    line?.polls.get(poll)?.cancel();
+    if (line?.polls.delete(poll) !== true) return;
+    removeFrom(this.#byConnection, poll.connection, poll);
+    this.#held--;
+    if (line.polls.size > 0) return;
+    line.alarm?.timer.cancel();
+    this.#lines.delete(line.key);
+    for (const name of line.topics) removeFrom(this.#byTopic, name, line);
+  }
+}
+
+function addTo<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
+  sets.set(key, (sets.get(key) ?? new Set<V>()).add(value));
+}
+
+function removeFrom<K, V>(sets: Map<K, Set<V>>, key: K, value: V): void {
+  const set = sets.get(key);
+  set?.delete(value);
+  if (set?.size === 0) sets.delete(key);
+}

@@ -1,0 +1,217 @@
+/** Requests that read messages or wait for them: pop, peek and notification. */
+import { type brokerRequests, Failure, isOneway, responseCodes } from '../../protocol/mod.ts';
+import {
+  type Handlers,
+  NO_ANSWER,
+  type Request,
+  type Response,
+  refusalOf,
+} from '../../remoting/mod.ts';
+import { POP_MESSAGES_MAX } from './message-bits.ts';
+import type { PopParts } from './parts.ts';
+import {
+  type Addressed,
+  NO_FILTER,
+  requireFilter,
+  requireInvisibleTime,
+  requireReadable,
+  requireWithin,
+} from './permit.ts';
+import type { Poll } from './polls.ts';
+import type { PopService } from './pop-service.ts';
+import { whenSafe } from './safe-answer.ts';
+import { Selection, type Wish } from './selection.ts';
+import type { Session } from './session.ts';
+import { PopState } from './state.ts';
+import { type PopAnswer, type PopWish, take } from './take.ts';
+
+type Table = typeof brokerRequests;
+type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 'POP_ROLLBACK';
+
+/** A request that may wait for messages. */
+interface Search<T> {
+  /** The answer, or in how many milliseconds to look again. */
+  look(session: Session): Promise<T> | number;
+  nothing(isFull: boolean): T;
+}
+
+const INIT_MODE_MIN = 0;
+const ATTEMPT_ID_LENGTH_MAX = 256;
+/** A pop that arrives this long after its deadline takes nothing: its client has given up. */
+const OVERDUE_MS = 500;
+/** A poll ends this much before its deadline, so that the answer is in time. */
+const EARLY_MS = 50;
+const POLL_MS_MAX = 3_600_000;
+/** If more than this is waiting to be sent to a client, each of its pops gets only one message. */
+const UNSENT_BYTES_MAX = 4_194_304;
+
+export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
+  const { parts } = pop;
+  return {
+    POP_MESSAGE: (request) =>
+      isOneway(request.command)
+        ? NO_ANSWER
+        : pop.serve(() => poll(pop, request, popSearch(pop, request))),
+
+    NOTIFICATION: (request) =>
+      pop.serve(() => {
+        const { header } = request;
+        const wish = {
+          ...peekWish(parts, header, 1),
+          isOrdered: header.order === true,
+          attemptId: attemptOf(header),
+        };
+        return poll<Response<Table, 'NOTIFICATION'>>(pop, request, {
+          look: ({ state }) => {
+            const { batches, againMs } = new Selection(parts, state, wish);
+            return batches.length === 0
+              ? againMs
+              : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
+          },
+          nothing: (pollingFull) => ({ header: { hasMsg: false, pollingFull } }),
+        });
+      }),
+
+    PEEK_MESSAGE: ({ header }) => {
+      const wish = peekWish(parts, header, Math.max(1, header.maxMsgNums));
+      const { batches, rest } = new Selection(parts, pop.state ?? new PopState(), wish);
+      const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: rest };
+      return batches.length === 0
+        ? { code: responseCodes.PULL_NOT_FOUND, remark: 'NO_MESSAGE_IN_QUEUE', header: fields }
+        : {
+            remark: 'FOUND',
+            header: fields,
+            body: Buffer.concat(batches.map(({ records }) => records)),
+          };
+    },
+
+    POLLING_INFO: ({ header }) => {
+      const { topic, group, queueId } = peekWish(parts, header, 1);
+      return { header: { pollingNum: pop.polls.count(topic.name, group, queueId) } };
+    },
+
+    POP_ROLLBACK: () => ({ remark: 'nothing to move: all checkpoints are in the log' }),
+  };
+}
+
+function popSearch(
+  pop: PopService,
+  { header, connection }: Request<Table, 'POP_MESSAGE'>,
+): Search<PopAnswer> {
+  const { parts } = pop;
+  const { consumerGroup: group, invisibleTime, maxMsgNums } = header;
+  if (timeLeftMs(parts, header) < -OVERDUE_MS) {
+    throw new Failure(
+      'PollingTimedOut',
+      'Cannot pop: bornTime plus pollTime has passed; check the clocks of client and broker',
+    );
+  }
+  requireWithin('maxMsgNums', maxMsgNums, 1, POP_MESSAGES_MAX);
+  requireInvisibleTime(parts, invisibleTime);
+  const { topic } = peekWish(parts, header, 1);
+  const wish: PopWish = {
+    topic,
+    group,
+    queueId: header.queueId,
+    startsAtEnd: header.initMode !== INIT_MODE_MIN,
+    messagesMax: connection.waitingBytes > UNSENT_BYTES_MAX ? 1 : maxMsgNums,
+    filter: requireFilter(parts, header.exp, header.expType),
+    isOrdered: header.order === true,
+    attemptId: attemptOf(header),
+    isPeek: false,
+    invisibleMs: invisibleTime,
+  };
+  let restNum = 0;
+  return {
+    look: (session) => {
+      const selection = new Selection(parts, session.state, wish);
+      if (selection.batches.length > 0)
+        return whenSafe(parts, session, 'handle', take(parts, session, wish, selection));
+      if (session.journal.hasUnsaved) parts.schedule();
+      restNum = selection.rest;
+      return selection.againMs;
+    },
+    nothing: (isFull) => ({
+      code: isFull ? responseCodes.POLLING_FULL : responseCodes.POLLING_TIMEOUT,
+      remark: 'NO_MESSAGE_IN_QUEUE',
+      header: {
+        popTime: parts.clock.wallMs(),
+        invisibleTime,
+        reviveQid: 0,
+        restNum,
+        startOffsetInfo: '',
+        msgOffsetInfo: '',
+      },
+    }),
+  };
+}
+
+/** Answers with what `search` finds now, or as soon as it finds something. */
+function poll<T>(
+  pop: PopService,
+  { name, header, connection }: Request<Table, 'POP_MESSAGE'> | Request<Table, 'NOTIFICATION'>,
+  search: Search<T>,
+): T | Promise<T> {
+  if (connection.closed) return search.nothing(false);
+  const first = search.look(pop.requireSession());
+  if (typeof first !== 'number') return first;
+  const waitMs = Math.min(timeLeftMs(pop.parts, header) - EARLY_MS, POLL_MS_MAX);
+  if (waitMs <= 0) return search.nothing(false);
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const { topic, consumerGroup: group, queueId, order = false } = header;
+  const attempt: Poll['attempt'] = () => {
+    try {
+      requireReadable(pop.parts, header);
+      const found = connection.closed ? search.nothing(false) : search.look(pop.requireSession());
+      if (typeof found === 'number') return found;
+      resolve(found);
+    } catch (error) {
+      if (refusalOf(error) === undefined) throw error;
+      reject(error);
+    }
+    return 'ended';
+  };
+  const kind = `${name} ${queueId} ${order}`;
+  const giveUp = (): void => resolve(search.nothing(false));
+  const isHeld = pop.polls.hold(
+    { topic, group, queueId, kind, connection, attempt, giveUp },
+    waitMs,
+    first,
+  );
+  return isHeld ? promise : search.nothing(true);
+}
+
+/** Checks a new request, which may create its group. */
+function peekWish(parts: PopParts, header: Addressed, messagesMax: number): Wish {
+  const { consumerGroup: group, queueId } = header;
+  parts.groups.find(group);
+  const topic = requireReadable(parts, header);
+  return {
+    topic,
+    group,
+    queueId,
+    startsAtEnd: false,
+    messagesMax,
+    filter: NO_FILTER,
+    isOrdered: false,
+    attemptId: undefined,
+    isPeek: true,
+  };
+}
+
+function attemptOf({
+  attemptId = '',
+}: {
+  readonly attemptId?: string | undefined;
+}): string | undefined {
+  requireWithin('The length of attemptId', attemptId.length, 0, ATTEMPT_ID_LENGTH_MAX);
+  return attemptId === '' ? undefined : attemptId;
+}
+
+/** A `bornTime` of 0 means now. */
+function timeLeftMs(
+  { clock }: PopParts,
+  { bornTime = 0, pollTime }: { readonly bornTime?: number | undefined; readonly pollTime: number },
+): number {
+  return bornTime === 0 ? pollTime : pollTime - Math.max(0, clock.wallMs() - bornTime);
+}

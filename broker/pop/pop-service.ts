@@ -1,0 +1,214 @@
+/**
+ * POP as the rest of the broker sees it. A master loads the state when it finds traces of POP in its
+ * store, or at the first request; a broker without POP consumers has no state and no timers.
+ */
+import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
+import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
+import type { ConsumeQueue } from '../../store/mod.ts';
+import type { PoppedProgress } from '../offsets/progress.ts';
+import { requirePutOk } from '../storing/append-failures.ts';
+import { findLastRecord } from './journal.ts';
+import { offsetsOf } from './order-lock.ts';
+import type { PopParts } from './parts.ts';
+import { Polls } from './polls.ts';
+import { Session } from './session.ts';
+import type { GroupQueue, PopState } from './state.ts';
+
+const LOAD_STEPS_PER_TURN = 32;
+const LOAD_PAUSE_MS = 10;
+/** How long requests wait for the state, and how long a failed load waits for its repetition. */
+const LOAD_WAIT_MS = 2000;
+
+export class PopService {
+  readonly parts: PopParts;
+  readonly polls: Polls;
+  readonly #reviveTopic: string;
+  #session: Session | undefined;
+  /** Set while the state is loaded: the timer of the next step. */
+  #loading: Timer | undefined;
+  #loaded: PromiseWithResolvers<void> | undefined;
+  /** Resets and deletions that wait for the state. */
+  readonly #deferred: ((state: PopState) => void)[] = [];
+  #isMaster = false;
+  #mayBeForeign: boolean;
+
+  constructor(parts: PopParts) {
+    this.parts = parts;
+    this.polls = new Polls(parts);
+    this.#reviveTopic = reviveTopic(parts.config.brokerClusterName);
+    this.#mayBeForeign = !parts.store.facts().wasOurs;
+  }
+
+  /** Undefined unless this is a master that has loaded it. */
+  get state(): PopState | undefined {
+    return this.#session?.state;
+  }
+
+  /** Number of unacknowledged messages of unordered pops; undefined if it is not known here. */
+  get inflight(): number | undefined {
+    if (!this.#isMaster || this.#loading !== undefined || this.parts.timers === undefined)
+      return undefined;
+    return [...(this.state?.queues() ?? [])].reduce((sum, { inflight }) => sum + inflight, 0);
+  }
+
+  /** Number of revive notes on the timer wheel. */
+  get waitingNotes(): number {
+    return this.parts.timerCounts.waitingFor(this.#reviveTopic);
+  }
+
+  start(): void {
+    this.#isMaster = true;
+    const { store } = this.parts;
+    const { topicNames } = store;
+    const hasMessages = (topic: string): boolean =>
+      topicNames.has(topic) && store.queuesOf(topic).some(({ nextOffset }) => nextOffset > 0);
+    if (this.waitingNotes > 0 || [POP_JOURNAL_TOPIC, this.#reviveTopic].some(hasMessages))
+      this.#load();
+  }
+
+  stop(): void {
+    this.#isMaster = false;
+    this.#deferred.length = 0;
+    this.#unload();
+  }
+
+  /** For a clean stop: ends waiting pops. Call it until it returns true. */
+  finish(): boolean {
+    this.polls.wakeAll();
+    return this.#session?.finish() ?? true;
+  }
+
+  endTurn(): void {
+    this.#session?.endTurn();
+  }
+
+  onArrival({ topic }: ConsumeQueue): void {
+    if (this.#session !== undefined) this.polls.wake(topic.name);
+    else if (topic.name === this.#reviveTopic) this.#load();
+  }
+
+  /** The log has lost records, so the state may be ahead of it. */
+  onLost(): void {
+    if (this.#session === undefined) return;
+    this.#unload();
+    this.#load();
+  }
+
+  /** Log offset of the oldest message that is needed, on slaves too; or infinite. */
+  neededFrom(): number {
+    const { store } = this.parts;
+    if (this.#loading !== undefined) return store.minOffset;
+    const saved = findLastRecord(store)?.neededFrom ?? Number.POSITIVE_INFINITY;
+    return Math.min(saved, this.#session?.journal.neededFrom ?? saved);
+  }
+
+  /** Runs a request with the state: at once if it is loaded. */
+  serve<T>(request: (session: Session) => T | Promise<T>): T | Promise<T> {
+    this.#load();
+    if (this.#loading === undefined) return request(this.requireSession());
+    if (this.#loaded === undefined) {
+      this.#loaded = Promise.withResolvers();
+      this.parts.clock.after(LOAD_WAIT_MS, () => this.#endWait());
+    }
+    return this.#loaded.promise.then(() => request(this.requireSession()));
+  }
+
+  /** Throws a `Failure` unless the state may be changed now. */
+  requireSession(): Session {
+    const { admission, config, store, timers } = this.parts;
+    if (timers === undefined) {
+      throw new Failure('InternalError', 'Cannot serve POP consumers: timerWheelEnable is false');
+    }
+    const reason = this.#isMaster ? admission.whyUnsafe : 'this broker is a slave, ask its master';
+    if (reason === undefined && !store.isWritable) requirePutOk('notWritable', config);
+    if (reason === undefined && this.#session !== undefined) return this.#session;
+    throw new Failure(
+      'ServiceNotAvailable',
+      `Cannot serve POP consumers: ${reason ?? 'the broker is loading their state, try again'}`,
+    );
+  }
+
+  /** Undefined if the group does not pop from this queue. */
+  findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined {
+    const queue = this.state?.findQueues(topic, group)?.get(queueId);
+    if (queue === undefined || (queue.next === undefined && queue.inflight === 0)) return undefined;
+    const committed = this.parts.offsets.find(topic, group, queueId);
+    this.state?.follow(queue, committed);
+    const { inflight, lock, oldestOffset, next = committed ?? 0 } = queue;
+    const pullOffset = lock === undefined ? next : Math.max(...offsetsOf(lock)) + 1;
+    return {
+      consumerOffset: Math.max(0, next - inflight),
+      pullOffset,
+      oldestOffset: Math.min(oldestOffset, next),
+    };
+  }
+
+  /**
+   * Call this after offsets were reset or deleted. The groups go on from their committed offsets, and
+   * messages that were in flight in these queues do not come back by themselves.
+   */
+  restart(isAffected: (queue: GroupQueue) => boolean): void {
+    const { offsets, schedule } = this.parts;
+    const change = (state: PopState): void => {
+      for (const queue of [...state.queues()].filter(isAffected)) {
+        for (const checkpoint of queue.checkpoints.values()) state.ack(checkpoint, -1);
+        queue.committed = offsets.find(queue.topic, queue.group, queue.queueId);
+        state.move(queue, queue.committed);
+      }
+      schedule();
+      this.polls.wakeAll();
+    };
+    if (this.#session !== undefined) change(this.#session.state);
+    else if (this.#loading !== undefined) this.#deferred.push(change);
+  }
+
+  #load(): void {
+    if (this.#session !== undefined || this.#loading !== undefined) return;
+    if (this.#isMaster && this.parts.timers !== undefined) this.#loadAfter(0);
+  }
+
+  #loadAfter(delayMs: number): void {
+    const { clock, log } = this.parts;
+    const session = new Session(this.parts);
+    const steps = session.load(this.#mayBeForeign);
+    const loadOn = (): void => {
+      try {
+        let step = steps.next();
+        for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value !== 'wait'; count++)
+          step = steps.next();
+        if (step.done === true) this.#begin(session);
+        else if (step.value === 'wait') this.#loading = clock.after(LOAD_PAUSE_MS, loadOn);
+        else this.#loading = continueSoon(clock, loadOn);
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        log.warn('Cannot load the state of POP consumers; trying again', { error });
+        this.#loadAfter(LOAD_WAIT_MS);
+      }
+    };
+    this.#loading = clock.after(delayMs, loadOn);
+  }
+
+  #begin(session: Session): void {
+    this.#loading = undefined;
+    this.#mayBeForeign = false;
+    this.#session = session;
+    for (const change of this.#deferred.splice(0)) change(session.state);
+    session.start();
+    this.#endWait();
+  }
+
+  #unload(): void {
+    this.#loading?.cancel();
+    this.#loading = undefined;
+    this.#session?.close();
+    this.#session = undefined;
+    this.#endWait();
+    // Without a session they are refused.
+    this.polls.wakeAll();
+  }
+
+  #endWait(): void {
+    this.#loaded?.resolve();
+    this.#loaded = undefined;
+  }
+}

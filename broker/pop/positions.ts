@@ -1,0 +1,51 @@
+/** Where a group pops next in the queues of a topic, and where a new group begins. */
+import { isRetryTopic } from '../../protocol/mod.ts';
+import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { PopParts } from './parts.ts';
+import type { GroupQueue, PopState } from './state.ts';
+
+export interface Reader {
+  readonly topic: Topic;
+  readonly group: string;
+  /** Whether a new group asks only for the newest messages. */
+  readonly startsAtEnd: boolean;
+}
+
+/**
+ * The group's readable queues, each with a position. A new group gets all its positions at once, so a
+ * queue without one was added later, and the group needs all of its messages.
+ */
+export function positionsIn(
+  parts: PopParts,
+  state: PopState,
+  { topic, group, startsAtEnd }: Reader,
+): GroupQueue[] {
+  const { name, config, stored } = topic;
+  const committed = parts.offsets.queues(name, group);
+  const known = state.findQueues(name, group);
+  const isNew = committed.size === 0 && known?.get(0)?.next === undefined;
+  const skips = isNew && startsAtEnd && !isRetryTopic(name);
+  const queues: GroupQueue[] = [];
+  for (let queueId = 0; queueId < config.readQueueNums; queueId++) {
+    const queue = known?.get(queueId) ?? state.queue(name, group, queueId);
+    state.follow(queue, committed.get(queueId));
+    // The position has the reset already, so a later pull must not repeat it.
+    parts.offsets.takeReset(name, group, queueId);
+    if (queue.next === undefined)
+      state.move(queue, queue.committed ?? firstOffset(parts, stored.queue(queueId), skips));
+    queues.push(queue);
+  }
+  return queues;
+}
+
+/** RocketMQ's rule for skipping: all of a young queue, otherwise from its last message on. */
+function firstOffset({ config, store }: PopParts, queue: ConsumeQueue, skips: boolean): number {
+  if (!skips) return queue.minOffset;
+  if (config.initPopOffsetByCheckMsgInMem && queue.minOffset === 0) {
+    const read = new QueueRead();
+    store.read(Object.assign(new QueueQuery(), { queue, messagesMax: 1 }), read);
+    if (!read.isFarBehind) return 0;
+  }
+  return Math.max(queue.minOffset, queue.maxOffset - 1);
+}

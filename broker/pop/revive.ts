@@ -1,0 +1,94 @@
+/**
+ * Copies messages whose invisible time has passed to their group's retry topic. The copy is in the log
+ * before the journal says that the message is done, so a crash can repeat it but not lose it.
+ */
+import { PROPERTY, type RecordView, realTopicOf } from '../../protocol/mod.ts';
+import type { AppendStatus } from '../../store/mod.ts';
+import { MessageReader } from '../storing/message-reader.ts';
+import { COPIES_PER_TURN, copyOf, storeMessage } from '../storing/store-message.ts';
+import type { Topic } from '../topics/topic.ts';
+import { newTopic } from '../topics/topic-config.ts';
+import type { PopParts } from './parts.ts';
+import { positionsIn } from './positions.ts';
+import { type Checkpoint, type PopState, visibleMsOf } from './state.ts';
+
+/** The statuses after which the same message can be stored later. */
+const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
+
+export class Revive {
+  readonly #parts: PopParts;
+  readonly #state: PopState;
+  readonly #reader: MessageReader;
+
+  constructor(parts: PopParts, state: PopState) {
+    this.#parts = parts;
+    this.#state = state;
+    this.#reader = new MessageReader(parts.store);
+  }
+
+  /** Does one turn's share of what is due. False if it has to wait for the store. */
+  run(): boolean {
+    const { clock, store } = this.#parts;
+    const nowMs = clock.wallMs();
+    const logEnd = store.appendedEnd + COPIES_PER_TURN.bytes;
+    for (let count = 0; count < COPIES_PER_TURN.messages && store.appendedEnd < logEnd; count++) {
+      const checkpoint = this.#state.firstDue;
+      if (checkpoint === undefined || visibleMsOf(checkpoint) > nowMs) break;
+      const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);
+      if (!store.isWritable || !this.#revive(checkpoint, checkpoint.offsets[index] as number))
+        return false;
+      this.#state.ack(checkpoint, 1 << index);
+    }
+    return true;
+  }
+
+  #revive(checkpoint: Checkpoint, offset: number): boolean {
+    const { config, log, metrics, schedule, store, topics } = this.#parts;
+    const { topic, group, queueId } = checkpoint.queue;
+    const queue = topics.find(topic)?.stored.queue(queueId);
+    if (queue === undefined) return true;
+    const isStored = offset >= queue.minOffset && offset < queue.maxOffset;
+    if (isStored && !store.isSound(queue, offset)) return false;
+    const record = isStored ? this.#reader.find(queue.logOffsetOf(offset)) : undefined;
+    const name = realTopicOf(topic, group, config.enableRetryTopicV2 ? 2 : 1);
+    const retries = topics.find(name) ?? topics.create(newTopic(name, 1));
+    // The topic must be on disk before its first message. The end of the turn starts the save.
+    schedule();
+    if (!retries.isSaved) return false;
+    // With an offset in the retry topic, the copy counts as lag of the group.
+    positionsIn(this.#parts, this.#state, { topic: retries, group, startsAtEnd: false });
+    const status = record && this.#store(record, retries, checkpoint.popMs);
+    if (status !== undefined && TEMPORARY.includes(status)) return false;
+    if (status === 'stored') {
+      metrics.rocketmq_pop_revive_retry_messages_total
+        .labelled({ topic, consumer_group: group, put_status: 'PUT_OK' })
+        .add(1);
+    } else {
+      const reason = status ?? 'it is no longer in the log';
+      log.warn('Cannot deliver an unacknowledged message again', {
+        topic,
+        group,
+        queueId,
+        offset,
+        reason,
+      });
+    }
+    return true;
+  }
+
+  #store(record: RecordView, topic: Topic, popMs: number): AppendStatus {
+    const { intake } = this.#parts;
+    const { properties } = this.#reader;
+    if (record.reconsumeTimes === 0 || !properties.has(PROPERTY.FIRST_POP_TIME)) {
+      properties.set(PROPERTY.FIRST_POP_TIME, String(popMs));
+    }
+    const copy = {
+      ...copyOf(record, { topic, queueId: 0, properties: properties.bytes() }),
+      reconsumeTimes: record.reconsumeTimes + 1,
+    };
+    const status = storeMessage(intake, copy);
+    if (status === 'stored' || TEMPORARY.includes(status)) return status;
+    // There may be no room for the added property, which is only for information.
+    return storeMessage(intake, { ...copy, properties: record.properties });
+  }
+}

@@ -1,0 +1,30 @@
+/** Holds back the answer to a POP request until its change is as safe as a sent message. */
+import { Failure } from '../../protocol/mod.ts';
+import type { PopParts } from './parts.ts';
+import type { Session } from './session.ts';
+
+/**
+ * If the disk or a slave is late, an answer with a `handle` is still given, so that consumers go on.
+ * Not with controllers: there, late replicas may mean that another broker is the master by now.
+ */
+export function whenSafe<T>(
+  { config, store }: PopParts,
+  { journal }: Session,
+  kind: 'handle' | 'ack',
+  answer: T,
+): Promise<T> {
+  const { appendedEnd } = store;
+  return journal.saved().then((fate) => {
+    if (fate === 'stored') return answer;
+    if (fate === 'lost' || config.enableControllerMode) {
+      throw new Failure(
+        'ServiceNotAvailable',
+        'Cannot store the change safely: ask the master again',
+      );
+    }
+    if (kind === 'handle') return answer;
+    throw store.flushedEnd > appendedEnd
+      ? new Failure('FlushSlaveTimeout', 'The acknowledgement is stored, but no slave has it yet')
+      : new Failure('FlushDiskTimeout', 'The acknowledgement is stored, but not on disk yet');
+  });
+}

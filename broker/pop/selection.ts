@@ -1,0 +1,202 @@
+/**
+ * Selects the messages for a pop or a peek from the queues of a topic and of its retry topics. It takes
+ * nothing, so a read that fails leaves no message in flight. It only moves positions past messages
+ * that the filter refuses or that are no longer in the log.
+ */
+import { realTopicOf } from '../../protocol/mod.ts';
+import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
+import type { Topic } from '../topics/topic.ts';
+import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
+import type { PopParts } from './parts.ts';
+import { type Filter, NO_FILTER } from './permit.ts';
+import { positionsIn, type Reader } from './positions.ts';
+import { GroupQueue, type PopState } from './state.ts';
+
+export interface Wish extends Reader {
+  /** Negative for all queues. */
+  readonly queueId: number;
+  readonly messagesMax: number;
+  readonly filter: Filter;
+  readonly isOrdered: boolean;
+  readonly attemptId: string | undefined;
+  /** If set, the state does not change at all. */
+  readonly isPeek: boolean;
+}
+
+/** The selected messages of one queue. */
+export interface Batch {
+  readonly queue: GroupQueue;
+  readonly startOffset: number;
+  readonly nextOffset: number;
+  readonly records: Buffer;
+}
+
+/** Shared by all selections, because each read is copied before the next one. */
+const query = new QueueQuery();
+const read = new QueueRead();
+
+/** No further queue is read once an answer has this size. */
+const BYTES_MAX = 1_048_576;
+/** The first message of an answer may have any size; with others it must fit into this. */
+const JOINED_BYTES_MAX = 4_194_304;
+/** Reads without a matching message, after which other requests get their turn. */
+const MISSES_MAX = 16;
+/** What a group may always have in flight in a queue, so that a slow group does not stop the others. */
+const CHECKPOINTS_ASSURED = 16;
+/** When to look again at a queue that is being repaired, or has too many messages in flight. */
+const AGAIN_MS = 100;
+
+export class Selection {
+  readonly batches: Batch[] = [];
+  /** Number of messages that remain in the queues. */
+  rest = 0;
+  /** In how many milliseconds there may be messages although none arrive. */
+  againMs: number = Number.POSITIVE_INFINITY;
+  readonly #parts: PopParts;
+  readonly #state: PopState;
+  readonly #wish: Wish;
+  #messages = 0;
+  #bytes = 0;
+  #misses = 0;
+
+  constructor(parts: PopParts, state: PopState, wish: Wish) {
+    this.#parts = parts;
+    this.#state = state;
+    this.#wish = wish;
+    for (const topic of this.#topics()) {
+      // Retried messages have passed the filter before.
+      const filter = topic === wish.topic ? wish.filter : NO_FILTER;
+      for (const queue of this.#queuesOf(topic)) {
+        const stored = topic.stored.queue(queue.queueId);
+        const next = this.#select(queue, stored, filter);
+        this.rest += Math.max(0, stored.maxOffset - next);
+      }
+    }
+  }
+
+  #topics(): Topic[] {
+    const { config, random, topics } = this.#parts;
+    const { group, isOrdered, topic } = this.#wish;
+    if (isOrdered) return [topic];
+    const readsV1 = !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1;
+    const all = [topic];
+    for (const version of readsV1 ? ([1, 2] as const) : ([2] as const)) {
+      const retries = topics.find(realTopicOf(topic.name, group, version));
+      if (retries === undefined || retries === topic || retries.stored.hasBatches) continue;
+      if (random.below(100) < config.popFromRetryProbability) all.unshift(retries);
+      else all.push(retries);
+    }
+    return all;
+  }
+
+  /** From a random one on, so that no queue starves. */
+  #queuesOf(topic: Topic): GroupQueue[] {
+    const { attemptId, group, isOrdered, isPeek, queueId, startsAtEnd } = this.#wish;
+    const all = isPeek
+      ? this.#peekedQueues(topic)
+      : positionsIn(this.#parts, this.#state, { topic, group, startsAtEnd });
+    if (queueId >= 0 && topic === this.#wish.topic) return all.slice(queueId, queueId + 1);
+    const repeated = isOrdered ? all.filter(({ lock }) => isSameAttempt(lock, attemptId)) : [];
+    if (all.length > 1) all.push(...all.splice(0, this.#parts.random.below(all.length)));
+    return repeated.length === 0 ? all : [...new Set([...repeated, ...all])];
+  }
+
+  #peekedQueues({ name, config }: Topic): GroupQueue[] {
+    const { group } = this.#wish;
+    const known = this.#state.findQueues(name, group);
+    const committed = this.#parts.offsets.queues(name, group);
+    return Array.from({ length: config.readQueueNums }, (_, queueId) => {
+      const queue = known?.get(queueId);
+      if (queue?.next !== undefined) return queue;
+      return Object.assign(new GroupQueue(name, group, queueId), { next: committed.get(queueId) });
+    });
+  }
+
+  /** Returns the offset after what was selected or skipped. */
+  #select(queue: GroupQueue, stored: ConsumeQueue, filter: Filter): number {
+    const { messagesMax, isPeek } = this.#wish;
+    const { next = 0 } = queue;
+    const isFull = this.#messages >= messagesMax || this.#bytes >= BYTES_MAX;
+    if (isFull || next === stored.maxOffset || this.#isHeldBack(queue)) return next;
+    query.queue = stored;
+    query.offset = next;
+    query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));
+    query.matches = filter.matches;
+    query.accepts = filter.accepts;
+    const records = this.#findMatch(stored) ? this.#copy(stored) : undefined;
+    const startOffset = query.offset;
+    if (records === undefined) {
+      if (startOffset !== next && !isPeek) this.#state.move(queue, startOffset);
+      return startOffset;
+    }
+    const { nextOffset } = read;
+    this.batches.push({ queue, startOffset, nextOffset, records });
+    this.#messages += read.messages;
+    this.#bytes += read.bytes;
+    if (read.isFarBehind) this.#readAhead();
+    return nextOffset;
+  }
+
+  /** A repeated attempt takes no more from a queue than before, to have room for its other queues. */
+  #repeatedCount({ lock }: GroupQueue): number {
+    return lock !== undefined && isSameAttempt(lock, this.#wish.attemptId)
+      ? lock.o.length
+      : Number.POSITIVE_INFINITY;
+  }
+
+  #isHeldBack({ checkpoints, inflight, lock }: GroupQueue): boolean {
+    const { clock, config } = this.#parts;
+    const { attemptId, isOrdered } = this.#wish;
+    if (isOrdered) {
+      if (lock === undefined || isSameAttempt(lock, attemptId)) return false;
+      const lockedMs = lockedUntilMs(lock) - clock.wallMs();
+      if (lockedMs > 0) this.#lookAgain(lockedMs);
+      return lockedMs > 0;
+    }
+    const hasTooMany =
+      (config.enablePopMessageThreshold && inflight > config.popInflightMessageThreshold) ||
+      (this.#state.openCount >= config.popCkMaxBufferSize &&
+        checkpoints.size >= CHECKPOINTS_ASSURED);
+    if (hasTooMany) this.#lookAgain(AGAIN_MS);
+    return hasTooMany;
+  }
+
+  /** Advances `query.offset` until `read` has messages. */
+  #findMatch(stored: ConsumeQueue): boolean {
+    do {
+      this.#parts.store.read(query, read);
+      if (read.messages > 0) return true;
+      if (read.status === 'OFFSET_FOUND_NULL') {
+        this.#lookAgain(AGAIN_MS);
+        return false;
+      }
+      query.offset = read.nextOffset;
+      if (query.offset === stored.maxOffset) return false;
+    } while (++this.#misses < MISSES_MAX);
+    this.#lookAgain(0);
+    return false;
+  }
+
+  #copy(stored: ConsumeQueue): Buffer | undefined {
+    if (this.#bytes > 0 && this.#bytes + read.bytes > JOINED_BYTES_MAX) return undefined;
+    const { store } = this.#parts;
+    const records = Buffer.allocUnsafe(read.bytes);
+    if (store.copy(read, records, 0)) return records;
+    store.repair(stored, query.offset, read.nextOffset);
+    this.#lookAgain(AGAIN_MS);
+    return undefined;
+  }
+
+  /** Has the following messages read from disk in the background, for the next pop. */
+  #readAhead(): void {
+    const { store } = this.#parts;
+    query.offset = read.nextOffset;
+    query.accepts = undefined;
+    store.read(query, read);
+    if (read.messages > 0) store.readAhead(read, () => undefined);
+  }
+
+  #lookAgain(delayMs: number): void {
+    this.againMs = Math.min(this.againMs, delayMs);
+  }
+}

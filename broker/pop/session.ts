@@ -1,0 +1,147 @@
+/**
+ * The state of POP and the work on it, from the moment a master loads it until the broker is no longer
+ * the master or its log loses records. The next session starts from the log again.
+ */
+import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
+import { Export } from './export.ts';
+import { hasForeignNotes, importNotes, importPositions } from './import.ts';
+import { Journal } from './journal.ts';
+import type { PopParts } from './parts.ts';
+import { Revive } from './revive.ts';
+import { PopState, visibleMsOf } from './state.ts';
+
+const EXPORT_MS = 200;
+/** The period of checks for what no event reports: a changed wall clock, offsets set by pulls. */
+const CHECK_MS = 1000;
+/** Delay before the next attempt if a message cannot be copied now. */
+const RETRY_MS = 20;
+
+export class Session {
+  readonly state: PopState = new PopState();
+  readonly journal: Journal;
+  readonly #parts: PopParts;
+  readonly #export: Export;
+  readonly #revive: Revive;
+  #checkTimer: Timer | undefined;
+  #exportTimer: Timer | undefined;
+  #reviveTimer: Timer | undefined;
+  /** The time for which `#reviveTimer` is set. */
+  #reviveMs = Number.POSITIVE_INFINITY;
+  #hasFailed = false;
+  #isStopped = false;
+
+  constructor(parts: PopParts) {
+    this.#parts = parts;
+    this.journal = new Journal(parts, this.state);
+    this.#export = new Export(parts, this.state, this.journal);
+    this.#revive = new Revive(parts, this.state);
+  }
+
+  /** Loads the state in small steps. Yields `wait` if it cannot go on at once. */
+  *load(mayBeForeign: boolean): Generator<'wait' | void> {
+    const parts = this.#parts;
+    const { offsets, store, timers } = parts;
+    const { journal, state } = this;
+    // Queues show only confirmed messages, but all that a master has in its log counts.
+    const { writtenEnd } = store;
+    while (store.confirmedEnd < writtenEnd) yield 'wait';
+    yield* journal.load();
+    if (mayBeForeign || journal.notesEnd < 0 || (yield* hasForeignNotes(parts, journal.notesEnd))) {
+      let waiting = timers?.findWaiting();
+      for (; waiting === undefined; waiting = timers?.findWaiting()) yield 'wait';
+      yield* importNotes(parts, state, waiting);
+      importPositions(parts, state);
+      journal.keepInflight();
+    }
+    for (const queue of state.queues()) {
+      queue.committed = offsets.find(queue.topic, queue.group, queue.queueId);
+    }
+  }
+
+  start(): void {
+    this.#checkTimer = this.#parts.clock.every(CHECK_MS, () => {
+      this.#followOffsets();
+      this.#arm();
+    });
+    this.#arm();
+  }
+
+  /** Called at the end of each turn, before the log is written. */
+  endTurn(): void {
+    if (this.journal.write()) this.#arm();
+  }
+
+  /** For a clean stop: call it until it returns true. RocketMQ's formats then have the whole state. */
+  finish(): boolean {
+    this.#stopTimers();
+    this.#followOffsets();
+    this.#attempt(() => this.#export.run());
+    return this.#export.isSettled;
+  }
+
+  close(): void {
+    this.#stopTimers();
+    this.journal.close();
+  }
+
+  #stopTimers(): void {
+    this.#isStopped = true;
+    for (const timer of [this.#checkTimer, this.#exportTimer, this.#reviveTimer]) timer?.cancel();
+  }
+
+  #followOffsets(): void {
+    const { offsets } = this.#parts;
+    for (const queue of this.state.queues()) {
+      this.state.follow(queue, offsets.find(queue.topic, queue.group, queue.queueId));
+    }
+  }
+
+  #arm(): void {
+    if (this.#isStopped) return;
+    const { clock } = this.#parts;
+    this.#exportTimer ??= clock.after(EXPORT_MS, this.#onExport);
+    const { firstDue } = this.state;
+    if (firstDue === undefined || visibleMsOf(firstDue) >= this.#reviveMs) return;
+    this.#reviveMs = visibleMsOf(firstDue);
+    this.#reviveTimer?.cancel();
+    const waitMs = Math.min(this.#reviveMs - clock.wallMs(), CHECK_MS);
+    this.#reviveTimer =
+      waitMs > 0 ? clock.after(waitMs, this.#onRevive) : continueSoon(clock, this.#onRevive);
+  }
+
+  readonly #onExport = (): void => {
+    const { admission, clock, metrics } = this.#parts;
+    this.#exportTimer = undefined;
+    // A master that hands over waits until its replicas have the whole log.
+    if (admission.whyUnsafe !== undefined) return;
+    const startMs = clock.monotonicMs();
+    this.#attempt(() => {
+      this.journal.shorten();
+      this.#export.run();
+    });
+    metrics.rocketmq_pop_buffer_scan_time_consume_milliseconds
+      .labelled()
+      .observe(clock.monotonicMs() - startMs);
+    if (this.#export.hasWork) this.#arm();
+  };
+
+  readonly #onRevive = (): void => {
+    const { admission, clock } = this.#parts;
+    if (admission.whyUnsafe === undefined && this.#attempt(() => this.#revive.run()) === true) {
+      this.#reviveMs = Number.POSITIVE_INFINITY;
+      this.#arm();
+    } else if (!this.#isStopped) this.#reviveTimer = clock.after(RETRY_MS, this.#onRevive);
+  };
+
+  #attempt<T>(action: () => T): T | undefined {
+    try {
+      return action();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (!this.#hasFailed)
+        this.#parts.log.warn('Cannot read popped messages; trying again', { error });
+      this.#hasFailed = true;
+      return undefined;
+    }
+  }
+}

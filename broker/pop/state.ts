@@ -1,0 +1,201 @@
+/**
+ * What a master knows about its POP groups: where each is in each queue, and which messages are in
+ * flight. All changes go through `PopState`, which remembers them for the journal and the export.
+ *
+ * A checkpoint stays until its messages are acknowledged and its revive notes say so too.
+ */
+import type { OrderInfo } from '../../protocol/bodies/mod.ts';
+import { DueMessages } from '../timers/due-messages.ts';
+import { allBits, offsetsIn } from './message-bits.ts';
+import { unackedOf } from './order-lock.ts';
+
+/** The messages that one pop took from one queue. */
+export interface Popped {
+  readonly startOffset: number;
+  readonly popMs: number;
+  readonly invisibleMs: number;
+  readonly reviveQueueId: number;
+  readonly offsets: readonly number[];
+}
+
+export interface Checkpoint extends Popped {
+  readonly id: number;
+  readonly queue: GroupQueue;
+  /** The bits of the messages that were acknowledged, or copied to the retry topic. */
+  acked: number;
+  /** `acked` according to its revive notes; undefined if it has none. */
+  noted: number | undefined;
+}
+
+/** One group in one queue. */
+export class GroupQueue {
+  readonly topic: string;
+  readonly group: string;
+  readonly queueId: number;
+  /** Where the next pop begins; undefined: at the committed offset. */
+  next: number | undefined = undefined;
+  /** The committed offset when POP last set or read it. If it differs now, another request set it. */
+  committed: number | undefined = undefined;
+  lock: OrderInfo | undefined = undefined;
+  readonly checkpoints: Map<string, Checkpoint> = new Map();
+  /** Number of unacknowledged messages in `checkpoints`. */
+  inflight = 0;
+
+  constructor(topic: string, group: string, queueId: number) {
+    this.topic = topic;
+    this.group = group;
+    this.queueId = queueId;
+  }
+
+  findCheckpoint(startOffset: number, popMs: number): Checkpoint | undefined {
+    return this.checkpoints.get(keyOf(startOffset, popMs));
+  }
+
+  /** The lowest offset that is in flight; infinite if there is none. */
+  get oldestOffset(): number {
+    let oldest = Math.min(...(this.lock === undefined ? [] : unackedOf(this.lock)));
+    for (const { offsets, acked } of this.checkpoints.values()) {
+      if ((offsets[0] as number) < oldest) oldest = Math.min(oldest, ...offsetsIn(offsets, ~acked));
+    }
+    return oldest;
+  }
+}
+
+/** Finished checkpoints stay in the heap until they are this many more than the open ones. */
+const STALE_MAX = 1024;
+
+export class PopState {
+  /** Changes that the journal does not have yet. */
+  readonly unsaved = {
+    added: new Set<Checkpoint>(),
+    changed: new Set<Checkpoint>(),
+    moved: new Set<GroupQueue>(),
+  };
+  /** Changes that revive notes and committed offsets do not have yet. */
+  readonly unexported = { checkpoints: new Set<Checkpoint>(), moved: new Set<GroupQueue>() };
+  /** By `topic@group` and queue id. */
+  readonly #queues = new Map<string, Map<number, GroupQueue>>();
+  readonly #open = new Map<number, Checkpoint>();
+  /** The ids of checkpoints, by the time at which their messages are visible again. */
+  readonly #due = new DueMessages(Number.POSITIVE_INFINITY);
+  #lastId = 0;
+
+  /** Number of checkpoints with messages in flight. */
+  get openCount(): number {
+    return this.#open.size;
+  }
+
+  /** The open checkpoint whose messages are visible first. */
+  get firstDue(): Checkpoint | undefined {
+    for (const due = this.#due; due.count > 0; due.removeFirst()) {
+      const first = this.#open.get(due.firstOffset);
+      if (first !== undefined) return first;
+    }
+    return undefined;
+  }
+
+  *queues(): Generator<GroupQueue> {
+    for (const queues of this.#queues.values()) yield* queues.values();
+  }
+
+  findQueues(topic: string, group: string): ReadonlyMap<number, GroupQueue> | undefined {
+    return this.#queues.get(`${topic}@${group}`);
+  }
+
+  /** Created if missing. */
+  queue(topic: string, group: string, queueId: number): GroupQueue {
+    const key = `${topic}@${group}`;
+    const queues = this.#queues.get(key) ?? new Map<number, GroupQueue>();
+    const queue = queues.get(queueId) ?? new GroupQueue(topic, group, queueId);
+    this.#queues.set(key, queues.set(queueId, queue));
+    return queue;
+  }
+
+  /** Sets the group's position and its lock. */
+  move(queue: GroupQueue, next: number | undefined, lock?: OrderInfo): void {
+    queue.next = next;
+    queue.lock = lock;
+    this.unsaved.moved.add(queue);
+    this.unexported.moved.add(queue);
+  }
+
+  /** Gives up the position if another request, such as a pull, has changed the committed offset. */
+  follow(queue: GroupQueue, committed: number | undefined): void {
+    if (queue.committed === committed) return;
+    queue.committed = committed;
+    if (queue.next !== undefined) this.move(queue, undefined);
+  }
+
+  add(queue: GroupQueue, popped: Popped): Checkpoint {
+    const { startOffset, popMs, invisibleMs, reviveQueueId, offsets } = popped;
+    const id = ++this.#lastId;
+    const checkpoint: Checkpoint = {
+      id,
+      queue,
+      startOffset,
+      popMs,
+      invisibleMs,
+      reviveQueueId,
+      offsets,
+      acked: 0,
+      noted: undefined,
+    };
+    queue.checkpoints.set(keyOf(startOffset, popMs), checkpoint);
+    queue.inflight += offsets.length;
+    if (this.#due.count > 2 * this.#open.size + STALE_MAX) {
+      this.#due.clear();
+      for (const open of this.#open.values()) this.#due.add(visibleMsOf(open), open.id);
+    }
+    this.#open.set(id, checkpoint);
+    this.#due.add(visibleMsOf(checkpoint), id);
+    this.unsaved.added.add(checkpoint);
+    this.unexported.checkpoints.add(checkpoint);
+    return checkpoint;
+  }
+
+  /** Acknowledges the messages with these bits; -1 stands for all. */
+  ack(checkpoint: Checkpoint, bits: number): void {
+    const added = bits & ~checkpoint.acked & allBits(checkpoint.offsets.length);
+    if (added === 0) return;
+    for (let rest = added; rest !== 0; rest &= rest - 1) checkpoint.queue.inflight--;
+    checkpoint.acked |= added;
+    this.#onChanged(checkpoint);
+  }
+
+  /** Records that the checkpoint has revive notes, in which these messages are acknowledged. */
+  note(checkpoint: Checkpoint, bits: number): void {
+    checkpoint.noted = bits & allBits(checkpoint.offsets.length);
+    this.ack(checkpoint, bits);
+    this.#onChanged(checkpoint);
+  }
+
+  /** Frees the queues about which there is nothing to remember. */
+  prune(): void {
+    for (const [key, queues] of this.#queues) {
+      for (const { next, checkpoints, queueId } of queues.values()) {
+        if (next === undefined && checkpoints.size === 0) queues.delete(queueId);
+      }
+      if (queues.size === 0) this.#queues.delete(key);
+    }
+  }
+
+  #onChanged(checkpoint: Checkpoint): void {
+    const { acked, id, noted, offsets, popMs, queue, startOffset } = checkpoint;
+    const isFinished = acked === allBits(offsets.length);
+    const needsNote = noted === undefined ? !isFinished : noted !== acked;
+    this.unsaved.changed.add(checkpoint);
+    if (needsNote) this.unexported.checkpoints.add(checkpoint);
+    else this.unexported.checkpoints.delete(checkpoint);
+    if (!isFinished) return;
+    this.#open.delete(id);
+    if (!needsNote) queue.checkpoints.delete(keyOf(startOffset, popMs));
+  }
+}
+
+export function visibleMsOf({ popMs, invisibleMs }: Popped): number {
+  return popMs + invisibleMs;
+}
+
+function keyOf(startOffset: number, popMs: number): string {
+  return `${startOffset} ${popMs}`;
+}

@@ -1,0 +1,132 @@
+/** Takes selected messages for a consumer: makes them invisible, and builds the answer to its pop. */
+import type { OrderInfo } from '../../protocol/bodies/mod.ts';
+import {
+  type brokerRequests,
+  decodeRecords,
+  encodeRecord,
+  formatPopHandle,
+  ORDERED_REVIVE_QUEUE,
+  type PopHandle,
+  PROPERTIES_BYTES_MAX,
+  PROPERTY,
+  PropertyList,
+  RECORD,
+  readInt,
+  readLong,
+  retryFlagOf,
+} from '../../protocol/mod.ts';
+import type { Response } from '../../remoting/mod.ts';
+import { lockAfterPop } from './order-lock.ts';
+import type { PopParts } from './parts.ts';
+import type { Batch, Selection, Wish } from './selection.ts';
+import type { Session } from './session.ts';
+
+export type PopAnswer = Response<typeof brokerRequests, 'POP_MESSAGE'>;
+
+export interface PopWish extends Wish {
+  readonly invisibleMs: number;
+}
+
+export function take(
+  parts: PopParts,
+  { journal, state }: Session,
+  wish: PopWish,
+  { batches, rest }: Selection,
+): PopAnswer {
+  const { clock, config, delivered, random } = parts;
+  const { attemptId, group, invisibleMs, isOrdered, topic } = wish;
+  const popMs = unusedPopMs(batches, clock.wallMs());
+  const reviveQueueId = isOrdered
+    ? ORDERED_REVIVE_QUEUE
+    : random.below(Math.min(config.reviveQueueNum, ORDERED_REVIVE_QUEUE));
+  const starts: string[] = [];
+  const lists: string[] = [];
+  const counts: string[] = [];
+  const bodies = batches.map(({ queue, startOffset, nextOffset, records }) => {
+    const { queueId } = queue;
+    const retry = retryFlagOf(queue.topic);
+    const offsets = queueOffsetsOf(records);
+    const popped = { startOffset, popMs, invisibleMs, reviveQueueId, offsets };
+    if (isOrdered) {
+      const lock = lockAfterPop(queue.lock, offsets, { attemptId, popMs, invisibleMs });
+      state.move(queue, offsets[0], lock);
+      counts.push(...countsOf(lock, queueId).map((count) => `${retry} ${count}`));
+    } else {
+      state.add(queue, popped);
+      state.move(queue, nextOffset);
+    }
+    journal.keep(readLong(records, RECORD.logOffset));
+    delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
+    starts.push(`${retry} ${queueId} ${startOffset}`);
+    lists.push(`${retry} ${queueId} ${offsets.join(',')}`);
+    if (queue.topic === topic.name || config.popResponseReturnActualRetryTopic) return records;
+    return asOriginals(records, topic.name, {
+      ...popped,
+      retry,
+      brokerName: config.brokerName,
+      queueId,
+    });
+  });
+  return {
+    remark: 'FOUND',
+    header: {
+      popTime: popMs,
+      invisibleTime: invisibleMs,
+      reviveQid: reviveQueueId,
+      restNum: rest,
+      startOffsetInfo: starts.join(';'),
+      msgOffsetInfo: lists.join(';'),
+      orderCountInfo: isOrdered ? counts.join(';') : undefined,
+    },
+    body: bodies.length === 1 ? (bodies[0] as Buffer) : Buffer.concat(bodies),
+  };
+}
+
+/** The time is a part of the handle, so two pops of the same messages must differ in it. */
+export function unusedPopMs(
+  batches: readonly Pick<Batch, 'queue' | 'startOffset'>[],
+  fromMs: number,
+): number {
+  const isUsed = (popMs: number): boolean =>
+    batches.some(
+      ({ queue, startOffset }) =>
+        queue.lock?.popTime === popMs || queue.findCheckpoint(startOffset, popMs) !== undefined,
+    );
+  let popMs = fromMs;
+  while (isUsed(popMs)) popMs++;
+  return popMs;
+}
+
+function queueOffsetsOf(records: Buffer): number[] {
+  const offsets: number[] = [];
+  for (let at = 0; at < records.length; at += readInt(records, at + RECORD.size)) {
+    offsets.push(readLong(records, at + RECORD.queueOffset));
+  }
+  // The checkpoint keeps this array, and a copy has no spare capacity.
+  return offsets.slice();
+}
+
+/** How often each message was delivered before, then the lowest count, which old clients use. */
+function countsOf({ o, oc = new Map<number, number>() }: OrderInfo, queueId: number): string[] {
+  const lowest = oc.size < o.length ? 0 : Math.min(...oc.values());
+  return [
+    ...Array.from(oc, ([offset, count]) => `qo${queueId}%${offset} ${count}`),
+    `${queueId} ${lowest}`,
+  ];
+}
+
+/** Consumers see retried messages in the topic that they asked for; the handle says where they are. */
+function asOriginals(records: Buffer, topic: string, handle: Omit<PopHandle, 'offset'>): Buffer {
+  const list = new PropertyList();
+  const changed = Array.from(decodeRecords(records), (record) => {
+    list.read(record.properties, 0, record.properties.length);
+    const properties = list
+      .set(PROPERTY.POP_CHECK_POINT, formatPopHandle({ ...handle, offset: record.queueOffset }))
+      .bytes();
+    // Without room for the handle the message keeps its retry topic, from which clients derive it.
+    return encodeRecord(
+      properties.length > PROPERTIES_BYTES_MAX ? record : { ...record, topic, properties },
+    );
+  });
+  return Buffer.concat(changed);
+}

@@ -54,24 +54,43 @@ export function kubectlPlugin(): Command {
   return plugin;
 }
 
+interface RoleFlags {
+  readonly configFile?: string;
+  readonly enableProxy?: boolean;
+  readonly proxyConfig?: string;
+}
+
 function addRoles(gantry: Command): void {
   const descriptions = {
     nameserver: 'run a name server in the foreground, from a namesrv.conf',
     broker: 'run a broker in the foreground, from a broker.conf',
     controller: 'run a controller in the foreground, from a controller.conf',
+    proxy: 'run a proxy for gRPC and remoting clients in the foreground, from an rmq-proxy.json',
     operator:
       'run the operator in the foreground: it makes clusters of the manifests in a Kubernetes',
   };
   for (const [role, description] of Object.entries(descriptions)) {
-    gantry
+    const format =
+      role === 'proxy'
+        ? "JSON, as RocketMQ's own file has it"
+        : "properties, as RocketMQ's own file has them";
+    const command = gantry
       .command(role)
       .description(description)
       .argument('[key=value...]', 'keys on top of the file')
-      .option('-c, --config-file <file>', "properties, as RocketMQ's own file has them")
-      .action(async (assignments: string[], { configFile }: { configFile?: string }) => {
-        const { roles } = await import('./roles.ts');
-        await roles[role]?.({ file: configFile, assignments });
-      });
+      .option('-c, --config-file <file>', format)
+      .action(
+        async (assignments: string[], { configFile, enableProxy, proxyConfig }: RoleFlags) => {
+          const { roles } = await import('./roles.ts');
+          const hasProxy = enableProxy === true || proxyConfig !== undefined;
+          const proxy = hasProxy ? { file: proxyConfig } : undefined;
+          await roles[role]?.({ file: configFile, assignments, proxy });
+        },
+      );
+    if (role !== 'broker') continue;
+    command
+      .option('--enable-proxy', 'also run a proxy in this process')
+      .option('--proxy-config <file>', 'the rmq-proxy.json of that proxy');
   }
 }
 

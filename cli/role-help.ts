@@ -10,6 +10,7 @@ const keys: Readonly<Record<string, () => Promise<Keys>>> = {
   nameserver: async () => (await import('../nameserver/mod.ts')).nameServerSchema,
   broker: async () => (await import('../broker/mod.ts')).brokerSchema,
   controller: async () => (await import('../controller/mod.ts')).controllerSchema,
+  proxy: async () => (await import('../proxy/mod.ts')).proxySchema,
   operator: async () => (await import('../operator/mod.ts')).operatorSchema,
 };
 

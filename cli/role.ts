@@ -53,6 +53,8 @@ export interface RoleDefinition<T extends Options> {
 export interface RoleArguments {
   readonly file?: string | undefined;
   readonly assignments: readonly string[];
+  /** For a broker: a proxy runs in the same process. */
+  readonly proxy?: { readonly file: string | undefined } | undefined;
 }
 
 /** Loads the configuration, starts the role and runs it until it is told to stop. */
@@ -93,7 +95,7 @@ export async function runRole<T extends Options>(
   });
 }
 
-function configuration<T extends Options>(
+export function configuration<T extends Options>(
   schema: Schema<T>,
   { file, assignments }: RoleArguments,
 ): Loaded<T> {

@@ -1,6 +1,7 @@
 /** The roles that a process can run. Each is loaded only when needed. */
 
-import { type RoleArguments, runRole } from './role.ts';
+import type { Runtime } from '../runtime/mod.ts';
+import { configuration, type RoleArguments, runRole } from './role.ts';
 import { ownVersion } from './version.ts';
 import { limitYoungHeap } from './young-heap.ts';
 
@@ -9,14 +10,16 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     const { nameServerSchema, startNameServer } = await import('../nameserver/mod.ts');
     await runRole({ schema: nameServerSchema, start: startNameServer }, options);
   },
-  broker: async (options) => {
-    const { brokerSchema, startBroker } = await import('../broker/mod.ts');
-    const start: typeof startBroker = (runtime, ...rest) => {
-      limitYoungHeap(runtime.clock);
-      runtime.clock.after(0, inlineMore);
-      return startBroker(runtime, ...rest);
-    };
-    await runRole({ schema: brokerSchema, start }, options);
+  broker: runBroker,
+  proxy: async (options) => {
+    const { isLocalMode, proxySchema, startProxy } = await import('../proxy/mod.ts');
+    const { config } = configuration(proxySchema, options);
+    if (isLocalMode(config)) {
+      const file = config.brokerConfigPath || undefined;
+      await runBroker({ ...options, file, proxy: { file: options.file } });
+    } else {
+      await runRole({ schema: proxySchema, start: tuned(startProxy) }, options);
+    }
   },
   controller: async (options) => {
     const { controllerSchema, startController } = await import('../controller/mod.ts');
@@ -46,6 +49,22 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     );
   },
 };
+
+async function runBroker(options: RoleArguments): Promise<void> {
+  const { brokerSchema, startBroker } = await import('../broker/mod.ts');
+  const start = tuned(startBroker);
+  if (options.proxy === undefined) await runRole({ schema: brokerSchema, start }, options);
+  else await (await import('./local-mode.ts')).runLocalMode(start, options);
+}
+
+/** Sets up V8 for a role through which messages pass. */
+function tuned<Rest extends unknown[], Role>(start: (runtime: Runtime, ...rest: Rest) => Role) {
+  return (runtime: Runtime, ...rest: Rest): Role => {
+    limitYoungHeap(runtime.clock);
+    runtime.clock.after(0, inlineMore);
+    return start(runtime, ...rest);
+  };
+}
 
 /**
  * A send passes more small functions than V8 inlines by default; this saves 4 % of its time. Call it

@@ -3,6 +3,7 @@ import {
   clampLong,
   type DecodedRecord,
   decodeRecords,
+  decompress,
   Failure,
   formatIp,
   formatProperties,
@@ -18,7 +19,6 @@ import {
   type UniqueKeys,
 } from '../protocol/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
-import { decompress } from './compression.ts';
 import type { OutgoingMessage, ReceivedMessage } from './message.ts';
 
 export const BODY_BYTES_MAX = 4_194_304;

@@ -1,71 +1,11 @@
-/**
- * The name servers of a cluster. All of them know the same, so one is enough. Requests go to one
- * name server until it fails, then to the next. A call fails when all of them have failed.
- */
-import { topicRouteData } from '../protocol/bodies/mod.ts';
-import { nameServerRequests, responseCodes } from '../protocol/mod.ts';
-import {
-  RemoteRefusal,
-  type RemotingClient,
-  type Reply,
-  type TypedRequest,
-  type TypedRow,
-} from '../remoting/mod.ts';
-import { NetworkError, type Random } from '../runtime/mod.ts';
+/** The name servers of a cluster, with routes in the form that this library uses. */
+import { NameServerClient } from '../remoting/mod.ts';
 import { routeOf, type TopicRoute } from './route.ts';
 
-const { TOPIC_NOT_EXIST } = responseCodes;
-
-export class NameServers {
-  readonly #remoting: RemotingClient;
-  readonly #addresses: readonly string[];
-  #current: number;
-
-  constructor(remoting: RemotingClient, random: Random, addresses: readonly string[]) {
-    this.#remoting = remoting;
-    this.#addresses = addresses;
-    // Clients that start together should not all use the first one.
-    this.#current = random.below(addresses.length);
-  }
-
-  get addresses(): readonly string[] {
-    return this.#addresses;
-  }
-
-  /** Asks one name server. If none can be reached, rejects with the error of the last one. */
-  async request<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>> {
-    for (let tries = 1; ; tries++) {
-      const address = this.#addresses[this.#current % this.#addresses.length] ?? '';
-      try {
-        return await this.#remoting.request(address, row, request);
-      } catch (error) {
-        if (!(error instanceof NetworkError)) throw error;
-        this.#current++;
-        if (tries === this.#addresses.length) throw error;
-      }
-    }
-  }
-
-  /** Tells every name server, as they do not tell each other. Rejects if one of them failed. */
-  async requestAll<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>[]> {
-    const calls = this.#addresses.map((address) => this.#remoting.request(address, row, request));
-    return Promise.all(calls);
-  }
-
+export class NameServers extends NameServerClient {
   /** Undefined if no broker has the topic. */
   async findRoute(topic: string, signal?: AbortSignal): Promise<TopicRoute | undefined> {
-    const { GET_ROUTEINFO_BY_TOPIC } = nameServerRequests;
-    try {
-      const { body } = await this.request(GET_ROUTEINFO_BY_TOPIC, {
-        header: { topic, acceptStandardJsonOnly: true },
-        what: `look up topic "${topic}"`,
-        signal,
-      });
-      return routeOf(topic, topicRouteData.decode(body));
-    } catch (error) {
-      const isMissing = error instanceof RemoteRefusal && error.code === TOPIC_NOT_EXIST;
-      if (isMissing) return undefined;
-      throw error;
-    }
+    const data = await this.findRouteData(topic, signal);
+    return data && routeOf(topic, data);
   }
 }

@@ -1,6 +1,5 @@
 /** The content of one send request, independent of its queue: a message or a batch of messages. */
-import { encodeBatch, Failure, isRetryTopic } from '../protocol/mod.ts';
-import { compress } from './compression.ts';
+import { compress, encodeBatch, Failure, isRetryTopic } from '../protocol/mod.ts';
 import type { OutgoingMessage } from './message.ts';
 import { BODY_BYTES_MAX, type EncodingOptions, encodeMessage } from './message-encoding.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import {
   decodeBatch,
+  decompress,
   type FailureName,
   parseProperties,
   type StoredMessage,
@@ -8,7 +9,6 @@ import {
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { FakeCluster } from '../test/fakes/cluster.ts';
-import { decompress } from './compression.ts';
 import { Producer, type ProducerOptions } from './producer.ts';
 
 interface World {

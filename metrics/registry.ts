@@ -45,6 +45,11 @@ export class MetricsRegistry {
     return meter;
   }
 
+  /** Adds the metrics of another role in this process. They get the labels of this registry. */
+  include(other: MetricsRegistry): void {
+    for (const family of other.families()) this.#families.set(family.name, family);
+  }
+
   families(): Iterable<Family> {
     return this.#families.values();
   }

@@ -13,6 +13,7 @@ export {
   VERSION,
 } from './command.ts';
 export { type CommandHeader, NO_FIELDS, type WireFields } from './command-header.ts';
+export { compress, decompress } from './compression.ts';
 export { crc32, loadNativeCrc32 } from './crc32.ts';
 export { parseDecimal } from './decimal.ts';
 export { Failure, type FailureName, failures, findFailure } from './failures.ts';
@@ -33,7 +34,7 @@ export {
   printJson,
 } from './json.ts';
 export { copyUnescaped } from './json-unescape.ts';
-export { JAVA, type LanguageName, languageName } from './language.ts';
+export { JAVA, type LanguageName, languageCode, languageName } from './language.ts';
 export { LastView, viewOf } from './last-view.ts';
 export { MalformedFrame } from './malformed-frame.ts';
 export {
@@ -75,4 +76,4 @@ export { isPlain, SeenBytes } from './seen-bytes.ts';
 export { copyShort } from './short-bytes.ts';
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './sys-flag.ts';
 export * from './topic-names.ts';
-export { versionName } from './versions.ts';
+export { versionName, versionNumber } from './versions.ts';

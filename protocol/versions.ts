@@ -15,3 +15,9 @@ export function versionName(version: number): string {
   const isSnapshot = (version - FIRST) % 2 === 0;
   return `V${major}_${minor}_${release % 10}${isSnapshot ? '_SNAPSHOT' : ''}`;
 }
+
+/** The number of a version such as `5.0.8`; undefined if RocketMQ has none for it. */
+export function versionNumber(text: string): number | undefined {
+  const digits = /^v?([45])\.(\d)\.(\d)(?!\d)/.exec(text)?.slice(1).join('');
+  return digits === undefined ? undefined : FIRST + 2 * (Number(digits) - 400) + 1;
+}

@@ -139,7 +139,7 @@ const sending = {
   grpcClientProducerBackoffMultiplier: count(2, 'The factor from one such pause to the next.'),
   grpcProducerThreadQueueCapacity: count(
     10_000,
-    'Sends that may wait for one broker. More are refused with TOO_MANY_REQUESTS.',
+    'Messages that may wait for brokers. More are refused with TOO_MANY_REQUESTS.',
   ),
 };
 

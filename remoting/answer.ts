@@ -1,14 +1,14 @@
 /** How an outcome becomes the answer to a command, now or long after its dispatch. */
 import { ANSWER_FLAG, type Command, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
 import { DiskError, NetworkError } from '../runtime/mod.ts';
+import type { Channel } from './channel.ts';
 import { completed, type Outgoing } from './command-to-send.ts';
-import type { ServerConnection } from './server-connection.ts';
 
 /** In the serialization of the request: a client that asks in JSON may not read the binary form. */
 export function answer(
   command: Pick<Command, 'flag' | 'opaque' | 'serialization'>,
   outcome: Outgoing,
-  connection: ServerConnection,
+  connection: Pick<Channel, 'send'>,
 ): void {
   if (isOneway(command)) return;
   const { serialization, opaque } = command;

@@ -6,6 +6,8 @@ import type { Turn } from './turn.ts';
 
 /** The client, as its connections see it. */
 export interface ClientConnectionOwner {
+  /** If present, it gets all frames. Their bytes are valid during the call. */
+  readonly onFrame?: ((buffer: Buffer, start: number, end: number) => void) | undefined;
   /** A request or a notice of the server. */
   onRequest(command: Command, connection: ClientConnection): void;
   onMalformed(connection: ClientConnection, reason: string): void;
@@ -26,6 +28,10 @@ export class ClientConnection extends Channel {
   }
 
   protected override onFrame(buffer: Buffer, start: number, end: number): void {
+    if (this.#owner.onFrame !== undefined) {
+      this.#owner.onFrame(buffer, start, end);
+      return;
+    }
     // A copy: whoever waits for the answer runs after the buffer is used again.
     const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
     if (isResponse(command)) this.settle(command);

@@ -10,6 +10,7 @@ export {
   type Request,
   type Response,
 } from './handler.ts';
+export { NameServerClient } from './name-server-client.ts';
 export { RemoteRefusal } from './remote-refusal.ts';
 export {
   type CallOptions,

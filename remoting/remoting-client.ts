@@ -34,6 +34,8 @@ export interface RemotingClientOptions {
    * answer. Without it they are dropped.
    */
   readonly onRequest?: (command: Command, connection: ClientConnection) => void;
+  /** Gets every frame undecoded, for a caller that writes its requests itself. No call is answered. */
+  readonly onFrame?: ClientConnectionOwner['onFrame'];
   /** A connection was made, first or again. */
   readonly onConnected?: (address: string) => void;
   /** Connects by TLS. */
@@ -76,7 +78,9 @@ export interface TypedRow<Q, A> {
 
 export class RemotingClient implements AsyncDisposable {
   readonly #runtime: Runtime;
-  readonly #options: Required<Omit<RemotingClientOptions, 'onRequest' | 'onConnected' | 'tls'>> &
+  readonly #options: Required<
+    Pick<RemotingClientOptions, 'connectTimeoutMs' | 'callTimeoutMs' | 'idleMs'>
+  > &
     RemotingClientOptions;
   readonly #turn: Turn;
   readonly #limits: ChannelLimits = { ...CHANNEL_LIMITS, cutWhenSilent: true };
@@ -109,8 +113,12 @@ export class RemotingClient implements AsyncDisposable {
 
   /** Sends a oneway request; resolves once it is on its way. */
   async notify(address: string | Address, request: Outgoing): Promise<void> {
-    const connection = await this.#connect(address, this.#options.connectTimeoutMs);
+    const connection = await this.connect(address);
     connection.notify(request);
+  }
+
+  connect(address: string | Address): Promise<ClientConnection> {
+    return this.#connect(address, this.#options.connectTimeoutMs);
   }
 
   /**
@@ -233,6 +241,7 @@ export class RemotingClient implements AsyncDisposable {
 
   #ownerOf(key: string): ClientConnectionOwner {
     return {
+      onFrame: this.#options.onFrame,
       onRequest: (command, connection) => this.#options.onRequest?.(command, connection),
       onMalformed: (connection, reason) => {
         const { facts } = connection;

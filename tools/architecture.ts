@@ -157,6 +157,25 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['options', 'backup'],
     ],
   },
+  proxy: {
+    mayImport: {
+      api: [],
+      'config.ts': [],
+      'metrics.ts': [],
+      'call-log.ts': ['config.ts', 'metrics.ts'],
+      cluster: ['api', 'config.ts'],
+      clients: ['api', 'config.ts', 'metrics.ts', 'cluster'],
+      sending: ['api', 'config.ts', 'cluster', 'clients'],
+      receiving: ['api', 'config.ts', 'cluster', 'clients'],
+      relay: ['api', 'config.ts', 'metrics.ts', 'call-log.ts', 'cluster'],
+    },
+    layers: [
+      ['sending', 'receiving', 'relay'],
+      ['clients'],
+      ['cluster', 'call-log.ts'],
+      ['api', 'config.ts', 'metrics.ts'],
+    ],
+  },
   manifest: {
     mayImport: {
       schema: [],

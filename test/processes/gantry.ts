@@ -64,6 +64,37 @@ export function startBroker(place: BrokerPlace): Promise<BrokerProcess> {
   return ready(runBroker(place), place);
 }
 
+export interface ProxyPlace extends Omit<BrokerPlace, 'nameServer'> {
+  /** host:port of gRPC; the remoting port is one lower. */
+  readonly address: string;
+  readonly nameServers: string | readonly string[];
+}
+
+/** Resolves when the proxy listens. */
+export async function startProxy({
+  address,
+  folder,
+  nameServers,
+  options,
+  env = {},
+  checkout,
+}: ProxyPlace): Promise<Running> {
+  const [host = '', port = ''] = address.split(':');
+  const file = `${folder}/rmq-proxy.json`;
+  const settings = {
+    namesrvAddr: [nameServers].flat().join(';'),
+    bindAddress: host,
+    grpcServerPort: Number(port),
+    remotingListenPort: Number(port) - 1,
+    ...options,
+  };
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(file, JSON.stringify(settings));
+  const proxy = gantry(['proxy', '-c', file], { env }, checkout);
+  (await Wire.connect(address, 60_000))[Symbol.dispose]();
+  return proxy;
+}
+
 /** Writes the options of a server to a file and returns its path. */
 export function optionFile(
   path: string,

@@ -1,0 +1,85 @@
+/** Local mode: a broker and its proxy in one process, with one management port. */
+import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
+import { logNotes } from '../config/mod.ts';
+import { proxySchema, startProxy } from '../proxy/mod.ts';
+import { formatAddress, type Runtime } from '../runtime/mod.ts';
+import { CommandError } from './command-error.ts';
+import {
+  configuration,
+  type RoleArguments,
+  type RoleDefinition,
+  type RunningRole,
+  runRole,
+} from './role.ts';
+
+type StartBroker = RoleDefinition<typeof brokerSchema.options>['start'];
+
+/** A `key=value` that only the proxy knows goes to the proxy, any other to the broker. */
+export async function runLocalMode(
+  start: StartBroker,
+  { file, proxy: proxyArguments, assignments }: RoleArguments,
+): Promise<void> {
+  const ofProxy = {
+    file: proxyArguments?.file,
+    assignments: [
+      ...assignments.filter((one) => isOfProxy(one) && !one.startsWith('proxyMode=')),
+      'proxyMode=LOCAL',
+    ],
+  };
+  const { config: stated, given } = configuration(proxySchema, ofProxy);
+  const nameServers = given.has('namesrvAddr')
+    ? [`namesrvAddr=${stated.namesrvAddr.map(formatAddress).join(';')}`]
+    : [];
+  const startBoth: StartBroker = async (runtime, config, options) => {
+    const proxy = await startProxyFor(runtime, config, ofProxy);
+    return combine(await start(runtime, config, options), proxy);
+  };
+  await runRole(
+    { schema: brokerSchema, start: startBoth },
+    { file, assignments: [...nameServers, ...assignments.filter((one) => !isOfProxy(one))] },
+  );
+}
+
+function isOfProxy(assignment: string): boolean {
+  const [key = ''] = assignment.split('=');
+  return Object.hasOwn(proxySchema.options, key) && !Object.hasOwn(brokerSchema.options, key);
+}
+
+/** The proxy listens where the broker does, and has its TLS settings, unless its file says otherwise. */
+function startProxyFor(
+  runtime: Runtime,
+  broker: BrokerConfig,
+  sources: RoleArguments,
+): Promise<RunningRole> {
+  if (broker.namesrvAddr.length === 0) {
+    throw new CommandError(
+      'Usage',
+      'Cannot start the proxy: it needs a name server, such as namesrvAddr=127.0.0.1:9876',
+    );
+  }
+  const { config, given, notes } = configuration(proxySchema, sources);
+  logNotes(runtime.log, notes);
+  const hasTls = broker['tls.server.mode'] !== 'disabled' && config['tls.server.certPath'] === '';
+  const isShared = (key: string): boolean =>
+    /^(?:bindAddress|maxMessageSize|useTLS|tls\.client\..*)$/.test(key) ||
+    (hasTls && key.startsWith('tls.server.'));
+  const shared = Object.entries(broker).filter(([key]) => isShared(key) && !given.has(key));
+  return startProxy(runtime, {
+    ...config,
+    ...Object.fromEntries(shared),
+    namesrvAddr: broker.namesrvAddr,
+  });
+}
+
+function combine(broker: RunningRole, proxy: RunningRole): RunningRole {
+  broker.registry.include(proxy.registry);
+  return {
+    address: broker.address,
+    registry: broker.registry,
+    ready: () => broker.ready() && proxy.ready(),
+    async close() {
+      await proxy.close();
+      await broker.close();
+    },
+  };
+}

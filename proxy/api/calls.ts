@@ -1,0 +1,167 @@
+/** The calls of `MessagingService` that are served, one row each, and the type of their handlers. */
+import type { Call } from '../../grpc/mod.ts';
+import {
+  apiMessage,
+  endpoints,
+  filterExpression,
+  messageQueue,
+  resource,
+  settings,
+  status,
+} from './messages.ts';
+import {
+  bool,
+  bytes,
+  type Decoded,
+  int,
+  long,
+  type MessageCodec,
+  message,
+  millis,
+  optional,
+  repeated,
+  text,
+  type Written,
+} from './protobuf.ts';
+import { WireWriter } from './protobuf-wire.ts';
+
+export const SERVICE_PATH = '/apache.rocketmq.v2.MessagingService/';
+
+const statusOnly = message({ status: [1, status] });
+const nonce = optional(message({ nonce: [1, text] }));
+
+/** Only one command is set. */
+const telemetryCommand = message({
+  status: [1, status],
+  settings: [2, optional(settings)],
+  threadStackTrace: [3, optional(message({ nonce: [1, text], threadStackTrace: [2, bytes] }))],
+  verifyMessageResult: [4, nonce],
+  recoverOrphanedTransactionCommand: [
+    5,
+    optional(message({ message: [1, apiMessage], transactionId: [2, text] })),
+  ],
+  printThreadStackTraceCommand: [6, nonce],
+  verifyMessageCommand: [7, optional(message({ nonce: [1, text], message: [2, apiMessage] }))],
+});
+
+const sendResult = message({
+  status: [1, status],
+  messageId: [2, text],
+  transactionId: [3, text],
+  offset: [4, long],
+  recallHandle: [5, text],
+});
+
+const ackEntry = { messageId: [1, text], receiptHandle: [2, text] } as const;
+
+export const calls = {
+  QueryRoute: {
+    request: message({ topic: [1, resource], endpoints: [2, endpoints] }),
+    response: message({ status: [1, status], messageQueues: [2, repeated(messageQueue)] }),
+  },
+  QueryAssignment: {
+    request: message({ topic: [1, resource], group: [2, resource], endpoints: [3, endpoints] }),
+    response: message({
+      status: [1, status],
+      assignments: [2, repeated(message({ messageQueue: [1, messageQueue] }))],
+    }),
+  },
+  Telemetry: { request: telemetryCommand, response: telemetryCommand },
+  Heartbeat: {
+    request: message({ group: [1, resource], clientType: [2, int] }),
+    response: statusOnly,
+  },
+  NotifyClientTermination: { request: message({ group: [1, resource] }), response: statusOnly },
+  SendMessage: {
+    request: message({ messages: [1, repeated(apiMessage)] }),
+    response: message({ status: [1, status], entries: [2, repeated(sendResult)] }),
+  },
+  EndTransaction: {
+    request: message({
+      topic: [1, resource],
+      messageId: [2, text],
+      transactionId: [3, text],
+      resolution: [4, int],
+      source: [5, int],
+    }),
+    response: statusOnly,
+  },
+  RecallMessage: {
+    request: message({ topic: [1, resource], recallHandle: [2, text] }),
+    response: message({ status: [1, status], messageId: [2, text] }),
+  },
+  ReceiveMessage: {
+    request: message({
+      group: [1, resource],
+      messageQueue: [2, messageQueue],
+      filterExpression: [3, filterExpression],
+      batchSize: [4, int],
+      invisibleDuration: [5, millis],
+      autoRenew: [6, bool],
+      longPollingTimeout: [7, millis],
+      attemptId: [8, optional(text)],
+    }),
+    /** A stream, with one field in each element: the status, the messages, then the time. */
+    response: message({
+      status: [1, status],
+      message: [2, optional(apiMessage)],
+      deliveryTimestamp: [3, millis],
+    }),
+  },
+  AckMessage: {
+    request: message({
+      group: [1, resource],
+      topic: [2, resource],
+      entries: [3, repeated(message(ackEntry))],
+    }),
+    response: message({
+      status: [1, status],
+      entries: [2, repeated(message({ ...ackEntry, status: [3, status] }))],
+    }),
+  },
+  ChangeInvisibleDuration: {
+    request: message({
+      group: [1, resource],
+      topic: [2, resource],
+      receiptHandle: [3, text],
+      invisibleDuration: [4, millis],
+      messageId: [5, text],
+    }),
+    response: message({ status: [1, status], receiptHandle: [2, text] }),
+  },
+  ForwardMessageToDeadLetterQueue: {
+    request: message({
+      group: [1, resource],
+      topic: [2, resource],
+      receiptHandle: [3, text],
+      messageId: [4, text],
+    }),
+    response: statusOnly,
+  },
+} as const;
+
+export type CallName = keyof typeof calls;
+export type Request<N extends CallName> = Decoded<(typeof calls)[N]['request']>;
+export type Response<N extends CallName> = Written<Decoded<(typeof calls)[N]['response']>>;
+
+export interface CallContext {
+  readonly call: Call;
+  readonly clientId: string;
+  /** By the monotonic clock; `Infinity` without a deadline. */
+  readonly deadlineMs: number;
+}
+
+/** Returns the last response of the call, or throws an error that `statusOf` knows. */
+export type Handlers<Names extends CallName = CallName> = {
+  readonly [N in Names]: (
+    request: Request<N>,
+    context: CallContext,
+  ) => Promise<Response<N> | undefined>;
+};
+
+const writer = new WireWriter();
+
+export function respond<T>(call: Call, codec: MessageCodec<T>, response: Written<T>): void {
+  codec.encode(writer, response);
+  call.write(writer.buffer, 0, writer.at);
+}

@@ -1,0 +1,64 @@
+/** Checks of the parts that several requests share: names and filters. */
+import { Failure, isSystemTopic, requireGroupName, requireTopicName } from '../../protocol/mod.ts';
+import { FILTER_TYPE, type FilterExpression, type Resource } from './messages.ts';
+import { type CodeName, quoted, StatusError } from './status.ts';
+
+const EXPRESSION_LENGTH_MAX = 65_536;
+
+export const topicName = nameCheck('ILLEGAL_TOPIC', requireTopicName, isSystemTopic);
+
+export const groupName = nameCheck('ILLEGAL_CONSUMER_GROUP', requireGroupName, (name) =>
+  name.startsWith('CID_RMQ_SYS_'),
+);
+
+function nameCheck(
+  code: CodeName,
+  requireName: (name: string) => void,
+  isReserved: (name: string) => boolean,
+): (resource: Resource) => string {
+  let lastValid: string | undefined;
+  return ({ name }) => {
+    if (name === lastValid) return name;
+    try {
+      requireName(name);
+    } catch (error) {
+      throw error instanceof Failure ? new StatusError(code, error.message) : error;
+    }
+    if (isReserved(name)) {
+      throw new StatusError(code, `Cannot use "${name}": the name is reserved for the cluster`);
+    }
+    lastValid = name;
+    return name;
+  };
+}
+
+export interface Filter {
+  readonly type: 'TAG' | 'SQL92';
+  readonly expression: string;
+  /** Empty if the tag does not matter. */
+  readonly tags: readonly string[];
+}
+
+/** An SQL92 expression is checked by the broker. */
+export function filterOf({ type, expression }: FilterExpression): Filter {
+  const refusal = (expected: string): StatusError =>
+    new StatusError(
+      'ILLEGAL_FILTER_EXPRESSION',
+      `Cannot filter by ${quoted(expression)}: expected ${expected}`,
+    );
+  if (expression.length > EXPRESSION_LENGTH_MAX) {
+    throw refusal(`at most ${EXPRESSION_LENGTH_MAX} characters`);
+  }
+  const trimmed = expression.trim();
+  if (type === FILTER_TYPE.SQL) {
+    if (trimmed === '') throw refusal('an SQL92 expression');
+    return { type: 'SQL92', expression, tags: [] };
+  }
+  if (trimmed === '' || trimmed === '*') return { type: 'TAG', expression: '*', tags: [] };
+  const tags = trimmed
+    .split('||')
+    .map((tag) => tag.trim())
+    .filter((tag) => tag !== '');
+  if (tags.length === 0) throw refusal('* or tags separated by ||');
+  return { type: 'TAG', expression, tags };
+}

@@ -1,0 +1,254 @@
+/**
+ * Makes the codec and the type of a proto3 message from a table of its fields:
+ * `message({ host: [1, text], port: [2, int] })`. Unknown fields are skipped.
+ */
+import { malformed, WIRE, WireReader, type WireWriter } from './protobuf-wire.ts';
+
+export interface Kind<T> {
+  readonly wire: number;
+  /** The value of an absent field. This value is not written. */
+  readonly fallback: T;
+  /** `read` and `write` handle one element of a list. */
+  readonly isRepeated: boolean;
+  /** `last` is the value of this field in the message before. */
+  readonly read: (reader: WireReader, last: unknown) => unknown;
+  readonly write: (writer: WireWriter, value: unknown) => void;
+}
+
+export type Decoded<K> = K extends Kind<infer T> ? T : never;
+
+/** A value to write: any field may be left out. */
+export type Written<T> = T extends Buffer | string | number | boolean | undefined
+  ? T
+  : T extends readonly (infer Element)[]
+    ? readonly Written<Element>[]
+    : { readonly [Name in keyof T]?: Written<T[Name]> | undefined };
+
+export interface MessageCodec<T> extends Kind<T> {
+  /** The result does not refer to `buffer`. Throws `MalformedFrame`. */
+  decode(buffer: Buffer, start?: number, end?: number): T;
+  /** Replaces the content of `writer`. */
+  encode(writer: WireWriter, value: Written<T>): void;
+}
+
+function kind<T>(
+  wire: number,
+  fallback: T,
+  read: (reader: WireReader, last: unknown) => T,
+  write: (writer: WireWriter, value: T) => void,
+): Kind<T> {
+  return { wire, fallback, isRepeated: false, read, write: write as Kind<T>['write'] };
+}
+
+const writeVarint = (writer: WireWriter, value: number): void => writer.varint(value);
+
+/** int32, and all enums. */
+export const int = kind<number>(WIRE.varint, 0, (reader) => reader.varint() | 0, writeVarint);
+export const long = kind<number>(WIRE.varint, 0, (reader) => reader.varint(), writeVarint);
+
+export const bool = kind<boolean>(
+  WIRE.varint,
+  false,
+  (reader) => reader.varint() !== 0,
+  (writer, value) => writer.varint(value ? 1 : 0),
+);
+
+export const float = kind<number>(
+  WIRE.fixed32,
+  0,
+  (reader) => reader.buffer.readFloatLE(reader.advance(4)),
+  (writer, value) => writer.float(value),
+);
+
+export const bytes = kind<Buffer>(
+  WIRE.delimited,
+  Buffer.alloc(0),
+  (reader) => Buffer.from(reader.buffer.subarray(reader.advance(reader.varint()), reader.at)),
+  (writer, value) => writer.bytes(value),
+);
+
+/** Texts go into the headers of requests to brokers, where a character may take six bytes. */
+const TEXT_BYTES_MAX = 131_072;
+const REUSED_LENGTH_MAX = 255;
+
+export const text = kind<string>(
+  WIRE.delimited,
+  '',
+  (reader, last) => {
+    const length = reader.varint();
+    const start = reader.advance(length);
+    if (typeof last === 'string' && isSame(last, reader.buffer, start, length)) return last;
+    if (length > TEXT_BYTES_MAX) malformed(`a text has more than ${TEXT_BYTES_MAX} bytes`);
+    return reader.buffer.toString(undefined, start, reader.at);
+  },
+  (writer, value) => writer.text(value),
+);
+
+/** Compares backwards, because ids differ at their end. */
+function isSame(ascii: string, buffer: Buffer, start: number, length: number): boolean {
+  if (ascii.length !== length) return false;
+  for (let index = length - 1; index >= 0; index--) {
+    const code = ascii.charCodeAt(index);
+    if (code !== buffer[start + index] || code > 0x7f) return false;
+  }
+  return true;
+}
+
+const SECONDS_TAG = 0x08;
+const NANOS_TAG = 0x10;
+/** The year 9999, where Google's types end. */
+const MILLIS_MAX = 253_402_300_799_000;
+
+/** Google's Duration or Timestamp, in whole milliseconds. */
+export const millis = optional(
+  kind<number>(
+    WIRE.delimited,
+    0,
+    (reader) => {
+      const outer = reader.enter();
+      let seconds = 0;
+      let nanos = 0;
+      while (reader.at < reader.end) {
+        const tag = reader.tag();
+        if (tag === SECONDS_TAG) seconds = reader.varint();
+        else if (tag === NANOS_TAG) nanos = reader.varint() | 0;
+        else reader.skip(tag);
+      }
+      reader.end = outer;
+      return clampMillis(seconds * 1000 + Math.trunc(nanos / 1e6));
+    },
+    (writer, value) => {
+      const start = writer.open();
+      const ms = clampMillis(value);
+      const seconds = Math.trunc(ms / 1000);
+      writeUnlessZero(writer, SECONDS_TAG, seconds);
+      writeUnlessZero(writer, NANOS_TAG, (ms - seconds * 1000) * 1e6);
+      writer.close(start);
+    },
+  ),
+);
+
+function clampMillis(value: number): number {
+  return Math.max(-MILLIS_MAX, Math.min(MILLIS_MAX, value));
+}
+
+function writeUnlessZero(writer: WireWriter, tag: number, value: number): void {
+  if (value === 0) return;
+  writer.varint(tag);
+  writer.varint(value);
+}
+
+/** A list of enums. */
+export const packed = kind<readonly number[]>(
+  WIRE.delimited,
+  [],
+  (reader) => {
+    const outer = reader.enter();
+    if (reader.end - reader.at > REUSED_LENGTH_MAX) malformed('a list of types is too long');
+    const values: number[] = [];
+    while (reader.at < reader.end) values.push(reader.varint() | 0);
+    reader.end = outer;
+    return values;
+  },
+  (writer, values) => {
+    const start = writer.open();
+    for (const value of values) writer.varint(value);
+    writer.close(start);
+  },
+);
+
+/** A field whose absence differs from its default, as in a `oneof`. */
+export function optional<T>(of: Kind<T>): Kind<T | undefined> {
+  return { ...of, fallback: undefined };
+}
+
+export function repeated<T>(of: Kind<T>): Kind<readonly T[]> {
+  return { ...of, fallback: [], isRepeated: true };
+}
+
+type Table = Readonly<Record<string, readonly [number, Kind<unknown>]>>;
+type Values = Record<string, unknown>;
+
+interface Field extends Omit<Kind<unknown>, 'wire'> {
+  readonly name: string;
+  readonly tag: number;
+  last: string | undefined;
+}
+
+export function message<const F extends Table>(
+  table: F,
+): MessageCodec<{ readonly [Name in keyof F]: Decoded<F[Name][1]> }> {
+  const fields = Object.entries(table).map(([name, [number, of]]): Field => {
+    const { wire, fallback, isRepeated, read, write } = of;
+    return { name, tag: number * 8 + wire, fallback, isRepeated, read, write, last: undefined };
+  });
+  const byName = new Map(fields.map((field) => [field.name, field]));
+  const byTag: (Field | undefined)[] = [];
+  for (const field of fields) byTag[field.tag] = field;
+  const fallback = Object.fromEntries(fields.map((field) => [field.name, field.fallback]));
+  const codec: MessageCodec<Values> = {
+    ...kind<Values>(
+      WIRE.delimited,
+      fallback,
+      (reader) => {
+        const outer = reader.enter();
+        const values = readFields(reader, byTag, fallback);
+        reader.end = outer;
+        return values;
+      },
+      (writer, values) => {
+        const start = writer.open();
+        writeFields(writer, byName, values);
+        writer.close(start);
+      },
+    ),
+    decode: (buffer, start = 0, end = buffer.length) =>
+      readFields(new WireReader(buffer, start, end), byTag, fallback),
+    encode(writer, values) {
+      writer.clear();
+      writeFields(writer, byName, values);
+    },
+  };
+  return codec as never;
+}
+
+function readFields(
+  reader: WireReader,
+  byTag: readonly (Field | undefined)[],
+  fallback: Values,
+): Values {
+  const values = { ...fallback };
+  while (reader.at < reader.end) {
+    const tag = reader.tag();
+    const field = byTag[tag];
+    if (field === undefined) {
+      reader.skip(tag);
+      continue;
+    }
+    const value = field.read(reader, field.last);
+    if (typeof value === 'string' && value.length <= REUSED_LENGTH_MAX) field.last = value;
+    if (!field.isRepeated) values[field.name] = value;
+    else if (values[field.name] === field.fallback) values[field.name] = [value];
+    else (values[field.name] as unknown[]).push(value);
+  }
+  return values;
+}
+
+function writeFields(writer: WireWriter, byName: ReadonlyMap<string, Field>, values: Values): void {
+  for (const name in values) {
+    const value = values[name];
+    if (value === undefined) continue;
+    const field = byName.get(name);
+    if (field === undefined || value === field.fallback) continue;
+    if (field.isRepeated) {
+      for (const element of value as unknown[]) writeField(writer, field, element);
+    } else {
+      writeField(writer, field, value);
+    }
+  }
+}
+
+function writeField(writer: WireWriter, field: Field, value: unknown): void {
+  writer.varint(field.tag);
+  field.write(writer, value);
+}

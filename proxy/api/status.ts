@@ -1,0 +1,131 @@
+/** The status in the body of each response. The status of gRPC itself stays OK. */
+import {
+  Failure,
+  MalformedFrame,
+  type ResponseCodeName,
+  responseCodeName,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import { type Outgoing, RemoteRefusal, refusalOf } from '../../remoting/mod.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+import type { Status } from './messages.ts';
+
+export const CODE = {
+  OK: 20_000,
+  MULTIPLE_RESULTS: 30_000,
+  BAD_REQUEST: 40_000,
+  ILLEGAL_ACCESS_POINT: 40_001,
+  ILLEGAL_TOPIC: 40_002,
+  ILLEGAL_CONSUMER_GROUP: 40_003,
+  ILLEGAL_MESSAGE_TAG: 40_004,
+  ILLEGAL_MESSAGE_KEY: 40_005,
+  ILLEGAL_MESSAGE_GROUP: 40_006,
+  ILLEGAL_MESSAGE_PROPERTY_KEY: 40_007,
+  INVALID_TRANSACTION_ID: 40_008,
+  ILLEGAL_MESSAGE_ID: 40_009,
+  ILLEGAL_FILTER_EXPRESSION: 40_010,
+  ILLEGAL_INVISIBLE_TIME: 40_011,
+  ILLEGAL_DELIVERY_TIME: 40_012,
+  INVALID_RECEIPT_HANDLE: 40_013,
+  MESSAGE_PROPERTY_CONFLICT_WITH_TYPE: 40_014,
+  UNRECOGNIZED_CLIENT_TYPE: 40_015,
+  MESSAGE_CORRUPTED: 40_016,
+  CLIENT_ID_REQUIRED: 40_017,
+  ILLEGAL_POLLING_TIME: 40_018,
+  FORBIDDEN: 40_300,
+  MESSAGE_NOT_FOUND: 40_401,
+  TOPIC_NOT_FOUND: 40_402,
+  CONSUMER_GROUP_NOT_FOUND: 40_403,
+  PAYLOAD_TOO_LARGE: 41_300,
+  MESSAGE_BODY_TOO_LARGE: 41_301,
+  MESSAGE_BODY_EMPTY: 41_302,
+  TOO_MANY_REQUESTS: 42_900,
+  MESSAGE_PROPERTIES_TOO_LARGE: 43_101,
+  INTERNAL_SERVER_ERROR: 50_001,
+  HA_NOT_AVAILABLE: 50_002,
+  NOT_IMPLEMENTED: 50_100,
+  PROXY_TIMEOUT: 50_400,
+  MASTER_PERSISTENCE_TIMEOUT: 50_401,
+  SLAVE_PERSISTENCE_TIMEOUT: 50_402,
+  FAILED_TO_CONSUME_MESSAGE: 60_000,
+} as const;
+
+export type CodeName = keyof typeof CODE;
+
+export const OK: Status = { code: CODE.OK, message: 'OK' };
+export const NO_MESSAGE: Status = { code: CODE.MESSAGE_NOT_FOUND, message: 'no new message' };
+
+const names = new Map<number, string>(Object.entries(CODE).map(([name, code]) => [code, name]));
+
+export function codeName(code: number): string {
+  return names.get(code) ?? String(code);
+}
+
+/** The proxy refuses a call. */
+export class StatusError extends Error {
+  override readonly name: CodeName;
+
+  constructor(name: CodeName, message: string) {
+    super(message);
+    this.name = name;
+  }
+}
+
+/** Other codes of brokers become INTERNAL_SERVER_ERROR. */
+const OF_BROKER: Readonly<Record<string, CodeName>> = {
+  SYSTEM_BUSY: 'TOO_MANY_REQUESTS',
+  POLLING_FULL: 'TOO_MANY_REQUESTS',
+  FLOW_CONTROL: 'TOO_MANY_REQUESTS',
+  REQUEST_CODE_NOT_SUPPORTED: 'NOT_IMPLEMENTED',
+  FLUSH_DISK_TIMEOUT: 'MASTER_PERSISTENCE_TIMEOUT',
+  FLUSH_SLAVE_TIMEOUT: 'SLAVE_PERSISTENCE_TIMEOUT',
+  SLAVE_NOT_AVAILABLE: 'HA_NOT_AVAILABLE',
+  MESSAGE_ILLEGAL: 'BAD_REQUEST',
+  INVALID_PARAMETER: 'BAD_REQUEST',
+  ILLEGAL_OPERATION: 'BAD_REQUEST',
+  NO_PERMISSION: 'FORBIDDEN',
+  NO_MESSAGE: 'INVALID_RECEIPT_HANDLE',
+  TOPIC_NOT_EXIST: 'TOPIC_NOT_FOUND',
+  SUBSCRIPTION_GROUP_NOT_EXIST: 'CONSUMER_GROUP_NOT_FOUND',
+  SUBSCRIPTION_PARSE_FAILED: 'ILLEGAL_FILTER_EXPRESSION',
+} satisfies Partial<Record<ResponseCodeName, CodeName>>;
+
+/** Any other error is a bug, and is thrown again. */
+export function statusOf(error: unknown): Status {
+  return { code: CODE[nameOf(error)], message: (error as Error).message };
+}
+
+/** For work whose failure repairs itself, such as a heartbeat. A bug is thrown again. */
+export function ignoreFailure(error: unknown): undefined {
+  nameOf(error);
+  return undefined;
+}
+
+function nameOf(error: unknown): CodeName {
+  if (error instanceof StatusError) return error.name;
+  if (error instanceof RemoteRefusal || error instanceof Failure) {
+    return OF_BROKER[responseCodeName(error.code)] ?? 'INTERNAL_SERVER_ERROR';
+  }
+  if (error instanceof NetworkError && error.code === 'TimedOut') return 'PROXY_TIMEOUT';
+  if (error instanceof NetworkError || error instanceof MalformedFrame)
+    return 'INTERNAL_SERVER_ERROR';
+  throw error;
+}
+
+/** The status of a response with several entries. */
+export function overallStatus(entries: readonly { readonly status: Status }[]): Status {
+  const first = entries[0]?.status ?? OK;
+  if (entries.every(({ status }) => status.code === first.code)) return first;
+  return { code: CODE.MULTIPLE_RESULTS, message: 'The entries have different results' };
+}
+
+/** A client's text in an error message. */
+export function quoted(text: string): string {
+  return JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text);
+}
+
+/** `statusOf` for the remoting protocol. */
+export function outcomeOf(error: unknown): Outgoing {
+  if (error instanceof RemoteRefusal) return error.answer;
+  return refusalOf(error) ?? { code: responseCodes.SYSTEM_ERROR, remark: statusOf(error).message };
+}

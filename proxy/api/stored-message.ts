@@ -1,0 +1,122 @@
+/** Converts a stored message to the message that a gRPC client receives. */
+import { hash } from 'node:crypto';
+import {
+  clampLong,
+  type DecodedRecord,
+  decompress,
+  formatIp,
+  type Host,
+  isReservedProperty,
+  offsetMessageId,
+  PROPERTY,
+  type Properties,
+  type PropertyLookup,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
+import { type ApiMessage, DIGEST_TYPE, ENCODING, MESSAGE_TYPE, type Resource } from './messages.ts';
+import type { Written } from './protobuf.ts';
+
+export type MessageType = keyof typeof MESSAGE_TYPE;
+
+/** A body that would become larger is delivered compressed. */
+const INFLATED_BYTES_MAX = 8 * 1024 * 1024;
+const GZIP_FIRST_BYTE = 0x1f;
+
+const DELAYS = [
+  PROPERTY.TIMER_DELIVER_MS,
+  PROPERTY.DELAY,
+  PROPERTY.TIMER_DELAY_SECONDS,
+  PROPERTY.TIMER_DELAY_MS,
+];
+
+const ALSO_RESERVED: ReadonlySet<string> = new Set([
+  PROPERTY.POP_CHECK_POINT,
+  PROPERTY.POP_CHECK_POINT_OFFSET,
+  PROPERTY.FIRST_POP_TIME,
+  PROPERTY.BORN_HOST,
+]);
+
+/** Whether gRPC clients may send and will receive a property of this name. */
+export function isUserProperty(name: string): boolean {
+  return name === PROPERTY.IDEMPOTENT || !(isReservedProperty(name) || ALSO_RESERVED.has(name));
+}
+
+export function messageTypeOf(properties: PropertyLookup): MessageType {
+  if (properties.get(PROPERTY.TRANSACTION) === 'true') return 'TRANSACTION';
+  if (DELAYS.some((name) => properties.has(name))) return 'DELAY';
+  return properties.has(PROPERTY.SHARDING_KEY) ? 'FIFO' : 'NORMAL';
+}
+
+export function messageIdOf(record: DecodedRecord, properties: PropertyLookup): string {
+  return properties.get(PROPERTY.UNIQUE_KEY) ?? offsetMessageId(record.storeHost, record.logOffset);
+}
+
+interface Delivery {
+  readonly topic: Written<Resource>;
+  readonly attempt: number;
+  readonly receiptHandle?: string;
+}
+
+export function toApiMessage(
+  record: DecodedRecord,
+  properties: Properties,
+  { topic, attempt, receiptHandle }: Delivery,
+): Written<ApiMessage> {
+  const plain = findPlainBody(record);
+  const body = plain ?? record.body;
+  const userProperties = [];
+  for (const [key, value] of properties)
+    if (isUserProperty(key)) userProperties.push({ key, value });
+  const deliveryMs = Number(properties.get(PROPERTY.TIMER_DELIVER_MS));
+  return {
+    topic,
+    userProperties,
+    systemProperties: {
+      tag: properties.get(PROPERTY.TAGS),
+      keys: properties
+        .get(PROPERTY.KEYS)
+        ?.split(' ')
+        .filter((key) => key !== ''),
+      messageId: messageIdOf(record, properties),
+      // The only digest that all clients print alike.
+      bodyDigest: { type: DIGEST_TYPE.MD5, checksum: hash('md5', body).toUpperCase() },
+      bodyEncoding: plain === undefined ? ENCODING.GZIP : ENCODING.IDENTITY,
+      messageType: MESSAGE_TYPE[messageTypeOf(properties)],
+      bornTimestamp: Math.max(0, clampLong(record.bornTimestamp)),
+      bornHost: properties.get(PROPERTY.BORN_HOST) ?? formatIp(record.bornHost.address),
+      storeTimestamp: record.storeTimestamp,
+      storeHost: hostText(record.storeHost),
+      deliveryTimestamp: deliveryMs > 0 ? Math.floor(deliveryMs) : undefined,
+      receiptHandle,
+      queueId: record.queueId,
+      queueOffset: record.queueOffset,
+      deliveryAttempt: attempt,
+      messageGroup: properties.get(PROPERTY.SHARDING_KEY),
+      traceContext: properties.get(PROPERTY.TRACE_CONTEXT),
+      deadLetterQueue: originOf(properties),
+    },
+    body,
+  };
+}
+
+/** Remoting producers compress with zlib, LZ4 or zstd, but the API only knows gzip. */
+function findPlainBody({ body, sysFlag }: DecodedRecord): Buffer | undefined {
+  if ((sysFlag & SYS_FLAG.compressed) === 0) return body;
+  if (body[0] === GZIP_FIRST_BYTE) return undefined;
+  try {
+    return decompress(body, sysFlag, INFLATED_BYTES_MAX);
+  } catch {
+    // One damaged body must not block its queue: the client decides what happens to it.
+    return undefined;
+  }
+}
+
+function originOf(properties: Properties): { topic: string; messageId: string } | undefined {
+  const topic = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_TOPIC);
+  const messageId = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_MESSAGE_ID);
+  return topic === undefined || messageId === undefined ? undefined : { topic, messageId };
+}
+
+function hostText({ address, port }: Host): string {
+  return `${formatIp(address)}:${port}`;
+}

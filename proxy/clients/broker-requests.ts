@@ -1,0 +1,135 @@
+/** Passes the requests of brokers to a gRPC client, as commands on its telemetry stream. */
+import type { Call } from '../../grpc/mod.ts';
+import {
+  type ConsumerData,
+  consumeResult,
+  consumerRunningInfo,
+} from '../../protocol/bodies/mod.ts';
+import {
+  type Command,
+  clientRequests,
+  decodeRecord,
+  Failure,
+  parseProperties,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import { answer, type ClientConnection } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import { calls, type Request, type Response, respond } from '../api/calls.ts';
+import type { Settings } from '../api/messages.ts';
+import { CODE, OK, outcomeOf } from '../api/status.ts';
+import { toApiMessage } from '../api/stored-message.ts';
+import { formatTransactionId } from '../api/transaction-id.ts';
+
+interface Target {
+  readonly telemetry: Call | undefined;
+  readonly settings: Settings | undefined;
+  consumerData(): ConsumerData[];
+}
+
+const REPLY_MS_MAX = 5000;
+/** A client that does not read gets no further commands. Brokers check a transaction again. */
+const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+
+const { CHECK_TRANSACTION_STATE, GET_CONSUMER_RUNNING_INFO, CONSUME_MESSAGE_DIRECTLY } =
+  clientRequests;
+
+export class BrokerRequests {
+  readonly #clock: Clock;
+  readonly #client: Target;
+  readonly #waiting = new Map<string, (reply: Request<'Telemetry'>) => void>();
+  #nonce = 0;
+
+  constructor(clock: Clock, client: Target) {
+    this.#clock = clock;
+    this.#client = client;
+  }
+
+  serve(command: Command, broker: ClientConnection): void {
+    void this.#bodyFor(command)
+      .then((body) => ({ code: responseCodes.SUCCESS, body }), outcomeOf)
+      .then((outcome) => answer(command, outcome, broker));
+  }
+
+  /** The client has replied to a command. */
+  settle(reply: Request<'Telemetry'>): void {
+    this.#waiting.get((reply.threadStackTrace ?? reply.verifyMessageResult)?.nonce ?? '')?.(reply);
+  }
+
+  async #bodyFor(command: Command): Promise<Buffer | undefined> {
+    if (command.code === GET_CONSUMER_RUNNING_INFO.code) return this.#runningInfo(command);
+    if (command.code === CONSUME_MESSAGE_DIRECTLY.code) return this.#consume(command);
+    if (command.code !== CHECK_TRANSACTION_STATE.code) {
+      throw new Failure('RequestNotSupported', `gRPC clients do not know request ${command.code}`);
+    }
+    const header = CHECK_TRANSACTION_STATE.request.decode(command.fields);
+    const transactionId = formatTransactionId({
+      brokerName: header.bname ?? '',
+      queueOffset: header.tranStateTableOffset,
+      logOffset: header.commitLogOffset,
+    });
+    this.#send({
+      recoverOrphanedTransactionCommand: { message: messageIn(command), transactionId },
+    });
+    return undefined;
+  }
+
+  async #runningInfo({ fields }: Command): Promise<Buffer> {
+    const { jstackEnable = false } = GET_CONSUMER_RUNNING_INFO.request.decode(fields);
+    const reply = jstackEnable
+      ? await this.#ask((nonce) => ({ printThreadStackTraceCommand: { nonce } }))
+      : undefined;
+    const [consumer] = this.#client.consumerData();
+    const info = {
+      ...consumerRunningInfo.fallback(),
+      jstack: reply?.threadStackTrace?.threadStackTrace.toString(),
+      subscriptionSet: consumer?.subscriptionDataSet ?? [],
+      properties: new Map([
+        ['PROP_CONSUME_TYPE', 'CONSUME_POP'],
+        ['PROP_CLIENT_VERSION', this.#client.settings?.userAgent.version ?? ''],
+        ['PROP_CONSUMER_START_TIMESTAMP', '0'],
+      ]),
+    };
+    return consumerRunningInfo.encode(info, 'legacy');
+  }
+
+  async #consume(command: Command): Promise<Buffer> {
+    const startMs = this.#clock.monotonicMs();
+    const message = messageIn(command);
+    const { status } = await this.#ask((nonce) => ({ verifyMessageCommand: { nonce, message } }));
+    const failed = status.code === CODE.FAILED_TO_CONSUME_MESSAGE ? 'CR_LATER' : 'CR_RETURN_NULL';
+    return consumeResult.encode({
+      consumeResult: status.code === CODE.OK ? 'CR_SUCCESS' : failed,
+      remark: status.message,
+      spentTimeMills: Math.round(this.#clock.monotonicMs() - startMs),
+      autoCommit: true,
+      order: false,
+    });
+  }
+
+  #ask(commandOf: (nonce: string) => Response<'Telemetry'>): Promise<Request<'Telemetry'>> {
+    const nonce = String(this.#nonce++);
+    const { promise, resolve, reject } = Promise.withResolvers<Request<'Telemetry'>>();
+    const timer = this.#clock.after(REPLY_MS_MAX, () => {
+      reject(new Failure('ConsumerTimedOut', `The client did not reply within ${REPLY_MS_MAX} ms`));
+    });
+    this.#waiting.set(nonce, resolve);
+    this.#send(commandOf(nonce));
+    return promise.finally(() => {
+      timer.cancel();
+      this.#waiting.delete(nonce);
+    });
+  }
+
+  #send(command: Response<'Telemetry'>): void {
+    const { telemetry } = this.#client;
+    if (telemetry === undefined || telemetry.unsentBytes > UNSENT_BYTES_MAX) return;
+    respond(telemetry, calls.Telemetry.response, { status: OK, ...command });
+  }
+}
+
+function messageIn({ body }: Command) {
+  const record = decodeRecord(body);
+  const delivery = { topic: { name: record.topic }, attempt: record.reconsumeTimes + 1 };
+  return toApiMessage(record, parseProperties(record.properties), delivery);
+}

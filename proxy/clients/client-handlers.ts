@@ -1,0 +1,71 @@
+/** The calls by which a client begins, keeps and ends its session. */
+import type { Clock } from '../../runtime/mod.ts';
+import { calls, type Handlers, respond } from '../api/calls.ts';
+import { OK, StatusError } from '../api/status.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ProxyConfig } from '../config.ts';
+import type { Client } from './client.ts';
+import type { Clients } from './clients.ts';
+import { checkSettings, completeSettings } from './settings.ts';
+
+interface ClientParts {
+  readonly clock: Clock;
+  readonly config: ProxyConfig;
+  readonly cluster: Cluster;
+  readonly clients: Clients;
+  readonly leases: { releaseAll(client: Client): Promise<void> };
+}
+
+/** The Node client misses settings that arrive before the routes of all its topics, and hangs. */
+const REPEAT_SETTINGS_MS = [300, 3000];
+
+export function clientHandlers({
+  clock,
+  config,
+  cluster,
+  clients,
+  leases,
+}: ClientParts): Handlers<'Telemetry' | 'Heartbeat' | 'NotifyClientTermination'> {
+  return {
+    async Telemetry(command, { call, clientId }) {
+      if (command.settings === undefined) {
+        clients.find(clientId)?.brokerRequests.settle(command);
+        return undefined;
+      }
+      checkSettings(command.settings);
+      const client = clients.touch(clientId);
+      const isNew = client.telemetry !== call;
+      client.attach(call, command.settings);
+      const response = {
+        status: OK,
+        settings: await completeSettings(config, cluster, command.settings),
+      };
+      void client.register();
+      for (const delayMs of isNew && client.language === 'NODE_JS' ? REPEAT_SETTINGS_MS : []) {
+        clock.after(delayMs, () => respond(call, calls.Telemetry.response, response));
+      }
+      return response;
+    },
+
+    async Heartbeat(_, { clientId }) {
+      const client = clients.touch(clientId);
+      if (client.settings === undefined) {
+        throw new StatusError(
+          'UNRECOGNIZED_CLIENT_TYPE',
+          'Cannot find the settings of this client: send them on a telemetry stream',
+        );
+      }
+      void client.register();
+      return { status: OK };
+    },
+
+    async NotifyClientTermination(_, { clientId }) {
+      const client = clients.find(clientId);
+      if (client !== undefined) {
+        clients.remove(client);
+        void leases.releaseAll(client);
+      }
+      return { status: OK };
+    },
+  };
+}

@@ -1,0 +1,172 @@
+/**
+ * One gRPC client. It has its own connections to the brokers and is registered there like a remoting
+ * client. So brokers know the members of a group on all proxies, their requests find the right
+ * client, and closing the connections ends the client's long polls (ADR 17).
+ */
+
+import type { Call } from '../../grpc/mod.ts';
+import { type ConsumerData, heartbeatData } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, javaHash, languageCode, versionNumber } from '../../protocol/mod.ts';
+import type { RemotingClient } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import { filterOf } from '../api/checks.ts';
+import { CLIENT_TYPE, LANGUAGES, type Settings } from '../api/messages.ts';
+import { ignoreFailure } from '../api/status.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClientLabels } from '../metrics.ts';
+import { BrokerRequests } from './broker-requests.ts';
+
+/** Clients send a heartbeat every ten seconds. */
+const SILENCE_MS_MAX = 15_000;
+const VERSION_LENGTH_MAX = 32;
+
+export class Client {
+  readonly id: string;
+  readonly brokerRequests: BrokerRequests;
+  /** Open calls of ReceiveMessage. */
+  readonly receives = new Set<Call>();
+  seenMs = 0;
+  /** Unknown while the client's telemetry stream goes to another proxy. */
+  settings: Settings | undefined;
+  telemetry: Call | undefined;
+  readonly #clock: Clock;
+  readonly #cluster: Cluster;
+  /** Topics whose open transactions the client may be asked about. */
+  readonly #checkedTopics = new Set<string>();
+  #settingsMs = 0;
+  #remoting: RemotingClient | undefined;
+
+  constructor(id: string, clock: Clock, cluster: Cluster) {
+    this.id = id;
+    this.#clock = clock;
+    this.#cluster = cluster;
+    this.brokerRequests = new BrokerRequests(clock, this);
+  }
+
+  get remoting(): RemotingClient {
+    return (this.#remoting ??= this.#cluster.newRemoting({
+      onRequest: (command, connection) => this.brokerRequests.serve(command, connection),
+    }));
+  }
+
+  get language(): string {
+    return LANGUAGES[this.settings?.userAgent.language ?? 0] ?? 'OTHER';
+  }
+
+  /** Undefined while the client has no session here. */
+  get labels(): ClientLabels | undefined {
+    if (this.telemetry === undefined || this.settings === undefined) return undefined;
+    const { clientType, userAgent } = this.settings;
+    const [type = 'other'] =
+      Object.entries(CLIENT_TYPE).find(([, number]) => number === clientType) ?? [];
+    return {
+      protocol: 'grpc',
+      type: type.toLowerCase(),
+      language: this.language.toLowerCase(),
+      version: userAgent.version.slice(0, VERSION_LENGTH_MAX),
+    };
+  }
+
+  get isAlive(): boolean {
+    return this.telemetry !== undefined || this.#clock.monotonicMs() - this.seenMs < SILENCE_MS_MAX;
+  }
+
+  /** The latest stream is the one that gets commands. */
+  attach(telemetry: Call, settings: Settings): void {
+    this.settings = settings;
+    this.#settingsMs = this.#clock.wallMs();
+    this.telemetry = telemetry;
+    telemetry.onCancel = () => {
+      if (this.telemetry !== telemetry) return;
+      this.telemetry = undefined;
+      if (this.receives.size === 0) this.disconnect();
+    };
+  }
+
+  /** A cancelled long poll would still take messages, and only closing its connection ends it. */
+  beginReceive(call: Call): void {
+    this.receives.add(call);
+    call.onCancel = () => {
+      if (this.receives.delete(call) && this.receives.size === 0) this.disconnect();
+    };
+  }
+
+  expectChecks(topic: string): void {
+    if (this.#checkedTopics.has(topic)) return;
+    this.#checkedTopics.add(topic);
+    void this.register();
+  }
+
+  /** Sends a heartbeat to the brokers of the client's topics. The next one repairs any failure. */
+  async register(): Promise<void> {
+    const brokers = await this.#findBrokers();
+    const request = {
+      code: brokerRequests.HEART_BEAT.code,
+      language: languageCode(this.language),
+      version: versionNumber(this.settings?.userAgent.version ?? ''),
+      body: heartbeatData.encode({
+        clientID: this.id,
+        consumerDataSet: this.consumerData(),
+        producerDataSet: [...this.#checkedTopics].map((groupName) => ({ groupName })),
+        heartbeatFingerprint: 0,
+        withoutSub: false,
+      }),
+    };
+    const send = async (address: string): Promise<void> => {
+      if (this.telemetry !== undefined) await this.remoting.notify(address, request);
+    };
+    const { masters } = this.#cluster;
+    await Promise.all(
+      [...brokers].map((name) => masters.requireAddress(name).then(send).catch(ignoreFailure)),
+    );
+  }
+
+  /** Empty for a producer. */
+  consumerData(): ConsumerData[] {
+    if (this.settings?.subscription === undefined) return [];
+    const { group, subscriptions } = this.settings.subscription;
+    const isPush = this.settings.clientType === CLIENT_TYPE.PUSH_CONSUMER;
+    const subscriptionDataSet = subscriptions.map((entry) => {
+      const { type, expression, tags } = filterOf(entry.expression);
+      return {
+        topic: entry.topic.name,
+        expressionType: type,
+        subString: expression,
+        tagsSet: tags,
+        codeSet: tags.map(javaHash),
+        subVersion: this.#settingsMs,
+        classFilterMode: false,
+      };
+    });
+    return [
+      {
+        groupName: group.name,
+        consumeType: isPush ? 'CONSUME_PASSIVELY' : 'CONSUME_ACTIVELY',
+        consumeFromWhere: 'CONSUME_FROM_LAST_OFFSET',
+        messageModel: 'CLUSTERING',
+        subscriptionDataSet,
+        unitMode: false,
+      },
+    ];
+  }
+
+  /** Brokers forget the client and its long polls. */
+  disconnect(): void {
+    void this.#remoting?.close();
+    this.#remoting = undefined;
+  }
+
+  async #findBrokers(): Promise<Set<string>> {
+    const { publishing, subscription } = this.settings ?? {};
+    const cluster = this.#cluster;
+    for (const { name } of publishing?.topics ?? []) {
+      await cluster.topics.require(name).catch(ignoreFailure);
+      if (cluster.findTopicFor(name, 'TRANSACTION') !== undefined) this.#checkedTopics.add(name);
+    }
+    const subscribed = subscription?.subscriptions.map(({ topic }) => topic.name) ?? [];
+    const lists = [...this.#checkedTopics, ...subscribed].map((topic) =>
+      cluster.brokersOf(topic).catch(ignoreFailure),
+    );
+    return new Set((await Promise.all(lists)).flatMap((names) => names ?? []));
+  }
+}

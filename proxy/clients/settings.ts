@@ -1,0 +1,108 @@
+/** Checks the settings that a client sends, and adds those that the server decides. */
+import {
+  DEFAULT_EXPONENTIAL_RETRIES,
+  type SubscriptionGroupConfig,
+  subscriptionGroupConfig,
+} from '../../protocol/bodies/mod.ts';
+import { filterOf, groupName, topicName } from '../api/checks.ts';
+import { ADDRESS_SCHEME, CLIENT_TYPE, type Settings } from '../api/messages.ts';
+import type { Written } from '../api/protobuf.ts';
+import { CODE, StatusError, statusOf } from '../api/status.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ProxyConfig } from '../config.ts';
+
+/** RocketMQ's pauses between deliveries, for groups without a retry policy. */
+const RETRY_DELAYS_MS = [
+  1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200,
+].map((seconds) => seconds * 1000);
+const INT32_MAX = 2 ** 31 - 1;
+
+export function checkSettings({ clientType, publishing, subscription }: Settings): void {
+  if (
+    clientType > CLIENT_TYPE.SIMPLE_CONSUMER ||
+    (publishing === undefined) === (subscription === undefined)
+  ) {
+    throw new StatusError(
+      'UNRECOGNIZED_CLIENT_TYPE',
+      'Cannot use these settings: expected a producer with publishing, or a push or simple consumer with subscription',
+    );
+  }
+  for (const topic of publishing?.topics ?? []) topicName(topic);
+  if (subscription === undefined) return;
+  groupName(subscription.group);
+  for (const { topic, expression } of subscription.subscriptions) {
+    topicName(topic);
+    filterOf(expression);
+  }
+}
+
+export async function completeSettings(
+  config: ProxyConfig,
+  cluster: Cluster,
+  settings: Settings,
+): Promise<Written<Settings>> {
+  const { publishing, subscription } = settings;
+  const common = { ...settings, metric: metricOf(config) };
+  if (subscription === undefined) {
+    return {
+      ...common,
+      backoffPolicy: {
+        maxAttempts: config.grpcClientProducerMaxAttempts,
+        exponentialBackoff: {
+          initial: config.grpcClientProducerBackoffInitialMillis,
+          max: config.grpcClientProducerBackoffMaxMillis,
+          multiplier: config.grpcClientProducerBackoffMultiplier,
+        },
+      },
+      publishing: {
+        ...publishing,
+        maxBodySize: config.maxMessageSize || INT32_MAX,
+        validateMessageType: config.enableTopicMessageTypeCheck,
+      },
+    };
+  }
+  const topic = subscription.subscriptions[0]?.topic.name;
+  const group = await cluster.freshGroup(subscription.group.name, topic).catch(defaultsIfMissing);
+  return {
+    ...common,
+    backoffPolicy: retryPolicyOf(group),
+    subscription: {
+      ...subscription,
+      fifo: group.consumeMessageOrderly,
+      receiveBatchSize: config.grpcClientConsumerLongPollingBatchSize,
+      longPollingTimeout: config.grpcClientConsumerMaxLongPollingTimeoutMillis,
+    },
+  };
+}
+
+/** Not if the brokers cannot be reached: with the defaults, a FIFO consumer would lose its order. */
+function defaultsIfMissing(error: unknown): SubscriptionGroupConfig {
+  if (statusOf(error).code !== CODE.CONSUMER_GROUP_NOT_FOUND) throw error;
+  return subscriptionGroupConfig.fallback();
+}
+
+function retryPolicyOf({
+  retryMaxTimes,
+  groupRetryPolicy: policy,
+}: SubscriptionGroupConfig): Written<Settings['backoffPolicy']> {
+  const maxAttempts = Math.min(INT32_MAX, Math.max(0, retryMaxTimes) + 1);
+  if (policy.type === 'EXPONENTIAL') {
+    return {
+      maxAttempts,
+      exponentialBackoff: policy.exponentialRetryPolicy ?? DEFAULT_EXPONENTIAL_RETRIES,
+    };
+  }
+  const next = policy.customizedRetryPolicy?.next ?? [];
+  return { maxAttempts, customizedBackoff: { next: next.length > 0 ? next : RETRY_DELAYS_MS } };
+}
+
+function metricOf({
+  metricCollectorMode,
+  metricCollectorAddress: addresses,
+}: ProxyConfig): Written<Settings['metric']> {
+  if (metricCollectorMode === 'off') return {};
+  const host = addresses[0]?.host ?? '';
+  const other = host.includes(':') ? ADDRESS_SCHEME.IPV6 : ADDRESS_SCHEME.DOMAIN_NAME;
+  const scheme = /^[\d.]+$/.test(host) ? ADDRESS_SCHEME.IPV4 : other;
+  return { on: true, endpoints: { scheme, addresses } };
+}

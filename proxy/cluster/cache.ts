@@ -1,0 +1,81 @@
+/**
+ * Keeps what was read from other servers. An old value is served while a new one loads, and also if
+ * loading fails, so that clients work on without name servers.
+ *
+ * Bound: `ENTRIES_MAX`; the entry that was loaded longest ago is dropped.
+ */
+import type { Clock } from '../../runtime/mod.ts';
+import { ignoreFailure, StatusError } from '../api/status.ts';
+
+const ENTRIES_MAX = 20_000;
+/** Many failing calls cause only one load in this time. */
+const FRESH_MS = 100;
+/** How long `fresh` waits if there is an old value. */
+const WAIT_MS = 500;
+
+export class Cache<T> {
+  readonly #clock: Clock;
+  readonly #refreshMs: number;
+  readonly #load: (name: string, previous: T | undefined) => Promise<T>;
+  readonly #entries = new Map<string, { readonly value: T; loadedMs: number }>();
+  readonly #loading = new Map<string, Promise<T>>();
+
+  /** `load` throws a `StatusError` if the thing does not exist; the old value is dropped then. */
+  constructor(
+    clock: Clock,
+    refreshMs: number,
+    load: (name: string, previous: T | undefined) => Promise<T>,
+  ) {
+    this.#clock = clock;
+    this.#refreshMs = refreshMs;
+    this.#load = load;
+  }
+
+  /** The known value, without waiting. */
+  find(name: string): T | undefined {
+    const entry = this.#entries.get(name);
+    if (entry === undefined) return undefined;
+    const isOld = this.#clock.monotonicMs() - entry.loadedMs > this.#refreshMs;
+    if (isOld && !this.#loading.has(name)) this.#reload(name).catch(ignoreFailure);
+    return entry.value;
+  }
+
+  async require(name: string): Promise<T> {
+    return this.find(name) ?? this.#reload(name);
+  }
+
+  /** For callers that must see a recent change. */
+  async fresh(name: string): Promise<T> {
+    const entry = this.#entries.get(name);
+    if (entry === undefined) return this.#reload(name);
+    if (this.#clock.monotonicMs() - entry.loadedMs < FRESH_MS) return entry.value;
+    const late = Promise.withResolvers<T>();
+    const timer = this.#clock.after(WAIT_MS, () => late.resolve(entry.value));
+    return Promise.race([this.#reload(name), late.promise]).finally(() => timer.cancel());
+  }
+
+  #reload(name: string): Promise<T> {
+    const loading =
+      this.#loading.get(name) ?? this.#loadEntry(name).finally(() => this.#loading.delete(name));
+    this.#loading.set(name, loading);
+    return loading;
+  }
+
+  async #loadEntry(name: string): Promise<T> {
+    const previous = this.#entries.get(name)?.value;
+    let value: T;
+    try {
+      value = await this.#load(name, previous);
+    } catch (error) {
+      if (previous === undefined || error instanceof StatusError) throw error;
+      ignoreFailure(error);
+      value = previous;
+    } finally {
+      this.#entries.delete(name);
+    }
+    const [oldest] = this.#entries.keys();
+    if (oldest !== undefined && this.#entries.size >= ENTRIES_MAX) this.#entries.delete(oldest);
+    this.#entries.set(name, { value, loadedMs: this.#clock.monotonicMs() });
+    return value;
+  }
+}

@@ -1,0 +1,136 @@
+/** What the proxy knows about the cluster behind it: masters, topics and consumer groups. */
+
+import {
+  type SubscriptionGroupConfig,
+  subscriptionGroupConfig,
+  topicConfig,
+} from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import {
+  clientTlsOf,
+  NameServerClient,
+  RemotingClient,
+  type RemotingClientOptions,
+  type Reply,
+  type TypedRequest,
+  type TypedRow,
+} from '../../remoting/mod.ts';
+import { formatAddress, type Runtime } from '../../runtime/mod.ts';
+import { StatusError } from '../api/status.ts';
+import type { MessageType } from '../api/stored-message.ts';
+import type { ProxyConfig } from '../config.ts';
+import { Cache } from './cache.ts';
+import { Masters } from './masters.ts';
+import { Topic } from './topic.ts';
+
+/** A name server that has just started does not know the topic until its brokers have registered. */
+const MISSING_MS_MAX = 60_000;
+
+export class Cluster {
+  /** For short calls that belong to no single client. */
+  readonly remoting: RemotingClient;
+  readonly nameServers: NameServerClient;
+  readonly masters: Masters;
+  readonly topics: Cache<Topic>;
+  readonly #groups: Cache<SubscriptionGroupConfig>;
+  readonly #runtime: Runtime;
+  readonly #checksTypes: boolean;
+  readonly #tls: RemotingClientOptions['tls'];
+
+  constructor(runtime: Runtime, config: ProxyConfig) {
+    const { clock, random } = runtime;
+    this.#runtime = runtime;
+    this.#checksTypes = config.enableTopicMessageTypeCheck;
+    this.#tls = clientTlsOf(runtime, config);
+    this.remoting = this.newRemoting();
+    this.nameServers = new NameServerClient(
+      this.remoting,
+      random,
+      config.namesrvAddr.map(formatAddress),
+    );
+    this.masters = new Masters(clock, this.nameServers);
+    const topicMs = config.topicRouteServiceCacheRefreshSeconds * 1000;
+    this.topics = new Cache(clock, topicMs, (name, previous) => this.#loadTopic(name, previous));
+    const groupMs = config.subscriptionGroupConfigCacheRefreshSeconds * 1000;
+    this.#groups = new Cache(clock, groupMs, (key) => this.#loadGroup(key));
+  }
+
+  /** Separate connections to the brokers. The caller closes them. */
+  newRemoting(options: RemotingClientOptions = {}): RemotingClient {
+    return new RemotingClient(this.#runtime, { ...options, tls: this.#tls });
+  }
+
+  /** Asks the master of a broker group. */
+  request<Q, A>(
+    brokerName: string,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    return this.masters.call(brokerName, (address) => this.remoting.request(address, row, request));
+  }
+
+  /** The topic, if it is known and takes messages of this type. */
+  findTopicFor(name: string, type: MessageType): Topic | undefined {
+    const topic = this.topics.find(name);
+    return this.#checksTypes && topic?.accepts(type) === false ? undefined : topic;
+  }
+
+  /** Reads the topic again before it refuses, because its type may just have been changed. */
+  async requireTopicFor(name: string, type: MessageType): Promise<Topic> {
+    const topic = this.findTopicFor(name, type) ?? (await this.topics.fresh(name));
+    if (!this.#checksTypes || topic.accepts(type)) return topic;
+    throw new StatusError(
+      'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
+      `Cannot use a ${type} message in topic "${name}": its message.type is ${topic.type}, expected ${type} or MIXED`,
+    );
+  }
+
+  /** The settings of a group on the brokers of `topic`; other brokers may not have the group. */
+  group(name: string, topic: string): Promise<SubscriptionGroupConfig> {
+    return this.#groups.require(`${name} ${topic}`);
+  }
+
+  /** Without a topic, any broker is asked. */
+  freshGroup(name: string, topic = ''): Promise<SubscriptionGroupConfig> {
+    return this.#groups.fresh(`${name} ${topic}`);
+  }
+
+  async brokersOf(topic: string): Promise<string[]> {
+    return (await this.topics.require(topic)).brokers.map(({ brokerName }) => brokerName);
+  }
+
+  async #loadTopic(name: string, previous: Topic | undefined): Promise<Topic> {
+    const route = await this.nameServers.findRouteData(name);
+    const nowMs = this.#runtime.clock.monotonicMs();
+    if (route === undefined || route.queueDatas.length === 0) {
+      if (previous !== undefined) {
+        previous.missingSinceMs ??= nowMs;
+        if (nowMs - previous.missingSinceMs < MISSING_MS_MAX) return previous;
+      }
+      throw new StatusError(
+        'TOPIC_NOT_FOUND',
+        `Cannot find topic "${name}": no broker has it; create it first`,
+      );
+    }
+    const request = { header: { topic: name, lo: true }, what: `read topic "${name}"` };
+    const { body } = await this.masters.callAny(
+      route.queueDatas.map(({ brokerName }) => brokerName),
+      (address) => this.remoting.request(address, brokerRequests.GET_TOPIC_CONFIG, request),
+    );
+    const type = topicConfig.decode(body).attributes.get('message.type') ?? 'NORMAL';
+    return new Topic(
+      { name, route, type: type === 'UNSPECIFIED' ? 'NORMAL' : type, nowMs },
+      previous,
+    );
+  }
+
+  async #loadGroup(key: string): Promise<SubscriptionGroupConfig> {
+    const [group = '', topic = ''] = key.split(' ');
+    const brokers = await (topic === '' ? this.masters.names() : this.brokersOf(topic));
+    const request = { header: { group }, what: `read consumer group "${group}"` };
+    const { body } = await this.masters.callAny(brokers, (address) =>
+      this.remoting.request(address, brokerRequests.GET_SUBSCRIPTIONGROUP_CONFIG, request),
+    );
+    return subscriptionGroupConfig.decode(body);
+  }
+}

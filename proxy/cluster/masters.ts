@@ -1,0 +1,152 @@
+/** Finds the master of each broker group, and repeats calls while a group changes its master. */
+import { clusterInfo } from '../../protocol/bodies/mod.ts';
+import { Failure, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
+import { type NameServerClient, RemoteRefusal } from '../../remoting/mod.ts';
+import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
+import { quoted } from '../api/status.ts';
+import { Cache } from './cache.ts';
+
+const MASTER_ID = 0;
+const ALL = '';
+const REFRESH_MS = 5000;
+/** How long sends avoid a broker after it has failed. */
+const AVOID_MS = 5000;
+const RETRY_PAUSE_MS = 100;
+/** How long a call is repeated after its first failure. Clients wait three seconds by default. */
+const RETRY_MS_MAX = 2500;
+
+const UNAVAILABLE: ReadonlySet<number> = new Set([
+  responseCodes.SERVICE_NOT_AVAILABLE,
+  responseCodes.GO_AWAY,
+]);
+
+/** Whether the same call may succeed with another master. */
+export function isUnavailable(error: unknown): boolean {
+  if (error instanceof NetworkError) return true;
+  return (
+    (error instanceof RemoteRefusal || error instanceof Failure) && UNAVAILABLE.has(error.code)
+  );
+}
+
+/** The client's side of a call. */
+export interface Caller {
+  readonly deadlineMs: number;
+  readonly call: { readonly isOpen: boolean };
+}
+
+const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
+
+export class Masters {
+  readonly #clock: Clock;
+  readonly #addresses: Cache<ReadonlyMap<string, string>>;
+  readonly #failedMs = new Map<string, number>();
+
+  constructor(clock: Clock, nameServers: NameServerClient) {
+    this.#clock = clock;
+    this.#addresses = new Cache(clock, REFRESH_MS, async (_, previous) => {
+      const request = { header: {}, what: 'list the brokers' };
+      const { body } = await nameServers.request(
+        nameServerRequests.GET_BROKER_CLUSTER_INFO,
+        request,
+      );
+      // A name server that has just started knows nothing yet: keep the masters that still work.
+      const addresses = new Map([...(previous ?? [])].filter(([name]) => !this.hasFailed(name)));
+      for (const [name, { brokerAddrs }] of clusterInfo.decode(body).brokerAddrTable) {
+        const address = brokerAddrs.get(MASTER_ID);
+        if (address !== undefined) addresses.set(name, address);
+      }
+      return addresses;
+    });
+  }
+
+  async names(): Promise<string[]> {
+    return [...(await this.#addresses.fresh(ALL)).keys()].sort();
+  }
+
+  /** Undefined if the name servers must be asked first. */
+  findAddress(brokerName: string): string | undefined {
+    return this.hasFailed(brokerName) ? undefined : this.#addresses.find(ALL)?.get(brokerName);
+  }
+
+  async requireAddress(brokerName: string): Promise<string> {
+    const address =
+      this.findAddress(brokerName) ?? (await this.#addresses.fresh(ALL)).get(brokerName);
+    if (address !== undefined) return address;
+    throw new Failure(
+      'ServiceNotAvailable',
+      `Cannot reach broker ${quoted(brokerName)}: the name servers know no master of this name`,
+    );
+  }
+
+  hasFailed(brokerName: string): boolean {
+    const failedMs = this.#failedMs.get(brokerName);
+    return failedMs !== undefined && this.#clock.monotonicMs() - failedMs < AVOID_MS;
+  }
+
+  noteFailure(brokerName: string): void {
+    for (const name of this.#failedMs.keys())
+      if (!this.hasFailed(name)) this.#failedMs.delete(name);
+    this.#failedMs.set(brokerName, this.#clock.monotonicMs());
+  }
+
+  /** Calls the master once. */
+  async callOnce<T>(
+    brokerName: string,
+    call: (address: string) => Promise<T>,
+    caller = NO_CALLER,
+  ): Promise<T> {
+    const address = this.findAddress(brokerName) ?? (await this.requireAddress(brokerName));
+    try {
+      return await call(address);
+    } catch (error) {
+      // The proxy cancels a call by closing its connection: that is no failure of the broker.
+      if (caller.call.isOpen && isUnavailable(error)) this.noteFailure(brokerName);
+      throw error;
+    }
+  }
+
+  /** Calls the master, and again while it is unavailable. */
+  async call<T>(
+    brokerName: string,
+    call: (address: string) => Promise<T>,
+    caller = NO_CALLER,
+  ): Promise<T> {
+    for (let failedMs: number | undefined; ; ) {
+      try {
+        return await this.callOnce(brokerName, call, caller);
+      } catch (error) {
+        failedMs ??= this.#clock.monotonicMs();
+        if (!isUnavailable(error) || !(await this.pause(failedMs, caller))) throw error;
+      }
+    }
+  }
+
+  /** Waits before the next attempt. False if there is no time for one, or nobody wants it. */
+  async pause(firstFailureMs: number, { call, deadlineMs }: Caller): Promise<boolean> {
+    const endMs = Math.min(deadlineMs - RETRY_PAUSE_MS, firstFailureMs + RETRY_MS_MAX);
+    if (this.#clock.monotonicMs() + RETRY_PAUSE_MS > endMs) return false;
+    await sleep(this.#clock, RETRY_PAUSE_MS);
+    return call.isOpen;
+  }
+
+  /** Calls these masters one after the other, until one succeeds. */
+  async callAny<T>(
+    brokerNames: readonly string[],
+    call: (address: string) => Promise<T>,
+  ): Promise<T> {
+    let failure: unknown = new Failure(
+      'ServiceNotAvailable',
+      'Cannot ask a broker: the name servers know none',
+    );
+    const rank = (name: string): number => Number(this.hasFailed(name));
+    for (const name of brokerNames.toSorted((one, other) => rank(one) - rank(other))) {
+      try {
+        return await this.callOnce(name, call);
+      } catch (error) {
+        if (!isUnavailable(error) && !(error instanceof RemoteRefusal)) throw error;
+        failure = error;
+      }
+    }
+    throw failure;
+  }
+}

@@ -1,0 +1,107 @@
+/** Tells gRPC clients the queues of a topic. Every queue has the address that the client dialled. */
+import type { QueueData } from '../../protocol/bodies/mod.ts';
+import { PERMISSION } from '../../protocol/mod.ts';
+import type { Handlers } from '../api/calls.ts';
+import { groupName, topicName } from '../api/checks.ts';
+import { type Endpoints, MESSAGE_TYPE, QUEUE_PERMISSION, type Resource } from '../api/messages.ts';
+import { OK, StatusError } from '../api/status.ts';
+import type { ProxyConfig } from '../config.ts';
+import type { Cluster } from './cluster.ts';
+import { QUEUES_MAX } from './topic.ts';
+
+interface RouteParts {
+  readonly cluster: Cluster;
+  readonly config: ProxyConfig;
+}
+
+const ANY_QUEUE = -1;
+/** Each queue repeats the addresses and the namespace of the request. */
+const ADDRESSES_MAX = 32;
+const NAME_LENGTH_MAX = 255;
+
+export function routeHandlers({
+  cluster,
+  config,
+}: RouteParts): Handlers<'QueryRoute' | 'QueryAssignment'> {
+  return {
+    async QueryRoute(request) {
+      const name = topicName(request.topic);
+      const queueOf = queueMaker(config, request);
+      const { brokers, type } = await cluster.topics.fresh(name);
+      const takesAll = type === 'MIXED' || !config.enableTopicMessageTypeCheck;
+      const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
+        .filter(([known]) => takesAll || known === type)
+        .map(([, number]) => number);
+      const messageQueues = brokers.flatMap((broker) =>
+        idsBelow(Math.max(1, broker.readQueueNums, broker.writeQueueNums)).map((id) => ({
+          ...queueOf(broker, id),
+          acceptMessageTypes,
+        })),
+      );
+      return { status: OK, messageQueues };
+    },
+
+    async QueryAssignment(request) {
+      const name = topicName(request.topic);
+      const queueOf = queueMaker(config, request);
+      const group = await cluster.group(groupName(request.group), name);
+      const { brokers } = await cluster.topics.require(name);
+      // All members share all queues. A FIFO consumer needs one receive for each queue.
+      const assignments = brokers.filter(isReadable).flatMap((broker) => {
+        const ids = group.consumeMessageOrderly ? idsBelow(broker.readQueueNums) : [ANY_QUEUE];
+        return ids.map((id) => ({ messageQueue: queueOf(broker, id) }));
+      });
+      if (assignments.length === 0) throw notReadable(name);
+      return { status: OK, assignments };
+    },
+  };
+}
+
+export function isReadable({ perm, readQueueNums }: QueueData): boolean {
+  return (perm & PERMISSION.read) !== 0 && readQueueNums > 0;
+}
+
+export function notReadable(topic: string): StatusError {
+  return new StatusError(
+    'FORBIDDEN',
+    `Cannot receive from topic "${topic}": it has no readable queue`,
+  );
+}
+
+function idsBelow(count: number): number[] {
+  return Array.from({ length: Math.min(count, QUEUES_MAX) }, (_, id) => id);
+}
+
+function queueMaker(config: ProxyConfig, request: { topic: Resource; endpoints: Endpoints }) {
+  const { topic } = request;
+  const { scheme, addresses } = request.endpoints;
+  const names = [topic.resourceNamespace, ...addresses.map(({ host }) => host)];
+  if (
+    addresses.length === 0 ||
+    addresses.length > ADDRESSES_MAX ||
+    names.some(({ length }) => length > NAME_LENGTH_MAX)
+  ) {
+    throw new StatusError(
+      'ILLEGAL_ACCESS_POINT',
+      `Cannot build a route: expected 1 to ${ADDRESSES_MAX} addresses of the proxy in endpoints, and names of at most ${NAME_LENGTH_MAX} characters`,
+    );
+  }
+  const fixedPort = config.useEndpointPortFromRequest ? 0 : config.grpcServerPort;
+  const endpoints = {
+    scheme,
+    addresses: addresses.map(({ host, port }) => ({ host, port: fixedPort || port })),
+  };
+  return (broker: QueueData, id: number) => ({
+    topic,
+    id,
+    permission: permissionOf(broker, id),
+    broker: { name: broker.brokerName, endpoints },
+  });
+}
+
+function permissionOf({ perm, readQueueNums, writeQueueNums }: QueueData, id: number): number {
+  const mayRead = (perm & PERMISSION.read) !== 0 && id < readQueueNums;
+  const mayWrite = (perm & PERMISSION.write) !== 0 && id < writeQueueNums;
+  if (mayRead) return mayWrite ? QUEUE_PERMISSION.READ_WRITE : QUEUE_PERMISSION.READ;
+  return mayWrite ? QUEUE_PERMISSION.WRITE : QUEUE_PERMISSION.NONE;
+}

@@ -1,0 +1,119 @@
+/** A topic as the proxy knows it: its queues, its message type, and the queue for each message. */
+import type { QueueData, TopicRouteData } from '../../protocol/bodies/mod.ts';
+import { isDerivedTopic, javaHash, PERMISSION } from '../../protocol/mod.ts';
+import type { MessageType } from '../api/stored-message.ts';
+
+/**
+ * A broker that vanishes from the route keeps its message groups for this long. If they moved to
+ * another broker, their new messages would overtake those that wait on the first one.
+ */
+const ABSENCE_MS_MAX = 600_000;
+/** The most queues of a topic that are used on one broker. */
+export const QUEUES_MAX = 4096;
+
+export interface Queue {
+  readonly brokerName: string;
+  readonly queueId: number;
+}
+
+interface Writable {
+  readonly queues: number;
+  readonly absentSinceMs?: number;
+}
+
+export interface TopicFacts {
+  readonly name: string;
+  readonly route: Pick<TopicRouteData, 'queueDatas' | 'orderTopicConf'>;
+  /** The attribute `message.type`. */
+  readonly type: string;
+  readonly nowMs: number;
+}
+
+export class Topic {
+  readonly name: string;
+  readonly type: string;
+  /** Sorted by broker name. */
+  readonly brokers: readonly QueueData[];
+  /** Set while the name servers do not know the topic. */
+  missingSinceMs: number | undefined;
+  readonly #writable: ReadonlyMap<string, Writable>;
+  readonly #queues: readonly Queue[];
+  readonly #orderedQueues: readonly Queue[];
+  #turn: number;
+
+  constructor(facts: TopicFacts, previous?: Topic) {
+    this.name = facts.name;
+    this.type = facts.type;
+    this.brokers = facts.route.queueDatas.toSorted(byBrokerName);
+    const present = new Map(
+      this.brokers.map(({ brokerName, perm, writeQueueNums }) => [
+        brokerName,
+        { queues: (perm & PERMISSION.write) === 0 ? 0 : writeQueueNums },
+      ]),
+    );
+    const absent = [...(previous === undefined ? [] : previous.#writable)]
+      .map(([name, known]) => [name, { absentSinceMs: facts.nowMs, ...known }] as const)
+      .filter(([, { absentSinceMs }]) => facts.nowMs - absentSinceMs < ABSENCE_MS_MAX);
+    this.#writable = new Map<string, Writable>([...absent, ...present]);
+    this.#queues = queuesOf(present);
+    this.#orderedQueues = queuesOf(fixedQueues(facts.route.orderTopicConf) ?? this.#writable);
+    this.#turn = previous === undefined ? 0 : previous.#turn;
+  }
+
+  accepts(type: MessageType): boolean {
+    return this.type === type || this.type === 'MIXED' || isDerivedTopic(this.name);
+  }
+
+  /** The writable queues take turns. Those of failed brokers are used only if there is no other. */
+  nextQueue(brokers: { hasFailed(brokerName: string): boolean }): Queue | undefined {
+    const queues = this.#queues;
+    for (let skipped = 0; ; skipped++) {
+      const queue = queues[this.#turn++ % queues.length];
+      if (
+        queue === undefined ||
+        skipped === queues.length ||
+        !brokers.hasFailed(queue.brokerName)
+      ) {
+        return queue;
+      }
+    }
+  }
+
+  /** The same queue that RocketMQ's proxy chooses for this message group. */
+  queueOf(messageGroup: string): Queue | undefined {
+    return this.#orderedQueues[jumpHash(javaHash(messageGroup), this.#orderedQueues.length)];
+  }
+}
+
+function queuesOf(brokers: ReadonlyMap<string, Writable>): Queue[] {
+  return [...brokers]
+    .flatMap(([brokerName, { queues }]) =>
+      Array.from({ length: Math.min(queues, QUEUES_MAX) }, (_, queueId) => ({
+        brokerName,
+        queueId,
+      })),
+    )
+    .sort(byBrokerName);
+}
+
+function byBrokerName(one: Pick<Queue, 'brokerName'>, other: Pick<Queue, 'brokerName'>): number {
+  return Number(one.brokerName > other.brokerName) - Number(one.brokerName < other.brokerName);
+}
+
+/** Reads `broker-a:8;broker-b:8`, the order configuration of a name server. */
+function fixedQueues(text = ''): Map<string, Writable> | undefined {
+  const parts = [...text.matchAll(/([^:;]+):(\d+)/g)];
+  if (parts.length === 0) return undefined;
+  return new Map(parts.map(([, name = '', queues]) => [name, { queues: Number(queues) }]));
+}
+
+/** Jump consistent hash (Lamping and Veach), with the rounding of Guava. */
+function jumpHash(key: number, buckets: number): number {
+  let state = BigInt(key);
+  for (let bucket = 0; ; ) {
+    state = BigInt.asUintN(64, state * 2_862_933_555_777_941_757n + 1n);
+    const next = Math.trunc((bucket + 1) / (((Number(state >> 33n) + 1) | 0) / 2 ** 31));
+    if (next < 0 || next >= buckets) return bucket;
+    bucket = next;
+  }
+}

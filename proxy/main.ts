@@ -1,0 +1,179 @@
+/**
+ * A proxy: serves gRPC and remoting clients and talks remoting to name servers and brokers. It stores
+ * nothing. This is the composition root.
+ */
+import { GrpcServer } from '../grpc/mod.ts';
+import { MetricsRegistry, meter, parseLabels } from '../metrics/mod.ts';
+import { RemotingServer, serverTlsOf } from '../remoting/mod.ts';
+import { type Address, formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
+import { ignoreFailure } from './api/status.ts';
+import { CallLog } from './call-log.ts';
+import { clientHandlers } from './clients/client-handlers.ts';
+import { Clients } from './clients/clients.ts';
+import { Cluster } from './cluster/cluster.ts';
+import { routeHandlers } from './cluster/route-handlers.ts';
+import type { ProxyConfig } from './config.ts';
+import { type ClientLabels, type ProxyMeter, proxyMetrics } from './metrics.ts';
+import { consumerHandlers } from './receiving/consumer-handlers.ts';
+import { Leases } from './receiving/leases.ts';
+import { Settlement } from './receiving/settlement.ts';
+import { Relay } from './relay/relay.ts';
+import { producerHandlers } from './sending/producer-handlers.ts';
+import { Sender } from './sending/sender.ts';
+import { METADATA_NAMES, Service } from './service.ts';
+
+export interface RunningProxy extends AsyncDisposable {
+  /** Where it listens for gRPC. */
+  readonly address: Address;
+  readonly remotingAddress: Address;
+  readonly registry: MetricsRegistry;
+  /** Whether it has reached a name server once, and is not stopping. */
+  ready(): boolean;
+  close(): Promise<void>;
+}
+
+type Parts = ReturnType<typeof makeParts>;
+
+const CONTACT_PAUSE_MS = 500;
+/** In this time busy long polls end by themselves; cutting one could hide its messages for a minute. */
+const DRAIN_MS = 1000;
+const LOOK_MS = 10;
+
+/** Resolves when the proxy listens; rejects with a `NetworkError` or a `TlsError`. */
+export async function startProxy(runtime: Runtime, config: ProxyConfig): Promise<RunningProxy> {
+  const registry = new MetricsRegistry({
+    cluster: config.proxyClusterName,
+    node_type: 'proxy',
+    node_id: config.proxyName,
+    ...parseLabels(config.metricsLabel),
+  });
+  const parts = makeParts(runtime, config, registry.add(meter(proxyMetrics)));
+  const { server, address } = await listen(parts).catch(async (error: unknown) => {
+    await closeParts(parts);
+    throw error;
+  });
+  const remotingAddress = server.address;
+  observe(parts, server);
+  runtime.log.info('Proxy started', {
+    grpc: formatAddress(address),
+    remoting: formatAddress(remotingAddress),
+  });
+  let closing: Promise<void> | undefined;
+  let hasContact = false;
+  void reachNameServer(parts, () => closing === undefined).then(() => {
+    hasContact = true;
+  });
+  const close = (): Promise<void> => (closing ??= drain(parts, server));
+  const ready = (): boolean => hasContact && closing === undefined;
+  return { address, remotingAddress, registry, ready, close, [Symbol.asyncDispose]: close };
+}
+
+function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
+  const { clock, random } = runtime;
+  const cluster = new Cluster(runtime, config);
+  const settlement = new Settlement(clock, cluster, config.enableBatchAck);
+  const parts = {
+    clock,
+    random,
+    config,
+    cluster,
+    settlement,
+    clients: new Clients(clock, cluster, config.channelExpiredTimeout),
+    sender: new Sender(clock, cluster, config),
+    leases: new Leases(clock, config, settlement),
+    callLog: new CallLog(runtime, config.accessLog, metrics),
+  };
+  const handlers = {
+    ...routeHandlers(parts),
+    ...clientHandlers(parts),
+    ...producerHandlers(parts),
+    ...consumerHandlers(parts),
+  };
+  const service = new Service(clock, handlers, parts.callLog);
+  const grpc = new GrpcServer(runtime, {
+    methods: service.methods,
+    metadataNames: METADATA_NAMES,
+    messageBytesMax: config.grpcMaxInboundMessageSize,
+    idleMs: config.grpcClientIdleTimeMills,
+  });
+  return { ...parts, runtime, metrics, service, grpc, relay: new Relay(parts) };
+}
+
+/** One server accepts on both ports, and hands connections that speak HTTP/2 to gRPC. */
+async function listen({ runtime, config, relay, grpc }: Parts) {
+  const host = config.bindAddress;
+  const server = await RemotingServer.listen(
+    runtime,
+    { address: { host, port: config.remotingListenPort }, tls: serverTlsOf(runtime, config) },
+    { dispatcher: relay, http2: (connection, remote) => grpc.accept(connection, remote) },
+  );
+  try {
+    const grpcOnly = { address: { host, port: config.grpcServerPort }, codes: new Set<number>() };
+    return { server, address: await server.alsoListen(grpcOnly) };
+  } catch (error) {
+    await server.close();
+    throw error;
+  }
+}
+
+async function reachNameServer(
+  { cluster, runtime }: Parts,
+  isRunning: () => boolean,
+): Promise<void> {
+  for (let attempt = 0; isRunning(); attempt++) {
+    if ((await cluster.masters.names().catch(ignoreFailure)) !== undefined) return;
+    if (attempt === 0)
+      runtime.log.warn('Waiting for a name server', { namesrvAddr: cluster.nameServers.addresses });
+    await sleep(runtime.clock, CONTACT_PAUSE_MS);
+  }
+}
+
+/** Sends clients to other proxies and finishes their open calls. */
+async function drain(parts: Parts, server: RemotingServer): Promise<void> {
+  const { clock, config, clients, grpc, relay, service } = parts;
+  const waitWhile = async (isBusy: () => boolean, limitMs: number): Promise<void> => {
+    const endMs = clock.monotonicMs() + limitMs;
+    while (isBusy() && clock.monotonicMs() < endMs) await sleep(clock, LOOK_MS);
+  };
+  await server.stopAccepting();
+  grpc.drain();
+  relay.isDraining = true;
+  await waitWhile(() => grpc.counts.connections + relay.sessions.size > 0, DRAIN_MS);
+  clients.close();
+  await waitWhile(() => service.openCalls > 0, config.grpcShutdownTimeSeconds * 1000);
+  await waitWhile(() => grpc.counts.connections > 0, DRAIN_MS);
+  await server.close();
+  await closeParts(parts);
+  parts.runtime.log.info('Proxy stopped');
+}
+
+async function closeParts({ clients, cluster, grpc, leases, sender }: Parts): Promise<void> {
+  clients.close();
+  leases.close();
+  grpc.close();
+  await sender.close();
+  await cluster.remoting.close();
+}
+
+function observe(parts: Parts, server: RemotingServer): void {
+  const { config, grpc, leases, metrics } = parts;
+  const byProtocol = (ofGrpc: number, ofRemoting: number) => [
+    { labels: { protocol: 'grpc' }, value: ofGrpc },
+    { labels: { protocol: 'remoting' }, value: ofRemoting },
+  ];
+  metrics.rocketmq_proxy_up.labelled({ proxy_mode: config.proxyMode.toLowerCase() }).set(1);
+  metrics.gantry_proxy_connections.observe(() =>
+    byProtocol(grpc.counts.connections, server.counts.connections),
+  );
+  metrics.gantry_proxy_protocol_errors_total.observe(() =>
+    byProtocol(grpc.counts.protocolErrors, server.counts.malformedFrames),
+  );
+  metrics.gantry_proxy_renewed_messages.observe(() => [{ labels: {}, value: leases.size }]);
+  metrics.gantry_proxy_clients.observe(() => {
+    const all = [...parts.clients.all, ...parts.relay.sessions.values()].flatMap(
+      ({ labels }) => labels ?? [],
+    );
+    const alike = [...Map.groupBy(all, (labels) => JSON.stringify(labels)).values()];
+    return alike.map((list) => ({ labels: list[0] as ClientLabels, value: list.length }));
+  });
+}

@@ -1,0 +1,28 @@
+/** The metrics of a proxy. RocketMQ's proxy has only the first one. */
+import { counter, gauge, histogram, type Meter } from '../metrics/mod.ts';
+
+const clientLabels = ['protocol', 'type', 'language', 'version'] as const;
+
+export const proxyMetrics = {
+  rocketmq_proxy_up: gauge('1 while the proxy runs.', ['proxy_mode']),
+  gantry_proxy_clients: gauge('Connected clients.', clientLabels),
+  gantry_proxy_connections: gauge('Open connections of clients.', ['protocol']),
+  gantry_proxy_calls_total: counter('Finished gRPC calls and remoting requests.', [
+    'method',
+    'code',
+  ]),
+  gantry_proxy_call_seconds: histogram(
+    'Time from a call to its end, long polling included.',
+    [0.001, 0.003, 0.01, 0.03, 0.1, 0.3, 1, 3, 10, 30],
+    ['method'],
+  ),
+  gantry_proxy_renewed_messages: gauge(
+    'Messages that the proxy keeps invisible for push consumers.',
+  ),
+  gantry_proxy_protocol_errors_total: counter('Malformed frames that clients have sent.', [
+    'protocol',
+  ]),
+} as const;
+
+export type ProxyMeter = Meter<typeof proxyMetrics>;
+export type ClientLabels = Readonly<Record<(typeof clientLabels)[number], string>>;

@@ -1,0 +1,76 @@
+/** The calls of consumers: receive messages, and say what became of them. */
+import type { Handlers, Request } from '../api/calls.ts';
+import { groupName, topicName } from '../api/checks.ts';
+import { OK, overallStatus, StatusError, statusOf } from '../api/status.ts';
+import { formatReceipt, parseReceipt, type Receipt } from './receipt.ts';
+import { type ConsumerParts, receive, requireInvisibleTime } from './receive.ts';
+
+type Names =
+  | 'ReceiveMessage'
+  | 'AckMessage'
+  | 'ChangeInvisibleDuration'
+  | 'ForwardMessageToDeadLetterQueue';
+type AckEntry = Request<'AckMessage'>['entries'][number];
+
+const ENTRIES_MAX = 4096;
+
+export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
+  const { config, leases, settlement } = parts;
+  const ack = (current: Receipt) => settlement.ack(current);
+  const ackEntry = async (group: string, topic: string, { messageId, receiptHandle }: AckEntry) => {
+    try {
+      await leases.settle(parseReceipt(group, topic, receiptHandle), ack);
+      return { messageId, receiptHandle, status: OK };
+    } catch (error) {
+      return { messageId, receiptHandle, status: statusOf(error) };
+    }
+  };
+  return {
+    ReceiveMessage: (request, context) => receive(parts, request, context),
+
+    async AckMessage(request) {
+      const topic = topicName(request.topic);
+      const group = groupName(request.group);
+      const { length, 0: first } = request.entries;
+      if (first === undefined || length > ENTRIES_MAX) {
+        throw new StatusError(
+          'BAD_REQUEST',
+          `Cannot acknowledge ${length} messages: expected 1 to ${ENTRIES_MAX}`,
+        );
+      }
+      const entries =
+        length === 1
+          ? [await ackEntry(group, topic, first)]
+          : await Promise.all(request.entries.map((entry) => ackEntry(group, topic, entry)));
+      return { status: overallStatus(entries), entries };
+    },
+
+    async ChangeInvisibleDuration(request) {
+      try {
+        const invisibleMs = requireInvisibleTime(config, request.invisibleDuration);
+        const changed = await leases.settle(receiptIn(request), (current) =>
+          settlement.hide(current, invisibleMs),
+        );
+        return { status: OK, receiptHandle: formatReceipt(changed) };
+      } catch (error) {
+        // Clients take the handle of the response even after a failure.
+        return { status: statusOf(error), receiptHandle: request.receiptHandle };
+      }
+    },
+
+    async ForwardMessageToDeadLetterQueue(request) {
+      await leases.settle(receiptIn(request), (current) =>
+        settlement.deadLetter(current, request.messageId),
+      );
+      return { status: OK };
+    },
+  };
+}
+
+function receiptIn({
+  group,
+  topic,
+  receiptHandle,
+}: Request<'ForwardMessageToDeadLetterQueue'>): Receipt {
+  return parseReceipt(groupName(group), topicName(topic), receiptHandle);
+}

@@ -1,0 +1,155 @@
+/**
+ * Keeps messages invisible while push consumers work on them. Each renewal gives a message a new
+ * receipt, but the client keeps the first one: a lease leads from that to the current one.
+ *
+ * The leases of a client that has gone silent are not released but run out, because the client may
+ * have moved to another proxy and still work on the messages.
+ */
+import { ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
+import type { Clock, Timer } from '../../runtime/mod.ts';
+import { ignoreFailure, StatusError } from '../api/status.ts';
+import type { Client } from '../clients/client.ts';
+import type { ProxyConfig } from '../config.ts';
+import { type Receipt, visibleMs } from './receipt.ts';
+import type { Settlement } from './settlement.ts';
+
+const LEASES_MAX = 500_000;
+/** Requests at a time, for each broker. */
+const PARALLEL = 256;
+
+interface Lease {
+  readonly client: Client;
+  readonly firstPopMs: number;
+  current: Receipt;
+  /** A request about the message is under way. Never rejects. */
+  busy: Promise<unknown> | undefined;
+}
+
+export class Leases {
+  readonly #clock: Clock;
+  readonly #config: ProxyConfig;
+  readonly #settlement: Settlement;
+  /** A new delivery of a message replaces the lease of the earlier one. */
+  readonly #leases = new Map<string, Lease>();
+  /** Brokers whose last round of renewals has not ended. */
+  readonly #renewing = new Set<string>();
+  readonly #timer: Timer;
+
+  constructor(clock: Clock, config: ProxyConfig, settlement: Settlement) {
+    this.#clock = clock;
+    this.#config = config;
+    this.#settlement = settlement;
+    this.#timer = clock.every(config.renewSchedulePeriodMillis, () => this.#renewDue());
+  }
+
+  get size(): number {
+    return this.#leases.size;
+  }
+
+  requireRoom(): void {
+    if (this.size < LEASES_MAX) return;
+    throw new StatusError(
+      'TOO_MANY_REQUESTS',
+      `Cannot receive now: the push consumers of this proxy hold ${LEASES_MAX} unacknowledged messages`,
+    );
+  }
+
+  add(client: Client, receipt: Receipt): void {
+    const lease = { client, firstPopMs: receipt.handle.popMs, current: receipt, busy: undefined };
+    this.#leases.set(keyOf(receipt), lease);
+  }
+
+  /** Calls `settle` with the current receipt for a client's receipt. Success ends the lease. */
+  settle<T>(receipt: Receipt, settle: (current: Receipt) => Promise<T>): Promise<T> {
+    const lease = this.size === 0 ? undefined : this.#leases.get(keyOf(receipt));
+    if (lease?.firstPopMs === receipt.handle.popMs) return this.#end(lease, settle);
+    return settle(this.#unexpired(receipt));
+  }
+
+  /** The client has shut down: others get its messages soon. */
+  async releaseAll(client: Client): Promise<void> {
+    const release = (current: Receipt) =>
+      this.#settlement.hide(current, this.#config.invisibleTimeMillisWhenClear);
+    const own = [...this.#leases.values()].filter((lease) => lease.client === client);
+    await this.#forEach(own, (lease) => this.#end(lease, release));
+  }
+
+  close(): void {
+    this.#timer.cancel();
+    this.#leases.clear();
+  }
+
+  async #end<T>(lease: Lease, settle: (current: Receipt) => Promise<T>): Promise<T> {
+    while (lease.busy !== undefined) await lease.busy;
+    return this.#occupy(lease, settle(this.#unexpired(lease.current)), () => {
+      const key = keyOf(lease.current);
+      if (this.#leases.get(key) === lease) this.#leases.delete(key);
+    });
+  }
+
+  #occupy<T>(lease: Lease, request: Promise<T>, onSuccess: (result: T) => void): Promise<T> {
+    lease.busy = request.then(onSuccess, ignoreFailure).then(() => {
+      lease.busy = undefined;
+    });
+    return request;
+  }
+
+  /** An ordered message keeps its handle when another proxy renews it, so its broker decides. */
+  #unexpired(receipt: Receipt): Receipt {
+    const lateMs = this.#clock.wallMs() - visibleMs(receipt);
+    if (lateMs < 0 || receipt.handle.reviveQueueId === ORDERED_REVIVE_QUEUE) return receipt;
+    throw new StatusError(
+      'INVALID_RECEIPT_HANDLE',
+      `Cannot use the receipt handle: it expired ${lateMs} ms ago, and the message is delivered again`,
+    );
+  }
+
+  #renewDue(): void {
+    const { renewAheadTimeMillis, renewMaxTimeMillis } = this.#config;
+    const nowMs = this.#clock.wallMs();
+    const due: Lease[] = [];
+    for (const [key, lease] of this.#leases) {
+      const leftMs = visibleMs(lease.current) - nowMs;
+      if (leftMs > renewAheadTimeMillis || lease.busy !== undefined) continue;
+      if (leftMs <= 0) this.#leases.delete(key);
+      else if (lease.client.isAlive && nowMs - lease.firstPopMs < renewMaxTimeMillis)
+        due.push(lease);
+    }
+    for (const [broker, leases] of Map.groupBy(due, ({ current }) => current.handle.brokerName)) {
+      if (this.#renewing.has(broker)) continue;
+      this.#renewing.add(broker);
+      void this.#forEach(leases, (lease) => this.#renew(lease)).then(() =>
+        this.#renewing.delete(broker),
+      );
+    }
+  }
+
+  async #renew(lease: Lease): Promise<void> {
+    const request = this.#settlement.hide(
+      this.#unexpired(lease.current),
+      this.#config.defaultInvisibleTimeMills,
+    );
+    await this.#occupy(lease, request, (renewed) => {
+      lease.current = renewed;
+    });
+  }
+
+  /** Skips the leases that have ended or become busy in the meantime. */
+  async #forEach(
+    leases: readonly Lease[],
+    work: (lease: Lease) => Promise<unknown>,
+  ): Promise<void> {
+    for (let start = 0; start < leases.length; start += PARALLEL) {
+      const free = leases
+        .slice(start, start + PARALLEL)
+        .filter(
+          (lease) => lease.busy === undefined && this.#leases.get(keyOf(lease.current)) === lease,
+        );
+      await Promise.all(free.map((lease) => work(lease).catch(ignoreFailure)));
+    }
+  }
+}
+
+function keyOf({ group, handle, logOffset }: Receipt): string {
+  return `${logOffset} ${handle.brokerName} ${group}`;
+}

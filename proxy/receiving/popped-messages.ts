@@ -1,0 +1,67 @@
+/** Reads a broker's answer to a pop: the messages, each with its receipt. */
+import {
+  type brokerRequests,
+  type DecodedRecord,
+  decodeRecords,
+  type PopHandle,
+  PROPERTY,
+  type Properties,
+  parseProperties,
+  type ResponseHeader,
+  retryFlagOf,
+} from '../../protocol/mod.ts';
+import { findHandle, type Receipt } from './receipt.ts';
+
+export interface Popped {
+  readonly record: DecodedRecord;
+  readonly properties: Properties;
+  readonly receipt: Receipt;
+  /** How often the message was delivered before. */
+  readonly retries: number;
+}
+
+interface Source {
+  readonly group: string;
+  readonly topic: string;
+  readonly brokerName: string;
+}
+
+export function readPopped(
+  { group, topic, brokerName }: Source,
+  header: ResponseHeader<typeof brokerRequests, 'POP_MESSAGE'>,
+  body: Buffer,
+): Popped[] {
+  const { popTime: popMs, invisibleTime: invisibleMs, reviveQid: reviveQueueId } = header;
+  const starts = numbersByKey(header.startOffsetInfo);
+  const counts = numbersByKey(header.orderCountInfo);
+  return [...decodeRecords(body)].map((record) => {
+    const { queueId, queueOffset: offset, logOffset } = record;
+    const properties = parseProperties(record.properties);
+    const retry = retryFlagOf(record.topic);
+    const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
+    // A message from the retry topic brings its handle. One that was sent again may have an old one.
+    const brought = findHandle(properties.get(PROPERTY.POP_CHECK_POINT));
+    const handle: PopHandle =
+      brought?.popMs === popMs
+        ? brought
+        : { startOffset, popMs, invisibleMs, reviveQueueId, retry, brokerName, queueId, offset };
+    // Ordered messages are delivered again in place, so the count is not in their record.
+    const count =
+      counts.size === 0
+        ? undefined
+        : (counts.get(`${retry} qo${queueId}%${offset}`) ?? counts.get(`${retry} ${queueId}`));
+    const receipt = { group, topic, handle, logOffset };
+    return { record, properties, receipt, retries: count || record.reconsumeTimes };
+  });
+}
+
+/** Reads `KEY NUMBER;KEY NUMBER`; a key contains a space. */
+function numbersByKey(text = ''): Map<string, number> {
+  const entries = text === '' ? [] : text.split(';');
+  return new Map(
+    entries.map((entry) => {
+      const split = entry.lastIndexOf(' ');
+      return [entry.slice(0, split), Number(entry.slice(split + 1))];
+    }),
+  );
+}

@@ -1,0 +1,44 @@
+/** A receipt handle: the broker's handle of a popped message, a space, and its log offset. */
+import { Failure, formatPopHandle, type PopHandle, parsePopHandle } from '../../protocol/mod.ts';
+import { quoted, StatusError } from '../api/status.ts';
+
+/** One delivery of a message. */
+export interface Receipt {
+  readonly group: string;
+  readonly topic: string;
+  readonly handle: PopHandle;
+  readonly logOffset: number;
+}
+
+const HANDLE_LENGTH_MAX = 512;
+
+export function formatReceipt({ handle, logOffset }: Receipt): string {
+  return `${formatPopHandle(handle)} ${logOffset}`;
+}
+
+export function parseReceipt(group: string, topic: string, text: string): Receipt {
+  const split = text.lastIndexOf(' ');
+  const handle = findHandle(text.slice(0, split));
+  const logOffset = Number.parseInt(text.slice(split + 1), 10);
+  if (handle !== undefined && Number.isSafeInteger(logOffset))
+    return { group, topic, handle, logOffset };
+  throw new StatusError(
+    'INVALID_RECEIPT_HANDLE',
+    `Cannot read the receipt handle ${quoted(text)}: expected the one that came with the message`,
+  );
+}
+
+export function findHandle(text: string | undefined): PopHandle | undefined {
+  if (text === undefined || text.length > HANDLE_LENGTH_MAX) return undefined;
+  try {
+    return parsePopHandle(text);
+  } catch (error) {
+    if (error instanceof Failure) return undefined;
+    throw error;
+  }
+}
+
+/** The time at which the message is delivered again. */
+export function visibleMs({ handle }: Receipt): number {
+  return handle.popMs + handle.invisibleMs;
+}

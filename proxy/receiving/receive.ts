@@ -1,0 +1,229 @@
+/**
+ * ReceiveMessage: one pop from one broker. The settings of the group come from the broker and not
+ * from the client's session, so any proxy can serve any receive.
+ */
+import { brokerRequests, isDeadLetterTopic, PROPERTY, responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import type { Clock, Random } from '../../runtime/mod.ts';
+import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
+import { type Filter, filterOf, groupName, topicName } from '../api/checks.ts';
+import { ignoreFailure, NO_MESSAGE, OK, StatusError } from '../api/status.ts';
+import { messageIdOf, toApiMessage } from '../api/stored-message.ts';
+import type { Client } from '../clients/client.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { isReadable, notReadable } from '../cluster/route-handlers.ts';
+import type { ProxyConfig } from '../config.ts';
+import type { Leases } from './leases.ts';
+import { type Popped, readPopped } from './popped-messages.ts';
+import { formatReceipt } from './receipt.ts';
+import type { Settlement } from './settlement.ts';
+
+export interface ConsumerParts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly config: ProxyConfig;
+  readonly cluster: Cluster;
+  readonly clients: Clients;
+  readonly settlement: Settlement;
+  readonly leases: Leases;
+}
+
+/** A checked request. */
+interface Receive {
+  readonly request: Request<'ReceiveMessage'>;
+  readonly context: CallContext;
+  readonly client: Client;
+  readonly group: string;
+  readonly topic: string;
+  readonly filter: Filter;
+  readonly isRenewed: boolean;
+  readonly invisibleMs: number;
+  readonly pollEndMs: number;
+}
+
+const BATCH_MAX = 32;
+const ANY_QUEUE = -1;
+const FROM_LATEST = 1;
+/** A long poll ends this long before the deadline, so that its messages reach the client. */
+const DEADLINE_MARGIN_MS = 500;
+/** How long a broker may take beyond the polling time. */
+const ANSWER_MS_MAX = 6000;
+const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+const NOTHING_FOUND: readonly number[] = [
+  responseCodes.POLLING_TIMEOUT,
+  responseCodes.PULL_NOT_FOUND,
+];
+
+export async function receive(
+  parts: ConsumerParts,
+  request: Request<'ReceiveMessage'>,
+  context: CallContext,
+): Promise<Response<'ReceiveMessage'>> {
+  const asked = check(parts, request, context);
+  const { call } = context;
+  asked.client.beginReceive(call);
+  try {
+    const group = await parts.cluster.group(asked.group, asked.topic);
+    const popped = await pop(parts, asked, group.consumeMessageOrderly);
+    const wanted = popped.filter((message) => {
+      const settled = settleUnwanted(parts, asked, message, group.retryMaxTimes);
+      // If that fails, the message comes again after its invisible time.
+      settled?.catch(ignoreFailure);
+      return settled === undefined;
+    });
+    return wanted.length === 0 ? { status: NO_MESSAGE } : deliver(parts, asked, wanted);
+  } finally {
+    asked.client.receives.delete(call);
+  }
+}
+
+function check(
+  { clients, clock, config, leases }: ConsumerParts,
+  request: Request<'ReceiveMessage'>,
+  context: CallContext,
+): Receive {
+  const topic = topicName(request.messageQueue.topic);
+  const group = groupName(request.group);
+  if (request.batchSize < 1) {
+    throw new StatusError(
+      'BAD_REQUEST',
+      `Cannot receive ${request.batchSize} messages: expected at least 1`,
+    );
+  }
+  if (context.call.unsentBytes > UNSENT_BYTES_MAX) {
+    throw new StatusError(
+      'TOO_MANY_REQUESTS',
+      'Cannot receive now: earlier messages have not been read yet',
+    );
+  }
+  const isRenewed = request.autoRenew && config.enableProxyAutoRenew;
+  if (isRenewed) leases.requireRoom();
+  const usesDefault = isRenewed || (request.autoRenew && request.invisibleDuration === undefined);
+  return {
+    request,
+    context,
+    group,
+    topic,
+    isRenewed,
+    filter: filterOf(request.filterExpression),
+    invisibleMs: usesDefault
+      ? config.defaultInvisibleTimeMills
+      : requireInvisibleTime(
+          config,
+          request.invisibleDuration,
+          config.minInvisibleTimeMillsForRecv,
+        ),
+    pollEndMs:
+      clock.monotonicMs() + pollingTime(config, request.longPollingTimeout, context.call.timeoutMs),
+    client: clients.touch(context.clientId),
+  };
+}
+
+export function requireInvisibleTime(config: ProxyConfig, askedMs = 0, minMs = 0): number {
+  const maxMs = config.maxInvisibleTimeMills || Infinity;
+  if (askedMs >= minMs && askedMs <= maxMs) return askedMs;
+  throw new StatusError(
+    'ILLEGAL_INVISIBLE_TIME',
+    `Cannot use an invisible time of ${askedMs} ms: expected ${minMs} to ${maxMs} ms`,
+  );
+}
+
+function pollingTime(config: ProxyConfig, askedMs: number | undefined, timeoutMs: number): number {
+  const {
+    grpcClientConsumerMinLongPollingTimeoutMillis: minMs,
+    grpcClientConsumerMaxLongPollingTimeoutMillis: maxMs,
+  } = config;
+  const wantedMs = Math.min(askedMs ?? maxMs, maxMs);
+  if (wantedMs < 0) {
+    throw new StatusError(
+      'ILLEGAL_POLLING_TIME',
+      `Cannot wait ${wantedMs} ms for messages: expected 0 or more`,
+    );
+  }
+  const possibleMs = timeoutMs - DEADLINE_MARGIN_MS;
+  return Math.min(possibleMs, possibleMs < minMs ? wantedMs : Math.max(wantedMs, minMs));
+}
+
+async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Promise<Popped[]> {
+  const { request, context, client, group, topic, filter } = asked;
+  const brokerName = await chooseBroker(parts, asked);
+  const attempt = async (address: string): Promise<Popped[]> => {
+    if (!context.call.isOpen) return [];
+    const pollTime = Math.max(0, Math.round(asked.pollEndMs - parts.clock.monotonicMs()));
+    const { code, request: headerCodec, response } = brokerRequests.POP_MESSAGE;
+    const fields = headerCodec.encode({
+      consumerGroup: group,
+      topic,
+      queueId: ANY_QUEUE,
+      maxMsgNums: Math.min(request.batchSize, BATCH_MAX),
+      invisibleTime: asked.invisibleMs,
+      pollTime,
+      // The broker then uses its own clock.
+      bornTime: 0,
+      initMode: FROM_LATEST,
+      expType: filter.type,
+      exp: filter.expression,
+      order: isOrdered,
+      attemptId: request.attemptId,
+    });
+    const answer = await client.remoting.call(
+      address,
+      { code, fields },
+      { timeoutMs: pollTime + ANSWER_MS_MAX },
+    );
+    if (NOTHING_FOUND.includes(answer.code)) return [];
+    if (answer.code !== responseCodes.SUCCESS)
+      throw new RemoteRefusal(`receive from ${brokerName}`, answer);
+    return readPopped({ group, topic, brokerName }, response.decode(answer.fields), answer.body);
+  };
+  return parts.cluster.masters.call(brokerName, attempt, context);
+}
+
+/** The broker that the client names, or any other if that one no longer has the topic. */
+async function chooseBroker(
+  { cluster, random }: ConsumerParts,
+  { request, topic }: Receive,
+): Promise<string> {
+  const readable = (await cluster.topics.require(topic)).brokers.filter(isReadable);
+  const { name } = request.messageQueue.broker;
+  const broker =
+    readable.find(({ brokerName }) => brokerName === name) ??
+    readable[random.below(readable.length || 1)];
+  if (broker === undefined) throw notReadable(topic);
+  return broker.brokerName;
+}
+
+/** Undefined if the message goes to the client. */
+function settleUnwanted(
+  { settlement }: ConsumerParts,
+  { context, filter, topic }: Receive,
+  { record, properties, receipt, retries }: Popped,
+  retriesMax: number,
+): Promise<unknown> | undefined {
+  // The broker has compared only the hash of the tag.
+  if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? ''))
+    return settlement.ack(receipt);
+  // A dead letter keeps the count of the group that gave it up.
+  if (retries > Math.max(0, retriesMax) && !isDeadLetterTopic(topic)) {
+    return settlement.deadLetter(receipt, messageIdOf(record, properties));
+  }
+  return context.call.isOpen ? undefined : settlement.hide(receipt, 0);
+}
+
+function deliver(
+  { clock, leases }: ConsumerParts,
+  asked: Receive,
+  messages: readonly Popped[],
+): Response<'ReceiveMessage'> {
+  const { call } = asked.context;
+  const { topic } = asked.request.messageQueue;
+  const { response } = calls.ReceiveMessage;
+  respond(call, response, { status: OK });
+  for (const { record, properties, receipt, retries } of messages) {
+    if (asked.isRenewed) leases.add(asked.client, receipt);
+    const delivery = { topic, attempt: retries + 1, receiptHandle: formatReceipt(receipt) };
+    respond(call, response, { message: toApiMessage(record, properties, delivery) });
+  }
+  return { deliveryTimestamp: clock.wallMs() };
+}

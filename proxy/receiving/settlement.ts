@@ -1,0 +1,154 @@
+/**
+ * Tells the broker what became of a delivery: it is acknowledged, stays invisible for another time,
+ * or is a dead letter. Clients acknowledge each message in its own call, so the acknowledgements of
+ * one turn are merged into one request per broker, group and topic.
+ */
+import { type BatchAck, batchAckRequest, encodeAckBits } from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  formatPopHandle,
+  type PopHandle,
+  realTopicOf,
+} from '../../protocol/mod.ts';
+import { type Clock, endOfTurn } from '../../runtime/mod.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Receipt } from './receipt.ts';
+
+/** With a filter, the offsets of one pop can be far apart, and their bit set large. */
+const BITS_MAX = 4096;
+const BATCH_MAX = 1024;
+const DEAD_LETTER_LEVEL = -1;
+
+interface Batch {
+  readonly first: Receipt;
+  readonly handles: PopHandle[];
+  readonly done: Promise<unknown>;
+}
+
+export class Settlement {
+  readonly #clock: Clock;
+  readonly #cluster: Cluster;
+  readonly #mergesAcks: boolean;
+  /** The batches of this turn, by group. */
+  readonly #batches = new Map<string, Batch[]>();
+
+  constructor(clock: Clock, cluster: Cluster, mergesAcks: boolean) {
+    this.#clock = clock;
+    this.#cluster = cluster;
+    this.#mergesAcks = mergesAcks;
+  }
+
+  ack(receipt: Receipt): Promise<unknown> {
+    const { handle } = receipt;
+    const bit = handle.offset - handle.startOffset;
+    if (!this.#mergesAcks || bit < 0 || bit >= BITS_MAX) {
+      const request = { header: headerOf(receipt), what: 'acknowledge the message' };
+      return this.#cluster.request(handle.brokerName, brokerRequests.ACK_MESSAGE, request);
+    }
+    const batch =
+      this.#batches.get(receipt.group)?.findLast((open) => fits(open, receipt)) ??
+      this.#begin(receipt);
+    batch.handles.push(handle);
+    return batch.done;
+  }
+
+  /** The message is delivered again `invisibleMs` from now. Returns its new receipt. */
+  async hide(receipt: Receipt, invisibleMs: number): Promise<Receipt> {
+    const { handle } = receipt;
+    const { header } = await this.#cluster.request(
+      handle.brokerName,
+      brokerRequests.CHANGE_MESSAGE_INVISIBLETIME,
+      {
+        header: { ...headerOf(receipt), invisibleTime: invisibleMs },
+        what: 'change the invisible time',
+      },
+    );
+    return {
+      ...receipt,
+      handle: {
+        ...handle,
+        startOffset: handle.offset,
+        popMs: header.popTime,
+        invisibleMs: header.invisibleTime,
+        reviveQueueId: header.reviveQid,
+      },
+    };
+  }
+
+  async deadLetter(receipt: Receipt, messageId: string): Promise<void> {
+    const { group, handle, logOffset } = receipt;
+    await this.#cluster.request(handle.brokerName, brokerRequests.CONSUMER_SEND_MSG_BACK, {
+      what: 'move the message to the dead letters',
+      header: {
+        group,
+        offset: logOffset,
+        delayLevel: DEAD_LETTER_LEVEL,
+        originMsgId: messageId,
+        originTopic: receipt.topic,
+        maxReconsumeTimes: 0,
+      },
+    });
+    await this.ack(receipt);
+  }
+
+  #begin(first: Receipt): Batch {
+    const { brokerName } = first.handle;
+    const handles: PopHandle[] = [];
+    const done = endOfTurn(this.#clock).then(() => {
+      this.#batches.delete(first.group);
+      const body = batchAckRequest.encode({ brokerName, acks: mergeByPop(first, handles) });
+      const request = { header: {}, body, what: 'acknowledge the message' };
+      return this.#cluster.request(brokerName, brokerRequests.BATCH_ACK_MESSAGE, request);
+    });
+    const batch = { first, handles, done };
+    this.#batches.set(first.group, [...(this.#batches.get(first.group) ?? []), batch]);
+    return batch;
+  }
+}
+
+function fits({ first, handles }: Batch, { topic, handle }: Receipt): boolean {
+  return (
+    first.topic === topic &&
+    first.handle.brokerName === handle.brokerName &&
+    handles.length < BATCH_MAX
+  );
+}
+
+function headerOf({ group, topic, handle }: Receipt) {
+  return {
+    consumerGroup: group,
+    topic: realTopicOf(topic, group, handle.retry),
+    queueId: handle.queueId,
+    offset: handle.offset,
+    extraInfo: formatPopHandle(handle),
+  };
+}
+
+function mergeByPop({ group, topic }: Receipt, handles: readonly PopHandle[]): BatchAck[] {
+  const pops: { readonly first: PopHandle; readonly offsets: number[] }[] = [];
+  for (const handle of handles) {
+    const pop = pops.findLast(({ first }) => isSamePop(first, handle));
+    if (pop === undefined) pops.push({ first: handle, offsets: [handle.offset] });
+    else pop.offsets.push(handle.offset);
+  }
+  return pops.map(({ first, offsets }) => ({
+    b: encodeAckBits(first.startOffset, offsets),
+    c: group,
+    t: topic,
+    it: first.invisibleMs,
+    pt: first.popMs,
+    q: first.queueId,
+    r: `${first.retry}`,
+    rq: first.reviveQueueId,
+    so: first.startOffset,
+  }));
+}
+
+function isSamePop(one: PopHandle, other: PopHandle): boolean {
+  return (
+    one.startOffset === other.startOffset &&
+    one.popMs === other.popMs &&
+    one.queueId === other.queueId &&
+    one.retry === other.retry
+  );
+}

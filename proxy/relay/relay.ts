@@ -1,0 +1,99 @@
+/** Serves remoting clients that use the proxy as their name server, by passing their requests on. */
+import { type Command, Failure, isOneway, responseCodeName } from '../../protocol/mod.ts';
+import {
+  answer,
+  type Dispatcher,
+  type Outgoing,
+  type ServerConnection,
+} from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import { outcomeOf } from '../api/status.ts';
+import type { CallLog } from '../call-log.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ProxyConfig } from '../config.ts';
+import { relayedRequests } from './requests.ts';
+import { Session } from './session.ts';
+
+interface RelayParts {
+  readonly clock: Clock;
+  readonly config: ProxyConfig;
+  readonly cluster: Cluster;
+  readonly callLog: CallLog;
+}
+
+/** For each connection. */
+const OPEN_REQUESTS_MAX = 4096;
+/** For all connections together. */
+const OPEN_BYTES_MAX = 128 * 1024 * 1024;
+/** Clients after 5.3.1 connect again and repeat a request that is answered with GO_AWAY. */
+const GO_AWAY_VERSION = 476;
+
+export class Relay implements Dispatcher {
+  readonly sessions = new Map<ServerConnection, Session>();
+  isDraining = false;
+  readonly #parts: RelayParts;
+  #openBytes = 0;
+
+  constructor(parts: RelayParts) {
+    this.#parts = parts;
+  }
+
+  knows(code: number): boolean {
+    return relayedRequests.has(code);
+  }
+
+  dispatch(command: Command, connection: ServerConnection): void {
+    const { clock, callLog } = this.#parts;
+    const startMs = clock.monotonicMs();
+    connection.openRequests++;
+    this.#openBytes += command.body.length;
+    void this.#serve(command, connection)
+      .catch(outcomeOf)
+      .then((outcome) => {
+        connection.openRequests--;
+        this.#openBytes -= command.body.length;
+        if (outcome !== undefined) answer(command, outcome, connection);
+        const code = outcome?.code ? responseCodeName(outcome.code) : 'OK';
+        callLog.record(relayedRequests.get(command.code)?.name ?? 'UNKNOWN', startMs, {
+          code: connection.closed ? 'CANCELLED' : code,
+          reason: outcome?.remark,
+          remote: connection.remote,
+          client: undefined,
+        });
+      });
+  }
+
+  async #serve(command: Command, connection: ServerConnection): Promise<Outgoing | undefined> {
+    const { cluster, config } = this.#parts;
+    const row = connection.serves(command.code) ? relayedRequests.get(command.code) : undefined;
+    if (row === undefined) {
+      throw new Failure(
+        'RequestNotSupported',
+        ` request type ${command.code} not supported on this port of the proxy`,
+      );
+    }
+    if (connection.openRequests > OPEN_REQUESTS_MAX || this.#openBytes > OPEN_BYTES_MAX) {
+      throw new Failure('SystemBusy', 'Cannot serve the request now: too many wait for brokers');
+    }
+    if (this.isDraining && command.version >= GO_AWAY_VERSION && !isOneway(command)) {
+      throw new Failure('GoAway', 'The proxy is stopping: connect again');
+    }
+    return row.serve({
+      cluster,
+      config,
+      connection,
+      command,
+      session: this.#sessionOf(connection),
+    });
+  }
+
+  #sessionOf(connection: ServerConnection): Session {
+    let session = this.sessions.get(connection);
+    if (session === undefined) {
+      session = new Session(this.#parts.cluster, connection);
+      this.sessions.set(connection, session);
+      connection.onClose(() => this.sessions.delete(connection));
+    }
+    return session;
+  }
+}

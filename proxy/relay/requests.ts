@@ -1,0 +1,183 @@
+/** Where each request of a remoting client goes. Without a row here, it goes to the broker that it names. */
+import {
+  assignmentRequest,
+  lockRequest,
+  STANDARD_JSON_VERSION,
+  topicRouteData,
+} from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  Failure,
+  isDerivedTopic,
+  nameServerRequests,
+  PROPERTY,
+  parseProperties,
+  type RequestRow,
+  requireTopicName,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import { type Outgoing, RemoteRefusal, type ServerConnection } from '../../remoting/mod.ts';
+import { formatAddress } from '../../runtime/mod.ts';
+import { CODE, statusOf } from '../api/status.ts';
+import { type MessageType, messageTypeOf } from '../api/stored-message.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ProxyConfig } from '../config.ts';
+import type { Session } from './session.ts';
+
+interface Relayed {
+  readonly cluster: Cluster;
+  readonly config: ProxyConfig;
+  readonly connection: ServerConnection;
+  readonly session: Session;
+  readonly command: Command;
+}
+
+type Serve = (request: Relayed) => Promise<Outgoing | undefined>;
+
+const { SUCCESS } = responseCodes;
+
+const SPECIAL: Readonly<Record<string, Serve>> = {
+  GET_ROUTEINFO_BY_TOPIC: route,
+  SEND_MESSAGE: send('topic', 'properties'),
+  SEND_MESSAGE_V2: send('b', 'i'),
+  SEND_BATCH_MESSAGE: send('b', 'i'),
+  RECALL_MESSAGE: (request) => toNamedIfTypeFits(request, request.command.fields['topic'], 'DELAY'),
+  HEART_BEAT: (request) => {
+    request.session.noteHeartbeat(request.command);
+    return toAll(request);
+  },
+  UNREGISTER_CLIENT: (request) => {
+    request.session.forgetHeartbeat();
+    return toAll(request);
+  },
+  LOCK_BATCH_MQ: toOwnerOfQueues,
+  UNLOCK_BATCH_MQ: toOwnerOfQueues,
+  CHECK_CLIENT_CONFIG: toAny,
+  GET_CONSUMER_LIST_BY_GROUP: toAny,
+  GET_CONSUMER_CONNECTION_LIST: toAny,
+  QUERY_ASSIGNMENT: (request) => {
+    const { topic } = assignmentRequest.decode(request.command.body);
+    requireTopicName(topic);
+    return toAny(request, request.cluster.brokersOf(topic));
+  },
+} satisfies Partial<Record<keyof typeof brokerRequests | keyof typeof nameServerRequests, Serve>>;
+
+/** By request code. */
+export const relayedRequests: ReadonlyMap<
+  number,
+  { readonly name: string; readonly serve: Serve }
+> = new Map(
+  [...Object.entries<RequestRow>(brokerRequests), ...Object.entries<RequestRow>(nameServerRequests)]
+    .filter(([, { servedBy }]) => servedBy.includes('proxy'))
+    .map(([name, { code }]) => [code, { name, serve: SPECIAL[name] ?? toNamed }]),
+);
+
+/** The route of the name servers, with the proxy's address for every broker. */
+async function route({ cluster, config, connection, command }: Relayed): Promise<Outgoing> {
+  const { topic, acceptStandardJsonOnly } =
+    nameServerRequests.GET_ROUTEINFO_BY_TOPIC.request.decode(command.fields);
+  requireTopicName(topic);
+  const found = await cluster.nameServers.findRouteData(topic);
+  if (found === undefined)
+    throw new Failure(
+      'TopicNotFound',
+      `No topic route info in name server for the topic: ${topic}`,
+    );
+  const address = formatAddress({
+    host: config.remotingAccessAddr || connection.local.host,
+    port: config.remotingAccessPort || connection.local.port,
+  });
+  // Also for a group without a master: the client would not notice the next one for half a minute.
+  const brokerDatas = found.brokerDatas.map((broker) => ({
+    ...broker,
+    brokerAddrs: new Map([[0, address]]),
+  }));
+  const isStrict = acceptStandardJsonOnly === true || command.version >= STANDARD_JSON_VERSION;
+  return {
+    code: SUCCESS,
+    body: topicRouteData.encode({ ...found, brokerDatas }, isStrict ? 'strict' : 'legacy'),
+  };
+}
+
+function send(topicKey: string, propertiesKey: string): Serve {
+  return (request) => {
+    const { fields } = request.command;
+    const properties = parseProperties(fields[propertiesKey] ?? '');
+    if (properties.has(PROPERTY.TRANSFER_FLAG)) return toNamed(request);
+    return toNamedIfTypeFits(request, fields[topicKey], messageTypeOf(properties));
+  };
+}
+
+async function toNamedIfTypeFits(
+  request: Relayed,
+  topic: string | undefined,
+  type: MessageType,
+): ReturnType<Serve> {
+  if (topic !== undefined && request.config.enableTopicMessageTypeCheck && !isDerivedTopic(topic)) {
+    requireTopicName(topic);
+    await request.cluster.requireTopicFor(topic, type).catch((error: unknown) => {
+      // Everything else is left to the broker, which may create the topic.
+      const { code, message } = statusOf(error);
+      if (code === CODE.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE)
+        throw new Failure('IllegalMessage', message);
+    });
+  }
+  return toNamed(request);
+}
+
+function toOwnerOfQueues(request: Relayed): ReturnType<Serve> {
+  return toNamed(request, lockRequest.decode(request.command.body).mqSet[0]?.brokerName);
+}
+
+async function toNamed(
+  request: Relayed,
+  brokerName = request.command.fields['bname'] ?? request.command.fields['n'],
+): ReturnType<Serve> {
+  const { cluster, connection, session, command } = request;
+  const name = brokerName || (await onlyBroker(cluster));
+  const address = await cluster.masters.requireAddress(name);
+  try {
+    const answer = await session.forward(address, command);
+    if (answer?.code === responseCodes.SERVICE_NOT_AVAILABLE) cluster.masters.noteFailure(name);
+    return answer;
+  } catch (error) {
+    if (!connection.closed) cluster.masters.noteFailure(name);
+    throw error;
+  }
+}
+
+/** Clients before 5.0 do not say which broker they mean. */
+async function onlyBroker({ masters }: Cluster): Promise<string> {
+  const [first, ...others] = await masters.names();
+  if (first !== undefined && others.length === 0) return first;
+  throw new Failure(
+    'VersionNotSupported',
+    'Cannot choose a broker: the request has no field bname; use a client of version 5, or connect without the proxy',
+  );
+}
+
+async function toAny(
+  { cluster, session, command }: Relayed,
+  brokers = cluster.masters.names(),
+): ReturnType<Serve> {
+  return cluster.masters.callAny(await brokers, async (address) => {
+    const answer = await session.forward(address, command);
+    if (answer === undefined || answer.code === SUCCESS) return answer;
+    throw new RemoteRefusal('pass the request on', answer);
+  });
+}
+
+/** Answers as soon as one broker has. Without the broker's fields, every heartbeat stays complete. */
+async function toAll(request: Relayed): ReturnType<Serve> {
+  const names = await request.cluster.masters.names();
+  const answer = await Promise.any(names.map((name) => toNamed(request, name))).catch(
+    ({ errors }: AggregateError) => {
+      throw (
+        (errors[0] as Error | undefined) ??
+        new Failure('ServiceNotAvailable', 'Cannot reach a broker: the name servers know none')
+      );
+    },
+  );
+  return answer && { code: answer.code, remark: answer.remark };
+}

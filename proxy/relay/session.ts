@@ -1,0 +1,79 @@
+/**
+ * The connections to brokers that belong to one connection of a remoting client. To a broker they
+ * look like the client itself, so groups, locks and checks of transactions need no state here.
+ */
+import { heartbeatData } from '../../protocol/bodies/mod.ts';
+import { type Command, isOneway, languageName, versionName } from '../../protocol/mod.ts';
+import {
+  answer,
+  type ClientConnection,
+  type RemotingClient,
+  type ServerConnection,
+} from '../../remoting/mod.ts';
+import { ignoreFailure, outcomeOf } from '../api/status.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ClientLabels } from '../metrics.ts';
+
+/** How long the other side may take, beyond any polling time. */
+const ANSWER_MS_MAX = 10_000;
+const POLLING_MS_MAX = 120_000;
+
+export class Session {
+  /** Known after the first heartbeat. */
+  labels: ClientLabels | undefined;
+  readonly #client: ServerConnection;
+  readonly #remoting: RemotingClient;
+  #heartbeat: Command | undefined;
+
+  constructor(cluster: Cluster, client: ServerConnection) {
+    this.#client = client;
+    this.#remoting = cluster.newRemoting({
+      onRequest: (command, broker) => this.#askClient(command, broker),
+      // The client does not notice a new master, which must know it before its first pull.
+      onConnected: (address) => {
+        if (this.#heartbeat !== undefined)
+          this.#remoting.notify(address, this.#heartbeat).catch(ignoreFailure);
+      },
+    });
+    client.onClose(() => void this.#remoting.close());
+  }
+
+  noteHeartbeat(command: Command): void {
+    const isConsumer = heartbeatData.decode(command.body).consumerDataSet.length > 0;
+    this.#heartbeat = command;
+    this.labels = {
+      protocol: 'remoting',
+      type: isConsumer ? 'consumer' : 'producer',
+      language: languageName(command.language).toLowerCase(),
+      version: versionName(command.version).replace(/^V/, '').replaceAll('_', '.'),
+    };
+  }
+
+  forgetHeartbeat(): void {
+    this.#heartbeat = undefined;
+  }
+
+  /** Resolves with the broker's answer; with undefined for a oneway request. */
+  async forward(address: string, command: Command): Promise<Command | undefined> {
+    if (isOneway(command)) {
+      await this.#remoting.notify(address, command);
+      return undefined;
+    }
+    const { suspendTimeoutMillis, pollTime } = command.fields;
+    const pollingMs = Math.max(0, Number(suspendTimeoutMillis ?? pollTime) || 0);
+    return this.#remoting.call(address, command, {
+      timeoutMs: Math.min(pollingMs, POLLING_MS_MAX) + ANSWER_MS_MAX,
+    });
+  }
+
+  #askClient(command: Command, broker: ClientConnection): void {
+    if (isOneway(command)) {
+      this.#client.notify(command);
+      return;
+    }
+    void this.#client
+      .call(command, ANSWER_MS_MAX)
+      .catch(outcomeOf)
+      .then((outcome) => answer(command, outcome, broker));
+  }
+}

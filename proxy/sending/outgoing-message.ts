@@ -1,0 +1,176 @@
+/** Checks a message of a gRPC producer and converts it to what a broker stores. */
+import { PROPERTIES_BYTES_MAX, PROPERTY, SYS_FLAG } from '../../protocol/mod.ts';
+import type { Address } from '../../runtime/mod.ts';
+import { type ApiMessage, ENCODING, MESSAGE_TYPE } from '../api/messages.ts';
+import { type CodeName, quoted, StatusError } from '../api/status.ts';
+import { isUserProperty, type MessageType } from '../api/stored-message.ts';
+import type { ProxyConfig } from '../config.ts';
+
+export interface OutgoingMessage {
+  readonly topic: string;
+  readonly id: string;
+  readonly type: MessageType;
+  /** Empty if the message belongs to no message group. */
+  readonly group: string;
+  readonly sysFlag: number;
+  readonly bornMs: number;
+  /** In the format of the log. */
+  readonly properties: string;
+  readonly body: Buffer;
+}
+
+type System = ApiMessage['systemProperties'];
+
+/** Two of them separate stored properties, so no text of a client may contain any. */
+// oxlint-disable-next-line eslint/no-control-regex -- control characters are what is refused
+const CONTROL = /[\u0000-\u001f\u007f-\u009f]/;
+/** A broker closes the connection at a frame of 16 MiB. */
+const BODY_BYTES_MAX = 15 * 1024 * 1024;
+
+export function toOutgoing(
+  config: ProxyConfig,
+  message: ApiMessage,
+  sender: Address,
+  nowMs: number,
+): OutgoingMessage {
+  const { body, systemProperties: system } = message;
+  const { messageId: id, messageGroup: group = '', bornTimestamp: bornMs = nowMs } = system;
+  const topic = message.topic.name;
+  checkBody(config, body);
+  const type = typeOf(system);
+  const properties =
+    userProperties(config, message) +
+    property(PROPERTY.UNIQUE_KEY, checked(id, 'ILLEGAL_MESSAGE_ID', 'id')) +
+    (type === 'TRANSACTION' ? transactionProperties(config, system, topic) : '') +
+    delayProperty(config, system, nowMs) +
+    groupProperty(config, group) +
+    optionalProperty(PROPERTY.TRACE_CONTEXT, system.traceContext) +
+    optionalProperty(PROPERTY.BORN_HOST, system.bornHost || sender.host);
+  if (properties.length > PROPERTIES_BYTES_MAX) {
+    refuse(
+      'MESSAGE_PROPERTIES_TOO_LARGE',
+      `all its properties exceed ${PROPERTIES_BYTES_MAX} bytes`,
+    );
+  }
+  const sysFlag =
+    (system.bodyEncoding === ENCODING.GZIP ? SYS_FLAG.compressed : 0) |
+    (type === 'TRANSACTION' ? SYS_FLAG.transactionPrepared : 0);
+  return { topic, id, type, group, sysFlag, bornMs, properties, body };
+}
+
+/** As in RocketMQ, the fields decide and not the declared type, except for transactions. */
+function typeOf({ messageType, deliveryTimestamp, messageGroup = '' }: System): MessageType {
+  if (messageType > MESSAGE_TYPE.TRANSACTION) {
+    refuse(
+      'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
+      `its type is ${messageType}, expected NORMAL, FIFO, DELAY or TRANSACTION`,
+    );
+  }
+  if (messageType === MESSAGE_TYPE.TRANSACTION) return 'TRANSACTION';
+  if (deliveryTimestamp !== undefined) return 'DELAY';
+  return messageGroup === '' ? 'NORMAL' : 'FIFO';
+}
+
+function checkBody(config: ProxyConfig, { length }: Buffer): void {
+  if (length === 0 && config.enableMessageBodyEmptyCheck)
+    refuse('MESSAGE_BODY_EMPTY', 'its body is empty');
+  const limit = Math.min(config.maxMessageSize || Infinity, BODY_BYTES_MAX);
+  if (length > limit)
+    refuse('MESSAGE_BODY_TOO_LARGE', `its body has ${length} bytes, the limit is ${limit}`);
+}
+
+/** The properties, the tag and the keys, which share one limit. */
+function userProperties(config: ProxyConfig, message: ApiMessage): string {
+  const { userProperties: pairs } = message;
+  const { tag = '', keys } = message.systemProperties;
+  if (pairs.length > config.userPropertyMaxNum) {
+    refuse(
+      'MESSAGE_PROPERTIES_TOO_LARGE',
+      `it has ${pairs.length} properties, the limit is ${config.userPropertyMaxNum}`,
+    );
+  }
+  let text = '';
+  for (const { key, value } of pairs) text += userProperty(key, value);
+  if (tag.includes('|'))
+    refuse('ILLEGAL_MESSAGE_TAG', `its tag ${quoted(tag)} must not contain "|"`);
+  if (tag !== '') text += property(PROPERTY.TAGS, checked(tag, 'ILLEGAL_MESSAGE_TAG', 'tag'));
+  for (const key of keys) if (key !== '') checked(key, 'ILLEGAL_MESSAGE_KEY', 'key');
+  if (keys.length > 0) text += property(PROPERTY.KEYS, keys.join(' '));
+  // A character has at most three bytes, so most messages need no count.
+  if (3 * text.length <= config.maxUserPropertySize) return text;
+  const bytes = Buffer.byteLength(
+    tag + keys.join('') + pairs.map(({ key, value }) => key + value).join(''),
+  );
+  if (bytes <= config.maxUserPropertySize) return text;
+  return refuse(
+    'MESSAGE_PROPERTIES_TOO_LARGE',
+    `its properties, tag and keys have ${bytes} bytes, the limit is ${config.maxUserPropertySize}`,
+  );
+}
+
+function userProperty(key: string, value: string): string {
+  if (!isUserProperty(key))
+    refuse('ILLEGAL_MESSAGE_PROPERTY_KEY', `the property name ${key} is reserved`);
+  if (CONTROL.test(key) || CONTROL.test(value)) {
+    refuse(
+      'ILLEGAL_MESSAGE_PROPERTY_KEY',
+      `its property ${quoted(key)} must not contain control characters`,
+    );
+  }
+  return property(key, value);
+}
+
+/** The topic serves as the producer group: any of its producers may answer a check. */
+function transactionProperties(config: ProxyConfig, system: System, topic: string): string {
+  const text = property(PROPERTY.TRANSACTION, 'true') + property(PROPERTY.PRODUCER_GROUP, topic);
+  const seconds = Math.floor((system.orphanedTransactionRecoveryDuration ?? 0) / 1000);
+  const limit = config.maxTransactionRecoverySecond || Infinity;
+  if (seconds > limit)
+    refuse('BAD_REQUEST', `it asks for a check after ${seconds} s, the limit is ${limit}`);
+  return seconds > 0
+    ? text + property(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS, String(seconds))
+    : text;
+}
+
+function delayProperty(config: ProxyConfig, { deliveryTimestamp }: System, nowMs: number): string {
+  if (deliveryTimestamp === undefined) return '';
+  const delayMs = deliveryTimestamp - nowMs;
+  if (delayMs > (config.maxDelayTimeMills || Infinity)) {
+    refuse(
+      'ILLEGAL_DELIVERY_TIME',
+      `its delay is ${delayMs} ms, maxDelayTimeMills is ${config.maxDelayTimeMills}`,
+    );
+  }
+  return property(PROPERTY.TIMER_DELIVER_MS, String(deliveryTimestamp));
+}
+
+function groupProperty({ maxMessageGroupSize }: ProxyConfig, group: string): string {
+  if (group === '') return '';
+  if (Buffer.byteLength(group) >= (maxMessageGroupSize || Infinity)) {
+    refuse(
+      'ILLEGAL_MESSAGE_GROUP',
+      `its message group must have fewer than ${maxMessageGroupSize} bytes`,
+    );
+  }
+  return property(PROPERTY.SHARDING_KEY, checked(group, 'ILLEGAL_MESSAGE_GROUP', 'message group'));
+}
+
+function optionalProperty(name: string, value = ''): string {
+  return value === '' ? '' : property(name, checked(value, 'BAD_REQUEST', name));
+}
+
+function property(name: string, value: string): string {
+  return `${name}\u0001${value}\u0002`;
+}
+
+function checked(text: string, code: CodeName, what: string): string {
+  if (text.trim() !== '' && !CONTROL.test(text)) return text;
+  return refuse(
+    code,
+    `its ${what} ${quoted(text)} must not be blank or contain control characters`,
+  );
+}
+
+function refuse(code: CodeName, reason: string): never {
+  throw new StatusError(code, `Cannot send the message: ${reason}`);
+}

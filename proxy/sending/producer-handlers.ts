@@ -1,0 +1,132 @@
+/** The calls of producers: send, end a transaction, recall a delayed message. */
+import { brokerRequests, decodeHandle, SYS_FLAG } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { CallContext, Handlers, Request, Response } from '../api/calls.ts';
+import { topicName } from '../api/checks.ts';
+import { RESOLUTION, TRANSACTION_SOURCE } from '../api/messages.ts';
+import { OK, overallStatus, StatusError } from '../api/status.ts';
+import { parseTransactionId } from '../api/transaction-id.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ProxyConfig } from '../config.ts';
+import { type OutgoingMessage, toOutgoing } from './outgoing-message.ts';
+import type { Sender, SendResult } from './sender.ts';
+
+interface ProducerParts {
+  readonly clock: Clock;
+  readonly config: ProxyConfig;
+  readonly cluster: Cluster;
+  readonly clients: Clients;
+  readonly sender: Sender;
+}
+
+const DECISIONS = new Map<number, number>([
+  [RESOLUTION.COMMIT, SYS_FLAG.transactionCommit],
+  [RESOLUTION.ROLLBACK, SYS_FLAG.transactionRollback],
+]);
+
+export function producerHandlers(
+  parts: ProducerParts,
+): Handlers<'SendMessage' | 'EndTransaction' | 'RecallMessage'> {
+  const { cluster } = parts;
+  return {
+    SendMessage: (request, context) => send(parts, request, context),
+
+    async EndTransaction(request) {
+      const topic = topicName(request.topic);
+      const { brokerName, queueOffset, logOffset } = parseTransactionId(request.transactionId);
+      const commitOrRollback = DECISIONS.get(request.resolution);
+      // Without a decision, the broker asks again later.
+      if (commitOrRollback === undefined) return { status: OK };
+      await cluster.request(brokerName, brokerRequests.END_TRANSACTION, {
+        what: 'end the transaction',
+        header: {
+          topic,
+          producerGroup: topic,
+          tranStateTableOffset: queueOffset,
+          commitLogOffset: logOffset,
+          commitOrRollback,
+          fromTransactionCheck: request.source === TRANSACTION_SOURCE.SERVER_CHECK,
+          msgId: request.messageId,
+          transactionId: request.messageId,
+        },
+      });
+      return { status: OK };
+    },
+
+    async RecallMessage({ topic, recallHandle }) {
+      const { name } = await cluster.requireTopicFor(topicName(topic), 'DELAY');
+      const { brokerName } = decodeHandle(recallHandle);
+      const { header } = await cluster.request(brokerName, brokerRequests.RECALL_MESSAGE, {
+        what: 'recall the message',
+        header: { topic: name, recallHandle, bname: brokerName },
+      });
+      return { status: OK, messageId: header.msgId };
+    },
+  };
+}
+
+async function send(
+  parts: ProducerParts,
+  request: Request<'SendMessage'>,
+  context: CallContext,
+): Promise<Response<'SendMessage'>> {
+  const { sender, clients, cluster } = parts;
+  const messages = outgoingOf(parts, request, context);
+  const first = messages[0] as OutgoingMessage;
+  let bytes = 0;
+  for (const { body, properties } of messages) bytes += body.length + properties.length;
+  sender.admit(messages.length, bytes);
+  try {
+    const topic =
+      cluster.findTopicFor(first.topic, first.type) ??
+      (await cluster.requireTopicFor(first.topic, first.type));
+    if (first.type === 'TRANSACTION') clients.find(context.clientId)?.expectChecks(topic.name);
+    const entries =
+      messages.length === 1
+        ? [await sender.send(topic, first, context)]
+        : await sendBatch(messages, (message) => sender.send(topic, message, context));
+    return { status: overallStatus(entries), entries };
+  } finally {
+    sender.release(messages.length, bytes);
+  }
+}
+
+/** Checks all messages before the first one is sent. */
+function outgoingOf(
+  { clock, config }: ProducerParts,
+  { messages }: Request<'SendMessage'>,
+  { call }: CallContext,
+): OutgoingMessage[] {
+  const first = messages[0];
+  if (first === undefined)
+    throw new StatusError('MESSAGE_CORRUPTED', 'Cannot send: the request has no message');
+  const topic = topicName(first.topic);
+  const nowMs = clock.wallMs();
+  const outgoing = messages.map((message) => toOutgoing(config, message, call.remote, nowMs));
+  if (outgoing.every((message) => message.topic === topic && message.type === outgoing[0]?.type))
+    return outgoing;
+  throw new StatusError(
+    'MESSAGE_CORRUPTED',
+    'Cannot send: all messages of a request must have the same topic and type',
+  );
+}
+
+/** A message of a message group waits for the one before it, and is not sent if that one failed. */
+function sendBatch(
+  messages: readonly OutgoingMessage[],
+  sendOne: (message: OutgoingMessage) => Promise<SendResult>,
+): Promise<SendResult[]> {
+  const lastOf = new Map<string, Promise<SendResult>>();
+  const sendAfter = async (message: OutgoingMessage, before?: Promise<SendResult>) => {
+    const status = (await before)?.status ?? OK;
+    return status === OK ? sendOne(message) : { status, messageId: message.id };
+  };
+  return Promise.all(
+    messages.map((message) => {
+      const result = sendAfter(message, lastOf.get(message.group));
+      if (message.group !== '') lastOf.set(message.group, result);
+      return result;
+    }),
+  );
+}

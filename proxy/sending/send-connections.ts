@@ -1,0 +1,139 @@
+/**
+ * Carries sends to brokers, on one connection each. It does what `RemotingClient.request` does, at a
+ * fraction of the cost: requests are written straight into the output, answers are read in place,
+ * and one timer serves all sends.
+ */
+import {
+  ANSWER_FLAG,
+  brokerRequests,
+  decodeCommand,
+  HeaderScan,
+  parseDecimal,
+  parseOffsetMessageId,
+} from '../../protocol/mod.ts';
+import { type ClientConnection, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { OutgoingMessage } from './outgoing-message.ts';
+import { writeSend } from './send-frame.ts';
+
+export interface Stored {
+  readonly queueOffset: number;
+  /** Only known for delayed and transactional messages. */
+  readonly logOffset: number;
+  readonly recallHandle: string | undefined;
+}
+
+interface Waiting {
+  readonly message: OutgoingMessage;
+  readonly connection: ClientConnection;
+  readonly tick: number;
+  readonly resolve: (stored: Stored) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+const TICK_MS = 1000;
+/** Longer than a broker waits for its disk or its replicas. */
+const TIMEOUT_TICKS = 6;
+const OPAQUE_MASK = 0x3fff_ffff;
+
+export class SendConnections {
+  readonly #remoting: RemotingClient;
+  readonly #connections = new Map<string, ClientConnection>();
+  /** By opaque id, oldest first. */
+  readonly #waiting = new Map<number, Waiting>();
+  readonly #scan = new HeaderScan();
+  readonly #timer: Timer;
+  #opaque = 0;
+  #tick = 0;
+
+  constructor(clock: Clock, cluster: Pick<Cluster, 'newRemoting'>) {
+    this.#remoting = cluster.newRemoting({
+      connectTimeoutMs: 1000,
+      onFrame: (buffer, start, end) => this.#onAnswer(buffer, start, end),
+    });
+    this.#timer = clock.every(TICK_MS, () => this.#expire());
+  }
+
+  find(address: string): ClientConnection | undefined {
+    const connection = this.#connections.get(address);
+    return connection?.closed === false ? connection : undefined;
+  }
+
+  async connect(address: string): Promise<ClientConnection> {
+    const connection = await this.#remoting.connect(address);
+    if (this.#connections.get(address) === connection) return connection;
+    this.#connections.set(address, connection);
+    connection.onClose(() => {
+      if (this.#connections.get(address) === connection) this.#connections.delete(address);
+      this.#fail(
+        connection,
+        new NetworkError('Reset', `Cannot send to ${address}: the connection closed`),
+      );
+    });
+    return connection;
+  }
+
+  send(connection: ClientConnection, message: OutgoingMessage, queueId: number): Promise<Stored> {
+    this.#opaque = (this.#opaque + 1) & OPAQUE_MASK;
+    writeSend(connection, message, queueId, this.#opaque);
+    return new Promise((resolve, reject) => {
+      this.#waiting.set(this.#opaque, { message, connection, tick: this.#tick, resolve, reject });
+    });
+  }
+
+  close(): Promise<void> {
+    this.#timer.cancel();
+    return this.#remoting.close();
+  }
+
+  #onAnswer(buffer: Buffer, start: number, end: number): void {
+    const scan = this.#scan;
+    const isScanned = scan.scan(buffer, start, end);
+    const { opaque, flag, code } = isScanned ? scan : decodeCommand(buffer.subarray(start, end));
+    const waiting = (flag & ANSWER_FLAG) === 0 ? undefined : this.#waiting.get(opaque);
+    if (waiting === undefined) return;
+    this.#waiting.delete(opaque);
+    const { type } = waiting.message;
+    const isPlain = isScanned && code === 0 && (type === 'NORMAL' || type === 'FIFO');
+    const field = isPlain ? scan.find(buffer, 'queueOffset') : -1;
+    if (field >= 0) {
+      const queueOffset = parseDecimal(buffer, scan.valueStart(field), scan.valueEnd(field));
+      waiting.resolve({ queueOffset, logOffset: -1, recallHandle: undefined });
+      return;
+    }
+    try {
+      waiting.resolve(decodeAnswer(Buffer.from(buffer.subarray(start, end))));
+    } catch (error) {
+      waiting.reject(error);
+    }
+  }
+
+  /** A broker that does not answer may be gone without a trace, so its connection is closed. */
+  #expire(): void {
+    this.#tick++;
+    for (const { connection, tick } of this.#waiting.values()) {
+      if (this.#tick - tick <= TIMEOUT_TICKS) return;
+      const reason = `Cannot send to ${connection.remote.host}: no answer within ${TIMEOUT_TICKS * TICK_MS} ms`;
+      this.#fail(connection, new NetworkError('TimedOut', reason));
+      connection.destroy();
+    }
+  }
+
+  #fail(connection: ClientConnection, error: NetworkError): void {
+    for (const [opaque, waiting] of this.#waiting) {
+      if (waiting.connection !== connection) continue;
+      this.#waiting.delete(opaque);
+      waiting.reject(error);
+    }
+  }
+}
+
+function decodeAnswer(frame: Buffer): Stored {
+  const answer = decodeCommand(frame);
+  if (answer.code !== 0) throw new RemoteRefusal('send the message', answer);
+  const { msgId, queueOffset, recallHandle } = brokerRequests.SEND_MESSAGE_V2.response.decode(
+    answer.fields,
+  );
+  return { queueOffset, logOffset: parseOffsetMessageId(msgId).logOffset, recallHandle };
+}

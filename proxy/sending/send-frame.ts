@@ -1,0 +1,79 @@
+/** Writes SEND_MESSAGE_V2 with a binary header (`protocol/header-binary.ts`) into an output. */
+import {
+  brokerRequests,
+  encodeCommand,
+  JAVA,
+  LastView,
+  NO_BODY,
+  Piece,
+  putDecimal,
+  VERSION,
+} from '../../protocol/mod.ts';
+import type { ClientConnection } from '../../remoting/mod.ts';
+import { putText } from '../api/protobuf-wire.ts';
+import type { OutgoingMessage } from './outgoing-message.ts';
+
+/** Positions in the frame. */
+const HEADER_AT = 8;
+const OPAQUE_AT = 13;
+const FIELDS_AT = 29;
+const BINARY_HEADER = 1 << 24;
+/** The length of a one-letter key, the key, and the length of the value. */
+const FIELD_PREFIX_BYTES = 7;
+/** Enough for everything but the topic, the properties and the body. */
+const FIXED_BYTES_MAX = 256;
+
+const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
+
+/** The default topic (`c`) does not exist, so that a send never creates a deleted topic again. */
+const START = new Piece(
+  encodeCommand({
+    code: brokerRequests.SEND_MESSAGE_V2.code,
+    language: JAVA,
+    version: VERSION,
+    opaque: 0,
+    flag: 0,
+    fields: { a: 'PROXY', c: '?', d: '1', h: '0' },
+    body: NO_BODY,
+    serialization: 'ROCKETMQ',
+  }),
+);
+
+const views = new LastView();
+
+export function writeSend(
+  outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd'>,
+  { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
+  queueId: number,
+  opaque: number,
+): void {
+  const start = outbox.reserve(
+    FIXED_BYTES_MAX + topic.length + 3 * properties.length + body.length,
+  );
+  const { output } = outbox;
+  const view = views.of(output);
+  let at = START.put(view, start);
+  at = endField(view, at, KEY.topic, putText(output, at + FIELD_PREFIX_BYTES, topic));
+  at = putNumber(view, at, KEY.queueId, queueId);
+  at = putNumber(view, at, KEY.sysFlag, sysFlag);
+  at = putNumber(view, at, KEY.bornTimestamp, bornMs);
+  at = endField(view, at, KEY.properties, putText(output, at + FIELD_PREFIX_BYTES, properties));
+  output.set(body, at);
+  view.setInt32(start, at + body.length - start - 4);
+  view.setInt32(start + 4, BINARY_HEADER | (at - start - HEADER_AT));
+  view.setInt32(start + OPAQUE_AT, opaque);
+  view.setInt32(start + FIELDS_AT - 4, at - start - FIELDS_AT);
+  outbox.outputEnd = at + body.length;
+}
+
+function putNumber(view: DataView, start: number, key: number, value: number): number {
+  return endField(view, start, key, putDecimal(view, start + FIELD_PREFIX_BYTES, value));
+}
+
+/** Writes the prefix of a field whose value is already in place. */
+function endField(view: DataView, start: number, key: number, end: number): number {
+  view.setInt16(start, 1);
+  view.setInt8(start + 2, key);
+  view.setInt32(start + 3, end - start - FIELD_PREFIX_BYTES);
+  return end;
+}

@@ -1,0 +1,141 @@
+/**
+ * Chooses the queue for a message and sends it. If the broker is unavailable, the message goes to
+ * another one; a message of a message group waits for the new master of its own.
+ *
+ * Bound: `grpcProducerThreadQueueCapacity` messages and `BYTES_MAX` at a time.
+ */
+import { responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type Clock, NetworkError } from '../../runtime/mod.ts';
+import type { Status } from '../api/messages.ts';
+import { OK, StatusError, statusOf } from '../api/status.ts';
+import { formatTransactionId } from '../api/transaction-id.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { type Caller, isUnavailable } from '../cluster/masters.ts';
+import type { Queue, Topic } from '../cluster/topic.ts';
+import type { ProxyConfig } from '../config.ts';
+import type { OutgoingMessage } from './outgoing-message.ts';
+import { SendConnections, type Stored } from './send-connections.ts';
+
+export interface SendResult {
+  readonly status: Status;
+  readonly messageId: string;
+  readonly transactionId?: string;
+  readonly offset?: number;
+  readonly recallHandle?: string | undefined;
+}
+
+const BYTES_MAX = 128 * 1024 * 1024;
+
+/** After these answers a new route may have another queue. */
+const OLD_ROUTE: ReadonlySet<number> = new Set([
+  responseCodes.NO_PERMISSION,
+  responseCodes.TOPIC_NOT_EXIST,
+  responseCodes.INVALID_PARAMETER,
+]);
+
+export class Sender {
+  readonly #clock: Clock;
+  readonly #cluster: Cluster;
+  readonly #capacity: number;
+  readonly #connections: SendConnections;
+  #messages = 0;
+  #bytes = 0;
+
+  constructor(clock: Clock, cluster: Cluster, config: ProxyConfig) {
+    this.#clock = clock;
+    this.#cluster = cluster;
+    this.#capacity = config.grpcProducerThreadQueueCapacity;
+    this.#connections = new SendConnections(clock, cluster);
+  }
+
+  /** Counts the messages of a call, until `release`. Throws if there is no room for them. */
+  admit(messages: number, bytes: number): void {
+    if (this.#messages + messages > this.#capacity || this.#bytes + bytes > BYTES_MAX) {
+      throw new StatusError(
+        'TOO_MANY_REQUESTS',
+        `Cannot send now: at most ${this.#capacity} messages and ${BYTES_MAX} bytes may wait for brokers`,
+      );
+    }
+    this.#messages += messages;
+    this.#bytes += bytes;
+  }
+
+  release(messages: number, bytes: number): void {
+    this.#messages -= messages;
+    this.#bytes -= bytes;
+  }
+
+  /** A failure is the status of the result. */
+  async send(known: Topic, message: OutgoingMessage, caller: Caller): Promise<SendResult> {
+    const { masters, topics } = this.#cluster;
+    for (let failedMs: number | undefined; ; ) {
+      let queue: Queue | undefined;
+      try {
+        queue = this.#choose(
+          failedMs === undefined ? known : await topics.fresh(known.name),
+          message,
+        );
+        const address =
+          masters.findAddress(queue.brokerName) ?? (await masters.requireAddress(queue.brokerName));
+        const connection =
+          this.#connections.find(address) ?? (await this.#connections.connect(address));
+        // A client that has given up may have sent later messages, which this one must not follow.
+        if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
+        return resultOf(
+          message,
+          queue,
+          await this.#connections.send(connection, message, queue.queueId),
+        );
+      } catch (error) {
+        const mayRetry = this.#noteFailure(error, message, queue, failedMs === undefined);
+        failedMs ??= this.#clock.monotonicMs();
+        if (mayRetry && (await masters.pause(failedMs, caller))) continue;
+        return { status: statusOf(error), messageId: message.id };
+      }
+    }
+  }
+
+  close(): Promise<void> {
+    return this.#connections.close();
+  }
+
+  #choose(topic: Topic, { group }: OutgoingMessage): Queue {
+    const queue = group === '' ? topic.nextQueue(this.#cluster.masters) : topic.queueOf(group);
+    if (queue !== undefined) return queue;
+    throw new StatusError(
+      'FORBIDDEN',
+      `Cannot send to topic "${topic.name}": it has no writable queue`,
+    );
+  }
+
+  /** Returns whether another attempt may help. */
+  #noteFailure(
+    error: unknown,
+    { type }: OutgoingMessage,
+    queue: Queue | undefined,
+    isFirst: boolean,
+  ): boolean {
+    if (queue === undefined) return isFirst;
+    const isOldRoute = error instanceof RemoteRefusal && OLD_ROUTE.has(error.code);
+    if (isOldRoute) return isFirst;
+    if (!isUnavailable(error)) return false;
+    this.#cluster.masters.noteFailure(queue.brokerName);
+    // The message may have been stored. Clients send others again anyway, but never a transaction.
+    return type !== 'TRANSACTION' || !(error instanceof NetworkError) || error.code === 'Refused';
+  }
+}
+
+function resultOf(
+  { id, type }: OutgoingMessage,
+  { brokerName }: Queue,
+  stored: Stored,
+): SendResult {
+  return {
+    status: OK,
+    messageId: id,
+    transactionId: type === 'TRANSACTION' ? formatTransactionId({ ...stored, brokerName }) : id,
+    offset: stored.queueOffset,
+    recallHandle: stored.recallHandle,
+  };
+}

@@ -1,0 +1,121 @@
+/** What is the same for every gRPC call: decode the request, run its handler, answer, record. */
+import { type Call, GRPC_STATUS, type Method } from '../grpc/mod.ts';
+import { MalformedFrame } from '../protocol/mod.ts';
+import type { Clock } from '../runtime/mod.ts';
+import {
+  type CallContext,
+  type CallName,
+  calls,
+  type Handlers,
+  respond,
+  SERVICE_PATH,
+} from './api/calls.ts';
+import type { Status } from './api/messages.ts';
+import type { MessageCodec } from './api/protobuf.ts';
+import { CODE, codeName, OK, StatusError, statusOf } from './api/status.ts';
+import type { CallLog } from './call-log.ts';
+
+export const METADATA_NAMES = ['x-mq-client-id'];
+
+const CLIENT_ID_LENGTH_MAX = 512;
+const OPEN_CALLS_MAX = 200_000;
+/** For all requests but sends. */
+const REQUEST_BYTES_MAX = 1024 * 1024;
+
+interface Reply {
+  readonly status?: Status;
+}
+
+interface Row {
+  readonly name: CallName;
+  readonly request: MessageCodec<unknown>;
+  readonly response: MessageCodec<Reply>;
+  readonly handler: (request: unknown, context: CallContext) => Promise<Reply | undefined>;
+}
+
+export class Service {
+  /** By path. */
+  readonly methods = new Map<string, Method>();
+  /** Calls whose handlers have not finished. */
+  openCalls = 0;
+  readonly #clock: Clock;
+  readonly #callLog: CallLog;
+
+  constructor(clock: Clock, handlers: Handlers, callLog: CallLog) {
+    this.#clock = clock;
+    this.#callLog = callLog;
+    for (const name of Object.keys(calls) as CallName[]) {
+      const row = { name, ...calls[name], handler: handlers[name] } as Row;
+      this.methods.set(SERVICE_PATH + name, {
+        isClientStream: name === 'Telemetry',
+        onMessage: (call, buffer, start, end) =>
+          void this.#serve(row, call, () => decode(row, buffer, start, end)),
+      });
+    }
+  }
+
+  async #serve(row: Row, call: Call, readRequest: () => unknown): Promise<void> {
+    const startMs = this.#clock.monotonicMs();
+    const clientId = call.metadata[0] ?? '';
+    let reply: Reply | undefined;
+    this.openCalls++;
+    try {
+      this.#admit(clientId);
+      reply = await row.handler(readRequest(), {
+        call,
+        clientId,
+        deadlineMs: startMs + call.timeoutMs,
+      });
+    } catch (error) {
+      reply = { status: statusOf(error) };
+    }
+    this.openCalls--;
+    const status = reply?.status ?? OK;
+    const code = call.isOpen ? codeName(status.code) : 'CANCELLED';
+    this.#callLog.record(row.name, startMs, {
+      code,
+      reason: status.message,
+      remote: call.remote,
+      client: clientId,
+    });
+    if (reply !== undefined) respond(call, row.response, reply);
+    if (row.name !== 'Telemetry') call.end();
+    else if (status !== OK) endStream(call, status);
+  }
+
+  #admit(clientId: string): void {
+    if (clientId === '' || clientId.length > CLIENT_ID_LENGTH_MAX) {
+      throw new StatusError(
+        'CLIENT_ID_REQUIRED',
+        `Cannot serve the call: expected the metadata x-mq-client-id, with 1 to ${CLIENT_ID_LENGTH_MAX} characters`,
+      );
+    }
+    if (this.openCalls > OPEN_CALLS_MAX) {
+      throw new StatusError(
+        'TOO_MANY_REQUESTS',
+        `Cannot serve the call now: ${OPEN_CALLS_MAX} are open`,
+      );
+    }
+  }
+}
+
+function decode({ name, request }: Row, buffer: Buffer, start: number, end: number): unknown {
+  if (end - start > REQUEST_BYTES_MAX && name !== 'SendMessage') {
+    throw new StatusError(
+      'PAYLOAD_TOO_LARGE',
+      `Cannot read the request: it has ${end - start} bytes, the limit is ${REQUEST_BYTES_MAX}`,
+    );
+  }
+  try {
+    return request.decode(buffer, start, end);
+  } catch (error) {
+    throw error instanceof MalformedFrame ? new StatusError('BAD_REQUEST', error.message) : error;
+  }
+}
+
+/** Clients open a new stream after a second. */
+function endStream(call: Call, { code, message }: Status): void {
+  const isClientsFault = code < CODE.TOO_MANY_REQUESTS;
+  call.end(isClientsFault ? GRPC_STATUS.INVALID_ARGUMENT : GRPC_STATUS.UNAVAILABLE, message);
+  call.onCancel?.();
+}

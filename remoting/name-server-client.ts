@@ -1,0 +1,68 @@
+/**
+ * The name servers of a cluster. All of them know the same, so one is enough. Requests go to one
+ * name server until it fails, then to the next. A call fails when all of them have failed.
+ */
+import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
+import { nameServerRequests, responseCodes } from '../protocol/mod.ts';
+import { NetworkError, type Random } from '../runtime/mod.ts';
+import { RemoteRefusal } from './remote-refusal.ts';
+import type { RemotingClient, Reply, TypedRequest, TypedRow } from './remoting-client.ts';
+
+const { TOPIC_NOT_EXIST } = responseCodes;
+
+export class NameServerClient {
+  readonly #remoting: RemotingClient;
+  readonly #addresses: readonly string[];
+  #current: number;
+
+  constructor(remoting: RemotingClient, random: Random, addresses: readonly string[]) {
+    this.#remoting = remoting;
+    this.#addresses = addresses;
+    // Clients that start together should not all use the first one.
+    this.#current = random.below(addresses.length);
+  }
+
+  get addresses(): readonly string[] {
+    return this.#addresses;
+  }
+
+  /** Asks one name server. If none can be reached, rejects with the error of the last one. */
+  async request<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>> {
+    const first = this.#current;
+    for (let tries = 1; ; tries++) {
+      const index = (first + tries - 1) % this.#addresses.length;
+      const address = this.#addresses[index] ?? '';
+      try {
+        return await this.#remoting.request(address, row, request);
+      } catch (error) {
+        if (!(error instanceof NetworkError)) throw error;
+        // Several calls may fail at once, and must not move on to the same server again.
+        if (this.#current === index) this.#current = (index + 1) % this.#addresses.length;
+        if (tries === this.#addresses.length) throw error;
+      }
+    }
+  }
+
+  /** Tells every name server, as they do not tell each other. Rejects if one of them failed. */
+  async requestAll<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>[]> {
+    const calls = this.#addresses.map((address) => this.#remoting.request(address, row, request));
+    return Promise.all(calls);
+  }
+
+  /** Undefined if no broker has the topic. */
+  async findRouteData(topic: string, signal?: AbortSignal): Promise<TopicRouteData | undefined> {
+    const { GET_ROUTEINFO_BY_TOPIC } = nameServerRequests;
+    try {
+      const { body } = await this.request(GET_ROUTEINFO_BY_TOPIC, {
+        header: { topic, acceptStandardJsonOnly: true },
+        what: `look up topic "${topic}"`,
+        signal,
+      });
+      return topicRouteData.decode(body);
+    } catch (error) {
+      const isMissing = error instanceof RemoteRefusal && error.code === TOPIC_NOT_EXIST;
+      if (isMissing) return undefined;
+      throw error;
+    }
+  }
+}

@@ -100,12 +100,16 @@ function addCluster(gantry: Command): void {
     .description('run the cluster of a manifest as local processes')
     .option(
       '-f, --file <manifest>',
-      'YAML with a RocketMQCluster, - for standard input; one name server and one broker when left out',
+      'YAML with a RocketMQCluster, - for standard input; one name server, one broker and one proxy when left out',
     )
     .option('--name <cluster>', 'call it so, whatever the manifest says')
     .option(
       '--nameserver <host:port>',
       `where the first name server listens; when left out, where it did before, or ${DEFAULT_NAME_SERVER}`,
+    )
+    .option(
+      '--proxy <host:port>',
+      'where the first proxy serves gRPC; when left out, where it did before, or 127.0.0.1:8081 if the name server has its default address',
     )
     .option('--timeout <seconds>', 'how long to wait until it is ready', '120')
     .option('--attach', 'stay with the logs; Ctrl-C stops the cluster')

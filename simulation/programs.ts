@@ -1,8 +1,10 @@
 /** The servers as programs of simulated hosts, with the settings that a run gives them. */
+
 import { type Broker, brokerSchema, startBroker } from '../broker/mod.ts';
 import { loadConfig } from '../config/mod.ts';
 import { type Controller, controllerSchema, startController } from '../controller/mod.ts';
 import { nameServerSchema, startNameServer } from '../nameserver/mod.ts';
+import { proxySchema, type RunningProxy, startProxy } from '../proxy/mod.ts';
 import { makeDurableFolder } from '../runtime/mod.ts';
 import type { Host, Main } from './host.ts';
 
@@ -42,6 +44,17 @@ export function nameServerProgram(host: Host, settings: readonly string[] = []):
     // As an installation does; the files in it are the name server's own.
     makeDurableFolder(runtime.disk, `${HOME}/namesrv`);
     await startNameServer(runtime, config);
+  };
+}
+
+export function proxyProgram(
+  host: Host,
+  settings: readonly string[],
+  onStarted: (proxy: RunningProxy) => void,
+): Main {
+  const { config } = loadConfig(proxySchema, { host: identityOf(host), assignments: settings });
+  return async (runtime) => {
+    onStarted(await startProxy(runtime, config));
   };
 }
 

@@ -125,7 +125,7 @@ export const consumerRequests = {
   QUERY_ASSIGNMENT: {
     code: 400,
     doc: 'Which queues a client should consume, and how.',
-    servedBy: ['broker', 'fast'],
+    servedBy: ['broker', 'fast', 'proxy'],
     actions: ['sub'],
     request: nothing,
     response: nothing,

@@ -3,7 +3,7 @@
  * or is a dead letter. Clients acknowledge each message in its own call, so the acknowledgements of
  * one turn are merged into one request per broker, group and topic.
  */
-import { type BatchAck, batchAckRequest, encodeAckBits } from '../../protocol/bodies/mod.ts';
+import { type BatchAck, batchAck, encodeAckBits } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
   formatPopHandle,
@@ -96,7 +96,7 @@ export class Settlement {
     const handles: PopHandle[] = [];
     const done = endOfTurn(this.#clock).then(() => {
       this.#batches.delete(first.group);
-      const body = batchAckRequest.encode({ brokerName, acks: mergeByPop(first, handles) });
+      const body = batchAck.encode({ brokerName, acks: mergeByPop(first, handles) });
       const request = { header: {}, body, what: 'acknowledge the message' };
       return this.#cluster.request(brokerName, brokerRequests.BATCH_ACK_MESSAGE, request);
     });
@@ -124,7 +124,7 @@ function headerOf({ group, topic, handle }: Receipt) {
   };
 }
 
-function mergeByPop({ group, topic }: Receipt, handles: readonly PopHandle[]): BatchAck[] {
+function mergeByPop({ group, topic }: Receipt, handles: readonly PopHandle[]): BatchAck['acks'] {
   const pops: { readonly first: PopHandle; readonly offsets: number[] }[] = [];
   for (const handle of handles) {
     const pop = pops.findLast(({ first }) => isSamePop(first, handle));

@@ -1,0 +1,137 @@
+import { expect, test } from 'vitest';
+import { Producer } from '../../client/mod.ts';
+import {
+  consumeResult,
+  consumerConnection,
+  consumerRunningInfo,
+} from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import {
+  codeOf,
+  GROUP,
+  message,
+  NAME_SERVER,
+  ProxiedCluster,
+  send,
+  TOPIC,
+} from '../../simulation/proxied-cluster.ts';
+import { CLIENT_TYPE } from '../api/messages.ts';
+
+const BROKER = 'broker-0:10911';
+const consumerGroup = GROUP.name;
+const settings = {
+  clientType: CLIENT_TYPE.PUSH_CONSUMER,
+  subscription: {
+    group: GROUP,
+    subscriptions: [{ topic: TOPIC, expression: { expression: 'a' } }],
+  },
+  userAgent: { language: 4, version: '5.1.2' },
+};
+
+test('a consumer gets the order and the retries of its group', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const exponentialRetryPolicy = { initial: 1500, max: 9000, multiplier: 3 };
+    await cluster.putGroup({
+      consumeMessageOrderly: true,
+      retryMaxTimes: 4,
+      groupRetryPolicy: { type: 'EXPONENTIAL', exponentialRetryPolicy },
+    });
+    expect(codeOf(await client.call('Heartbeat', {}))).toBe('UNRECOGNIZED_CLIENT_TYPE');
+    const { responses } = client.open('Telemetry', { settings });
+    await cluster.sleep(500);
+    expect(responses[0]?.settings).toMatchObject({
+      backoffPolicy: { maxAttempts: 5, exponentialBackoff: exponentialRetryPolicy },
+      subscription: {
+        ...settings.subscription,
+        fifo: true,
+        receiveBatchSize: 32,
+        longPollingTimeout: 20_000,
+      },
+    });
+    expect(codeOf(await client.call('Heartbeat', {}))).toBe('OK');
+    expect(cluster.metric('gantry_proxy_clients')).toEqual([
+      { protocol: 'grpc', type: 'push_consumer', language: 'go', version: '5.1.2', value: 1 },
+    ]);
+  }));
+
+test('bad settings end the stream, and so does a group that cannot be read', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    expect(codeOf(await client.call('Telemetry', { settings: {} }))).toBe(
+      'UNRECOGNIZED_CLIENT_TYPE',
+    );
+    expect(codeOf(await client.call('Telemetry', { settings: { subscription: {} } }))).toBe(
+      'ILLEGAL_CONSUMER_GROUP',
+    );
+    await send(client, message('a'));
+    cluster.brokers[0]?.kill();
+    expect(codeOf(await client.call('Telemetry', { settings }))).toBe('INTERNAL_SERVER_ERROR');
+    expect(cluster.metric('gantry_proxy_clients')).toEqual([]);
+  }));
+
+test('brokers and every proxy know the members on all proxies', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const members = async (address: string) => {
+      const { body } = await cluster.remoting.request(
+        address,
+        brokerRequests.GET_CONSUMER_CONNECTION_LIST,
+        { header: { consumerGroup } },
+      );
+      return consumerConnection
+        .decode(body)
+        .connectionSet.map(
+          ({ clientId, language, version }) => `${clientId} ${language} ${version}`,
+        )
+        .sort();
+    };
+    client.open('Telemetry', { settings });
+    (await cluster.connect('other', 1)).open('Telemetry', { settings });
+    await cluster.sleep(500);
+    for (const address of [BROKER, 'proxy-0:8080', 'proxy-1:8080']) {
+      expect(await members(address)).toEqual(['client GO 437', 'other GO 437']);
+    }
+    client.close();
+    await cluster.sleep(500);
+    expect(await members(BROKER)).toEqual(['other GO 437']);
+  }));
+
+test('a silent client is forgotten', () =>
+  ProxiedCluster.run({ proxySettings: ['channelExpiredTimeout=5000'] }, async (cluster, client) => {
+    await client.open('Telemetry', { settings }).ended;
+    expect(cluster.simulation.nowMs).toBeLessThan(10_000);
+    expect(codeOf(await client.call('Heartbeat', {}))).toBe('UNRECOGNIZED_CLIENT_TYPE');
+  }));
+
+test('tools reach a consumer through its broker', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const { remoting, runtime } = cluster;
+    const stream = client.open('Telemetry', { settings });
+    const sent = await Producer.start(runtime, { nameServers: NAME_SERVER, group: 'p' }).send({
+      topic: TOPIC.name,
+      body: 'try',
+    });
+    await cluster.sleep(500);
+    const header = {
+      consumerGroup,
+      clientId: 'client',
+      jstackEnable: true,
+      msgId: sent.offsetMessageId,
+      topic: TOPIC.name,
+    };
+    const info = remoting.request(BROKER, brokerRequests.GET_CONSUMER_RUNNING_INFO, { header });
+    const consumed = remoting.request(BROKER, brokerRequests.CONSUME_MESSAGE_DIRECTLY, { header });
+    await cluster.sleep(500);
+    const [, print, verify] = stream.responses;
+    expect(verify?.verifyMessageCommand?.message.body.toString()).toBe('try');
+    stream.write({ status: { code: 60_000 }, verifyMessageResult: verify?.verifyMessageCommand });
+    stream.write({
+      threadStackTrace: {
+        ...print?.printThreadStackTraceCommand,
+        threadStackTrace: Buffer.from('main'),
+      },
+    });
+    expect(consumerRunningInfo.decode((await info).body)).toMatchObject({
+      jstack: 'main',
+      subscriptionSet: [{ subString: 'a' }],
+    });
+    expect(consumeResult.decode((await consumed).body).consumeResult).toBe('CR_LATER');
+  }));

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { codeOf, GROUP, ProxiedCluster, TOPIC } from '../../simulation/proxied-cluster.ts';
+import { MESSAGE_TYPE, QUEUE_PERMISSION } from '../api/messages.ts';
+
+const endpoints = { scheme: 3, addresses: [{ host: 'mq.example.com', port: 443 }] };
+
+test.each([
+  [true, 443],
+  [false, 8081],
+])('with useEndpointPortFromRequest=%s a route names port %d', (isUsed, port) =>
+  ProxiedCluster.run(
+    { proxySettings: [`useEndpointPortFromRequest=${isUsed}`] },
+    async (cluster, client) => {
+      await cluster.admin.putTopic({
+        topic: 'narrow',
+        cluster: 'DefaultCluster',
+        readQueues: 2,
+        writeQueues: 1,
+      });
+      await cluster.sleep(500);
+      const topic = { resourceNamespace: 'shop', name: 'narrow' };
+      const broker = {
+        name: 'broker-0',
+        id: 0,
+        endpoints: { scheme: 3, addresses: [{ host: 'mq.example.com', port }] },
+      };
+      const common = { topic, broker, acceptMessageTypes: [MESSAGE_TYPE.NORMAL] };
+      // The Node client sends only to queue 0.
+      expect((await client.call('QueryRoute', { topic, endpoints })).messageQueues).toEqual([
+        { ...common, id: 0, permission: QUEUE_PERMISSION.READ_WRITE },
+        { ...common, id: 1, permission: QUEUE_PERMISSION.READ },
+      ]);
+      expect(codeOf(await client.call('QueryRoute', { topic }))).toBe('ILLEGAL_ACCESS_POINT');
+    },
+  ),
+);
+
+test('a consumer is assigned each broker, and a FIFO consumer each queue', () =>
+  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+    const ids = async (name: string) => {
+      const { assignments } = await client.call('QueryAssignment', {
+        topic: TOPIC,
+        group: { name },
+        endpoints,
+      });
+      return assignments.map(({ messageQueue }) => messageQueue.id).join('');
+    };
+    await cluster.putGroup({ consumeMessageOrderly: true });
+    expect([await ids('plain'), await ids(GROUP.name)]).toEqual(['-1-1', '0123456701234567']);
+  }));

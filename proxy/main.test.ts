@@ -1,0 +1,126 @@
+import { expect, test } from 'vitest';
+import {
+  codeOf,
+  message,
+  ProxiedCluster,
+  RECEIVE,
+  receive,
+  send,
+  TOPIC,
+} from '../simulation/proxied-cluster.ts';
+import { type CallName, calls } from './api/calls.ts';
+import { RESOLUTION } from './api/messages.ts';
+import type { MessageCodec } from './api/protobuf.ts';
+import { WireWriter } from './api/protobuf-wire.ts';
+
+test('gRPC works on the remoting port too, and needs a client id', () =>
+  ProxiedCluster.run({}, async (cluster) => {
+    expect(codeOf(await send(await cluster.connect('one', 0, 8080), message('a')))).toBe('OK');
+    expect(codeOf(await send(await cluster.connect(''), message('a')))).toBe('CLIENT_ID_REQUIRED');
+  }));
+
+test.each([
+  ['off', 0, 0],
+  ['errors', 0, 10],
+  ['all', 1, 30],
+])(
+  'accessLog=%s logs %d of 1 good calls and %d of 30 bad ones; all are counted',
+  (mode, good, bad) =>
+    ProxiedCluster.run({ proxySettings: [`accessLog=${mode}`] }, async (cluster, client) => {
+      await send(client, message('a'));
+      await Promise.all(
+        Array.from({ length: 30 }, () => client.call('SendMessage', Buffer.from('{"json":1}'))),
+      );
+      const { sentences } = cluster.simulation.history;
+      expect(['Call served', 'Call failed'].map((one) => sentences.get(one) ?? 0)).toEqual([
+        good,
+        bad,
+      ]);
+      expect(cluster.metric('gantry_proxy_calls_total')).toEqual([
+        { method: 'SendMessage', code: 'OK', value: 1 },
+        { method: 'SendMessage', code: 'BAD_REQUEST', value: 30 },
+      ]);
+    }),
+);
+
+test('a stopping proxy finishes sends, and ends long polls and streams', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const poll = client.open('ReceiveMessage', {
+      ...RECEIVE,
+      filterExpression: { expression: 'none' },
+      longPollingTimeout: 20_000,
+    });
+    const stream = client.open('Telemetry', { settings: { publishing: { topics: [TOPIC] } } });
+    await send(client, message('a'));
+    await cluster.sleep(100);
+    cluster.brokers[0]?.pause(2000);
+    const slow = send(client, message('b'));
+    await cluster.sleep(100);
+    const startMs = cluster.simulation.nowMs;
+    await cluster.proxies[0]?.close();
+    expect(cluster.simulation.nowMs - startMs).toBeLessThan(4000);
+    expect([await slow, ...(await poll.ended), ...(await stream.ended)].map(codeOf)).toEqual([
+      'OK',
+      'MESSAGE_NOT_FOUND',
+      'OK',
+    ]);
+    await expect(cluster.connect('late')).rejects.toMatchObject({ code: 'Refused' });
+  }));
+
+test('a proxy is ready once it has reached a name server', () =>
+  ProxiedCluster.run({}, async (cluster) => {
+    cluster.nameServer.kill();
+    cluster.proxyHosts[0]?.kill();
+    cluster.proxyHosts[0]?.restart();
+    await cluster.sleep(2000);
+    expect(cluster.proxies[0]?.ready()).toBe(false);
+    cluster.nameServer.restart();
+    await cluster.sleep(2000);
+    expect(cluster.proxies[0]?.ready()).toBe(true);
+  }));
+
+test.each([1, 2, 3])(
+  'every damaged request, and every request of another call, gets a status (seed %d)',
+  (seed) =>
+    ProxiedCluster.run({ seed }, async (cluster, client) => {
+      const { prng } = cluster.simulation;
+      const deliveryTimestamp = cluster.runtime.clock.wallMs() + 9000;
+      const messages = [
+        message('a', { tag: 't', keys: ['k'], bornTimestamp: 1e12, deliveryTimestamp }),
+      ];
+      await send(client, message('b'));
+      const delivered = {
+        ...(await receive(client, { invisibleDuration: 600_000 }))[0]?.systemProperties,
+      };
+      // The fields of all requests: each codec takes those that it knows.
+      const valid = {
+        ...RECEIVE,
+        ...(await send(client, ...messages)).entries[0],
+        receiptHandle: delivered.receiptHandle,
+        topic: TOPIC,
+        messages,
+        entries: [delivered],
+        transactionId: '0:0:broker-0',
+        resolution: RESOLUTION.COMMIT,
+        endpoints: { addresses: [{ host: 'h', port: 1 }] },
+      };
+      const names = (Object.keys(calls) as CallName[]).filter((name) => name !== 'Telemetry');
+      const anyName = () => names[prng.below(names.length)] as CallName;
+      const writer = new WireWriter();
+      const answers = Array.from({ length: 1500 }, () => {
+        const name = anyName();
+        (calls[prng.below(5) === 0 ? anyName() : name].request as MessageCodec<object>).encode(
+          writer,
+          valid,
+        );
+        const bytes = Buffer.from(writer.buffer.subarray(0, writer.at));
+        bytes[prng.below(bytes.length)] =
+          prng.below(2) === 0 ? 0x30 + prng.below(10) : prng.below(256);
+        return client.call(name, bytes);
+      });
+      const codes = new Set((await Promise.all(answers)).map(codeOf));
+      expect(codes).not.toContain('0');
+      expect(codes.size).toBeGreaterThan(10);
+      expect(codeOf(await send(client, message('c')))).toBe('OK');
+    }),
+);

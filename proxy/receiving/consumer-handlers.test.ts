@@ -1,0 +1,240 @@
+import { gzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { Producer } from '../../client/mod.ts';
+import type { RequestOf } from '../../simulation/grpc-client.ts';
+import {
+  ack,
+  codeOf,
+  deliveries,
+  GROUP,
+  message,
+  NAME_SERVER,
+  ProxiedCluster,
+  RECEIVE,
+  receive,
+  send,
+  TOPIC,
+} from '../../simulation/proxied-cluster.ts';
+import { CLIENT_TYPE, ENCODING, FILTER_TYPE } from '../api/messages.ts';
+
+const PUSH = { autoRenew: true, invisibleDuration: undefined };
+const LONG = { longPollingTimeout: 20_000 };
+const DEAD_LETTERS = {
+  group: { name: 'audit' },
+  messageQueue: { topic: { name: '%DLQ%billing' } },
+};
+const settings = { clientType: CLIENT_TYPE.PUSH_CONSUMER, subscription: { group: GROUP } };
+
+test('a message arrives with everything that it was sent with', () =>
+  ProxiedCluster.run({}, async (_, client) => {
+    const system = {
+      tag: '订单',
+      keys: ['k1', 'k2'],
+      bornTimestamp: 1_700_000_000_123,
+      bornHost: 'shop',
+      traceContext: '00-1',
+    };
+    const sent = {
+      ...message('hello', system),
+      userProperties: [{ key: 'größe', value: '"\\ 😀' }],
+    };
+    await send(client, sent);
+    const [status, received, time] = await client.open('ReceiveMessage', RECEIVE).ended;
+    expect(codeOf(status)).toBe('OK');
+    expect(received?.message).toMatchObject(sent);
+    expect(received?.message?.systemProperties.bodyDigest.checksum).toBe(
+      '5D41402ABC4B2A76B9719D911017C592',
+    );
+    expect(time?.deliveryTimestamp).toBeGreaterThan(0);
+  }));
+
+test('gzip stays as it is, and the zlib of remoting producers is inflated', () =>
+  ProxiedCluster.run({}, async ({ runtime }, client) => {
+    const body = Buffer.alloc(10_000, 'x');
+    await Producer.start(runtime, { nameServers: NAME_SERVER, group: 'old' }).send({
+      topic: TOPIC.name,
+      body,
+    });
+    expect(await receive(client)).toMatchObject([
+      { body, systemProperties: { bodyEncoding: ENCODING.IDENTITY } },
+    ]);
+    const zipped = { ...message('a', { bodyEncoding: ENCODING.GZIP }), body: gzipSync(body) };
+    await send(client, zipped);
+    expect(await receive(client)).toMatchObject([zipped]);
+  }));
+
+test.each([true, false])(
+  'only unacknowledged messages come again (enableBatchAck=%s)',
+  (isMerged) =>
+    ProxiedCluster.run(
+      { proxySettings: [`enableBatchAck=${isMerged}`] },
+      async (cluster, client) => {
+        await send(client, ...Array.from({ length: 20 }, (_, id) => message(`m${id}`)));
+        const all = await receive(client);
+        const left = all.filter(({ body }) => body.toString() === 'm9');
+        expect(
+          await ack(
+            await cluster.connect('client', 1),
+            all.filter((one) => !left.includes(one)),
+          ),
+        ).toBe('OK');
+        const again = await receive(client, LONG);
+        expect(deliveries(again)).toEqual(['m9#2']);
+        expect(await ack(client, left)).toBe('INVALID_RECEIPT_HANDLE');
+        expect(await ack(client, [...left, ...again])).toBe('MULTIPLE_RESULTS');
+        expect(await receive(client, LONG)).toEqual([]);
+      },
+    ),
+);
+
+test('a changed invisible time applies, and a refused change keeps the handle', () =>
+  ProxiedCluster.run({}, async (_, client) => {
+    await send(client, message('a'));
+    const { receiptHandle } = (await receive(client))[0]?.systemProperties ?? {};
+    const change = (invisibleDuration: number) =>
+      client.call('ChangeInvisibleDuration', {
+        group: GROUP,
+        topic: TOPIC,
+        receiptHandle,
+        invisibleDuration,
+      });
+    const refused = await change(-1);
+    expect([codeOf(refused), refused.receiptHandle]).toEqual([
+      'ILLEGAL_INVISIBLE_TIME',
+      receiptHandle,
+    ]);
+    await change(25_000);
+    expect(await receive(client, LONG)).toEqual([]);
+    expect(deliveries(await receive(client, LONG))).toEqual(['a#2']);
+  }));
+
+test.each([false, true])(
+  'after its last attempt a message is a dead letter (FIFO: %s)',
+  (consumeMessageOrderly) =>
+    ProxiedCluster.run({}, async (cluster, client) => {
+      await cluster.putGroup({ retryMaxTimes: 1, consumeMessageOrderly });
+      await cluster.putGroup({ groupName: 'audit', retryMaxTimes: 0 });
+      await send(client, message('a'));
+      const rounds = [];
+      for (let round = 0; round < 4; round++) rounds.push(...(await receive(client, LONG)));
+      expect(deliveries(rounds)).toEqual(['a#1', 'a#2']);
+      expect(await receive(client, DEAD_LETTERS)).toMatchObject([
+        { systemProperties: { messageId: 'a' } },
+      ]);
+    }),
+);
+
+test('a FIFO message blocks the next one until it is forwarded to the dead letters', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await cluster.putGroup({ consumeMessageOrderly: true });
+    await send(client, message('a', { messageGroup: 'g' }), message('b', { messageGroup: 'g' }));
+    const [first] = await receive(client, { batchSize: 1 });
+    expect(await receive(client)).toEqual([]);
+    await client.call('ForwardMessageToDeadLetterQueue', {
+      group: GROUP,
+      topic: TOPIC,
+      ...first?.systemProperties,
+    });
+    expect(deliveries(await receive(client))).toEqual(['b#1']);
+  }));
+
+test('tags with the same hash are told apart', () =>
+  ProxiedCluster.run({}, async (_, client) => {
+    await send(client, ...['Aa', 'BB', 'C'].map((tag) => message(tag, { tag })));
+    expect(
+      deliveries(await receive(client, { filterExpression: { expression: 'Aa || C' } })),
+    ).toEqual(['Aa#1', 'C#1']);
+  }));
+
+test.each([false, true])(
+  'a push consumer keeps a message for minutes, and its first handle still works (FIFO: %s)',
+  (consumeMessageOrderly) =>
+    ProxiedCluster.run({}, async (cluster, client) => {
+      await cluster.putGroup({ consumeMessageOrderly });
+      client.open('Telemetry', { settings });
+      await send(client, message('a'));
+      const held = await receive(client, PUSH);
+      for (let round = 0; round < 12; round++) {
+        expect(await receive(client, LONG)).toEqual([]);
+        expect(cluster.metric('gantry_proxy_renewed_messages')).toEqual([
+          { value: round <= 7 ? 1 : 0 },
+        ]);
+        if (round === 7) await ack(client, held);
+      }
+    }),
+);
+
+test.each([
+  ['shuts down', 0, 3000],
+  ['dies', 59_000, 63_000],
+])('others get the messages of a push consumer that %s', (how, fromMs, toMs) =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    client.open('Telemetry', { settings });
+    await send(client, message('a'));
+    await receive(client, PUSH);
+    const startMs = cluster.simulation.nowMs;
+    if (how === 'shuts down') await client.call('NotifyClientTermination', { group: GROUP });
+    client.close();
+    const other = await cluster.connect('other');
+    while ((await receive(other)).length === 0);
+    expect(cluster.simulation.nowMs - startMs).toSatisfy((ms: number) => ms >= fromMs && ms < toMs);
+  }),
+);
+
+test('a cancelled receive takes no message', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const call = client.open('ReceiveMessage', RECEIVE);
+    await cluster.sleep(1000);
+    call.cancel();
+    await cluster.sleep(100);
+    await send(client, message('a'));
+    expect(deliveries(await receive(client))).toEqual(['a#1']);
+  }));
+
+test.each([
+  [undefined, undefined, 20],
+  [30_000, 33_000, 20],
+  [1000, 30_000, 5],
+  [1000, 4000, 1],
+  [undefined, 3400, 3],
+])(
+  'asked to wait %s ms with a deadline of %s ms, a receive waits %d s',
+  (longPollingTimeout, timeoutMs, seconds) =>
+    ProxiedCluster.run({}, async ({ simulation }, client) => {
+      const startMs = simulation.nowMs;
+      const responses = await client.open(
+        'ReceiveMessage',
+        { ...RECEIVE, longPollingTimeout },
+        timeoutMs,
+      ).ended;
+      expect(responses.map(codeOf)).toEqual(['MESSAGE_NOT_FOUND']);
+      expect(Math.round((simulation.nowMs - startMs) / 1000)).toBe(seconds);
+    }),
+);
+
+const refused: readonly (readonly [string, RequestOf<'ReceiveMessage'>])[] = [
+  ['ILLEGAL_CONSUMER_GROUP', { group: {} }],
+  ['ILLEGAL_CONSUMER_GROUP', { group: { name: 'CID_RMQ_SYS_TRANS' } }],
+  ['CONSUMER_GROUP_NOT_FOUND', { group: { name: 'unknown' } }],
+  ['FORBIDDEN', { group: { name: 'closed' } }],
+  ['TOPIC_NOT_FOUND', { messageQueue: { topic: { name: 'unknown' } } }],
+  ['BAD_REQUEST', { batchSize: -1 }],
+  ['ILLEGAL_INVISIBLE_TIME', { invisibleDuration: 9999 }],
+  ['ILLEGAL_INVISIBLE_TIME', { invisibleDuration: 43_200_001 }],
+  ['ILLEGAL_POLLING_TIME', { longPollingTimeout: -1 }],
+  ['ILLEGAL_FILTER_EXPRESSION', { filterExpression: { expression: '||' } }],
+  ['ILLEGAL_FILTER_EXPRESSION', { filterExpression: { type: FILTER_TYPE.SQL, expression: 'a >' } }],
+];
+
+test('a bad receive gets its code', () =>
+  ProxiedCluster.run(
+    { brokerSettings: ['autoCreateSubscriptionGroup=false', 'enablePropertyFilter=true'] },
+    async (cluster, client) => {
+      await cluster.putGroup({});
+      await cluster.putGroup({ groupName: 'closed', consumeEnable: false });
+      const calls = refused.map(([, request]) =>
+        client.call('ReceiveMessage', { ...RECEIVE, ...request }),
+      );
+      expect((await Promise.all(calls)).map(codeOf)).toEqual(refused.map(([code]) => code));
+    },
+  ));

@@ -1,0 +1,112 @@
+import { expect, test } from 'vitest';
+import { Consumer, Producer } from '../../client/mod.ts';
+import { consumerIdList, heartbeatData, topicRouteData } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
+import { GROUP, ProxiedCluster, TOPIC } from '../../simulation/proxied-cluster.ts';
+
+const PROXY = 'proxy-0:8080';
+const { SEND_MESSAGE_V2, HEART_BEAT, GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;
+
+function sendRequest(more: Record<string, string> = {}) {
+  const fields = {
+    a: 'p',
+    b: TOPIC.name,
+    c: 'TBW102',
+    d: '4',
+    e: '0',
+    f: '0',
+    g: '1',
+    h: '0',
+    ...more,
+  };
+  return { code: SEND_MESSAGE_V2.code, fields, body: Buffer.from('x') };
+}
+
+test('a group on two proxies gets every message once', () =>
+  ProxiedCluster.run({ brokers: 2 }, async (cluster) => {
+    const bodies: string[][] = [[], []];
+    for (const [index, own] of bodies.entries()) {
+      await Consumer.start(cluster.runtime, {
+        nameServers: `proxy-${index}:8080`,
+        group: GROUP.name,
+        subscriptions: { [TOPIC.name]: '*' },
+        onMessage: ({ body }) => void own.push(body.toString()),
+      });
+    }
+    await cluster.sleep(3000);
+    const producer = Producer.start(cluster.runtime, { nameServers: PROXY, group: 'p' });
+    const sent = Array.from({ length: 32 }, (_, index) => `m${index}`).sort();
+    for (const body of sent) await producer.send({ topic: TOPIC.name, body });
+    await cluster.sleep(3000);
+    expect(bodies.flat().sort()).toEqual(sent);
+    expect(bodies.map(({ length }) => length)).toEqual([16, 16]);
+  }));
+
+test('a route names the advertised address for every broker', () =>
+  ProxiedCluster.run(
+    {
+      brokers: 2,
+      proxySettings: ['remotingAccessAddr=mq.example.com', 'remotingAccessPort=30080'],
+    },
+    async ({ remoting }) => {
+      const { body } = await remoting.request(PROXY, nameServerRequests.GET_ROUTEINFO_BY_TOPIC, {
+        header: { topic: TOPIC.name },
+      });
+      const addresses = topicRouteData
+        .decode(body)
+        .brokerDatas.map(({ brokerAddrs }) => brokerAddrs.get(0));
+      expect(addresses).toEqual(['mq.example.com:30080', 'mq.example.com:30080']);
+    },
+  ));
+
+test.each([
+  [1, responseCodes.SUCCESS],
+  [2, responseCodes.VERSION_NOT_SUPPORTED],
+])('with %d brokers a request that names none gets code %d', (brokers, code) =>
+  ProxiedCluster.run({ brokers }, async ({ remoting }) => {
+    expect(await remoting.call(PROXY, sendRequest())).toMatchObject({ code });
+  }),
+);
+
+test('administration, wrong types, unknown brokers and broken bodies are refused', () =>
+  ProxiedCluster.run({}, async (cluster) => {
+    await cluster.putTopic(TOPIC.name, 'NORMAL');
+    const requests = [
+      { code: brokerRequests.UPDATE_BROKER_CONFIG.code },
+      sendRequest({ i: 'DELAY\u00013\u0002' }),
+      sendRequest({ n: 'unknown' }),
+      { code: HEART_BEAT.code, body: Buffer.from('{') },
+    ];
+    const answers = await Promise.all(
+      requests.map((request) => cluster.remoting.call(PROXY, request)),
+    );
+    const { REQUEST_CODE_NOT_SUPPORTED, MESSAGE_ILLEGAL, SERVICE_NOT_AVAILABLE, SYSTEM_ERROR } =
+      responseCodes;
+    expect(answers.map(({ code }) => code)).toEqual([
+      REQUEST_CODE_NOT_SUPPORTED,
+      MESSAGE_ILLEGAL,
+      SERVICE_NOT_AVAILABLE,
+      SYSTEM_ERROR,
+    ]);
+  }));
+
+test('a restarted broker knows a client before its next heartbeat', () =>
+  ProxiedCluster.run({}, async (cluster) => {
+    const consumerDataSet = [{ groupName: GROUP.name, subscriptionDataSet: [], unitMode: false }];
+    const heartbeat = heartbeatData.encode({
+      ...heartbeatData.fallback(),
+      clientID: 'one',
+      consumerDataSet,
+    });
+    await cluster.remoting.request(PROXY, HEART_BEAT, { header: {}, body: heartbeat });
+    cluster.brokers[0]?.kill();
+    cluster.brokers[0]?.restart();
+    await cluster.sleep(1000);
+    const { body } = await cluster.remoting.request(PROXY, GET_CONSUMER_LIST_BY_GROUP, {
+      header: { consumerGroup: GROUP.name },
+    });
+    expect(consumerIdList.decode(body).consumerIdList).toEqual(['one']);
+    expect(cluster.metric('gantry_proxy_clients')).toMatchObject([
+      { protocol: 'remoting', version: '5.3.3' },
+    ]);
+  }));

@@ -1,0 +1,184 @@
+import { expect, test } from 'vitest';
+import {
+  codeOf,
+  deliveries,
+  message,
+  ProxiedCluster,
+  receive,
+  type SentMessage,
+  send,
+  TOPIC,
+} from '../../simulation/proxied-cluster.ts';
+import { CLIENT_TYPE, MESSAGE_TYPE, RESOLUTION, TRANSACTION_SOURCE } from '../api/messages.ts';
+
+const bad = (system: SentMessage['systemProperties']): SentMessage => message('bad', system);
+const withProperties = (...pairs: [string, string][]): SentMessage => ({
+  ...bad({}),
+  userProperties: pairs.map(([key, value]) => ({ key, value })),
+});
+const half = (id: string): SentMessage => message(id, { messageType: MESSAGE_TYPE.TRANSACTION });
+
+const refused: readonly (readonly [string, ...SentMessage[]])[] = [
+  ['MESSAGE_CORRUPTED'],
+  ['MESSAGE_CORRUPTED', message('good'), { ...bad({}), topic: { name: 'other' } }],
+  ['MESSAGE_CORRUPTED', message('good'), half('bad')],
+  ['ILLEGAL_TOPIC', { ...bad({}), topic: { name: 'a b' } }],
+  ['ILLEGAL_TOPIC', { ...bad({}), topic: { name: 'rmq_sys_wheel_timer' } }],
+  ['TOPIC_NOT_FOUND', { ...bad({}), topic: { name: 'unknown' } }],
+  ['MESSAGE_BODY_EMPTY', message('good'), { ...bad({}), body: undefined }],
+  ['MESSAGE_BODY_TOO_LARGE', { ...bad({}), body: Buffer.alloc(20_001) }],
+  [
+    'MESSAGE_PROPERTIES_TOO_LARGE',
+    withProperties(...Array<[string, string]>(129).fill(['a', 'b'])),
+  ],
+  ['MESSAGE_PROPERTIES_TOO_LARGE', withProperties(['a', 'é'.repeat(8192)])],
+  ['MESSAGE_PROPERTIES_TOO_LARGE', bad({ traceContext: 'x'.repeat(40_000) })],
+  ['ILLEGAL_MESSAGE_PROPERTY_KEY', withProperties(['POP_CK', 'x'])],
+  ['ILLEGAL_MESSAGE_PROPERTY_KEY', withProperties(['a', 'b\u0002DELAY\u00013'])],
+  ['BAD_REQUEST', bad({ bornHost: 'b\u0002DELAY\u00013' })],
+  ['ILLEGAL_MESSAGE_TAG', bad({ tag: 'a|b' })],
+  ['ILLEGAL_MESSAGE_TAG', bad({ tag: ' ' })],
+  ['ILLEGAL_MESSAGE_KEY', bad({ keys: ['a', '\n'] })],
+  ['ILLEGAL_MESSAGE_ID', bad({ messageId: '' })],
+  ['ILLEGAL_MESSAGE_GROUP', bad({ messageGroup: 'é'.repeat(32) })],
+  ['ILLEGAL_DELIVERY_TIME', bad({ deliveryTimestamp: 1e14 })],
+  ['MESSAGE_PROPERTY_CONFLICT_WITH_TYPE', bad({ messageType: 5 })],
+  [
+    'BAD_REQUEST',
+    bad({ messageType: MESSAGE_TYPE.TRANSACTION, orphanedTransactionRecoveryDuration: 3_601_000 }),
+  ],
+];
+
+test('a bad message gets its code, and nothing of its request is stored', () =>
+  ProxiedCluster.run({ proxySettings: ['maxMessageSize=20000'] }, async (_, client) => {
+    const codes = [];
+    for (const [, ...messages] of refused) codes.push(codeOf(await send(client, ...messages)));
+    expect(codes).toEqual(refused.map(([code]) => code));
+    await send(client, { ...message('largest'), body: Buffer.alloc(20_000) });
+    expect(deliveries(await receive(client))).toEqual(['largest#1']);
+  }));
+
+test('a topic takes only its type of message, and a changed type applies at once', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const ordered = message('a', { messageGroup: 'g' });
+    await cluster.putTopic(TOPIC.name, 'NORMAL');
+    expect(codeOf(await send(client, ordered))).toBe('MESSAGE_PROPERTY_CONFLICT_WITH_TYPE');
+    await cluster.putTopic(TOPIC.name, 'FIFO');
+    expect(codeOf(await send(client, ordered))).toBe('OK');
+  }));
+
+test('a batch has one result for each message, and keeps the order of a message group', () =>
+  ProxiedCluster.run({ brokers: 2 }, async (_, client) => {
+    const { entries } = await send(
+      client,
+      ...['a', 'b', 'c'].map((id) => message(id, { messageGroup: 'g' })),
+    );
+    expect(entries.map(({ messageId, offset }) => `${messageId}${offset}`)).toEqual([
+      'a0',
+      'b1',
+      'c2',
+    ]);
+  }));
+
+test.each([
+  [RESOLUTION.COMMIT, ['a#1']],
+  [RESOLUTION.ROLLBACK, []],
+])('another proxy can end a transaction with resolution %d', (resolution, expected) =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const { entries } = await send(client, half('a'));
+    expect(await receive(client)).toEqual([]);
+    const other = await cluster.connect('client', 1);
+    const end = { ...entries[0], topic: TOPIC, resolution };
+    expect(codeOf(await other.call('EndTransaction', { ...end, transactionId: 'a' }))).toBe(
+      'INVALID_TRANSACTION_ID',
+    );
+    expect(codeOf(await other.call('EndTransaction', end))).toBe('OK');
+    expect(deliveries(await receive(client))).toEqual(expected);
+  }),
+);
+
+test('a producer on another proxy is asked about the transaction of one that died', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const settings = { clientType: CLIENT_TYPE.PRODUCER, publishing: { topics: [TOPIC] } };
+    client.open('Telemetry', { settings });
+    await send(client, half('a'));
+    client.close();
+    const other = await cluster.connect('other', 1);
+    const { responses } = other.open('Telemetry', { settings });
+    await cluster.sleep(45_000);
+    const check = responses[1]?.recoverOrphanedTransactionCommand;
+    expect(check?.message).toMatchObject({ topic: TOPIC, systemProperties: { messageId: 'a' } });
+    await other.call('EndTransaction', {
+      ...check,
+      topic: TOPIC,
+      resolution: RESOLUTION.COMMIT,
+      source: TRANSACTION_SOURCE.SERVER_CHECK,
+    });
+    expect(deliveries(await receive(other))).toEqual(['a#1']);
+  }));
+
+test('a delayed message arrives at its time, unless it is recalled', () =>
+  ProxiedCluster.run({ brokerSettings: ['recallMessageEnable=true'] }, async (cluster, client) => {
+    const deliveryTimestamp = cluster.runtime.clock.wallMs() + 8000;
+    const { entries } = await send(
+      client,
+      ...['recalled', 'kept'].map((id) => message(id, { deliveryTimestamp })),
+    );
+    expect(await client.call('RecallMessage', { ...entries[0], topic: TOPIC })).toMatchObject({
+      messageId: 'recalled',
+    });
+    expect(codeOf(await client.call('RecallMessage', { topic: TOPIC, recallHandle: '?' }))).toBe(
+      'BAD_REQUEST',
+    );
+    expect(await receive(client)).toEqual([]);
+    await cluster.sleep(5000);
+    expect(await receive(client)).toMatchObject([
+      { systemProperties: { messageId: 'kept', deliveryTimestamp } },
+    ]);
+  }));
+
+test('sends avoid a dead broker, but its message groups do not move', () =>
+  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+    // This group belongs to the second broker.
+    const ordered = message('a', { messageGroup: 'order-2' });
+    await send(client, ordered);
+    cluster.brokers[1]?.kill();
+    for (let count = 0; count < 20; count++)
+      expect(codeOf(await send(client, message('b')))).toBe('OK');
+    await cluster.sleep(30_000);
+    expect(codeOf(await send(client, ordered))).toBe('INTERNAL_SERVER_ERROR');
+    const waiting = send(client, ordered);
+    await cluster.sleep(500);
+    cluster.brokers[1]?.restart();
+    expect((await waiting).entries).toMatchObject([{ offset: 1 }]);
+  }));
+
+test('a frozen broker causes flow control and timeouts, and then sends work again', () =>
+  ProxiedCluster.run(
+    { proxySettings: ['grpcProducerThreadQueueCapacity=2'] },
+    async (cluster, client) => {
+      await send(client, message('first'));
+      cluster.brokers[0]?.pause(10_000);
+      const results = await Promise.all(['a', 'b', 'c'].map((id) => send(client, message(id))));
+      expect(results.map(codeOf)).toEqual(['PROXY_TIMEOUT', 'PROXY_TIMEOUT', 'TOO_MANY_REQUESTS']);
+      await cluster.sleep(5000);
+      expect(codeOf(await send(client, message('last')))).toBe('OK');
+    },
+  ));
+
+test('a send does not create a deleted topic again', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await send(client, message('a'));
+    await cluster.admin.deleteTopic(TOPIC.name);
+    expect(codeOf(await send(client, message('b')))).toBe('TOPIC_NOT_FOUND');
+  }));
+
+test('sends go on while the name server is away, and after it starts empty', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    for (let second = 0; second < 90; second++) {
+      expect(codeOf(await send(client, message('a')))).toBe('OK');
+      if (second === 0) cluster.nameServer.kill();
+      if (second === 35) cluster.nameServer.restart();
+      await cluster.sleep(1000);
+    }
+  }));

@@ -46,11 +46,17 @@ abstract class Acceptance {
     final class Context {
       final String topic, group;
       final List<AutoCloseable> open = Collections.synchronizedList(new ArrayList<>());
+      private int clientCount;
 
       Context(String name) {
         String run = Long.toString(System.currentTimeMillis() / 100 % 100_000_000L, 36);
         topic = "t_" + name + "_" + run;
         group = "g_" + name + "_" + run;
+      }
+
+      /** The clients of a feature use the proxies in turn, if there are any. */
+      synchronized String nextNameServer() {
+        return proxies.isEmpty() ? namesrv : proxies.get(clientCount++ % proxies.size());
       }
     }
   }
@@ -64,6 +70,7 @@ abstract class Acceptance {
   static final int DELIVERY_SECONDS = 60;
 
   static String namesrv, cluster = "DefaultCluster";
+  static List<String> proxies = List.of();
   static DefaultMQAdminExt admin;
   static RPCHook hook;
 
@@ -187,7 +194,7 @@ abstract class Acceptance {
   static DefaultMQProducer producer(
       Feature.Context t, java.util.function.Consumer<DefaultMQProducer> change) throws Exception {
     DefaultMQProducer p = new DefaultMQProducer("p_" + t.group, hook);
-    p.setNamesrvAddr(namesrv);
+    p.setNamesrvAddr(t.nextNameServer());
     p.setSendMsgTimeout(10_000);
     change.accept(p);
     p.start();
@@ -216,7 +223,7 @@ abstract class Acceptance {
     Inbox(Feature.Context t, String group) {
       this.t = t;
       consumer = new DefaultMQPushConsumer(group, hook);
-      consumer.setNamesrvAddr(namesrv);
+      consumer.setNamesrvAddr(t.nextNameServer());
       consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
       consumer.setConsumeThreadMin(4);
       consumer.setConsumeThreadMax(4);
@@ -266,7 +273,7 @@ abstract class Acceptance {
 
   static DefaultMQPullConsumer puller(Feature.Context t) throws Exception {
     DefaultMQPullConsumer c = new DefaultMQPullConsumer("pull_" + t.group, hook);
-    c.setNamesrvAddr(namesrv);
+    c.setNamesrvAddr(t.nextNameServer());
     c.start();
     t.open.add(c::shutdown);
     return c;

@@ -140,7 +140,7 @@ final class ConsumeFeatures extends Acceptance {
           DefaultMQProducer p = producer(t);
           for (int i = 0; i < 40; i++) p.send(new Message(t.topic, bytes("m" + i)));
           DefaultLitePullConsumer c = new DefaultLitePullConsumer(t.group, hook);
-          c.setNamesrvAddr(namesrv);
+          c.setNamesrvAddr(t.nextNameServer());
           c.setAutoCommit(false);
           c.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
           c.subscribe(t.topic, "*");
@@ -156,7 +156,7 @@ final class ConsumeFeatures extends Acceptance {
               });
           c.commit();
           DefaultLitePullConsumer assigned = new DefaultLitePullConsumer(t.group + "_assign", hook);
-          assigned.setNamesrvAddr(namesrv);
+          assigned.setNamesrvAddr(t.nextNameServer());
           assigned.start();
           t.open.add(assigned::shutdown);
           List<MessageQueue> queues = new ArrayList<>(assigned.fetchMessageQueues(t.topic));

@@ -187,7 +187,7 @@ final class RedeliveryFeatures extends Acceptance {
           topic(t.topic, 1);
           Inbox in = new Inbox(t, t.group).start(t.topic, "*");
           TransactionMQProducer p = new TransactionMQProducer("p_" + t.group, hook);
-          p.setNamesrvAddr(namesrv);
+          p.setNamesrvAddr(t.nextNameServer());
           AtomicInteger checks = new AtomicInteger();
           p.setTransactionListener(
               new TransactionListener() {

@@ -15,7 +15,7 @@ import org.apache.rocketmq.tools.admin.DefaultMQAdminExt;
  * feature.
  *
  * <p>Usage: SendReceive namesrv [feature...|all|list] [-j parallel] [--binary] [--cluster name]
- * [--acl access-key:secret-key]. Exit code: number of failures, 0 to 100.
+ * [--acl access-key:secret-key] [--proxies a,b]. Exit code: number of failures, 0 to 100.
  */
 public final class SendReceive extends Acceptance {
   private static final Map<String, Feature> FEATURES = new LinkedHashMap<>();
@@ -28,6 +28,7 @@ public final class SendReceive extends Acceptance {
         case "-j" -> parallel = Integer.parseInt(args[++i]);
         case "--binary" -> System.setProperty("rocketmq.serialize.type", "ROCKETMQ");
         case "--cluster" -> cluster = args[++i];
+        case "--proxies" -> proxies = List.of(args[++i].split(","));
         case "--acl" -> {
           String[] key = args[++i].split(":", 2);
           hook = new AclClientRPCHook(new SessionCredentials(key[0], key[1]));

@@ -1,5 +1,5 @@
-# A cluster that survives the loss of any of its servers: two name servers, three controllers, and
-# two groups of three brokers, each with a copy of the group's messages.
+# A cluster that survives the loss of any of its servers: two name servers, three controllers, two
+# proxies, and two groups of three brokers, each with a copy of the group's messages.
 #
 #   bin/gantry up -f examples/cluster.yaml
 apiVersion: gantrymq.io/v1alpha1
@@ -16,3 +16,5 @@ spec:
       groups: 2
       replicas: 3
       durability: Quorum # A sender is answered when all brokers in sync have its message.
+  proxy: # For gRPC clients; give them the addresses of both.
+    replicas: 2

@@ -34,6 +34,16 @@ spec:
         resources:
           requests: { cpu: "1", memory: 4Gi }
           limits: { memory: 4Gi }
+  proxy: # gRPC clients connect to orders-proxy:8081.
+    replicas: 2
+    listeners:
+      grpc:
+        # LoadBalancer or NodePort for clients outside of Kubernetes. There is no authentication.
+        service: { type: ClusterIP }
+    pod:
+      resources:
+        requests: { cpu: 500m, memory: 512Mi }
+        limits: { memory: 512Mi }
   # A PodMonitor and alert rules come by themselves where Kubernetes knows the Prometheus operator.
   monitoring: { dashboards: true }
   deletionPolicy: Retain

@@ -1,4 +1,4 @@
-# The smallest cluster: one name server and one broker. Good for a first message and for tests.
+# A small cluster: one name server, one broker and one proxy. Good for a first message and for tests.
 #
 #   bin/gantry up -f examples/quickstart.yaml
 apiVersion: gantrymq.io/v1alpha1
@@ -13,3 +13,5 @@ spec:
       # One group of brokers: `kubectl scale` changes that, as long as `groups` is not written here.
       replicas: 1 # One copy of each message: losing the disk loses the messages.
       durability: Async
+  proxy: # For gRPC clients.
+    replicas: 1

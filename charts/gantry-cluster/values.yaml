@@ -22,3 +22,10 @@ brokerSets:
     durability: Async
     storage:
       size: 20Gi
+
+# Proxies, for gRPC clients and for clients outside of Kubernetes. There is no authentication.
+# proxy:
+#   replicas: 2
+#   listeners:
+#     grpc:
+#       service: { type: LoadBalancer }

@@ -23,6 +23,17 @@ orders-main-0  Ready  orders-main-0-1  3 of 3
 orders-main-1  Ready  orders-main-1-1  3 of 3`);
 });
 
+test.each([
+  [{ phase: 'Degraded', readyReplicas: 0 }, 'Partly'],
+  [{ phase: 'Degraded', readyReplicas: 1 }, 'Yes'],
+  [{ phase: 'Ready', readyReplicas: 0 }, 'Yes'],
+] as const)('whether a cluster with the proxies %j serves: %s', (status, serves) => {
+  const proxy = { kind: 'Proxy', metadata: orders.metadata, status } as const;
+  expect(clusterView({ ...live, components: [...live.components, proxy] }, runs).serves).toBe(
+    serves,
+  );
+});
+
 test('what needs a person comes first and whole, then what is under way and what holds it', () => {
   const [nameServer] = live.components;
   const problem = 'BrokerSet/orders-main: claim data-orders-main-0-0 is lost\nand a second line';

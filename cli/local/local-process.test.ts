@@ -91,10 +91,10 @@ describe('the quickstart as processes', () => {
 
   test('a change of the manifest changes the hash of the pods it concerns, and of no others', () => {
     const hashes = (text: string) => run(text).map(({ hash }) => hash);
-    const [nameServer, broker] = hashes(QUICKSTART);
+    const [nameServer, broker, proxy] = hashes(QUICKSTART);
     const changed = QUICKSTART.replace('durability: Async', 'retentionHours: 5');
-    expect(hashes(changed)).toEqual([nameServer, expect.not.stringMatching(broker ?? '')]);
-    expect(hashes(QUICKSTART)).toEqual([nameServer, broker]);
+    expect(hashes(changed)).toEqual([nameServer, expect.not.stringMatching(broker ?? ''), proxy]);
+    expect(hashes(QUICKSTART)).toEqual([nameServer, broker, proxy]);
   });
 });
 

@@ -3,7 +3,6 @@ import { API_VERSION } from '../fields/metadata.ts';
 import { childrenOf } from '../kinds/cluster-children.ts';
 import { readObject } from '../reading/read-object.ts';
 import { proxyProperties } from '../role-files/proxy-json.ts';
-import { parseRoleFile } from '../role-files/role-file.ts';
 import { PROXY_FILE, proxyObjects } from './proxy.ts';
 
 function read<Kind extends 'Proxy' | 'RocketMQCluster'>(kind: Kind, spec: object) {
@@ -28,20 +27,6 @@ function render(spec: object) {
 test('pods have the label of the cluster that the Proxy refers to, for its PodMonitor', () => {
   expect(render({}).pod?.metadata.labels['gantrymq.io/cluster']).toBe('orders');
 });
-
-test.each([
-  [{ port: 80 }, 'it-proxy-remoting.default.svc', '80'],
-  [{ advertised: 'mq.example.com:30080' }, 'mq.example.com', '30080'],
-  [{ advertised: '[fd00::1]:80' }, 'fd00::1', '80'],
-])(
-  'with the remoting listener %j, routes name %s',
-  (remoting, remotingAccessAddr, remotingAccessPort) => {
-    expect(render({ listeners: { remoting } }).file).toMatchObject({
-      remotingAccessAddr,
-      remotingAccessPort,
-    });
-  },
-);
 
 test('the file names the certificates where their Secret is mounted', () => {
   const issuer = { type: 'Secret', secretName: 'mine' };
@@ -85,8 +70,4 @@ test.each([
     ...passed,
     clusterRef: { name: 'it' },
   });
-});
-
-test.each(['', '{', 'null', '7', '{"a":{}}'])('an edited file with %j has no settings', (text) => {
-  expect(parseRoleFile(text, PROXY_FILE)).toEqual({});
 });

@@ -124,7 +124,7 @@ hello
         "11:12 spec.suspend: "maybe" is not right: expected true or false",
         "12:23 spec.pod.tolerations: "none" is not right: expected a list",
         "14:7 kind: there is no kind "NameServr": did you mean NameServer?",
-        "16:1 : this is no manifest: expected a RocketMQCluster, NameServer, Controller, BrokerSet",
+        "16:1 : this is no manifest: expected a RocketMQCluster, NameServer, Controller, BrokerSet, Proxy",
       ]
     `);
   });

@@ -12,8 +12,9 @@ export const BROKER_STORE = `${DATA_FOLDER}/store`;
 /** Sorted by key, so that equal properties give equal text. */
 export function formatRoleFile(properties: Properties, name = ''): string {
   const entries = Object.entries(properties).sort(([left], [right]) => (left < right ? -1 : 1));
-  if (name.endsWith('.json'))
+  if (name.endsWith('.json')) {
     return `${JSON.stringify(Object.fromEntries(entries), undefined, 2)}\n`;
+  }
   return formatProperties(entries);
 }
 

@@ -2,6 +2,7 @@
  * Alerts about a cluster. Disk thresholds match those of the broker, which deletes early above 85 %
  * and refuses messages above 90 %.
  */
+import { proxyAlerts } from './proxies.ts';
 import type { AlertRule } from './rule.ts';
 
 /** `picked` selects the series, as from `seriesOf`. */
@@ -11,6 +12,7 @@ export function clusterAlerts(picked: string): AlertRule[] {
     ...processAlerts(picked),
     ...diskAlerts(picked),
     ...trafficAlerts(picked),
+    ...proxyAlerts(picked),
   ];
 }
 
@@ -75,7 +77,7 @@ const processAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryEventLoopBlocked',
     severity: 'warning',
-    expr: `nodejs_eventloop_lag_p99_seconds{${picked}, component=~"broker|nameserver"} > 0.5`,
+    expr: `nodejs_eventloop_lag_p99_seconds{${picked}, component=~"broker|nameserver|proxy"} > 0.5`,
     for: '10m',
     summary: '{{ $labels.pod }} stalls for {{ $value | humanizeDuration }}.',
     description: 'It lacks processor or memory: raise the requests and limits of `pod.resources`.',
@@ -85,7 +87,7 @@ const processAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryConnectionsNearLimit',
     severity: 'warning',
-    expr: `process_open_fds{${picked}, component=~"broker|nameserver"} / process_max_fds{${picked}} > 0.8`,
+    expr: `process_open_fds{${picked}, component=~"broker|nameserver|proxy"} / process_max_fds{${picked}} > 0.8`,
     for: '10m',
     summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors.',
     description: 'Without a free one it accepts no connection and opens no file.',

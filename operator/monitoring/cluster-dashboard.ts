@@ -4,6 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { Dashboard } from './dashboard.ts';
+import { proxyRow } from './proxies.ts';
 import { incoming } from './recording-rules.ts';
 import { seriesOf, type Watched } from './target-labels.ts';
 
@@ -12,7 +13,7 @@ const anyComponent = 'component=~"broker|nameserver"';
 export const clusterDashboard: Dashboard = {
   uid: 'gantry-cluster',
   title: 'Gantry / Cluster',
-  description: 'Brokers and name servers of a RocketMQCluster.',
+  description: 'Brokers, name servers and proxies of a RocketMQCluster.',
   variables: [
     {
       name: 'namespace',
@@ -38,7 +39,7 @@ export function dashboardOf(cluster: Watched): Dashboard {
   return {
     uid: `gantry-${digest}`.slice(0, UID_CHARACTERS_MAX),
     title: `Gantry / ${namespace} / ${name}`,
-    description: `Brokers and name servers of the RocketMQCluster ${name} in ${namespace}.`,
+    description: `Brokers, name servers and proxies of the RocketMQCluster ${name} in ${namespace}.`,
     variables: [],
     rows: rowsOf(seriesOf(cluster)),
   };
@@ -48,7 +49,14 @@ type Row = Dashboard['rows'][number];
 
 /** `picked` selects the series. */
 function rowsOf(picked: string): Row[] {
-  return [overview(picked), traffic(picked), consumers(picked), disk(picked), processes(picked)];
+  return [
+    overview(picked),
+    traffic(picked),
+    consumers(picked),
+    proxyRow(picked),
+    disk(picked),
+    processes(picked),
+  ];
 }
 
 function overview(picked: string): Row {

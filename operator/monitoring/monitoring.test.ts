@@ -170,9 +170,9 @@ test('every pod has the labels that the PodMonitor selects and copies to its ser
   if (cluster === undefined) throw new Error('There is no cluster');
   const { selector, podMetricsEndpoints } = podMonitor(cluster).spec;
   const pods = objects.flatMap((object) =>
-    object.kind === 'StatefulSet' ? [object.spec.template] : [],
+    object.kind === 'StatefulSet' || object.kind === 'Deployment' ? [object.spec.template] : [],
   );
-  expect(pods).toHaveLength(2);
+  expect(pods).toHaveLength(3);
   for (const { metadata, spec } of pods) {
     expect(metadata.labels).toMatchObject(selector.matchLabels);
     for (const label of Object.values(TARGET_LABELS)) expect(metadata.labels[label]).toBeDefined();

@@ -9,7 +9,7 @@ import { formatGroup } from './rule.ts';
 import { clusterRules } from './tables.ts';
 import { relabelings } from './target-labels.ts';
 
-/** Name of the port that serves `/metrics`, in pods of brokers and name servers. */
+/** Name of the port that serves `/metrics`, in the pods of all components. */
 const PORT = 'management';
 
 /** The label by which Grafana's usual sidecar finds dashboards. */

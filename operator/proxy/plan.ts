@@ -23,8 +23,9 @@ const TEMPLATE_HASH = annotations.templateHash.name;
 export function planProxy(observed: Observed, keys: KeyTable, keepsPods: boolean): Plan {
   const { manifest, nameServers, deployment, file, pods, version } = observed;
   const isPaused = manifest.metadata.annotations[annotations.paused.name] === 'true';
-  if (nameServers === undefined)
+  if (nameServers === undefined) {
     return { objects: [], refusedKeys: new Map(), isPaused, isHeld: false };
+  }
   const { properties, refused } = checkProperties(
     proxyProperties(manifest, nameServers),
     file,

@@ -80,11 +80,12 @@ function findWork(
   const state = describeState(observed);
   if (!isServing(observed) && isNew({ was })) return underWay('Creating', state);
   if (unsettled.length > 0) return underWay('Applying', unsettled.join('; '));
-  if (!isSeen)
+  if (!isSeen) {
     return underWay(
       'Applying',
       `Kubernetes has not processed Deployment ${proxyName(manifest)} yet`,
     );
+  }
   if (outdated > 0) return underWay('RollingUpdate', `outdated pods: ${outdated}; ${state}`);
   if (pods.length > manifest.spec.replicas) return underWay('ScaleIn', state);
   return isServing(observed) ? undefined : underWay('ScaleOut', state);

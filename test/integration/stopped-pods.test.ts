@@ -42,10 +42,10 @@ test('a topic of a broker that is stopped is told as that, with the command that
 });
 
 test('the logs of all pods come in the order of their time', async () => {
-  const lines = (await cluster.run(['logs', '--lines', '50'])).trim().split('\n');
+  const lines = (await cluster.run(['logs', '--lines', '500'])).trim().split('\n');
   const times = lines.flatMap((line) => /"time":"([^"]+)"/.exec(line)?.[1] ?? []);
   expect(new Set(lines.map((line) => line.split(' ')[0]))).toEqual(
-    new Set([BROKER_POD, NAME_SERVER_POD]),
+    new Set([BROKER_POD, NAME_SERVER_POD, 'quickstart-proxy-0']),
   );
   expect(times.length).toBeGreaterThan(10);
   expect(times).toEqual(times.toSorted());

@@ -18,6 +18,8 @@ export interface RealNodes extends ApiServer {
   node(what: NodeChange, node: string): Promise<void>;
   /** Runs a program in the cluster's network, with its names, until its scope is left. */
   inside(command: readonly string[]): Running;
+  /** Returns an address of this machine that leads to a host:port of the cluster. */
+  forward(address: string): Promise<string>;
 }
 
 /** Run `make image` first. */
@@ -37,6 +39,7 @@ export async function startNodes(count: number): Promise<RealNodes> {
     node: async (what, node) => {
       await run(CLUSTER, ['node', what, node, ...named]);
     },
+    forward: async (address) => (await run(CLUSTER, ['forward', address, ...named])).trim(),
     inside: (command) => new Running([CLUSTER, 'exec', ...named, ...command]),
   };
 }

@@ -39,6 +39,7 @@ test('leads from nothing to messages in its order, and leaves nothing running', 
   const said = output.join('\n');
   expect(said).toContain('SEND_OK');
   expect(said).toMatch(/^hi$/m);
+  expect(said).toContain('received: hi from gRPC');
   expect(servers).toHaveLength(3);
   expect(await run(['bin/gantry', 'status'], { cwd: folder })).toContain('quickstart: stopped');
 }, 600_000);

@@ -1054,3 +1054,261 @@ spec:
         resources:
           requests:
             storage: 20Gi
+---
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: shop-proxy
+  namespace: default
+  labels:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+automountServiceAccountToken: false
+---
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: shop-proxy
+  namespace: default
+  labels:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+data:
+  rmq-proxy.json: >
+    {
+      "namesrvAddr": "shop-nameserver-0.shop-nameserver-headless.default.svc:9876;shop-nameserver-1.shop-nameserver-headless.default.svc:9876",
+      "remotingAccessAddr": "shop-proxy-remoting.default.svc",
+      "remotingAccessPort": "8080",
+      "rocketMQClusterName": "shop",
+      "tls.server.mode": "permissive"
+    }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-proxy
+  namespace: default
+  labels:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+  annotations: {}
+spec:
+  type: ClusterIP
+  ipFamilyPolicy: PreferDualStack
+  selector:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+  ports:
+    - name: grpc
+      port: 8081
+      targetPort: grpc
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: shop-proxy-remoting
+  namespace: default
+  labels:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+  annotations: {}
+spec:
+  type: ClusterIP
+  ipFamilyPolicy: PreferDualStack
+  selector:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+  ports:
+    - name: remoting
+      port: 8080
+      targetPort: remoting
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop-proxy
+  namespace: default
+  labels:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: proxy
+      app.kubernetes.io/instance: shop
+      app.kubernetes.io/name: gantry
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  name: shop-proxy
+  namespace: default
+  labels:
+    app.kubernetes.io/component: proxy
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+  annotations:
+    gantrymq.io/template-hash: caaa15c94e014c68
+spec:
+  replicas: 2
+  strategy:
+    type: RollingUpdate
+    rollingUpdate:
+      maxSurge: 25%
+      maxUnavailable: 0
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: proxy
+      app.kubernetes.io/instance: shop
+      app.kubernetes.io/name: gantry
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: proxy
+        app.kubernetes.io/instance: shop
+        app.kubernetes.io/name: gantry
+        app.kubernetes.io/managed-by: gantry-operator
+        app.kubernetes.io/part-of: gantry
+        app.kubernetes.io/version: 1.2.3
+        gantrymq.io/cluster: shop
+      annotations:
+        gantrymq.io/restart-hash: 20f92b323d7fa74a
+    spec:
+      serviceAccountName: shop-proxy
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 10001
+        runAsGroup: 10001
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile:
+          type: RuntimeDefault
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/component: proxy
+              app.kubernetes.io/instance: shop
+              app.kubernetes.io/name: gantry
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels:
+              app.kubernetes.io/component: proxy
+              app.kubernetes.io/instance: shop
+              app.kubernetes.io/name: gantry
+      containers:
+        - name: proxy
+          image: gantry:1.2.3
+          imagePullPolicy: IfNotPresent
+          command:
+            - gantry
+          args:
+            - proxy
+            - -c
+            - /etc/gantry/rmq-proxy.json
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+          ports:
+            - name: remoting
+              containerPort: 8080
+            - name: management
+              containerPort: 8090
+            - name: grpc
+              containerPort: 8081
+          resources: {}
+          startupProbe:
+            httpGet:
+              path: /readyz
+              port: management
+            initialDelaySeconds: 0
+            periodSeconds: 1
+            timeoutSeconds: 2
+            failureThreshold: 600
+          readinessProbe:
+            httpGet:
+              path: /readyz
+              port: management
+            initialDelaySeconds: 0
+            periodSeconds: 5
+            timeoutSeconds: 2
+            failureThreshold: 2
+          livenessProbe:
+            httpGet:
+              path: /livez
+              port: management
+            initialDelaySeconds: 0
+            periodSeconds: 10
+            timeoutSeconds: 2
+            failureThreshold: 6
+          lifecycle:
+            preStop:
+              exec:
+                command:
+                  - node
+                  - -e
+                  - setTimeout(() => {}, 10000)
+          terminationMessagePolicy: FallbackToLogsOnError
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+                - ALL
+            readOnlyRootFilesystem: true
+          volumeMounts:
+            - name: config
+              mountPath: /etc/gantry
+              readOnly: true
+            - name: tmp
+              mountPath: /tmp
+      volumes:
+        - name: config
+          configMap:
+            name: shop-proxy
+        - name: tmp
+          emptyDir: {}

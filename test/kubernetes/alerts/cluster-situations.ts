@@ -16,6 +16,7 @@ export async function ordinaryCluster(): Promise<Recording> {
   let read = 0;
   await cluster.pass(40, async () => {
     for (let count = 0; count < 5; count++) await cluster.send();
+    await cluster.askProxyForRoute('unknown');
     read += 5;
     await cluster.ask('PULL_MESSAGE', pullHeader({ queueOffset: read - 5 }));
     await cluster.ask('UPDATE_CONSUMER_OFFSET', {
@@ -42,6 +43,22 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
     const cluster = await started();
     cluster.nameServer.kill();
     return pass(cluster, 4);
+  },
+  GantryProxyDown: async () => {
+    const cluster = await started();
+    cluster.proxy.kill();
+    return pass(cluster, 8);
+  },
+  GantryNoProxy: async () => {
+    const cluster = await started();
+    cluster.proxy.kill();
+    return pass(cluster, 4);
+  },
+  GantryProxyErrors: async () => {
+    const cluster = await started();
+    cluster.nameServer.kill();
+    await cluster.pass(15, () => cluster.askProxyForRoute('orders'));
+    return cluster.recording;
   },
   GantryBrokerExpired: async () => {
     const cluster = await started();

@@ -1,9 +1,15 @@
-/** A name server and a broker in simulated time, with clients, and a Prometheus that asks both. */
+/** A name server, a broker and a proxy in simulated time, with clients and a Prometheus. */
 import { type Broker, brokerSchema, startBroker } from '../../../broker/mod.ts';
 import { loadConfig } from '../../../config/mod.ts';
 import { MetricsRegistry, metricsText } from '../../../metrics/mod.ts';
 import { nameServerSchema, startNameServer } from '../../../nameserver/mod.ts';
-import { brokerRequests, type Command, type RequestHeader } from '../../../protocol/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  nameServerRequests,
+  type RequestHeader,
+} from '../../../protocol/mod.ts';
+import { proxySchema, startProxy } from '../../../proxy/mod.ts';
 import { RemotingClient } from '../../../remoting/mod.ts';
 import { type Disk, makeDurableFolder } from '../../../runtime/mod.ts';
 import { type Host, type HostOptions, Simulation } from '../../../simulation/mod.ts';
@@ -20,6 +26,7 @@ export class SimulatedCluster {
   readonly recording = new Recording();
   readonly nameServer: Host;
   readonly broker: Host;
+  readonly proxy: Host;
   readonly client: RemotingClient;
   #disk: Disk | undefined;
   readonly #registries = new Map<Host, MetricsRegistry>();
@@ -28,8 +35,10 @@ export class SimulatedCluster {
     this.nameServer = this.simulation.host('nameserver');
     this.broker = this.simulation.host('broker', brokerHost);
     this.client = new RemotingClient(this.simulation.host('client').boot());
+    this.proxy = this.simulation.host('proxy');
     this.#startNameServer();
     this.#startBroker(settings);
+    this.#startProxy();
   }
 
   /** The disk as the broker uses it; tests may replace its functions. */
@@ -57,6 +66,12 @@ export class SimulatedCluster {
     return this.ask('SEND_MESSAGE', sendHeader(), body);
   }
 
+  askProxyForRoute(topic: string): Promise<Command> {
+    const { code } = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
+    const call = this.client.call(`${this.proxy.address}:8080`, { code, fields: { topic } });
+    return this.simulation.settle(call, 600_000);
+  }
+
   /** Lets time pass, with a scrape each minute. `each` is done in every minute. */
   async pass(minutes: number, each: () => Promise<unknown> = () => Promise.resolve()) {
     for (let minute = 0; minute < minutes; minute++) {
@@ -66,6 +81,7 @@ export class SimulatedCluster {
       this.recording.scrape([
         this.#target(this.nameServer, 'nameserver', 'orders-nameserver-0'),
         this.#target(this.broker, 'broker', 'orders-broker-0-0'),
+        this.#target(this.proxy, 'proxy', 'orders-proxy-a'),
       ]);
     }
   }
@@ -86,6 +102,16 @@ export class SimulatedCluster {
       const registry = new MetricsRegistry();
       this.#registries.set(this.nameServer, registry);
       await startNameServer(runtime, config, { registry });
+    });
+  }
+
+  #startProxy(): void {
+    const { config } = loadConfig(proxySchema, {
+      host: identityOf(this.proxy),
+      assignments: [`namesrvAddr=${this.nameServer.address}:9876`, 'tls.server.mode=disabled'],
+    });
+    this.proxy.start(async (runtime) => {
+      this.#registries.set(this.proxy, (await startProxy(runtime, config)).registry);
     });
   }
 

@@ -40,7 +40,7 @@ export const operations: readonly Operation[] = [
   },
 ];
 
-const kinds: readonly Plural[] = ['rocketmqclusters', 'nameservers', 'brokersets'];
+const kinds: readonly Plural[] = ['rocketmqclusters', 'nameservers', 'brokersets', 'proxies'];
 
 /** A parent may still report success for a moment, until it has seen the status of its children. */
 const CALM_MS = 1_500;

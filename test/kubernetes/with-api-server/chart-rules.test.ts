@@ -37,6 +37,7 @@ interface Case {
 const cluster = { namespace: 'mq', gantry_cluster: 'orders' };
 const broker = { ...cluster, component: 'broker', pod: 'orders-broker-0-0' };
 const nameServer = { ...cluster, component: 'nameserver', pod: 'orders-nameserver-0' };
+const proxy = { ...cluster, component: 'proxy', pod: 'orders-proxy-a' };
 const job = { namespace: 'mq', job: 'mq/gantry-operator' };
 const operator = { ...job, component: 'operator', pod: 'gantry-operator-1' };
 const brokerSets = { ...operator, name: 'brokerset' };
@@ -74,6 +75,31 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     quietAt: '18m',
     firesAt: '22m',
     labels: cluster,
+  },
+  GantryProxyDown: {
+    series: { [series('up', proxy)]: '1x9 0x60' },
+    quietAt: '14m',
+    firesAt: '16m',
+    labels: proxy,
+  },
+  GantryNoProxy: {
+    series: {
+      [series('up', proxy)]: '1x9 0x60',
+      [series('up', { ...proxy, pod: 'orders-proxy-b' })]: '1x19 0x60',
+    },
+    quietAt: '18m',
+    firesAt: '22m',
+    labels: cluster,
+  },
+  GantryProxyErrors: {
+    series: {
+      [series('gantry_proxy_calls_total', { ...proxy, code: 'POLLING_TIMEOUT' })]: '0+60x80',
+      [series('gantry_proxy_calls_total', { ...proxy, code: 'PROXY_TIMEOUT' })]: '0x19 0+60x60',
+    },
+    quietAt: '25m',
+    firesAt: '35m',
+    labels: { ...cluster, pod: proxy.pod },
+    value: '50%',
   },
   GantryBrokerExpired: {
     series: { [series('gantry_nameserver_brokers_expired_total', nameServer)]: '0x19 1x60' },

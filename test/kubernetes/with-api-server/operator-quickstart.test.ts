@@ -34,7 +34,9 @@ test('deleted, it is gone, and its data is kept', async () => {
     'rocketmqclusters',
     'nameservers',
     'brokersets',
+    'proxies',
     'statefulsets',
+    'deployments',
     'pods',
   ] as const;
   await until(

@@ -1,0 +1,11 @@
+/** Runs the gRPC example of the README. */
+import { fileURLToPath } from 'node:url';
+import { Running } from './running.ts';
+
+const EXAMPLE = fileURLToPath(new URL('../../examples/grpc-client.mjs', import.meta.url));
+
+/** Returns its output. The client writes a log below `home`. */
+export async function runGrpcExample(endpoint: string, home: string): Promise<string> {
+  await using example = new Running([process.execPath, EXAMPLE, endpoint], { env: { HOME: home } });
+  return await example.done();
+}

@@ -84,8 +84,9 @@ export class FrameReader {
     this.#sink.onInputEnd();
     this.#frame.buffer = NO_BYTES;
     if (at === input.length) return;
-    if (this.#partial === NO_BYTES)
+    if (this.#partial === NO_BYTES) {
       this.#partial = Buffer.allocUnsafeSlow(FRAME_HEAD_BYTES + PAYLOAD_BYTES_MAX);
+    }
     this.#partialBytes = input.copy(this.#partial, 0, at);
   }
 
@@ -196,8 +197,9 @@ function checkForm({ type, streamId, payloadBytes }: Frame): void {
 /** Removes padding and priority. RFC 9113 deprecates priorities, so they have no effect. */
 function unwrap(frame: Frame): void {
   const padding = (frame.flags & FLAG.PADDED) === 0 ? 0 : (frame.buffer[frame.start++] ?? 0);
-  if (frame.type === FRAME.HEADERS && (frame.flags & FLAG.PRIORITY) !== 0)
+  if (frame.type === FRAME.HEADERS && (frame.flags & FLAG.PRIORITY) !== 0) {
     frame.start += PRIORITY_BYTES;
+  }
   if (frame.start > frame.end) {
     throw new ConnectionError(
       ERROR.FRAME_SIZE,

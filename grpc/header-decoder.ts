@@ -111,8 +111,9 @@ export class HeaderDecoder {
     if (this.#at === this.#end) throw broken('a string, but the block ends');
     this.#isHuffman = (block[this.#at] ?? 0) >= 0x80;
     const bytes = this.#readInteger(block, 0x7f);
-    if (bytes > this.#end - this.#at)
+    if (bytes > this.#end - this.#at) {
       throw broken(`a string of ${bytes} bytes, but the block ends`);
+    }
     this.#textStart = this.#at;
     this.#at += bytes;
     this.#textEnd = this.#at;

@@ -98,8 +98,9 @@ export function hasBytes(known: Uint8Array, buffer: Buffer, start: number, end: 
 function isValidName(buffer: Buffer, start: number, end: number): boolean {
   for (let at = start; at < end; at++) {
     const byte = buffer[at] ?? 0;
-    if (byte <= 0x20 || byte >= 0x7f || byte === 0x3a || (byte >= 0x41 && byte <= 0x5a))
+    if (byte <= 0x20 || byte >= 0x7f || byte === 0x3a || (byte >= 0x41 && byte <= 0x5a)) {
       return false;
+    }
   }
   return end > start;
 }

@@ -31,8 +31,9 @@ for (let bits = 1, code = 0; bits <= CODE_BITS_MAX; bits++, code *= 2) {
     symbol = CODE_BITS.indexOf(bits, symbol + 1)
   ) {
     symbols.set((1 << bits) | code, symbol);
-    if (bits <= 8)
+    if (bits <= 8) {
       shortCodes.fill((symbol << 8) | bits, code << (8 - bits), (code + 1) << (8 - bits));
+    }
     code++;
   }
 }

@@ -47,9 +47,9 @@ export class Receiver {
   endRequest(stream: Stream): void {
     if (!stream.isOpen) return;
     if (stream.request !== undefined) this.#deliver(stream, stream.request, stream.requestStart);
-    else if (stream.input !== undefined)
+    else if (stream.input !== undefined) {
       stream.abort(INTERNAL, 'Expected the rest of a message, but the request ends');
-    else if (stream.method.isClientStream) stream.abort(OK, '');
+    } else if (stream.method.isClientStream) stream.abort(OK, '');
     else stream.abort(UNIMPLEMENTED, 'Expected one request message, but there is none');
   }
 

@@ -59,8 +59,9 @@ export class RequestHeaders extends HeaderDecoder {
       );
     }
     const method = this.#text(SLOT.METHOD) ?? '';
-    if (method !== 'POST')
+    if (method !== 'POST') {
       return refusalHeaders(405, INTERNAL, `Expected the method POST, is "${method}"`);
+    }
     const type = this.#text(SLOT.CONTENT_TYPE) ?? '';
     if (type !== this.#acceptedType && !/^application\/grpc(?:$|[+;])/i.test(type)) {
       return refusalHeaders(

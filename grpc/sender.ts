@@ -77,8 +77,9 @@ export class Sender {
   }
 
   growWindow(bytes: number): void {
-    if (bytes === 0)
+    if (bytes === 0) {
       throw new ConnectionError(ERROR.PROTOCOL, 'Expected a window increment above 0');
+    }
     this.#window += bytes;
     if (this.#window > INT31_MAX) throw windowTooLarge();
   }

@@ -76,8 +76,9 @@ export class GrpcServer {
   /** The result must get all bytes of the connection, from the preface on. */
   accept(connection: Connection, remote: Address): ConnectionEvents {
     const isFull = this.#sessions.size >= this.#connectionsMax;
-    if (isFull)
+    if (isFull) {
       this.#refusals.raise({ remote: formatAddress(remote), limit: this.#connectionsMax });
+    }
     if (isFull || this.#isClosed) {
       connection.destroy();
       return REFUSED;

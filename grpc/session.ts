@@ -136,8 +136,9 @@ export class Session implements ConnectionEvents, FrameSink {
       this.#connection.destroy();
       return;
     }
-    if (this.#sweepsWithoutInput === SWEEPS / 2)
+    if (this.#sweepsWithoutInput === SWEEPS / 2) {
       this.#writer.writeFrame(FRAME.PING, 0, 0, LIVENESS_PING);
+    }
     if (this.#sweepsWithoutCalls > SWEEPS) this.drain();
     this.#streams.resetStalled(SWEEPS);
   }
@@ -147,8 +148,9 @@ export class Session implements ConnectionEvents, FrameSink {
     if (settings === undefined) return;
     const { sender, open } = this.#streams;
     if (settings.hasSmallerTable) this.#writer.owesTableSize = true;
-    if (settings.initialWindow !== undefined)
+    if (settings.initialWindow !== undefined) {
       sender.changeInitialWindow(settings.initialWindow, open.values());
+    }
     this.#writer.writeFrame(FRAME.SETTINGS, FLAG.ACK, 0, NO_BYTES);
   }
 

@@ -54,8 +54,9 @@ export function readSettings({
     const value = buffer.readUInt32BE(at + 2);
     checkRange(id, value);
     if (id === SETTING.INITIAL_WINDOW_SIZE) settings.initialWindow = value;
-    if (id === SETTING.HEADER_TABLE_SIZE && value < HEADER_TABLE_BYTES)
+    if (id === SETTING.HEADER_TABLE_SIZE && value < HEADER_TABLE_BYTES) {
       settings.hasSmallerTable = true;
+    }
   }
   return settings;
 }

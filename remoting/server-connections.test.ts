@@ -224,3 +224,15 @@ describe('RemotingServer and its connections', () => {
       expect(runtime.clock.monotonicMs() - startMs).toBeLessThan(4000);
     }));
 });
+
+test('a server that stops accepting still serves its connections', () =>
+  simulated(1, async (runtime) => {
+    const server = await listen(runtime, {});
+    const peer = await Peer.connect(runtime);
+    await moment(runtime);
+    await server.stopAccepting();
+    await expect(Peer.connect(runtime)).rejects.toMatchObject({ code: 'Refused' });
+    peer.ask(9999);
+    await moment(runtime);
+    expect(peer.received).toHaveLength(1);
+  }));

@@ -58,8 +58,9 @@ export class Certificates {
   }
 
   #makeContext(): SecureContext {
-    if (this.#files.isSelfSigned === true)
+    if (this.#files.isSelfSigned === true) {
       this.#selfSigned ??= makeSelfSigned(this.#runtime.clock.wallMs());
+    }
     return contextOf(this.#texts, this.#files, this.#selfSigned);
   }
 

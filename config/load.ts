@@ -12,7 +12,12 @@ import { type ConfigOf, type Host, isDerived, type Known, type Options } from '.
 import { isKnown, ownMember, readSetting } from './read-setting.ts';
 import { type Note, Remarks } from './remarks.ts';
 import { environmentName, type Schema } from './schema.ts';
-import { readSettingsFile, type Setting, type SettingsFile } from './settings-file.ts';
+import {
+  type FileReading,
+  readSettingsFile,
+  type Setting,
+  type SettingsFile,
+} from './settings-file.ts';
 
 export interface Sources {
   /** RocketMQ's file for this role. */
@@ -33,9 +38,7 @@ export interface Loaded<T extends Options> {
 
 /** Throws a `ConfigError` that lists everything wrong in all sources. */
 export function loadConfig<T extends Options>(schema: Schema<T>, sources: Sources): Loaded<T> {
-  const { file } = sources;
-  const read = schema.fileFormat === 'json' ? readJsonSettings : readSettingsFile;
-  const reading = file && read(file, (key) => isKnown(schema, key));
+  const reading = sources.file && readFile(schema, sources.file);
   const problems: Problem[] = [...(reading?.problems ?? [])];
   const given = [
     ...(reading?.settings ?? []),
@@ -67,6 +70,11 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
       ...notesOnRepeats(given),
     ],
   };
+}
+
+function readFile<T extends Options>(schema: Schema<T>, file: SettingsFile): FileReading {
+  if (schema.fileFormat === 'json') return readJsonSettings(file);
+  return readSettingsFile(file, (key) => isKnown(schema, key));
 }
 
 /** Options that are valid one by one may still contradict each other. */

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { compress, decompress } from './compression.ts';
 
@@ -34,4 +35,10 @@ test('does not take a body for what it is not', () => {
   for (const sysFlag of [0x101, 0x201, 0x301]) {
     expect(() => decompress(Buffer.from('neither'), sysFlag)).toThrow(Error);
   }
+});
+
+test('the gzip of gRPC producers is read too, up to the limit', () => {
+  const body = gzipSync('hello');
+  expect(decompress(body, 1).toString()).toBe('hello');
+  expect(() => decompress(body, 1, 4)).toThrow(RangeError);
 });

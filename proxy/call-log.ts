@@ -61,11 +61,12 @@ export class CallLog {
       ms: Math.round(nowMs - startMs),
     };
     if (USUAL.has(code)) this.#runtime.log.info('Call served', facts);
-    else
+    else {
       this.#runtime.log.warn('Call failed', {
         ...facts,
         reason: reason?.slice(0, REASON_LENGTH_MAX),
       });
+    }
   }
 
   #isLogged(code: string, nowMs: number): boolean {

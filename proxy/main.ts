@@ -122,8 +122,9 @@ async function reachNameServer(
 ): Promise<void> {
   for (let attempt = 0; isRunning(); attempt++) {
     if ((await cluster.masters.names().catch(ignoreFailure)) !== undefined) return;
-    if (attempt === 0)
+    if (attempt === 0) {
       runtime.log.warn('Waiting for a name server', { namesrvAddr: cluster.nameServers.addresses });
+    }
     await sleep(runtime.clock, CONTACT_PAUSE_MS);
   }
 }

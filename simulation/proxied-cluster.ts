@@ -99,8 +99,9 @@ export class ProxiedCluster {
     const names = `namesrvAddr=${NAME_SERVER}`;
     this.nameServer.start(nameServerProgram(this.nameServer));
     await this.sleep(100);
-    for (const host of this.brokers)
+    for (const host of this.brokers) {
       host.start(brokerProgram(host, [names, ...SMALL_FILES, ...brokerSettings]));
+    }
     for (const [index, host] of this.proxyHosts.entries()) {
       host.start(
         proxyProgram(host, [names, ...proxySettings], (proxy) => {

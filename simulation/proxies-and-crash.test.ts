@@ -57,8 +57,9 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])(
         });
         for (let count = 0; count < 10; count++) await strike(cluster);
         await Promise.all([...producers, ...consumers]);
-        for (const group of GROUPS)
+        for (const group of GROUPS) {
           expect([...received].filter((id) => id.startsWith(group))).toEqual(idsOf(group));
+        }
       },
     ),
 );

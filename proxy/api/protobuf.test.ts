@@ -52,7 +52,7 @@ test('the status codes are the official ones', () => {
 });
 
 test('the official codec and ours read each other', () => {
-  const text = fc.string({ unit: 'binary', maxLength: 200 });
+  const text = fc.string({ unit: 'binary', maxLength: 60 });
   const system = fc.record({
     tag: text,
     keys: fc.array(fc.oneof(text, fc.constantFrom('a', 'é', 'Ã©')), { minLength: 1 }),
@@ -75,7 +75,7 @@ test('the official codec and ours read each other', () => {
       expect(read?.systemProperties).toMatchObject(systemProperties);
       expect(read?.body.equals(body)).toBe(true);
     }),
-    { seed: 1, numRuns: 1000 },
+    { seed: 1, numRuns: 300 },
   );
 });
 

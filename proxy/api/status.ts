@@ -107,8 +107,9 @@ function nameOf(error: unknown): CodeName {
     return OF_BROKER[responseCodeName(error.code)] ?? 'INTERNAL_SERVER_ERROR';
   }
   if (error instanceof NetworkError && error.code === 'TimedOut') return 'PROXY_TIMEOUT';
-  if (error instanceof NetworkError || error instanceof MalformedFrame)
+  if (error instanceof NetworkError || error instanceof MalformedFrame) {
     return 'INTERNAL_SERVER_ERROR';
+  }
   throw error;
 }
 

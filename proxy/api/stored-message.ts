@@ -65,8 +65,9 @@ export function toApiMessage(
   const plain = findPlainBody(record);
   const body = plain ?? record.body;
   const userProperties = [];
-  for (const [key, value] of properties)
+  for (const [key, value] of properties) {
     if (isUserProperty(key)) userProperties.push({ key, value });
+  }
   const deliveryMs = Number(properties.get(PROPERTY.TIMER_DELIVER_MS));
   return {
     topic,

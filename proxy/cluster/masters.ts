@@ -84,8 +84,9 @@ export class Masters {
   }
 
   noteFailure(brokerName: string): void {
-    for (const name of this.#failedMs.keys())
+    for (const name of this.#failedMs.keys()) {
       if (!this.hasFailed(name)) this.#failedMs.delete(name);
+    }
     this.#failedMs.set(brokerName, this.#clock.monotonicMs());
   }
 

@@ -41,7 +41,9 @@ test('a message arrives with everything that it was sent with', () =>
     await send(client, sent);
     const [status, received, time] = await client.open('ReceiveMessage', RECEIVE).ended;
     expect(codeOf(status)).toBe('OK');
-    expect(received?.message).toMatchObject(sent);
+    // RocketMQ also delivers the trace context as a property.
+    const userProperties = [...sent.userProperties, { key: 'TRACE_CONTEXT', value: '00-1' }];
+    expect(received?.message).toMatchObject({ ...sent, userProperties });
     expect(received?.message?.systemProperties.bodyDigest.checksum).toBe(
       '5D41402ABC4B2A76B9719D911017C592',
     );

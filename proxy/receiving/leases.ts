@@ -112,8 +112,9 @@ export class Leases {
       const leftMs = visibleMs(lease.current) - nowMs;
       if (leftMs > renewAheadTimeMillis || lease.busy !== undefined) continue;
       if (leftMs <= 0) this.#leases.delete(key);
-      else if (lease.client.isAlive && nowMs - lease.firstPopMs < renewMaxTimeMillis)
+      else if (lease.client.isAlive && nowMs - lease.firstPopMs < renewMaxTimeMillis) {
         due.push(lease);
+      }
     }
     for (const [broker, leases] of Map.groupBy(due, ({ current }) => current.handle.brokerName)) {
       if (this.#renewing.has(broker)) continue;

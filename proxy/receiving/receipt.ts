@@ -20,8 +20,9 @@ export function parseReceipt(group: string, topic: string, text: string): Receip
   const split = text.lastIndexOf(' ');
   const handle = findHandle(text.slice(0, split));
   const logOffset = Number.parseInt(text.slice(split + 1), 10);
-  if (handle !== undefined && Number.isSafeInteger(logOffset))
+  if (handle !== undefined && Number.isSafeInteger(logOffset)) {
     return { group, topic, handle, logOffset };
+  }
   throw new StatusError(
     'INVALID_RECEIPT_HANDLE',
     `Cannot read the receipt handle ${quoted(text)}: expected the one that came with the message`,

@@ -173,8 +173,9 @@ async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Pr
       { timeoutMs: pollTime + ANSWER_MS_MAX },
     );
     if (NOTHING_FOUND.includes(answer.code)) return [];
-    if (answer.code !== responseCodes.SUCCESS)
+    if (answer.code !== responseCodes.SUCCESS) {
       throw new RemoteRefusal(`receive from ${brokerName}`, answer);
+    }
     return readPopped({ group, topic, brokerName }, response.decode(answer.fields), answer.body);
   };
   return parts.cluster.masters.call(brokerName, attempt, context);
@@ -202,8 +203,9 @@ function settleUnwanted(
   retriesMax: number,
 ): Promise<unknown> | undefined {
   // The broker has compared only the hash of the tag.
-  if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? ''))
+  if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? '')) {
     return settlement.ack(receipt);
+  }
   // A dead letter keeps the count of the group that gave it up.
   if (retries > Math.max(0, retriesMax) && !isDeadLetterTopic(topic)) {
     return settlement.deadLetter(receipt, messageIdOf(record, properties));

@@ -79,11 +79,12 @@ async function route({ cluster, config, connection, command }: Relayed): Promise
     nameServerRequests.GET_ROUTEINFO_BY_TOPIC.request.decode(command.fields);
   requireTopicName(topic);
   const found = await cluster.nameServers.findRouteData(topic);
-  if (found === undefined)
+  if (found === undefined) {
     throw new Failure(
       'TopicNotFound',
       `No topic route info in name server for the topic: ${topic}`,
     );
+  }
   const address = formatAddress({
     host: config.remotingAccessAddr || connection.local.host,
     port: config.remotingAccessPort || connection.local.port,
@@ -119,8 +120,9 @@ async function toNamedIfTypeFits(
     await request.cluster.requireTopicFor(topic, type).catch((error: unknown) => {
       // Everything else is left to the broker, which may create the topic.
       const { code, message } = statusOf(error);
-      if (code === CODE.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE)
+      if (code === CODE.MESSAGE_PROPERTY_CONFLICT_WITH_TYPE) {
         throw new Failure('IllegalMessage', message);
+      }
     });
   }
   return toNamed(request);

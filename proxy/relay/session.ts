@@ -31,8 +31,9 @@ export class Session {
       onRequest: (command, broker) => this.#askClient(command, broker),
       // The client does not notice a new master, which must know it before its first pull.
       onConnected: (address) => {
-        if (this.#heartbeat !== undefined)
+        if (this.#heartbeat !== undefined) {
           this.#remoting.notify(address, this.#heartbeat).catch(ignoreFailure);
+        }
       },
     });
     client.onClose(() => void this.#remoting.close());

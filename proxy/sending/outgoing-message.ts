@@ -72,11 +72,13 @@ function typeOf({ messageType, deliveryTimestamp, messageGroup = '' }: System): 
 }
 
 function checkBody(config: ProxyConfig, { length }: Buffer): void {
-  if (length === 0 && config.enableMessageBodyEmptyCheck)
+  if (length === 0 && config.enableMessageBodyEmptyCheck) {
     refuse('MESSAGE_BODY_EMPTY', 'its body is empty');
+  }
   const limit = Math.min(config.maxMessageSize || Infinity, BODY_BYTES_MAX);
-  if (length > limit)
+  if (length > limit) {
     refuse('MESSAGE_BODY_TOO_LARGE', `its body has ${length} bytes, the limit is ${limit}`);
+  }
 }
 
 /** The properties, the tag and the keys, which share one limit. */
@@ -91,8 +93,9 @@ function userProperties(config: ProxyConfig, message: ApiMessage): string {
   }
   let text = '';
   for (const { key, value } of pairs) text += userProperty(key, value);
-  if (tag.includes('|'))
+  if (tag.includes('|')) {
     refuse('ILLEGAL_MESSAGE_TAG', `its tag ${quoted(tag)} must not contain "|"`);
+  }
   if (tag !== '') text += property(PROPERTY.TAGS, checked(tag, 'ILLEGAL_MESSAGE_TAG', 'tag'));
   for (const key of keys) if (key !== '') checked(key, 'ILLEGAL_MESSAGE_KEY', 'key');
   if (keys.length > 0) text += property(PROPERTY.KEYS, keys.join(' '));
@@ -109,8 +112,9 @@ function userProperties(config: ProxyConfig, message: ApiMessage): string {
 }
 
 function userProperty(key: string, value: string): string {
-  if (!isUserProperty(key))
+  if (!isUserProperty(key)) {
     refuse('ILLEGAL_MESSAGE_PROPERTY_KEY', `the property name ${key} is reserved`);
+  }
   if (CONTROL.test(key) || CONTROL.test(value)) {
     refuse(
       'ILLEGAL_MESSAGE_PROPERTY_KEY',
@@ -125,8 +129,9 @@ function transactionProperties(config: ProxyConfig, system: System, topic: strin
   const text = property(PROPERTY.TRANSACTION, 'true') + property(PROPERTY.PRODUCER_GROUP, topic);
   const seconds = Math.floor((system.orphanedTransactionRecoveryDuration ?? 0) / 1000);
   const limit = config.maxTransactionRecoverySecond || Infinity;
-  if (seconds > limit)
+  if (seconds > limit) {
     refuse('BAD_REQUEST', `it asks for a check after ${seconds} s, the limit is ${limit}`);
+  }
   return seconds > 0
     ? text + property(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS, String(seconds))
     : text;

@@ -143,8 +143,9 @@ test('sends avoid a dead broker, but its message groups do not move', () =>
     const ordered = message('a', { messageGroup: 'order-2' });
     await send(client, ordered);
     cluster.brokers[1]?.kill();
-    for (let count = 0; count < 20; count++)
+    for (let count = 0; count < 20; count++) {
       expect(codeOf(await send(client, message('b')))).toBe('OK');
+    }
     await cluster.sleep(30_000);
     expect(codeOf(await send(client, ordered))).toBe('INTERNAL_SERVER_ERROR');
     const waiting = send(client, ordered);

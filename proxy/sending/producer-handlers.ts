@@ -99,13 +99,15 @@ function outgoingOf(
   { call }: CallContext,
 ): OutgoingMessage[] {
   const first = messages[0];
-  if (first === undefined)
+  if (first === undefined) {
     throw new StatusError('MESSAGE_CORRUPTED', 'Cannot send: the request has no message');
+  }
   const topic = topicName(first.topic);
   const nowMs = clock.wallMs();
   const outgoing = messages.map((message) => toOutgoing(config, message, call.remote, nowMs));
-  if (outgoing.every((message) => message.topic === topic && message.type === outgoing[0]?.type))
+  if (outgoing.every((message) => message.topic === topic && message.type === outgoing[0]?.type)) {
     return outgoing;
+  }
   throw new StatusError(
     'MESSAGE_CORRUPTED',
     'Cannot send: all messages of a request must have the same topic and type',

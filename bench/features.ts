@@ -1,11 +1,11 @@
 /** Parts for messages that a broker handles twice: delayed, timed, transactional and filtered. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { storedCount } from './admin.ts';
 import type { Kind } from './frames.ts';
 import { consumeLoad, pullLoad } from './load.ts';
 import { cpuSecondsOf, memoryOf } from './machine.ts';
 import { backlogEnd, closed, type Part, type Run, send } from './run.ts';
-import { storedByQueue } from './sides.ts';
 
 /** A million timers, sent before the first is due. */
 const PENDING = { ratePerSecond: 30_000, seconds: 33.4, warmSeconds: 0, kind: 'late' } as const;
@@ -32,8 +32,7 @@ function storedTwice(
 
 /** Sends, and waits until consumers can see every message. */
 async function deliverOnce(run: Run, kind: Kind, delayMs: number) {
-  const stored = async (): Promise<number> =>
-    (await storedByQueue(run.bench.address)).reduce((sum, count) => sum + count, 0);
+  const stored = (): Promise<number> => storedCount(run.bench.address);
   const before = await stored();
   const cpuBefore = cpuSecondsOf(run.bench.pid);
   const startedMs = performance.now();

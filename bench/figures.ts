@@ -46,6 +46,19 @@ function grown<N extends string>(name: N, title: string) {
   return rows as Record<`${N}${'P99' | 'Max' | 'Cpu' | 'Memory' | 'Rate' | 'Start'}`, Figure>;
 }
 
+/** Figures of a load through the proxy. */
+function proxied<N extends string>(name: N, title: string, wanted?: typeof SEND_GOALS) {
+  const rows = {
+    [name]: rate(title, wanted?.rate),
+    [`${name}Cpu`]: cpu('  CPU a message, proxy'),
+    [`${name}BothCpu`]: cpu('  CPU a message, proxy and broker'),
+    [`${name}PerCore`]: rate('  per core of the proxy', wanted?.perCore),
+  };
+  return rows as Record<`${N}${'' | 'Cpu' | 'BothCpu' | 'PerCore'}`, Figure>;
+}
+
+const SEND_GOALS = { rate: '≥ 4×', perCore: '≥ 60,000, ≥ 4×' };
+
 export const figures = {
   ready: { title: 'start to first accepted send', unit: 'ms', digits: 0, wanted: '≤ 150 ms' },
   cold: rate('the first 3 seconds, 1 × 64'),
@@ -109,6 +122,14 @@ export const figures = {
   pendingMemory: memory('  memory, anonymous'),
   filtered: rate('pull of a backlog through an SQL92 filter, 8 × 4', '≥ 3×'),
   filteredCpu: cpu('  CPU a message'),
+  proxyResident: memory('proxy: memory idle, resident'),
+  proxyAnonymous: memory('proxy: memory idle, anonymous'),
+  ...proxied('grpc64', 'gRPC send 1 × 64', SEND_GOALS),
+  ...proxied('grpc256', 'gRPC send 16 × 16', SEND_GOALS),
+  grpcOpen: rate('gRPC open loop 10,000/s: accepted'),
+  grpcOpenP50: latency('  p50'),
+  grpcOpenP99: latency('  p99'),
+  ...proxied('grpcReceive', 'gRPC receive and ack of a backlog, 4 × 2'),
   ...grown('topics10', '10 topics of 8 queues'),
   ...grown('topics1000', '1,000 topics'),
   ...grown('topics10000', '10,000 topics'),

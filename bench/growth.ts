@@ -6,12 +6,12 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { makeTopics, storedCount } from './admin.ts';
 import type { Figures } from './figures.ts';
 import { BENCH_QUEUES, manyTopic } from './frames.ts';
 import { consumeLoad, type Load, type Shape, sendLoad } from './load.ts';
 import { memoryOf, settleDisk } from './machine.ts';
 import { closed, open, type Part, type Run, send } from './run.ts';
-import { makeTopics, storedByQueue } from './sides.ts';
 
 const GROWN_TO = [10, 1000, 10_000] as const;
 const RATE = 20_000;
@@ -67,7 +67,7 @@ function storedPart(session: 'stored' | 'huge', steps: readonly number[], bodyBy
       const figures: Figures = {};
       for (const millions of steps) {
         const name = `stored${millions}`;
-        const stored = (await storedByQueue(run.bench.address)).reduce((sum, count) => sum + count);
+        const stored = await storedCount(run.bench.address);
         await fill(run, millions * 1e6 - stored, bodyBytes);
         Object.assign(figures, await restart(run, name), await measure(run, name));
       }

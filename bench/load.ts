@@ -1,7 +1,7 @@
-/** Runs the two load generators: `load.c` and the unmodified Java client. */
+/** Runs the load generators: `load.c`, `grpc/main.c` and the unmodified Java client. */
 import { execFile, execFileSync } from 'node:child_process';
-import { mkdirSync, statSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { globSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { peer } from '../test/processes/java.ts';
@@ -29,6 +29,8 @@ export interface Load {
   readonly maxMs: number;
   readonly brokerCores: number;
   readonly brokerCpuUs: number;
+  /** 0 without a proxy. */
+  readonly proxyCpuUs: number;
   readonly sent: number;
   readonly answered: number;
   /** Answers that report success. */
@@ -59,15 +61,25 @@ export interface Shape {
 }
 
 const run = promisify(execFile);
-const SOURCE = fileURLToPath(new URL('./load.c', import.meta.url));
-const BUILT = fileURLToPath(new URL('../node_modules/.cache/gantry-bench/load', import.meta.url));
+const SOURCES = fileURLToPath(new URL('.', import.meta.url));
+const BUILT = fileURLToPath(new URL('../node_modules/.cache/gantry-bench', import.meta.url));
+/** The programs, and their sources in addition to driver.c. */
+const generators = { 'remoting-load': 'load.c', 'grpc-load': 'grpc/*.c' } as const;
 
-/** Compiles the generator if it has changed since the last time. */
+const findSources = (pattern: string): string[] =>
+  globSync(pattern, { cwd: SOURCES }).map((path) => join(SOURCES, path));
+
+/** Compiles the generators if a source has changed since the last time. */
 export function buildLoad(): void {
-  const built = statSync(BUILT, { throwIfNoEntry: false });
-  if (built && built.mtimeMs > statSync(SOURCE).mtimeMs) return;
-  mkdirSync(dirname(BUILT), { recursive: true });
-  execFileSync('cc', ['-O2', '-o', BUILT, SOURCE]);
+  const changedMs = Math.max(...findSources('**/*.[ch]').map((path) => statSync(path).mtimeMs));
+  mkdirSync(BUILT, { recursive: true });
+  for (const [name, pattern] of Object.entries(generators)) {
+    const program = join(BUILT, name);
+    const built = statSync(program, { throwIfNoEntry: false });
+    if (built && built.mtimeMs > changedMs) continue;
+    const sources = ['driver.c', pattern].flatMap(findSources);
+    execFileSync('cc', ['-O2', '-D_GNU_SOURCE', '-o', program, ...sources]);
+  }
 }
 
 export function sendLoad(target: Target, shape: Shape, folder: string): Promise<Load> {
@@ -138,15 +150,38 @@ function frameFile(folder: string, name: string, frame: Buffer): string[] {
   return ['-f', path];
 }
 
-async function generate(target: Target, shape: Shape, rest: readonly string[]): Promise<Load> {
-  const [host = '', port = ''] = target.address.split(':');
+function generate(target: Target, shape: Shape, rest: readonly string[]): Promise<Load> {
+  const broker = ['-P', target.pid, '-q', BENCH_QUEUES];
+  return runGenerator('remoting-load', target.address, shape, [...broker, ...rest]);
+}
+
+/**
+ * Sends through a proxy, or with `group` receives and acknowledges: then one request is a receive
+ * with all its acks. `messagesPerSecond` and `accepted` count sends or acks with the status OK.
+ */
+export function grpcLoad(
+  proxy: Target,
+  broker: Target,
+  shape: Shape & { readonly group?: string },
+): Promise<Load> {
+  const group = shape.group === undefined ? [] : ['-g', shape.group];
+  const options = ['-X', proxy.pid, '-P', broker.pid, '-t', BENCH_TOPIC, ...group];
+  return runGenerator('grpc-load', proxy.address, shape, options);
+}
+
+async function runGenerator(
+  name: keyof typeof generators,
+  address: string,
+  shape: Shape,
+  rest: readonly (string | number)[],
+): Promise<Load> {
+  const [host = '', port = ''] = address.split(':');
   const pace =
     shape.ratePerSecond === undefined ? ['-d', shape.depth ?? 1] : ['-r', shape.ratePerSecond];
-  const broker = ['-a', host, '-p', port, '-P', target.pid, '-q', BENCH_QUEUES];
   const time = ['-c', shape.connections, '-s', shape.seconds, '-W', shape.warmSeconds];
   const bound = shape.answersMax === undefined ? [] : ['-n', shape.answersMax];
-  const options = [...broker, ...time, ...pace, ...bound].map(String);
-  const { stdout } = await run(BUILT, [...options, ...rest]);
+  const options = ['-a', host, '-p', port, ...time, ...pace, ...bound, ...rest].map(String);
+  const { stdout } = await run(join(BUILT, name), options);
   return JSON.parse(stdout) as Load;
 }
 

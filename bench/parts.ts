@@ -15,6 +15,7 @@ import {
   type Shape,
 } from './load.ts';
 import { cpuSecondsOf, memoryOf } from './machine.ts';
+import { proxyParts } from './proxy.ts';
 import { backlogEnd, closed, open, type Part, type Run, send } from './run.ts';
 
 async function client(run: Run, shape: Shape): Promise<ClientLoad & { brokerCpuUs: number }> {
@@ -49,6 +50,7 @@ export const parts = {
   start: {
     session: 'plain',
     whole: true,
+    isCold: true,
     async run(run) {
       await new Promise((resolve) => setTimeout(resolve, run.size.idleSeconds * 1000));
       const idle = memoryOf(run.bench.pid);
@@ -198,6 +200,7 @@ export const parts = {
     },
   },
   ...featureParts,
+  ...proxyParts,
   ...growthParts,
 } as const satisfies Readonly<Record<string, Part>>;
 

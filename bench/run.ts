@@ -1,9 +1,10 @@
 /** What the parts of the benchmark share: their sizes, and loads whose totals are checked. */
 
+import { storedByQueue } from './admin.ts';
 import type { Figures } from './figures.ts';
 import { PULL_MESSAGES } from './frames.ts';
 import { type Load, type Shape, sendLoad } from './load.ts';
-import { type Bench, type SideOptions, storedByQueue } from './sides.ts';
+import { type Bench, type SideOptions } from './sides.ts';
 
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 
@@ -14,6 +15,7 @@ export const sessions = {
   quorum: { replicas: 3, options: { allAckInSyncStateSet: 'true' } },
   async: { replicas: 3, options: { allAckInSyncStateSet: 'false' } },
   features: { options: { enablePropertyFilter: 'true' } },
+  proxy: { hasProxy: true },
   pending: {},
   topics: {},
   create: {},
@@ -77,6 +79,8 @@ export interface Totals {
   readonly accepted: number;
   /** Number of refusals by response code. */
   readonly refused?: Readonly<Record<string, number>>;
+  /** Number of refused messages that may be stored nevertheless. */
+  readonly uncertain?: number;
 }
 
 export interface Part {
@@ -85,6 +89,8 @@ export interface Part {
   readonly whole: boolean;
   /** Takes minutes, so it runs only if it is named. */
   readonly isLong?: true;
+  /** Runs before the warm-up. */
+  readonly isCold?: true;
   run(run: Run): Promise<Figures>;
 }
 

@@ -4,11 +4,13 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { storedCount } from './admin.ts';
 import type { Figures } from './figures.ts';
 import { othersCpuSeconds, settleDisk, settleMemory } from './machine.ts';
 import { type PartName, parts } from './parts.ts';
+import { warmUpProxy } from './proxy.ts';
 import { type Run, type Size, sessions, type Totals, warmUp } from './run.ts';
-import { type Bench, onlySends, type SideName, startSide, storedByQueue } from './sides.ts';
+import { type Bench, onlySends, type SideName, startSide } from './sides.ts';
 
 /** The message is stored, but the disk did not confirm it in time. */
 const FLUSH_DISK_TIMEOUT = '10';
@@ -41,15 +43,12 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
       ran: (load) => loads.push(load),
     };
     const stored = async (): Promise<number> =>
-      onlySends(plan.side) ? NaN : (await storedByQueue(bench.address)).reduce((a, b) => a + b);
+      onlySends(plan.side) ? NaN : await storedCount(bench.address);
     let isWarm = false;
     for (const part of plan.parts) {
-      if (part !== 'start' && !isWarm) {
-        await warmUp(run);
-        isWarm = true;
-      }
-      settleDisk();
-      if (plan.size.pauseSeconds > 0) await settleMemory(plan.size.pauseSeconds);
+      const warmsUp = !isWarm && !('isCold' in parts[part]);
+      if (warmsUp) isWarm = true;
+      await (bench.proxy ? prepareProxy : prepareBroker)(run, warmsUp);
       loads.length = 0;
       const before = await settled(stored);
       const others = await besides(bench, async () => {
@@ -60,7 +59,7 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
       });
       const accepted = loads.reduce((sum, load) => sum + load.accepted, 0);
       const late = loads.reduce(
-        (sum, { refused }) => sum + (refused?.[FLUSH_DISK_TIMEOUT] ?? 0),
+        (sum, { refused, uncertain = 0 }) => sum + uncertain + (refused?.[FLUSH_DISK_TIMEOUT] ?? 0),
         0,
       );
       disagreements.push(
@@ -81,12 +80,25 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
   return { figures, disagreements };
 }
 
+async function prepareBroker(run: Run, warmsUp: boolean): Promise<void> {
+  if (warmsUp) await warmUp(run);
+  settleDisk();
+  if (run.size.pauseSeconds > 0) await settleMemory(run.size.pauseSeconds);
+}
+
+/** These parts write little, so memory is touched once and the long warm-up serves as the pause. */
+async function prepareProxy(run: Run, warmsUp: boolean): Promise<void> {
+  if (warmsUp && run.size.pauseSeconds > 0) await settleMemory(0);
+  if (warmsUp) await warmUpProxy(run);
+  settleDisk();
+}
+
 const label = (plan: SessionPlan, part: PartName): string => `${plan.side} ${part}`;
 
 /** Number of cores that other processes used while `body` ran, to recognize disturbed runs. */
-async function besides({ pid }: Bench, body: () => Promise<void>): Promise<number> {
+async function besides({ pid, proxy }: Bench, body: () => Promise<void>): Promise<number> {
   // Loads are children of this process, and their CPU time counts as its own once they have ended.
-  const ours = new Set([pid, process.pid]);
+  const ours = new Set([pid, proxy?.pid ?? pid, process.pid]);
   const startedMs = performance.now();
   const before = othersCpuSeconds(ours);
   await body();

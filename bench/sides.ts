@@ -7,11 +7,18 @@ import { join } from 'node:path';
 import type { BrokerPlace, BrokerProcess } from '../test/processes/broker-process.ts';
 import { ready } from '../test/processes/broker-process.ts';
 import { startController, waitForMaster } from '../test/processes/controller.ts';
-import { startBroker, startNameServer } from '../test/processes/gantry.ts';
-import { startJavaBroker, startJavaNameServer } from '../test/processes/java.ts';
+import {
+  type ProxyPlace,
+  startBroker,
+  startNameServer,
+  startProxy,
+} from '../test/processes/gantry.ts';
+import { peer, startJavaBroker, startJavaNameServer } from '../test/processes/java.ts';
 import { Running } from '../test/processes/running.ts';
 import { Wire } from '../test/processes/wire.ts';
-import { BENCH_QUEUES, BENCH_TOPIC, sendFrame } from './frames.ts';
+import { makeTopics } from './admin.ts';
+import { BENCH_TOPIC, sendFrame } from './frames.ts';
+import type { Target } from './load.ts';
 
 export const sideNames = ['gantry', 'before', 'java', 'prototype', 'prototype-runtime'] as const;
 export type SideName = (typeof sideNames)[number];
@@ -21,6 +28,8 @@ export interface Bench extends AsyncDisposable {
   /** Pid of the current process. */
   readonly pid: number;
   readonly nameServer: string;
+  /** The gRPC port of the proxy, if the session has one. */
+  readonly proxy: Target | undefined;
   readonly storeFolder: string;
   /** Time from the start of the process to its first accepted send. */
   readonly readyMs: number;
@@ -37,6 +46,7 @@ interface Side {
   readonly onlySends: boolean;
   startNameServer(address: string, folder: string): Promise<Running>;
   startBroker(place: BrokerPlace): Promise<BrokerProcess>;
+  startProxy?(place: ProxyPlace): Promise<Running>;
 }
 
 const prototype = (net: number, variant: 'node' | 'runtime'): Side => ({
@@ -54,18 +64,13 @@ const prototype = (net: number, variant: 'node' | 'runtime'): Side => ({
 const NET = `127.${100 + (process.pid % 100)}`;
 
 const sides: Readonly<Record<SideName, Side>> = {
-  gantry: { net: 11, onlySends: false, startNameServer, startBroker },
+  gantry: { net: 11, onlySends: false, startNameServer, startBroker, startProxy },
   before: {
     net: 15,
     onlySends: false,
     startNameServer,
-    startBroker: (place) => {
-      const checkout = process.env['GANTRY_BEFORE'];
-      if (checkout === undefined) {
-        throw new Error('GANTRY_BEFORE must name a checkout that was built: the side "before"');
-      }
-      return startBroker({ ...place, checkout });
-    },
+    startBroker: (place) => startBroker({ ...place, checkout: requireBefore() }),
+    startProxy: (place) => startProxy({ ...place, checkout: requireBefore() }),
   },
   java: {
     net: 12,
@@ -73,10 +78,30 @@ const sides: Readonly<Record<SideName, Side>> = {
     startNameServer: startJavaNameServer,
     // The heap of the baseline: 1 GiB, not the 8 GiB of the shipped scripts.
     startBroker: (place) => startJavaBroker(place, '-Xms1g -Xmx1g'),
+    startProxy: startJavaProxy,
   },
   prototype: prototype(13, 'node'),
   'prototype-runtime': prototype(14, 'runtime'),
 };
+
+function requireBefore(): string {
+  const checkout = process.env['GANTRY_BEFORE'];
+  if (checkout !== undefined) return checkout;
+  throw new Error('GANTRY_BEFORE must name a checkout that was built: the side "before"');
+}
+
+/** It has the same heap as the broker, which is the default of `peer`. */
+async function startJavaProxy({ address, folder, nameServers }: ProxyPlace): Promise<Running> {
+  const proxy = peer(['proxy', '--listen', address], {
+    folder,
+    nameServer: [nameServers].flat().join(';'),
+  });
+  await proxy.seen(/startup successfully/, 240_000).catch(async (error: unknown) => {
+    await proxy.stop('SIGKILL');
+    throw error;
+  });
+  return proxy;
+}
 
 export function onlySends(name: SideName): boolean {
   return sides[name].onlySends;
@@ -86,6 +111,7 @@ export interface SideOptions {
   readonly options?: BrokerPlace['options'];
   /** Brokers of the group. With more than one, a controller elects the master. */
   readonly replicas?: number;
+  readonly hasProxy?: boolean;
 }
 
 const alone: Replicas = {
@@ -97,7 +123,7 @@ const alone: Replicas = {
 /** Starts a side on an empty store and waits for its first accepted send. */
 export async function startSide(
   name: SideName,
-  { options, replicas = 1 }: SideOptions,
+  { options, replicas = 1, hasProxy = false }: SideOptions,
   scratch: string,
 ): Promise<Bench> {
   const side = sides[name];
@@ -115,9 +141,26 @@ export async function startSide(
   });
   await group.add(place);
   if (!side.onlySends) await makeTopics(address, [BENCH_TOPIC]);
+  const stop = async (): Promise<void> => {
+    // The data is deleted afterwards, so a clean stop would only cost time.
+    await running.broker.process.stop('SIGKILL');
+    await group.stop();
+    await namer?.stop('SIGKILL');
+  };
+  const proxyPlace = {
+    address: `${NET}.${side.net}.4:8081`,
+    folder: `${folder}/proxy`,
+    nameServers: nameServer,
+  };
+  const starting = hasProxy ? side.startProxy?.(proxyPlace) : undefined;
+  const proxy = await starting?.catch(async (error: unknown) => {
+    await stop();
+    throw error;
+  });
   return {
     address,
     nameServer,
+    proxy: proxy && { address: proxyPlace.address, pid: proxy.pid },
     storeFolder: running.broker.storeFolder,
     get pid() {
       return running.broker.process.pid;
@@ -126,22 +169,22 @@ export async function startSide(
       return running.readyMs;
     },
     get lastWords() {
-      const { process } = running.broker;
-      const state = process.exit === undefined ? 'still runs' : 'has ended';
-      return `The broker ${state}: ${process.tail()}`;
+      const broker = `The broker ${stateOf(running.broker.process)}`;
+      return proxy ? `${broker}\nThe proxy ${stateOf(proxy)}` : broker;
     },
     async restart() {
       await running.broker.process.stop('SIGTERM', 120_000);
       running = await start();
     },
     async [Symbol.asyncDispose]() {
-      // The data is deleted afterwards, so a clean stop would only cost time.
-      await running.broker.process.stop('SIGKILL');
-      await group.stop();
-      await namer?.stop('SIGKILL');
+      await proxy?.stop('SIGKILL');
+      await stop();
     },
   };
 }
+
+const stateOf = (server: Running): string =>
+  `${server.exit === undefined ? 'still runs' : 'has ended'}: ${server.tail()}`;
 
 interface Replicas {
   /** What the options of each broker need. */
@@ -197,40 +240,4 @@ async function firstAcceptedSend(address: string, startedMs: number): Promise<nu
     if (answer?.code === 0) return performance.now() - startedMs;
     await new Promise((resolve) => setTimeout(resolve, 5));
   }
-}
-
-const UPDATE_AND_CREATE_TOPIC_LIST = 18;
-const GET_MAX_OFFSET = 30;
-/** The Java broker writes all its topics after each request, so each request creates many. */
-const TOPICS_AT_A_TIME = 2500;
-
-/** Creates topics with as many queues as all loads use. */
-export async function makeTopics(address: string, names: readonly string[]): Promise<void> {
-  using wire = await Wire.connect(address, 60_000);
-  for (let first = 0; first < names.length; first += TOPICS_AT_A_TIME) {
-    const topicConfigList = names.slice(first, first + TOPICS_AT_A_TIME).map((topicName) => ({
-      topicName,
-      readQueueNums: BENCH_QUEUES,
-      writeQueueNums: BENCH_QUEUES,
-      perm: 6,
-      topicFilterType: 'SINGLE_TAG',
-      topicSysFlag: 0,
-      order: false,
-      attributes: {},
-    }));
-    const body = Buffer.from(JSON.stringify({ topicConfigList }));
-    await wire.success({ code: UPDATE_AND_CREATE_TOPIC_LIST, body });
-  }
-}
-
-/** The number of messages in each queue of the topic. */
-export async function storedByQueue(address: string): Promise<number[]> {
-  using wire = await Wire.connect(address);
-  const counts: number[] = [];
-  for (let queueId = 0; queueId < BENCH_QUEUES; queueId++) {
-    const fields = { topic: BENCH_TOPIC, queueId };
-    const answer = await wire.success({ code: GET_MAX_OFFSET, fields });
-    counts.push(Number(answer.fields['offset']));
-  }
-  return counts;
 }

@@ -4,7 +4,7 @@ import { storedByQueue } from './admin.ts';
 import type { Figures } from './figures.ts';
 import { PULL_MESSAGES } from './frames.ts';
 import { type Load, type Shape, sendLoad } from './load.ts';
-import { type Bench, type SideOptions } from './sides.ts';
+import type { Bench, SideOptions } from './sides.ts';
 
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
 

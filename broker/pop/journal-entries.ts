@@ -3,7 +3,7 @@
  * offset, pop time, invisible time, revive queue, acknowledged bits, the same according to its revive
  * notes (-1 if it has none), then the distance of each message from the start offset.
  */
-import { type OrderInfo, type PopJournalEntry } from '../../protocol/bodies/mod.ts';
+import type { OrderInfo, PopJournalEntry } from '../../protocol/bodies/mod.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';
 import { type Checkpoint, GroupQueue, type PopState } from './state.ts';
 

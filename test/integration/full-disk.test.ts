@@ -1,6 +1,6 @@
 /** On a full disk, sends are refused, reads continue, and no acknowledged message is lost. */
 import { expect, test } from 'vitest';
-import { type BrokerPlace, type BrokerProcess } from '../processes/broker-process.ts';
+import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { SmallDisk } from '../processes/small-disk.ts';
 import { Wire } from '../processes/wire.ts';

@@ -2,11 +2,11 @@
  * Observes a workload whose pods come from one StatefulSet, such as name servers: its objects in
  * Kubernetes, and the answers of its processes.
  */
-import {
-  type Component,
-  type NameServerStatus,
-  type Properties,
-  type StorageSpec,
+import type {
+  Component,
+  NameServerStatus,
+  Properties,
+  StorageSpec,
 } from '../../../manifest/mod.ts';
 import { type Context, controllerOf, type KubeObject, resources } from '../../kube/mod.ts';
 import {

@@ -17,23 +17,14 @@ import { Simulation } from '../simulation/mod.ts';
 import { brokerProgram, controllerProgram } from '../simulation/programs.ts';
 import type { StoreOptions } from '../store/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
-import { OptionWorld as World } from '../test/fakes/option-world.ts';
+import { type Experiment, OptionWorld as World } from '../test/fakes/option-world.ts';
+import { popExperiments } from '../test/fakes/pop-experiments.ts';
 import { type BrokerConfig, brokerSchema } from './config.ts';
 import { startBroker } from './main.ts';
 import { storeOptions } from './store-options.ts';
 
 const MiB = 1_048_576;
 const body = Buffer.from('hello');
-
-interface Experiment {
-  /** Settings with which the broker starts. */
-  readonly given?: readonly string[];
-  readonly prepare?: (world: World) => Promise<unknown>;
-  readonly to: string;
-  readonly look: (world: World) => unknown;
-  readonly before: unknown;
-  readonly after: unknown;
-}
 
 let topics = 0;
 const send20 = async (world: World): Promise<void> => {
@@ -98,6 +89,7 @@ async function waits(world: World): Promise<boolean> {
 const elected = ['brokerName=orders', 'enableControllerMode=true', 'controllerAddr=n0:9878'];
 
 const experiments: Readonly<Record<string, Experiment>> = {
+  ...popExperiments,
   namesrvAddr: {
     given: ['namesrvAddr=one:9876'],
     prepare: (world) => nameServers(world, ['one', 'two']),

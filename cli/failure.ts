@@ -30,7 +30,6 @@ const BY_CODE: Readonly<Record<string, ExitName>> = {
   'StoreError.NotSupported': 'Refused',
   'StoreError.WrongFileSize': 'Refused',
   'StoreError.BadOption': 'Refused',
-  'StoreError.PendingMessages': 'PendingMessages',
   RemoteRefusal: 'Rejected',
   TlsError: 'Refused',
   'CredentialsError.NotFound': 'NotFound',

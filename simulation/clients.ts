@@ -21,6 +21,8 @@ export interface SendsOptions {
   /** Sends under way at a time. */
   readonly senders: number;
   readonly bodyBytesMax: number;
+  /** The first word of each body. */
+  readonly name?: string;
   /** How long to wait at least after a send that was refused or not answered. */
   readonly pauseMs?: number;
 }
@@ -28,7 +30,7 @@ export interface SendsOptions {
 /** Sends for ever, several at a time; tells `acknowledged` what the broker has taken. */
 export function send(
   runtime: Runtime,
-  { broker, queues, senders, bodyBytesMax, pauseMs = 5 }: SendsOptions,
+  { broker, queues, senders, bodyBytesMax, pauseMs = 5, name = 'message' }: SendsOptions,
   acknowledged: (message: Placed) => void,
 ): void {
   const { clock, random } = runtime;
@@ -36,7 +38,7 @@ export function send(
   let count = 0;
   const sendOn = async (): Promise<never> => {
     for (;;) {
-      const body = `message ${count++} `.padEnd(1 + random.below(bodyBytesMax), '.');
+      const body = `${name} ${count++} `.padEnd(1 + random.below(bodyBytesMax), '.');
       try {
         const place = await sendOne(client, broker, {
           body,

@@ -10,9 +10,7 @@ export type StoreErrorCode =
   | 'WrongIdentity'
   | 'Unreadable'
   | 'WrongFileSize'
-  | 'BadOption'
-  /** Only RocketMQ can deliver some of its messages. */
-  | 'PendingMessages';
+  | 'BadOption';
 
 export class StoreError extends Error {
   override readonly name = 'StoreError';

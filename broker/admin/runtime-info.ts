@@ -43,8 +43,8 @@ export interface RuntimeFacts {
   }[];
   /** Transactions that their producers have not ended. */
   readonly openTransactions: number;
-  /** Unacknowledged popped messages, if known, and the timed messages that only describe pops. */
-  readonly pop: { readonly inflight: number | undefined; readonly waitingNotes: number };
+  /** What POP groups still need, if known, and the timed messages that only describe pops. */
+  readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
   /** Messages with a delivery time. */
   readonly timed: {
@@ -245,7 +245,7 @@ function duration(ms: number): string {
   return `[ ${days} days, ${hours} hours, ${minutes} minutes, ${seconds % 60} seconds ]`;
 }
 
-function popped({ inflight, waitingNotes }: RuntimeFacts['pop']): Record<string, string> {
-  if (inflight === undefined) return {};
-  return { popInflightMessages: String(inflight), popTimerNotes: String(waitingNotes) };
+function popped({ unacked, waitingNotes }: RuntimeFacts['pop']): Record<string, string> {
+  if (unacked === undefined) return {};
+  return { popUnackedMessages: String(unacked), popTimerNotes: String(waitingNotes) };
 }

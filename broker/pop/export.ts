@@ -134,7 +134,8 @@ export class Export {
     }
     for (const [queueId, offset] of revived)
       offsets.commit(this.#reviveTopic, REVIVE_GROUP, queueId, offset);
-    // Tells slaves how much of the log they need before they may copy these offsets.
-    offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, journalEnd);
+    // Tells slaves how much of the log they need before they may copy these offsets. It names
+    // the last record, so the journal never looks drained to an operator that cannot count pops.
+    offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, journalEnd - 1);
   }
 }

@@ -22,8 +22,15 @@ import type { PopParts } from './parts.ts';
 import { NOTE_TAGS } from './revive-notes.ts';
 import { type Checkpoint, type PopState, visibleMsOf } from './state.ts';
 
+const GROUP_NAME = /^[%|\w-]{1,255}$/;
 const ENTRIES_PER_STEP = 256;
 const TAG_HASHES: ReadonlySet<number> = new Set(NOTE_TAGS.map(javaHash));
+
+export function areNotesInRepair({ config, store }: PopParts): boolean {
+  return [TIMER_TOPIC, reviveTopic(config.brokerClusterName)]
+    .flatMap((topic) => store.queuesOf(topic))
+    .some(({ damagedFrom, damagedEnd }) => damagedFrom < damagedEnd);
+}
 
 /** Whether there are notes that the journal does not know. */
 export function* hasForeignNotes(parts: PopParts, notesEnd: number): Generator<void, boolean> {
@@ -140,8 +147,6 @@ function readNote(
     .add(1);
   return { ...note, isCheckpoint, reviveQueueId };
 }
-
-const GROUP_NAME = /^[%|\w-]{1,255}$/;
 
 function applyNote(state: PopState, note: FoundNote): Checkpoint | undefined {
   const { so: startOffset, pt: popMs, it: invisibleMs = 0, reviveQueueId } = note;

@@ -10,7 +10,7 @@ import { type PopJournalRecord, popJournalRecord } from '../../protocol/bodies/m
 import { NO_BODY, PERMISSION, POP_JOURNAL_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Fate } from '../storing/acknowledgements.ts';
-import { logOffsetFrom, MessageReader } from '../storing/message-reader.ts';
+import { logOffsetFrom } from '../storing/message-reader.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { applyEntry, formatEntries, type Item } from './journal-entries.ts';
@@ -33,12 +33,18 @@ export function journalQueue(store: MessageStore): ConsumeQueue {
   return store.topic(POP_JOURNAL_TOPIC).queue(0);
 }
 
+/** False while the end of the journal's queue is rebuilt from the log, as after a restore. */
+export function hasSoundEnd(store: MessageStore): boolean {
+  if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return true;
+  const queue = journalQueue(store);
+  return queue.maxOffset === queue.minOffset || store.isSound(queue, queue.maxOffset - 1);
+}
+
 export function findLastRecord(store: MessageStore): PopJournalRecord | undefined {
   if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return undefined;
   const queue = journalQueue(store);
   for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
-    const message = findMessage(store, queue.logOffsetOf(offset));
-    const record = message && decodeOwn(popJournalRecord, message.body);
+    const record = findRecord(store, offset);
     if (record !== undefined) return record;
   }
   return undefined;
@@ -71,15 +77,18 @@ export class Journal {
   }
 
   /** Fills the state, a record in each step. The whole journal must be confirmed. */
-  *load(): Generator<void> {
+  *load(): Generator<'wait' | void> {
     const { store } = this.#parts;
+    while (!hasSoundEnd(store)) yield 'wait';
     const last = findLastRecord(store);
     if (last === undefined) return;
     this.#from = last.from;
     this.notesEnd = last.notesEnd;
     this.neededFrom = last.neededFrom;
-    for (const { body } of new MessageReader(store).from(journalQueue(store), last.from)) {
-      for (const entry of decodeOwn(popJournalRecord, body)?.entries ?? []) {
+    const queue = journalQueue(store);
+    for (let offset = Math.max(last.from, queue.minOffset); offset < queue.maxOffset; offset++) {
+      while (!store.isSound(queue, offset)) yield 'wait';
+      for (const entry of findRecord(store, offset)?.entries ?? []) {
         applyEntry(this.#state, entry);
         this.#changesLeft -= Math.max(1, entry.checkpoints.length);
       }
@@ -205,4 +214,9 @@ export class Journal {
     changed.clear();
     moved.clear();
   }
+}
+
+function findRecord(store: MessageStore, offset: number): PopJournalRecord | undefined {
+  const message = findMessage(store, journalQueue(store).logOffsetOf(offset));
+  return message && decodeOwn(popJournalRecord, message.body);
 }

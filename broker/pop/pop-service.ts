@@ -7,7 +7,7 @@ import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
 import type { PoppedProgress } from '../offsets/progress.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
-import { findLastRecord } from './journal.ts';
+import { findLastRecord, hasSoundEnd } from './journal.ts';
 import { offsetsOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
 import { Polls } from './polls.ts';
@@ -44,11 +44,19 @@ export class PopService {
     return this.#session?.state;
   }
 
-  /** Number of unacknowledged messages of unordered pops; undefined if it is not known here. */
-  get inflight(): number | undefined {
-    if (!this.#isMaster || this.#loading !== undefined || this.parts.timers === undefined)
-      return undefined;
-    return [...(this.state?.queues() ?? [])].reduce((sum, { inflight }) => sum + inflight, 0);
+  /**
+   * Number of messages that POP groups have not acknowledged; undefined if it is not known here. It
+   * includes those that are not popped yet, so after a 0 only new messages can be in flight.
+   */
+  get unacked(): number | undefined {
+    const { timers, topics } = this.parts;
+    if (!this.#isMaster || this.#loading !== undefined || timers === undefined) return undefined;
+    let count = 0;
+    for (const { inflight, next, queueId, topic } of this.state?.queues() ?? []) {
+      const { minOffset = 0, maxOffset = 0 } = topics.find(topic)?.stored.queue(queueId) ?? {};
+      count += inflight + Math.max(0, maxOffset - Math.max(next ?? maxOffset, minOffset));
+    }
+    return count;
   }
 
   /** Number of revive notes on the timer wheel. */
@@ -97,7 +105,7 @@ export class PopService {
   /** Log offset of the oldest message that is needed, on slaves too; or infinite. */
   neededFrom(): number {
     const { store } = this.parts;
-    if (this.#loading !== undefined) return store.minOffset;
+    if (this.#loading !== undefined || !hasSoundEnd(store)) return store.minOffset;
     const saved = findLastRecord(store)?.neededFrom ?? Number.POSITIVE_INFINITY;
     return Math.min(saved, this.#session?.journal.neededFrom ?? saved);
   }

@@ -4,7 +4,7 @@
  */
 import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
 import { Export } from './export.ts';
-import { hasForeignNotes, importNotes, importPositions } from './import.ts';
+import { areNotesInRepair, hasForeignNotes, importNotes, importPositions } from './import.ts';
 import { Journal } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { Revive } from './revive.ts';
@@ -46,6 +46,7 @@ export class Session {
     const { writtenEnd } = store;
     while (store.confirmedEnd < writtenEnd) yield 'wait';
     yield* journal.load();
+    while (areNotesInRepair(parts)) yield 'wait';
     if (mayBeForeign || journal.notesEnd < 0 || (yield* hasForeignNotes(parts, journal.notesEnd))) {
       let waiting = timers?.findWaiting();
       for (; waiting === undefined; waiting = timers?.findWaiting()) yield 'wait';

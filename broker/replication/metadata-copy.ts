@@ -155,10 +155,10 @@ export class MetadataCopy {
 
   #hasPopsOf({ offsetTable }: ConsumerOffsetTable): boolean {
     const { store } = this.#parts;
-    const end = offsetTable.get(`${POP_JOURNAL_TOPIC}@${REVIVE_GROUP}`)?.get(0) ?? 0;
-    if (end <= 0) return true;
+    const last = offsetTable.get(`${POP_JOURNAL_TOPIC}@${REVIVE_GROUP}`)?.get(0) ?? -1;
+    if (last < 0) return true;
     const journal = store.topic(POP_JOURNAL_TOPIC).queue(0);
-    return journal.maxOffset >= end && journal.logOffsetOf(end - 1) < store.flushedEnd;
+    return journal.maxOffset > last && journal.logOffsetOf(last) < store.flushedEnd;
   }
 
   /**

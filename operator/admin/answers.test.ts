@@ -16,7 +16,9 @@ test('a broker says what it still delivers by itself', () => {
       scheduleMessageOffset_1: '4,4',
       scheduleMessageOffset_2: '4,9',
       scheduleMessageOffset_3: '0,1',
-      timerCongestNum: '2',
+      timerCongestNum: '9',
+      popTimerNotes: '7',
+      popUnackedMessages: '4',
       timerOffsetBehind: '1',
       openTransactions: '6',
     }),
@@ -27,6 +29,7 @@ test('a broker says what it still delivers by itself', () => {
       ['level 3', 1],
     ]),
     timed: 3,
+    popped: 4,
     transactions: 6,
   });
 });

@@ -62,8 +62,9 @@ function pendingOf(
   const count = (key: string): number => numberOf(state.get(key)) ?? 0;
   return {
     delayed,
-    // Those in the wheel, and those on their way to it.
-    timed: count('timerCongestNum') + count('timerOffsetBehind'),
+    // Those in the wheel, and those on their way to it. Notes about pops are for no consumer.
+    timed: count('timerCongestNum') + count('timerOffsetBehind') - count('popTimerNotes'),
+    popped: numberOf(state.get('popUnackedMessages')),
     transactions: numberOf(state.get('openTransactions')),
   };
 }

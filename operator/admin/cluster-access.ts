@@ -144,6 +144,8 @@ export interface PendingMessages {
   readonly timed: number;
   /** Open transactions; undefined if the broker does not count them. */
   readonly transactions: number | undefined;
+  /** Messages that POP groups have not acknowledged; undefined if the broker does not count them. */
+  readonly popped?: number | undefined;
 }
 
 export interface ControllerFacts {

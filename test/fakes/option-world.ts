@@ -14,6 +14,17 @@ const SUSPEND = 2;
 const SUBSCRIPTION = 4;
 const body = Buffer.from('hello');
 
+/** Changes one option `to` a value, and looks at the broker before and after. */
+export interface Experiment {
+  /** Settings with which the broker starts. */
+  readonly given?: readonly string[];
+  readonly prepare?: (world: OptionWorld) => Promise<unknown>;
+  readonly to: string;
+  readonly look: (world: OptionWorld) => unknown;
+  readonly before: unknown;
+  readonly after: unknown;
+}
+
 export class OptionWorld {
   readonly host: Host;
   readonly simulation: Simulation;

@@ -10,8 +10,9 @@ import { load } from './metrics/load.ts';
 
 /** Labels of the broker and of Java's library. */
 const ofAll = new Set(['cluster', 'node_id', 'node_type', 'otel_scope_name']);
-/** POP is not here yet; two series are about Java's library. */
-const elsewhere = /^(?:rocketmq_pop_|target_info|otel_scope_info|gantry_|nodejs_|process_)/;
+/** Two series are about Java's library, and Java scans for pops even if there are none. */
+const elsewhere =
+  /^(?:rocketmq_pop_buffer_scan_|target_info|otel_scope_info|gantry_|nodejs_|process_)/;
 
 /** Values that say how many there were, and not how long something took or when. */
 const counted =

@@ -1,7 +1,7 @@
 /**
  * Messages that wait inside a broker, sent as clients send them: delayed messages, timed messages,
  * half messages of transactions, and popped but not acknowledged messages. Also batch topics, whose
- * queues have their own format. Only the Java broker can pop.
+ * queues have their own format.
  */
 import { type DecodedRecord, decodeRecords } from '../../protocol/mod.ts';
 import type { Wire } from '../processes/wire.ts';

@@ -49,11 +49,8 @@ const features = [
   'admin',
 ];
 
-/** Features of SendReceive that Gantry lacks, each with what it depends on. */
-const later: Readonly<Record<string, string>> = {
-  pop: 'POP',
-  'pop-retry': 'POP',
-};
+/** The codes of their requests do not fit into binary headers. */
+const withJsonOnly = ['pop', 'pop-retry'];
 
 const nameServerAddress = '127.0.22.2:9876';
 const scratch = new Scratch();
@@ -94,18 +91,18 @@ async function outcomes(names: readonly string[], flags: readonly string[]): Pro
 }
 
 test.each([
-  ['JSON', []],
-  ['ROCKETMQ', ['--binary']],
-])('the Java client finds all it needs, with %s headers', async (_serialization, flags) => {
-  const lines = await outcomes(features, flags);
+  ['JSON', [], [...withJsonOnly, ...features]],
+  ['ROCKETMQ', ['--binary'], features],
+])('the Java client finds all it needs, with %s headers', async (_serialization, flags, names) => {
+  const lines = await outcomes(names, flags);
   expect(lines.filter((line) => line.startsWith('FAIL'))).toEqual([]);
-  expect(lines.length).toBe(features.length);
+  expect(lines.length).toBe(names.length);
 });
 
-test('every feature of SendReceive is either run or said to come later', async () => {
+test('every feature of SendReceive is run', async () => {
   await using list = peer(['client', 'SendReceive', nameServerAddress, 'list'], {
     folder: scratch.path,
   });
   const all = (await list.done()).split('\n').filter((line) => /^[a-z0-9-]+$/.test(line));
-  expect(all.toSorted()).toEqual([...features, ...Object.keys(later)].toSorted());
+  expect(all.toSorted()).toEqual([...features, ...withJsonOnly].toSorted());
 });

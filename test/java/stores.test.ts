@@ -29,7 +29,7 @@ describe('a store that the Java broker wrote', () => {
       address: '127.0.21.1:10911',
       folder: scratch.path,
       // `clean` contains messages that only the Java broker can deliver.
-      options: { ...settingsOf(name), leavePendingMessages: true },
+      options: settingsOf(name),
     };
     const manifest = manifestOf(name);
     await using broker = await startBroker(place);

@@ -40,6 +40,17 @@ describe('what blocks the removal of a group', () => {
     ]);
   });
 
+  test('popped messages until they are acknowledged, but not the notes about them', () => {
+    const contents = ['rmq_sys_REVIVE_LOG_c', 'rmq_sys_pop_journal'].map((name) =>
+      topic(name, 'system', queue(0, 9, { CID_RMQ_SYS_REVIVE_GROUP: 8 })),
+    );
+    const shown = (popped?: number) =>
+      blockersOf(contents, { ...nothing, popped }, wait).map(showBlocker);
+    expect(shown(2)).toEqual(['2 messages of POP consumers: they are not acknowledged yet']);
+    expect(shown(0)).toEqual([]);
+    expect(shown(undefined)).toHaveLength(2);
+  });
+
   test('messages that nobody has read, until they expire or are ignored', () => {
     const contents = [topic('a', 'user', queue(3, 10)), topic('%DLQ%g', 'deadLetter', queue(0, 1))];
     expect(blockersOf(contents, nothing, wait)).toHaveLength(2);

@@ -28,11 +28,19 @@ export function blockersOf(
   options: EmptinessOptions,
 ): Blocker[] {
   const own = topicsOfPending(pending);
-  return contents
-    .filter(({ topic }) => !own.includes(topic))
+  const { popped } = pending;
+  const blockers = contents
+    .filter(({ topic }) => !own.includes(topic) && !(popped !== undefined && describesPops(topic)))
     .flatMap((topic) => blockersOfTopic(topic, options))
     .concat(blockersOfPending(pending))
     .sort((left, right) => right.messages - left.messages);
+  // This number includes unread messages, which must not be shown twice.
+  if (blockers.length > 0 || popped === undefined || popped === 0) return blockers;
+  return [{ messages: popped, what: 'of POP consumers', why: 'they are not acknowledged yet' }];
+}
+
+function describesPops(topic: string): boolean {
+  return topic === 'rmq_sys_pop_journal' || topic.startsWith('rmq_sys_REVIVE_LOG_');
 }
 
 /** Topics in which the broker keeps pending messages, and from which it never removes them. */
@@ -99,7 +107,7 @@ function whyUnclaimedCount(
 
 /** Whether messages of a system topic are still to be delivered: half and popped ones. */
 function isAtWork(topic: string): boolean {
-  return topic === 'RMQ_SYS_TRANS_HALF_TOPIC' || topic.startsWith('rmq_sys_REVIVE_LOG_');
+  return topic === 'RMQ_SYS_TRANS_HALF_TOPIC' || describesPops(topic);
 }
 
 export function showBlocker({ messages, what, why }: Blocker): string {

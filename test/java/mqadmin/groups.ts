@@ -94,6 +94,11 @@ export const groupCommands: readonly Row[] = [
   },
   { command: 'consumerProgress -g late -t Orders', shows: ['Consume Diff Total: 0'] },
   {
+    command: 'setConsumeMode -b {master} -t Orders -g late -m POP',
+    shows: ['set consume mode to {master} success'],
+  },
+  { command: 'exportPopRecord -b {master}', shows: ['Export broker records, brokerName=broker-a'] },
+  {
     command: 'deleteSubGroup -c DefaultCluster -g late -r true',
     shows: ['delete subscription group [late] from broker [{other}] in cluster [DefaultCluster]'],
   },

@@ -4,7 +4,7 @@
  */
 export interface RefusedRow {
   readonly command: string;
-  readonly lacks: 'access control' | 'pop' | 'containers of brokers';
+  readonly lacks: 'access control' | 'containers of brokers';
 }
 
 const USER = '-b {master} -u alice';
@@ -24,8 +24,6 @@ export const refusedCommands: readonly RefusedRow[] = [
   { command: `getAcl ${ACL}`, lacks: 'access control' },
   { command: 'listAcl -b {master}', lacks: 'access control' },
   { command: 'copyAcl -f {master} -t {other}', lacks: 'access control' },
-  { command: 'setConsumeMode -b {master} -t Orders -g readers -m POP', lacks: 'pop' },
-  { command: 'exportPopRecord -b {master}', lacks: 'pop' },
   { command: 'addBroker -c {master} -b {folder}/broker.conf', lacks: 'containers of brokers' },
   { command: 'removeBroker -c {master} -b DefaultCluster:b:1', lacks: 'containers of brokers' },
 ];

@@ -1,0 +1,243 @@
+/** What POP stores, and how that works with retention, backups and the requests of operators. */
+import { expect, test } from 'vitest';
+import { consumerOffsetTable } from '../../protocol/bodies/mod.ts';
+import {
+  decodeRecords,
+  POP_JOURNAL_TOPIC,
+  parseProperties,
+  REVIVE_GROUP,
+  reviveTopic,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
+import { readText } from '../../runtime/mod.ts';
+import { pullHeader, STORE, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
+import { type PopWorld, popperOf, type Three, withPop } from '../../test/fakes/pop-world.ts';
+import { backUp, restore } from '../mod.ts';
+import { findLastRecord } from './journal.ts';
+
+const REVIVE = reviveTopic('DefaultCluster');
+const queue = { consumerGroup: 'g', topic: 'orders', queueId: 0 };
+
+async function committed({ ask }: PopWorld, key = 'orders@g'): Promise<number | undefined> {
+  const { body } = await ask('GET_ALL_CONSUMER_OFFSET', {});
+  return consumerOffsetTable.decode(body).offsetTable.get(key)?.get(0);
+}
+
+test('revive notes have the format of RocketMQ, and its progress stays before open checkpoints', () =>
+  withPop(['reviveQueueNum=1'], async (world) => {
+    const { ask, popper, send, wait } = world;
+    await send('abc');
+    const [a] = (await popper.pop()) as Three;
+    await wait(1000);
+    await popper.ack(a);
+    await wait(8900);
+    expect(await committed(world, `${REVIVE}@${REVIVE_GROUP}`)).toBeUndefined();
+    await wait(5000);
+    expect(await committed(world, `${REVIVE}@${REVIVE_GROUP}`)).toBe(2);
+    const notes = [
+      ...decodeRecords((await ask('PULL_MESSAGE', pullHeader({ topic: REVIVE }))).body),
+    ];
+    const pt = a.handle.popMs;
+    expect(notes.map(({ body }) => body.toString())).toEqual([
+      `{"bm":0,"bn":"broker-a","c":"g","d":[0,1,2],"it":10000,"n":3,"pt":${pt},"q":0,"reviveTime":${pt + 10_000},"ro":0,"so":0,"t":"orders"}`,
+      `{"ao":0,"bn":"broker-a","c":"g","pt":${pt},"q":0,"so":0,"t":"orders"}`,
+      `{"ao":-1,"aol":[1,2],"bn":"broker-a","c":"g","pt":${pt},"q":0,"so":0,"t":"orders"}`,
+    ]);
+    expect(
+      notes.map(({ properties }) => Object.fromEntries(parseProperties(properties))),
+    ).toMatchObject([
+      { TAGS: 'ck', TIMER_DELIVER_MS: `${pt + 9000}`, UNIQ_KEY: `orders@0@0@g@${pt}@broker-a@ck` },
+      { TAGS: 'ack', TIMER_DELIVER_MS: `${pt + 10_000}` },
+      { TAGS: 'bAck' },
+    ]);
+  }));
+
+test('order locks and request modes are saved in the files of RocketMQ', () =>
+  withPop([], async ({ ask, popper, restart, runtime, send }) => {
+    const mode = '{"consumerGroup":"g","mode":"POP","popShareQueueNum":3,"topic":"orders"}';
+    await ask('SET_MESSAGE_REQUEST_MODE', {}, Buffer.from(mode));
+    await send('abc');
+    await popper.pop({ order: true, maxMsgNums: 1, invisibleTime: 0 });
+    const [a] = (await popper.pop({ order: true, attemptId: 'abc' })) as Three;
+    await popper.ack(a);
+    await restart();
+    const pt = a.handle.popMs;
+    const file = (name: string) => readText(runtime.disk, `${STORE}/config/${name}.json`);
+    expect(file('consumerOrderInfo')).toBe(
+      `{"table":{"orders@g":{0:{"a":"abc","cm":1,"i":10000,"l":${pt},"o":[0,1,2],"oc":{0:1},"popTime":${pt}}}}}`,
+    );
+    const modes = `{"messageRequestModeMap":{"orders":{"g":${mode}}}}`;
+    expect(file('messageRequestMode')).toBe(modes);
+    expect((await ask('GET_ALL_MESSAGE_REQUEST_MODE', {})).body.toString()).toBe(modes);
+  }));
+
+test('an offset is committed only when its checkpoint is confirmed', () =>
+  withPop([], async (world) => {
+    const { broker, popper, send, wait } = world;
+    await send('ab');
+    broker.store.confirmBy(() => 0);
+    await popper.pop();
+    await wait(3000);
+    expect(await committed(world)).toBeUndefined();
+    broker.store.confirmBy(({ writtenEnd }) => writtenEnd);
+    await wait(1000);
+    expect(await committed(world)).toBe(2);
+  }));
+
+test('checkpoints that a Java master wrote after ours are taken over, and bad ones are skipped', () =>
+  withPop([], async ({ broker, popper, runtime, send, wait }) => {
+    await send('abc');
+    await popper.ackAll(await popper.pop());
+    const pt = runtime.clock.wallMs();
+    const note = { bm: 1, c: 'g', it: 5000, n: 2, pt, q: 0, so: 0, t: 'orders' };
+    const notes = [note, { ...note, q: -1 }, { ...note, so: 99, n: 2 ** 30 }, 'nonsense'];
+    const properties = `TAGS\u0001ck\u0002TIMER_DELIVER_MS\u0001${pt + 4000}\u0002`;
+    await wait(1000);
+    await send(
+      notes.map((one) => JSON.stringify(one)),
+      { topic: REVIVE, properties },
+    );
+    broker.role.become(1);
+    broker.role.become(0);
+    expect(await popper.texts({ pollTime: 6000 })).toEqual(['b']);
+  }));
+
+test('producers cannot send to the journal', () =>
+  withPop([], async ({ ask }) => {
+    const { code } = await ask(
+      'SEND_MESSAGE',
+      sendHeader({ topic: POP_JOURNAL_TOPIC }),
+      Buffer.from('{}'),
+    );
+    expect(code).toBe(16);
+  }));
+
+test(
+  'a start reads only the end of the journal, which has all open checkpoints',
+  { timeout: 60_000 },
+  () =>
+    withPop([], async ({ broker, popper, progress, restart, send, wait }) => {
+      await send('a'.repeat(600));
+      for (let count = 0; count < 600; count++)
+        await popper.pop({ maxMsgNums: 1, invisibleTime: 3_600_000 });
+      await wait(610_000);
+      expect(findLastRecord(broker.store)?.from).toBeGreaterThan(600);
+      await restart();
+      expect(await popper.pop()).toEqual([]);
+      expect(await progress()).toEqual({ lag: 600, inflight: 600 });
+    }),
+);
+
+test('retention keeps a message until it is acknowledged', { timeout: 60_000 }, () => {
+  const hours = Array.from({ length: 24 }, (_, hour) => hour).join(';');
+  return withPop(
+    ['fileReservedTime=0', `deleteWhen=${hours}`, 'mappedFileSizeCommitLog=65536'],
+    async ({ popper, restart, send, wait }) => {
+      await send('a');
+      await send(Array(20).fill('o'.repeat(10_000)), { topic: 'others' });
+      await popper.pop({ invisibleTime: 700_000 });
+      const { store } = await restart();
+      await wait(701_000);
+      const again = await popper.pop();
+      expect(again).toMatchObject([{ text: 'a' }]);
+      await popper.ackAll(again);
+      await wait(620_000);
+      expect(store.minOffset).toBeGreaterThan(0);
+    },
+  );
+});
+
+test.each([0, 6000])('a backup has the pops and acknowledgements of %i ms before', async (ms) => {
+  const chunks: Buffer[] = [];
+  await withPop([], async ({ popper, runtime, send, wait }) => {
+    await send('abc');
+    await popper.ackAll((await popper.pop()).slice(1));
+    await wait(ms);
+    for (const chunk of backUp(runtime.disk, STORE)) chunks.push(Buffer.from(chunk));
+  });
+  async function* archive(): AsyncGenerator<Buffer> {
+    yield* chunks;
+  }
+  await withBroker(
+    [],
+    async (world) => {
+      expect(await popperOf(world).pop({ pollTime: 30_000 })).toMatchObject([
+        { text: 'a', retries: 1 },
+      ]);
+    },
+    1,
+    async (disk) => {
+      await restore(disk, STORE, archive());
+    },
+  );
+});
+
+test.each([false, true])('a reset replaces what is in flight (ordered: %s)', (order) =>
+  withPop([], async ({ ask, popper, restart, send, wait }) => {
+    await send('abc');
+    await popper.pop({ order });
+    const waiting = popper.pop({ order, pollTime: 2000 });
+    await wait(300);
+    await ask('INVOKE_BROKER_TO_RESET_OFFSET', {
+      ...queue,
+      group: 'g',
+      offset: 1,
+      timestamp: 0,
+      isForce: true,
+    });
+    expect(await waiting).toMatchObject([{ text: 'b' }, { text: 'c' }]);
+    await popper.ackAll(await waiting);
+    await restart();
+    expect(await popper.pop({ order, pollTime: 30_000 })).toEqual([]);
+  }),
+);
+
+test('a group that pulls in between goes on from its committed offset', () =>
+  withPop([], async ({ ask, popper, restart, send, wait }) => {
+    await send('abc');
+    await popper.pop({ maxMsgNums: 1 });
+    await wait(1000);
+    await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 2 });
+    await restart();
+    expect(await popper.texts()).toEqual(['c']);
+  }));
+
+test.each([
+  ['DELETE_TOPIC_IN_BROKER', { topic: 'orders' }, 17, 'x'],
+  ['DELETE_SUBSCRIPTIONGROUP', { groupName: 'g', cleanOffset: true }, 26, 'abx'],
+] as const)('%s ends polls and removes checkpoints and retries', (name, header, code, texts) =>
+  withPop([], async ({ ask, popper, restart, send, wait }) => {
+    await send('ab');
+    const [a] = (await popper.pop()) as Three;
+    await popper.change(a, 0);
+    const waiting = popper.ask({ order: true, pollTime: 5000 });
+    await wait(1000);
+    await ask(name, header);
+    expect((await waiting).code).toBe(code);
+    expect((await ask('GET_TOPIC_CONFIG', { topic: '%RETRY%g_orders' })).code).toBe(17);
+    await restart();
+    await send('x');
+    await wait(20_000);
+    expect((await popper.texts()).join('')).toBe(texts);
+  }),
+);
+
+test('the broker tells how many messages POP groups still need, apart from its notes', () =>
+  withPop([], async ({ ask, broker, popper, send, wait }) => {
+    const info = async () =>
+      JSON.parse((await ask('GET_BROKER_RUNTIME_INFO', {})).body.toString()).table;
+    await send('abcd');
+    await popper.ackAll(await popper.pop({ maxMsgNums: 1 }));
+    await wait(1000);
+    expect(broker.store.topic(TIMER_TOPIC).queue(0).maxOffset).toBe(0);
+    const popped = await popper.pop({ maxMsgNums: 2 });
+    await wait(1000);
+    expect(await info()).toMatchObject({ popUnackedMessages: '3' });
+    await popper.ackAll(popped);
+    await wait(1000);
+    expect(await info()).toMatchObject({
+      popUnackedMessages: '1',
+      popTimerNotes: '2',
+      timerCongestNum: '2',
+    });
+  }));

@@ -1,0 +1,115 @@
+/** What clients see of each live option of POP, before and after it changes. */
+import { assignmentAnswer, assignmentRequest, heartbeatData } from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
+import { nameServerProgram } from '../../simulation/programs.ts';
+import { BROKER_AT } from './broker-world.ts';
+import type { Experiment, OptionWorld } from './option-world.ts';
+import { popperOf } from './pop-world.ts';
+
+let groups = 0;
+const newGroup = (world: OptionWorld) =>
+  popperOf(world, { consumerGroup: `g${groups++}`, maxMsgNums: 1 });
+
+async function send20(world: OptionWorld): Promise<void> {
+  for (let count = 0; count < 20; count++) await world.send();
+}
+
+/** How many messages a new group gets without acknowledging any. */
+const taken = (given: readonly string[], to: string, after: number): Experiment => ({
+  given,
+  prepare: send20,
+  to,
+  look: async (world) => {
+    const popper = newGroup(world);
+    const pops = await Promise.all(Array.from({ length: 20 }, () => popper.pop({ initMode: 1 })));
+    return pops.flat().length;
+  },
+  before: 20,
+  after,
+});
+
+/** The retry flag of what a group gets after a message became visible, and whether it has its topic. */
+const retried = (to: string, after: unknown): Experiment => ({
+  given: ['popFromRetryProbability=100'],
+  prepare: send20,
+  to,
+  look: async (world) => {
+    const popper = newGroup(world);
+    await popper.pop({ invisibleTime: 0 });
+    await sleep(world.runtime.clock, 1000);
+    const [next] = await popper.pop();
+    return [next?.handle.retry, next?.topic === 'orders'];
+  },
+  before: [1, true],
+  after,
+});
+
+const polling: Experiment = {
+  prepare: send20,
+  to: '0',
+  look: async (world) => (await newGroup(world).ask({ queueId: 1, pollTime: 500 })).code,
+  before: 210,
+  after: 209,
+};
+
+/** The queues of the first of three consumers. */
+const assigned = (to: string, after: string): Experiment => ({
+  given: ['namesrvAddr=names:9876', 'defaultMessageRequestMode=POP'],
+  prepare: async (world) => {
+    const names = world.simulation.host('names');
+    names.start(nameServerProgram(names));
+    await world.send();
+    await sleep(world.runtime.clock, 35_000);
+    for (const clientID of ['a', 'b', 'c']) {
+      const consumerDataSet = [{ groupName: 'g', subscriptionDataSet: [], unitMode: false }];
+      const body = heartbeatData.encode({ ...heartbeatData.fallback(), clientID, consumerDataSet });
+      await new RemotingClient(world.runtime).call(BROKER_AT, {
+        code: brokerRequests.HEART_BEAT.code,
+        body,
+      });
+    }
+  },
+  to,
+  look: async (world) => {
+    const asked = assignmentRequest.encode({
+      clientId: 'a',
+      consumerGroup: 'g',
+      messageModel: 'CLUSTERING',
+      strategyName: 'AVG',
+      topic: 'orders',
+    });
+    const { body } = await world.ask('QUERY_ASSIGNMENT', {}, asked);
+    const { messageQueueAssignments: all = [] } = assignmentAnswer.decode(body);
+    return [all[0]?.mode, ...all.map(({ messageQueue }) => messageQueue.queueId)].join(' ');
+  },
+  before: 'POP -1',
+  after,
+});
+
+export const popExperiments: Readonly<Record<string, Experiment>> = {
+  defaultMessageRequestMode: assigned('PULL', 'PULL 0 1'),
+  defaultPopShareQueueNum: assigned('1', 'POP 0 1 2'),
+  serverLoadBalancerEnable: assigned('false', 'POP 0 1 2 3'),
+  enableRetryTopicV2: retried('true', [2, true]),
+  popFromRetryProbability: retried('0', [0, true]),
+  popResponseReturnActualRetryTopic: retried('true', [1, false]),
+  retrieveMessageFromPopRetryTopicV1: {
+    given: ['enableRetryTopicV2=true'],
+    prepare: send20,
+    to: 'false',
+    look: async (world) => {
+      await world.send({ topic: '%RETRY%g_orders' });
+      return (await popperOf(world).pop({ queueId: 1 })).length;
+    },
+    before: 1,
+    after: 0,
+  },
+  initPopOffsetByCheckMsgInMem: taken([], 'false', 1),
+  popCkMaxBufferSize: taken([], '0', 16),
+  enablePopMessageThreshold: taken(['popInflightMessageThreshold=2'], 'true', 3),
+  popInflightMessageThreshold: taken(['enablePopMessageThreshold=true'], '2', 3),
+  popPollingSize: polling,
+  maxPopPollingSize: polling,
+};

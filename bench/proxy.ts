@@ -68,7 +68,9 @@ export const proxyParts = {
 /** Longer than the warm-up of a broker: two JVMs compile. It also leaves a backlog to receive. */
 export async function warmUpProxy(run: Run): Promise<void> {
   const seconds = run.size.warmSeconds * 3;
-  const shape = { ...MANY_PRODUCERS, seconds, warmSeconds: 0, answersMax: WARM_MESSAGES_MAX };
+  // On a slow machine, a cold JVM lets most of 256 simultaneous calls time out.
+  const producers = run.size.brief ? { connections: 1, depth: 32 } : MANY_PRODUCERS;
+  const shape = { ...producers, seconds, warmSeconds: 0, answersMax: WARM_MESSAGES_MAX };
   const deadline = performance.now() + PATIENCE_MS;
   for (let accepted = 0; accepted < BACKLOG_MIN; ) {
     if (performance.now() > deadline) {

@@ -7,7 +7,6 @@
  * the complete codec, for everything that is not hot. `HeaderScan` reads the same frames without
  * making strings, and a property test checks that both agree.
  */
-import { assert } from '../runtime/mod.ts';
 import type { CommandHeader } from './command-header.ts';
 import { decodeBinaryHeader, encodeBinaryHeader } from './header-binary.ts';
 import { decodeJsonHeader, encodeJsonHeader } from './header-json.ts';
@@ -71,11 +70,15 @@ export function decodeCommand(frame: Buffer): Command {
   throw new MalformedFrame(`Serialization of the header is ${type}, known are 0 (JSON) and 1`);
 }
 
-/** Writes a complete frame. */
+/** Writes a complete frame. Throws `MalformedFrame` if the header does not fit its format. */
 export function encodeCommand(command: Command): Buffer {
   const isBinary = command.serialization === 'ROCKETMQ';
   const header = isBinary ? encodeBinaryHeader(command) : encodeJsonHeader(command);
-  assert(header.length <= HEADER_BYTES_MAX, 'a header below 16 MiB');
+  if (header.length > HEADER_BYTES_MAX) {
+    throw new MalformedFrame(
+      `Cannot write a header of ${header.length} bytes: the limit is 16 MiB`,
+    );
+  }
   const { body } = command;
   const frame = Buffer.allocUnsafe(FRAME_PREFIX_BYTES + header.length + body.length);
   frame.writeInt32BE(frame.length - 4, 0);

@@ -7,7 +7,6 @@
  * Length 0 means that the remark or value is missing. Codes above 32767 do not fit: requests for
  * POP need the JSON header. Every length is checked against the available bytes.
  */
-import { assert } from '../runtime/mod.ts';
 import { type CommandHeader, NO_FIELDS, type WireFields } from './command-header.ts';
 import { MalformedFrame } from './malformed-frame.ts';
 
@@ -75,8 +74,8 @@ function requireRoom(buffer: Buffer, { start, bytes, after }: Span, what: string
 
 export function encodeBinaryHeader(command: CommandHeader): Buffer {
   const { code, language, version } = command;
-  assert((code << 16) >> 16 === code, `a code of 16 bits in a binary header, not ${code}`);
-  assert((version << 16) >> 16 === version, `a version of 16 bits, not ${version}`);
+  requireShort(code, 'a code');
+  requireShort(version, 'a version');
   const remark = command.remark ?? '';
   const remarkBytes = Buffer.byteLength(remark);
   const fields = Object.entries(command.fields).map(([key, value]) => ({
@@ -97,11 +96,18 @@ export function encodeBinaryHeader(command: CommandHeader): Buffer {
   position += header.write(remark, position);
   position = header.writeInt32BE(fieldsBytes, position);
   for (const { key, value } of fields) {
-    assert(key.length <= 0x7fff, 'a field name below 32 KiB');
+    requireShort(key.length, 'a key length');
     position = header.writeInt16BE(key.length, position);
     position += key.copy(header, position);
     position = header.writeInt32BE(value.length, position);
     position += value.copy(header, position);
   }
   return header;
+}
+
+function requireShort(value: number, what: string): void {
+  if ((value << 16) >> 16 === value) return;
+  throw new MalformedFrame(
+    `Cannot write a binary header: expected ${what} of 16 bits, not ${value}`,
+  );
 }

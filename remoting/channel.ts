@@ -119,7 +119,8 @@ export abstract class Channel extends Outbox {
       this.destroy();
       return;
     }
-    const frame = encodeCommand(command);
+    const frame = this.#encode(command);
+    if (frame === undefined) return;
     if (frame.length >= LENT_FRAME_BYTES) {
       this.lend([frame]);
       return;
@@ -241,10 +242,24 @@ export abstract class Channel extends Outbox {
       if (bytes === undefined) this.#cutter.resume(this.#onFrame);
       else this.#cutter.push(bytes, this.#onFrame);
     } catch (error) {
-      if (!(error instanceof MalformedFrame)) throw error;
-      this.onMalformed(error.message);
-      this.destroy();
+      this.#closeIfMalformed(error);
     }
+  }
+
+  /** A header that repeats what a peer has sent may not fit its format. */
+  #encode(command: Command): Buffer | undefined {
+    try {
+      return encodeCommand(command);
+    } catch (error) {
+      this.#closeIfMalformed(error);
+      return undefined;
+    }
+  }
+
+  #closeIfMalformed(error: unknown): void {
+    if (!(error instanceof MalformedFrame)) throw error;
+    this.onMalformed(error.message);
+    this.destroy();
   }
 
   #mayReadOn(): boolean {

@@ -44,6 +44,18 @@ describe('RemotingClient', () => {
       expect(server.counts.connectionsAccepted).toBe(1);
     }));
 
+  test('an answer that outgrows its header ends the connection, not the server', () =>
+    simulated(1, async (runtime) => {
+      await listen(runtime, {
+        GET_KV_CONFIG: ({ header: { key } }) => ({ header: { value: 'x'.repeat(Number(key)) } }),
+      });
+      await using client = new RemotingClient(runtime);
+      const ask = (key: string) =>
+        client.request(ADDRESS, GET_KV_CONFIG, { header: { ...header, key } });
+      await expect(ask('17000000')).rejects.toMatchObject({ code: 'Reset' });
+      expect((await ask('1')).header.value).toBe('x');
+    }));
+
   test('carries bodies of any size whole, in both directions', () =>
     simulated(2, async (runtime) => {
       await listen(runtime, echo);

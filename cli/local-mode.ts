@@ -59,10 +59,12 @@ function startProxyFor(
   }
   const { config, given, notes } = configuration(proxySchema, sources);
   logNotes(runtime.log, notes);
-  const hasTls = broker['tls.server.mode'] !== 'disabled' && config['tls.server.certPath'] === '';
-  const isShared = (key: string): boolean =>
-    /^(?:bindAddress|maxMessageSize|useTLS|tls\.client\..*)$/.test(key) ||
-    (hasTls && key.startsWith('tls.server.'));
+  const isShared = (key: string): boolean => {
+    if (/^tls\.server\.(?:cert|key)/.test(key)) return config['tls.server.certPath'] === '';
+    // Most gRPC clients need TLS, even if the broker has none.
+    if (key === 'tls.server.mode') return broker[key] !== 'disabled';
+    return /^(?:bindAddress|maxMessageSize|useTLS|tls\..*)$/.test(key);
+  };
   const shared = Object.entries(broker).filter(([key]) => isShared(key) && !given.has(key));
   return startProxy(runtime, {
     ...config,

@@ -175,7 +175,7 @@ const receiving = {
   ),
   enableBatchAck: flag({
     fallback: true,
-    doc: 'Acknowledgements that arrive together go to the broker in one request. None waits for this.',
+    doc: 'Acknowledgements that arrive together go to the broker in one request. This adds no delay.',
   }),
   metricCollectorMode: oneOf(['off', 'on'], {
     fallback: 'off',

@@ -35,7 +35,7 @@ export interface RunningProxy extends AsyncDisposable {
 type Parts = ReturnType<typeof makeParts>;
 
 const CONTACT_PAUSE_MS = 500;
-/** In this time busy long polls end by themselves; cutting one could hide its messages for a minute. */
+/** Long polls get this long to finish. If one is cut while it takes messages, they stay invisible. */
 const DRAIN_MS = 1000;
 const LOOK_MS = 10;
 
@@ -138,12 +138,16 @@ async function drain(parts: Parts, server: RemotingServer): Promise<void> {
   };
   await server.stopAccepting();
   grpc.drain();
-  relay.isDraining = true;
+  relay.state = 'draining';
   await waitWhile(() => grpc.counts.connections + relay.sessions.size > 0, DRAIN_MS);
+  relay.state = 'closing';
   clients.close();
-  await waitWhile(() => service.openCalls > 0, config.grpcShutdownTimeSeconds * 1000);
-  await waitWhile(() => grpc.counts.connections > 0, DRAIN_MS);
+  await waitWhile(
+    () => service.openCalls + relay.openRequests > 0,
+    config.grpcShutdownTimeSeconds * 1000,
+  );
   await server.close();
+  await waitWhile(() => grpc.counts.connections > 0, DRAIN_MS);
   await closeParts(parts);
   parts.runtime.log.info('Proxy stopped');
 }

@@ -1,5 +1,5 @@
 /** A simulated name server, brokers and two proxies, with short forms of what clients do. */
-import { Admin } from '../client/mod.ts';
+import { Admin, Consumer, type ConsumerOptions, Producer } from '../client/mod.ts';
 import { type SubscriptionGroupConfig, subscriptionGroupConfig } from '../protocol/bodies/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import { codeName, type RunningProxy } from '../proxy/mod.ts';
@@ -19,7 +19,7 @@ export interface ProxiedOptions {
 
 export const TOPIC = { name: 'orders' };
 export const GROUP = { name: 'billing' };
-export const NAME_SERVER = 'names:9876';
+const NAME_SERVER = 'names:9876';
 
 export type SentMessage = NonNullable<RequestOf<'SendMessage'>['messages']>[number];
 export type ReceivedMessage = NonNullable<ResponseOf<'ReceiveMessage'>['message']>;
@@ -66,6 +66,15 @@ export class ProxiedCluster {
     return GrpcClient.connect(this.runtime, { host: `proxy-${proxy}`, port }, id);
   }
 
+  /** Clients of the remoting protocol. */
+  producer(nameServers = NAME_SERVER): Producer {
+    return Producer.start(this.runtime, { nameServers });
+  }
+
+  consumer(options: ConsumerOptions): Promise<Consumer> {
+    return Consumer.start(this.runtime, options);
+  }
+
   async putTopic(topic: string, type: string): Promise<void> {
     await this.admin.putTopic({
       topic,
@@ -75,10 +84,13 @@ export class ProxiedCluster {
     await this.sleep(500);
   }
 
-  async putGroup(settings: Partial<SubscriptionGroupConfig>): Promise<void> {
+  async putGroup(
+    settings: Partial<SubscriptionGroupConfig>,
+    brokers = this.brokers,
+  ): Promise<void> {
     const group = { ...subscriptionGroupConfig.fallback(), groupName: GROUP.name, ...settings };
     const request = { header: {}, body: subscriptionGroupConfig.encode(group) };
-    for (const { name } of this.brokers) {
+    for (const { name } of brokers) {
       await this.remoting.request(
         `${name}:10911`,
         brokerRequests.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP,

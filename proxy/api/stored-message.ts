@@ -18,8 +18,8 @@ import type { Written } from './protobuf.ts';
 
 export type MessageType = keyof typeof MESSAGE_TYPE;
 
-/** A body that would become larger is delivered compressed. */
-const INFLATED_BYTES_MAX = 8 * 1024 * 1024;
+/** For all bodies of a response. Further ones are delivered compressed. */
+export const INFLATED_BYTES_MAX = 64 * 1024 * 1024;
 const GZIP_FIRST_BYTE = 0x1f;
 
 const DELAYS = [
@@ -47,7 +47,7 @@ export function messageTypeOf(properties: PropertyLookup): MessageType {
   return properties.has(PROPERTY.SHARDING_KEY) ? 'FIFO' : 'NORMAL';
 }
 
-export function messageIdOf(record: DecodedRecord, properties: PropertyLookup): string {
+function messageIdOf(record: DecodedRecord, properties: PropertyLookup): string {
   return properties.get(PROPERTY.UNIQUE_KEY) ?? offsetMessageId(record.storeHost, record.logOffset);
 }
 
@@ -55,14 +55,16 @@ interface Delivery {
   readonly topic: Written<Resource>;
   readonly attempt: number;
   readonly receiptHandle?: string;
+  /** What is left of `INFLATED_BYTES_MAX`. */
+  readonly roomBytes?: number;
 }
 
 export function toApiMessage(
   record: DecodedRecord,
   properties: Properties,
-  { topic, attempt, receiptHandle }: Delivery,
+  { topic, attempt, receiptHandle, roomBytes = INFLATED_BYTES_MAX }: Delivery,
 ): Written<ApiMessage> {
-  const plain = findPlainBody(record);
+  const plain = findPlainBody(record, roomBytes);
   const body = plain ?? record.body;
   const userProperties = [];
   for (const [key, value] of properties) {
@@ -101,11 +103,11 @@ export function toApiMessage(
 }
 
 /** Remoting producers compress with zlib, LZ4 or zstd, but the API only knows gzip. */
-function findPlainBody({ body, sysFlag }: DecodedRecord): Buffer | undefined {
+function findPlainBody({ body, sysFlag }: DecodedRecord, roomBytes: number): Buffer | undefined {
   if ((sysFlag & SYS_FLAG.compressed) === 0) return body;
   if (body[0] === GZIP_FIRST_BYTE) return undefined;
   try {
-    return decompress(body, sysFlag, INFLATED_BYTES_MAX);
+    return decompress(body, sysFlag, roomBytes);
   } catch {
     // One damaged body must not block its queue: the client decides what happens to it.
     return undefined;

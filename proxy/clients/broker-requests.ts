@@ -24,8 +24,12 @@ import { formatTransactionId } from '../api/transaction-id.ts';
 interface Target {
   readonly telemetry: Call | undefined;
   readonly settings: Settings | undefined;
+  readonly transactionTopics: ReadonlySet<string>;
   consumerData(): ConsumerData[];
 }
+
+/** The stream of a producer that has used transactions in this topic. */
+export type FindChecker = (topic: string) => Call | undefined;
 
 const REPLY_MS_MAX = 5000;
 /** A client that does not read gets no further commands. Brokers check a transaction again. */
@@ -37,10 +41,12 @@ const { CHECK_TRANSACTION_STATE, GET_CONSUMER_RUNNING_INFO, CONSUME_MESSAGE_DIRE
 export class BrokerRequests {
   readonly #clock: Clock;
   readonly #client: Target;
+  readonly #findChecker: FindChecker;
   readonly #waiting = new Map<string, (reply: Request<'Telemetry'>) => void>();
   #nonce = 0;
 
-  constructor(clock: Clock, client: Target) {
+  constructor(clock: Clock, client: Target, findChecker: FindChecker) {
+    this.#findChecker = findChecker;
     this.#clock = clock;
     this.#client = client;
   }
@@ -68,9 +74,13 @@ export class BrokerRequests {
       queueOffset: header.tranStateTableOffset,
       logOffset: header.commitLogOffset,
     });
-    this.#send({
-      recoverOrphanedTransactionCommand: { message: messageIn(command), transactionId },
-    });
+    const message = messageIn(command);
+    const topic = message.topic?.name ?? '';
+    // In a MIXED topic the broker may have chosen a producer that ignores checks.
+    const checker = this.#client.transactionTopics.has(topic)
+      ? undefined
+      : this.#findChecker(topic);
+    this.#send({ recoverOrphanedTransactionCommand: { message, transactionId } }, checker);
     return undefined;
   }
 
@@ -121,8 +131,7 @@ export class BrokerRequests {
     });
   }
 
-  #send(command: Response<'Telemetry'>): void {
-    const { telemetry } = this.#client;
+  #send(command: Response<'Telemetry'>, telemetry = this.#client.telemetry): void {
     if (telemetry === undefined || telemetry.unsentBytes > UNSENT_BYTES_MAX) return;
     respond(telemetry, calls.Telemetry.response, { status: OK, ...command });
   }

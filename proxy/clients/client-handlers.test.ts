@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { Producer } from '../../client/mod.ts';
 import {
   consumeResult,
   consumerConnection,
@@ -10,7 +9,6 @@ import {
   codeOf,
   GROUP,
   message,
-  NAME_SERVER,
   ProxiedCluster,
   send,
   TOPIC,
@@ -103,9 +101,9 @@ test('a silent client is forgotten', () =>
 
 test('tools reach a consumer through its broker', () =>
   ProxiedCluster.run({}, async (cluster, client) => {
-    const { remoting, runtime } = cluster;
+    const { remoting } = cluster;
     const stream = client.open('Telemetry', { settings });
-    const sent = await Producer.start(runtime, { nameServers: NAME_SERVER, group: 'p' }).send({
+    const sent = await cluster.producer().send({
       topic: TOPIC.name,
       body: 'try',
     });
@@ -134,4 +132,19 @@ test('tools reach a consumer through its broker', () =>
       subscriptionSet: [{ subString: 'a' }],
     });
     expect(consumeResult.decode((await consumed).body).consumeResult).toBe('CR_LATER');
+  }));
+
+test('a group stays ordered if the only broker that says so dies, and a topic may be missing', () =>
+  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+    const isFifo = async (topic: { name: string }) => {
+      const subscription = { group: GROUP, subscriptions: [{ topic }] };
+      const { responses } = client.open('Telemetry', { settings: { subscription } });
+      await cluster.sleep(2000);
+      return responses[0]?.settings?.subscription?.fifo;
+    };
+    await cluster.putGroup({ consumeMessageOrderly: true }, cluster.brokers.slice(1));
+    expect([await isFifo({ name: 'gone' }), await isFifo(TOPIC)]).toEqual([true, true]);
+    cluster.brokers[1]?.kill();
+    await cluster.sleep(50_000);
+    expect(await isFifo(TOPIC)).toBe(true);
   }));

@@ -29,7 +29,7 @@ export function clientHandlers({
   return {
     async Telemetry(command, { call, clientId }) {
       if (command.settings === undefined) {
-        clients.find(clientId)?.brokerRequests.settle(command);
+        clients.find(clientId)?.commands.settle(command);
         return undefined;
       }
       checkSettings(command.settings);

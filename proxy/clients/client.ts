@@ -14,17 +14,19 @@ import { CLIENT_TYPE, LANGUAGES, type Settings } from '../api/messages.ts';
 import { ignoreFailure } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ClientLabels } from '../metrics.ts';
-import { BrokerRequests } from './broker-requests.ts';
+import { BrokerRequests, type FindChecker } from './broker-requests.ts';
 
 /** Clients send a heartbeat every ten seconds. */
-const SILENCE_MS_MAX = 15_000;
+const ALIVE_MS = 15_000;
 const VERSION_LENGTH_MAX = 32;
 
 export class Client {
   readonly id: string;
-  readonly brokerRequests: BrokerRequests;
+  readonly commands: BrokerRequests;
   /** Open calls of ReceiveMessage. */
   readonly receives = new Set<Call>();
+  /** Topics in which the client has used transactions. */
+  readonly transactionTopics = new Set<string>();
   seenMs = 0;
   /** Unknown while the client's telemetry stream goes to another proxy. */
   settings: Settings | undefined;
@@ -32,20 +34,21 @@ export class Client {
   readonly #clock: Clock;
   readonly #cluster: Cluster;
   /** Topics whose open transactions the client may be asked about. */
-  readonly #checkedTopics = new Set<string>();
+  readonly #producerGroups = new Set<string>();
   #settingsMs = 0;
+  #findingBrokers: Promise<Set<string>> | undefined;
   #remoting: RemotingClient | undefined;
 
-  constructor(id: string, clock: Clock, cluster: Cluster) {
+  constructor(id: string, clock: Clock, cluster: Cluster, findChecker: FindChecker) {
     this.id = id;
     this.#clock = clock;
     this.#cluster = cluster;
-    this.brokerRequests = new BrokerRequests(clock, this);
+    this.commands = new BrokerRequests(clock, this, findChecker);
   }
 
   get remoting(): RemotingClient {
     return (this.#remoting ??= this.#cluster.newRemoting({
-      onRequest: (command, connection) => this.brokerRequests.serve(command, connection),
+      onRequest: (command, connection) => this.commands.serve(command, connection),
     }));
   }
 
@@ -68,7 +71,7 @@ export class Client {
   }
 
   get isAlive(): boolean {
-    return this.telemetry !== undefined || this.#clock.monotonicMs() - this.seenMs < SILENCE_MS_MAX;
+    return this.telemetry !== undefined || this.#clock.monotonicMs() - this.seenMs < ALIVE_MS;
   }
 
   /** The latest stream is the one that gets commands. */
@@ -91,15 +94,18 @@ export class Client {
     };
   }
 
-  expectChecks(topic: string): void {
-    if (this.#checkedTopics.has(topic)) return;
-    this.#checkedTopics.add(topic);
+  noteTransaction(topic: string): void {
+    if (this.transactionTopics.has(topic)) return;
+    this.transactionTopics.add(topic);
+    this.#producerGroups.add(topic);
     void this.register();
   }
 
   /** Sends a heartbeat to the brokers of the client's topics. The next one repairs any failure. */
   async register(): Promise<void> {
-    const brokers = await this.#findBrokers();
+    this.#findingBrokers ??= this.#findBrokers();
+    const brokers = await this.#findingBrokers;
+    this.#findingBrokers = undefined;
     const request = {
       code: brokerRequests.HEART_BEAT.code,
       language: languageCode(this.language),
@@ -107,7 +113,7 @@ export class Client {
       body: heartbeatData.encode({
         clientID: this.id,
         consumerDataSet: this.consumerData(),
-        producerDataSet: [...this.#checkedTopics].map((groupName) => ({ groupName })),
+        producerDataSet: [...this.#producerGroups].map((groupName) => ({ groupName })),
         heartbeatFingerprint: 0,
         withoutSub: false,
       }),
@@ -157,16 +163,21 @@ export class Client {
   }
 
   async #findBrokers(): Promise<Set<string>> {
-    const { publishing, subscription } = this.settings ?? {};
     const cluster = this.#cluster;
-    for (const { name } of publishing?.topics ?? []) {
+    for (const { name } of this.settings?.publishing?.topics ?? []) {
       await cluster.topics.require(name).catch(ignoreFailure);
-      if (cluster.findTopicFor(name, 'TRANSACTION') !== undefined) this.#checkedTopics.add(name);
+      if (cluster.findTopicFor(name, 'TRANSACTION') !== undefined) this.#producerGroups.add(name);
     }
-    const subscribed = subscription?.subscriptions.map(({ topic }) => topic.name) ?? [];
-    const lists = [...this.#checkedTopics, ...subscribed].map((topic) =>
-      cluster.brokersOf(topic).catch(ignoreFailure),
+    const subscribed = this.consumerData().flatMap((data) =>
+      data.subscriptionDataSet.map(({ topic }) => topic),
     );
-    return new Set((await Promise.all(lists)).flatMap((names) => names ?? []));
+    const brokers = new Set<string>();
+    // One at a time, so that a client with many topics does not flood the name servers.
+    for (const topic of [...this.#producerGroups, ...subscribed]) {
+      for (const name of (await cluster.brokersOf(topic).catch(ignoreFailure)) ?? []) {
+        brokers.add(name);
+      }
+    }
+    return brokers;
   }
 }

@@ -1,5 +1,5 @@
 /** The gRPC clients of this proxy, by their ids. A client is forgotten when it ends or falls silent. */
-import { GRPC_STATUS } from '../../grpc/mod.ts';
+import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { calls, respond } from '../api/calls.ts';
 import { NO_MESSAGE, StatusError } from '../api/status.ts';
@@ -42,7 +42,7 @@ export class Clients {
         const reason = this.#isClosed ? 'is stopping' : `has ${CLIENTS_MAX} clients`;
         throw new StatusError('TOO_MANY_REQUESTS', `Cannot serve this client: the proxy ${reason}`);
       }
-      client = new Client(id, this.#clock, this.#cluster);
+      client = new Client(id, this.#clock, this.#cluster, (topic) => this.#findChecker(topic));
       this.#clients.set(id, client);
     }
     client.seenMs = this.#clock.monotonicMs();
@@ -64,6 +64,13 @@ export class Clients {
     this.#isClosed = true;
     this.#timer.cancel();
     for (const client of this.all) this.#dismiss(client);
+  }
+
+  #findChecker(topic: string): Call | undefined {
+    for (const { telemetry, transactionTopics } of this.all) {
+      if (telemetry !== undefined && transactionTopics.has(topic)) return telemetry;
+    }
+    return undefined;
   }
 
   /** A client that is still there opens a new stream and sends its settings again. */

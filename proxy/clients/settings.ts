@@ -5,7 +5,7 @@ import {
   subscriptionGroupConfig,
 } from '../../protocol/bodies/mod.ts';
 import { filterOf, groupName, topicName } from '../api/checks.ts';
-import { ADDRESS_SCHEME, CLIENT_TYPE, type Settings } from '../api/messages.ts';
+import { ADDRESS_SCHEME, CLIENT_TYPE, type Resource, type Settings } from '../api/messages.ts';
 import type { Written } from '../api/protobuf.ts';
 import { CODE, StatusError, statusOf } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -15,6 +15,7 @@ import type { ProxyConfig } from '../config.ts';
 const RETRY_DELAYS_MS = [
   1, 5, 10, 30, 60, 120, 180, 240, 300, 360, 420, 480, 540, 600, 1200, 1800, 3600, 7200,
 ].map((seconds) => seconds * 1000);
+const TOPICS_MAX = 10_000;
 const INT32_MAX = 2 ** 31 - 1;
 
 export function checkSettings({ clientType, publishing, subscription }: Settings): void {
@@ -27,13 +28,21 @@ export function checkSettings({ clientType, publishing, subscription }: Settings
       'Cannot use these settings: expected a producer with publishing, or a push or simple consumer with subscription',
     );
   }
-  for (const topic of publishing?.topics ?? []) topicName(topic);
+  checkTopics(publishing?.topics ?? []);
   if (subscription === undefined) return;
   groupName(subscription.group);
-  for (const { topic, expression } of subscription.subscriptions) {
-    topicName(topic);
-    filterOf(expression);
+  checkTopics(subscription.subscriptions.map(({ topic }) => topic));
+  for (const { expression } of subscription.subscriptions) filterOf(expression);
+}
+
+function checkTopics(topics: readonly Resource[]): void {
+  if (topics.length > TOPICS_MAX) {
+    throw new StatusError(
+      'BAD_REQUEST',
+      `Cannot serve a client with ${topics.length} topics: the limit is ${TOPICS_MAX}`,
+    );
   }
+  for (const topic of topics) topicName(topic);
 }
 
 export async function completeSettings(

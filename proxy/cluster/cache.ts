@@ -31,17 +31,20 @@ export class Cache<T> {
     this.#load = load;
   }
 
-  /** The known value, without waiting. */
+  /** The known value, unless it has not been used for a long time. */
   find(name: string): T | undefined {
     const entry = this.#entries.get(name);
     if (entry === undefined) return undefined;
-    const isOld = this.#clock.monotonicMs() - entry.loadedMs > this.#refreshMs;
-    if (isOld && !this.#loading.has(name)) this.#reload(name).catch(ignoreFailure);
+    const ageMs = this.#clock.monotonicMs() - entry.loadedMs;
+    if (ageMs > 2 * this.#refreshMs) return undefined;
+    if (ageMs > this.#refreshMs && !this.#loading.has(name)) {
+      this.#reload(name).catch(ignoreFailure);
+    }
     return entry.value;
   }
 
   async require(name: string): Promise<T> {
-    return this.find(name) ?? this.#reload(name);
+    return this.find(name) ?? this.fresh(name);
   }
 
   /** For callers that must see a recent change. */

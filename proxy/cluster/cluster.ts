@@ -16,11 +16,11 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { formatAddress, type Runtime } from '../../runtime/mod.ts';
-import { StatusError } from '../api/status.ts';
+import { ignoreFailure, StatusError } from '../api/status.ts';
 import type { MessageType } from '../api/stored-message.ts';
 import type { ProxyConfig } from '../config.ts';
 import { Cache } from './cache.ts';
-import { Masters } from './masters.ts';
+import { isUnavailable, Masters, noBroker } from './masters.ts';
 import { Topic } from './topic.ts';
 
 /** A name server that has just started does not know the topic until its brokers have registered. */
@@ -52,7 +52,7 @@ export class Cluster {
     const topicMs = config.topicRouteServiceCacheRefreshSeconds * 1000;
     this.topics = new Cache(clock, topicMs, (name, previous) => this.#loadTopic(name, previous));
     const groupMs = config.subscriptionGroupConfigCacheRefreshSeconds * 1000;
-    this.#groups = new Cache(clock, groupMs, (key) => this.#loadGroup(key));
+    this.#groups = new Cache(clock, groupMs, (key, previous) => this.#loadGroup(key, previous));
   }
 
   /** Separate connections to the brokers. The caller closes them. */
@@ -90,7 +90,7 @@ export class Cluster {
     return this.#groups.require(`${name} ${topic}`);
   }
 
-  /** Without a topic, any broker is asked. */
+  /** Without a topic, or if it does not exist, all brokers are asked. */
   freshGroup(name: string, topic = ''): Promise<SubscriptionGroupConfig> {
     return this.#groups.fresh(`${name} ${topic}`);
   }
@@ -112,7 +112,11 @@ export class Cluster {
         `Cannot find topic "${name}": no broker has it; create it first`,
       );
     }
-    const request = { header: { topic: name, lo: true }, what: `read topic "${name}"` };
+    const request = {
+      header: { topic: name, lo: true },
+      what: `read topic "${name}"`,
+      timeoutMs: timeoutFor(route.queueDatas),
+    };
     const { body } = await this.masters.callAny(
       route.queueDatas.map(({ brokerName }) => brokerName),
       (address) => this.remoting.request(address, brokerRequests.GET_TOPIC_CONFIG, request),
@@ -124,13 +128,40 @@ export class Cluster {
     );
   }
 
-  async #loadGroup(key: string): Promise<SubscriptionGroupConfig> {
-    const [group = '', topic = ''] = key.split(' ');
-    const brokers = await (topic === '' ? this.masters.names() : this.brokersOf(topic));
-    const request = { header: { group }, what: `read consumer group "${group}"` };
-    const { body } = await this.masters.callAny(brokers, (address) =>
-      this.remoting.request(address, brokerRequests.GET_SUBSCRIPTIONGROUP_CONFIG, request),
+  /** A group is ordered if any broker says so, because others may have created it with defaults. */
+  async #loadGroup(
+    key: string,
+    previous: SubscriptionGroupConfig | undefined,
+  ): Promise<SubscriptionGroupConfig> {
+    const [group = '', topicName = ''] = key.split(' ');
+    const topic =
+      topicName === '' ? undefined : await this.topics.require(topicName).catch(ignoreFailure);
+    const brokers = topic?.knownBrokers ?? (await this.masters.names());
+    const request = {
+      header: { group },
+      what: `read consumer group "${group}"`,
+      timeoutMs: timeoutFor(brokers),
+    };
+    const read = (address: string) =>
+      this.remoting.request(address, brokerRequests.GET_SUBSCRIPTIONGROUP_CONFIG, request);
+    const results = await Promise.allSettled(
+      brokers.map((name) => this.masters.callOnce(name, read)),
     );
-    return subscriptionGroupConfig.decode(body);
+    const errors = results.flatMap((one) =>
+      one.status === 'rejected' ? [one.reason as Error] : [],
+    );
+    const found = results.flatMap((one) =>
+      one.status === 'fulfilled' ? [subscriptionGroupConfig.decode(one.value.body)] : [],
+    );
+    const unavailable = errors.find(isUnavailable);
+    if (unavailable !== undefined && previous !== undefined) found.push(previous);
+    const chosen = found.find(({ consumeMessageOrderly }) => consumeMessageOrderly) ?? found[0];
+    if (chosen === undefined) throw unavailable ?? errors[0] ?? noBroker();
+    return chosen;
   }
+}
+
+/** One frozen broker among several must not use up the time of a client's call. */
+function timeoutFor({ length }: readonly unknown[]): number | undefined {
+  return length > 1 ? 1200 : undefined;
 }

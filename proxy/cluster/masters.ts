@@ -11,6 +11,8 @@ const ALL = '';
 const REFRESH_MS = 5000;
 /** How long sends avoid a broker after it has failed. */
 const AVOID_MS = 5000;
+/** Longer, because each attempt with a silent broker costs a client its deadline. */
+const AVOID_SILENT_MS = 30_000;
 const RETRY_PAUSE_MS = 100;
 /** How long a call is repeated after its first failure. Clients wait three seconds by default. */
 const RETRY_MS_MAX = 2500;
@@ -28,6 +30,10 @@ export function isUnavailable(error: unknown): boolean {
   );
 }
 
+export function noBroker(): Failure {
+  return new Failure('ServiceNotAvailable', 'Cannot reach a broker: the name servers know none');
+}
+
 /** The client's side of a call. */
 export interface Caller {
   readonly deadlineMs: number;
@@ -39,7 +45,7 @@ const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 export class Masters {
   readonly #clock: Clock;
   readonly #addresses: Cache<ReadonlyMap<string, string>>;
-  readonly #failedMs = new Map<string, number>();
+  readonly #avoidedUntilMs = new Map<string, number>();
 
   constructor(clock: Clock, nameServers: NameServerClient) {
     this.#clock = clock;
@@ -53,7 +59,9 @@ export class Masters {
       const addresses = new Map([...(previous ?? [])].filter(([name]) => !this.hasFailed(name)));
       for (const [name, { brokerAddrs }] of clusterInfo.decode(body).brokerAddrTable) {
         const address = brokerAddrs.get(MASTER_ID);
-        if (address !== undefined) addresses.set(name, address);
+        if (address === undefined) continue;
+        if (address !== previous?.get(name)) this.#avoidedUntilMs.delete(name);
+        addresses.set(name, address);
       }
       return addresses;
     });
@@ -79,15 +87,16 @@ export class Masters {
   }
 
   hasFailed(brokerName: string): boolean {
-    const failedMs = this.#failedMs.get(brokerName);
-    return failedMs !== undefined && this.#clock.monotonicMs() - failedMs < AVOID_MS;
+    const untilMs = this.#avoidedUntilMs.get(brokerName);
+    return untilMs !== undefined && this.#clock.monotonicMs() < untilMs;
   }
 
-  noteFailure(brokerName: string): void {
-    for (const name of this.#failedMs.keys()) {
-      if (!this.hasFailed(name)) this.#failedMs.delete(name);
-    }
-    this.#failedMs.set(brokerName, this.#clock.monotonicMs());
+  noteFailure(brokerName: string, error?: unknown): void {
+    const avoided = this.#avoidedUntilMs;
+    for (const name of avoided.keys()) if (!this.hasFailed(name)) avoided.delete(name);
+    const isSilent = error instanceof NetworkError && error.code === 'TimedOut';
+    const untilMs = this.#clock.monotonicMs() + (isSilent ? AVOID_SILENT_MS : AVOID_MS);
+    avoided.set(brokerName, Math.max(untilMs, avoided.get(brokerName) ?? 0));
   }
 
   /** Calls the master once. */
@@ -101,7 +110,7 @@ export class Masters {
       return await call(address);
     } catch (error) {
       // The proxy cancels a call by closing its connection: that is no failure of the broker.
-      if (caller.call.isOpen && isUnavailable(error)) this.noteFailure(brokerName);
+      if (caller.call.isOpen && isUnavailable(error)) this.noteFailure(brokerName, error);
       throw error;
     }
   }
@@ -135,10 +144,7 @@ export class Masters {
     brokerNames: readonly string[],
     call: (address: string) => Promise<T>,
   ): Promise<T> {
-    let failure: unknown = new Failure(
-      'ServiceNotAvailable',
-      'Cannot ask a broker: the name servers know none',
-    );
+    let failure: unknown = noBroker();
     const rank = (name: string): number => Number(this.hasFailed(name));
     for (const name of brokerNames.toSorted((one, other) => rank(one) - rank(other))) {
       try {

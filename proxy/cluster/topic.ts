@@ -60,6 +60,11 @@ export class Topic {
     this.#turn = previous === undefined ? 0 : previous.#turn;
   }
 
+  /** Includes those that have vanished recently. */
+  get knownBrokers(): string[] {
+    return [...this.#writable.keys()].sort();
+  }
+
   accepts(type: MessageType): boolean {
     return this.type === type || this.type === 'MIXED' || isDerivedTopic(this.name);
   }

@@ -1,6 +1,5 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { Producer } from '../../client/mod.ts';
 import type { RequestOf } from '../../simulation/grpc-client.ts';
 import {
   ack,
@@ -8,7 +7,6 @@ import {
   deliveries,
   GROUP,
   message,
-  NAME_SERVER,
   ProxiedCluster,
   RECEIVE,
   receive,
@@ -51,9 +49,9 @@ test('a message arrives with everything that it was sent with', () =>
   }));
 
 test('gzip stays as it is, and the zlib of remoting producers is inflated', () =>
-  ProxiedCluster.run({}, async ({ runtime }, client) => {
+  ProxiedCluster.run({}, async (cluster, client) => {
     const body = Buffer.alloc(10_000, 'x');
-    await Producer.start(runtime, { nameServers: NAME_SERVER, group: 'old' }).send({
+    await cluster.producer().send({
       topic: TOPIC.name,
       body,
     });
@@ -240,3 +238,33 @@ test('a bad receive gets its code', () =>
       expect((await Promise.all(calls)).map(codeOf)).toEqual(refused.map(([code]) => code));
     },
   ));
+
+test('a message that may have been lost with a connection is not renewed', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    client.open('Telemetry', { settings });
+    await send(client, message('a'));
+    await receive(client, PUSH);
+    client.close();
+    const again = await cluster.connect('client');
+    again.open('Telemetry', { settings });
+    await cluster.sleep(55_000);
+    expect(deliveries(await receive(again, LONG))).toEqual(['a#2']);
+  }));
+
+test('FIFO messages behind a failing one do not become dead letters with it', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await cluster.putGroup({ consumeMessageOrderly: true, retryMaxTimes: 0 });
+    await send(client, ...['a', 'b', 'c'].map((id) => message(id, { messageGroup: 'g' })));
+    await receive(client);
+    expect(deliveries(await receive(client, LONG))).toEqual(['b#2', 'c#2']);
+  }));
+
+test('the first receive after a long pause knows that the group has become ordered', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await receive(client);
+    await cluster.putGroup({ consumeMessageOrderly: true });
+    await cluster.sleep(60_000);
+    await send(client, ...['a', 'b'].map((id) => message(id, { messageGroup: 'g' })));
+    await receive(client, { batchSize: 1 });
+    expect(await receive(client)).toEqual([]);
+  }));

@@ -49,7 +49,7 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
       try {
         const invisibleMs = requireInvisibleTime(config, request.invisibleDuration);
         const changed = await leases.settle(receiptIn(request), (current) =>
-          settlement.hide(current, invisibleMs),
+          settlement.changeInvisibleTime(current, invisibleMs),
         );
         return { status: OK, receiptHandle: formatReceipt(changed) };
       } catch (error) {
@@ -59,9 +59,7 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
     },
 
     async ForwardMessageToDeadLetterQueue(request) {
-      await leases.settle(receiptIn(request), (current) =>
-        settlement.deadLetter(current, request.messageId),
-      );
+      await leases.settle(receiptIn(request), (current) => settlement.deadLetter(current));
       return { status: OK };
     },
   };

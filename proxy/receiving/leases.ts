@@ -5,6 +5,7 @@
  * The leases of a client that has gone silent are not released but run out, because the client may
  * have moved to another proxy and still work on the messages.
  */
+import type { Call } from '../../grpc/mod.ts';
 import { ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
@@ -20,6 +21,11 @@ const PARALLEL = 256;
 interface Lease {
   readonly client: Client;
   readonly firstPopMs: number;
+  /**
+   * The client's stream at the delivery, until the first renewal. If it has broken by then, the
+   * message may never have arrived, and must not be renewed.
+   */
+  stream: Call | undefined;
   current: Receipt;
   /** A request about the message is under way. Never rejects. */
   busy: Promise<unknown> | undefined;
@@ -55,7 +61,13 @@ export class Leases {
   }
 
   add(client: Client, receipt: Receipt): void {
-    const lease = { client, firstPopMs: receipt.handle.popMs, current: receipt, busy: undefined };
+    const lease = {
+      client,
+      firstPopMs: receipt.handle.popMs,
+      stream: client.telemetry,
+      current: receipt,
+      busy: undefined,
+    };
     this.#leases.set(keyOf(receipt), lease);
   }
 
@@ -63,13 +75,13 @@ export class Leases {
   settle<T>(receipt: Receipt, settle: (current: Receipt) => Promise<T>): Promise<T> {
     const lease = this.size === 0 ? undefined : this.#leases.get(keyOf(receipt));
     if (lease?.firstPopMs === receipt.handle.popMs) return this.#end(lease, settle);
-    return settle(this.#unexpired(receipt));
+    return settle(this.#requireUnexpired(receipt));
   }
 
   /** The client has shut down: others get its messages soon. */
   async releaseAll(client: Client): Promise<void> {
     const release = (current: Receipt) =>
-      this.#settlement.hide(current, this.#config.invisibleTimeMillisWhenClear);
+      this.#settlement.changeInvisibleTime(current, this.#config.invisibleTimeMillisWhenClear);
     const own = [...this.#leases.values()].filter((lease) => lease.client === client);
     await this.#forEach(own, (lease) => this.#end(lease, release));
   }
@@ -81,7 +93,7 @@ export class Leases {
 
   async #end<T>(lease: Lease, settle: (current: Receipt) => Promise<T>): Promise<T> {
     while (lease.busy !== undefined) await lease.busy;
-    return this.#occupy(lease, settle(this.#unexpired(lease.current)), () => {
+    return this.#occupy(lease, settle(this.#requireUnexpired(lease.current)), () => {
       const key = keyOf(lease.current);
       if (this.#leases.get(key) === lease) this.#leases.delete(key);
     });
@@ -95,7 +107,7 @@ export class Leases {
   }
 
   /** An ordered message keeps its handle when another proxy renews it, so its broker decides. */
-  #unexpired(receipt: Receipt): Receipt {
+  #requireUnexpired(receipt: Receipt): Receipt {
     const lateMs = this.#clock.wallMs() - visibleMs(receipt);
     if (lateMs < 0 || receipt.handle.reviveQueueId === ORDERED_REVIVE_QUEUE) return receipt;
     throw new StatusError(
@@ -112,7 +124,7 @@ export class Leases {
       const leftMs = visibleMs(lease.current) - nowMs;
       if (leftMs > renewAheadTimeMillis || lease.busy !== undefined) continue;
       if (leftMs <= 0) this.#leases.delete(key);
-      else if (lease.client.isAlive && nowMs - lease.firstPopMs < renewMaxTimeMillis) {
+      else if (isHeld(lease) && nowMs - lease.firstPopMs < renewMaxTimeMillis) {
         due.push(lease);
       }
     }
@@ -126,16 +138,18 @@ export class Leases {
   }
 
   async #renew(lease: Lease): Promise<void> {
-    const request = this.#settlement.hide(
-      this.#unexpired(lease.current),
+    if (lease.busy !== undefined) return;
+    const request = this.#settlement.changeInvisibleTime(
+      this.#requireUnexpired(lease.current),
       this.#config.defaultInvisibleTimeMills,
     );
     await this.#occupy(lease, request, (renewed) => {
       lease.current = renewed;
+      lease.stream = undefined;
     });
   }
 
-  /** Skips the leases that have ended or become busy in the meantime. */
+  /** Skips the leases that have ended in the meantime. */
   async #forEach(
     leases: readonly Lease[],
     work: (lease: Lease) => Promise<unknown>,
@@ -143,12 +157,14 @@ export class Leases {
     for (let start = 0; start < leases.length; start += PARALLEL) {
       const free = leases
         .slice(start, start + PARALLEL)
-        .filter(
-          (lease) => lease.busy === undefined && this.#leases.get(keyOf(lease.current)) === lease,
-        );
+        .filter((lease) => this.#leases.get(keyOf(lease.current)) === lease);
       await Promise.all(free.map((lease) => work(lease).catch(ignoreFailure)));
     }
   }
+}
+
+function isHeld({ client, stream }: Lease): boolean {
+  return client.isAlive && (stream === undefined || stream === client.telemetry);
 }
 
 function keyOf({ group, handle, logOffset }: Receipt): string {

@@ -39,7 +39,7 @@ export function readPopped(
     const properties = parseProperties(record.properties);
     const retry = retryFlagOf(record.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
-    // A message from the retry topic brings its handle. One that was sent again may have an old one.
+    // A message from the retry topic brings its handle. Others may carry the handle of an earlier pop.
     const brought = findHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle: PopHandle =
       brought?.popMs === popMs

@@ -2,13 +2,14 @@
  * ReceiveMessage: one pop from one broker. The settings of the group come from the broker and not
  * from the client's session, so any proxy can serve any receive.
  */
+import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, isDeadLetterTopic, PROPERTY, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { Clock, Random } from '../../runtime/mod.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
 import { type Filter, filterOf, groupName, topicName } from '../api/checks.ts';
 import { ignoreFailure, NO_MESSAGE, OK, StatusError } from '../api/status.ts';
-import { messageIdOf, toApiMessage } from '../api/stored-message.ts';
+import { INFLATED_BYTES_MAX, toApiMessage } from '../api/stored-message.ts';
 import type { Client } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -66,8 +67,9 @@ export async function receive(
   try {
     const group = await parts.cluster.group(asked.group, asked.topic);
     const popped = await pop(parts, asked, group.consumeMessageOrderly);
+    const exhausted = exhaustedOf(popped, group);
     const wanted = popped.filter((message) => {
-      const settled = settleUnwanted(parts, asked, message, group.retryMaxTimes);
+      const settled = settleUnwanted(parts, asked, message, exhausted.includes(message));
       // If that fails, the message comes again after its invisible time.
       settled?.catch(ignoreFailure);
       return settled === undefined;
@@ -195,22 +197,31 @@ async function chooseBroker(
   return broker.brokerName;
 }
 
+/** In a FIFO group only the first one of each queue: the consumer may never have reached the others. */
+function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig): Popped[] {
+  const exhausted = popped.filter(({ retries }) => retries > Math.max(0, group.retryMaxTimes));
+  if (!group.consumeMessageOrderly) return exhausted;
+  return exhausted.filter(
+    ({ record }, index) => record.queueId !== exhausted[index - 1]?.record.queueId,
+  );
+}
+
 /** Undefined if the message goes to the client. */
 function settleUnwanted(
   { settlement }: ConsumerParts,
   { context, filter, topic }: Receive,
-  { record, properties, receipt, retries }: Popped,
-  retriesMax: number,
+  { properties, receipt }: Popped,
+  isExhausted: boolean,
 ): Promise<unknown> | undefined {
   // The broker has compared only the hash of the tag.
   if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? '')) {
     return settlement.ack(receipt);
   }
   // A dead letter keeps the count of the group that gave it up.
-  if (retries > Math.max(0, retriesMax) && !isDeadLetterTopic(topic)) {
-    return settlement.deadLetter(receipt, messageIdOf(record, properties));
+  if (isExhausted && !isDeadLetterTopic(topic)) {
+    return settlement.deadLetter(receipt);
   }
-  return context.call.isOpen ? undefined : settlement.hide(receipt, 0);
+  return context.call.isOpen ? undefined : settlement.changeInvisibleTime(receipt, 0);
 }
 
 function deliver(
@@ -222,10 +233,20 @@ function deliver(
   const { topic } = asked.request.messageQueue;
   const { response } = calls.ReceiveMessage;
   respond(call, response, { status: OK });
+  let roomBytes = INFLATED_BYTES_MAX;
   for (const { record, properties, receipt, retries } of messages) {
-    if (asked.isRenewed) leases.add(asked.client, receipt);
-    const delivery = { topic, attempt: retries + 1, receiptHandle: formatReceipt(receipt) };
-    respond(call, response, { message: toApiMessage(record, properties, delivery) });
+    const delivery = {
+      topic,
+      attempt: retries + 1,
+      receiptHandle: formatReceipt(receipt),
+      roomBytes,
+    };
+    const message = toApiMessage(record, properties, delivery);
+    roomBytes -= message.body?.length ?? 0;
+    respond(call, response, { message });
+  }
+  if (asked.isRenewed && call.isOpen) {
+    for (const { receipt } of messages) leases.add(asked.client, receipt);
   }
   return { deliveryTimestamp: clock.wallMs() };
 }

@@ -53,7 +53,7 @@ export class Settlement {
   }
 
   /** The message is delivered again `invisibleMs` from now. Returns its new receipt. */
-  async hide(receipt: Receipt, invisibleMs: number): Promise<Receipt> {
+  async changeInvisibleTime(receipt: Receipt, invisibleMs: number): Promise<Receipt> {
     const { handle } = receipt;
     const { header } = await this.#cluster.request(
       handle.brokerName,
@@ -75,7 +75,7 @@ export class Settlement {
     };
   }
 
-  async deadLetter(receipt: Receipt, messageId: string): Promise<void> {
+  async deadLetter(receipt: Receipt): Promise<void> {
     const { group, handle, logOffset } = receipt;
     await this.#cluster.request(handle.brokerName, brokerRequests.CONSUMER_SEND_MSG_BACK, {
       what: 'move the message to the dead letters',
@@ -83,7 +83,6 @@ export class Settlement {
         group,
         offset: logOffset,
         delayLevel: DEAD_LETTER_LEVEL,
-        originMsgId: messageId,
         originTopic: receipt.topic,
         maxReconsumeTimes: 0,
       },

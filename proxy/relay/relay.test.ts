@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
-import { Consumer, Producer } from '../../client/mod.ts';
 import { consumerIdList, heartbeatData, topicRouteData } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  encodeCommand,
+  nameServerRequests,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import { GROUP, ProxiedCluster, TOPIC } from '../../simulation/proxied-cluster.ts';
 
 const PROXY = 'proxy-0:8080';
@@ -26,7 +30,7 @@ test('a group on two proxies gets every message once', () =>
   ProxiedCluster.run({ brokers: 2 }, async (cluster) => {
     const bodies: string[][] = [[], []];
     for (const [index, own] of bodies.entries()) {
-      await Consumer.start(cluster.runtime, {
+      await cluster.consumer({
         nameServers: `proxy-${index}:8080`,
         group: GROUP.name,
         subscriptions: { [TOPIC.name]: '*' },
@@ -34,7 +38,7 @@ test('a group on two proxies gets every message once', () =>
       });
     }
     await cluster.sleep(3000);
-    const producer = Producer.start(cluster.runtime, { nameServers: PROXY, group: 'p' });
+    const producer = cluster.producer(PROXY);
     const sent = Array.from({ length: 32 }, (_, index) => `m${index}`).sort();
     for (const body of sent) await producer.send({ topic: TOPIC.name, body });
     await cluster.sleep(3000);
@@ -109,4 +113,33 @@ test('a restarted broker knows a client before its next heartbeat', () =>
     expect(cluster.metric('gantry_proxy_clients')).toMatchObject([
       { protocol: 'remoting', version: '5.3.3' },
     ]);
+  }));
+
+test('a header that would grow beyond its format is refused', () =>
+  ProxiedCluster.run({}, async (cluster) => {
+    const { fields, ...request } = sendRequest({ ['x'.repeat(11_000)]: '' });
+    const frame = encodeCommand({
+      ...request,
+      fields,
+      language: 0,
+      version: 1,
+      opaque: 9,
+      flag: 0,
+      serialization: 'ROCKETMQ',
+    });
+    const start = frame.indexOf('xxx');
+    (await cluster.remoting.connect(PROXY)).lend([frame.fill(0xff, start, start + 11_000)]);
+    await cluster.sleep(500);
+    expect(cluster.metric('gantry_proxy_calls_total')).toMatchObject([{ code: 'SYSTEM_ERROR' }]);
+  }));
+
+test('a stopping proxy finishes open requests, and sends new ones away', () =>
+  ProxiedCluster.run({}, async (cluster) => {
+    await cluster.remoting.call(PROXY, sendRequest());
+    cluster.brokers[0]?.pause(2500);
+    const slow = cluster.remoting.call(PROXY, sendRequest());
+    await cluster.sleep(100);
+    void cluster.proxies[0]?.close();
+    expect((await cluster.remoting.call(PROXY, sendRequest())).code).toBe(responseCodes.GO_AWAY);
+    expect((await slow).code).toBe(responseCodes.SUCCESS);
   }));

@@ -12,7 +12,7 @@ import type { CallLog } from '../call-log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
 import { relayedRequests } from './requests.ts';
-import { Session } from './session.ts';
+import { pollingMsOf, requireForwardable, Session } from './session.ts';
 
 interface RelayParts {
   readonly clock: Clock;
@@ -30,7 +30,10 @@ const GO_AWAY_VERSION = 476;
 
 export class Relay implements Dispatcher {
   readonly sessions = new Map<ServerConnection, Session>();
-  isDraining = false;
+  /** `draining`: clients are sent away if they understand that. `closing`: all are refused. */
+  state: 'open' | 'draining' | 'closing' = 'open';
+  /** Requests that wait for brokers, without long polls. */
+  openRequests = 0;
   readonly #parts: RelayParts;
   #openBytes = 0;
 
@@ -45,11 +48,14 @@ export class Relay implements Dispatcher {
   dispatch(command: Command, connection: ServerConnection): void {
     const { clock, callLog } = this.#parts;
     const startMs = clock.monotonicMs();
+    const counted = pollingMsOf(command) === 0 ? 1 : 0;
+    this.openRequests += counted;
     connection.openRequests++;
     this.#openBytes += command.body.length;
     void this.#serve(command, connection)
       .catch(outcomeOf)
       .then((outcome) => {
+        this.openRequests -= counted;
         connection.openRequests--;
         this.#openBytes -= command.body.length;
         if (outcome !== undefined) answer(command, outcome, connection);
@@ -75,9 +81,11 @@ export class Relay implements Dispatcher {
     if (connection.openRequests > OPEN_REQUESTS_MAX || this.#openBytes > OPEN_BYTES_MAX) {
       throw new Failure('SystemBusy', 'Cannot serve the request now: too many wait for brokers');
     }
-    if (this.isDraining && command.version >= GO_AWAY_VERSION && !isOneway(command)) {
+    if (this.state !== 'open' && command.version >= GO_AWAY_VERSION && !isOneway(command)) {
       throw new Failure('GoAway', 'The proxy is stopping: connect again');
     }
+    if (this.state === 'closing') throw new Failure('ServiceNotAvailable', 'The proxy is stopping');
+    requireForwardable(command);
     return row.serve({
       cluster,
       config,

@@ -1,4 +1,5 @@
 /** Where each request of a remoting client goes. Without a row here, it goes to the broker that it names. */
+
 import {
   assignmentRequest,
   lockRequest,
@@ -22,6 +23,7 @@ import { formatAddress } from '../../runtime/mod.ts';
 import { CODE, statusOf } from '../api/status.ts';
 import { type MessageType, messageTypeOf } from '../api/stored-message.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { noBroker } from '../cluster/masters.ts';
 import type { ProxyConfig } from '../config.ts';
 import type { Session } from './session.ts';
 
@@ -160,25 +162,29 @@ async function onlyBroker({ masters }: Cluster): Promise<string> {
 }
 
 async function toAny(
-  { cluster, session, command }: Relayed,
+  { cluster, connection, session, command }: Relayed,
   brokers = cluster.masters.names(),
 ): ReturnType<Serve> {
   return cluster.masters.callAny(await brokers, async (address) => {
-    const answer = await session.forward(address, command);
+    const answer = await session.forward(address, command).catch((error: unknown) => {
+      // The client has gone, which is no failure of the broker.
+      if (connection.closed) return undefined;
+      throw error;
+    });
     if (answer === undefined || answer.code === SUCCESS) return answer;
     throw new RemoteRefusal('pass the request on', answer);
   });
 }
 
-/** Answers as soon as one broker has. Without the broker's fields, every heartbeat stays complete. */
+/**
+ * Answers as soon as one broker has. Its fields are dropped: they would allow the client to send
+ * short heartbeats, which another broker may not understand.
+ */
 async function toAll(request: Relayed): ReturnType<Serve> {
   const names = await request.cluster.masters.names();
   const answer = await Promise.any(names.map((name) => toNamed(request, name))).catch(
     ({ errors }: AggregateError) => {
-      throw (
-        (errors[0] as Error | undefined) ??
-        new Failure('ServiceNotAvailable', 'Cannot reach a broker: the name servers know none')
-      );
+      throw (errors[0] as Error | undefined) ?? noBroker();
     },
   );
   return answer && { code: answer.code, remark: answer.remark };

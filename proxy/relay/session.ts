@@ -3,7 +3,7 @@
  * look like the client itself, so groups, locks and checks of transactions need no state here.
  */
 import { heartbeatData } from '../../protocol/bodies/mod.ts';
-import { type Command, isOneway, languageName, versionName } from '../../protocol/mod.ts';
+import { type Command, Failure, isOneway, languageName, versionName } from '../../protocol/mod.ts';
 import {
   answer,
   type ClientConnection,
@@ -17,6 +17,9 @@ import type { ClientLabels } from '../metrics.ts';
 /** How long the other side may take, beyond any polling time. */
 const ANSWER_MS_MAX = 10_000;
 const POLLING_MS_MAX = 120_000;
+const HEADER_LENGTH_MAX = 262_144;
+const KEY_LENGTH_MAX = 255;
+const KEPT_HEARTBEAT_BYTES_MAX = 65_536;
 
 export class Session {
   /** Known after the first heartbeat. */
@@ -41,7 +44,7 @@ export class Session {
 
   noteHeartbeat(command: Command): void {
     const isConsumer = heartbeatData.decode(command.body).consumerDataSet.length > 0;
-    this.#heartbeat = command;
+    this.#heartbeat = command.body.length <= KEPT_HEARTBEAT_BYTES_MAX ? command : undefined;
     this.labels = {
       protocol: 'remoting',
       type: isConsumer ? 'consumer' : 'producer',
@@ -60,10 +63,8 @@ export class Session {
       await this.#remoting.notify(address, command);
       return undefined;
     }
-    const { suspendTimeoutMillis, pollTime } = command.fields;
-    const pollingMs = Math.max(0, Number(suspendTimeoutMillis ?? pollTime) || 0);
     return this.#remoting.call(address, command, {
-      timeoutMs: Math.min(pollingMs, POLLING_MS_MAX) + ANSWER_MS_MAX,
+      timeoutMs: pollingMsOf(command) + ANSWER_MS_MAX,
     });
   }
 
@@ -77,4 +78,25 @@ export class Session {
       .catch(outcomeOf)
       .then((outcome) => answer(command, outcome, broker));
   }
+}
+
+/** A header may grow sixfold when it is encoded again, and must still fit its format. */
+export function requireForwardable(command: Command): Command {
+  const fields = Object.entries(command.fields);
+  const length = fields.reduce(
+    (sum, [key, value]) => sum + key.length + value.length + 1,
+    command.remark?.length ?? 0,
+  );
+  if (length <= HEADER_LENGTH_MAX && fields.every(([key]) => key.length <= KEY_LENGTH_MAX)) {
+    return command;
+  }
+  throw new Failure(
+    'MalformedRequest',
+    `Cannot pass the header on: expected at most ${HEADER_LENGTH_MAX} characters, and ${KEY_LENGTH_MAX} in the name of a field`,
+  );
+}
+
+export function pollingMsOf({ fields }: Command): number {
+  const askedMs = Number(fields['suspendTimeoutMillis'] ?? fields['pollTime']) || 0;
+  return Math.max(0, Math.min(askedMs, POLLING_MS_MAX));
 }

@@ -183,3 +183,27 @@ test('sends go on while the name server is away, and after it starts empty', () 
       await cluster.sleep(1000);
     }
   }));
+
+test('a check goes to a producer that uses transactions, not to others of a MIXED topic', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const settings = { publishing: { topics: [TOPIC] } };
+    for (let count = 0; count < 30; count++) {
+      (await cluster.connect(`plain-${count}`)).open('Telemetry', { settings });
+    }
+    const { responses } = client.open('Telemetry', { settings });
+    await send(client, half('a'));
+    await cluster.sleep(45_000);
+    expect(responses[1]?.recoverOrphanedTransactionCommand).toBeDefined();
+  }));
+
+test('sends avoid a frozen broker after a second', () =>
+  ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
+    const sixteen = Array<SentMessage>(16).fill(message('a'));
+    await send(client, ...sixteen);
+    cluster.brokers[0]?.pause(60_000);
+    void send(client, ...sixteen);
+    for (let count = 0; count < 20; count++) {
+      await cluster.sleep(1100);
+      expect(codeOf(await send(client, ...sixteen))).toBe('OK');
+    }
+  }));

@@ -20,6 +20,9 @@ interface ProducerParts {
   readonly sender: Sender;
 }
 
+/** These calls share their connection with those of other clients, so they must stay small. */
+const ID_LENGTH_MAX = 1024;
+
 const DECISIONS = new Map<number, number>([
   [RESOLUTION.COMMIT, SYS_FLAG.transactionCommit],
   [RESOLUTION.ROLLBACK, SYS_FLAG.transactionRollback],
@@ -32,7 +35,7 @@ export function producerHandlers(
   return {
     SendMessage: (request, context) => send(parts, request, context),
 
-    async EndTransaction(request) {
+    async EndTransaction(request, { clientId }) {
       const topic = topicName(request.topic);
       const { brokerName, queueOffset, logOffset } = parseTransactionId(request.transactionId);
       const commitOrRollback = DECISIONS.get(request.resolution);
@@ -47,15 +50,21 @@ export function producerHandlers(
           commitLogOffset: logOffset,
           commitOrRollback,
           fromTransactionCheck: request.source === TRANSACTION_SOURCE.SERVER_CHECK,
-          msgId: request.messageId,
-          transactionId: request.messageId,
+          msgId: request.messageId.slice(0, ID_LENGTH_MAX),
         },
       });
+      parts.clients.find(clientId)?.noteTransaction(topic);
       return { status: OK };
     },
 
     async RecallMessage({ topic, recallHandle }) {
       const { name } = await cluster.requireTopicFor(topicName(topic), 'DELAY');
+      if (recallHandle.length > ID_LENGTH_MAX) {
+        throw new StatusError(
+          'BAD_REQUEST',
+          `Cannot recall the message: its handle has more than ${ID_LENGTH_MAX} characters`,
+        );
+      }
       const { brokerName } = decodeHandle(recallHandle);
       const { header } = await cluster.request(brokerName, brokerRequests.RECALL_MESSAGE, {
         what: 'recall the message',
@@ -81,7 +90,7 @@ async function send(
     const topic =
       cluster.findTopicFor(first.topic, first.type) ??
       (await cluster.requireTopicFor(first.topic, first.type));
-    if (first.type === 'TRANSACTION') clients.find(context.clientId)?.expectChecks(topic.name);
+    if (first.type === 'TRANSACTION') clients.find(context.clientId)?.noteTransaction(topic.name);
     const entries =
       messages.length === 1
         ? [await sender.send(topic, first, context)]

@@ -3,6 +3,7 @@
  * fraction of the cost: requests are written straight into the output, answers are read in place,
  * and one timer serves all sends.
  */
+
 import {
   ANSWER_FLAG,
   brokerRequests,
@@ -14,6 +15,8 @@ import {
 import { type ClientConnection, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import type { Masters } from '../cluster/masters.ts';
+import type { Queue } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import { writeSend } from './send-frame.ts';
 
@@ -27,14 +30,17 @@ export interface Stored {
 interface Waiting {
   readonly message: OutgoingMessage;
   readonly connection: ClientConnection;
+  readonly brokerName: string;
   readonly tick: number;
   readonly resolve: (stored: Stored) => void;
   readonly reject: (error: unknown) => void;
 }
 
-const TICK_MS = 1000;
+const TICK_MS = 250;
+/** After this time further sends avoid the broker. */
+const SLOW_TICKS = 3;
 /** Longer than a broker waits for its disk or its replicas. */
-const TIMEOUT_TICKS = 6;
+const TIMEOUT_TICKS = 24;
 const OPAQUE_MASK = 0x3fff_ffff;
 
 export class SendConnections {
@@ -47,12 +53,12 @@ export class SendConnections {
   #opaque = 0;
   #tick = 0;
 
-  constructor(clock: Clock, cluster: Pick<Cluster, 'newRemoting'>) {
+  constructor(clock: Clock, cluster: Pick<Cluster, 'newRemoting' | 'masters'>) {
     this.#remoting = cluster.newRemoting({
       connectTimeoutMs: 1000,
       onFrame: (buffer, start, end) => this.#onAnswer(buffer, start, end),
     });
-    this.#timer = clock.every(TICK_MS, () => this.#expire());
+    this.#timer = clock.every(TICK_MS, () => this.#expire(cluster.masters));
   }
 
   find(address: string): ClientConnection | undefined {
@@ -74,11 +80,22 @@ export class SendConnections {
     return connection;
   }
 
-  send(connection: ClientConnection, message: OutgoingMessage, queueId: number): Promise<Stored> {
+  send(
+    connection: ClientConnection,
+    message: OutgoingMessage,
+    { brokerName, queueId }: Queue,
+  ): Promise<Stored> {
     this.#opaque = (this.#opaque + 1) & OPAQUE_MASK;
     writeSend(connection, message, queueId, this.#opaque);
     return new Promise((resolve, reject) => {
-      this.#waiting.set(this.#opaque, { message, connection, tick: this.#tick, resolve, reject });
+      this.#waiting.set(this.#opaque, {
+        message,
+        connection,
+        brokerName,
+        tick: this.#tick,
+        resolve,
+        reject,
+      });
     });
   }
 
@@ -110,11 +127,13 @@ export class SendConnections {
   }
 
   /** A broker that does not answer may be gone without a trace, so its connection is closed. */
-  #expire(): void {
+  #expire(masters: Masters): void {
     this.#tick++;
-    for (const { connection, tick } of this.#waiting.values()) {
-      if (this.#tick - tick <= TIMEOUT_TICKS) return;
-      const reason = `Cannot send to ${connection.remote.host}: no answer within ${TIMEOUT_TICKS * TICK_MS} ms`;
+    for (const { connection, brokerName, tick } of this.#waiting.values()) {
+      if (this.#tick - tick <= SLOW_TICKS) return;
+      masters.noteFailure(brokerName);
+      if (this.#tick - tick <= TIMEOUT_TICKS) continue;
+      const reason = `Cannot send to ${brokerName}: no answer within ${TIMEOUT_TICKS * TICK_MS} ms`;
       this.#fail(connection, new NetworkError('TimedOut', reason));
       connection.destroy();
     }

@@ -5,7 +5,7 @@
  * Bound: `grpcProducerThreadQueueCapacity` messages and `BYTES_MAX` at a time.
  */
 import { responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { Status } from '../api/messages.ts';
 import { OK, StatusError, statusOf } from '../api/status.ts';
@@ -76,19 +76,14 @@ export class Sender {
           failedMs === undefined ? known : await topics.fresh(known.name),
           message,
         );
-        const address =
-          masters.findAddress(queue.brokerName) ?? (await masters.requireAddress(queue.brokerName));
-        const connection =
-          this.#connections.find(address) ?? (await this.#connections.connect(address));
+        const connection = this.#findConnection(queue) ?? (await this.#connect(queue));
         // A client that has given up may have sent later messages, which this one must not follow.
         if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
-        return resultOf(
-          message,
-          queue,
-          await this.#connections.send(connection, message, queue.queueId),
-        );
+        return resultOf(message, queue, await this.#connections.send(connection, message, queue));
       } catch (error) {
-        const mayRetry = this.#noteFailure(error, message, queue, failedMs === undefined);
+        this.#noteFailure(queue, error);
+        const isOldRoute = queue === undefined || meansOldRoute(error);
+        const mayRetry = isOldRoute ? failedMs === undefined : mayRepeat(message, error);
         failedMs ??= this.#clock.monotonicMs();
         if (mayRetry && (await masters.pause(failedMs, caller))) continue;
         return { status: statusOf(error), messageId: message.id };
@@ -100,6 +95,21 @@ export class Sender {
     return this.#connections.close();
   }
 
+  #findConnection({ brokerName }: Queue): ClientConnection | undefined {
+    const address = this.#cluster.masters.findAddress(brokerName);
+    return address === undefined ? undefined : this.#connections.find(address);
+  }
+
+  async #connect({ brokerName }: Queue): Promise<ClientConnection> {
+    return this.#connections.connect(await this.#cluster.masters.requireAddress(brokerName));
+  }
+
+  #noteFailure(queue: Queue | undefined, error: unknown): void {
+    if (queue !== undefined && isUnavailable(error)) {
+      this.#cluster.masters.noteFailure(queue.brokerName, error);
+    }
+  }
+
   #choose(topic: Topic, { group }: OutgoingMessage): Queue {
     const queue = group === '' ? topic.nextQueue(this.#cluster.masters) : topic.queueOf(group);
     if (queue !== undefined) return queue;
@@ -108,22 +118,16 @@ export class Sender {
       `Cannot send to topic "${topic.name}": it has no writable queue`,
     );
   }
+}
 
-  /** Returns whether another attempt may help. */
-  #noteFailure(
-    error: unknown,
-    { type }: OutgoingMessage,
-    queue: Queue | undefined,
-    isFirst: boolean,
-  ): boolean {
-    if (queue === undefined) return isFirst;
-    const isOldRoute = error instanceof RemoteRefusal && OLD_ROUTE.has(error.code);
-    if (isOldRoute) return isFirst;
-    if (!isUnavailable(error)) return false;
-    this.#cluster.masters.noteFailure(queue.brokerName);
-    // The message may have been stored. Clients send others again anyway, but never a transaction.
-    return type !== 'TRANSACTION' || !(error instanceof NetworkError) || error.code === 'Refused';
-  }
+function meansOldRoute(error: unknown): boolean {
+  return error instanceof RemoteRefusal && OLD_ROUTE.has(error.code);
+}
+
+/** After a broken connection the message may have been stored, and a transaction must not be stored twice. */
+function mayRepeat({ type }: OutgoingMessage, error: unknown): boolean {
+  const mayBeStored = error instanceof NetworkError && error.code !== 'Refused';
+  return isUnavailable(error) && !(mayBeStored && type === 'TRANSACTION');
 }
 
 function resultOf(

@@ -55,8 +55,9 @@ export interface Disk {
   readonly memoryBytes: number;
   /**
    * Opens for reading and writing; `create` makes it when it is missing (its folder must exist).
+   * `read` opens only for reading, which also works on a read-only file system.
    */
-  open(path: string, mode: 'create' | 'existing'): OpenFile;
+  open(path: string, mode: 'create' | 'existing' | 'read'): OpenFile;
   exists(path: string): boolean;
   /** Sorted by name; empty when the folder is missing. */
   list(folder: string): FolderEntry[];

@@ -31,7 +31,7 @@ export function readText(disk: Disk, path: string): string {
 /** None when the file is missing. */
 export function readBytes(disk: Disk, path: string): Buffer {
   if (!disk.exists(path)) return Buffer.alloc(0);
-  const file = disk.open(path, 'existing');
+  const file = disk.open(path, 'read');
   try {
     const bytes = Buffer.alloc(file.size());
     return bytes.subarray(0, file.read(bytes, 0));

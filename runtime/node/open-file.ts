@@ -16,11 +16,16 @@ import { assert } from '../assert.ts';
 import type { DiskError, OpenFile } from '../disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 
-export function openFile(path: string, mode: 'create' | 'existing'): OpenFile {
-  const flags = constants.O_RDWR | (mode === 'create' ? constants.O_CREAT : 0);
+const FLAGS = {
+  create: constants.O_RDWR | constants.O_CREAT,
+  existing: constants.O_RDWR,
+  read: constants.O_RDONLY,
+};
+
+export function openFile(path: string, mode: keyof typeof FLAGS): OpenFile {
   return new NodeFile(
     path,
-    translated(`open ${path}`, () => openSync(path, flags, 0o644)),
+    translated(`open ${path}`, () => openSync(path, FLAGS[mode], 0o644)),
   );
 }
 

@@ -87,7 +87,7 @@ test('a gRPC client outside uses the node port, and no call fails while the prox
     await shop.patch('rmq', 'it', { spec: { proxy: { tls } } });
     await until(
       async () => (await proxyPods()).every((name) => !before.includes(name)),
-      () => 'An old proxy still runs',
+      async () => `An old proxy still runs: ${await shop.kubectl('describe', 'rmqpx')}`,
       SLOW_MS,
     );
     await shop.converged('rmq', 'it');

@@ -1,0 +1,24 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { type Disk, DiskError } from '../disk.ts';
+import { readText } from '../durable-file.ts';
+import { openFile } from './open-file.ts';
+
+// Kubernetes mounts certificates read-only.
+test('reading a whole file asks for no right to write', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'gantry-open-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const path = join(folder, 'tls.crt');
+  writeFileSync(path, 'text');
+  const disk: Partial<Disk> = {
+    exists: () => true,
+    open: (name, mode) => {
+      const file = openFile(name, mode);
+      expect(() => file.write(Buffer.from('x'), 0)).toThrow(DiskError);
+      return file;
+    },
+  };
+  expect(readText(disk as Disk, path)).toBe('text');
+});

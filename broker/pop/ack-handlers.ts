@@ -80,6 +80,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
   };
 }
 
+/** RocketMQ takes the acknowledgement of the offset after the last message, but not its change. */
 function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
   const { consumerGroup, offset, queueId, topic } = header;
   const { queuesMax, stored } = requireTopic(parts, topic);
@@ -87,10 +88,11 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
     throw new Failure('IllegalMessage', `queueId is ${queueId}, expected 0 to ${queuesMax - 1}`);
   }
   const { minOffset, maxOffset } = stored.queue(queueId);
-  if (offset < minOffset || offset > maxOffset) {
+  const last = 'invisibleTime' in header ? maxOffset - 1 : maxOffset;
+  if (offset < minOffset || offset > last) {
     throw new Failure(
       'MessageNotFound',
-      `offset is ${offset}, expected ${minOffset} to ${maxOffset}`,
+      `offset is ${offset}, expected at least ${minOffset} and less than ${maxOffset}`,
     );
   }
   const { startOffset, popMs, reviveQueueId } = parsePopHandle(header.extraInfo);

@@ -23,6 +23,7 @@ export const NO_FILTER: Filter = { matches: undefined, accepts: undefined };
 export function requireReadable(
   parts: PopParts,
   { consumerGroup, topic: name, queueId }: Addressed,
+  request: 'new' | 'waiting',
 ): Topic {
   const { config, groups } = parts;
   if ((config.brokerPermission & PERMISSION.read) === 0) {
@@ -32,7 +33,8 @@ export function requireReadable(
   if (!topic.may(PERMISSION.read))
     throw new Failure('NoPermission', `Cannot pop: topic ${name} is not readable`);
   if (queueId >= 0) requireWithin('queueId', queueId, -1, topic.config.readQueueNums - 1);
-  const group = groups.peek(consumerGroup);
+  // A waiting request must not bring back a deleted group.
+  const group = request === 'new' ? groups.find(consumerGroup) : groups.peek(consumerGroup);
   if (group === undefined) {
     throw new Failure(
       'GroupNotFound',

@@ -23,6 +23,7 @@ export interface Poll {
 
 interface Line {
   readonly key: string;
+  readonly group: string;
   /** The topic and its retry topics. */
   readonly topics: readonly string[];
   /** Each with the timer of its deadline, the oldest first. */
@@ -76,8 +77,7 @@ export class Polls {
   }
 
   wakeGroup(topic: string, group: string): void {
-    const line = this.#findLine({ topic, group });
-    if (line !== undefined) this.#wake(line);
+    for (const line of this.#byTopic.get(topic) ?? []) if (line.group === group) this.#wake(line);
   }
 
   wakeAll(): void {
@@ -121,7 +121,13 @@ export class Polls {
 
   #addLine({ topic, group }: Poll): Line {
     const topics = [topic, realTopicOf(topic, group, 1), realTopicOf(topic, group, 2)];
-    const line: Line = { key: `${topic}@${group}`, topics, polls: new Map(), alarm: undefined };
+    const line: Line = {
+      key: `${topic}@${group}`,
+      group,
+      topics,
+      polls: new Map(),
+      alarm: undefined,
+    };
     this.#lines.set(line.key, line);
     for (const name of topics) addTo(this.#byTopic, name, line);
     return line;

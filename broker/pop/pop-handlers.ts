@@ -73,7 +73,7 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
       }),
 
     PEEK_MESSAGE: ({ header }) => {
-      const wish = peekWish(parts, header, Math.max(1, header.maxMsgNums));
+      const wish = peekWish(parts, header, header.maxMsgNums);
       const { batches, rest } = new Selection(parts, pop.state ?? new PopState(), wish);
       const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: rest };
       return batches.length === 0
@@ -161,7 +161,7 @@ function poll<T>(
   const { topic, consumerGroup: group, queueId, order = false } = header;
   const attempt: Poll['attempt'] = () => {
     try {
-      requireReadable(pop.parts, header);
+      requireReadable(pop.parts, header, 'waiting');
       const found = connection.closed ? search.nothing(false) : search.look(pop.requireSession());
       if (typeof found === 'number') return found;
       resolve(found);
@@ -184,8 +184,7 @@ function poll<T>(
 /** Checks a new request, which may create its group. */
 function peekWish(parts: PopParts, header: Addressed, messagesMax: number): Wish {
   const { consumerGroup: group, queueId } = header;
-  parts.groups.find(group);
-  const topic = requireReadable(parts, header);
+  const topic = requireReadable(parts, header, 'new');
   return {
     topic,
     group,

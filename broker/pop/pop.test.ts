@@ -147,6 +147,17 @@ test.each([
   }),
 );
 
+test('a read-only broker retries messages and takes dead letters, so that it can drain', () =>
+  withPop([], async ({ ask, popper, send }) => {
+    await send('a');
+    await ask('UPDATE_BROKER_CONFIG', {}, Buffer.from('brokerPermission=4\n'));
+    await popper.pop({ invisibleTime: 0 });
+    expect(await popper.texts({ pollTime: 1000 })).toEqual(['a']);
+    await ask('CONSUMER_SEND_MSG_BACK', { offset: 0, group: 'g', delayLevel: -1 });
+    const { fields } = await ask('GET_MAX_OFFSET', { topic: '%DLQ%g', queueId: 0 });
+    expect(fields).toEqual({ offset: '1' });
+  }));
+
 describe('long polling', () => {
   test('each message ends one poll, and too many polls are refused', () =>
     withPop(['popPollingSize=3'], async ({ ask, popper, send, wait }) => {
@@ -239,6 +250,17 @@ describe('an ordered pop', () => {
         { retries: 2 },
         { retries: 1 },
       ]);
+    }));
+
+  test('gets the retries from the time before its group was ordered', () =>
+    withPop([], async ({ popper, send, wait }) => {
+      await send('abcd');
+      await popper.pop({ invisibleTime: 0 });
+      const first = await popper.pop({ ...ordered, pollTime: 1000 });
+      const waiting = popper.texts({ ...ordered, pollTime: 500 });
+      await wait(100);
+      await popper.ackAll(first);
+      expect(await waiting).toEqual(['d']);
     }));
 
   test('gets the same messages again with the same attempt id', () =>

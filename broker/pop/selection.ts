@@ -74,10 +74,10 @@ export class Selection {
     }
   }
 
+  /** Ordered pops fill no retry topic, but their group may have popped without order before. */
   #topics(): Topic[] {
     const { config, random, topics } = this.#parts;
-    const { group, isOrdered, topic } = this.#wish;
-    if (isOrdered) return [topic];
+    const { group, topic } = this.#wish;
     const readsV1 = !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1;
     const all = [topic];
     for (const version of readsV1 ? ([1, 2] as const) : ([2] as const)) {

@@ -210,7 +210,8 @@ test.each([
     await send('ab');
     const [a] = (await popper.pop()) as Three;
     await popper.change(a, 0);
-    const waiting = popper.ask({ order: true, pollTime: 5000 });
+    await popper.pop({ pollTime: 1000 });
+    const waiting = popper.ask({ pollTime: 5000 });
     await wait(1000);
     await ask(name, header);
     expect((await waiting).code).toBe(code);

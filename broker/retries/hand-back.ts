@@ -87,7 +87,8 @@ export function handBackHandlers(parts: HandBackParts): Pick<Handlers<Table>, Na
 async function handBack(parts: HandBackParts, { header, command }: HandBack): Promise<void> {
   const { config, random, store, topics } = parts;
   const group = requireGroup(parts.groups, header.group);
-  if ((config.brokerPermission & PERMISSION.write) === 0) {
+  // A read-only broker takes dead letters: a POP group could not finish its messages otherwise.
+  if ((config.brokerPermission & PERMISSION.write) === 0 && header.delayLevel >= 0) {
     const remark = `the broker[${config.brokerIP1}] sending message is forbidden`;
     throw new Failure('NoPermission', remark);
   }

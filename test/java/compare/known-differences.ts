@@ -52,6 +52,10 @@ const aboutRoutes: readonly string[] = [
 const someStatic = (steps: readonly Step[]): boolean =>
   steps.some(({ request }) => request === 'UPDATE_AND_CREATE_STATIC_TOPIC');
 
+const readingPops = ['POP_MESSAGE', 'PEEK_MESSAGE', 'NOTIFICATION', 'POLLING_INFO'];
+const somePop = (steps: readonly Step[]): boolean =>
+  steps.some(({ request }) => request === 'POP_MESSAGE');
+
 const hasOddFlag = (step: Step | undefined): boolean =>
   !['true', 'false'].includes(step?.fields['lo'] ?? 'true');
 
@@ -428,6 +432,37 @@ export const knownDifferences: readonly KnownDifference[] = [
     isRare: true,
     place: /\.sysFlag$/,
     after: (steps) => steps.some(({ request }) => request.startsWith('SEND_REPLY_MESSAGE')),
+  },
+  {
+    reason: 'The refusal of a POP request has no header; Java sends one of zeros',
+    requests: [...readingPops, 'CHANGE_MESSAGE_INVISIBLETIME'],
+    place: /^fields\./,
+    gantry: /^(?!NO_MESSAGE_IN_QUEUE)./,
+  },
+  {
+    reason: 'A pop is refused if it could take no message, or none could be retried',
+    isRare: true,
+    requests: readingPops,
+    gantry: /^maxMsgNums is |^Cannot pop: (?:the retry topic|.* can only be pulled)/,
+  },
+  {
+    reason: 'Java counts peeked messages among those that remain',
+    requests: ['PEEK_MESSAGE'],
+    place: /^fields\.restNum$/,
+  },
+  {
+    reason: 'Popped messages are lag until acknowledged, and a group gets all its offsets at once',
+    isRare: true,
+    place: /offsetTable|^fields\.offset$|correctionOffsets|consumeTimeSpanSet/,
+    after: somePop,
+  },
+  {
+    reason: 'A pop from one queue gives its group an offset in the others too',
+    isRare: true,
+    requests: ['QUERY_CONSUMER_OFFSET'],
+    java: 22,
+    gantry: 0,
+    after: somePop,
   },
 ];
 

@@ -32,6 +32,7 @@ const shared: ReadonlySet<string> = new Set([
   'totalTopicNum',
   'indexLastUpdatePhyoffset',
   'physicOffset',
+  'reviveQid',
   'masterCommitLogMaxOffset',
   'totalDiff',
   'totalInflightDiff',

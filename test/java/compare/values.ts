@@ -107,6 +107,8 @@ const clusters: Values = { usual: ['~k1', '~k2'], odd: ['', '~k 1'] };
 const byName: Readonly<Record<string, Values>> = {
   beginTimestamp: times,
   bornTimestamp: times,
+  // The Java broker refuses a request from the past, and takes 0 for now only in a pop.
+  bornTime: { usual: ['4000000000000'], odd: ['x'], isAlwaysThere: true },
   brokerAddr: { usual: ['~a1', '~a2'], odd: [''] },
   brokerId: brokerIds,
   brokerName: brokerNames,
@@ -120,6 +122,12 @@ const byName: Readonly<Record<string, Values>> = {
   defaultTopic: { usual: ['TBW102'], odd: oddNames },
   defaultTopicQueueNums: queueCounts,
   endTimestamp: { usual: ['4000000000000', '0'], odd: oddLongs },
+  exp: { usual: ['*', 'red', 'green'], odd: ['', '||'] },
+  expType: { usual: ['TAG'], odd: [''] },
+  extraInfo: { usual: ['0 4000 60000 0 0 broker-a 0 0'], odd: ['', 'x'] },
+  // Long enough that no message comes again during a sequence.
+  invisibleTime: { usual: ['3600000'], odd: ['', 'x'] },
+  pollTime: { usual: ['0'], odd: ['', 'x', '-1'] },
   expressionType: { usual: ['TAG'], odd: ['', 'tag', 'SQL92', 'x'] },
   // A broker is removed if it is silent for longer than this.
   heartbeatTimeoutMillis: { usual: ['3600000'], odd: ['', 'x'] },

@@ -464,6 +464,11 @@ export const knownDifferences: readonly KnownDifference[] = [
     gantry: 0,
     after: somePop,
   },
+  {
+    reason: 'Gantry keeps pops in a journal, and writes revive notes only for those that stay open',
+    isRare: true,
+    place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,
+  },
 ];
 
 export function findKnown(difference: Difference): KnownDifference | undefined {

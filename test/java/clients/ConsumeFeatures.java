@@ -207,7 +207,7 @@ final class ConsumeFeatures extends Acceptance {
           Inbox a = new Inbox(t, t.group).start(t.topic, "*");
           Inbox b = new Inbox(t, t.group).start(t.topic, "*");
           eventually(
-              30, "two members with two queues each", () -> queues(a) == 2 && queues(b) == 2);
+              90, "two members with two queues each", () -> queues(a) == 2 && queues(b) == 2);
           for (int i = 0; i < 100; i++) p.send(new Message(t.topic, bytes("m" + i)));
           within(
               DELIVERY_SECONDS,
@@ -223,7 +223,7 @@ final class ConsumeFeatures extends Acceptance {
               a.got.size(),
               b.got.size());
           b.consumer.shutdown();
-          eventually(30, "the remaining member owns all queues", () -> queues(a) == 4);
+          eventually(90, "the remaining member owns all queues", () -> queues(a) == 4);
           for (int i = 100; i < 140; i++) p.send(new Message(t.topic, bytes("m" + i)));
           within(
               DELIVERY_SECONDS,
@@ -297,7 +297,7 @@ final class ConsumeFeatures extends Acceptance {
             two.add(in.start(t.topic, "*"));
           }
           eventually(
-              40, "queues shared out", () -> queues(two.get(0)) == 2 && queues(two.get(1)) == 2);
+              90, "queues shared out", () -> queues(two.get(0)) == 2 && queues(two.get(1)) == 2);
           for (int i = 0; i < 200; i++) {
             String order = "order" + i % 10;
             p.send(

@@ -29,9 +29,10 @@ test: $(STAMP) ## unit, architecture, integration and simulation tests
 test-packages: $(STAMP) ## the README from its first line, and the package where it is installed
 	@npm run test:packages
 
-test-java: $(STAMP) ## against the real Java RocketMQ, and clients in Java, Go, Python and Node
+test-java: $(STAMP) ## against the real Java RocketMQ, and clients in Java, Go, Python, Node and Rust
 	@test/java/install
 	@test/clients/install
+	@test/grpc-clients/install
 	@npm run test:java
 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (half an hour; SEED=n)
@@ -58,6 +59,7 @@ check: $(STAMP) ## everything a change must pass
 	@npm run test:packages
 	@test/java/install
 	@test/clients/install
+	@test/grpc-clients/install
 	@npm run test:java
 	@$(MAKE) --no-print-directory test-kubernetes
 	@npm run bench -- --size smoke

@@ -67,7 +67,9 @@ export default defineConfig({
         test: {
           name: 'java',
           setupFiles,
-          include: ['test/{java,clients,chaos}/**/*.test.ts'],
+          include: ['test/{java,clients,grpc-clients,chaos}/**/*.test.ts'],
+          // The feature tests of the gRPC clients mostly wait for timers.
+          maxConcurrency: 100,
           exclude,
           fileParallelism: false,
           testTimeout: 300_000,

@@ -1,0 +1,69 @@
+/**
+ * Servers fail while unmodified clients send and receive: no acknowledged message may be lost, and
+ * message groups keep their order. GANTRY_CAMPAIGN=long repeats each fault in more languages.
+ */
+import { expect, test } from 'vitest';
+import { Scratch } from '../processes/scratch.ts';
+import { Cluster, ENDPOINT } from './cluster.ts';
+import { Driver, type Language } from './driver.ts';
+import { findOvertaken, Ledger } from './ledger.ts';
+import { Topic } from './topic.ts';
+
+const TYPES = ['NORMAL', 'FIFO'] as const;
+const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
+const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
+const languages: readonly Language[] = isLong ? ['java', 'go', 'python', 'node'] : ['java'];
+/** By default, a message that was on its way during a fault returns after a minute. */
+const proxyOptions = isLong
+  ? {}
+  : {
+      defaultInvisibleTimeMills: 10_000,
+      renewAheadTimeMillis: 5000,
+      renewSchedulePeriodMillis: 1000,
+    };
+
+const faults: Readonly<Record<string, (cluster: Cluster) => Promise<void>>> = {
+  'the proxies are killed in turn': (cluster) => cluster.restartProxies('SIGKILL'),
+  'the proxies are rolled': (cluster) => cluster.restartProxies('SIGTERM'),
+  'the master is killed': (cluster) => cluster.killMaster(),
+};
+
+test('nothing is lost and order is kept under faults', { timeout: 900_000 * ROUNDS }, async () => {
+  await using open = new AsyncDisposableStack();
+  const folder = open.use(new Scratch()).path;
+  const drivers = languages.map((language) => open.use(new Driver(language, ENDPOINT, folder)));
+  const cluster = open.use(new Cluster(folder, proxyOptions));
+  await cluster.start();
+  for (const [name, strike] of Object.entries(faults)) {
+    console.log(name);
+    const ledgers = await Promise.all(
+      drivers.flatMap((driver) =>
+        TYPES.map(async (type) => open.use(await startLedger(cluster, driver, type))),
+      ),
+    );
+    await Promise.all(ledgers.map((ledger) => ledger.advance()));
+    for (let round = 0; round < ROUNDS; round++) {
+      await strike(cluster);
+      await Promise.all(ledgers.map((ledger) => ledger.advance()));
+    }
+    const results = await Promise.all(ledgers.map((ledger) => ledger.settle()));
+    console.table(results);
+    expect.soft(results.filter(({ overtaken }) => overtaken.length > 0)).toEqual([]);
+  }
+});
+
+test('the ledger notices a wrong order', () => {
+  expect(findOvertaken(['a0', 'b7', 'a10', 'a2', 'b8', 'a9', 'a11'])).toEqual(['a2', 'a9']);
+});
+
+async function startLedger(
+  cluster: Cluster,
+  driver: Driver,
+  type: (typeof TYPES)[number],
+): Promise<Ledger> {
+  const topic = await Topic.create(driver, await cluster.servers(), { type });
+  await topic.start('producer');
+  // Two members, so that one could overtake the other.
+  await Promise.all([topic.start('push', '*'), topic.start('push', '*')]);
+  return new Ledger(topic, type === 'FIFO');
+}

@@ -7,10 +7,9 @@ import { Scratch } from '../processes/scratch.ts';
 import { Cluster, ENDPOINT } from './cluster.ts';
 import { Driver, type Language } from './driver.ts';
 import { findOvertaken, Ledger } from './ledger.ts';
-import { Topic } from './topic.ts';
+import { isLong, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
-const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
 const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
 const languages: readonly Language[] = isLong ? ['java', 'go', 'python', 'node'] : ['java'];
 /** By default, a message that was on its way during a fault returns after a minute. */

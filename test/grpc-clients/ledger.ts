@@ -13,7 +13,8 @@ const FAILURE_PAUSE_MS = 250;
 export class Ledger implements AsyncDisposable {
   readonly #topic: Topic;
   readonly #isOrdered: boolean;
-  readonly #acknowledged = new Set<string>();
+  /** When each body was acknowledged. */
+  readonly #acknowledged = new Map<string, number>();
   readonly #senders: Promise<unknown>;
   #failedSends = 0;
   #longestPauseMs = 0;
@@ -45,6 +46,11 @@ export class Ledger implements AsyncDisposable {
       failedSends: this.#failedSends,
       duplicates: got.length - bodies.length,
       longestSendPauseMs: Math.round(this.#longestPauseMs),
+      longestDeliveryMs: got.reduce(
+        (longest, { body, atMs }) =>
+          Math.max(longest, atMs - (this.#acknowledged.get(body) ?? atMs)),
+        0,
+      ),
       overtaken: this.#isOrdered ? findOvertaken(arrived) : [],
     };
   }
@@ -55,7 +61,7 @@ export class Ledger implements AsyncDisposable {
   }
 
   async #awaitArrival(): Promise<void> {
-    const sent = [...this.#acknowledged];
+    const sent = [...this.#acknowledged.keys()];
     const missing = () => this.#topic.missing(sent);
     await this.#topic
       .until(
@@ -74,7 +80,7 @@ export class Ledger implements AsyncDisposable {
     for (let number = 0, lastMs = performance.now(); !this.#isStopped; number++) {
       try {
         await this.#topic.send(sequence + number, this.#isOrdered ? { group: sequence } : {});
-        this.#acknowledged.add(sequence + number);
+        this.#acknowledged.set(sequence + number, Date.now());
         this.#longestPauseMs = Math.max(this.#longestPauseMs, performance.now() - lastMs);
         lastMs = performance.now();
         await sleep(PAUSE_MS);

@@ -11,14 +11,13 @@ import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { Driver } from './driver.ts';
-import { Topic } from './topic.ts';
+import { isLong, Topic } from './topic.ts';
 
 const SERVERS = { nameServer: '127.0.42.21:9876', broker: '127.0.42.22:10911' };
 const PROXY = '127.0.42.23:8081';
 const QUERY_CONSUMER_OFFSET = 14;
 const BATCH_COUNT = 1000;
 
-const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
 const COUNT = isLong ? 100_000 : 2000;
 const INVISIBLE_MS = isLong ? 60_000 : 10_000;
 const proxyOptions = isLong
@@ -40,7 +39,7 @@ test('a simple consumer gets every message again that it has not acknowledged', 
   await topic.until(() => countMessages(topic, 2) === COUNT, receive(INVISIBLE_MS / 1000));
   printMemory('all received again');
   expect(topic.got.filter(({ attempt }) => attempt === 1).length).toBeLessThanOrEqual(COUNT);
-}, 600_000);
+}, 900_000);
 
 test('the messages of a stalled push consumer stay invisible until it goes on', async () => {
   await using open = new AsyncDisposableStack();
@@ -62,7 +61,7 @@ test('the messages of a stalled push consumer stay invisible until it goes on', 
   await topic.until(() => topic.has('last'));
   printMemory('all consumed');
   expect(topic.got.length).toBe(COUNT + 1);
-}, 600_000);
+}, 900_000);
 
 async function startWithBacklog(open: AsyncDisposableStack) {
   const folder = open.use(new Scratch()).path;

@@ -9,7 +9,8 @@ const GET_ROUTE = 105;
 const UPDATE_GROUP = 200;
 /** The shortest invisible time that a proxy accepts by default. */
 export const INVISIBLE_SECONDS = 10;
-export const PATIENCE = { timeout: 150_000, interval: 100 };
+export const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
+export const PATIENCE = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
 
 export interface TopicPlan {
   readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION';

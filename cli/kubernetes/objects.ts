@@ -25,6 +25,7 @@ export interface KubeObject {
 export interface ClusterObject extends KubeObject {
   readonly spec: {
     readonly brokerSets: readonly { readonly name: string; readonly groups?: number }[];
+    readonly proxy?: object;
   };
   readonly status?: ClusterStatus;
 }
@@ -50,7 +51,7 @@ export interface LiveCluster {
 
 const GROUP = 'gantrymq.io';
 const COMPONENTS = ['NameServer', 'Controller', 'BrokerSet', 'Proxy'];
-const PLURALS = ['rocketmqclusters', 'nameservers', 'controllers', 'brokersets', 'proxies'];
+const PLURALS = ['rocketmqclusters', 'nameservers', 'controllers', 'brokersets'];
 
 /** A name for the command line of `kubectl`, which could not be taken for another kind. */
 export function typedName({ kind, metadata }: KubeObject): string {
@@ -73,7 +74,11 @@ export async function listClusters(
   const kinds = PLURALS.map((plural) => `${plural}.${GROUP}`).join(',');
   const objects = await listObjects<KubeObject>(kubectl, [kinds, ...args]);
   const clusters = objects.filter(({ kind }) => kind === 'RocketMQCluster') as ClusterObject[];
-  return clusters.map((cluster) => ({ cluster, components: componentsOf(cluster, objects) }));
+  // People whose clusters have no proxies need no right to list them.
+  const hasProxies = clusters.some(({ spec }) => spec.proxy !== undefined);
+  const proxies = hasProxies ? await listObjects(kubectl, [`proxies.${GROUP}`, ...args]) : [];
+  const all = [...objects, ...proxies];
+  return clusters.map((cluster) => ({ cluster, components: componentsOf(cluster, all) }));
 }
 
 function componentsOf(

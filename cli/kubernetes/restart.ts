@@ -30,10 +30,9 @@ export async function restart(kubectl: Kubectl, name: string, options: WaitOptio
 }
 
 async function lookAt(kubectl: Kubectl, name: string): Promise<Look> {
-  const [live, workloads] = await Promise.all([
-    requireCluster(kubectl, name),
-    listObjects<KubeObject>(kubectl, ['statefulsets,deployments,pods', podsOf(name)]),
-  ]);
+  const live = await requireCluster(kubectl, name);
+  const kinds = `statefulsets,pods${live.cluster.spec.proxy === undefined ? '' : ',deployments'}`;
+  const workloads = await listObjects<KubeObject>(kubectl, [kinds, podsOf(name)]);
   return restartProgress(live, workloads as readonly Workload[]);
 }
 

@@ -22,7 +22,7 @@ import { type ClusterAction, childName, type Stalled, shownChild } from './plan.
 const finalizer = { resource: resources.rocketMQClusters, name: finalizers.teardown.name };
 
 export interface Told {
-  /** `kind/name` of components whose spec was just changed. */
+  /** `kind/name` of components that were just changed or are gone. */
   readonly changed: readonly string[];
   /** What the API server refused for good. */
   readonly problem: Stalled | undefined;
@@ -49,10 +49,11 @@ export async function act(
 }
 
 function namesOf(action: ClusterAction): string[] {
+  if (action.kind === 'Remove') return [shownChild(action.child)];
   return action.kind === 'Apply' ? [childName(action.child)] : [];
 }
 
-/** Whether the spec of a component was changed. */
+/** Whether the status of a component has become outdated. */
 async function actOne(
   cluster: KubeObject,
   action: ClusterAction,
@@ -83,7 +84,8 @@ async function actOne(
       const key = keyIn(cluster, action.child);
       await context.client.remove(resourceOf(action.child), key, { uid });
       report(context, cluster, 'Deleting', `Removes ${shownChild(action.child)}`);
-      return false;
+      // A Proxy is gone at once, and its problems with it. A broker set is drained first.
+      return action.child.kind === 'Proxy';
     }
   }
 }

@@ -65,6 +65,27 @@ describe('a cluster', () => {
     expect(world.writes).toEqual([]);
   });
 
+  test('gets its Proxy last, and is no longer stalled by it as soon as it is removed', async () => {
+    put({ brokerSets: [main], proxy: {} });
+    await settle();
+    await becomeReady(nameServers, 'orders');
+    expect(world.find(resources.proxies, 'orders')).toBeUndefined();
+    await becomeReady(brokerSets, 'orders-main');
+    const conditions = [{ type: 'Stalled', status: 'True', reason: 'PodRefused', message: 'no' }];
+    const key = { namespace: 'shop', name: 'orders' };
+    await world.context.client.applyStatus(resources.proxies, key, {
+      observedGeneration: 1,
+      conditions,
+    });
+    await settle();
+    expect(conditionOf('Stalled')?.reason).toBe('PodRefused');
+    // Without broker groups, the removal of a broker set would be refused.
+    put({ brokerSets: [{ ...main, groups: 0 }] });
+    await reconciler.reconcile(world.find(rocketMQClusters, 'orders') as never, world.context);
+    expect(world.find(resources.proxies, 'orders')).toBeUndefined();
+    expect(conditionOf('Stalled')).toBeUndefined();
+  });
+
   test('is not reported as ready right after its components got a new spec', async () => {
     put({ brokerSets: [main] });
     await settle();

@@ -206,7 +206,17 @@ async function tryOut(mutation: Mutation, ground: Ground): Promise<void> {
 
 async function expectSame({ namespace, first }: Ground): Promise<void> {
   await converged({ world, namespace });
-  const now = await snapshotLike(first, namespace);
+  let now: Record<string, unknown> = {};
+  // The garbage collector needs a moment for the objects of a Proxy that was removed.
+  await until(
+    async () => {
+      now = await snapshotLike(first, namespace);
+      return Object.keys(now).every((name) => name in first || !name.includes('-proxy'));
+    },
+    () => `objects of the Proxy are left among ${Object.keys(now).join(', ')}`,
+    undefined,
+    POLL_MS,
+  );
   const names = Object.keys({ ...first, ...now }).filter((name) => {
     return !isDeepStrictEqual(first[name], now[name]);
   });

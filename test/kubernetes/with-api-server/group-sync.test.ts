@@ -1,4 +1,4 @@
-/** Consumer groups as objects, with real brokers, and kinds that are installed later. */
+/** Consumer groups as objects, with real brokers. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { World } from '../world.ts';
 import { EntityCluster } from './entity-cluster.ts';
@@ -85,15 +85,9 @@ test('a deleted one is removed from the brokers only with deletionPolicy Delete'
   expect(await onBrokers('GID_billing')).toEqual(['none', 'none']);
 });
 
-test('proxies can be written and say that they come later', async () => {
-  await world.server.apply(`
-apiVersion: gantrymq.io/v1alpha1
-kind: Proxy
-metadata: { name: later, namespace: default }
-spec: { clusterRef: { name: orders } }
-`);
-  const isFailed = '--for=jsonpath={.status.phase}=Failed';
-  await world.server.kubectl(['wait', 'proxies', 'later', isFailed, '--timeout=30s']);
-  const shown = await world.server.kubectl(['get', 'proxies', 'later', '-o', 'yaml']);
-  expect(shown).toContain('reason: NotImplemented');
+test('the settings for gRPC consumers reach all brokers', async () => {
+  await cluster.apply('ConsumerGroup', 'name: patient', 'retry: { delays: [1s, 1m] }');
+  await ready('patient');
+  const patient = { retryPauses: { next: [1000, 60_000] } };
+  expect(await onBrokers('patient')).toMatchObject([patient, patient]);
 });

@@ -69,6 +69,17 @@ test('kubectl gantry shows the load balancer, restarts the proxies and reports t
   expect(readFileSync(join(folder, 'deployments.yaml'), 'utf8')).toContain('name: it-proxy');
 });
 
+test('a Proxy can be written by itself', async () => {
+  await world.server.apply(`
+apiVersion: gantrymq.io/v1alpha1
+kind: Proxy
+metadata: { name: edge, namespace: default }
+spec: { nameServers: { ref: { name: it } }, replicas: 1 }
+`);
+  await world.awaitReady('proxies', 'edge');
+  await world.server.kubectl(['delete', 'rmqpx', 'edge']);
+});
+
 test('a misspelt key stalls the cluster; without `proxy` it is ready and has no proxies', async () => {
   await setProxy({ config: { acessLog: 'all' } });
   await world.awaitCondition('rocketmqclusters', 'it', {

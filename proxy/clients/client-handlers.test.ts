@@ -35,6 +35,7 @@ test('a consumer gets the order and the retries of its group', () =>
       groupRetryPolicy: { type: 'EXPONENTIAL', exponentialRetryPolicy },
     });
     expect(codeOf(await client.call('Heartbeat', {}))).toBe('UNRECOGNIZED_CLIENT_TYPE');
+    expect(codeOf(await client.call('Heartbeat', settings))).toBe('OK');
     const { responses } = client.open('Telemetry', { settings });
     await cluster.sleep(500);
     expect(responses[0]?.settings).toMatchObject({

@@ -47,9 +47,10 @@ export function clientHandlers({
       return response;
     },
 
-    async Heartbeat(_, { clientId }) {
+    async Heartbeat({ clientType }, { clientId }) {
       const client = clients.touch(clientId);
-      if (client.settings === undefined) {
+      // After a change of proxy, several libraries go on without a telemetry stream.
+      if (client.settings === undefined && clientType === 0) {
         throw new StatusError(
           'UNRECOGNIZED_CLIENT_TYPE',
           'Cannot find the settings of this client: send them on a telemetry stream',

@@ -16,8 +16,8 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { ClientLabels } from '../metrics.ts';
 import { BrokerRequests, type FindChecker } from './broker-requests.ts';
 
-/** Clients send a heartbeat every ten seconds. */
-const ALIVE_MS = 15_000;
+/** The Rust client sends a heartbeat every 30 seconds, the others every ten. */
+const ALIVE_MS = 35_000;
 const VERSION_LENGTH_MAX = 32;
 
 export class Client {

@@ -268,3 +268,13 @@ test('the first receive after a long pause knows that the group has become order
     await receive(client, { batchSize: 1 });
     expect(await receive(client)).toEqual([]);
   }));
+
+test('retries from before a group became ordered are still counted', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await send(client, message('a'));
+    await receive(client);
+    await cluster.putGroup({ consumeMessageOrderly: true, retryMaxTimes: 2 });
+    await cluster.sleep(60_000);
+    for (let round = 0; round < 5; round++) await receive(client, LONG);
+    expect(await receive(client, DEAD_LETTERS)).toHaveLength(1);
+  }));

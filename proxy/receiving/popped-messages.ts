@@ -49,7 +49,8 @@ export function readPopped(
     const count =
       counts.size === 0
         ? undefined
-        : (counts.get(`${retry} qo${queueId}%${offset}`) ?? counts.get(`${retry} ${queueId}`));
+        : (counts.get(`${handle.retry} qo${queueId}%${offset}`) ??
+          counts.get(`${handle.retry} ${queueId}`));
     const receipt = { group, topic, handle, logOffset };
     return { record, properties, receipt, retries: count || record.reconsumeTimes };
   });

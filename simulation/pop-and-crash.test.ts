@@ -69,10 +69,11 @@ test.each([
     const count = consumers.sent.length + 100;
     const all = { what: 'all messages are consumed', isMet: () => consumers.haveFinished(count) };
     const broken = [...(await unmetDemands(simulation, [all], 60_000)), ...consumers.broken];
-    if (broken.length > 0)
+    if (broken.length > 0) {
       complaints.push(
         [...broken.slice(0, 5), replay(seed), ...simulation.history.lines.slice(-30)].join('\n'),
       );
+    }
     retries += Math.min(...consumers.groups.map((group) => group.retries));
   }
   expect(complaints).toEqual([]);

@@ -60,15 +60,17 @@ class Group {
       const { text, retries, handle } = message;
       const { popMs, offset } = handle;
       const { fromMs = 0, untilMs = 0 } = this.#invisible.get(text) ?? {};
-      if (popMs > (this.#ackedMs.get(text) ?? popMs))
+      if (popMs > (this.#ackedMs.get(text) ?? popMs)) {
         this.broken.push(`again after its ack: ${text}`);
+      }
       if (popMs >= fromMs && popMs < untilMs) this.broken.push(`early: ${text}`);
       const before = placeOf(message, -1);
       const isNext = offset === 0 || here.has(before) || this.#places.has(before);
       if (this.isOrdered && !isNext) this.broken.push(`out of order: ${text}`);
       if (retries > 0) this.retries++;
-      if (isOnlyCopy(message))
+      if (isOnlyCopy(message)) {
         this.#invisible.set(text, { fromMs: popMs, untilMs: popMs + INVISIBLE_MS });
+      }
     }
   }
 

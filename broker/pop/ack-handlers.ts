@@ -53,8 +53,9 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
       pop.serve((session) => {
         const { state } = session;
         const acks = body.length === 0 ? [] : batchAck.decode(body).acks;
-        if (acks.length === 0)
+        if (acks.length === 0) {
           throw new Failure('MessageNotFound', 'Cannot acknowledge: the list is empty');
+        }
         for (const { b, c, pt, q, r, rq, so, t } of acks) {
           const queue = state.findQueues(realTopicOf(t, c, requireRetryFlag(r)), c)?.get(q);
           acknowledge(
@@ -145,8 +146,9 @@ function changeCheckpoint(
   const bit =
     former === undefined ? 0 : bitsOf(former.offsets, (at) => at === offset) & ~former.acked;
   const nowMs = parts.clock.wallMs();
-  if (former === undefined || bit === 0)
+  if (former === undefined || bit === 0) {
     return { popTime: nowMs, invisibleTime, reviveQid: target.reviveQueueId };
+  }
   const { queue, reviveQueueId } = former;
   const popMs = unusedPopMs([{ queue, startOffset: offset }], Math.max(nowMs, former.popMs));
   state.add(queue, {

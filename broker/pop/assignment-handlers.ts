@@ -49,18 +49,21 @@ export function assignmentHandlers(
     SET_MESSAGE_REQUEST_MODE: async ({ body }) => {
       const setting = requestModeSetting.decode(body);
       const { topic, consumerGroup } = setting;
-      if (isRetryTopic(topic))
+      if (isRetryTopic(topic)) {
         throw new Failure(
           'NoPermission',
           `Cannot set the mode: ${topic} is a retry topic, which is always pulled`,
         );
-      if (topics.find(topic) === undefined)
+      }
+      if (topics.find(topic) === undefined) {
         throw new Failure('TopicNotFound', `Cannot set the mode: topic ${topic} does not exist`);
-      if (groups.find(consumerGroup) === undefined)
+      }
+      if (groups.find(consumerGroup) === undefined) {
         throw new Failure(
           'GroupNotFound',
           `Cannot set the mode: group ${consumerGroup} does not exist`,
         );
+      }
       modes.put(setting);
       await metadata.saved();
       return {};
@@ -88,11 +91,12 @@ function readableQueues(topic: string, route: TopicRouteData): MessageQueue[] {
   const [mapping] = [...(route.topicQueueMappingByBroker?.values() ?? [])].toSorted(
     (a, b) => b.epoch - a.epoch,
   );
-  if (mapping !== undefined)
+  if (mapping !== undefined) {
     return queuesOn(
       `__syslo__${mapping.scope.replace(/^__global__$/, 'global__')}`,
       mapping.totalQueues,
     );
+  }
   return route.queueDatas
     .filter(({ perm }) => (perm & PERMISSION.read) !== 0)
     .toSorted((a, b) => (a.brokerName < b.brokerName ? -1 : 1))

@@ -132,8 +132,9 @@ export class Export {
       offsets.commit(topic, group, queueId, next);
       queue.committed = next;
     }
-    for (const [queueId, offset] of revived)
+    for (const [queueId, offset] of revived) {
       offsets.commit(this.#reviveTopic, REVIVE_GROUP, queueId, offset);
+    }
     // Tells slaves how much of the log they need before they may copy these offsets. It names
     // the last record, so the journal never looks drained to an operator that cannot count pops.
     offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, journalEnd - 1);

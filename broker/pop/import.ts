@@ -40,8 +40,9 @@ export function* hasForeignNotes(parts: PopParts, notesEnd: number): Generator<v
   for (let at = Math.max(notesEnd, queue.minOffset); at < queue.maxOffset; at += run.count) {
     queue.entries(at, Math.min(ENTRIES_PER_STEP, queue.maxOffset - at), run);
     if (run.count === 0) return true;
-    for (let index = 0; index < run.count; index++)
+    for (let index = 0; index < run.count; index++) {
       if (TAG_HASHES.has(run.tagsHash(index))) return true;
+    }
     yield;
   }
   const reader = new MessageReader(store);
@@ -87,8 +88,9 @@ export function importPositions({ offsets, orders, topics }: PopParts, state: Po
       const queue = state.queue(topic, group, queueId);
       const next = queue.next ?? offsets.find(topic, group, queueId) ?? 0;
       const [first = -1] = unackedOf(lock);
-      if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0))
+      if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0)) {
         state.move(queue, first, lock);
+      }
     }
   }
 }

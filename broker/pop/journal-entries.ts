@@ -19,9 +19,9 @@ export function formatEntries(items: readonly Item[]): string {
     const queue = item instanceof GroupQueue ? item : item.queue;
     const entry = entries.get(queue) ?? { position: '', rows: [] };
     entries.set(queue, entry);
-    if (item instanceof GroupQueue)
+    if (item instanceof GroupQueue) {
       entry.position = `"next":${item.next ?? -1},${formatLock(item.lock)}`;
-    else entry.rows.push(formatRow(item));
+    } else entry.rows.push(formatRow(item));
   }
   const texts = Array.from(
     entries,

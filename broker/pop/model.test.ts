@@ -1,6 +1,6 @@
 /** A pop gets exactly the messages that a simple model says are visible, whatever happened before. */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import type { PoppedMessage } from '../../simulation/mod.ts';
 import { type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
 
@@ -31,10 +31,10 @@ class Model {
     const visible = [...this.#open].filter(([, { tick }]) => tick <= this.#tick);
     const ticks = 1 + (n % 2);
     const popped = await this.#world.popper.pop({ maxMsgNums: n, invisibleTime: msOf(ticks) });
-    expect(popped).toHaveLength(Math.min(n, visible.length));
+    assert.lengthOf(popped, Math.min(n, visible.length));
     for (const valid of popped) {
-      expect(this.#open.get(valid.text)?.tick).toBeLessThanOrEqual(this.#tick);
-      expect(this.#open.get(valid.text)?.pops).toBe(valid.retries);
+      assert.isAtMost(this.#open.get(valid.text)?.tick ?? Number.NaN, this.#tick);
+      assert.equal(this.#open.get(valid.text)?.pops, valid.retries);
       this.#open.set(valid.text, { tick: this.#tick + ticks, pops: valid.retries + 1, valid });
     }
     this.#deliveries.push(...popped);
@@ -61,7 +61,7 @@ class Model {
     this.#tick++;
     if (this.#deliveries.length === 0) return;
     const inflight = [...this.#open.values()].filter(({ tick }) => tick > this.#tick).length;
-    expect(await this.#world.progress()).toEqual({ lag: this.#open.size, inflight });
+    assert.deepEqual(await this.#world.progress(), { lag: this.#open.size, inflight });
   }
 
   async restart(): Promise<void> {
@@ -85,7 +85,7 @@ test('pops, acknowledgements, changes and restarts follow the model', { timeout:
       withPop([], async (world) => {
         const model = new Model(world);
         for (const [name, n] of steps) await model[name](n);
-        await model.wait();
+        await expect(model.wait()).resolves.toBeUndefined();
       }),
     ),
     { numRuns: 20 },

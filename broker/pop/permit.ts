@@ -30,8 +30,9 @@ export function requireReadable(
     throw new Failure('NoPermission', `Cannot pop: broker ${config.brokerName} is not readable`);
   }
   const topic = requireTopic(parts, name);
-  if (!topic.may(PERMISSION.read))
+  if (!topic.may(PERMISSION.read)) {
     throw new Failure('NoPermission', `Cannot pop: topic ${name} is not readable`);
+  }
   if (queueId >= 0) requireWithin('queueId', queueId, -1, topic.config.readQueueNums - 1);
   // A waiting request must not bring back a deleted group.
   const group = request === 'new' ? groups.find(consumerGroup) : groups.peek(consumerGroup);

@@ -58,8 +58,12 @@ export class Polls {
   hold(poll: Poll, waitMs: number, againMs: number): boolean {
     const { clock, config } = this.#parts;
     const known = this.#findLine(poll);
-    if (this.#held >= config.maxPopPollingSize || (known?.polls.size ?? 0) >= config.popPollingSize)
+    if (
+      this.#held >= config.maxPopPollingSize ||
+      (known?.polls.size ?? 0) >= config.popPollingSize
+    ) {
       return false;
+    }
     const line = known ?? this.#addLine(poll);
     line.polls.set(
       poll,

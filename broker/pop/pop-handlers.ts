@@ -125,8 +125,9 @@ function popSearch(
   return {
     look: (session) => {
       const selection = new Selection(parts, session.state, wish);
-      if (selection.batches.length > 0)
+      if (selection.batches.length > 0) {
         return whenSafe(parts, session, 'handle', take(parts, session, wish, selection));
+      }
       if (session.journal.hasUnsaved) parts.schedule();
       restNum = selection.rest;
       return selection.againMs;

@@ -70,8 +70,9 @@ export class PopService {
     const { topicNames } = store;
     const hasMessages = (topic: string): boolean =>
       topicNames.has(topic) && store.queuesOf(topic).some(({ nextOffset }) => nextOffset > 0);
-    if (this.waitingNotes > 0 || [POP_JOURNAL_TOPIC, this.#reviveTopic].some(hasMessages))
+    if (this.waitingNotes > 0 || [POP_JOURNAL_TOPIC, this.#reviveTopic].some(hasMessages)) {
       this.#load();
+    }
   }
 
   stop(): void {
@@ -182,8 +183,9 @@ export class PopService {
     const loadOn = (): void => {
       try {
         let step = steps.next();
-        for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value !== 'wait'; count++)
+        for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value !== 'wait'; count++) {
           step = steps.next();
+        }
         if (step.done === true) this.#begin(session);
         else if (step.value === 'wait') this.#loading = clock.after(LOAD_PAUSE_MS, loadOn);
         else this.#loading = continueSoon(clock, loadOn);

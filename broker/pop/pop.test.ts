@@ -269,8 +269,9 @@ describe('an ordered pop', () => {
       const pop = (attemptId: string) => popper.pop({ order: true, maxMsgNums: 1, attemptId });
       await pop('one');
       await send('x', { queueId: 1 });
-      for (let time = 0; time < 5; time++)
+      for (let time = 0; time < 5; time++) {
         expect(await pop('one')).toMatchObject([{ text: 'a', retries: 0 }]);
+      }
       expect(await pop('two')).toMatchObject([{ text: 'x' }]);
     }));
 });

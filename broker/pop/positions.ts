@@ -32,8 +32,9 @@ export function positionsIn(
     state.follow(queue, committed.get(queueId));
     // The position has the reset already, so a later pull must not repeat it.
     parts.offsets.takeReset(name, group, queueId);
-    if (queue.next === undefined)
+    if (queue.next === undefined) {
       state.move(queue, queue.committed ?? firstOffset(parts, stored.queue(queueId), skips));
+    }
     queues.push(queue);
   }
   return queues;

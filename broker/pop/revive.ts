@@ -35,8 +35,9 @@ export class Revive {
       const checkpoint = this.#state.firstDue;
       if (checkpoint === undefined || visibleMsOf(checkpoint) > nowMs) break;
       const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);
-      if (!store.isWritable || !this.#revive(checkpoint, checkpoint.offsets[index] as number))
+      if (!store.isWritable || !this.#revive(checkpoint, checkpoint.offsets[index] as number)) {
         return false;
+      }
       this.#state.ack(checkpoint, 1 << index);
     }
     return true;

@@ -139,8 +139,9 @@ export class Session {
       return action();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      if (!this.#hasFailed)
+      if (!this.#hasFailed) {
         this.#parts.log.warn('Cannot read popped messages; trying again', { error });
+      }
       this.#hasFailed = true;
       return undefined;
     }

@@ -118,8 +118,9 @@ test(
   () =>
     withPop([], async ({ broker, popper, progress, restart, send, wait }) => {
       await send('a'.repeat(600));
-      for (let count = 0; count < 600; count++)
+      for (let count = 0; count < 600; count++) {
         await popper.pop({ maxMsgNums: 1, invisibleTime: 3_600_000 });
+      }
       await wait(610_000);
       expect(findLastRecord(broker.store)?.from).toBeGreaterThan(600);
       await restart();

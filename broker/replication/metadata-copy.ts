@@ -133,6 +133,12 @@ export class MetadataCopy {
     this.#copyOffsets(consumerOffsetTable.decode(theirOffsets.body));
     await this.#copyDelays(master);
     await this.#copyTimers(master);
+    await this.#copyModes(master);
+  }
+
+  async #copyModes(master: Address): Promise<void> {
+    const { client } = this.#parts;
+    const header = {};
     const modes = await client.request(master, brokerRequests.GET_ALL_MESSAGE_REQUEST_MODE, {
       header,
     });

@@ -18,6 +18,8 @@ const topic =
   '{"attributes":{"message.type":"NORMAL"},"order":false,"perm":6,"readQueueNums":8,"topicFilterType":"SINGLE_TAG","topicName":"T","topicSysFlag":0,"writeQueueNums":8}';
 const group =
   '{"attributes":{},"brokerId":0,"consumeBroadcastEnable":true,"consumeEnable":true,"consumeFromMinEnable":true,"consumeMessageOrderly":false,"consumeTimeoutMinute":15,"groupName":"cg","groupRetryPolicy":{"type":"CUSTOMIZED"},"groupSysFlag":0,"notifyConsumerIdsChangedEnable":true,"retryMaxTimes":16,"retryQueueNums":1,"whichBrokerWhenConsumeSlowly":1}';
+const lock =
+  '{"a":"abc","cm":1,"i":60000,"l":1700000000000,"o":[100,1,2],"oc":{100:1},"popTime":1700000000000}';
 const mode = '{"consumerGroup":"cg","mode":"POP","popShareQueueNum":3,"topic":"T"}';
 const mapping =
   '{"bname":"broker-a","currIdMap":{0:0,1:1},"dirty":false,"epoch":1700000000000,"scope":"__global__","topic":"st","totalQueues":4}';
@@ -139,6 +141,18 @@ const samples: [string, BodyCodec<never>, string][] = [
     'timerMetrics',
     bodies.timerMetrics,
     `{"dataVersion":${version},"timingCount":{"T":{"count":5,"timeStamp":1700000000000}}}`,
+  ],
+  ['orderInfo', bodies.orderInfo, lock],
+  ['orderInfoTable', bodies.orderInfoTable, `{"table":{"T@cg":{0:${lock}}}}`],
+  [
+    'reviveNote',
+    bodies.reviveNote,
+    '{"ao":101,"bn":"broker-a","c":"cg","pt":1700000000000,"q":2,"so":100,"t":"T"}',
+  ],
+  [
+    'popJournalRecord',
+    bodies.popJournalRecord,
+    '{"entries":[{"checkpoints":[[100,1700000000000,60000,3,1,-1,0,1]],"group":"cg","next":102,"queueId":2,"topic":"T"}],"from":7,"neededFrom":4096,"notesEnd":0}',
   ],
   [
     'batchAck',

@@ -39,8 +39,9 @@ test('the Java broker delivers all that was in flight when Gantry was killed', a
   const next = new Popper((request) => javaWire.call(request), { pollTime: 500 });
   const seen = new Set<string | undefined>();
   const popMore = async () => {
-    for (const { properties } of await next.pop({ bornTime: Date.now() }))
+    for (const { properties } of await next.pop({ bornTime: Date.now() })) {
       seen.add(properties.get('n'));
+    }
     return seen;
   };
   await expect.poll(popMore, patiently).toEqual(new Set('01234'));

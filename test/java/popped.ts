@@ -63,8 +63,9 @@ export async function finishPops(wire: Wire, left: LeftPops): Promise<void> {
 
 /** Checks that nothing comes again after `finishPops`. */
 export async function expectFinished(wire: Wire, { topic }: LeftPops): Promise<void> {
-  for (const group of ['plain', 'ordered', 'brief'])
+  for (const group of ['plain', 'ordered', 'brief']) {
     expect(await consume(wire, topic, group, 0)).toEqual([]);
+  }
 }
 
 /** Pops and acknowledges until there were `count` messages and then an empty answer. */

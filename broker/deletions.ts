@@ -1,5 +1,5 @@
 /** Removes what the parts of a broker keep for a topic or a group that an operator has deleted. */
-import { popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
+import { Failure, popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetSizes } from './message-sizes.ts';
 import type { Topic } from './topics/topic.ts';
@@ -15,12 +15,17 @@ export function forgetTopic(parts: BrokerParts, { name, stored }: Topic): void {
   forgetSizes(metrics, name);
   statistics.forgetTopic(name);
   modes.forgetTopic(name);
-  pop.restart(({ topic }) => topic === name);
+  // If the journal misses this, the next load sees that the topic is gone.
+  void pop.restart(({ topic }) => topic === name);
   for (const group of readers) removePopRetries(parts, group, name);
 }
 
 /** A group that keeps its offsets also keeps its unacknowledged messages, in case it comes back. */
-export function forgetGroup(parts: BrokerParts, name: string, withOffsets: boolean): void {
+export async function forgetGroup(
+  parts: BrokerParts,
+  name: string,
+  withOffsets: boolean,
+): Promise<void> {
   const { coldReads, delivered, modes, offsets, pop } = parts;
   delivered.forgetGroup(name);
   coldReads.forgetGroup(name);
@@ -32,7 +37,11 @@ export function forgetGroup(parts: BrokerParts, name: string, withOffsets: boole
   }
   for (const topic of offsets.topicsOf(name)) removePopRetries(parts, name, topic);
   offsets.forgetGroup(name);
-  pop.restart(({ group }) => group === name);
+  if (await pop.restart(({ group }) => group === name)) return;
+  throw new Failure(
+    'ServiceNotAvailable',
+    `Cannot delete the offsets of ${name}: the log is not writable, try again later`,
+  );
 }
 
 function removePopRetries(parts: BrokerParts, group: string, topic: string): void {

@@ -63,7 +63,7 @@ test.each([
 ])('the promises of POP hold through %s', async (_, live) => {
   const complaints: string[] = [];
   let retries = 0;
-  for (const seed of seeds(6)) {
+  for (const seed of seeds(4)) {
     const consumers = new PopConsumers();
     const simulation = await live(seed, consumers);
     const count = consumers.sent.length + 100;

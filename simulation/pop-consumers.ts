@@ -55,22 +55,28 @@ class Group {
   }
 
   #check(messages: readonly PoppedMessage[]): void {
-    const here = new Set(messages.map((message) => placeOf(message)));
+    if (this.isOrdered) this.#checkOrder(messages);
     for (const message of messages) {
       const { text, retries, handle } = message;
-      const { popMs, offset } = handle;
+      const { popMs } = handle;
       const { fromMs = 0, untilMs = 0 } = this.#invisible.get(text) ?? {};
       if (popMs > (this.#ackedMs.get(text) ?? popMs)) {
         this.broken.push(`again after its ack: ${text}`);
       }
       if (popMs >= fromMs && popMs < untilMs) this.broken.push(`early: ${text}`);
-      const before = placeOf(message, -1);
-      const isNext = offset === 0 || here.has(before) || this.#places.has(before);
-      if (this.isOrdered && !isNext) this.broken.push(`out of order: ${text}`);
       if (retries > 0) this.retries++;
       if (isOnlyCopy(message)) {
         this.#invisible.set(text, { fromMs: popMs, untilMs: popMs + INVISIBLE_MS });
       }
+    }
+  }
+
+  #checkOrder(messages: readonly PoppedMessage[]): void {
+    const here = new Set(messages.map((message) => placeOf(message)));
+    for (const message of messages) {
+      const before = placeOf(message, -1);
+      const isNext = message.handle.offset === 0 || here.has(before) || this.#places.has(before);
+      if (!isNext) this.broken.push(`out of order: ${message.text}`);
     }
   }
 

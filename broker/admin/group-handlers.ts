@@ -49,7 +49,7 @@ export interface GroupParts {
   /** `host:port` of this broker. */
   readonly address: string;
   readonly wallMs: () => number;
-  readonly forgetGroup: (group: string, withOffsets: boolean) => void;
+  readonly forgetGroup: (group: string, withOffsets: boolean) => Promise<void>;
 }
 
 export function groupHandlers(parts: GroupParts): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -87,8 +87,7 @@ function settingHandlers({ groups, forgetGroup, metadata }: GroupParts) {
 
     DELETE_SUBSCRIPTIONGROUP: ({ header: { groupName, cleanOffset } }) => {
       groups.remove(groupName);
-      forgetGroup(groupName, cleanOffset === true);
-      return done();
+      return forgetGroup(groupName, cleanOffset === true).then(done);
     },
 
     UPDATE_AND_GET_GROUP_FORBIDDEN: async ({ header: { group, topic, readable } }) => {

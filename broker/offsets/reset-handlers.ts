@@ -22,7 +22,7 @@ export interface ResetParts {
   readonly pop: {
     restart(
       isAffected: (queue: { topic: string; group: string; queueId: number }) => boolean,
-    ): void;
+    ): Promise<boolean>;
   };
 }
 
@@ -32,7 +32,7 @@ const NO_CORRECTION = Number.MAX_SAFE_INTEGER;
 export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerRequests>, Names> {
   const { config, topics, groups, offsets, store } = parts;
   return {
-    INVOKE_BROKER_TO_RESET_OFFSET: ({ header }) => {
+    INVOKE_BROKER_TO_RESET_OFFSET: async ({ header }) => {
       const { group, topic: name, queueId = -1, offset = -1, timestamp } = header;
       const topic = topics.find(name);
       if (topic === undefined) throw new Failure('TopicNotFound', `Topic ${name} does not exist`);
@@ -67,7 +67,8 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
           target,
         );
       }
-      parts.pop.restart(
+      await restartPops(
+        parts,
         (queue) =>
           queue.topic === name &&
           queue.group === group &&
@@ -98,6 +99,17 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
       return { body: correctionOffsets.encode({ correctionOffsets: new Map(corrected) }) };
     },
   };
+}
+
+async function restartPops(
+  { pop }: ResetParts,
+  isAffected: Parameters<ResetParts['pop']['restart']>[0],
+): Promise<void> {
+  if (await pop.restart(isAffected)) return;
+  throw new Failure(
+    'ServiceNotAvailable',
+    'Cannot store the reset of a POP group: the log is not writable, try again later',
+  );
 }
 
 function requireWithin({ minOffset, maxOffset }: ConsumeQueue, offset: number): number {

@@ -8,7 +8,7 @@
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP, reviveTopic } from '../../protocol/mod.ts';
-import { type Journal, journalQueue } from './journal.ts';
+import { isJournalExported, type Journal, journalQueue } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { CHECKPOINT_LEAD_MS, storeNote } from './revive-notes.ts';
 import { type GroupQueue, type PopState, visibleMsOf } from './state.ts';
@@ -72,7 +72,7 @@ export class Export {
     if (!isNoted || this.#journal.hasUnsaved || this.#round !== undefined) return;
     const { moved } = this.#state.unexported;
     const revived = this.#takeRevived();
-    if (moved.size + revived.length === 0) return;
+    if (moved.size + revived.length === 0 && isJournalExported(this.#parts)) return;
     const positions = Array.from(moved, (queue) => ({
       queue,
       next: queue.next,

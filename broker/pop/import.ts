@@ -3,7 +3,7 @@
  * It may have used this store, or have been the master. Importing our own export changes nothing, so
  * a wrong suspicion only costs time. All functions work in small steps.
  */
-import { type ReviveNote, reviveNote } from '../../protocol/bodies/mod.ts';
+import { type OrderInfo, type ReviveNote, reviveNote } from '../../protocol/bodies/mod.ts';
 import {
   javaHash,
   PROPERTY,
@@ -15,12 +15,13 @@ import {
 import { EntryRun } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { WaitingMessages } from '../timers/timers.ts';
+import { isJournalExported } from './journal.ts';
 import { bitsOf, POP_MESSAGES_MAX } from './message-bits.ts';
 import { unackedOf } from './order-lock.ts';
 import { decodeOwn } from './own-messages.ts';
 import type { PopParts } from './parts.ts';
 import { NOTE_TAGS } from './revive-notes.ts';
-import { type Checkpoint, type PopState, visibleMsOf } from './state.ts';
+import { type Checkpoint, type GroupQueue, type PopState, visibleMsOf } from './state.ts';
 
 const GROUP_NAME = /^[%|\w-]{1,255}$/;
 const ENTRIES_PER_STEP = 256;
@@ -75,22 +76,28 @@ export function* importNotes(
   finishRevived(state, pending, waiting.deliveredMs);
 }
 
-export function importPositions({ offsets, orders, topics }: PopParts, state: PopState): void {
+export function importPositions(parts: PopParts, state: PopState): void {
+  // If the export was complete, a lower offset was reset. Otherwise it may only be older.
+  const isExported = isJournalExported(parts);
   for (const queue of state.queues()) {
-    const committed = offsets.find(queue.topic, queue.group, queue.queueId) ?? 0;
-    if (committed > (queue.next ?? committed)) state.move(queue, committed);
+    const committed = parts.offsets.find(queue.topic, queue.group, queue.queueId);
+    if (queue.next === undefined || queue.next === committed) continue;
+    if (isExported || (committed ?? 0) > queue.next) state.move(queue, committed);
   }
+}
+
+export function importLocks({ offsets, orders, topics }: PopParts, state: PopState): void {
+  const adopt = (queue: GroupQueue, lock: OrderInfo): void => {
+    const next = queue.next ?? offsets.find(queue.topic, queue.group, queue.queueId) ?? 0;
+    const [first = -1] = unackedOf(lock);
+    // The position stays: the lock may be from before a reset, and then it only delays the group.
+    if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0)) state.move(queue, next, lock);
+  };
   for (const [key, locks] of orders.toBody().table) {
     const [topic = '', group = ''] = key.split('@');
     const queuesMax = topics.find(topic)?.queuesMax ?? 0;
     for (const [queueId, lock] of locks) {
-      if (queueId < 0 || queueId >= queuesMax) continue;
-      const queue = state.queue(topic, group, queueId);
-      const next = queue.next ?? offsets.find(topic, group, queueId) ?? 0;
-      const [first = -1] = unackedOf(lock);
-      if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0)) {
-        state.move(queue, first, lock);
-      }
+      if (queueId >= 0 && queueId < queuesMax) adopt(state.queue(topic, group, queueId), lock);
     }
   }
 }

@@ -7,7 +7,13 @@
  * part in each turn, which bounds what a start has to read and what retention has to keep.
  */
 import { type PopJournalRecord, popJournalRecord } from '../../protocol/bodies/mod.ts';
-import { NO_BODY, PERMISSION, POP_JOURNAL_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import {
+  NO_BODY,
+  PERMISSION,
+  POP_JOURNAL_TOPIC,
+  REVIVE_GROUP,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Fate } from '../storing/acknowledgements.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
@@ -38,6 +44,12 @@ export function hasSoundEnd(store: MessageStore): boolean {
   if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return true;
   const queue = journalQueue(store);
   return queue.maxOffset === queue.minOffset || store.isSound(queue, queue.maxOffset - 1);
+}
+
+/** Whether the committed offsets include all records of the journal. */
+export function isJournalExported({ offsets, store }: PopParts): boolean {
+  const last = offsets.find(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0) ?? -1;
+  return !store.topicNames.has(POP_JOURNAL_TOPIC) || last === journalQueue(store).nextOffset - 1;
 }
 
 export function findLastRecord(store: MessageStore): PopJournalRecord | undefined {
@@ -129,7 +141,7 @@ export class Journal {
     const { clock, schedule, store } = this.#parts;
     const isDue = this.#changesLeft <= 0 || clock.monotonicMs() - this.#rewrittenMs >= REWRITE_MS;
     if (!isDue || this.#rewrite !== undefined || this.notesEnd < 0) return;
-    this.#state.prune();
+    this.#state.prune(clock.wallMs());
     const rest = [...this.#state.queues()].flatMap((queue) => [
       queue,
       ...queue.checkpoints.values(),
@@ -164,15 +176,8 @@ export class Journal {
 
   #appendAll(): boolean {
     const { store, schedule } = this.#parts;
-    const { added, changed, moved } = this.#state.unsaved;
     const rewrite = this.#rewrite;
-    for (const item of rewrite?.rest.splice(-ITEMS_PER_RECORD) ?? []) {
-      if (item instanceof GroupQueue) moved.add(item);
-      else changed.add(item);
-    }
-    const items: Item[] = [...added];
-    for (const checkpoint of changed) if (!added.has(checkpoint)) items.push(checkpoint);
-    for (const queue of moved) items.push(queue);
+    const items = this.#itemsToWrite();
     this.#changesLeft -= Math.max(1, items.length);
     this.keep(store.appendedEnd);
     let first = 0;
@@ -191,6 +196,19 @@ export class Journal {
     if (rewrite?.rest.length === 0) this.#rewrite = undefined;
     if (this.#rewrite !== undefined) schedule();
     return true;
+  }
+
+  /** The changes and the next part of a rewrite, in the order in which they are safe. */
+  #itemsToWrite(): Item[] {
+    const { added, changed, moved } = this.#state.unsaved;
+    for (const item of this.#rewrite?.rest.splice(-ITEMS_PER_RECORD) ?? []) {
+      if (item instanceof GroupQueue) moved.add(item);
+      else changed.add(item);
+    }
+    const items: Item[] = [...added];
+    for (const checkpoint of changed) if (!added.has(checkpoint)) items.push(checkpoint);
+    for (const queue of moved) items.push(queue);
+    return items;
   }
 
   #append(

@@ -28,7 +28,7 @@ export class PopService {
   #loading: Timer | undefined;
   #loaded: PromiseWithResolvers<void> | undefined;
   /** Resets and deletions that wait for the state. */
-  readonly #deferred: ((state: PopState) => void)[] = [];
+  readonly #deferred: (() => void)[] = [];
   #isMaster = false;
   #mayBeForeign: boolean;
 
@@ -77,8 +77,8 @@ export class PopService {
 
   stop(): void {
     this.#isMaster = false;
-    this.#deferred.length = 0;
     this.#unload();
+    for (const change of this.#deferred.splice(0)) change();
   }
 
   /** For a clean stop: ends waiting pops. Call it until it returns true. */
@@ -106,6 +106,7 @@ export class PopService {
   /** Log offset of the oldest message that is needed, on slaves too; or infinite. */
   neededFrom(): number {
     const { store } = this.parts;
+    if (this.parts.timers === undefined) return Number.POSITIVE_INFINITY;
     if (this.#loading !== undefined || !hasSoundEnd(store)) return store.minOffset;
     const saved = findLastRecord(store)?.neededFrom ?? Number.POSITIVE_INFINITY;
     return Math.min(saved, this.#session?.journal.neededFrom ?? saved);
@@ -144,7 +145,7 @@ export class PopService {
     const committed = this.parts.offsets.find(topic, group, queueId);
     this.state?.follow(queue, committed);
     const { inflight, lock, oldestOffset, next = committed ?? 0 } = queue;
-    const pullOffset = lock === undefined ? next : Math.max(...offsetsOf(lock)) + 1;
+    const pullOffset = lock === undefined ? next : Math.max(next - 1, ...offsetsOf(lock)) + 1;
     return {
       consumerOffset: Math.max(0, next - inflight),
       pullOffset,
@@ -154,21 +155,23 @@ export class PopService {
 
   /**
    * Call this after offsets were reset or deleted. The groups go on from their committed offsets, and
-   * messages that were in flight in these queues do not come back by themselves.
+   * messages that were in flight in these queues do not come back by themselves. Resolves with false
+   * if the journal cannot store that.
    */
-  restart(isAffected: (queue: GroupQueue) => boolean): void {
-    const { offsets, schedule } = this.parts;
-    const change = (state: PopState): void => {
-      for (const queue of [...state.queues()].filter(isAffected)) {
-        for (const checkpoint of queue.checkpoints.values()) state.ack(checkpoint, -1);
-        queue.committed = offsets.find(queue.topic, queue.group, queue.queueId);
-        state.move(queue, queue.committed);
-      }
-      schedule();
-      this.polls.wakeAll();
-    };
-    if (this.#session !== undefined) change(this.#session.state);
-    else if (this.#loading !== undefined) this.#deferred.push(change);
+  async restart(isAffected: (queue: GroupQueue) => boolean): Promise<boolean> {
+    if (this.#loading !== undefined) {
+      return new Promise((resolve) => {
+        this.#deferred.push(() => resolve(this.#isMaster && this.restart(isAffected)));
+      });
+    }
+    if (this.#session === undefined) return true;
+    const { journal, state } = this.#session;
+    const affected = [...state.queues()].filter(isAffected);
+    for (const queue of affected) {
+      state.restart(queue, this.parts.offsets.find(queue.topic, queue.group, queue.queueId));
+    }
+    for (const topic of new Set(affected.map((queue) => queue.topic))) this.polls.wake(topic);
+    return affected.length === 0 || (await journal.saved()) !== 'lost';
   }
 
   #load(): void {
@@ -202,7 +205,7 @@ export class PopService {
     this.#loading = undefined;
     this.#mayBeForeign = false;
     this.#session = session;
-    for (const change of this.#deferred.splice(0)) change(session.state);
+    for (const change of this.#deferred.splice(0)) change();
     session.start();
     this.#endWait();
   }

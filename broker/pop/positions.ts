@@ -33,7 +33,11 @@ export function positionsIn(
     // The position has the reset already, so a later pull must not repeat it.
     parts.offsets.takeReset(name, group, queueId);
     if (queue.next === undefined) {
-      state.move(queue, queue.committed ?? firstOffset(parts, stored.queue(queueId), skips));
+      state.move(
+        queue,
+        queue.committed ?? firstOffset(parts, stored.queue(queueId), skips),
+        queue.lock,
+      );
     }
     queues.push(queue);
   }

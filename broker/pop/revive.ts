@@ -11,9 +11,11 @@ import { newTopic } from '../topics/topic-config.ts';
 import type { PopParts } from './parts.ts';
 import { positionsIn } from './positions.ts';
 import { type Checkpoint, type PopState, visibleMsOf } from './state.ts';
+import { unusedPopMs } from './take.ts';
 
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];
+const REPAIR_MS = 5000;
 
 export class Revive {
   readonly #parts: PopParts;
@@ -44,13 +46,30 @@ export class Revive {
   }
 
   #revive(checkpoint: Checkpoint, offset: number): boolean {
-    const { config, log, metrics, schedule, store, topics } = this.#parts;
-    const { topic, group, queueId } = checkpoint.queue;
-    const queue = topics.find(topic)?.stored.queue(queueId);
+    const { clock, store, topics } = this.#parts;
+    const queue = topics.find(checkpoint.queue.topic)?.stored.queue(checkpoint.queue.queueId);
     if (queue === undefined) return true;
-    const isStored = offset >= queue.minOffset && offset < queue.maxOffset;
-    if (isStored && !store.isSound(queue, offset)) return false;
-    const record = isStored ? this.#reader.find(queue.logOffsetOf(offset)) : undefined;
+    if (offset < queue.minOffset || offset >= queue.maxOffset) {
+      return this.#copy(checkpoint, offset, undefined);
+    }
+    if (store.isSound(queue, offset)) {
+      return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
+    }
+    // Its queue is being repaired. It waits in a new checkpoint, so that other messages need not wait.
+    const popMs = unusedPopMs([{ queue: checkpoint.queue, startOffset: offset }], clock.wallMs());
+    this.#state.add(checkpoint.queue, {
+      ...checkpoint,
+      startOffset: offset,
+      popMs,
+      invisibleMs: REPAIR_MS,
+      offsets: [offset],
+    });
+    return true;
+  }
+
+  #copy(checkpoint: Checkpoint, offset: number, record: RecordView | undefined): boolean {
+    const { config, log, metrics, schedule, topics } = this.#parts;
+    const { topic, group, queueId } = checkpoint.queue;
     const name = realTopicOf(topic, group, config.enableRetryTopicV2 ? 2 : 1);
     const retries = topics.find(name) ?? topics.create(newTopic(name, 1));
     // The topic must be on disk before its first message. The end of the turn starts the save.

@@ -4,11 +4,17 @@
  */
 import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
 import { Export } from './export.ts';
-import { areNotesInRepair, hasForeignNotes, importNotes, importPositions } from './import.ts';
+import {
+  areNotesInRepair,
+  hasForeignNotes,
+  importLocks,
+  importNotes,
+  importPositions,
+} from './import.ts';
 import { Journal } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { Revive } from './revive.ts';
-import { PopState, visibleMsOf } from './state.ts';
+import { type GroupQueue, PopState, visibleMsOf } from './state.ts';
 
 const EXPORT_MS = 200;
 /** The period of checks for what no event reports: a changed wall clock, offsets set by pulls. */
@@ -42,6 +48,8 @@ export class Session {
     const parts = this.#parts;
     const { offsets, store, timers } = parts;
     const { journal, state } = this;
+    // Offsets that are committed during the load must count as changed.
+    const committed = structuredClone(offsets.toBody().offsetTable);
     // Queues show only confirmed messages, but all that a master has in its log counts.
     const { writtenEnd } = store;
     while (store.confirmedEnd < writtenEnd) yield 'wait';
@@ -52,10 +60,12 @@ export class Session {
       for (; waiting === undefined; waiting = timers?.findWaiting()) yield 'wait';
       yield* importNotes(parts, state, waiting);
       importPositions(parts, state);
+      importLocks(parts, state);
       journal.keepInflight();
     }
     for (const queue of state.queues()) {
-      queue.committed = offsets.find(queue.topic, queue.group, queue.queueId);
+      queue.committed = committed.get(`${queue.topic}@${queue.group}`)?.get(queue.queueId);
+      this.#dropIfDeleted(queue);
     }
   }
 
@@ -90,11 +100,14 @@ export class Session {
     for (const timer of [this.#checkTimer, this.#exportTimer, this.#reviveTimer]) timer?.cancel();
   }
 
+  /** A topic can be deleted while the journal cannot be written, for example to free the disk. */
+  #dropIfDeleted(queue: GroupQueue): void {
+    const end = this.#parts.topics.find(queue.topic)?.stored.queue(queue.queueId).maxOffset ?? 0;
+    if ((queue.next ?? 0) > end) this.state.restart(queue, queue.committed);
+  }
+
   #followOffsets(): void {
-    const { offsets } = this.#parts;
-    for (const queue of this.state.queues()) {
-      this.state.follow(queue, offsets.find(queue.topic, queue.group, queue.queueId));
-    }
+    this.state.followAll(this.#parts.offsets.toBody().offsetTable);
   }
 
   #arm(): void {

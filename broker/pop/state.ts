@@ -7,7 +7,7 @@
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { DueMessages } from '../timers/due-messages.ts';
 import { allBits, offsetsIn } from './message-bits.ts';
-import { unackedOf } from './order-lock.ts';
+import { lockedUntilMs, unackedOf } from './order-lock.ts';
 
 /** The messages that one pop took from one queue. */
 export interface Popped {
@@ -63,6 +63,8 @@ export class GroupQueue {
 
 /** Finished checkpoints stay in the heap until they are this many more than the open ones. */
 const STALE_MAX = 1024;
+/** An expired lock keeps its messages from retention, and their counts, for this long. */
+const ABANDONED_MS = 86_400_000;
 
 export class PopState {
   /** Changes that the journal does not have yet. */
@@ -123,7 +125,22 @@ export class PopState {
   follow(queue: GroupQueue, committed: number | undefined): void {
     if (queue.committed === committed) return;
     queue.committed = committed;
-    if (queue.next !== undefined) this.move(queue, undefined);
+    if (queue.next !== undefined) this.move(queue, undefined, queue.lock);
+  }
+
+  /** Ends all that is in flight in the queue. The group goes on from `committed`. */
+  restart(queue: GroupQueue, committed: number | undefined): void {
+    for (const checkpoint of queue.checkpoints.values()) this.ack(checkpoint, -1);
+    queue.committed = committed;
+    this.move(queue, committed);
+  }
+
+  /** `follow` for all queues; `table` has the committed offsets by `topic@group`. */
+  followAll(table: ReadonlyMap<string, ReadonlyMap<number, number>>): void {
+    for (const [key, queues] of this.#queues) {
+      const committed = table.get(key);
+      for (const queue of queues.values()) this.follow(queue, committed?.get(queue.queueId));
+    }
   }
 
   add(queue: GroupQueue, popped: Popped): Checkpoint {
@@ -169,11 +186,17 @@ export class PopState {
     this.#onChanged(checkpoint);
   }
 
-  /** Frees the queues about which there is nothing to remember. */
-  prune(): void {
+  /** Frees abandoned locks, and the queues about which there is nothing to remember. */
+  prune(nowMs: number): void {
+    for (const queue of this.queues()) {
+      const { lock, next } = queue;
+      if (lock !== undefined && lockedUntilMs(lock) < nowMs - ABANDONED_MS) this.move(queue, next);
+    }
     for (const [key, queues] of this.#queues) {
-      for (const { next, checkpoints, queueId } of queues.values()) {
-        if (next === undefined && checkpoints.size === 0) queues.delete(queueId);
+      for (const { next, lock, checkpoints, queueId } of queues.values()) {
+        if (next === undefined && lock === undefined && checkpoints.size === 0) {
+          queues.delete(queueId);
+        }
       }
       if (queues.size === 0) this.#queues.delete(key);
     }

@@ -1,5 +1,5 @@
 /** What POP stores, and how that works with retention, backups and the requests of operators. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { consumerOffsetTable } from '../../protocol/bodies/mod.ts';
 import {
   decodeRecords,
@@ -9,7 +9,7 @@ import {
   reviveTopic,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
-import { readText } from '../../runtime/mod.ts';
+import { readText, replaceFile } from '../../runtime/mod.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
 import { type PopWorld, popperOf, type Three, withPop } from '../../test/fakes/pop-world.ts';
 import { backUp, restore } from '../mod.ts';
@@ -242,4 +242,76 @@ test('the broker tells how many messages POP groups still need, apart from its n
       popTimerNotes: '2',
       timerCongestNum: '2',
     });
+  }));
+
+test('without a writable log a reset is refused, and a deleted topic still starts anew', () =>
+  withPop([], async ({ ask, broker, popper, restart, send, wait }) => {
+    await send('abc');
+    await popper.ackAll(await popper.pop());
+    await wait(1000);
+    broker.store.fence(true);
+    const reset = { ...queue, group: 'g', offset: 1, timestamp: 0, isForce: true };
+    expect((await ask('INVOKE_BROKER_TO_RESET_OFFSET', reset)).code).toBe(14);
+    await ask('DELETE_TOPIC_IN_BROKER', { topic: 'orders' });
+    await restart();
+    await wait(1000);
+    await send('vwxyz');
+    expect(await popper.pop()).toHaveLength(5);
+  }));
+
+test(
+  'an order lock outlasts the commit of a pull, but not a day without consumers',
+  { timeout: 60_000 },
+  () =>
+    withPop([], async ({ ask, broker, popper, send, wait, wallClock }) => {
+      await send('ab');
+      await popper.pop({ order: true });
+      await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 1 });
+      expect(await popper.pop({ order: true })).toEqual([]);
+      const { writtenEnd } = broker.store;
+      wallClock.offsetMs += 86_400_000;
+      await wait(610_000);
+      expect(findLastRecord(broker.store)?.neededFrom).toBeGreaterThanOrEqual(writtenEnd);
+    }),
+);
+
+test('an offset that RocketMQ has set back counts more than the journal', () =>
+  withPop([], async ({ broker, popper, restart, runtime, send }) => {
+    await send('abc');
+    await popper.ackAll(await popper.pop());
+    // A note without the timer shows that RocketMQ was here.
+    await send(['{}'], { topic: REVIVE });
+    await broker.close();
+    const path = `${STORE}/config/consumerOffset.json`;
+    const table = consumerOffsetTable.decode(Buffer.from(readText(runtime.disk, path)));
+    const offsetTable = new Map(table.offsetTable)
+      .set('orders@g', new Map([[0, 1]]))
+      .set(`${REVIVE}@${REVIVE_GROUP}`, new Map());
+    replaceFile(
+      runtime.disk,
+      path,
+      consumerOffsetTable.encode({ ...table, offsetTable }).toString(),
+    );
+    await restart();
+    expect(await popper.texts()).toEqual(['b', 'c']);
+  }));
+
+test('a damaged queue delays only its own retries, and commits during a load count', () =>
+  withPop([], async ({ ask, broker, popper, send, wait }) => {
+    await send('a', { queueId: 1 });
+    await popper.pop({ invisibleTime: 1000 });
+    await send('b');
+    await popper.pop({ invisibleTime: 2000 });
+    const isSound = vi
+      .spyOn(broker.store, 'isSound')
+      .mockImplementation(({ queueId }) => queueId === 0);
+    expect(await popper.texts({ pollTime: 3000 })).toEqual(['b']);
+    isSound.mockReturnValue(false);
+    broker.role.become(1);
+    broker.role.become(0);
+    await wait(100);
+    await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 0 });
+    isSound.mockRestore();
+    expect(await popper.pop()).toMatchObject([{ text: 'b', retries: 0 }]);
+    expect(await popper.texts({ pollTime: 6000 })).toEqual(['a']);
   }));

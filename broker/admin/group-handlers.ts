@@ -85,9 +85,10 @@ function settingHandlers({ groups, forgetGroup, metadata }: GroupParts) {
       return { body: subscriptionGroupConfig.encode(found) };
     },
 
-    DELETE_SUBSCRIPTIONGROUP: ({ header: { groupName, cleanOffset } }) => {
+    DELETE_SUBSCRIPTIONGROUP: async ({ header: { groupName, cleanOffset } }) => {
       groups.remove(groupName);
-      return forgetGroup(groupName, cleanOffset === true).then(done);
+      await forgetGroup(groupName, cleanOffset === true);
+      return done();
     },
 
     UPDATE_AND_GET_GROUP_FORBIDDEN: async ({ header: { group, topic, readable } }) => {

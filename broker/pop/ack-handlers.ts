@@ -19,8 +19,7 @@ import type { PopParts } from './parts.ts';
 import { type Addressed, requireInvisibleTime, requireTopic } from './permit.ts';
 import type { PopService } from './pop-service.ts';
 import { whenSafe } from './safe-answer.ts';
-import type { GroupQueue, PopState } from './state.ts';
-import { unusedPopMs } from './take.ts';
+import { type GroupQueue, type PopState, unusedPopMs } from './state.ts';
 
 type Names = 'ACK_MESSAGE' | 'BATCH_ACK_MESSAGE' | 'CHANGE_MESSAGE_INVISIBLETIME';
 

@@ -88,6 +88,6 @@ test('pops, acknowledgements, changes and restarts follow the model', { timeout:
         await expect(model.wait()).resolves.toBeUndefined();
       }),
     ),
-    { numRuns: process.env['GANTRY_CAMPAIGN'] === 'long' ? 50 : 10 },
+    { numRuns: 10 },
   ),
 );

@@ -10,8 +10,7 @@ import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { PopParts } from './parts.ts';
 import { positionsIn } from './positions.ts';
-import { type Checkpoint, type PopState, visibleMsOf } from './state.ts';
-import { unusedPopMs } from './take.ts';
+import { type Checkpoint, type PopState, unusedPopMs, visibleMsOf } from './state.ts';
 
 /** The statuses after which the same message can be stored later. */
 const TEMPORARY: readonly AppendStatus[] = ['busy', 'fenced', 'notWritable'];

@@ -219,6 +219,21 @@ export function visibleMsOf({ popMs, invisibleMs }: Popped): number {
   return popMs + invisibleMs;
 }
 
+/** The time is a part of the handle, so two pops of the same messages must differ in it. */
+export function unusedPopMs(
+  batches: readonly Pick<Checkpoint, 'queue' | 'startOffset'>[],
+  fromMs: number,
+): number {
+  const isUsed = (popMs: number): boolean =>
+    batches.some(
+      ({ queue, startOffset }) =>
+        queue.lock?.popTime === popMs || queue.findCheckpoint(startOffset, popMs) !== undefined,
+    );
+  let popMs = fromMs;
+  while (isUsed(popMs)) popMs++;
+  return popMs;
+}
+
 function keyOf(startOffset: number, popMs: number): string {
   return `${startOffset} ${popMs}`;
 }

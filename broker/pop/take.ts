@@ -18,8 +18,9 @@ import {
 import type { Response } from '../../remoting/mod.ts';
 import { lockAfterPop } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
-import type { Batch, Selection, Wish } from './selection.ts';
+import type { Selection, Wish } from './selection.ts';
 import type { Session } from './session.ts';
+import { unusedPopMs } from './state.ts';
 
 export type PopAnswer = Response<typeof brokerRequests, 'POP_MESSAGE'>;
 
@@ -80,21 +81,6 @@ export function take(
     },
     body: bodies.length === 1 ? (bodies[0] as Buffer) : Buffer.concat(bodies),
   };
-}
-
-/** The time is a part of the handle, so two pops of the same messages must differ in it. */
-export function unusedPopMs(
-  batches: readonly Pick<Batch, 'queue' | 'startOffset'>[],
-  fromMs: number,
-): number {
-  const isUsed = (popMs: number): boolean =>
-    batches.some(
-      ({ queue, startOffset }) =>
-        queue.lock?.popTime === popMs || queue.findCheckpoint(startOffset, popMs) !== undefined,
-    );
-  let popMs = fromMs;
-  while (isUsed(popMs)) popMs++;
-  return popMs;
 }
 
 function queueOffsetsOf(records: Buffer): number[] {

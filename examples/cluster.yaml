@@ -16,5 +16,5 @@ spec:
       groups: 2
       replicas: 3
       durability: Quorum # A sender is answered when all brokers in sync have its message.
-  proxy: # For gRPC clients; give them the addresses of both.
+  proxy: # For gRPC clients, which can use either of them.
     replicas: 2

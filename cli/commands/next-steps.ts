@@ -24,7 +24,7 @@ export function nextSteps(
   const steps: (readonly [string, string])[] = [
     ['send', hint(`admin send -n ${nameServer} --topic Hello --body hi`)],
     ['consume', hint(`admin consume -n ${nameServer} --topic Hello`)],
-    ...(proxies.length === 0 ? [] : [['gRPC endpoints', proxies.join(';')] as const]),
+    ...(proxies.length === 0 ? [] : [['gRPC endpoints', proxies.join(' or ')] as const]),
     ['from Java', `producer.setNamesrvAddr("${nameServers.join(';')}");`],
     ...(measured === undefined
       ? []

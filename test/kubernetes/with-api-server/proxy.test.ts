@@ -77,6 +77,9 @@ metadata: { name: edge, namespace: default }
 spec: { nameServers: { ref: { name: it } }, replicas: 1 }
 `);
   await world.awaitReady('proxies', 'edge');
+  expect(await world.server.kubectl(['get', 'rmqpx', 'edge'])).toContain(
+    'edge-proxy.default.svc:8081',
+  );
   await world.server.kubectl(['delete', 'rmqpx', 'edge']);
 });
 

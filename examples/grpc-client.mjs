@@ -10,14 +10,18 @@ import { Producer, SimpleConsumer } from 'rocketmq-client-nodejs';
 
 const endpoints = process.argv[2] ?? '127.0.0.1:8081';
 const topic = 'Hello';
+// The client's default logger writes to a file, and prints a harmless error at shutdown.
+const ignore = () => undefined;
+const logger = { debug: ignore, info: ignore, warn: console.warn, error: console.error };
 
-const producer = new Producer({ endpoints });
+const producer = new Producer({ endpoints, logger });
 await producer.startup();
 const { messageId } = await producer.send({ topic, body: Buffer.from('hi from gRPC') });
 await producer.shutdown();
 
 const consumer = new SimpleConsumer({
   endpoints,
+  logger,
   consumerGroup: 'grpc-readers',
   subscriptions: new Map([[topic, '*']]),
   awaitDuration: 5000,

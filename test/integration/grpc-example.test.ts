@@ -13,7 +13,7 @@ test('the example sends and receives at the endpoint that `up` prints', async ()
   await create.done();
   const output = await cluster.run(['up', '--proxy', PROXY]);
   expect(/^gRPC endpoints +(\S+)$/m.exec(output)?.[1]).toBe(PROXY);
-  expect(await runGrpcExample(PROXY, cluster.folder)).toContain('received: hi from gRPC');
+  expect(await runGrpcExample(PROXY)).toBe('received: hi from gRPC\n');
   await expect(cluster.run(['up', '--proxy', NAME_SERVER])).rejects.toThrow(
     'choose another address: --proxy',
   );

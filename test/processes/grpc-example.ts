@@ -4,8 +4,8 @@ import { Running } from './running.ts';
 
 const EXAMPLE = fileURLToPath(new URL('../../examples/grpc-client.mjs', import.meta.url));
 
-/** Returns its output. The client writes a log below `home`. */
-export async function runGrpcExample(endpoint: string, home: string): Promise<string> {
-  await using example = new Running([process.execPath, EXAMPLE, endpoint], { env: { HOME: home } });
+/** Returns its output. */
+export async function runGrpcExample(endpoint: string): Promise<string> {
+  await using example = new Running([process.execPath, EXAMPLE, endpoint]);
   return await example.done();
 }

@@ -37,7 +37,7 @@ test('the scale subresource selects the proxies, and they serve a gRPC client', 
   const pods = await selectedPods();
   expect(pods).toHaveLength(2);
   await world.gantry(['admin', 'topic', 'create', 'Hello', '-n', world.nameServer('it')]);
-  const output = await runGrpcExample(`${pods[0]?.['status'].podIP}:8081`, world.scratch.path);
+  const output = await runGrpcExample(`${pods[0]?.['status'].podIP}:8081`);
   expect(output).toContain('received: hi from gRPC');
 });
 

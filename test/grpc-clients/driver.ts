@@ -13,7 +13,7 @@ const LOG_CHARACTERS_MAX = 3000;
 const programs = {
   java: [
     'java',
-    '-Xmx1g',
+    '-Xmx2g',
     '-XX:TieredStopAtLevel=1',
     '-Duser.home=.',
     '-cp',

@@ -2,12 +2,12 @@
  * Servers fail while unmodified clients send and receive: no acknowledged message may be lost, and
  * message groups keep their order. GANTRY_CAMPAIGN=long repeats each fault in more languages.
  */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { Scratch } from '../processes/scratch.ts';
 import { Cluster, ENDPOINT } from './cluster.ts';
-import { Driver, type Language } from './driver.ts';
+import { Driver, LANGUAGES, type Language } from './driver.ts';
 import { findOvertaken, Ledger } from './ledger.ts';
-import { isLong, Topic } from './topic.ts';
+import { isLong, PATIENCE, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
 const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
@@ -48,6 +48,28 @@ test('nothing is lost and order is kept under faults', { timeout: 900_000 * ROUN
     const results = await Promise.all(ledgers.map((ledger) => ledger.settle()));
     console.table(results);
     expect.soft(results.filter(({ overtaken }) => overtaken.length > 0)).toEqual([]);
+  }
+});
+
+// The libraries for Go, Python and Rust do not send their settings to the new proxy at once.
+test('the simple consumer of every library goes on with a new proxy', async () => {
+  await using open = new AsyncDisposableStack();
+  const folder = open.use(new Scratch()).path;
+  const cluster = open.use(new Cluster(folder, {}));
+  await cluster.start();
+  const topics = await Promise.all(
+    LANGUAGES.map(async (language) => {
+      const driver = open.use(new Driver(language, ENDPOINT, folder));
+      const topic = await Topic.create(driver, await cluster.servers(), { type: 'NORMAL' });
+      await Promise.all([topic.start('producer'), topic.start('simple', '*')]);
+      return topic;
+    }),
+  );
+  await cluster.restartProxies('SIGKILL');
+  for (const topic of topics) {
+    await vi.waitFor(() => topic.send('after'), PATIENCE);
+    await vi.waitFor(() => topic.consume('after'), PATIENCE);
+    expect(topic.bodies).toEqual(['after']);
   }
 });
 

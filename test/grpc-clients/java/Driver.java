@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
@@ -78,7 +79,7 @@ public final class Driver {
               topic,
               push(topic, "*")
                   .setMaxCacheMessageCount(Integer.parseInt(args[0]))
-                  .setMessageListener(view -> resumed.thenApply(now -> consume(view)).join())
+                  .setMessageListener(Driver::consumeSlowly)
                   .build());
       case "resume" -> resumed.complete(null);
       case "simple" ->
@@ -145,6 +146,13 @@ public final class Driver {
     String body = body(view);
     boolean fails = body.equals("fail") || body.equals("fail-once") && view.getDeliveryAttempt() == 1;
     return fails ? ConsumeResult.FAILURE : ConsumeResult.SUCCESS;
+  }
+
+  /** Without the pause, the library starts all acknowledgements at once and is overloaded. */
+  static ConsumeResult consumeSlowly(MessageView view) {
+    resumed.join();
+    LockSupport.parkNanos(Duration.ofMillis(30).toNanos());
+    return consume(view);
   }
 
   static void report(String event, MessageView view) {

@@ -86,5 +86,6 @@ async function startLedger(
   await topic.start('producer');
   // Two members, so that one could overtake the other.
   await Promise.all([topic.start('push', '*'), topic.start('push', '*')]);
+  await cluster.awaitCopies(topic);
   return new Ledger(topic, type === 'FIFO');
 }

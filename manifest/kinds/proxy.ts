@@ -87,6 +87,8 @@ export const proxySpec = block({
   ...ownFields,
   clusterRef: Type.Optional(clusterReference()),
   nameServers: Type.Optional(referenceBlock('NameServer')),
+  // Accepted without effect: proxies learn the masters from the name servers.
+  controllers: Type.Optional(referenceBlock('Controller')),
 });
 
 export type ProxySpec = Static<typeof proxySpec>;

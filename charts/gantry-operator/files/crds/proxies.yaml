@@ -554,6 +554,29 @@ spec:
                         type: string
                         pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
                       x-kubernetes-list-type: atomic
+                controllers:
+                  type: object
+                  description: "The Controller: one of `ref` and `addresses`."
+                  properties:
+                    ref:
+                      type: object
+                      description: A Controller of the same namespace.
+                      properties:
+                        name:
+                          type: string
+                          description: Name of the Controller.
+                          pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                          maxLength: 63
+                      required:
+                        - name
+                    addresses:
+                      type: array
+                      description: Addresses as host:port.
+                      minItems: 1
+                      items:
+                        type: string
+                        pattern: ^([^:\s;]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                      x-kubernetes-list-type: atomic
               x-kubernetes-validations:
                 - rule: has(self.clusterRef) != has(self.nameServers)
                   message: exactly one of `clusterRef` and `nameServers` says where the brokers are

@@ -59,7 +59,7 @@ function findIpv6(text: string): Buffer | undefined {
 
 /** The address as text, for people and for `ip:port` fields. IPv6 has its shortest form. */
 export function formatIp(address: Buffer): string {
-  if (address.length === 4) return [...address].join('.');
+  if (address.length === 4) return `${address[0]}.${address[1]}.${address[2]}.${address[3]}`;
   const groups = Array.from({ length: 8 }, (_, index) => address.readUInt16BE(index * 2));
   const text = groups.map((group) => group.toString(16)).join(':');
   const zeros = [...text.matchAll(/(?:^|:)0(?::0)+(?=:|$)/g)].map((match) => match[0]);

@@ -15,11 +15,15 @@ export type Properties = ReadonlyMap<string, string>;
 export function parseProperties(source: string | Buffer): Map<string, string> {
   const text = typeof source === 'string' ? source : source.toString('utf8');
   const properties = new Map<string, string>();
-  for (const item of text.split('\u0002')) {
-    const separator = item.indexOf('\u0001');
-    if (separator > 0 && separator < item.length - 1) {
-      properties.set(item.slice(0, separator), item.slice(separator + 1));
+  let separator = text.indexOf('\u0001');
+  for (let start = 0; separator >= 0; ) {
+    const found = text.indexOf('\u0002', start);
+    const end = found < 0 ? text.length : found;
+    if (separator > start && separator < end - 1) {
+      properties.set(text.slice(start, separator), text.slice(separator + 1, end));
     }
+    start = end + 1;
+    if (separator < start) separator = text.indexOf('\u0001', start);
   }
   return properties;
 }

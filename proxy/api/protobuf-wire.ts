@@ -95,6 +95,11 @@ export class WireWriter {
   }
 
   varint(value: number): void {
+    if ((value & 0x7f) === value && this.at < this.buffer.length) this.buffer[this.at++] = value;
+    else this.#longVarint(value);
+  }
+
+  #longVarint(value: number): void {
     this.#reserve(VARINT_BYTES_MAX);
     const { buffer } = this;
     let low = value >>> 0;

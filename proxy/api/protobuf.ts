@@ -185,14 +185,14 @@ export function message<const F extends Table>(
   const byName = new Map(fields.map((field) => [field.name, field]));
   const byTag: (Field | undefined)[] = [];
   for (const field of fields) byTag[field.tag] = field;
-  const fallback = Object.fromEntries(fields.map((field) => [field.name, field.fallback]));
+  const create = factoryOf(fields);
   const codec: MessageCodec<Values> = {
     ...kind<Values>(
       WIRE.delimited,
-      fallback,
+      create(),
       (reader) => {
         const outer = reader.enter();
-        const values = readFields(reader, byTag, fallback);
+        const values = readFields(reader, byTag, create());
         reader.end = outer;
         return values;
       },
@@ -203,7 +203,7 @@ export function message<const F extends Table>(
       },
     ),
     decode: (buffer, start = 0, end = buffer.length) =>
-      readFields(new WireReader(buffer, start, end), byTag, fallback),
+      readFields(new WireReader(buffer, start, end), byTag, create()),
     encode(writer, values) {
       writer.clear();
       writeFields(writer, byName, values);
@@ -212,12 +212,21 @@ export function message<const F extends Table>(
   return codec as never;
 }
 
+/** Makes objects with the defaults. One spread for all messages is not optimized by V8. */
+function factoryOf(fields: readonly Field[]): () => Values {
+  const names = fields.map(({ name }) => name).join();
+  // oxlint-disable-next-line typescript/no-implied-eval -- the names come from our own tables
+  const bind = new Function(names, `return () => ({ ${names} });`) as (
+    ...defaults: unknown[]
+  ) => () => Values;
+  return bind(...fields.map(({ fallback }) => fallback));
+}
+
 function readFields(
   reader: WireReader,
   byTag: readonly (Field | undefined)[],
-  fallback: Values,
+  values: Values,
 ): Values {
-  const values = { ...fallback };
   while (reader.at < reader.end) {
     const tag = reader.tag();
     const field = byTag[tag];

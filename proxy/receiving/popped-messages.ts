@@ -2,11 +2,11 @@
 import {
   type brokerRequests,
   type DecodedRecord,
-  decodeRecords,
   type PopHandle,
   PROPERTY,
   type Properties,
   parseProperties,
+  RecordView,
   type ResponseHeader,
   retryFlagOf,
 } from '../../protocol/mod.ts';
@@ -34,10 +34,10 @@ export function readPopped(
   const { popTime: popMs, invisibleTime: invisibleMs, reviveQid: reviveQueueId } = header;
   const starts = numbersByKey(header.startOffsetInfo);
   const counts = numbersByKey(header.orderCountInfo);
-  return [...decodeRecords(body)].map((record) => {
+  return recordsIn(body).map((record) => {
     const { queueId, queueOffset: offset, logOffset } = record;
     const properties = parseProperties(record.properties);
-    const retry = retryFlagOf(record.topic);
+    const retry = retryFlagOf(record.hasTopic(topic) ? topic : record.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
     // A message from the retry topic brings its handle. Others may carry the handle of an earlier pop.
     const brought = findHandle(properties.get(PROPERTY.POP_CHECK_POINT));
@@ -54,6 +54,17 @@ export function readPopped(
     const receipt = { group, topic, handle, logOffset };
     return { record, properties, receipt, retries: count || record.reconsumeTimes };
   });
+}
+
+/** Views, which decode only the fields that are used. */
+function recordsIn(body: Buffer): RecordView[] {
+  const records: RecordView[] = [];
+  for (let at = 0; at < body.length; ) {
+    const record = new RecordView().read(body.subarray(at));
+    records.push(record);
+    at += record.size;
+  }
+  return records;
 }
 
 /** Reads `KEY NUMBER;KEY NUMBER`; a key contains a space. */

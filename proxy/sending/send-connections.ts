@@ -41,16 +41,18 @@ const TICK_MS = 250;
 const SLOW_TICKS = 3;
 /** Longer than a broker waits for its disk or its replicas. */
 const TIMEOUT_TICKS = 24;
-const OPAQUE_MASK = 0x3fff_ffff;
 
 export class SendConnections {
   readonly #remoting: RemotingClient;
   readonly #connections = new Map<string, ClientConnection>();
-  /** By opaque id, oldest first. */
-  readonly #waiting = new Map<number, Waiting>();
+  /**
+   * By opaque id. An id is used again after its answer, or after its connection has ended. A `Map`
+   * would keep finished sends alive in its old tables until the next full garbage collection.
+   */
+  readonly #waiting: (Waiting | undefined)[] = [];
+  readonly #freeIds: number[] = [];
   readonly #scan = new HeaderScan();
   readonly #timer: Timer;
-  #opaque = 0;
   #tick = 0;
 
   constructor(clock: Clock, cluster: Pick<Cluster, 'newRemoting' | 'masters'>) {
@@ -85,17 +87,17 @@ export class SendConnections {
     message: OutgoingMessage,
     { brokerName, queueId }: Queue,
   ): Promise<Stored> {
-    this.#opaque = (this.#opaque + 1) & OPAQUE_MASK;
-    writeSend(connection, message, queueId, this.#opaque);
+    const opaque = this.#freeIds.pop() ?? this.#waiting.length;
+    writeSend(connection, message, queueId, opaque);
     return new Promise((resolve, reject) => {
-      this.#waiting.set(this.#opaque, {
+      this.#waiting[opaque] = {
         message,
         connection,
         brokerName,
         tick: this.#tick,
         resolve,
         reject,
-      });
+      };
     });
   }
 
@@ -108,9 +110,9 @@ export class SendConnections {
     const scan = this.#scan;
     const isScanned = scan.scan(buffer, start, end);
     const { opaque, flag, code } = isScanned ? scan : decodeCommand(buffer.subarray(start, end));
-    const waiting = (flag & ANSWER_FLAG) === 0 ? undefined : this.#waiting.get(opaque);
+    const waiting = (flag & ANSWER_FLAG) === 0 ? undefined : this.#waiting[opaque];
     if (waiting === undefined) return;
-    this.#waiting.delete(opaque);
+    this.#free(opaque);
     const { type } = waiting.message;
     const isPlain = isScanned && code === 0 && (type === 'NORMAL' || type === 'FIFO');
     const field = isPlain ? scan.find(buffer, 'queueOffset') : -1;
@@ -129,8 +131,9 @@ export class SendConnections {
   /** A broker that does not answer may be gone without a trace, so its connection is closed. */
   #expire(masters: Masters): void {
     this.#tick++;
-    for (const { connection, brokerName, tick } of this.#waiting.values()) {
-      if (this.#tick - tick <= SLOW_TICKS) return;
+    for (const waiting of this.#waiting) {
+      if (waiting === undefined || this.#tick - waiting.tick <= SLOW_TICKS) continue;
+      const { connection, brokerName, tick } = waiting;
       masters.noteFailure(brokerName);
       if (this.#tick - tick <= TIMEOUT_TICKS) continue;
       const reason = `Cannot send to ${brokerName}: no answer within ${TIMEOUT_TICKS * TICK_MS} ms`;
@@ -139,10 +142,15 @@ export class SendConnections {
     }
   }
 
+  #free(opaque: number): void {
+    this.#waiting[opaque] = undefined;
+    this.#freeIds.push(opaque);
+  }
+
   #fail(connection: ClientConnection, error: NetworkError): void {
-    for (const [opaque, waiting] of this.#waiting) {
-      if (waiting.connection !== connection) continue;
-      this.#waiting.delete(opaque);
+    for (const [opaque, waiting] of this.#waiting.entries()) {
+      if (waiting?.connection !== connection) continue;
+      this.#free(opaque);
       waiting.reject(error);
     }
   }

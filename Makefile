@@ -1,5 +1,6 @@
 # Everything a person or CI does with this repository. Needs Node, npm and make; the Java parts
 # also want Java 17, Maven and a C compiler, which test/java/install brings where it can.
+# The tests of gRPC clients need Go 1.25, Python 3.11 and Rust.
 # All programs run through npm, so that they get the Node of node_modules whatever the system has.
 
 STAMP := node_modules/.current
@@ -64,12 +65,12 @@ check: $(STAMP) ## everything a change must pass
 	@$(MAKE) --no-print-directory test-kubernetes
 	@npm run bench -- --size smoke
 
-bench: $(STAMP) ## the figures beside the Java broker (about half an hour; ARGS='--only send')
+bench: $(STAMP) ## the figures beside the Java broker (about 40 minutes; ARGS='--only send')
 	@test/java/install
 	@npm run build
 	@npm run bench -- $(ARGS)
 
-bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in under a minute
+bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about two minutes
 	@test/java/install
 	@npm run bench -- --size smoke
 

@@ -2,6 +2,7 @@
 import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
 import { deadLetterTopic, isDeadLetterTopic } from '../../protocol/mod.ts';
 import {
+  failuresOf,
   isSentAgain,
   type LetterQueue,
   originOf,
@@ -124,7 +125,7 @@ export async function listDeadLetters(
       return {
         ...messageForm(letter),
         originTopic: originOf(letter),
-        failures: letter.reconsumeTimes,
+        failures: failuresOf(letter),
         retriesMax: place?.config?.retryMaxTimes ?? null,
         isSentAgain: await isSentAgain(masters, letter),
       };

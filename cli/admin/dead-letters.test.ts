@@ -1,10 +1,12 @@
 /** Dead letters of a real group: why they are there, and sending them again. */
+
 import { describe, expect, test } from 'vitest';
 import { type Connection, NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import type { FakeInvocation } from '../../test/fakes/invocation.ts';
 import { countDeadLetters, listDeadLetters, viewDeadLetter } from './dead-letter-list.ts';
 import { type Selection, sendDeadLetters } from './dead-letter-sending.ts';
+import { failuresOf, originOf } from './dead-letters.ts';
 import { createGroup } from './group-changes.ts';
 import type { MessageForm } from './message-form.ts';
 
@@ -157,3 +159,16 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])('each is sent once, whenever the command die
     expect(deaths).toBeGreaterThan(3);
   }),
 );
+
+test.each([
+  ['a_b', 3],
+  ['%RETRY%my_group_a_b', 2],
+  ['%RETRY%my_group+a_b', 2],
+])('a letter from %s names its own topic, and has failed %d times', (from, failures) => {
+  const letter = {
+    topic: '%DLQ%my_group',
+    properties: new Map([['RETRY_TOPIC', from]]),
+    reconsumeTimes: 3,
+  };
+  expect([originOf(letter), failuresOf(letter)]).toEqual(['a_b', failures]);
+});

@@ -3,7 +3,13 @@
  * the group, on the broker that had the message, and stay there until they expire.
  */
 import { MessageSearch, type QueueStatus, type ReceivedMessage } from '../../client/mod.ts';
-import { deadLetterTopic, PROPERTY, requireGroupName } from '../../protocol/mod.ts';
+import {
+  deadLetterTopic,
+  PROPERTY,
+  popRetryTopic,
+  popRetryTopicV1,
+  requireGroupName,
+} from '../../protocol/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { requirePlaces } from './group-places.ts';
 import type { Invocation } from './invocation.ts';
@@ -14,6 +20,8 @@ import { requireMessages } from './messages.ts';
 export interface LetterQueue extends QueueStatus {
   readonly address: string;
 }
+
+type Letter = Pick<ReceivedMessage, 'topic' | 'properties' | 'reconsumeTimes'>;
 
 /** Empty if the group has no dead letters. */
 async function letterQueues(masters: Masters, group: string): Promise<LetterQueue[]> {
@@ -34,9 +42,24 @@ export async function requireLetterQueues(masters: Masters, group: string): Prom
 }
 
 /** The topic that the message was sent to. */
-export function originOf({ properties, topic }: ReceivedMessage): string {
-  const named = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_TOPIC);
+export function originOf(letter: Letter): string {
+  const { properties, topic } = letter;
+  const named = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_TOPIC) ?? findPoppedTopic(letter);
   return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
+}
+
+/** A proxy gives a popped message up instead of delivering it once more, which counts too. */
+export function failuresOf(letter: Letter): number {
+  return letter.reconsumeTimes - (findPoppedTopic(letter) === undefined ? 0 : 1);
+}
+
+/** The letter of a POP group names its retry topic, whose name ends with the original topic. */
+function findPoppedTopic({ properties, topic }: Letter): string | undefined {
+  const group = topic.slice(deadLetterTopic('').length);
+  const from = properties.get(PROPERTY.RETRY_TOPIC) ?? '';
+  const prefixes = [popRetryTopicV1(group, ''), popRetryTopic(group, '')];
+  const prefix = prefixes.find((one) => from.startsWith(one));
+  return prefix === undefined ? undefined : from.slice(prefix.length);
 }
 
 /** Whether a letter has been sent again, as far as the masters' indexes know. */

@@ -149,3 +149,19 @@ test('a group stays ordered if the only broker that says so dies, and a topic ma
     await cluster.sleep(50_000);
     expect(await isFifo(TOPIC)).toBe(true);
   }));
+
+test.each([
+  ['1.0.8', { initial: 1_000_000, max: 7_200_000_000, multiplier: 2 }],
+  ['1.0.10', undefined],
+])('the Node client %s gets the backoff %j', (version, exponentialBackoff) =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const { responses } = client.open('Telemetry', {
+      settings: { ...settings, userAgent: { language: 8, version } },
+    });
+    await cluster.sleep(200);
+    expect(responses[0]?.settings?.backoffPolicy).toMatchObject({
+      maxAttempts: 17,
+      exponentialBackoff,
+    });
+  }),
+);

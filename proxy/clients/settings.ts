@@ -5,11 +5,19 @@ import {
   subscriptionGroupConfig,
 } from '../../protocol/bodies/mod.ts';
 import { filterOf, groupName, topicName } from '../api/checks.ts';
-import { ADDRESS_SCHEME, CLIENT_TYPE, type Resource, type Settings } from '../api/messages.ts';
+import {
+  ADDRESS_SCHEME,
+  CLIENT_TYPE,
+  LANGUAGES,
+  type Resource,
+  type Settings,
+} from '../api/messages.ts';
 import type { Written } from '../api/protobuf.ts';
 import { CODE, StatusError, statusOf } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
+
+type RetryPolicy = Written<Settings['backoffPolicy']>;
 
 /** RocketMQ's pauses between deliveries, for groups without a retry policy. */
 const RETRY_DELAYS_MS = [
@@ -74,7 +82,9 @@ export async function completeSettings(
   const group = await cluster.freshGroup(subscription.group.name, topic).catch(defaultsIfMissing);
   return {
     ...common,
-    backoffPolicy: retryPolicyOf(group),
+    backoffPolicy: isOldNodeClient(settings)
+      ? forOldNodeClient(retryPolicyOf(group))
+      : retryPolicyOf(group),
     subscription: {
       ...subscription,
       fifo: group.consumeMessageOrderly,
@@ -93,7 +103,7 @@ function defaultsIfMissing(error: unknown): SubscriptionGroupConfig {
 function retryPolicyOf({
   retryMaxTimes,
   groupRetryPolicy: policy,
-}: SubscriptionGroupConfig): Written<Settings['backoffPolicy']> {
+}: SubscriptionGroupConfig): RetryPolicy {
   const maxAttempts = Math.min(INT32_MAX, Math.max(0, retryMaxTimes) + 1);
   if (policy.type === 'EXPONENTIAL') {
     return {
@@ -103,6 +113,38 @@ function retryPolicyOf({
   }
   const next = policy.customizedRetryPolicy?.next ?? [];
   return { maxAttempts, customizedBackoff: { next: next.length > 0 ? next : RETRY_DELAYS_MS } };
+}
+
+function isOldNodeClient({ userAgent: { language, version } }: Settings): boolean {
+  return LANGUAGES[language] === 'NODE_JS' && /^1\.0\.[0-8]$/.test(version);
+}
+
+/**
+ * That client ignores a policy with a list of pauses, and reads seconds as milliseconds. It would use
+ * up all retries at once, and give up a FIFO message at its first failure.
+ */
+function forOldNodeClient({
+  maxAttempts,
+  exponentialBackoff,
+  customizedBackoff,
+}: RetryPolicy): RetryPolicy {
+  const {
+    initial = 0,
+    max = 0,
+    multiplier,
+  } = exponentialBackoff ?? approximate(customizedBackoff?.next?.map(Number) ?? []);
+  return {
+    maxAttempts,
+    exponentialBackoff: { initial: initial * 1000, max: max * 1000, multiplier },
+  };
+}
+
+/** Growing pauses that begin and end like the list. */
+function approximate(delaysMs: readonly number[]) {
+  const initial = Math.max(1, delaysMs[0] ?? 0);
+  const max = Math.max(initial, delaysMs.at(-1) ?? 0);
+  const multiplier = Math.ceil((max / initial) ** (1 / Math.max(1, delaysMs.length - 1)));
+  return { initial, max, multiplier };
 }
 
 function metricOf({

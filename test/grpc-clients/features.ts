@@ -211,6 +211,7 @@ async function pushOrderDeadLetters(topic: Topic): Promise<void> {
   await topic.until(() => hasDeadLetter(topic));
   await topic.send('next', { group: 'a' });
   await topic.until(() => topic.has('next'));
+  expect(topic.attempts('fail')).toHaveLength(2);
   expect(await topic.deadLetters()).toEqual(['fail']);
 }
 

@@ -72,9 +72,7 @@ function user(): TarEntry[] {
 }
 
 interface Lock {
-  readonly packages: Readonly<
-    Record<string, { readonly dev?: boolean; readonly devOptional?: boolean }>
-  >;
+  readonly packages: Readonly<Record<string, { readonly dev?: boolean }>>;
 }
 
 /** The files of the installed packages that are needed at run time. */
@@ -86,7 +84,7 @@ export function packageEntries(): TarEntry[] {
 function packageFolders(): string[] {
   const { packages } = readJson('package-lock.json') as Lock;
   return Object.entries(packages)
-    .filter(([path, { dev, devOptional }]) => path !== '' && dev !== true && devOptional !== true)
+    .filter(([path, { dev }]) => path !== '' && dev !== true)
     .map(([path]) => path)
     .toSorted();
 }

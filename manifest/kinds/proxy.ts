@@ -87,7 +87,6 @@ export const proxySpec = block({
   ...ownFields,
   clusterRef: Type.Optional(clusterReference()),
   nameServers: Type.Optional(referenceBlock('NameServer')),
-  // Accepted without effect: proxies learn the masters from the name servers.
   controllers: Type.Optional(referenceBlock('Controller')),
 });
 
@@ -202,6 +201,11 @@ const NO_CERT_MANAGER = {
 
 export const proxyLater: readonly Later[] = [
   { path: 'spec.auth', reason: 'authentication comes later', remedy: 'leave it out' },
+  {
+    path: 'spec.controllers',
+    reason: 'proxies learn the masters from the name servers',
+    remedy: 'leave it out',
+  },
   {
     path: 'spec.clusterRef.namespace',
     reason: 'a proxy finds clusters only in its own namespace',

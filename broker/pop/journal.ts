@@ -2,7 +2,7 @@
  * Keeps the state of POP in the log: the changes of a turn are one message in the journal topic. So
  * pops and acknowledgements reach disk and replicas like sends, and a new master finds them there.
  *
- * Every beginning of the journal is a state that loses no message: new checkpoints are written before
+ * Every prefix of the journal is a state that loses no message: new checkpoints are written before
  * acknowledgements, and both before positions. From time to time the whole state is written again, a
  * part in each turn, which bounds what a start has to read and what retention has to keep.
  */

@@ -113,7 +113,7 @@ function decode({ name, request }: Row, buffer: Buffer, start: number, end: numb
   }
 }
 
-/** Clients open a new stream after a second. */
+/** Ends a telemetry stream with an error, and detaches it from its client. */
 function endStream(call: Call, { code, message }: Status): void {
   const isClientsFault = code < CODE.TOO_MANY_REQUESTS;
   call.end(isClientsFault ? GRPC_STATUS.INVALID_ARGUMENT : GRPC_STATUS.UNAVAILABLE, message);

@@ -138,13 +138,15 @@ function writeUnlessZero(writer: WireWriter, tag: number, value: number): void {
   writer.varint(value);
 }
 
+const PACKED_BYTES_MAX = 255;
+
 /** A list of enums. */
 export const packed = kind<readonly number[]>(
   WIRE.delimited,
   [],
   (reader) => {
     const outer = reader.enter();
-    if (reader.end - reader.at > REUSED_LENGTH_MAX) malformed('a list of types is too long');
+    if (reader.end - reader.at > PACKED_BYTES_MAX) malformed('a list of types is too long');
     const values: number[] = [];
     while (reader.at < reader.end) values.push(reader.varint() | 0);
     reader.end = outer;

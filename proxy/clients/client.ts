@@ -16,7 +16,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { ClientLabels } from '../metrics.ts';
 import { BrokerRequests, type FindChecker } from './broker-requests.ts';
 
-/** The Rust client sends a heartbeat every 30 seconds, the others every ten. */
+/** Longer than a long poll, and than three of the usual heartbeat periods. */
 const ALIVE_MS = 35_000;
 const VERSION_LENGTH_MAX = 32;
 
@@ -162,15 +162,17 @@ export class Client {
     this.#remoting = undefined;
   }
 
+  #subscribedTopics(): string[] {
+    return this.settings?.subscription?.subscriptions.map(({ topic }) => topic.name) ?? [];
+  }
+
   async #findBrokers(): Promise<Set<string>> {
     const cluster = this.#cluster;
     for (const { name } of this.settings?.publishing?.topics ?? []) {
       await cluster.topics.require(name).catch(ignoreFailure);
       if (cluster.findTopicFor(name, 'TRANSACTION') !== undefined) this.#producerGroups.add(name);
     }
-    const subscribed = this.consumerData().flatMap((data) =>
-      data.subscriptionDataSet.map(({ topic }) => topic),
-    );
+    const subscribed = this.#subscribedTopics();
     const brokers = new Set<string>();
     // One at a time, so that a client with many topics does not flood the name servers.
     for (const topic of [...this.#producerGroups, ...subscribed]) {

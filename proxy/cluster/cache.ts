@@ -1,6 +1,6 @@
 /**
  * Keeps what was read from other servers. An old value is served while a new one loads, and also if
- * loading fails, so that clients work on without name servers.
+ * loading fails, so that clients keep working without name servers.
  *
  * Bound: `ENTRIES_MAX`; the entry that was loaded longest ago is dropped.
  */
@@ -17,7 +17,7 @@ export class Cache<T> {
   readonly #clock: Clock;
   readonly #refreshMs: number;
   readonly #load: (name: string, previous: T | undefined) => Promise<T>;
-  readonly #entries = new Map<string, { readonly value: T; loadedMs: number }>();
+  readonly #entries = new Map<string, { readonly value: T; readonly loadedMs: number }>();
   readonly #loading = new Map<string, Promise<T>>();
 
   /** `load` throws a `StatusError` if the thing does not exist; the old value is dropped then. */

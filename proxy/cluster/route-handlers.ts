@@ -14,7 +14,7 @@ interface RouteParts {
   readonly config: ProxyConfig;
 }
 
-const ANY_QUEUE = -1;
+export const ANY_QUEUE = -1;
 /** Each queue repeats the addresses and the namespace of the request. */
 const ADDRESSES_MAX = 32;
 const NAME_LENGTH_MAX = 255;

@@ -13,7 +13,7 @@ import { INFLATED_BYTES_MAX, toApiMessage } from '../api/stored-message.ts';
 import type { Client } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { isReadable, notReadable } from '../cluster/route-handlers.ts';
+import { ANY_QUEUE, isReadable, notReadable } from '../cluster/route-handlers.ts';
 import type { ProxyConfig } from '../config.ts';
 import type { Leases } from './leases.ts';
 import { type Popped, readPopped } from './popped-messages.ts';
@@ -44,7 +44,6 @@ interface Receive {
 }
 
 const BATCH_MAX = 32;
-const ANY_QUEUE = -1;
 const FROM_LATEST = 1;
 /** A long poll ends this long before the deadline, so that its messages reach the client. */
 const DEADLINE_MARGIN_MS = 500;

@@ -81,14 +81,14 @@ export class Session {
 }
 
 /** A header may grow sixfold when it is encoded again, and must still fit its format. */
-export function requireForwardable(command: Command): Command {
+export function requireForwardable(command: Command): void {
   const fields = Object.entries(command.fields);
   const length = fields.reduce(
     (sum, [key, value]) => sum + key.length + value.length + 1,
     command.remark?.length ?? 0,
   );
   if (length <= HEADER_LENGTH_MAX && fields.every(([key]) => key.length <= KEY_LENGTH_MAX)) {
-    return command;
+    return;
   }
   throw new Failure(
     'MalformedRequest',

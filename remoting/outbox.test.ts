@@ -91,11 +91,12 @@ function outbox(beforeAnswers?: () => void) {
     every: () => never,
     endOfTurn: (run: () => void) => void ends.push(run),
   };
-  const box = new Box(new Wire(), new Turn(clock, { beforeAnswers }));
+  const turn = new Turn(clock, { beforeAnswers });
+  const box = new Box(new Wire(), turn);
   const endTurn = (): void => {
     for (const run of ends.splice(0)) run();
   };
-  return { box, endTurn };
+  return { box, turn, endTurn };
 }
 
 const anyStep = fc.oneof(
@@ -165,6 +166,22 @@ describe('Outbox', () => {
     endTurn();
     box.put(Buffer.from('d'));
     expect(box.output).toBe(first);
+  });
+
+  test('shares a small buffer with other connections, but not while it is being sent', () => {
+    const { box, turn, endTurn } = outbox();
+    const other = new Box(new Wire(), turn);
+    box.put(Buffer.from('a'));
+    const first = box.output;
+    endTurn();
+    other.wire.isSlow = true;
+    other.put(Buffer.from('b'));
+    expect(other.output).toBe(first);
+    endTurn();
+    box.put(Buffer.from('c'));
+    endTurn();
+    other.drain();
+    expect([box.wire.sent.join(''), other.wire.sent.join('')]).toEqual(['ac', 'b']);
   });
 
   test('gives lent buffers back when the connection ends before they left', () => {

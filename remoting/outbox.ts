@@ -15,6 +15,8 @@ import type { Flushable, Turn } from './turn.ts';
 const OUTPUT_BYTES_MIN = 4096;
 /** A buffer that grew larger than this is not kept for the next turn. */
 const OUTPUT_BYTES_KEPT = 1_048_576;
+/** A turn of the event loop seldom reads from more connections. */
+const FREE_OUTPUTS_MAX = 1024;
 const NOTHING = Buffer.alloc(0);
 
 export abstract class Outbox implements Flushable {
@@ -98,6 +100,7 @@ export abstract class Outbox implements Flushable {
     }
     if (this.output.length > OUTPUT_BYTES_KEPT) this.output = NOTHING;
     if (left) {
+      if (this.output.length === OUTPUT_BYTES_MIN) this.#shareOutput();
       this.#allLeft();
       return;
     }
@@ -141,6 +144,13 @@ export abstract class Outbox implements Flushable {
     if (this.outputEnd === 0 && this.#segments === undefined) this.output = NOTHING;
   }
 
+  /** So memory grows with the connections of one turn, and not with all of them. */
+  #shareOutput(): void {
+    const { freeOutputs } = this.turn;
+    if (freeOutputs.length < FREE_OUTPUTS_MAX) freeOutputs.push(this.output);
+    this.output = NOTHING;
+  }
+
   #write(): boolean {
     if (this.#segments === undefined) {
       const whole = this.outputEnd === this.output.length;
@@ -162,8 +172,9 @@ export abstract class Outbox implements Flushable {
   #grow(bytes: number): void {
     const kept = this.outputEnd - this.#segmentStart;
     const size = Math.max(OUTPUT_BYTES_MIN, 2 * this.output.length, kept + bytes);
-    const grown = Buffer.allocUnsafeSlow(size);
-    this.output.copy(grown, 0, this.#segmentStart, this.outputEnd);
+    const shared = size === OUTPUT_BYTES_MIN ? this.turn.freeOutputs.pop() : undefined;
+    const grown = shared ?? Buffer.allocUnsafeSlow(size);
+    if (kept > 0) this.output.copy(grown, 0, this.#segmentStart, this.outputEnd);
     this.output = grown;
     this.outputEnd = kept;
     this.#segmentStart = 0;

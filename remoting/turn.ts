@@ -25,6 +25,8 @@ export interface TurnHooks {
 }
 
 export class Turn {
+  /** Free output buffers of the smallest size, which all outboxes share. */
+  readonly freeOutputs: Buffer[] = [];
   readonly #clock: Clock;
   readonly #hooks: TurnHooks;
   readonly #end: () => void;

@@ -9,6 +9,8 @@
  * `syncFolder` of its folder.
  */
 
+export type ReadDone = (error?: DiskError, bytes?: number) => void;
+
 export interface OpenFile {
   readonly path: string;
   /** Writes all of `bytes` at `position`, growing the file if needed. Throws `DiskError`. */
@@ -18,11 +20,13 @@ export interface OpenFile {
   /** Fills `into` from `position`; returns how many bytes there were, fewer only at the end. */
   read(into: Buffer, position: number): number;
   /** As `read`, off the caller's thread: for slow reads. The file may be closed meanwhile. */
-  readLater(
-    into: Buffer,
-    position: number,
-    done: (error?: DiskError, bytes?: number) => void,
-  ): void;
+  readLater(into: Buffer, position: number, done: ReadDone): void;
+  /**
+   * As `readLater`, but past the page cache, which saves a copy and leaves other files in it. That
+   * needs memory of `Disk.allocate`, a position at a multiple of 4 KiB and a file system that
+   * supports it; otherwise this is `readLater`.
+   */
+  readDirect(into: Buffer, position: number, done: ReadDone): void;
   /** Calls back once everything written before the call survives a power cut. Never two at once. */
   sync(done: (error?: DiskError) => void): void;
   /** As `sync`, holding up the caller: for starts, stops and metadata. */
@@ -58,6 +62,8 @@ export interface Disk {
    * `read` opens only for reading, which also works on a read-only file system.
    */
   open(path: string, mode: 'create' | 'existing' | 'read'): OpenFile;
+  /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
+  allocate(bytes: number): Buffer;
   exists(path: string): boolean;
   /** Sorted by name; empty when the folder is missing. */
   list(folder: string): FolderEntry[];

@@ -9,6 +9,7 @@ export {
   type FolderEntry,
   type FolderLock,
   type OpenFile,
+  type ReadDone,
 } from './disk.ts';
 export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
@@ -29,4 +30,5 @@ export {
 export { type Random, uuid } from './random.ts';
 export type { Runtime } from './runtime.ts';
 export { SampledWarning } from './sampled-warning.ts';
+export { ITEMS_PER_SLICE, runAtOnce, SlicedJob, type Slices, visitInSlices } from './slices.ts';
 export { StreamConnection } from './stream-connection.ts';

@@ -25,6 +25,10 @@ export class SimulatedDisk implements Disk {
     this.#process = process;
   }
 
+  allocate(bytes: number): Buffer {
+    return Buffer.allocUnsafeSlow(bytes);
+  }
+
   open(path: string, mode: 'create' | 'existing'): SimulatedFile {
     this.#process.assertAlive();
     const action = `open ${path}`;

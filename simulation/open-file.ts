@@ -1,5 +1,5 @@
 /** An open file of a simulated process. */
-import { assert, DiskError, type OpenFile } from '../runtime/mod.ts';
+import { assert, DiskError, type OpenFile, type ReadDone } from '../runtime/mod.ts';
 import type { Process } from './process.ts';
 import type { StoredDisk } from './stored-disk.ts';
 import type { StoredFile } from './stored-file.ts';
@@ -46,11 +46,11 @@ export class SimulatedFile implements OpenFile {
     return this.#file.read(into, position);
   }
 
-  readLater(
-    into: Buffer,
-    position: number,
-    done: (error?: DiskError, bytes?: number) => void,
-  ): void {
+  readDirect(into: Buffer, position: number, done: ReadDone): void {
+    this.readLater(into, position, done);
+  }
+
+  readLater(into: Buffer, position: number, done: ReadDone): void {
     this.#assertUsable();
     const { prng, faults } = this.#disk;
     this.#process.after(prng.between(faults.readUsMin, faults.readUsMax), () => {

@@ -172,13 +172,18 @@ export class BatchFiles {
     return low;
   }
 
-  /** Whether there is a unit that belongs after the one before it. */
+  /**
+   * Whether there is a unit that belongs after the one before it. A power failure can zero the log
+   * offset of a unit together with the whole unit before it.
+   */
   #holds(number: number, first: number, logEnd: number): boolean {
     const unit = new UnitView();
     if (!this.read(number, unit) || !unit.isWritten || unit.logOffset >= logEnd) return false;
     if (number === first) return true;
     const { first: offset, logOffset } = unit;
-    return this.read(number - 1, unit) && unit.end <= offset && unit.logOffset <= logOffset;
+    const before = new UnitView();
+    if (!this.read(number - 1, before) || !before.isWritten) return false;
+    return before.end <= offset && before.logOffset <= logOffset;
   }
 
   /** Makes room in memory, for as many units as can be written or for more if they cannot. */

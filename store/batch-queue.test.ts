@@ -190,6 +190,19 @@ test('a queue without any message left still knows its end', async () => {
   expect(driven.append({ topic: TOPIC }).queueOffset).toBe(15);
 });
 
+test('a unit that a power failure has torn after a lost one does not end the queue', async () => {
+  const { driven } = bench;
+  for (let count = 0; count < 4; count++) bench.put(2);
+  await driven.pass(3000);
+  for (let count = 0; count < 2; count++) bench.put(2);
+  bench.queue.writeOut();
+  driven.kill();
+  // All of the fifth unit and the log offset of the sixth.
+  driven.write(`batchconsumequeue/${TOPIC}/0/${'0'.repeat(20)}`, Buffer.alloc(46 + 8), 4 * 46);
+  await driven.open();
+  expect(bench.differences()).toEqual([]);
+});
+
 describe('damaged files are made anew from the log', () => {
   const file = (start: number) => `batchconsumequeue/${TOPIC}/0/${String(start).padStart(20, '0')}`;
   const damages: Readonly<Record<string, (path: string) => Promise<void> | void>> = {

@@ -219,10 +219,12 @@ export class BatchQueue extends ConsumeQueue {
   /**
    * Adds a unit that the repair found in the log. Returns how many messages are missing before it.
    */
-  restore(unit: Unit): number {
+  restore(unit: Unit, logMin: number): number {
     // The topic was deleted and created again: the units found so far belong to the old topic.
     if (unit.first < this.#unitsEnd) this.#files.removeAll();
-    const lost = this.#hasUnits ? this.#fillTo(unit.first) : 0;
+    // Messages before the first unit have expired, unless the log still has its first file.
+    const lostFirst = logMin === 0 ? Math.max(0, unit.first - this.#min) : 0;
+    const lost = this.#hasUnits ? this.#fillTo(unit.first) : lostFirst;
     this.#append(unit);
     return lost;
   }

@@ -146,7 +146,7 @@ export class BatchRepair {
     const found = { buffer, walk: this.#walk };
     const tagsCode = this.#parts.notes.tagsCode(repaired.queue.topic, storeTimestamp, found);
     const unit = { logOffset, size, tagsCode, storeTimestamp, first: queueOffset, messages };
-    repaired.lost += repaired.queue.restore(unit);
+    repaired.lost += repaired.queue.restore(unit, this.#parts.log.minOffset);
     repaired.found += messages;
   };
 
@@ -159,7 +159,8 @@ export class BatchRepair {
     const facts = { topic: queue.topic.name, queueId: queue.queueId, first, found };
     logger.info('A consume queue is repaired', facts);
     if (lost > 0) {
-      logger.error('Messages are lost: they are missing from the log', { ...facts, lost });
+      const { folder } = log.segments;
+      logger.error('Messages are lost: they are missing from the log', { ...facts, lost, folder });
     }
     observers.arrival(queue);
   }

@@ -19,6 +19,7 @@ import { type Chunk, LogTail } from './log-tail.ts';
 import { NextFile } from './next-file.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
 import type { OpenFiles } from './open-files.ts';
+import type { ReadLimits } from './reading.ts';
 import type { Segments } from './segments.ts';
 
 /** Size of a blank record's header. This many zeros end every scan. */
@@ -53,23 +54,25 @@ export class CommitLog {
   /** Start offsets of the files written since their last sync, ascending. */
   readonly #unsynced = new Set<number>();
 
-  /** `end` is where recovery found the end of the log; old data may follow it up to `staleEnd`. */
+  /** `end` is where recovery found the end of the log. */
   constructor(
     segments: Segments,
     files: OpenFiles,
-    { end, staleEnd, tailBytes }: { end: number; staleEnd: number; tailBytes: number },
+    end: number,
+    { readLimits, tailBytes }: { readLimits: ReadLimits; tailBytes: number },
   ) {
     this.segments = segments;
     this.#files = files;
     this.#blocks = new LogBlocks(segments, (offset) => this.stream.offer(offset));
-    this.stream = new LogStream(segments, () => Math.min(this.tailStart, this.#writtenEnd));
+    const limit = (): number => Math.min(this.tailStart, this.#writtenEnd);
+    this.stream = new LogStream({ segments, disk: files.disk, limit, readLimits });
     this.#nextFile = new NextFile(segments, files.disk);
     this.#tail = new LogTail(tailBytes, end, segments.fileBytes);
     this.#tail.unwrittenFrom = end;
     this.#appendedEnd = end;
     this.#writtenEnd = end;
     this.#flushedEnd = end;
-    this.#staleEnd = staleEnd;
+    this.#staleEnd = end;
   }
 
   get minOffset(): LogOffset {

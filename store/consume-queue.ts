@@ -38,6 +38,8 @@ export abstract class ConsumeQueue {
   waiters: unknown = undefined;
   /** Whether it is in the list of queues to write. */
   isDirty = false;
+  /** The round of `Extents` for which it is noted as changed; -1 if there is none. */
+  notedRound = -1;
   /** Whether it got messages in the current round of `Dispatch`. */
   hasGrown = false;
   /** Entries from `damagedFrom` to `damagedEnd` are being repaired and cannot be read. */

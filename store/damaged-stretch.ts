@@ -68,8 +68,10 @@ export class DamagedStretch {
 
   /** Adds filler entries, which stand for no message, up to `end`. */
   #fill(end: number, logOffset: number): void {
-    // If there is no older message, these have expired.
-    const isExpired = !this.around.hasBefore && this.found === 0;
+    // If there is no older message, these have expired, unless the log still has its first file.
+    const { hasBefore, logStart } = this.around;
+    const mayBeExpired = logStart > 0 || end <= this.queue.minOffset;
+    const isExpired = mayBeExpired && !hasBefore && this.found === 0;
     if (!isExpired) this.lost += end - this.#next;
     while (this.#next < end) this.#put(isExpired ? 0 : logOffset, FILLER_SIZE, 0);
   }

@@ -2,7 +2,7 @@
  * Registers a record in the log for its queue and the index, both for new messages and for those
  * that recovery finds.
  */
-import { javaHashBytes } from '../protocol/mod.ts';
+import { javaHashBytes, LastView, skipPlainWords } from '../protocol/mod.ts';
 import type { QueueTopic } from './consume-queue.ts';
 import type { Dispatch } from './dispatch.ts';
 import { keyHash } from './message-index.ts';
@@ -32,6 +32,7 @@ export class Placed {
 export class DispatchNotes {
   readonly #dispatch: Pick<Dispatch, 'pending'>;
   readonly #options: DispatchNotesOptions;
+  readonly #views = new LastView();
 
   constructor(dispatch: Pick<Dispatch, 'pending'>, options: DispatchNotesOptions) {
     this.#dispatch = dispatch;
@@ -56,7 +57,8 @@ export class DispatchNotes {
   #noteKeys(topic: StoredTopic, { buffer, walk }: Found): void {
     const { pending } = this.#dispatch;
     let start = walk.keysStart;
-    for (let position = start; position <= walk.keysEnd; position++) {
+    const plainEnd = skipPlainWords(this.#views.of(buffer), start, walk.keysEnd);
+    for (let position = plainEnd; position <= walk.keysEnd; position++) {
       if (position < walk.keysEnd && buffer[position] !== BLANK) continue;
       if (position > start) {
         pending.pushKey(keyHash(javaHashBytes(buffer, start, position, topic.keyHashSeed)));

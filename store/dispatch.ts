@@ -6,6 +6,7 @@
  * later.
  */
 import type { ConsumeQueue } from './consume-queue.ts';
+import type { Extents } from './extents.ts';
 import type { MessageIndex } from './message-index.ts';
 import { NO_QUEUE, PendingRing } from './pending-ring.ts';
 
@@ -14,6 +15,7 @@ const NONE: readonly number[] = [];
 export class Dispatch {
   readonly pending: PendingRing;
   readonly #index: MessageIndex | undefined;
+  readonly #extents: Extents;
   readonly #onArrival: (queue: ConsumeQueue) => void;
   /** All queues, by their `reference`. */
   readonly queues: ConsumeQueue[] = [];
@@ -30,10 +32,12 @@ export class Dispatch {
   constructor(
     pendingMax: number,
     index: MessageIndex | undefined,
+    extents: Extents,
     onArrival: (queue: ConsumeQueue) => void,
   ) {
     this.pending = new PendingRing(pendingMax);
     this.#index = index;
+    this.#extents = extents;
     this.#onArrival = onArrival;
   }
 
@@ -101,6 +105,7 @@ export class Dispatch {
 
   #addEntry(queue: ConsumeQueue, start: number, time: number): void {
     if (queue.isRemoved) return;
+    this.#extents.note(queue);
     queue.add(start, this.pending.firstSize, this.pending.firstTagsCode, time);
     if (!queue.isDirty) {
       queue.isDirty = true;

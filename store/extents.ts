@@ -15,9 +15,10 @@
  *
  * Invariant: on disk it is never ahead of the log.
  */
-import { crc32, readLong, writeLong } from '../protocol/mod.ts';
+import { crc32, readLong, viewOf, writeLong } from '../protocol/mod.ts';
 import type { ConsumeQueue } from './consume-queue.ts';
 import type { OpenFiles } from './open-files.ts';
+import { equals } from './property-names.ts';
 import type { QueueExtent } from './queue-files.ts';
 
 const MAGIC = 0x474e_5458;
@@ -50,7 +51,12 @@ export class Extents {
   readonly #places = new Map<string, Map<number, number>>();
   /** Positions of records that no queue has, by the length of the topic in them. */
   readonly #free = new Map<number, number[]>();
-  readonly #grown = new Set<ConsumeQueue>();
+  /** Counts the calls of `take`. */
+  #round = 0;
+  /** The queues that changed since the last `take`. */
+  #noted: ConsumeQueue[] = [];
+  /** Those that changed before it and may not be recorded yet. */
+  #taken: ConsumeQueue[] = [];
   /** Undefined if unknown. */
   log: LogExtent | undefined;
 
@@ -83,14 +89,23 @@ export class Extents {
       indexFiles: bytes.readInt32BE(12),
     };
     this.#bytes = bytes;
+    this.#loadQueues(bytes);
+  }
+
+  #loadQueues(bytes: Buffer): void {
+    const view = viewOf(bytes);
+    // Queues of one topic mostly follow each other, so its name is decoded once.
+    let [topic, topicBytes] = ['', bytes.subarray(0, 0)];
     for (let at = HEADER_BYTES; at + QUEUE_BYTES <= bytes.length; at = this.#size) {
-      const end = at + QUEUE_BYTES + bytes.readUInt8(at + AT.name);
-      if (end > bytes.length || bytes.readInt32BE(at) !== crc32(bytes, at + 4, end)) return;
-      if (readLong(bytes, at + AT.end) === 0) {
-        this.#release(at);
-      } else {
-        this.#keep(bytes.toString('utf8', at + QUEUE_BYTES, end), bytes.readInt32BE(at + 20), at);
+      const start = at + QUEUE_BYTES;
+      const end = start + view.getUint8(at + AT.name);
+      if (end > bytes.length || view.getInt32(at) !== crc32(bytes, at + 4, end)) return;
+      if (topicBytes.length !== end - start || !equals(topicBytes, bytes, start)) {
+        topicBytes = bytes.subarray(start, end);
+        topic = topicBytes.toString();
       }
+      if (readLong(bytes, at + AT.end) === 0) this.#release(at);
+      else this.#keep(topic, view.getInt32(at + AT.queueId), at);
       this.#size = end;
     }
     this.#changedFrom = this.#size;
@@ -98,7 +113,13 @@ export class Extents {
 
   /** Topics with queues that have had messages. */
   *topics(): Generator<string> {
-    for (const topic of this.#places.keys()) if (this.queuesOf(topic).length > 0) yield topic;
+    for (const [topic, queues] of this.#places) {
+      for (const at of queues.values()) {
+        if (readLong(this.#bytes, at + AT.end) <= 0) continue;
+        yield topic;
+        break;
+      }
+    }
   }
 
   /** Ids of the topic's queues that have had messages. */
@@ -114,25 +135,44 @@ export class Extents {
     return end > 0 ? { first: readLong(this.#bytes, at + AT.first), end } : undefined;
   }
 
-  /** Marks the queue as changed, for the next `take`. */
+  /** Marks the queue for the next `take`. Call it before the queue grows. */
   note(queue: ConsumeQueue): void {
-    this.#grown.add(queue);
+    if (queue.notedRound === this.#round) return;
+    this.#recordTaken(queue);
+    queue.notedRound = this.#round;
+    this.#noted.push(queue);
   }
 
   /**
-   * Records the current ends of the log and of the changed queues. Call `write` once the log is on
-   * disk up to there.
+   * Fixes the current ends of the log and of the changed queues. Call `write` once the log is on
+   * disk up to there. Each queue is recorded later, at the latest before it grows.
    */
   take(log: LogExtent): void {
+    this.recordSome(Number.POSITIVE_INFINITY);
     this.#isTaken = true;
-    for (const queue of this.#grown) {
-      const { topic, queueId, firstEntry, maxOffset } = queue;
-      // Queues that were only looked up are not recorded.
-      if (queue.isRemoved || (maxOffset === 0 && !this.find(topic.name, queueId))) continue;
-      this.#set(topic.name, queueId, { first: firstEntry, end: maxOffset });
-    }
-    this.#grown.clear();
+    this.#taken = this.#noted;
+    this.#noted = [];
+    this.#round++;
     this.#setHeader(log);
+  }
+
+  /** Does a part of the work that `write` would do at once; returns true when none is left. */
+  recordSome(queuesMax: number): boolean {
+    for (let count = 0; count < queuesMax; count++) {
+      const queue = this.#taken.pop();
+      if (queue === undefined) return true;
+      this.#recordTaken(queue);
+    }
+    return false;
+  }
+
+  #recordTaken(queue: ConsumeQueue): void {
+    if (queue.notedRound < 0 || queue.notedRound === this.#round) return;
+    queue.notedRound = -1;
+    const { topic, queueId, firstEntry, maxOffset } = queue;
+    // Queues that were only looked up are not recorded.
+    if (queue.isRemoved || (maxOffset === 0 && !this.find(topic.name, queueId))) return;
+    this.#set(topic.name, queueId, { first: firstEntry, end: maxOffset });
   }
 
   /** Records removed files of log or index, also at once. */
@@ -158,6 +198,7 @@ export class Extents {
 
   /** Writes the changes; returns the path of the file to sync. */
   write(): string {
+    this.recordSome(Number.POSITIVE_INFINITY);
     const file = this.#files.open(this.#path, 'create');
     file.write(this.#bytes.subarray(this.#changedFrom, this.#changedEnd), this.#changedFrom);
     if (file.size() > this.#size) file.resize(this.#size);

@@ -137,6 +137,11 @@ export class IndexFile {
     this.#beginOffset = this.#endOffset = endOffset;
   }
 
+  /** Lets this new file use the memory of the `full` one, whose predecessors must be written. */
+  takeMemoryOf(full: IndexFile): void {
+    this.#loadSlots(full.#loadedSlots);
+  }
+
   /** Reads the header from the file, or uses `given` instead. */
   load(given?: Buffer): void {
     const header = given ?? Buffer.alloc(HEADER_BYTES);
@@ -390,16 +395,17 @@ export class IndexFile {
     return this.#loadedSlots ?? this.#loadSlots();
   }
 
-  #loadSlots(): IndexSlots {
+  #loadSlots(former?: IndexSlots): IndexSlots {
     const place = { file: () => this.#file, start: HEADER_BYTES, count: this.#size.slots };
-    this.#loadedSlots = new IndexSlots({ ...place, isEmpty: this.#isNew });
+    this.#loadedSlots = new IndexSlots({ ...place, isEmpty: this.#isNew }, former);
     this.#isNew = false;
     return this.#loadedSlots;
   }
 
   /** Reads a slot without allocating memory for all slots of a file that is only searched. */
   #newestIn(slot: number): number {
-    if (this.#loadedSlots !== undefined) return this.#loadedSlots.at(slot);
+    const loaded = this.#loadedSlots?.peek(slot);
+    if (loaded !== undefined) return loaded;
     const bytes = this.#entry.subarray(0, SLOT_BYTES);
     this.#file.read(bytes, HEADER_BYTES + slot * SLOT_BYTES);
     return bytes.readInt32BE(0);

@@ -5,7 +5,7 @@ import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
 const COUNT = 9000;
 const PAGES = 9;
 
-function slotsOnDisk() {
+function slotsOnDisk(former?: IndexSlots) {
   const disk = { bytes: Buffer.alloc(COUNT * SLOT_BYTES), isFull: false };
   const file = {
     read: (into: Buffer, position: number) => disk.bytes.copy(into, 0, position),
@@ -14,7 +14,8 @@ function slotsOnDisk() {
       bytes.copy(disk.bytes, position);
     },
   };
-  const slots = new IndexSlots({ file: () => file, start: 0, count: COUNT, isEmpty: false });
+  const place = { file: () => file, start: 0, count: COUNT, isEmpty: former !== undefined };
+  const slots = new IndexSlots(place, former);
   return { disk, slots, stored: (slot: number) => disk.bytes.readInt32BE(slot * SLOT_BYTES) };
 }
 
@@ -46,6 +47,29 @@ test('slots that a full disk has refused are written later', () => {
   disk.isFull = false;
   slots.writeSome(1);
   expect([stored(5000), slots.isWritten]).toEqual([7, true]);
+});
+
+test('a full file and the next one share their memory, and each keeps its own slots', () => {
+  const some = fc.array(fc.nat({ max: COUNT - 1 }));
+  fc.assert(
+    fc.property(some, some, fc.nat({ max: PAGES }), (old, fresh, writes) => {
+      const full = slotsOnDisk();
+      for (const slot of old) full.slots.set(slot, 1);
+      const next = slotsOnDisk(full.slots);
+      for (let count = 0; count < writes; count++) full.slots.writeSome(1);
+      for (const slot of fresh) next.slots.set(slot, 2);
+      const expectSlots = (valueOf: (of: typeof full, slot: number) => number): void => {
+        for (const slot of [...old, ...fresh]) {
+          expect(valueOf(full, slot)).toBe(old.includes(slot) ? 1 : 0);
+          expect(valueOf(next, slot)).toBe(fresh.includes(slot) ? 2 : 0);
+        }
+      };
+      expectSlots(({ slots, stored }, slot) => slots.peek(slot) ?? stored(slot));
+      for (const { slots } of [next, full]) slots.writeSome(Number.POSITIVE_INFINITY);
+      expectSlots(({ stored }, slot) => stored(slot));
+    }),
+    { seed: 1 },
+  );
 });
 
 test('a large table lies in memory that the C library gives back, and ends with its last slot', () => {

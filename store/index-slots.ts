@@ -1,6 +1,9 @@
 /**
  * The slots of an index file: for each one, the number of its newest entry. They are read page by
  * page when they are first needed, changed in memory, and written later.
+ *
+ * The next file takes over this memory, page by page. Otherwise the 20 MB of each full file would
+ * stay until the next full garbage collection, which may be hours away.
  */
 import { viewOf } from '../protocol/mod.ts';
 import type { OpenFile } from '../runtime/mod.ts';
@@ -42,13 +45,20 @@ export class IndexSlots {
   /** `writeSome` goes round the pages: the next one, and how many are left to visit since `mark`. */
   #nextPage = 0;
   #markedPages = 0;
+  /** The full file whose unwritten pages are still in this memory. */
+  #former: IndexSlots | undefined;
+  /** The next file has taken over the memory: only changed pages are still valid. */
+  #isHandedOver = false;
 
-  constructor(place: SlotsPlace) {
+  /** `former` must not change any more, and the slots before it must be written. */
+  constructor(place: SlotsPlace, former?: IndexSlots) {
     this.#place = place;
-    this.#bytes = allocateZeros(place.count * SLOT_BYTES);
+    this.#bytes = former === undefined ? allocateZeros(place.count * SLOT_BYTES) : former.#bytes;
     this.#view = viewOf(this.#bytes);
     this.#pages = new Uint8Array(Math.ceil(this.#bytes.length / PAGE_BYTES));
-    if (place.isEmpty) this.#pages.fill(AS_ON_DISK);
+    this.#former = former;
+    if (former !== undefined) former.#handOver();
+    else if (place.isEmpty) this.#pages.fill(AS_ON_DISK);
   }
 
   get isWritten(): boolean {
@@ -62,6 +72,13 @@ export class IndexSlots {
 
   mark(): void {
     this.#markedPages = this.isWritten ? 0 : this.#pages.length;
+  }
+
+  /** Like `at`, but undefined if the file has the slot's value and the memory does not. */
+  peek(slot: number): number | undefined {
+    const state = this.#pages[(slot * SLOT_BYTES) >>> PAGE_BITS];
+    if (this.#isHandedOver) return state === CHANGED ? this.at(slot) : undefined;
+    return state === UNREAD && this.#place.isEmpty ? 0 : this.at(slot);
   }
 
   at(slot: number): number {
@@ -98,6 +115,11 @@ export class IndexSlots {
     if (this.isWritten) this.#markedPages = 0;
   }
 
+  #handOver(): void {
+    this.#former = undefined;
+    this.#isHandedOver = true;
+  }
+
   /** Reads the page of a slot if necessary; returns its number. */
   #load(slot: number): number {
     const page = (slot * SLOT_BYTES) >>> PAGE_BITS;
@@ -106,8 +128,12 @@ export class IndexSlots {
   }
 
   #read(page: number): void {
-    const { file, start } = this.#place;
-    file().read(this.#bytesOf(page, page + 1), start + page * PAGE_BYTES);
+    const { file, isEmpty, start } = this.#place;
+    const former = this.#former;
+    if (former !== undefined && former.#pages[page] === CHANGED) former.#write(page, page + 1);
+    const bytes = this.#bytesOf(page, page + 1);
+    if (isEmpty) bytes.fill(0);
+    else file().read(bytes, start + page * PAGE_BYTES);
     this.#pages[page] = AS_ON_DISK;
   }
 

@@ -1,28 +1,39 @@
 import { expect, test } from 'vitest';
 import { DiskError, type OpenFile } from '../runtime/mod.ts';
 import { DrivenStore } from '../test/stores/driven-store.ts';
-import { LogStream, STREAM_PART_BYTES as PART } from './log-stream.ts';
+import { LogStream, STREAM_PART_BYTES as PART, PARTS_BEHIND } from './log-stream.ts';
 import type { Segments } from './segments.ts';
 
 /** A log whose parts begin with their number, on a disk whose reads end on request. */
 class Log {
   readonly loaded: number[] = [];
+  /** Those that were loaded past the page cache. */
+  readonly direct: number[] = [];
   readonly running: ((error?: DiskError, bytes?: number) => void)[] = [];
   readonly stream: LogStream;
   limit = 200 * PART;
 
-  constructor() {
-    const segments = {
-      fileBytes: this.limit,
-      has: (position: number) => position >= 0,
-      fileAt: () => ({ readLater }),
-    };
+  constructor(memoryBytes = 200 * PART) {
     const readLater: OpenFile['readLater'] = (into, position, done) => {
       into[0] = position / PART;
       this.loaded.push(position / PART);
       this.running.push(done);
     };
-    this.stream = new LogStream(segments as unknown as Segments, () => this.limit);
+    const readDirect: OpenFile['readDirect'] = (into, position, done) => {
+      this.direct.push(position / PART);
+      readLater(into, position, done);
+    };
+    const segments = {
+      fileBytes: 1000 * PART,
+      has: (position: number) => position >= 0,
+      fileAt: () => ({ readLater, readDirect }),
+    };
+    this.stream = new LogStream({
+      segments: segments as unknown as Segments,
+      disk: { allocate: (bytes) => Buffer.allocUnsafeSlow(bytes) },
+      limit: () => this.limit,
+      readLimits: { memoryBytes },
+    });
   }
 
   endReads(): void {
@@ -49,6 +60,41 @@ test('a reader and one behind it find each part loaded, by one read at a time', 
   expect(new Set(log.loaded).size).toBe(log.loaded.length);
   const passed = [10, 90, 110].map((part) => log.stream.hasPassed(part * PART, (part + 1) * PART));
   expect(passed).toEqual([false, true, false]);
+});
+
+function readUpTo(log: Log, first: number, end: number): void {
+  for (let part = first; part < end; part++) {
+    log.stream.noteColdRead(part * PART);
+    log.read(part);
+    log.endReads();
+  }
+}
+
+test('only a backlog beyond all memory is read past the page cache, and not its newest part', () => {
+  const [small, large] = [new Log(80 * PART), new Log(79 * PART)];
+  for (const log of [small, large]) readUpTo(log, 0, 190);
+  expect(small.direct).toEqual([]);
+  expect(large.direct).toEqual(Array.from({ length: 120 }, (_, index) => 1 + index));
+});
+
+test('what was read past the page cache counts as at hand only while a part has it', () => {
+  const log = new Log(10 * PART);
+  readUpTo(log, 0, 51);
+  for (let part = 40; part <= 51; part++) {
+    expect(log.stream.hasPassed(part * PART, (part + 1) * PART)).toBe(part >= 50 - PARTS_BEHIND);
+  }
+});
+
+test.each([0, 300])('a reader at part %i makes the stream use the page cache for a while', (at) => {
+  const log = new Log(10 * PART);
+  log.limit = 1000 * PART;
+  readUpTo(log, 0, 51);
+  log.stream.noteColdRead(at * PART);
+  log.direct.length = 0;
+  readUpTo(log, 51, 170);
+  expect(log.direct).toEqual([]);
+  readUpTo(log, 170, 200);
+  expect(log.direct).toContain(190);
 });
 
 test('a part is not served while it loads, nor after an error or a short read', () => {

@@ -174,6 +174,7 @@ export class MessageIndex {
   /** Removes the whole index. */
   clear(): void {
     this.#gathered.drop(this.#gathered.count);
+    this.#settling.length = 0;
     for (const file of this.#files) this.#folder.discard(file);
     this.#files = [];
     for (const file of this.#folder.list('afterCrash')) this.#folder.discard(file);
@@ -337,7 +338,9 @@ export class MessageIndex {
     full?.writeEntries();
     const file = this.#folder.createBehind(full?.name, full?.endTime ?? 0, endOffset);
     this.#files.push(file);
-    if (full !== undefined) this.#settling.push(full);
+    if (full === undefined) return file;
+    if (this.#settling.length === 0) file.takeMemoryOf(full);
+    this.#settling.push(full);
     return file;
   }
 

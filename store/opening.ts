@@ -240,7 +240,9 @@ function openDerived(
   const memory = new QueueMemory(options.queueMemoryBytes, onFailure);
   const index = openIndex(options, folders.index, { ...deps, ...runtime, onFailure });
   const observers = new Observers();
-  const dispatch = new Dispatch(options.pendingMax, index, (queue) => observers.arrival(queue));
+  const dispatch = new Dispatch(options.pendingMax, index, extents, (queue) =>
+    observers.arrival(queue),
+  );
   const queues = new Queues(
     { ...deps, log: runtime.log, extents },
     {
@@ -291,11 +293,10 @@ function openLogSegments(
 function openLog(
   segments: Segments,
   files: OpenFiles,
-  { tailBytes }: StoreOptions,
+  options: StoreOptions,
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
-  const { end } = recovered;
-  const log = new CommitLog(segments, files, { end, staleEnd: end, tailBytes });
+  const log = new CommitLog(segments, files, recovered.end, options);
   if (mode === 'afterCrash' || recovered.isRebuilt) log.mend(recovered.start);
   return log;
 }

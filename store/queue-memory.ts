@@ -9,11 +9,14 @@ import { EntryPages } from './entry-pages.ts';
 import { ENTRY_BYTES, EntryRun } from './entry-run.ts';
 import { allocateViewed } from './int64.ts';
 
-/** Room for 8 entries, enough for an idle queue, as most are. Rings of this size share buffers. */
-const RING_BYTES_MIN = 160;
+/**
+ * Room for 32 entries. With thousands of queues each write opens a file, which takes as long as
+ * four sends. Rings of this size share buffers and are not part of the budget.
+ */
+const RING_BYTES_MIN = 32 * ENTRY_BYTES;
 const SMALL_RINGS_A_BUFFER = 256;
-/** The limit for a busy queue: 4096 entries. */
-const RING_BYTES_MAX = RING_BYTES_MIN * 512;
+/** The limit for a busy queue. */
+const RING_BYTES_MAX = 4096 * ENTRY_BYTES;
 
 /** The memory for a queue's newest entries: a part of a buffer. */
 export interface Ring {
@@ -23,6 +26,9 @@ export interface Ring {
   readonly start: number;
   readonly bytes: number;
 }
+
+/** The ring of a queue that has had no message since it was opened. */
+export const NO_RING: Ring = { ...allocateViewed(0), start: 0, bytes: 0 };
 
 export class QueueMemory {
   /** Buffer for reading single entries. */
@@ -51,13 +57,12 @@ export class QueueMemory {
   /** Returns a ring of the smallest size. */
   take(): Ring {
     if (this.#smallRings.length === 0) this.#makeSmallRings();
-    this.#bytes += RING_BYTES_MIN;
     return this.#smallRings.pop() as Ring;
   }
 
   giveBack(ring: Ring): void {
-    this.#bytes -= ring.bytes;
     if (ring.bytes === RING_BYTES_MIN) this.#smallRings.push(ring);
+    else this.#bytes -= ring.bytes;
   }
 
   /** Returns a ring of twice the size; undefined if the queue must keep its current one. */

@@ -161,7 +161,12 @@ export class QueueRepair {
       };
       logger.info('A consume queue is repaired', facts);
       if (lost > 0) {
-        logger.error('Messages are lost: they are missing from the log', { ...facts, lost });
+        const { folder } = log.segments;
+        logger.error('Messages are lost: they are missing from the log', {
+          ...facts,
+          lost,
+          folder,
+        });
       }
       observers.arrival(queue);
     }

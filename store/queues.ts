@@ -155,6 +155,7 @@ export class Queues {
   /** Lets the queue continue at `end`; the missing entries are repaired from the log. */
   leaveHole(queue: ConsumeQueue, end: number): void {
     const first = queue.maxOffset;
+    this.#deps.extents.note(queue);
     queue.leaveHole(end);
     this.onDamage(queue, first, end);
   }

@@ -113,6 +113,7 @@ export class Replay {
     }
     // Dispatch pending messages first: they belong before the change.
     dispatch.advance(logOffset);
+    extents.note(queue);
     if (queueOffset === 0) {
       // The topic was deleted and created again.
       queue.clear(0);

@@ -25,8 +25,8 @@ import { StoreError } from './store-error.ts';
 
 const HOUR_MS = 3_600_000;
 /** Number of queues to update in one turn of the event loop. */
-const SLICE_QUEUES = 64;
-const SLICE_DELAY_MS = 5;
+const SLICE_QUEUES = 8;
+const SLICE_DELAY_MS = 1;
 const FILES_MAX = 10;
 
 export interface RetentionOptions {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { DiskError } from '../runtime/mod.ts';
 import { DrivenStore } from '../test/stores/driven-store.ts';
 import { Discarded } from './discarded.ts';
@@ -22,15 +22,15 @@ class Bench {
   }
 
   /** Opens the queue as after a stop, or, with `trustedEnd`, as after a crash. */
-  open(trustedEnd?: number): SimpleQueue {
+  open(trustedEnd?: number, reference = 0): SimpleQueue {
     const { runtime } = this.driven;
     const files = new OpenFiles(runtime.disk, 16);
     const discarded = new Discarded(runtime, '/removed', '/queue');
     const deps = { root: '/queue', files, discarded, unsyncedFolders: new Set<string>() };
     const topic = new StoredTopic('orders', () => queue);
     const queue: SimpleQueue = new SimpleQueue(
-      { topic, queueId: 0, reference: 0 },
-      new QueueFiles(new Segments(deps, '/queue/orders/0', 200), this.memory),
+      { topic, queueId: reference, reference },
+      new QueueFiles(new Segments(deps, `/queue/orders/${reference}`, 200), this.memory),
       this.memory,
     );
     if (trustedEnd === undefined) queue.load(0);
@@ -96,6 +96,29 @@ test('recovery keeps the entries of messages below the trusted end and continues
     }),
     { numRuns: 60 },
   );
+});
+
+test('queues that get messages in turn are written at different moments, 32 entries at once', () => {
+  const bench = new Bench();
+  const queues = Array.from({ length: 240 }, (_, reference) => bench.open(undefined, reference));
+  const writes = vi.spyOn(SimpleQueue.prototype, 'writeOut');
+  const writesPerRound = Array.from({ length: 96 }, (_, round) => {
+    writes.mockClear();
+    for (const queue of queues) queue.add(...entry(round), round * 1000);
+    return writes.mock.calls.length;
+  });
+  writes.mockRestore();
+  expect(Math.max(...writesPerRound)).toBe(10);
+  expect(writesPerRound.slice(-32).reduce((sum, count) => sum + count)).toBe(queues.length);
+});
+
+test('a busy queue gets more memory, however many quiet queues there are', () => {
+  const bench = new Bench(100_000);
+  for (let reference = 1; reference < 500; reference++) fill(bench.open(undefined, reference), 1);
+  const busy = bench.open();
+  const writes = vi.spyOn(busy, 'writeOut');
+  fill(busy, 1000);
+  expect(writes).toHaveBeenCalledTimes(1);
 });
 
 describe('a queue', () => {

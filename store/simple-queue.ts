@@ -14,16 +14,27 @@ import { ENTRY_BYTES, EntryRun, FILLER_SIZE, SIZE_AT, TAGS_AT } from './entry-ru
 import { writeInt64 } from './int64.ts';
 import { type QueueOffset, queueOffset } from './offsets.ts';
 import type { FilesState, QueueExtent, QueueFiles } from './queue-files.ts';
-import type { QueueMemory, Ring } from './queue-memory.ts';
+import { NO_RING, type QueueMemory, type Ring } from './queue-memory.ts';
 
 /** A gap with more missing entries than this counts as damage: the queue then restarts after it. */
 const FILLERS_MAX = 1_000_000;
+/** A ring that fills within this time is enlarged. */
+const BUSY_MS = 1000;
+/**
+ * The first write of a queue comes up to this many entries early. Otherwise thousands of queues that
+ * get messages in turn would all be written at the same moment.
+ */
+const STAGGER_ENTRIES = 24;
 
 export class SimpleQueue extends ConsumeQueue {
   readonly #files: QueueFiles;
   readonly #memory: QueueMemory;
-  #ring: Ring;
-  #ringFirst = 0;
+  #ring: Ring = NO_RING;
+  /** Entries before this offset were never in the ring. */
+  #ringStart = 0;
+  /** The queue offset at which `#makeRoom` is called next, and the store time of its last call. */
+  #roomEnd = 0;
+  #roomMs = Number.NEGATIVE_INFINITY;
   #written = 0;
   #max = 0;
   #min = 0;
@@ -32,7 +43,6 @@ export class SimpleQueue extends ConsumeQueue {
     super(identity);
     this.#files = files;
     this.#memory = memory;
-    this.#ring = memory.take();
   }
 
   get minOffset(): QueueOffset {
@@ -43,8 +53,8 @@ export class SimpleQueue extends ConsumeQueue {
     return queueOffset(this.#max);
   }
 
-  add(logOffset: number, size: number, tagsCode: number): void {
-    if ((this.#max - this.#ringFirst) * ENTRY_BYTES === this.#ring.bytes) this.#makeRoom();
+  add(logOffset: number, size: number, tagsCode: number, storeTimestamp = 0): void {
+    if (this.#max === this.#roomEnd) this.#makeRoom(storeTimestamp);
     const { view, start, bytes } = this.#ring;
     const at = start + ((this.#max * ENTRY_BYTES) % bytes);
     writeInt64(view, at, logOffset);
@@ -97,7 +107,7 @@ export class SimpleQueue extends ConsumeQueue {
 
   recover(logMin: number, logEnd: number, extent?: QueueExtent): FilesState {
     const state = extent === undefined ? 'whole' : this.#files.restore(extent);
-    this.#files.load('derived');
+    if (extent === undefined) this.#files.load('derived');
     const end = this.#files.findEnd(logEnd, extent?.end);
     this.#files.clearFrom(end);
     this.#setEnd(end);
@@ -151,10 +161,9 @@ export class SimpleQueue extends ConsumeQueue {
   }
 
   remove(): void {
-    // By now another queue may use the ring.
-    if (this.isRemoved) return;
     this.isRemoved = true;
     this.#memory.giveBack(this.#ring);
+    this.#ring = NO_RING;
     this.#setEnd(this.#max);
     this.#min = this.#max;
   }
@@ -204,24 +213,33 @@ export class SimpleQueue extends ConsumeQueue {
     this.#memory.pages.forget(this.#files);
     this.#max = end;
     this.#written = end;
-    this.#ringFirst = end;
+    this.#ringStart = end;
+    this.#roomEnd = end + this.#ringEntries;
     this.nextOffset = end;
     if (this.#files.isEmpty) this.#min = end;
   }
 
-  /**
-   * Makes room in a full ring: enlarges it while memory lasts, otherwise drops the oldest entries.
-   */
-  #makeRoom(): void {
-    let larger = this.#memory.grow(this.#ring);
-    if (larger === undefined) {
-      if (this.#written - this.#ringFirst < this.#ringEntries / 4) this.#tryWriteOut();
-      this.#ringFirst = Math.min(this.#written, this.#ringFirst + this.#ringEntries / 4);
-      if (this.#max - this.#ringFirst < this.#ringEntries) return;
-      larger = this.#memory.growAnyway(this.#ring);
+  /** Enlarges the ring of a busy queue while memory lasts; otherwise writes its entries. */
+  #makeRoom(storeMs: number): void {
+    const memory = this.#memory;
+    if (this.#ring === NO_RING) {
+      this.#ring = memory.take();
+      this.#roomEnd = this.#max + this.#ringEntries - (this.reference % STAGGER_ENTRIES);
+      return;
     }
+    const larger = storeMs - this.#roomMs < BUSY_MS ? memory.grow(this.#ring) : undefined;
+    this.#roomMs = storeMs;
+    if (larger !== undefined) this.#moveTo(larger);
+    else if (this.#max - this.#written > this.#ringEntries / 4) this.#tryWriteOut();
+    const isFull = this.#max - this.#written === this.#ringEntries;
+    if (isFull) this.#moveTo(memory.growAnyway(this.#ring));
+    this.#roomEnd = this.#written + this.#ringEntries;
+  }
+
+  #moveTo(larger: Ring): void {
+    this.#ringStart = this.#ringFirst;
     const { buffer, start, bytes } = this.#ring;
-    for (let offset = this.#ringFirst; offset < this.#max; offset++) {
+    for (let offset = this.#ringStart; offset < this.#max; offset++) {
       const from = start + ((offset * ENTRY_BYTES) % bytes);
       const to = larger.start + ((offset * ENTRY_BYTES) % larger.bytes);
       buffer.copy(larger.buffer, to, from, from + ENTRY_BYTES);
@@ -237,6 +255,11 @@ export class SimpleQueue extends ConsumeQueue {
       if (!(error instanceof DiskError)) throw error;
       this.#memory.fail(error);
     }
+  }
+
+  /** The first entry in memory. */
+  get #ringFirst(): number {
+    return Math.max(this.#ringStart, this.#max - this.#ringEntries);
   }
 
   get #ringEntries(): number {

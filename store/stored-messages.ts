@@ -11,6 +11,7 @@ import { PropertyReader } from './property-reader.ts';
 import { ReadAhead } from './read-ahead.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading.ts';
 import { RecordReader } from './record-reader.ts';
+import { SharedScan } from './shared-scan.ts';
 import { SpanReader } from './span-reader.ts';
 import type { StoredTopic } from './stored-topic.ts';
 import { type Boundary, offsetByTime } from './time-search.ts';
@@ -24,6 +25,7 @@ export class StoredMessages {
   readonly #reader: QueueReader;
   readonly #spans: SpanReader;
   readonly #readAhead: ReadAhead;
+  readonly #scan: SharedScan;
 
   protected constructor(parts: StoreParts) {
     const { files, log, options } = parts;
@@ -34,6 +36,7 @@ export class StoredMessages {
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log);
     this.#readAhead = new ReadAhead(log.segments, files, () => options.readsAhead);
+    this.#scan = new SharedScan(parts.runtime.clock, log.stream);
   }
 
   // Topics and queues
@@ -90,15 +93,17 @@ export class StoredMessages {
   }
 
   /**
-   * For consumers that are far behind. Returns false if the spans of `read` can be fetched at once.
-   * Otherwise a read from disk would block the event loop, so it is done in the background; `done`
-   * is called afterwards.
+   * Returns false if the spans of `read` can be fetched at once. Otherwise they are read from disk
+   * in the background, or other consumers must catch up first; `done` is called afterwards.
    */
   readAhead(read: QueueRead, done: () => void): boolean {
     const { stream, tailStart } = this.parts.log;
     const start = read.starts[0] as number;
     const end = (read.starts[read.spans - 1] as number) + (read.lengths[read.spans - 1] as number);
-    const isOnDisk = start < tailStart && !stream.hasPassed(start, end);
+    if (start >= tailStart) return false;
+    if (read.isFarBehind) stream.noteColdRead(start);
+    if (this.#scan.delays(start, end, done)) return true;
+    const isOnDisk = read.isFarBehind && !stream.hasPassed(start, end);
     return isOnDisk && this.#readAhead.begin(read, done);
   }
 
@@ -147,5 +152,6 @@ export class StoredMessages {
     this.parts.repair.stop();
     this.parts.indexBuild?.stop();
     this.#readAhead.stop();
+    this.#scan.stop();
   }
 }

@@ -18,7 +18,8 @@ export class StoredTopic implements QueueTopic {
   readonly isTimerTopic: boolean;
   readonly hasBatches: boolean;
   readonly #openQueue: (topic: StoredTopic, queueId: number) => ConsumeQueue;
-  readonly #queues = new Map<number, ConsumeQueue>();
+  /** By queue id; may have holes. */
+  readonly #queues: ConsumeQueue[] = [];
   /** Set when the topic is removed: drop the handle then. */
   isRemoved = false;
 
@@ -40,17 +41,17 @@ export class StoredTopic implements QueueTopic {
    * Returns a queue. It is opened at the first call and takes no disk space before it has messages.
    */
   queue(queueId: number): ConsumeQueue {
-    return this.#queues.get(queueId) ?? this.#open(queueId);
+    return this.#queues[queueId] ?? this.#open(queueId);
   }
 
   /** The queues that were looked up since the store was opened. */
   openQueues(): ConsumeQueue[] {
-    return [...this.#queues.values()];
+    return Object.values(this.#queues);
   }
 
   #open(queueId: number): ConsumeQueue {
     const queue = this.#openQueue(this, queueId);
-    this.#queues.set(queueId, queue);
+    this.#queues[queueId] = queue;
     return queue;
   }
 }

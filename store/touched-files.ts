@@ -83,16 +83,12 @@ export class TouchedFiles {
 
   #take(): void {
     const { index, memory } = this.#parts;
-    const paths = [...this.#syncing, ...memory.unsynced, ...(index?.unsynced ?? [])];
-    this.#syncing = [...new Set(paths)];
-    memory.unsynced.clear();
+    this.#syncing = takeAll(memory.unsynced, [...this.#syncing, ...(index?.unsynced ?? [])]);
     index?.unsynced.clear();
   }
 
   #takeFolders(): void {
-    const { unsyncedFolders } = this.#parts;
-    this.#syncingFolders = [...new Set([...this.#syncingFolders, ...unsyncedFolders])];
-    unsyncedFolders.clear();
+    this.#syncingFolders = takeAll(this.#parts.unsyncedFolders, this.#syncingFolders);
   }
 
   /** Syncs the files one after another and keeps each open during its sync. */
@@ -142,4 +138,12 @@ export class TouchedFiles {
       });
     }
   }
+}
+
+/** Empties `paths`, which may be very many; returns them and `others`, each once. */
+function takeAll(paths: Set<string>, others: readonly string[]): string[] {
+  for (const path of others) paths.add(path);
+  const all = [...paths];
+  paths.clear();
+  return all;
 }

@@ -2,6 +2,8 @@
 import { expect, test, vi } from 'vitest';
 import { DrivenStore, FOLDER, type Message } from '../test/stores/driven-store.ts';
 import { Checkpoint } from './checkpoint.ts';
+import { Extents } from './extents.ts';
+import { OpenFiles } from './open-files.ts';
 
 const options = {
   checkpointIntervalMs: 100,
@@ -75,4 +77,27 @@ test('a checkpoint counts the topics without listing their folders', async () =>
     Number.POSITIVE_INFINITY,
   );
   expect(point).toMatchObject({ logOffset: store.writtenEnd, topics: 2 });
+});
+
+test('the extents have the ends of the queues at the mark, although these grow meanwhile', async () => {
+  const driven = new DrivenStore(options);
+  const store = await driven.open();
+  const queues = 600;
+  const sent: number[] = [];
+  while (checkpointOf(driven) === 0) {
+    for (let count = 0; count < 100; count++) {
+      sent.push(driven.append({ queueId: sent.length % queues }).logOffset);
+    }
+    store.commit();
+    await driven.pass(10);
+  }
+  const files = new OpenFiles(driven.runtime.disk, 16);
+  const extents = new Extents(files, `${FOLDER}/gantry-extents`, options.consumeQueueFileBytes);
+  extents.load();
+  const marked = sent.filter((logOffset) => logOffset < (extents.log?.end ?? 0)).length;
+  expect(marked).toBeGreaterThan(queues);
+  expect(marked).toBeLessThan(sent.length - queues);
+  for (let queueId = 0; queueId < queues; queueId++) {
+    expect(extents.find('orders', queueId)?.end).toBe(Math.ceil((marked - queueId) / queues));
+  }
 });

@@ -18,16 +18,25 @@ import { TouchedFiles, type TouchedParts } from './touched-files.ts';
 
 /** How long entries are only in memory. */
 const WRITE_DELAY_MS = 200;
-/** The pause after a pass grows with its queues, so that each write has many entries. */
+/**
+ * The time from one pass or round to the next grows with its queues. So each write has many entries,
+ * and the syncs of a round, at 0.2 ms of CPU a file, take about a tenth of a core.
+ */
 const PAUSE_MS_PER_QUEUE = 2;
 /** Delay between two slices of the same task. */
-const SLICE_DELAY_MS = 5;
+const SLICE_DELAY_MS = 1;
 const RETRY_DELAY_MS = 1000;
 /** Size of a slice: small enough not to delay messages noticeably. */
-const SLICE_QUEUES = 16;
-const SLICE_INDEX_BYTES = 256 * 1024;
+const SLICE_QUEUES = 4;
+const SLICE_EXTENTS = 256;
+const SLICE_INDEX_BYTES = 128 * 1024;
 /** After this much new log a round starts, even if the interval has not passed. */
 const ROUND_BYTES = 256 * 1024 * 1024;
+/**
+ * With many changed queues the limit is higher, this much for each: a start reads so much of the log
+ * in the time that a round needs to sync one file.
+ */
+const ROUND_BYTES_PER_QUEUE = 64 * 1024;
 /** A disk syncs so many files in some seconds; a start reads so much of the log in that time. */
 const LAST_FILES_MAX = 4096;
 const RECOVERED_BYTES_MAX = 1024 * 1024 * 1024;
@@ -162,14 +171,14 @@ export class WriteBehind {
   get #isRoundDue(): boolean {
     const { clock, dispatch } = this.#parts;
     const newBytes = dispatch.end - this.#durable;
-    const isTime = clock.monotonicMs() - this.#roundEndMs >= this.#intervalMs;
-    return newBytes >= ROUND_BYTES || (newBytes !== 0 && isTime);
+    const dueBytes = Math.max(ROUND_BYTES, ROUND_BYTES_PER_QUEUE * dispatch.dirty.length);
+    const dueMs = Math.max(this.#roundEndMs + this.#intervalMs, this.#nextPassMs);
+    return newBytes >= dueBytes || (newBytes !== 0 && clock.monotonicMs() >= dueMs);
   }
 
   #beginPass(): void {
-    const { clock, dispatch, extents } = this.#parts;
+    const { clock, dispatch } = this.#parts;
     this.#pass = this.#pass.concat(dispatch.dirty.splice(0));
-    for (const queue of this.#pass) extents.note(queue);
     this.#nextPassMs = clock.monotonicMs() + PAUSE_MS_PER_QUEUE * this.#pass.length;
   }
 
@@ -178,18 +187,17 @@ export class WriteBehind {
       const queue = this.#pass.at(-1);
       if (queue === undefined) return;
       if (!queue.isRemoved) queue.writeOut();
-      // Again, because it may have grown since the mark.
-      this.#parts.extents.note(queue);
       queue.isDirty = false;
       this.#pass.pop();
     }
   }
 
   #continueRound(mark: RoundMark): void {
-    const { index, log } = this.#parts;
+    const { extents, index, log } = this.#parts;
+    const isRecorded = extents.recordSome(SLICE_EXTENTS);
     if (index?.isMarkWritten === false) index.writeSome(SLICE_INDEX_BYTES);
     const isWritten = index?.isMarkWritten !== false && log.flushedEnd >= mark.logOffset;
-    if (isWritten) this.#syncRound(mark);
+    if (isRecorded && isWritten) this.#syncRound(mark);
     else this.#arm(SLICE_DELAY_MS);
   }
 

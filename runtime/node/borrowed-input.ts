@@ -37,8 +37,8 @@ export function readBorrowed(accepted: Socket, onInput: OnInput): Socket {
   Reflect.set(options, 'handle', handle);
   const socket = new Socket(options);
   Reflect.set(accepted, '_handle', null);
-  // The server counts the accepted socket, which no longer notices that its handle is closed.
-  socket.once('close', () => accepted.destroy());
+  // The handle has moved, so this only frees the old socket object: a kilobyte.
+  accepted.destroy();
   return socket;
 }
 

@@ -24,6 +24,7 @@ export const nodeDisk: Disk = {
   // A container's limit counts what the kernel keeps of its files.
   memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
   open: openFile,
+  allocate,
   exists,
   list,
   makeFolder(folder) {
@@ -60,6 +61,20 @@ export const nodeDisk: Disk = {
   space,
   lock: lockFolder,
 };
+
+const WASM_PAGE_BYTES = 65_536;
+declare const WebAssembly: { Memory: new (pages: object) => { readonly buffer: ArrayBuffer } };
+
+/** Node has no other memory that begins at a page boundary. */
+function allocate(bytes: number): Buffer {
+  const pages = bytes / WASM_PAGE_BYTES;
+  try {
+    return Buffer.from(new WebAssembly.Memory({ initial: pages, maximum: pages }).buffer);
+  } catch {
+    // It reserves gigabytes of addresses, which a limit may forbid.
+    return Buffer.allocUnsafeSlow(bytes);
+  }
+}
 
 function exists(path: string): boolean {
   try {

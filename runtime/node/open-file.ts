@@ -1,4 +1,4 @@
-/** A file by synchronous calls on its descriptor; `sync` and `readLater` go through the thread pool. */
+/** A file by synchronous calls on its descriptor; syncs and later reads go through the thread pool. */
 import {
   closeSync,
   constants,
@@ -13,7 +13,7 @@ import {
   writevSync,
 } from 'node:fs';
 import { assert } from '../assert.ts';
-import type { DiskError, OpenFile } from '../disk.ts';
+import type { DiskError, OpenFile, ReadDone } from '../disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 
 const FLAGS = {
@@ -36,6 +36,7 @@ class NodeFile implements OpenFile {
   /** Calls in the thread pool that use the descriptor. */
   #running = 0;
   #closed = false;
+  #mayReadDirect = process.platform === 'linux';
 
   constructor(path: string, descriptor: number) {
     this.path = path;
@@ -88,17 +89,30 @@ class NodeFile implements OpenFile {
     return filled;
   }
 
-  readLater(
-    into: Buffer,
-    position: number,
-    done: (error?: DiskError, bytes?: number) => void,
-  ): void {
+  readLater(into: Buffer, position: number, done: ReadDone): void {
     this.#assertOpen();
     this.#running++;
-    read(this.#descriptor, into, 0, into.length, position, (error, bytes) => {
-      this.#ended();
-      if (error) done(diskError(`read ${this.path}`, error));
-      else done(undefined, bytes);
+    this.#readInPool(into, position, done);
+  }
+
+  readDirect(into: Buffer, position: number, done: ReadDone): void {
+    this.#assertOpen();
+    const descriptor = this.#openDirect();
+    if (descriptor === undefined) {
+      this.readLater(into, position, done);
+      return;
+    }
+    this.#running++;
+    read(descriptor, into, 0, into.length, position, (error, bytes) => {
+      closeSync(descriptor);
+      if (error === null) {
+        this.#ended();
+        done(undefined, bytes);
+        return;
+      }
+      // A fault of the disk itself shows again in the ordinary read.
+      this.#mayReadDirect = false;
+      this.#readInPool(into, position, done);
     });
   }
 
@@ -135,6 +149,26 @@ class NodeFile implements OpenFile {
     this.#closed = true;
     // A descriptor closed under a running call could be another file's by the time it is used.
     if (this.#running === 0) translated(`close ${this.path}`, () => closeSync(this.#descriptor));
+  }
+
+  /** The caller has counted the read as running. */
+  #readInPool(into: Buffer, position: number, done: ReadDone): void {
+    read(this.#descriptor, into, 0, into.length, position, (error, bytes) => {
+      this.#ended();
+      if (error) done(diskError(`read ${this.path}`, error));
+      else done(undefined, bytes);
+    });
+  }
+
+  /** Opens this very file again, whatever has its name by now. Undefined if that is not possible. */
+  #openDirect(): number | undefined {
+    if (!this.#mayReadDirect) return undefined;
+    try {
+      return openSync(`/proc/self/fd/${this.#descriptor}`, FLAGS.read | constants.O_DIRECT);
+    } catch {
+      this.#mayReadDirect = false;
+      return undefined;
+    }
   }
 
   #ended(): void {

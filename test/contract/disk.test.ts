@@ -50,6 +50,26 @@ describe.each(worlds)('the %s disk', (_name, inWorld) => {
       file.close();
     }));
 
+  test.each([
+    ['readLater', 4096],
+    ['readDirect', 4096],
+    ['readDirect', 4097],
+  ] as const)('%s at %i gets the newest bytes, also if the file is gone meanwhile', (how, at) =>
+    inWorld(async ({ runtime: { disk }, folder }) => {
+      const file = disk.open(`${folder}/log`, 'create');
+      const bytes = Buffer.alloc(50_000, 'seven b');
+      file.write(bytes, 0);
+      disk.rename(`${folder}/log`, `${folder}/removed`);
+      const into = disk.allocate(65_536);
+      const count = await new Promise((resolve) => {
+        file[how](into, at, (error, filled) => resolve(error ?? filled));
+        file.close();
+      });
+      expect(count).toBe(bytes.length - at);
+      expect(into.subarray(0, bytes.length - at).equals(bytes.subarray(at))).toBe(true);
+    }),
+  );
+
   test('a sync calls back, later', () =>
     inWorld(async ({ runtime: { disk }, folder }) => {
       const file = disk.open(`${folder}/log`, 'create');

@@ -22,6 +22,7 @@ import { DelayTopic } from './delays/delay-topic.ts';
 import { Membership, type MembershipParts } from './failover/membership.ts';
 import { Repeats } from './idempotence/repeats.ts';
 import { sizesOf } from './message-sizes.ts';
+import { LargeBodies } from './metadata/large-bodies.ts';
 import { Metadata } from './metadata/metadata.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
@@ -120,7 +121,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       membership: config.enableControllerMode
         ? membershipOf({ ...parts, role }, options)
         : undefined,
-      statistics: new Statistics(runtime.clock, () => totals(parts)),
+      statistics: new Statistics(runtime.clock, (key) => totals(parts, key)),
       delayService,
       lateMessages,
       transactions,
@@ -286,6 +287,7 @@ function clientParts(
     delivered: new PullCounts(),
     coldReads: new ColdReads(clock, config),
     knownTerms: new KnownTerms(),
+    largeBodies: new LargeBodies(clock),
   };
 }
 

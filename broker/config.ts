@@ -285,7 +285,7 @@ const consuming = {
     min: 0,
     max: 100,
     live: true,
-    doc: 'Percentage of the memory of the machine, or its container, that is assumed to hold the newest messages.',
+    doc: 'Percentage of the memory of the machine, or its container, that is assumed to hold the newest messages. A backlog of more than 2.5 times that is read past the page cache.',
   }),
   coldDataFlowControlEnable: flag({
     fallback: false,

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { RECORD } from '../protocol/mod.ts';
 import { StoreError } from '../store/mod.ts';
 import { filledStore, findingsOf, type StoreFiles } from '../test/stores/damaged-broker.ts';
 
@@ -90,6 +91,18 @@ describe.each([
     expect(outcomes).toEqual(expected);
   });
 
+  test.each([0, 1, 2, 3, 6])('the queue id of message %i is reported', async (message) => {
+    const path = `commitlog/${'0'.repeat(20)}`;
+    const flipped = damaged(files, path, (bytes) => {
+      let start = 0;
+      for (let count = 0; count < message; count++) start += bytes.readInt32BE(start);
+      const copy = Buffer.from(bytes);
+      copy.writeInt32BE(7, start + RECORD.queueId);
+      return copy;
+    });
+    expect(await outcomeOf(flipped, path)).toBe('lost');
+  });
+
   test('a damaged byte in log, queues or checkpoint never loses messages silently', async () => {
     const paths = [...files.keys()].filter((path) => !/^(?:config|index)|json$/.test(path));
     await fc.assert(
@@ -107,7 +120,7 @@ describe.each([
           expect(await outcomeOf(flipped, path)).toMatch(/^(?:refused|lost|rebuilt|no harm)$/);
         },
       ),
-      { numRuns: 25 },
+      { numRuns: 25, seed: 1 },
     );
   });
 });

@@ -6,7 +6,9 @@ import type { Topic } from './topics/topic.ts';
 
 export function forgetTopic(parts: BrokerParts, { name, stored }: Topic): void {
   const { delivered, groups, metrics, modes, offsets, polling, pop, statistics, store } = parts;
-  const readers = new Set([...groups.names(), ...offsets.groupsOf(name)]);
+  const readers = [...parts.topics.retryGroupsOf(name)].filter(
+    (group) => groups.peek(group) !== undefined || offsets.has(name, group),
+  );
   // Wake the pulls that wait for its queues, so that they learn of the deletion.
   for (const queue of stored.openQueues()) polling.onArrival(queue);
   store.removeTopic(name);
@@ -53,7 +55,7 @@ function removePopRetries(parts: BrokerParts, group: string, topic: string): voi
     ...(isShared ? [] : [popRetryTopicV1(group, topic)]),
   ]) {
     const retries = topics.find(name);
-    if (retries === undefined || offsets.groupsOf(name).some((other) => other !== group)) continue;
+    if (retries === undefined || offsets.hasOthers(name, group)) continue;
     topics.remove(name);
     forgetTopic(parts, retries);
   }

@@ -1,4 +1,9 @@
-/** Gauges whose values exist anyway and are read at each scrape. */
+/**
+ * Gauges whose values exist anyway and are read at each scrape.
+ *
+ * Those with a value for each topic, group or client are generators, so that the scrape can pause
+ * between any two. They yield `undefined` for work that gives no value.
+ */
 import type { HistogramSeries } from '../metrics/mod.ts';
 import {
   isDerivedTopic,
@@ -67,10 +72,12 @@ function observeTables({ metrics, config, topics, groups, intake, polling }: Bro
 
 function observeTraffic({ metrics, delivered, sent: counts }: BrokerParts): void {
   /** What was sent follows from the histograms of sizes, so that each message is counted once. */
-  const sent = (value: (sizes: HistogramSeries) => number) => () =>
-    Array.from(metrics.rocketmq_message_size.read(), ({ labels, series }) => {
-      return { labels, value: value(series) };
-    });
+  const sent = (value: (sizes: HistogramSeries) => number) =>
+    function* () {
+      for (const { labels, series } of metrics.rocketmq_message_size.read()) {
+        yield { labels, value: value(series) };
+      }
+    };
   metrics.rocketmq_messages_in_total.observe(sent(({ count }) => count));
   metrics.rocketmq_throughput_in_total.observe(sent(({ sum }) => sum));
 
@@ -81,17 +88,13 @@ function observeTraffic({ metrics, delivered, sent: counts }: BrokerParts): void
     messages: counts.delayedMessages,
     bytes: counts.delayedBytes,
   });
-  const out = (value: (pair: Out) => number) => () =>
-    [...delivered.all(), ...(counts.delayedMessages > 0 ? [delayed()] : [])]
-      .filter(({ topic }) => isShown(topic))
-      .map((pair) => ({
-        labels: {
-          topic: pair.topic,
-          consumer_group: pair.group,
-          is_system: String(isSystem(pair.topic, pair.group)),
-        },
-        value: value(pair),
-      }));
+  const out = (value: (pair: Out) => number) =>
+    function* () {
+      const observed = (pair: Out) =>
+        isShown(pair.topic) ? { labels: outLabels(pair), value: value(pair) } : undefined;
+      for (const pair of delivered.all()) yield observed(pair);
+      if (counts.delayedMessages > 0) yield observed(delayed());
+    };
   metrics.rocketmq_messages_out_total.observe(out(({ messages }) => messages));
   metrics.rocketmq_throughput_out_total.observe(out(({ bytes }) => bytes));
 }
@@ -109,20 +112,19 @@ const consumeModes: ReadonlyMap<string, string> = new Map([
 ]);
 
 function observeConnections({ metrics, consumers, producers }: BrokerParts): void {
-  metrics.rocketmq_producer_connections.observe(() => {
-    const members = [...producers.all()].flatMap(([, list]) => list);
-    return countBy(members, (member) => clientLabels(member));
-  });
-  metrics.rocketmq_consumer_connections.observe(() =>
-    [...consumers.all()].flatMap(({ name, members, consumeType = 'unknown' }) => [
-      ...countBy([...members.values()], (member) => ({
+  metrics.rocketmq_producer_connections.observe(() => countBy(producers.members(), clientLabels));
+  metrics.rocketmq_consumer_connections.observe(function* () {
+    // A copy, so that a group that leaves and joins again during the scrape is not shown twice.
+    const groups = [...consumers.all()];
+    for (const { name, members, consumeType = 'unknown' } of groups) {
+      yield* countBy(members.values(), (member) => ({
         ...clientLabels(member),
         consumer_group: name,
         consume_mode: consumeModes.get(consumeType) ?? 'unknown',
         is_system: String(isSystemGroup(name)),
-      })),
-    ]),
-  );
+      }));
+    }
+  });
 }
 
 function observeLag(parts: BrokerParts): void {
@@ -131,8 +133,9 @@ function observeLag(parts: BrokerParts): void {
   const shown = (value: (lag: Lag) => number | undefined) =>
     function* () {
       for (const lag of lags.all()) {
-        const found = value(lag);
-        if (found !== undefined) yield { labels: lagLabels(lag), value: found };
+        const found = lag && value(lag);
+        if (lag === undefined || found === undefined) yield undefined;
+        else yield { labels: lagLabels(lag), value: found };
       }
     };
   /** Metrics about delivery are shown only for groups with members. */
@@ -147,9 +150,10 @@ function observeLag(parts: BrokerParts): void {
   metrics.rocketmq_consumer_queueing_latency_milliseconds.observe(
     delivery(({ queueingMs }) => queueingMs),
   );
-  metrics.gantry_consumer_lag_groups_left_out.observe(() => [
-    { labels: {}, value: lags.groupsLeftOut },
-  ]);
+  metrics.gantry_consumer_lag_groups_left_out.observe(function* () {
+    const value = yield* lags.countGroupsLeftOut();
+    yield { labels: {}, value };
+  });
 }
 
 function observeStorage({ metrics, store, clock }: BrokerParts): void {
@@ -179,6 +183,10 @@ function observeStorage({ metrics, store, clock }: BrokerParts): void {
   );
 }
 
+function outLabels({ topic, group }: Out) {
+  return { topic, consumer_group: group, is_system: String(isSystem(topic, group)) };
+}
+
 function lagLabels({ group, topic }: Lag) {
   return {
     consumer_group: group,
@@ -196,7 +204,7 @@ function clientLabels({ language, version }: Member) {
   };
 }
 
-function countBy<L extends object>(members: readonly Member[], labelsOf: (member: Member) => L) {
+function* countBy<L extends object>(members: Iterable<Member>, labelsOf: (member: Member) => L) {
   const counts = new Map<string, { readonly labels: L; value: number }>();
   for (const member of members) {
     const labels = labelsOf(member);
@@ -204,8 +212,9 @@ function countBy<L extends object>(members: readonly Member[], labelsOf: (member
     const count = counts.get(key) ?? { labels, value: 0 };
     count.value++;
     counts.set(key, count);
+    yield undefined;
   }
-  return counts.values();
+  yield* counts.values();
 }
 
 function isShown(topic: string): boolean {

@@ -106,6 +106,12 @@ describe('the bound on series', () => {
     expect(lines(metrics)).toHaveLength(2);
   });
 
+  test('does not count the pauses of a scrape', () => {
+    const metrics = meter({ lag: gauge('Lag.', ['group']) }, 1);
+    metrics.lag.observe(() => [undefined, undefined, { labels: { group: 'a' }, value: 1 }]);
+    expect(lines(metrics)).toEqual(['lag{group=a} 1']);
+  });
+
   test('makes room when a series is forgotten', () => {
     const metrics = meter({ total: counter('Total.', ['topic']) }, 1);
     metrics.total.labelled({ topic: 'a' }).add(1);

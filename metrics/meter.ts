@@ -17,6 +17,12 @@ export interface Observed<Label extends string> {
   readonly value: number;
 }
 
+/**
+ * Returns the values of a scrape. A scrape can pause only between two items, so long work that
+ * gives no value must yield `undefined` now and then.
+ */
+type Look<Label extends string> = () => Iterable<Observed<Label> | undefined>;
+
 interface SeriesOf {
   counter: CounterSeries;
   gauge: GaugeSeries;
@@ -60,7 +66,7 @@ export class Instrument<Label extends string, Series> {
   readonly #series = new Map<string, { readonly labels: Labels<Label>; readonly series: Series }>();
   readonly #lookups: Map<string, Series>[] = [];
   #overflow: Series | undefined;
-  #observe: (() => Iterable<Observed<Label>>) | undefined;
+  #observe: Look<Label> | undefined;
 
   constructor(name: string, row: Row<Kind, Label>, create: () => Series, seriesMax: number) {
     this.name = name;
@@ -105,7 +111,7 @@ export class Instrument<Label extends string, Series> {
   }
 
   /** Reads the values at each scrape. For values that another object already keeps. */
-  observe(look: () => Iterable<Observed<Label>>): void {
+  observe(look: Look<Label>): void {
     this.#observe = look;
   }
 
@@ -121,10 +127,10 @@ export class Instrument<Label extends string, Series> {
     }
   }
 
-  *readObserved(): Generator<Observed<Label>> {
+  *readObserved(): Generator<Observed<Label> | undefined> {
     let left = this.#seriesMax;
     for (const observed of this.#observe?.() ?? []) {
-      if (left-- === 0) return;
+      if (observed !== undefined && left-- === 0) return;
       yield observed;
     }
   }

@@ -18,6 +18,8 @@ export interface Family {
   readonly kind: Kind;
   readonly doc: string;
   readonly samples: () => Iterable<Sample>;
+  /** The samples, and `undefined` for work that gave no sample, after which a scrape may pause. */
+  readonly steps: () => Iterable<Sample | undefined>;
 }
 
 /** The common type of all kinds of series. */
@@ -38,9 +40,9 @@ export class MetricsRegistry {
       if (!(instrument instanceof Instrument)) continue;
       const { name, row } = instrument as Instrument<string, AnySeries>;
       if (this.#families.has(name)) throw new TypeError(`Metric "${name}" is declared twice`);
-      const samples = (): Iterable<Sample> =>
-        samplesOf(instrument as Instrument<string, AnySeries>);
-      this.#families.set(name, { name, kind: row.kind, doc: row.doc, samples });
+      const steps = () => stepsOf(instrument as Instrument<string, AnySeries>);
+      const samples = () => [...steps()].filter((sample) => sample !== undefined);
+      this.#families.set(name, { name, kind: row.kind, doc: row.doc, samples, steps });
     }
     return meter;
   }
@@ -66,12 +68,14 @@ export function parseLabels(text: string): Record<string, string> {
   );
 }
 
-function* samplesOf(instrument: Instrument<string, AnySeries>): Generator<Sample> {
+function* stepsOf(instrument: Instrument<string, AnySeries>): Generator<Sample | undefined> {
   for (const { labels, series } of instrument.read()) {
     if (series instanceof HistogramSeries) yield* histogramSamples(labels, series);
     else yield { suffix: '', labels, value: series.value };
   }
-  for (const { labels, value } of instrument.readObserved()) yield { suffix: '', labels, value };
+  for (const observed of instrument.readObserved()) {
+    yield observed && { suffix: '', labels: observed.labels, value: observed.value };
+  }
 }
 
 function* histogramSamples(

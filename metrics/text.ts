@@ -1,17 +1,22 @@
 /** Our series in the text format of Prometheus. */
-import type { MetricsRegistry } from './registry.ts';
+import type { MetricsRegistry, Sample } from './registry.ts';
 
-/** One or two lines at a time, since a broker with many topics has a hundred thousand. */
+/**
+ * One or two lines at a time, since a broker with many topics has a hundred thousand. An empty text
+ * stands for work that gave no line.
+ */
 export function* metricsText(registry: MetricsRegistry): Generator<string, void> {
   const shared = Object.entries(registry.labels).map(pair).join(',');
-  for (const { name, kind, doc, samples } of registry.families()) {
+  for (const { name, kind, doc, steps } of registry.families()) {
     yield `\n# HELP ${name} ${doc.replaceAll('\\', '\\\\')}\n# TYPE ${name} ${kind}\n`;
-    for (const { suffix, labels, value } of samples()) {
-      const own = Object.entries(labels).map(pair).join(',');
-      const both = own === '' || shared === '' ? own + shared : `${own},${shared}`;
-      yield `${name}${suffix}${both === '' ? '' : `{${both}}`} ${numberOf(value)}\n`;
-    }
+    for (const sample of steps()) yield sample === undefined ? '' : lineOf(name, sample, shared);
   }
+}
+
+function lineOf(name: string, { suffix, labels, value }: Sample, shared: string): string {
+  const own = Object.entries(labels).map(pair).join(',');
+  const both = own === '' || shared === '' ? own + shared : `${own},${shared}`;
+  return `${name}${suffix}${both === '' ? '' : `{${both}}`} ${numberOf(value)}\n`;
 }
 
 function pair([label, text]: readonly [string, string]): string {

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { topicQueueMappingInfo } from '../protocol/bodies/mod.ts';
 import { type BrokerRegistration, minId, Routes } from './routes.ts';
 
@@ -343,4 +343,13 @@ describe('Routes', () => {
     const group = { brokerName: 'a', cluster: 'c', enableActingMaster: false, zoneName: undefined };
     expect(minId({ ...group, addresses: new Map() })).toBe(0);
   });
+});
+
+test('no topic is visited when a slave leaves a group that has its master', () => {
+  const routes = new Routes(rules);
+  routes.register(broker({ enableActingMaster: true }), 0);
+  routes.register(slave({ enableActingMaster: true }), 0);
+  const visits = [...routes.topics.values()].map((byBroker) => vi.spyOn(byBroker, 'get'));
+  routes.unregister([slave()]);
+  expect(visits.map(({ mock }) => mock.calls.length)).toEqual([0, 0]);
 });

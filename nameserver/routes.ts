@@ -300,22 +300,22 @@ export class Routes {
   }
 
   #dropQueues(gone: ReadonlySet<string>, reduced: ReadonlySet<string>): void {
-    if (gone.size === 0 && reduced.size === 0) return;
-    for (const topic of this.topics.keys()) {
+    const readOnly = [...reduced].filter((brokerName) => this.#hasActingMaster(brokerName));
+    if (gone.size === 0 && readOnly.length === 0) return;
+    for (const [topic, queues] of this.topics) {
       for (const brokerName of gone) this.#dropTopic(topic, brokerName);
-      const queues = this.topics.get(topic);
-      if (queues === undefined) continue;
-      for (const brokerName of reduced) this.#wipeWithoutMaster(queues, brokerName);
+      for (const brokerName of readOnly) {
+        const data = queues.get(brokerName);
+        if (data === undefined) continue;
+        queues.set(brokerName, { ...data, perm: data.perm & ~PERMISSION.write });
+      }
     }
   }
 
-  /** Slaves that act for a lost master accept no writes. */
-  #wipeWithoutMaster(queues: Map<string, QueueData>, brokerName: string): void {
+  /** Whether a slave acts for the group's lost master. It accepts no writes. */
+  #hasActingMaster(brokerName: string): boolean {
     const group = this.groups.get(brokerName);
-    const data = queues.get(brokerName);
-    if (group?.enableActingMaster !== true || data === undefined) return;
-    if (minId(group) === MASTER_ID) return;
-    queues.set(brokerName, { ...data, perm: data.perm & ~PERMISSION.write });
+    return group?.enableActingMaster === true && minId(group) !== MASTER_ID;
   }
 
   #findMaster(group: BrokerGroup, cluster: string): Master | undefined {

@@ -1,30 +1,33 @@
 /** Writes answers piece by piece: constant bytes a word at a time, numbers two digits at a time. */
 
-const WORD_BYTES = 4;
+const WORD_BYTES = 8;
 
 /**
- * Constant bytes, written a word at a time. `put` may overwrite up to three bytes after them, so
+ * Constant bytes, written a word at a time. `put` may overwrite up to seven bytes after them, so
  * write the pieces in their order in the answer.
  */
 export class Piece {
-  readonly #words: Int32Array;
+  /** Doubles are the widest values that the engine moves without an allocation. */
+  readonly #words: Float64Array;
   readonly #bytes: number;
 
   constructor(bytes: Buffer) {
     this.#bytes = bytes.length;
-    this.#words = new Int32Array(Math.ceil(bytes.length / WORD_BYTES));
+    this.#words = new Float64Array(Math.ceil(bytes.length / WORD_BYTES));
     const padded = Buffer.alloc(this.#words.length * WORD_BYTES);
     bytes.copy(padded);
     for (let index = 0; index < this.#words.length; index++) {
-      this.#words[index] = padded.readInt32BE(index * WORD_BYTES);
+      this.#words[index] = padded.readDoubleLE(index * WORD_BYTES);
     }
+    // The bits of a NaN may change. No UTF-8 text reads as one.
+    if (this.#words.includes(Number.NaN)) throw new RangeError('A piece must not read as NaN');
   }
 
   /** Writes the bytes; returns the position after them. */
   put(view: DataView, start: number): number {
     const words = this.#words;
     for (let index = 0, at = start; index < words.length; index++, at += WORD_BYTES) {
-      view.setInt32(at, words[index] as number);
+      view.setFloat64(at, words[index] as number, true);
     }
     return start + this.#bytes;
   }

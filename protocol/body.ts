@@ -13,13 +13,14 @@ import {
   type Json,
   type JsonObject,
   type Printable,
+  PrintedList,
   PrintedTable,
   parseLenient,
   printJson,
-  printJsonInPieces,
   printLegacy,
   printStrict,
 } from './json.ts';
+import { splitTable } from './json-split.ts';
 
 export interface Shape<T> {
   /** The value of a missing member. */
@@ -40,13 +41,19 @@ export type BodyForm = 'legacy' | 'standard' | 'strict';
 
 export interface BodyCodec<T> extends Shape<T> {
   decode(bytes: Buffer): T;
+  /** Like `decode`, but pauses after each part of the member `table`. A small body has no pause. */
+  decodeInSlices(bytes: Buffer, table: string): Generator<'pause', T>;
   encode(value: T, form?: BodyForm): Buffer;
   /**
-   * Like `encode` in the format `standard`, but in parts, for tables that are too large for one
-   * turn of the event loop. Only for objects.
+   * Like `encode`, but in parts, for tables that are too large for one turn of the event loop. Each
+   * entry is read when its part is made. The default format is `standard`.
    */
-  encodeInParts(value: T): Iterable<Buffer>;
+  encodeInParts(value: T | WithEntries<T>, form?: Exclude<BodyForm, 'strict'>): Iterable<Buffer>;
 }
+
+/** A body with entries in place of its tables, because a large `Map` takes long to copy. */
+type WithEntries<T> = { readonly [N in keyof T]: EntriesOf<T[N]> };
+type EntriesOf<M> = M extends ReadonlyMap<infer K, infer V> ? Iterable<readonly [K, V]> : M;
 
 /** The value type of a body codec or a shape. */
 export type BodyOf<S> = S extends Shape<infer T> ? T : never;
@@ -188,7 +195,7 @@ export function listOf<T>(shape: Shape<T>): Shape<readonly T[]> {
       if (!Array.isArray(json)) throw wrong(place, json, 'a list');
       return json.map((item, index) => shape.read(item, `${place}[${index}]`));
     },
-    write: (value) => value.map((item) => shape.write(item)),
+    write: (value) => new PrintedList(value, (item: T) => shape.write(item)),
   };
 }
 
@@ -262,16 +269,31 @@ export function body<M extends Members>(members: M): BodyCodec<ObjectOf<M>> {
 
 /** The codec of a body with any other shape, such as a list. */
 export function codec<T>(shape: Shape<T>): BodyCodec<T> {
+  const decode = (bytes: Buffer): T =>
+    shape.read(parse(bytes.toString('utf8'), 'the body'), 'body');
   return {
     ...shape,
-    decode: (bytes) => shape.read(parse(bytes.toString('utf8'), 'the body'), 'body'),
+    decode,
+    *decodeInSlices(bytes, table) {
+      const entries = new Map<unknown, unknown>();
+      let last: T | undefined;
+      for (const part of splitTable(bytes, table, PART_CHARACTERS)) {
+        if (last !== undefined) yield 'pause';
+        last = decode(part);
+        const found = (last as Readonly<Record<string, unknown>>)[table] as typeof entries;
+        for (const [key, value] of found) entries.set(key, value);
+      }
+      return { ...last, [table]: entries } as T;
+    },
     encode: (value, form = 'legacy') => Buffer.from(printers[form](shape.write(value))),
-    encodeInParts: (value) => inParts(printJsonInPieces(shape.write(value) as object)),
+    // To print a table, only its entries are needed.
+    encodeInParts: (value, form = 'standard') =>
+      inParts(piecesOf(shape.write(value as T), printers[form])),
   };
 }
 
-/** Size of a part in `encodeInParts`: about a millisecond of work. */
-const PART_CHARACTERS = 64 * 1024;
+/** Size of a part that is encoded or decoded in one step: about a millisecond of work. */
+const PART_CHARACTERS = 32 * 1024;
 
 function* inParts(pieces: Iterable<string>): Generator<Buffer> {
   let part = '';
@@ -284,7 +306,45 @@ function* inParts(pieces: Iterable<string>): Generator<Buffer> {
   yield Buffer.from(part);
 }
 
-const printers: Readonly<Record<BodyForm, (value: Printable) => string>> = {
+type Printer = (value: Printable) => string;
+
+/** The text of `print`, with one piece for each entry of a table and each item of a list. */
+function* piecesOf(value: Printable, print: Printer): Generator<string> {
+  let before = '{';
+  if (value instanceof PrintedTable) {
+    for (const [key, item] of value) {
+      // Only the printer knows how its format writes a key.
+      yield before + print(new Map([[key, 0]])).slice(1, -'0}'.length);
+      if (item instanceof PrintedList) yield* itemsOf(item, print);
+      else yield print(item);
+      before = ',';
+    }
+  } else if (value?.constructor === Object) {
+    const members = value as Readonly<Record<string, Printable>>;
+    for (const name of Object.keys(members).sort()) {
+      if (members[name] === undefined) continue;
+      yield `${before}${print(name)}:`;
+      yield* piecesOf(members[name], print);
+      before = ',';
+    }
+  } else {
+    yield* value instanceof PrintedList ? itemsOf(value, print) : [print(value)];
+    return;
+  }
+  yield before === '{' ? '{}' : '}';
+}
+
+function* itemsOf(list: PrintedList, print: Printer): Generator<string> {
+  let before = '[';
+  for (const item of list) {
+    yield before;
+    yield* item instanceof PrintedTable ? piecesOf(item, print) : [print(item)];
+    before = ',';
+  }
+  yield before === '[' ? '[]' : ']';
+}
+
+const printers: Readonly<Record<BodyForm, Printer>> = {
   legacy: printLegacy,
   standard: printJson,
   strict: printStrict,

@@ -36,6 +36,26 @@ describe('reading what Java writes', () => {
     );
   });
 
+  test('reads a large text like a small one', () => {
+    const blanks = ' '.repeat(5000);
+    const number = fc.oneof(fc.bigInt({ min: -(2n ** 64n), max: 2n ** 64n }), fc.double());
+    const item = fc.oneof(fc.json(), number.map(String), fc.constant('{0:"a"}'));
+    const outcome = (text: string): unknown => {
+      try {
+        return parseLenient(text);
+      } catch (error) {
+        return (error as Error).name;
+      }
+    };
+    fc.assert(
+      fc.property(fc.array(item), fc.constantFrom(1, 100, 101), (items, depth) => {
+        const text = `${'['.repeat(depth)}${items.join()}${']'.repeat(depth)}`;
+        expect(outcome(text + blanks)).toEqual(outcome(text));
+      }),
+      { seed: 1, numRuns: 500 },
+    );
+  });
+
   test.each([
     ['', 'Expected a value at character 0, found the end'],
     ['{"a"}', 'Expected ":" at character 4, found "}"'],

@@ -72,7 +72,7 @@ export {
 } from './record.ts';
 export * from './requests/mod.ts';
 export { type ResponseCodeName, responseCodeName, responseCodes } from './response-codes.ts';
-export { isPlain, SeenBytes } from './seen-bytes.ts';
+export { isPlain, SeenBytes, skipPlainWords } from './seen-bytes.ts';
 export { copyShort } from './short-bytes.ts';
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './sys-flag.ts';
 export * from './topic-names.ts';

@@ -18,6 +18,9 @@ export class NamedFields {
   /** The index of each name's field, by the name's position in the list; -1 if there is none. */
   readonly indexes: Int32Array;
   readonly #texts = new LastTexts();
+  /** The header for which `indexes` is valid. */
+  #scan: ScannedFields | undefined;
+  #layout = 0;
 
   constructor(names: readonly string[]) {
     this.#names = names;
@@ -28,6 +31,7 @@ export class NamedFields {
 
   /** Returns false if the header has other fields or duplicates; `indexes` is then invalid. */
   find(scan: ScannedFields, buffer: Buffer): boolean {
+    if (scan === this.#scan && scan.layout === this.#layout) return true;
     const names = this.#names;
     const view = this.#views.of(buffer);
     let found = 0;
@@ -41,7 +45,9 @@ export class NamedFields {
       this.indexes[place] = index;
       if (index >= 0) found++;
     }
-    return found === scan.fieldCount;
+    this.#scan = found === scan.fieldCount ? scan : undefined;
+    this.#layout = scan.layout;
+    return this.#scan !== undefined;
   }
 
   /** After `find`: the number in the field at `place` of the list; NaN if it is no plain number. */

@@ -12,6 +12,8 @@ export class ScannedFields {
   fieldCount = 0;
   /** Shift of all spans: 0, or more if the header was recognized by an earlier one. */
   origin = 0;
+  /** Stays the same while headers have the same keys in the same order. */
+  layout = 0;
   readonly keyStarts: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
   readonly keyEnds: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
   readonly valueStarts: Int32Array = new Int32Array(SCANNED_FIELDS_MAX);
@@ -74,6 +76,7 @@ export class ScannedFields {
   clear(): void {
     this.fieldCount = 0;
     this.origin = 0;
+    this.layout++;
     this.base += SCANNED_FIELDS_MAX;
     if (this.base > this.#baseMax) {
       this.base = 0;

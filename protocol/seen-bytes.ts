@@ -8,6 +8,7 @@
  */
 
 const WORD_BYTES = 4;
+const PAIR_BYTES = 8;
 /** Replaces bytes that need no check. */
 const FILLER = 0x4141_4141;
 /** How many times nothing is stored after stored bytes were useless. */
@@ -15,6 +16,8 @@ const PAUSE = 16;
 
 export class SeenBytes {
   readonly #words: Int32Array;
+  /** Each two words as a double, to skip equal ones at once. A NaN equals nothing. */
+  readonly #pairs: Float64Array;
   /** For each word, all bits set in bytes that must be equal. */
   readonly #fixed: Int32Array;
   /** Number of stored bytes; 0 if there are none. */
@@ -23,9 +26,10 @@ export class SeenBytes {
   #wasUseful = false;
   #pause = 0;
 
-  /** Holds up to `bytesMax`, a multiple of four. */
+  /** Holds up to `bytesMax`, a multiple of eight. */
   constructor(bytesMax: number) {
     this.#words = new Int32Array(bytesMax / WORD_BYTES);
+    this.#pairs = new Float64Array(bytesMax / PAIR_BYTES);
     this.#fixed = new Int32Array(bytesMax / WORD_BYTES);
   }
 
@@ -33,18 +37,21 @@ export class SeenBytes {
   knows(view: DataView, start: number, end: number): boolean {
     const length = this.#length;
     if (end - start !== length || length === 0) return false;
-    const words = this.#words;
-    const count = length >>> 2;
-    let other = sameUpTo(words, view, start, 0, count);
+    const pairs = this.#pairs;
+    const count = length >>> 3;
+    let other = sameUpTo(pairs, view, start, 0, count);
     while (other < count) {
-      if (!this.#mayBe(view.getInt32(start + WORD_BYTES * other), other)) return false;
-      other = sameUpTo(words, view, start, other + 1, count);
+      const at = start + PAIR_BYTES * other;
+      if (!this.#mayBe(view.getInt32(at), 2 * other)) return false;
+      if (!this.#mayBe(view.getInt32(at + WORD_BYTES), 2 * other + 1)) return false;
+      other = sameUpTo(pairs, view, start, other + 1, count);
     }
-    // A partial word remains: the last stored word ends at the last byte.
-    const isKnown =
-      length % WORD_BYTES === 0 || this.#mayBe(view.getInt32(end - WORD_BYTES), count);
-    if (isKnown) this.#wasUseful = true;
-    return isKnown;
+    for (let index = 2 * count; WORD_BYTES * index < length; index++) {
+      const at = Math.min(start + WORD_BYTES * index, end - WORD_BYTES);
+      if (!this.#mayBe(view.getInt32(at), index)) return false;
+    }
+    this.#wasUseful = true;
+    return true;
   }
 
   /** Forgets the stored bytes. */
@@ -80,6 +87,10 @@ export class SeenBytes {
       this.#words[index] = view.getInt32(start + at);
       this.#fixed[index] = fixed;
     }
+    for (let index = 0; index < length >>> 3; index++) {
+      // 0 would equal -0, whose bytes differ.
+      this.#pairs[index] = view.getFloat64(start + PAIR_BYTES * index, true) || Number.NaN;
+    }
   }
 
   #mayBe(word: number, index: number): boolean {
@@ -89,18 +100,18 @@ export class SeenBytes {
   }
 }
 
-/** The first different word from `first` on, or `count`. The loop must not contain calls. */
+/** The first different pair from `first` on, or `count`. The loop must not contain calls. */
 // oxlint-disable-next-line eslint/max-params -- takes half as long as a method that reads its fields
 function sameUpTo(
-  words: Int32Array,
+  pairs: Float64Array,
   view: DataView,
   start: number,
   first: number,
   count: number,
 ): number {
   let index = first;
-  for (let at = start + WORD_BYTES * first; index < count; index++, at += WORD_BYTES) {
-    if (view.getInt32(at) !== words[index]) break;
+  for (let at = start + PAIR_BYTES * first; index < count; index++, at += PAIR_BYTES) {
+    if (view.getFloat64(at, true) !== pairs[index]) break;
   }
   return index;
 }
@@ -112,6 +123,13 @@ const BACKSLASH = 0x5c;
 /** Nearly every byte of JSON: from # to DEL and not a backslash, checked with two comparisons. */
 export function isPlain(byte: number): boolean {
   return (byte - AFTER_QUOTES) >>> 0 < PLAIN_RANGE && byte !== BACKSLASH;
+}
+
+/** The end of the whole words from `start` on, before `end`, that have only plain bytes. */
+export function skipPlainWords(view: DataView, start: number, end: number): number {
+  let at = start;
+  while (at + WORD_BYTES <= end && arePlain(view.getInt32(at, true))) at += WORD_BYTES;
+  return at;
 }
 
 /** Whether all four bytes are plain. Any other byte causes a borrow or has its high bit set. */

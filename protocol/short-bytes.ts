@@ -1,10 +1,11 @@
 /**
- * Copies and compares four bytes at a time. Up to some hundred bytes, that is faster than a native
+ * Copies and compares several bytes at a time. Up to some hundred bytes, that is faster than a native
  * call, and several times faster than a loop over the characters of a string.
  */
 import { viewOf } from './last-view.ts';
 
 const WORD_BYTES = 4;
+const DOUBLE_BYTES = 8;
 
 /** Returns the position after the copy. */
 // oxlint-disable-next-line eslint/max-params -- the shape of memcpy; an object would be allocated
@@ -16,6 +17,12 @@ export function copyShort(
   at: number,
 ): number {
   let done = 0;
+  for (; done + DOUBLE_BYTES <= bytes; done += DOUBLE_BYTES) {
+    const double = from.getFloat64(start + done, true);
+    // The bits of a NaN may change.
+    if (Number.isNaN(double)) break;
+    into.setFloat64(at + done, double, true);
+  }
   for (; done + WORD_BYTES <= bytes; done += WORD_BYTES) {
     into.setInt32(at + done, from.getInt32(start + done, true), true);
   }

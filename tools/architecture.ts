@@ -97,6 +97,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
       replication: [
         'config.ts',
+        'metadata',
         'topics',
         'static-topics',
         'clients',

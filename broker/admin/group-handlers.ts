@@ -24,6 +24,7 @@ import type { Consumers, Member } from '../clients/consumers.ts';
 import type { Producers } from '../clients/producers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import { type LargeBodies, snapshotOf } from '../metadata/large-bodies.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 
@@ -43,6 +44,7 @@ type Names =
 export interface GroupParts {
   readonly groups: SubscriptionGroups;
   readonly metadata: SavedTables;
+  readonly largeBodies: LargeBodies;
   readonly consumers: Consumers;
   readonly producers: Producers;
   readonly offsets: ConsumerOffsets;
@@ -56,7 +58,7 @@ export function groupHandlers(parts: GroupParts): Pick<Handlers<typeof brokerReq
   return { ...settingHandlers(parts), ...connectionHandlers(parts), ...topicHandlers(parts) };
 }
 
-function settingHandlers({ groups, forgetGroup, metadata }: GroupParts) {
+function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupParts) {
   /** Answers once the change is on disk. */
   const done = () => metadata.saved().then(() => ({}));
   return {
@@ -72,10 +74,19 @@ function settingHandlers({ groups, forgetGroup, metadata }: GroupParts) {
       return done();
     },
 
-    GET_ALL_SUBSCRIPTIONGROUP_CONFIG: () => ({
-      header: { totalGroupNum: groups.size },
-      body: subscriptionGroupTable.encode(groups.toBody()),
-    }),
+    GET_ALL_SUBSCRIPTIONGROUP_CONFIG: async ({ header }) => {
+      const { entries, cursor } = groups.changes.since(header.changesCursor);
+      const { dataVersion, forbiddenTable } = groups.toBody();
+      const table = {
+        dataVersion,
+        forbiddenTable: snapshotOf(forbiddenTable),
+        subscriptionGroupTable: snapshotOf(entries),
+      };
+      return {
+        header: { totalGroupNum: groups.size, changesCursor: cursor },
+        body: await largeBodies.join(subscriptionGroupTable.encodeInParts(table, 'legacy')),
+      };
+    },
 
     GET_SUBSCRIPTIONGROUP_CONFIG: ({ header: { group } }) => {
       const found = groups.find(group);
@@ -102,7 +113,7 @@ function settingHandlers({ groups, forgetGroup, metadata }: GroupParts) {
   } satisfies Partial<Handlers<typeof brokerRequests>>;
 }
 
-function connectionHandlers({ consumers, producers, wallMs }: GroupParts) {
+function connectionHandlers({ consumers, producers, wallMs, largeBodies }: GroupParts) {
   return {
     GET_CONSUMER_CONNECTION_LIST: ({ header: { consumerGroup } }) => {
       const group = consumers.find(consumerGroup);
@@ -130,18 +141,19 @@ function connectionHandlers({ consumers, producers, wallMs }: GroupParts) {
       return { body: producerConnection.encode({ connectionSet: members.map(connectionOf) }) };
     },
 
-    GET_ALL_PRODUCER_INFO: () => {
+    GET_ALL_PRODUCER_INFO: async () => {
+      const lastUpdateTimestamp = wallMs();
       const data = [...producers.all()].map(([group, members]) => {
         const infos = members.map(({ clientId, connection, language, version }) => ({
           clientId,
           language: languageName(language),
-          lastUpdateTimestamp: wallMs(),
+          lastUpdateTimestamp,
           remoteIP: formatAddress(connection.remote),
           version,
         }));
         return [group, infos] as const;
       });
-      return { body: producerTable.encode({ data: new Map(data) }) };
+      return { body: await largeBodies.join(producerTable.encodeInParts({ data }, 'legacy')) };
     },
   } satisfies Partial<Handlers<typeof brokerRequests>>;
 }

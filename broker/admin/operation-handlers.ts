@@ -15,7 +15,9 @@ import type { MessageStore } from '../../store/mod.ts';
 import { type BrokerConfig, brokerSchema } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import { noVersion } from '../metadata/data-version.ts';
+import type { LargeBodies } from '../metadata/large-bodies.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import { snapshotOfOffsets } from '../offsets/offsets-snapshot.ts';
 import { type RuntimeFacts, runtimeInfo } from './runtime-info.ts';
 import type { Span, Statistics } from './statistics.ts';
 
@@ -36,6 +38,7 @@ export interface OperationParts {
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
   readonly statistics: Statistics;
+  readonly largeBodies: LargeBodies;
   readonly state: () => RuntimeFacts;
   /** Called with the names of the changed options. */
   readonly onConfigChanged: (names: readonly string[]) => void;
@@ -57,7 +60,7 @@ const PROTECTED = ['configBlackList', 'brokerConfigPath', 'rocketmqHome'];
 export function operationHandlers(
   parts: OperationParts,
 ): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { config, offsets, delays, statistics, store } = parts;
+  const { config, offsets, delays, statistics, store, largeBodies } = parts;
   return {
     UPDATE_BROKER_CONFIG: ({ body }) => {
       changeConfig(parts, body.toString());
@@ -73,9 +76,16 @@ export function operationHandlers(
       body: kvTable.encode({ table: new Map(Object.entries(runtimeInfo(parts.state()))) }),
     }),
 
-    GET_ALL_CONSUMER_OFFSET: () => ({
-      body: consumerOffsetTable.encode(offsets.toBody()),
-    }),
+    GET_ALL_CONSUMER_OFFSET: async ({ header }) => {
+      const { entries, cursor } = offsets.changes.since(header.changesCursor);
+      const table = { ...offsets.toBody(), offsetTable: snapshotOfOffsets(entries) };
+      // Only our slaves have a cursor, and they read standard JSON faster.
+      const form = cursor === undefined ? 'legacy' : 'standard';
+      return {
+        header: { changesCursor: cursor },
+        body: await largeBodies.join(consumerOffsetTable.encodeInParts(table, form)),
+      };
+    },
 
     GET_ALL_DELAY_OFFSET: () => ({
       body: delayOffsetTable.encode(delays.toBody()),

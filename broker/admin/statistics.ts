@@ -2,9 +2,9 @@
  * Recent rates: totals are sampled every ten seconds, and a rate is the difference between two
  * samples. No work is done per message.
  *
- * Bound: a few dozen samples for each total, and only totals of existing topics and groups.
+ * Bound: about forty numbers for each total of a topic or a group, and only of existing ones.
  */
-import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
+import { assert, type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 
 const SAMPLE_MS = 10_000;
 /**
@@ -14,9 +14,10 @@ const SAMPLE_MS = 10_000;
 const TOTALS_A_TURN = 500;
 /**
  * For each time span, the number of samples to keep and the number of sampling rounds between them.
- * The spans are a minute, an hour and a day, as in RocketMQ.
+ * The spans are a minute, an hour and a day, as in RocketMQ. `tenMinutes` must be the last, because
+ * most histories end before its ring.
  */
-const SPANS = { minute: [7, 1], tenMinutes: [61, 1], hour: [7, 60], day: [25, 360] } as const;
+const SPANS = { minute: [7, 1], hour: [7, 60], day: [25, 360], tenMinutes: [61, 1] } as const;
 
 export type Span = keyof typeof SPANS;
 
@@ -26,46 +27,55 @@ export interface Total {
   /** What is counted: a topic, `topic@group` or the cluster. */
   readonly key: string;
   readonly value: number;
+  /** Only totals of the whole broker have the span `tenMinutes`, which needs the most memory. */
+  readonly isOfBroker?: boolean;
 }
 
-interface Sample {
-  readonly atMs: number;
-  readonly value: number;
-}
+/** Returns all current totals. If `key` is given, it may leave out those with other keys. */
+type Look = (key?: string) => Iterable<Total>;
 
+/**
+ * A history has one ring for each span. A ring has a spare slot, because during a sampling round
+ * the times are one sample ahead of some totals.
+ */
+const rings = new Map<string, { start: number; slots: number; every: number }>();
+let slotCount = 0;
+for (const [span, [length, every]] of Object.entries(SPANS)) {
+  rings.set(span, { start: slotCount, slots: length + 1, every });
+  slotCount += length + 1;
+}
+const slotCountOfTopics = rings.get('tenMinutes')?.start ?? slotCount;
+
+/** The samples of one number. No object is created for a sample, because there are millions. */
 class History {
-  readonly #spans: Readonly<Record<Span, Sample[]>>;
-  #latest: Sample;
+  readonly #samples: number[];
+  /** The sampling round before its first one, in which the number was zero, and the time of that. */
+  readonly beginRound: number;
+  readonly beginMs: number;
   /** Totals at the last midnight and at the one before. */
   readonly midnights: [number, number] = [0, 0];
   /** The last sampling round with this total. */
   round = 0;
 
-  /** Every total begins with zero, which it was in the sampling round before its first one. */
-  constructor(beginMs: number) {
-    this.#latest = { atMs: beginMs, value: 0 };
-    const begin = [this.#latest];
-    this.#spans = { minute: [...begin], tenMinutes: [...begin], hour: [...begin], day: [...begin] };
+  constructor(beginRound: number, beginMs: number, isOfBroker: boolean) {
+    this.#samples = Array<number>(isOfBroker ? slotCount : slotCountOfTopics).fill(0);
+    this.beginRound = beginRound;
+    this.beginMs = beginMs;
   }
 
-  add(sample: Sample, round: number): void {
-    this.#latest = sample;
+  add(value: number, round: number): void {
     this.round = round;
-    for (const [span, [length, every]] of Object.entries(SPANS) as [
-      Span,
-      readonly [number, number],
-    ][]) {
-      const samples = this.#spans[span];
-      if (round % every !== 0) continue;
-      samples.push(sample);
-      if (samples.length > length) samples.shift();
+    for (const { start, slots, every } of rings.values()) {
+      if (round % every > 0 || start >= this.#samples.length) continue;
+      this.#samples[start + ((round / every) % slots)] = value;
     }
   }
 
-  /** The newest sample, and the one of a time span that is `back` samples older, or the oldest. */
-  ends(span: Span, back: number): readonly [Sample, Sample] {
-    const samples = this.#spans[span];
-    return [samples[Math.max(0, samples.length - 1 - back)] ?? this.#latest, this.#latest];
+  /** `round` must be one of the span's recent samples. */
+  at(span: Span, round: number): number {
+    const ring = rings.get(span);
+    assert(ring !== undefined && ring.start < this.#samples.length, 'a span that the total has');
+    return this.#samples[ring.start + ((round / ring.every) % ring.slots)] ?? 0;
   }
 }
 
@@ -76,16 +86,18 @@ export interface Rate {
 
 export class Statistics {
   readonly #clock: Clock;
-  readonly #look: () => Iterable<Total>;
-  readonly #histories = new Map<string, History>();
+  readonly #look: Look;
+  /** By topic or cluster, then by `idOf`, so that the deletion of a topic does not search all. */
+  readonly #histories = new Map<string, Map<string, History>>();
+  /** When each round began. */
+  readonly #times = new History(0, 0, true);
   #round = 0;
   /** When the round before this one began. */
   #formerMs: number;
   #day: number | undefined;
   #timer: Timer | undefined;
 
-  /** `look` returns all current totals. */
-  constructor(clock: Clock, look: () => Iterable<Total>) {
+  constructor(clock: Clock, look: Look) {
     this.#clock = clock;
     this.#look = look;
     this.#formerMs = clock.monotonicMs();
@@ -103,30 +115,24 @@ export class Statistics {
   async sample(): Promise<void> {
     const atMs = this.#clock.monotonicMs();
     this.#round++;
+    this.#times.add(atMs, this.#round);
     const day = new Date(this.#clock.wallMs()).getDate();
     const isMidnight = this.#day !== undefined && day !== this.#day;
     this.#day = day;
     let inTurn = 0;
-    for (const { name, key, value } of this.#look()) {
+    for (const total of this.#look()) {
       if (++inTurn % TOTALS_A_TURN === 0) await endOfTurn(this.#clock);
-      const id = idOf(name, key);
-      const history = this.#histories.get(id) ?? new History(this.#formerMs);
-      if (isMidnight) history.midnights.splice(0, 2, value, history.midnights[0]);
-      history.add({ atMs, value }, this.#round);
-      this.#histories.set(id, history);
+      const history = this.#find(total.name, total.key) ?? this.#add(total);
+      if (isMidnight) history.midnights.splice(0, 2, total.value, history.midnights[0]);
+      history.add(total.value, this.#round);
     }
     this.#formerMs = atMs;
-    for (const [id, { round }] of this.#histories) {
-      if (round !== this.#round) this.#histories.delete(id);
-    }
+    await this.#dropMissing(this.#round);
   }
 
   /** Called when a topic is deleted. If it is created again, its statistics start from zero. */
   forgetTopic(topic: string): void {
-    for (const id of this.#histories.keys()) {
-      const key = id.slice(id.indexOf(' ') + 1);
-      if (key === topic || key.startsWith(`${topic}@`)) this.#histories.delete(id);
-    }
+    this.#histories.delete(topic);
   }
 
   /**
@@ -134,25 +140,57 @@ export class Statistics {
    * then.
    */
   atMidnight(name: string, key: string, back: 0 | 1): number {
-    return this.#histories.get(idOf(name, key))?.midnights[back] ?? 0;
+    return this.#find(name, key)?.midnights[back] ?? 0;
   }
 
   /** Whether this total exists, even if it has not been sampled yet. */
   knows(name: string, key: string): boolean {
-    if (this.#histories.has(idOf(name, key))) return true;
-    for (const total of this.#look()) if (total.name === name && total.key === key) return true;
+    if (this.#find(name, key) !== undefined) return true;
+    for (const total of this.#look(key)) if (total.name === name && total.key === key) return true;
     return false;
   }
 
   /** The rate over the last `back` samples of a time span; undefined if the total is unknown. */
   rate(name: string, key: string, span: Span, back = Number.MAX_SAFE_INTEGER): Rate | undefined {
-    const history = this.#histories.get(idOf(name, key));
+    const history = this.#find(name, key);
     if (history === undefined) return undefined;
-    const [first, last] = history.ends(span, back);
-    const sum = last.value - first.value;
-    const seconds = (last.atMs - first.atMs) / 1000;
+    const { round } = history;
+    const [length, every] = SPANS[span];
+    const first = (Math.floor(round / every) - Math.min(back, length - 1)) * every;
+    const isSampled = first > history.beginRound;
+    const sum = history.at('minute', round) - (isSampled ? history.at(span, first) : 0);
+    const firstMs = isSampled ? this.#times.at(span, first) : history.beginMs;
+    const seconds = (this.#times.at('minute', round) - firstMs) / 1000;
     return { sum, perSecond: seconds > 0 ? sum / seconds : 0 };
   }
+
+  #find(name: string, key: string): History | undefined {
+    return this.#histories.get(topicOf(key))?.get(idOf(name, key));
+  }
+
+  #add({ name, key, isOfBroker = false }: Total): History {
+    const history = new History(this.#round - 1, this.#formerMs, isOfBroker);
+    const histories = this.#histories.get(topicOf(key)) ?? new Map<string, History>();
+    this.#histories.set(topicOf(key), histories.set(idOf(name, key), history));
+    return history;
+  }
+
+  /** Forgets the totals that no longer existed in `round`. */
+  async #dropMissing(round: number): Promise<void> {
+    let inTurn = 0;
+    for (const [topic, histories] of this.#histories) {
+      for (const [id, history] of histories) {
+        if (history.round < round) histories.delete(id);
+        if (++inTurn % TOTALS_A_TURN === 0) await endOfTurn(this.#clock);
+      }
+      if (this.#histories.get(topic)?.size === 0) this.#histories.delete(topic);
+    }
+  }
+}
+
+function topicOf(key: string): string {
+  const at = key.indexOf('@');
+  return at < 0 ? key : key.slice(0, at);
 }
 
 function idOf(name: string, key: string): string {

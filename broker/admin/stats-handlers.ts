@@ -12,6 +12,7 @@ import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { LargeBodies } from '../metadata/large-bodies.ts';
 import {
   isSubscribed,
   type Progress,
@@ -38,15 +39,18 @@ export interface StatsParts extends ProgressParts {
   readonly store: Pick<MessageStore, 'storeTimeOf'>;
   readonly wallMs: () => number;
   readonly statistics: Statistics;
+  readonly largeBodies: LargeBodies;
   /** `host:port` of this broker. */
   readonly address: string;
 }
 
 /** Store time of a message that does not exist. */
 const NO_TIME = -1;
+/** Each queue costs a read of the log, for the time of its last consumed message. */
+const QUEUES_PER_STEP = 256;
 
 export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { topics, groups, store, statistics, address } = parts;
+  const { topics, store, statistics, largeBodies } = parts;
   return {
     GET_TOPIC_STATS_INFO: ({ header: { topic } }) => {
       const queues = queuesOf(requireTopic(topics, topic)).map((queue) => {
@@ -67,33 +71,9 @@ export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerReq
       return { body: consumeStats.encode(statsOf(parts, consumerGroup, [...progress], offsetOf)) };
     },
 
-    GET_BROKER_CONSUME_STATS: ({ header: { isOrder = false } }) => {
-      const isWanted = (topic: string): boolean =>
-        !isOrder || topics.find(topic)?.config.order === true;
-      const all: Progress[] = [];
-      // All groups, including those that have consumed nothing, with one entry per topic.
-      const byGroup = [...groups.names()].map((group) => {
-        const stats = parts.offsets
-          .topicsOf(group)
-          .filter(isWanted)
-          .flatMap((topic) => {
-            const progress = [...progressOf(parts, group, [topic])];
-            all.push(...progress.map(([, queue]) => queue));
-            return progress.length === 0 ? [] : [statsOf(parts, group, progress)];
-          });
-        return new Map([[group, stats]]);
-      });
-      const sum = (value: (queue: Progress) => number): number =>
-        all.reduce((total, queue) => total + value(queue), 0);
-      return {
-        body: consumeStatsList.encode({
-          brokerAddr: address,
-          consumeStatsList: byGroup,
-          totalDiff: sum(({ brokerOffset, consumerOffset }) => brokerOffset - consumerOffset),
-          totalInflightDiff: sum(({ pullOffset, consumerOffset }) => pullOffset - consumerOffset),
-        }),
-      };
-    },
+    GET_BROKER_CONSUME_STATS: async ({ header: { isOrder = false } }) => ({
+      body: await largeBodies.join(statsOfAllGroups(parts, isOrder)),
+    }),
 
     QUERY_CONSUME_TIME_SPAN: ({ header: { topic, group } }) => {
       const found = requireTopic(topics, topic);
@@ -101,6 +81,31 @@ export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerReq
       return { body: consumeTimeSpans.encode({ consumeTimeSpanSet }) };
     },
   };
+}
+
+/** All groups, including those that have consumed nothing, with one entry per topic. */
+function* statsOfAllGroups(parts: StatsParts, isOrder: boolean): Generator<Buffer | 'pause'> {
+  const { topics, groups, offsets, address: brokerAddr } = parts;
+  const byGroup: Map<string, ConsumeStats[]>[] = [];
+  let [totalDiff, totalInflightDiff, queueCount] = [0, 0, 0];
+  // A copy, because groups may be created during the pauses.
+  const names = [...groups.names()];
+  for (const group of names) {
+    const stats: ConsumeStats[] = [];
+    byGroup.push(new Map([[group, stats]]));
+    for (const topic of offsets.topicsOf(group)) {
+      if (isOrder && topics.find(topic)?.config.order !== true) continue;
+      const progress = [...progressOf(parts, group, [topic])];
+      if (progress.length > 0) stats.push(statsOf(parts, group, progress));
+      for (const [, { brokerOffset, consumerOffset, pullOffset }] of progress) {
+        totalDiff += brokerOffset - consumerOffset;
+        totalInflightDiff += pullOffset - consumerOffset;
+        if (++queueCount % QUEUES_PER_STEP === 0) yield 'pause';
+      }
+    }
+  }
+  const list = { brokerAddr, consumeStatsList: byGroup, totalDiff, totalInflightDiff };
+  yield* consumeStatsList.encodeInParts(list, 'legacy');
 }
 
 /**

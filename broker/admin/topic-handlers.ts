@@ -16,6 +16,7 @@ import {
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { BrokerConfig } from '../config.ts';
+import { type LargeBodies, snapshotOf } from '../metadata/large-bodies.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
@@ -38,6 +39,7 @@ export interface TopicParts {
   readonly topics: Topics;
   readonly mappings: QueueMappings;
   readonly metadata: SavedTables;
+  readonly largeBodies: LargeBodies;
   readonly offsets: ConsumerOffsets;
   readonly consumers: Consumers;
   /** Deletes the queues of a topic and everything else that was kept for it. */
@@ -102,17 +104,22 @@ function changes(parts: TopicParts) {
   } satisfies Partial<Handlers<typeof brokerRequests>>;
 }
 
-function questions({ config, topics, mappings, offsets, consumers }: TopicParts) {
+function questions({ config, topics, mappings, offsets, consumers, largeBodies }: TopicParts) {
   return {
-    GET_ALL_TOPIC_CONFIG: () => ({
-      header: { totalTopicNum: topics.size },
-      body: topicConfigTable.encode({
-        ...topics.toBody(),
+    GET_ALL_TOPIC_CONFIG: async ({ header }) => {
+      const { entries, cursor } = topics.changes.since(header.changesCursor);
+      const table = {
+        dataVersion: topics.version,
+        topicConfigTable: snapshotOf(entries),
         mappingDataVersion: mappings.version,
-        topicQueueMappingDetailMap: mappings.toBody().topicQueueMappingInfoMap,
-        topicQueueMappingInfoMap: new Map(),
-      }),
-    }),
+        topicQueueMappingDetailMap: snapshotOf(mappings.toBody().topicQueueMappingInfoMap),
+        topicQueueMappingInfoMap: [],
+      };
+      return {
+        header: { totalTopicNum: topics.size, changesCursor: cursor },
+        body: await largeBodies.join(topicConfigTable.encodeInParts(table, 'legacy')),
+      };
+    },
 
     GET_TOPIC_CONFIG: ({ header: { topic, lo } }) => {
       const found = topics.find(topic);

@@ -1,8 +1,9 @@
 /** All totals that rates are computed from. */
 import type { BrokerConfig } from '../config.ts';
-import type { PullCounts } from '../pulling/pull-counts.ts';
+import type { Delivered, PullCounts } from '../pulling/pull-counts.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
+import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Total } from './statistics.ts';
 
@@ -14,36 +15,50 @@ export interface Counted {
   readonly timerCounts: TimerCounts;
 }
 
-export function* totals({
-  config,
-  topics,
-  sent,
-  delivered,
-  timerCounts,
-}: Counted): Generator<Total> {
-  const { brokerClusterName } = config;
-  yield { name: 'BROKER_PUT_NUMS', key: brokerClusterName, value: sent.messages };
-  yield { name: 'BROKER_GET_NUMS', key: brokerClusterName, value: delivered.messages };
-  yield { name: 'BROKER_FOUND', key: brokerClusterName, value: delivered.found };
-  yield { name: 'BROKER_MISSED', key: brokerClusterName, value: delivered.missed };
-  const pulls = delivered.found + delivered.missed;
-  yield { name: 'BROKER_PULLS', key: brokerClusterName, value: pulls };
+/** With a `key`, only the totals of the broker and those with this key. */
+export function* totals(counted: Counted, key?: string): Generator<Total> {
+  const { topics, delivered } = counted;
+  yield* totalsOfBroker(counted);
+  if (key === undefined) {
+    for (const topic of topics.all()) if (topic.messagesIn !== 0) yield* totalsOfTopic(topic);
+    for (const pair of delivered.all()) yield* totalsOfGroup(pair);
+    return;
+  }
+  const topic = topics.find(key);
+  if (topic !== undefined && topic.messagesIn !== 0) yield* totalsOfTopic(topic);
+  const at = key.indexOf('@');
+  const pair = at < 0 ? undefined : delivered.find(key.slice(0, at), key.slice(at + 1));
+  if (pair !== undefined) yield* totalsOfGroup(pair);
+}
+
+function totalsOfBroker({ config, sent, delivered, timerCounts }: Counted): Total[] {
   let [arrived, left] = [0, 0];
   for (const [, count] of timerCounts.all()) {
     arrived += count.arrived;
     left += count.delivered;
   }
-  yield { name: 'TIMER_ENQUEUED', key: brokerClusterName, value: arrived };
-  yield { name: 'TIMER_DEQUEUED', key: brokerClusterName, value: left };
-  for (const { name, messagesIn, bytesIn } of topics.all()) {
-    if (messagesIn === 0) continue;
-    yield { name: 'TOPIC_PUT_NUMS', key: name, value: messagesIn };
-    yield { name: 'TOPIC_PUT_SIZE', key: name, value: bytesIn };
-  }
-  for (const { topic, group, messages, bytes, handedBack } of delivered.all()) {
-    const key = `${topic}@${group}`;
-    yield { name: 'GROUP_GET_NUMS', key, value: messages };
-    yield { name: 'GROUP_GET_SIZE', key, value: bytes };
-    if (handedBack > 0) yield { name: 'SNDBCK_PUT_NUMS', key, value: handedBack };
-  }
+  const values = {
+    BROKER_PUT_NUMS: sent.messages,
+    BROKER_GET_NUMS: delivered.messages,
+    BROKER_FOUND: delivered.found,
+    BROKER_MISSED: delivered.missed,
+    BROKER_PULLS: delivered.found + delivered.missed,
+    TIMER_ENQUEUED: arrived,
+    TIMER_DEQUEUED: left,
+  };
+  const key = config.brokerClusterName;
+  return Object.entries(values).map(([name, value]) => ({ name, key, value, isOfBroker: true }));
+}
+
+function* totalsOfTopic({ name, messagesIn, bytesIn }: Topic): Generator<Total> {
+  yield { name: 'TOPIC_PUT_NUMS', key: name, value: messagesIn };
+  yield { name: 'TOPIC_PUT_SIZE', key: name, value: bytesIn };
+}
+
+function* totalsOfGroup(pair: Delivered): Generator<Total> {
+  const { topic, group, messages, bytes, handedBack } = pair;
+  const key = `${topic}@${group}`;
+  yield { name: 'GROUP_GET_NUMS', key, value: messages };
+  yield { name: 'GROUP_GET_SIZE', key, value: bytes };
+  if (handedBack > 0) yield { name: 'SNDBCK_PUT_NUMS', key, value: handedBack };
 }

@@ -12,7 +12,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, PERMISSION, retryTopic } from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
-import type { Clock, Timer } from '../../runtime/mod.ts';
+import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireExpression } from '../filters/required-expression.ts';
 import { newTopic } from '../topics/topic-config.ts';
@@ -43,6 +43,8 @@ type Names =
   | 'UNLOCK_BATCH_MQ';
 
 const SCAN_MS = 10_000;
+/** Few, because each member may have a connection that must be closed. */
+const MEMBERS_A_TURN = 200;
 /** System flag of topics created by clients in unit mode. */
 const UNIT_SUBSCRIPTION = 2;
 
@@ -107,21 +109,28 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
  * over their queues.
  */
 export function watchClients(parts: ClientParts): Timer {
-  const { clock, config, consumers, producers, locks } = parts;
-  return clock.every(SCAN_MS, () => {
-    const sinceMs = clock.monotonicMs() - config.channelExpiredTimeout;
-    const silent = [...consumers.silentSince(sinceMs), ...producers.silentSince(sinceMs)];
-    for (const { connection } of silent) {
-      disconnect(parts, connection);
-      connection.close();
-    }
-    locks.dropExpired();
-  });
+  return parts.clock.every(SCAN_MS, () => void sweep(parts));
 }
 
 export function disconnect({ consumers, producers }: ClientParts, gone: ServerConnection): void {
   consumers.disconnect(gone);
   producers.disconnect(gone);
+}
+
+async function sweep(parts: ClientParts): Promise<void> {
+  const { clock, config, consumers, producers, locks } = parts;
+  const sinceMs = clock.monotonicMs() - config.channelExpiredTimeout;
+  let visited = 0;
+  for (const clients of [consumers, producers]) {
+    for (const { connection, seenMs } of clients.members()) {
+      if (seenMs < sinceMs) {
+        disconnect(parts, connection);
+        connection.close();
+      }
+      if (++visited % MEMBERS_A_TURN === 0) await endOfTurn(clock);
+    }
+  }
+  await locks.dropExpired();
 }
 
 /**

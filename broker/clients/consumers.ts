@@ -107,11 +107,9 @@ export class Consumers {
     for (const group of this.#joined.get(connection) ?? []) this.#drop(group, connection);
   }
 
-  /** Members without a heartbeat since `sinceMs`. */
-  silentSince(sinceMs: number): Member[] {
-    return [...this.#groups.values()].flatMap(({ members }) =>
-      [...members.values()].filter(({ seenMs }) => seenMs < sinceMs),
-    );
+  /** The members of all groups. A client appears once for each of its groups. */
+  *members(): Generator<Member> {
+    for (const { members } of this.#groups.values()) yield* members.values();
   }
 
   findMember(group: string, clientId: string): Member | undefined {

@@ -41,10 +41,9 @@ export class Producers {
     for (const group of this.#joined.get(connection) ?? []) this.leave(group, connection);
   }
 
-  silentSince(sinceMs: number): Member[] {
-    return [...this.#groups.values()].flatMap((members) =>
-      [...members.values()].filter(({ seenMs }) => seenMs < sinceMs),
-    );
+  /** The members of all groups. A client appears once for each of its groups. */
+  *members(): Generator<Member> {
+    for (const members of this.#groups.values()) yield* members.values();
   }
 
   find(group: string): readonly Member[] | undefined {

@@ -4,10 +4,12 @@
  * continue (`RebalanceLockManager`).
  */
 import type { MessageQueue } from '../../protocol/bodies/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 
 /** A lock that is not renewed for this long can be taken by another client. */
 const LOCK_LIFE_MS = 60_000;
+/** Number of locks to check in one turn: less than a millisecond of work. */
+const LOCKS_A_TURN = 2000;
 
 interface Lock {
   owner: string;
@@ -58,11 +60,16 @@ export class QueueLocks {
   }
 
   /** Removes expired locks. Called regularly, so that the table stays bounded. */
-  dropExpired(): void {
+  async dropExpired(): Promise<void> {
     const now = this.#clock.monotonicMs();
+    let visited = 0;
     for (const [group, locks] of this.#groups) {
-      for (const [key, lock] of locks) if (isExpired(lock, now)) locks.delete(key);
-      if (locks.size === 0) this.#groups.delete(group);
+      for (const [key, lock] of locks) {
+        if (isExpired(lock, now)) locks.delete(key);
+        if (++visited % LOCKS_A_TURN === 0) await endOfTurn(this.#clock);
+      }
+      // During a pause the group may have got a new table.
+      if (this.#groups.get(group)?.size === 0) this.#groups.delete(group);
     }
   }
 }

@@ -10,6 +10,7 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName, systemGroups } from '../../protocol/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
+import { RecentChanges } from '../metadata/recent-changes.ts';
 
 /** Read bit in the forbidden table: the group must not read the topic. */
 const READ_FORBIDDEN = 4;
@@ -22,10 +23,12 @@ export class SubscriptionGroups {
   #version: DataVersion = noVersion;
   /** Whether there are changes that `subscriptionGroup.json` does not have yet. */
   isUnsaved = false;
+  readonly changes: RecentChanges<SubscriptionGroupConfig>;
 
   /** `mayCreate` returns whether a group may be created by its first use. */
   constructor(wallMs: () => number, mayCreate: () => boolean) {
     this.#wallMs = wallMs;
+    this.changes = new RecentChanges(this.#groups, wallMs);
     this.#mayCreate = mayCreate;
     for (const groupName of systemGroups) this.#groups.set(groupName, newGroup(groupName));
   }
@@ -53,18 +56,18 @@ export class SubscriptionGroups {
     if (found !== undefined || !this.#mayCreate() || !isGroupName(group)) return found;
     const created = newGroup(group);
     this.#groups.set(group, created);
-    this.#moved();
+    this.#moved(group);
     return created;
   }
 
   put(config: SubscriptionGroupConfig): void {
     this.#groups.set(config.groupName, config);
-    this.#moved();
+    this.#moved(config.groupName);
   }
 
   remove(group: string): void {
     const known = this.#groups.delete(group);
-    if (this.#forbidden.delete(group) || known) this.#moved();
+    if (this.#forbidden.delete(group) || known) this.#moved(group);
   }
 
   mayRead(group: string, topic: string): boolean {
@@ -72,14 +75,15 @@ export class SubscriptionGroups {
   }
 
   setReadable(group: string, topic: string, readable: boolean): void {
-    const topics = this.#forbidden.get(group) ?? new Map<string, number>();
+    // A copy, because an answer that is being encoded may still read the former table.
+    const topics = new Map(this.#forbidden.get(group));
     const bits = topics.get(topic) ?? 0;
     const next = readable ? bits & ~READ_FORBIDDEN : bits | READ_FORBIDDEN;
     if (next === 0) topics.delete(topic);
     else topics.set(topic, next);
     if (topics.size === 0) this.#forbidden.delete(group);
     else this.#forbidden.set(group, topics);
-    this.#moved();
+    this.#moved(group);
   }
 
   /** Loads the content of `subscriptionGroup.json`. */
@@ -87,6 +91,7 @@ export class SubscriptionGroups {
     this.#version = dataVersion;
     for (const [groupName, config] of subscriptionGroupTable) {
       this.#groups.set(groupName, { ...config, groupName });
+      this.changes.note(groupName);
     }
     for (const [group, topics] of forbiddenTable) this.#forbidden.set(group, new Map(topics));
   }
@@ -100,7 +105,8 @@ export class SubscriptionGroups {
     };
   }
 
-  #moved(): void {
+  #moved(group: string): void {
+    this.changes.note(group);
     this.#version = nextVersion(this.#version, this.#wallMs());
     this.isUnsaved = true;
   }

@@ -22,7 +22,7 @@ import type { SavedFile } from './table-file.ts';
 /** Encodes and decodes a table; decoding throws `Failure`. */
 export interface TableCodec<T> {
   decode(bytes: Buffer): T;
-  encodeInParts(table: T): Iterable<Buffer>;
+  encodeInParts(table: NoInfer<T>): Iterable<Buffer>;
 }
 
 export interface FileParts {

@@ -58,13 +58,13 @@ export interface MetadataParts {
 /** RocketMQ takes quoted ids of logical queues for texts, and then cannot register its topics. */
 const mappingsCodec: TableCodec<TopicQueueMappingTable> = {
   decode: (bytes) => topicQueueMappingTable.decode(bytes),
-  encodeInParts: (table) => [topicQueueMappingTable.encode(table, 'legacy')],
+  encodeInParts: (table) => topicQueueMappingTable.encodeInParts(table, 'legacy'),
 };
 
 /** Queue ids and offsets without quotes, as RocketMQ writes them. */
 const ordersCodec: TableCodec<OrderInfoTable> = {
   decode: (bytes) => orderInfoTable.decode(bytes),
-  encodeInParts: (table) => [orderInfoTable.encode(table, 'legacy')],
+  encodeInParts: (table) => orderInfoTable.encodeInParts(table, 'legacy'),
 };
 
 export class Metadata {

@@ -8,6 +8,7 @@
  */
 import type { ConsumerOffsetTable, DataVersion } from '../../protocol/bodies/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
+import { RecentChanges } from '../metadata/recent-changes.ts';
 
 type Queues = Map<number, number>;
 
@@ -20,11 +21,15 @@ export class ConsumerOffsets {
   readonly #committed = new Map<string, Queues>();
   /** The topics in `#committed` by group, so that a lookup of one group does not search all. */
   readonly #topics = new Map<string, Set<string>>();
+  /** The groups with any kind of offsets by topic, so that its deletion does not search all. */
+  readonly #groups = new Map<string, Set<string>>();
   /**
    * How far each group has pulled, ahead of its commits. The difference is shown to operators as in
    * flight.
    */
   readonly #pulled = new Map<string, Queues>();
+  /** The topics in `#pulled` by group. */
+  readonly #pulledTopics = new Map<string, Set<string>>();
   /** Offsets set by an operator that the group's next pull of the queue must still pick up. */
   readonly #resets = new Map<string, Queues>();
   readonly #wallMs: () => number;
@@ -32,9 +37,11 @@ export class ConsumerOffsets {
   #commitsSinceVersion = 0;
   /** Whether there are changes that `consumerOffset.json` does not have yet. */
   isUnsaved = false;
+  readonly changes: RecentChanges<Queues>;
 
   constructor(wallMs: () => number) {
     this.#wallMs = wallMs;
+    this.changes = new RecentChanges(this.#committed, wallMs);
   }
 
   get version(): DataVersion {
@@ -42,7 +49,10 @@ export class ConsumerOffsets {
   }
 
   commit(topic: string, group: string, queueId: number, offset: number): void {
-    if (put(this.#committed, keyOf(topic, group), queueId, offset)) this.#noteTopic(topic, group);
+    const key = keyOf(topic, group);
+    // Idle consumers commit the same offset every few seconds.
+    if (this.#committed.get(key)?.get(queueId) !== offset) this.changes.note(key);
+    if (put(this.#committed, key, queueId, offset)) this.#noteTopic(topic, group);
     this.isUnsaved = true;
     this.#commitsSinceVersion++;
     if (this.#commitsSinceVersion >= COMMITS_PER_VERSION) this.#nextVersion();
@@ -58,7 +68,9 @@ export class ConsumerOffsets {
   }
 
   notePulled(topic: string, group: string, queueId: number, offset: number): void {
-    put(this.#pulled, keyOf(topic, group), queueId, offset);
+    if (!put(this.#pulled, keyOf(topic, group), queueId, offset)) return;
+    link(this.#groups, topic, group);
+    link(this.#pulledTopics, group, topic);
   }
 
   /** The pull progress of a group by queue of a topic. */
@@ -102,7 +114,17 @@ export class ConsumerOffsets {
   }
 
   groupsOf(topic: string): string[] {
-    return [...this.#topics].filter(([, topics]) => topics.has(topic)).map(([group]) => group);
+    return [...(this.#groups.get(topic) ?? [])].filter((group) => this.has(topic, group));
+  }
+
+  /** Whether `group` has committed offsets for the topic. */
+  has(topic: string, group: string): boolean {
+    return this.#committed.has(keyOf(topic, group));
+  }
+
+  /** Whether another group than `group` has committed offsets for the topic. */
+  hasOthers(topic: string, group: string): boolean {
+    return this.groupsOf(topic).some((other) => other !== group);
   }
 
   copy(topic: string, from: string, to: string): void {
@@ -112,12 +134,12 @@ export class ConsumerOffsets {
   }
 
   forgetTopic(topic: string): void {
-    for (const key of this.#keys((name) => name === topic)) this.#forget(key);
+    for (const group of this.#groups.get(topic) ?? []) this.#forget(keyOf(topic, group));
     this.isUnsaved = true;
   }
 
   forgetGroup(group: string): void {
-    for (const key of this.#keys((_topic, owner) => owner === group)) this.#forget(key);
+    for (const key of this.#keysOf(group)) this.#forget(key);
     this.isUnsaved = true;
   }
 
@@ -125,7 +147,7 @@ export class ConsumerOffsets {
    * Called when a group is deleted but its committed offsets are kept in case it is created again.
    */
   forgetPulls(group: string): void {
-    for (const key of this.#keys((_topic, owner) => owner === group)) this.#forgetRest(key);
+    for (const key of this.#keysOf(group)) this.#forgetRest(key);
   }
 
   /** The content of `consumerOffset.json`, also sent to replicas. */
@@ -133,43 +155,43 @@ export class ConsumerOffsets {
     return { dataVersion: this.#version, offsetTable: this.#committed };
   }
 
-  /** Loads the content of `consumerOffset.json`. */
+  /** Loads the content of `consumerOffset.json`, or of the master's table. */
   load({ dataVersion, offsetTable }: ConsumerOffsetTable): void {
     this.#version = dataVersion;
     for (const [key, queues] of offsetTable) {
+      this.changes.note(key);
+      const known = this.#committed.get(key);
+      if (known === undefined) this.#noteTopic(...halvesOf(key));
+      else if (overwrite(known, queues)) continue;
       this.#committed.set(key, new Map(queues));
-      this.#noteTopic(...halvesOf(key));
     }
   }
 
   #noteTopic(topic: string, group: string): void {
-    const topics = this.#topics.get(group);
-    if (topics === undefined) this.#topics.set(group, new Set([topic]));
-    else topics.add(topic);
+    link(this.#topics, group, topic);
+    link(this.#groups, topic, group);
   }
 
   #forget(key: string): void {
     const [topic, group] = halvesOf(key);
-    const topics = this.#topics.get(group);
-    topics?.delete(topic);
-    if (topics?.size === 0) this.#topics.delete(group);
+    unlink(this.#topics, group, topic);
     this.#committed.delete(key);
+    this.changes.note(key);
     this.#forgetRest(key);
   }
 
   #forgetRest(key: string): void {
+    const [topic, group] = halvesOf(key);
     this.#pulled.delete(key);
+    unlink(this.#pulledTopics, group, topic);
     this.#resets.delete(key);
+    if (!this.#committed.has(key)) unlink(this.#groups, topic, group);
   }
 
-  /** Returns the matching keys of all three tables: committed, pulled and reset. */
-  #keys(wanted: (topic: string, group: string) => boolean): string[] {
-    const keys = new Set([
-      ...this.#committed.keys(),
-      ...this.#pulled.keys(),
-      ...this.#resets.keys(),
-    ]);
-    return [...keys].filter((key) => wanted(...halvesOf(key)));
+  /** The group's keys in all three tables. A reset is always committed too. */
+  #keysOf(group: string): string[] {
+    const topics = new Set([...this.topicsOf(group), ...(this.#pulledTopics.get(group) ?? [])]);
+    return Array.from(topics, (topic) => keyOf(topic, group));
   }
 
   #nextVersion(): void {
@@ -184,6 +206,27 @@ function keyOf(topic: string, group: string): string {
 
 function halvesOf(key: string): [topic: string, group: string] {
   return [key.slice(0, key.indexOf('@')), key.slice(key.indexOf('@') + 1)];
+}
+
+function link(index: Map<string, Set<string>>, from: string, to: string): void {
+  const names = index.get(from);
+  if (names === undefined) index.set(from, new Set([to]));
+  else names.add(to);
+}
+
+function unlink(index: Map<string, Set<string>>, from: string, to: string): void {
+  const names = index.get(from);
+  names?.delete(to);
+  if (names?.size === 0) index.delete(from);
+}
+
+/**
+ * A slave gets thousands of entries every few seconds, and new maps for them keep the garbage
+ * collector busy. Returns false if `known` has further queues.
+ */
+function overwrite(known: Queues, queues: ReadonlyMap<number, number>): boolean {
+  queues.forEach((offset, queueId) => void known.set(queueId, offset));
+  return known.size === queues.size;
 }
 
 /** Returns true if the key is new in the table. */

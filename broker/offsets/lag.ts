@@ -42,11 +42,14 @@ export interface LagParts extends ProgressParts {
   readonly store: Pick<MessageStore, 'storeTimeOf'>;
 }
 
+/** A lag, or `undefined` when the measurement turns to the next group, which may have none. */
+type Step = Lag | undefined;
+
 /** One measurement, which goes on as far as somebody reads it. */
 interface Measurement {
-  readonly lags: Lag[];
-  readonly rest: Iterator<Lag, void>;
-  /** The time of its latest value. */
+  readonly steps: Step[];
+  readonly rest: Iterator<Step, void>;
+  /** The time of its latest step. */
   atMs: number;
   /** Number of groups without members that were omitted because there are too many. */
   groupsLeftOut: number;
@@ -62,17 +65,17 @@ export class Lags {
     this.#times = new StoreTimes(parts.store);
   }
 
-  /** Each lag is measured when it is first read, so that a scrape may pause between any two. */
-  *all(): Generator<Lag, void> {
+  /** Each lag is measured when it is first read, so that a scrape may pause between any two steps. */
+  *all(): Generator<Step, void> {
     const measurement = this.#current();
-    for (let at = 0; at < measurement.lags.length || this.#measureNext(measurement); at++) {
-      yield measurement.lags[at] as Lag;
-    }
+    const { steps } = measurement;
+    for (let at = 0; at < steps.length || this.#measureNext(measurement); at++) yield steps[at];
   }
 
-  get groupsLeftOut(): number {
+  /** The number is known at the end of the measurement. Yields after each step until then. */
+  *countGroupsLeftOut(): Generator<undefined, number> {
     const measurement = this.#current();
-    while (this.#measureNext(measurement));
+    while (this.#measureNext(measurement)) yield undefined;
     return measurement.groupsLeftOut;
   }
 
@@ -81,7 +84,7 @@ export class Lags {
     if (this.#last !== undefined && atMs - this.#last.atMs < VALID_MS) return this.#last;
     this.#times.begin();
     const measurement: Measurement = {
-      lags: [],
+      steps: [],
       rest: this.#measure(() => measurement.groupsLeftOut++),
       atMs,
       groupsLeftOut: 0,
@@ -94,12 +97,12 @@ export class Lags {
   #measureNext(measurement: Measurement): boolean {
     const { done, value } = measurement.rest.next();
     if (done === true) return false;
-    measurement.lags.push(value);
+    measurement.steps.push(value);
     measurement.atMs = this.#parts.clock.monotonicMs();
     return true;
   }
 
-  *#measure(leaveOut: () => void): Generator<Lag, void> {
+  *#measure(leaveOut: () => void): Generator<Step, void> {
     const { consumers, offsets } = this.#parts;
     for (const { name, subscriptions } of consumers.all()) {
       const topics = offsets.topicsOf(name);
@@ -107,16 +110,18 @@ export class Lags {
         subscriptions.size === 0
           ? topics
           : topics.filter((topic) => isSubscribed(subscriptions, name, topic));
+      yield undefined;
       yield* this.#lagsOf(name, wanted, true);
     }
     yield* this.#withoutMembers(leaveOut);
   }
 
-  *#withoutMembers(leaveOut: () => void): Generator<Lag, void> {
+  *#withoutMembers(leaveOut: () => void): Generator<Step, void> {
     const { consumers, groups, offsets } = this.#parts;
     const left = consumers.left();
     let count = 0;
-    for (const group of new Set([...[...left.keys()].toReversed(), ...offsets.groups()])) {
+    for (const group of eachOnce([...left.keys()].toReversed(), [...offsets.groups()])) {
+      yield undefined;
       if (isSystemGroup(group) || consumers.find(group) !== undefined) continue;
       if (groups.peek(group) === undefined) continue;
       const subscribed = left.get(group);
@@ -158,6 +163,13 @@ export class Lags {
       yield { group, topic: name, hasMembers, messages, inflight, ...ages };
     }
   }
+}
+
+/** The names of both lists without repetitions. Neither list repeats a name of its own. */
+function* eachOnce(few: readonly string[], many: readonly string[]): Generator<string> {
+  const seen = new Set(few);
+  yield* few;
+  for (const name of many) if (!seen.has(name)) yield name;
 }
 
 /** The age of the oldest message; undefined if any age is unknown. */

@@ -44,6 +44,17 @@ test('saved offsets are loaded unchanged', () => {
   );
 });
 
+test('loaded offsets replace all queues of their topic and group', () => {
+  const [theirs, ours] = [new ConsumerOffsets(() => 7), new ConsumerOffsets(() => 7)];
+  for (const topic of ['same', 'fewer', 'more']) ours.commit(topic, 'g', 0, 1);
+  ours.commit('fewer', 'g', 1, 1);
+  for (const topic of ['same', 'fewer', 'more', 'new']) theirs.commit(topic, 'g', 0, 2);
+  theirs.commit('more', 'g', 1, 2);
+  ours.load(theirs.toBody());
+  expect(ours.toBody()).toEqual(theirs.toBody());
+  expect(ours.topicsOf('g')).toEqual(['same', 'fewer', 'more', 'new']);
+});
+
 test('the version increases once per five hundred commits', () => {
   const offsets = new ConsumerOffsets(() => 7);
   for (let at = 0; at < 1499; at++) offsets.commit('t', 'g', 0, at);
@@ -90,8 +101,12 @@ test('pull progress and resets are forgotten with the group and with the topic',
 test('a topic that was only pulled leaves no data behind', () => {
   const offsets = new ConsumerOffsets(() => 7);
   offsets.notePulled('a', 'g', 0, 5);
+  offsets.notePulled('b', 'h', 0, 5);
+  expect(offsets.groupsOf('a')).toEqual([]);
   offsets.forgetTopic('a');
+  offsets.forgetGroup('h');
   expect(offsets.pulledQueues('a', 'g')).toEqual(new Map());
+  expect(offsets.pulledQueues('b', 'h')).toEqual(new Map());
 });
 
 test('a commit to a queue that does not exist is refused and not stored', async () => {

@@ -4,14 +4,17 @@
  * all three. A pop that is acknowledged before the next round needs no note.
  *
  * Invariant: an offset is committed only when the notes and retry messages before it are on disk and
- * confirmed.
+ * confirmed. So a round begins in a turn in which no note and no position is missing.
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP, reviveTopic } from '../../protocol/mod.ts';
+import { ITEMS_PER_SLICE, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import { isJournalExported, type Journal, journalQueue } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { CHECKPOINT_LEAD_MS, storeNote } from './revive-notes.ts';
 import { type GroupQueue, type PopState, visibleMsOf } from './state.ts';
+
+const NOTES_PER_SLICE = 64;
 
 interface Position {
   readonly queue: GroupQueue;
@@ -29,8 +32,11 @@ interface Arrived {
 /** What may be committed when the log is safe up to `logEnd`. */
 interface Round {
   readonly logEnd: number;
+  /** The end of the journal's records that lead to the positions. */
+  readonly positionsEnd: number;
+  /** After `positionsEnd` if the positions need several slices. */
   readonly journalEnd: number;
-  readonly positions: readonly Position[];
+  readonly positions: ReadonlyMap<GroupQueue, Position>;
   readonly revived: Arrived['last'];
 }
 
@@ -40,6 +46,8 @@ export class Export {
   readonly #journal: Journal;
   readonly #reviveTopic: string;
   #round: Round | undefined;
+  /** For the next round. A queue that moves again is read again. */
+  #positions = new Map<GroupQueue, Position>();
   #arrived: Arrived | undefined;
 
   constructor(parts: PopParts, state: PopState, journal: Journal) {
@@ -51,53 +59,83 @@ export class Export {
 
   /** Whether RocketMQ's formats have the whole state. */
   get isSettled(): boolean {
-    const { checkpoints, moved } = this.#state.unexported;
-    return this.#round === undefined && checkpoints.size + moved.size === 0;
+    const { acked, added, moved } = this.#state.unexported;
+    const missing = acked.size + added.size + moved.size + this.#positions.size;
+    return this.#round === undefined && missing === 0;
   }
 
   get hasWork(): boolean {
     return !this.isSettled || this.#arrived !== undefined;
   }
 
-  /** Stores the missing notes, commits the last round if it is safe, and begins the next one. */
-  run(): void {
+  /**
+   * Commits the last round if it is safe, stores the missing notes, and begins the next round. It may
+   * be given up in any pause.
+   */
+  *run(): Slices {
     const { store } = this.#parts;
     const round = this.#round;
     if (round !== undefined && round.logEnd <= Math.min(store.flushedEnd, store.confirmedEnd)) {
-      this.#commit(round);
+      yield* this.#commit(round);
       this.#round = undefined;
     }
-    const isNoted = this.#storeNotes();
-    this.#journal.write();
-    if (!isNoted || this.#journal.hasUnsaved || this.#round !== undefined) return;
-    const { moved } = this.#state.unexported;
-    const revived = this.#takeRevived();
-    if (moved.size + revived.length === 0 && isJournalExported(this.#parts)) return;
-    const positions = Array.from(moved, (queue) => ({
-      queue,
-      next: queue.next,
-      committed: queue.committed,
-      lock: queue.lock,
-    }));
-    moved.clear();
-    this.#round = {
-      logEnd: store.appendedEnd,
-      journalEnd: journalQueue(store).nextOffset,
-      positions,
-      revived,
-    };
+    const { acked, added, moved } = this.#state.unexported;
+    const mayBegin = this.#round === undefined;
+    const slices = Math.max(
+      Math.ceil((added.size + acked.size) / NOTES_PER_SLICE),
+      mayBegin ? Math.ceil(moved.size / ITEMS_PER_SLICE) : 1,
+      1,
+    );
+    // Each slice leaves only what the later ones can do, so the loop ends even if pops keep coming.
+    for (let later = slices - 1; later >= 0; later--) {
+      const isNoted = this.#storeNotes(later * NOTES_PER_SLICE);
+      this.#journal.write();
+      if (!isNoted || this.#journal.hasUnsaved) return;
+      if (mayBegin) this.#readPositions(later * ITEMS_PER_SLICE);
+      if (later > 0) yield 'pause';
+    }
+    if (mayBegin) this.#beginRound();
   }
 
   /** Checkpoints come first: a change of the invisible time is a new one and an acknowledgement. */
-  #storeNotes(): boolean {
-    for (const areNew of [true, false]) {
-      for (const checkpoint of this.#state.unexported.checkpoints) {
-        if ((checkpoint.noted === undefined) !== areNew) continue;
+  #storeNotes(leftMax: number): boolean {
+    const { acked, added } = this.#state.unexported;
+    for (const checkpoints of [added, acked]) {
+      for (const checkpoint of checkpoints) {
+        if (added.size + acked.size <= leftMax) return true;
         if (!storeNote(this.#parts, checkpoint)) return false;
         this.#state.note(checkpoint, checkpoint.acked);
       }
     }
     return true;
+  }
+
+  #readPositions(leftMax: number): void {
+    const { moved } = this.#state.unexported;
+    for (const queue of moved) {
+      if (moved.size <= leftMax) return;
+      const { next, committed, lock } = queue;
+      this.#positions.set(queue, { queue, next, committed, lock });
+      moved.delete(queue);
+    }
+  }
+
+  #beginRound(): void {
+    const { store } = this.#parts;
+    const positions = this.#positions;
+    const positionsEnd = journalQueue(store).nextOffset;
+    // While only some positions are committed, the journal must not look exported.
+    if (positions.size >= ITEMS_PER_SLICE && !this.#journal.appendMark()) return;
+    const revived = this.#takeRevived();
+    if (positions.size + revived.length === 0 && isJournalExported(this.#parts)) return;
+    this.#positions = new Map();
+    this.#round = {
+      logEnd: store.appendedEnd,
+      positionsEnd,
+      journalEnd: journalQueue(store).nextOffset,
+      positions,
+      revived,
+    };
   }
 
   /** How far the revive queues have only finished checkpoints, if that has changed. */
@@ -119,24 +157,35 @@ export class Export {
     return last;
   }
 
-  #commit({ journalEnd, positions, revived }: Round): void {
-    const { offsets, orders } = this.#parts;
-    for (const { queue, next, committed, lock } of positions) {
-      const { topic, group, queueId } = queue;
-      orders.set(queue, lock);
-      this.#state.follow(queue, offsets.find(topic, group, queueId));
-      // The offset may have been reset or deleted since the round began.
-      const isValid =
-        next !== undefined && queue.committed === committed && next <= (queue.next ?? -1);
-      if (!isValid) continue;
-      offsets.commit(topic, group, queueId, next);
-      queue.committed = next;
-    }
+  *#commit({ journalEnd, positions, positionsEnd, revived }: Round): Slices {
+    const { offsets } = this.#parts;
+    // A slave may copy the offsets in a pause, so it must learn first which records they need.
+    if (positionsEnd < journalEnd) this.#commitJournal(positionsEnd);
+    yield* visitInSlices(positions.values(), (position) => this.#commitPosition(position));
     for (const [queueId, offset] of revived) {
       offsets.commit(this.#reviveTopic, REVIVE_GROUP, queueId, offset);
     }
-    // Tells slaves how much of the log they need before they may copy these offsets. It names
-    // the last record, so the journal never looks drained to an operator that cannot count pops.
-    offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, journalEnd - 1);
+    this.#commitJournal(journalEnd);
+  }
+
+  #commitPosition({ queue, next, committed, lock }: Position): void {
+    const { offsets, orders } = this.#parts;
+    const { topic, group, queueId } = queue;
+    orders.set(queue, lock);
+    this.#state.follow(queue, offsets.find(topic, group, queueId));
+    // The offset may have been reset or deleted since the round began.
+    const isValid =
+      next !== undefined && queue.committed === committed && next <= (queue.next ?? -1);
+    if (!isValid) return;
+    offsets.commit(topic, group, queueId, next);
+    queue.committed = next;
+  }
+
+  /**
+   * Tells slaves how much of the log they need before they may copy the offsets. It names the last
+   * record, so the journal never looks drained to an operator that cannot count pops.
+   */
+  #commitJournal(end: number): void {
+    this.#parts.offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, end - 1);
   }
 }

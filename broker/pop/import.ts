@@ -12,6 +12,7 @@ import {
   reviveTopic,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
+import { type Slices, visitInSlices } from '../../runtime/mod.ts';
 import { EntryRun } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { WaitingMessages } from '../timers/timers.ts';
@@ -21,7 +22,13 @@ import { unackedOf } from './order-lock.ts';
 import { decodeOwn } from './own-messages.ts';
 import type { PopParts } from './parts.ts';
 import { NOTE_TAGS } from './revive-notes.ts';
-import { type Checkpoint, type GroupQueue, type PopState, visibleMsOf } from './state.ts';
+import {
+  type Checkpoint,
+  type GroupQueue,
+  type PopState,
+  READERS_PER_SLICE,
+  visibleMsOf,
+} from './state.ts';
 
 const GROUP_NAME = /^[%|\w-]{1,255}$/;
 const ENTRIES_PER_STEP = 256;
@@ -59,7 +66,7 @@ export function* importNotes(
   parts: PopParts,
   state: PopState,
   waiting: WaitingMessages,
-): Generator<void> {
+): Generator<'pause' | void> {
   const reader = new MessageReader(parts.store);
   const pending = new Set<Checkpoint>();
   // Checkpoints first, because their acknowledgements may be found before them.
@@ -73,33 +80,37 @@ export function* importNotes(
       yield;
     }
   }
-  finishRevived(state, pending, waiting.deliveredMs);
+  yield* finishRevived(state, pending, waiting.deliveredMs);
 }
 
-export function importPositions(parts: PopParts, state: PopState): void {
+export function* importPositions(parts: PopParts, state: PopState): Slices {
   // If the export was complete, a lower offset was reset. Otherwise it may only be older.
   const isExported = isJournalExported(parts);
-  for (const queue of state.queues()) {
+  yield* visitInSlices(state.queues(), (queue) => {
     const committed = parts.offsets.find(queue.topic, queue.group, queue.queueId);
-    if (queue.next === undefined || queue.next === committed) continue;
+    if (queue.next === undefined || queue.next === committed) return;
     if (isExported || (committed ?? 0) > queue.next) state.move(queue, committed);
-  }
+  });
 }
 
-export function importLocks({ offsets, orders, topics }: PopParts, state: PopState): void {
+export function* importLocks({ offsets, orders, topics }: PopParts, state: PopState): Slices {
   const adopt = (queue: GroupQueue, lock: OrderInfo): void => {
     const next = queue.next ?? offsets.find(queue.topic, queue.group, queue.queueId) ?? 0;
     const [first = -1] = unackedOf(lock);
     // The position stays: the lock may be from before a reset, and then it only delays the group.
     if (first >= next && lock.popTime > (queue.lock?.popTime ?? 0)) state.move(queue, next, lock);
   };
-  for (const [key, locks] of orders.toBody().table) {
-    const [topic = '', group = ''] = key.split('@');
-    const queuesMax = topics.find(topic)?.queuesMax ?? 0;
-    for (const [queueId, lock] of locks) {
-      if (queueId >= 0 && queueId < queuesMax) adopt(state.queue(topic, group, queueId), lock);
-    }
-  }
+  yield* visitInSlices(
+    orders.toBody().table,
+    ([key, locks]) => {
+      const [topic = '', group = ''] = key.split('@');
+      const queuesMax = topics.find(topic)?.queuesMax ?? 0;
+      for (const [queueId, lock] of locks) {
+        if (queueId >= 0 && queueId < queuesMax) adopt(state.queue(topic, group, queueId), lock);
+      }
+    },
+    READERS_PER_SLICE,
+  );
 }
 
 /** In the order in which notes travel, so that none is missed. Undefined only ends a step. */
@@ -180,15 +191,15 @@ function offsetsOf({ isCheckpoint, ao = -1, aol, d, n = 0, so }: FoundNote): rea
 }
 
 /** RocketMQ writes no note when it revives a checkpoint. It only moves its offset past it. */
-function finishRevived(
+function* finishRevived(
   state: PopState,
   pending: ReadonlySet<Checkpoint>,
   deliveredMs: number,
-): void {
-  for (const queue of state.queues()) {
+): Slices {
+  yield* visitInSlices(state.queues(), (queue) => {
     for (const checkpoint of queue.checkpoints.values()) {
       const hasArrived = checkpoint.noted !== undefined && visibleMsOf(checkpoint) < deliveredMs;
       if (hasArrived && !pending.has(checkpoint)) state.note(checkpoint, -1);
     }
-  }
+  });
 }

@@ -14,6 +14,7 @@ import {
   REVIVE_GROUP,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
+import { ITEMS_PER_SLICE, type Slices } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Fate } from '../storing/acknowledgements.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
@@ -32,7 +33,6 @@ const REWRITE_MS = 600_000;
 interface Rewrite {
   readonly rest: Item[];
   readonly from: number;
-  neededFrom: number;
 }
 
 export function journalQueue(store: MessageStore): ConsumeQueue {
@@ -70,6 +70,8 @@ export class Journal {
   neededFrom: number = Number.MAX_SAFE_INTEGER;
   #from = 0;
   #rewrite: Rewrite | undefined;
+  /** What `neededFrom` becomes when the rewrite is complete. */
+  #neededAfterRewrite = 0;
   #changesLeft = REWRITE_CHANGES;
   #rewrittenMs: number;
   /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
@@ -89,7 +91,7 @@ export class Journal {
   }
 
   /** Fills the state, a record in each step. The whole journal must be confirmed. */
-  *load(): Generator<'wait' | void> {
+  *load(): Generator<'wait' | 'pause' | void> {
     const { store } = this.#parts;
     while (!hasSoundEnd(store)) yield 'wait';
     const last = findLastRecord(store);
@@ -98,6 +100,7 @@ export class Journal {
     this.notesEnd = last.notesEnd;
     this.neededFrom = last.neededFrom;
     const queue = journalQueue(store);
+    let pauseAt = this.#changesLeft - ITEMS_PER_RECORD;
     for (let offset = Math.max(last.from, queue.minOffset); offset < queue.maxOffset; offset++) {
       while (!store.isSound(queue, offset)) yield 'wait';
       for (const entry of findRecord(store, offset)?.entries ?? []) {
@@ -105,7 +108,12 @@ export class Journal {
         this.#changesLeft -= Math.max(1, entry.checkpoints.length);
       }
       this.#clearUnsaved();
-      yield;
+      // Records differ much in size, and a full one is enough for a turn.
+      if (this.#changesLeft > pauseAt) yield;
+      else {
+        pauseAt = this.#changesLeft - ITEMS_PER_RECORD;
+        yield 'pause';
+      }
     }
   }
 
@@ -123,31 +131,41 @@ export class Journal {
   /** Keeps the message at `logOffset` from retention while it is in flight. */
   keep(logOffset: number): void {
     this.neededFrom = Math.min(this.neededFrom, logOffset);
-    if (this.#rewrite !== undefined) {
-      this.#rewrite.neededFrom = Math.min(this.#rewrite.neededFrom, logOffset);
-    }
+    this.#neededAfterRewrite = Math.min(this.#neededAfterRewrite, logOffset);
   }
 
-  keepInflight(): void {
-    const { topics } = this.#parts;
-    for (const { topic, queueId, oldestOffset } of this.#state.queues()) {
-      const queue = topics.find(topic)?.stored.queue(queueId);
-      if (queue !== undefined) this.keep(logOffsetFrom(queue, oldestOffset));
-    }
+  keepInflight({ topic, queueId, oldestOffset }: GroupQueue): void {
+    if (oldestOffset === Number.POSITIVE_INFINITY) return;
+    const queue = this.#parts.topics.find(topic)?.stored.queue(queueId);
+    if (queue !== undefined) this.keep(logOffsetFrom(queue, oldestOffset));
   }
 
-  /** Begins to write the whole state again if the journal has become long or old. */
-  shorten(): void {
+  /**
+   * Begins to write the whole state again if the journal has become long or old. What changes in a
+   * pause is written after `from`, and what is popped then is kept by `keep`. So the rewrite misses
+   * nothing. It has no effect if it is given up before all queues are listed.
+   */
+  *shorten(): Slices {
     const { clock, schedule, store } = this.#parts;
     const isDue = this.#changesLeft <= 0 || clock.monotonicMs() - this.#rewrittenMs >= REWRITE_MS;
     if (!isDue || this.#rewrite !== undefined || this.notesEnd < 0) return;
-    this.#state.prune(clock.wallMs());
-    const rest = [...this.#state.queues()].flatMap((queue) => [
-      queue,
-      ...queue.checkpoints.values(),
-    ]);
-    this.#rewrite = { rest, from: journalQueue(store).nextOffset, neededFrom: store.appendedEnd };
-    this.keepInflight();
+    const from = journalQueue(store).nextOffset;
+    this.#neededAfterRewrite = store.appendedEnd;
+    const nowMs = clock.wallMs();
+    const rest: Item[] = [];
+    let visited = 0;
+    for (const queue of this.#state.queues()) {
+      if (!this.#state.prune(queue, nowMs)) {
+        this.keepInflight(queue);
+        rest.push(queue);
+        for (const checkpoint of queue.checkpoints.values()) rest.push(checkpoint);
+      }
+      visited += 1 + queue.checkpoints.size;
+      if (visited < ITEMS_PER_SLICE) continue;
+      visited = 0;
+      yield 'pause';
+    }
+    this.#rewrite = { rest, from };
     this.#rewrittenMs = clock.monotonicMs();
     this.#changesLeft = REWRITE_CHANGES + 3 * rest.length;
     schedule();
@@ -169,6 +187,11 @@ export class Journal {
     return true;
   }
 
+  /** Appends a record even if nothing has changed; false if the store refuses. */
+  appendMark(): boolean {
+    return !this.#isClosed && this.#parts.store.isWritable && this.#appendAll();
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const { resolve } of this.#waiting) resolve('lost');
@@ -186,7 +209,10 @@ export class Journal {
       if (!this.#append(before, items.slice(first, first + ITEMS_PER_RECORD))) return false;
     }
     // Only the last record may say that something is complete.
-    const { from, neededFrom } = rewrite?.rest.length === 0 ? rewrite : before;
+    const { from, neededFrom } =
+      rewrite?.rest.length === 0
+        ? { from: rewrite.from, neededFrom: this.#neededAfterRewrite }
+        : before;
     const notesEnd = store.topic(TIMER_TOPIC).queue(0).nextOffset;
     if (!this.#append({ from, neededFrom, notesEnd }, items.slice(first))) return false;
     this.#from = from;

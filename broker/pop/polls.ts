@@ -6,7 +6,9 @@
 import { realTopicOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
+import { SlicedJob, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import type { PopParts } from './parts.ts';
+import { READERS_PER_SLICE } from './state.ts';
 
 export interface Poll {
   readonly topic: string;
@@ -39,10 +41,13 @@ export class Polls {
   readonly #lines = new Map<string, Line>();
   readonly #byTopic = new Map<string, Set<Line>>();
   readonly #byConnection = new Map<ServerConnection, Set<Poll>>();
+  readonly #waking: SlicedJob;
+  #mustWakeAll = false;
   #held = 0;
 
   constructor(parts: Pick<PopParts, 'clock' | 'config'>) {
     this.#parts = parts;
+    this.#waking = new SlicedJob(parts.clock);
   }
 
   get held(): number {
@@ -84,12 +89,31 @@ export class Polls {
     for (const line of this.#byTopic.get(topic) ?? []) if (line.group === group) this.#wake(line);
   }
 
+  /** Wakes some lines at once, and the others in the next turns. */
   wakeAll(): void {
+    this.#mustWakeAll = true;
+    this.#waking.start(this.#wakeInSlices());
+  }
+
+  /** For a stop, which closes the connections next. */
+  wakeAllAtOnce(): void {
     for (const line of this.#lines.values()) this.#wake(line);
   }
 
   disconnect(connection: ServerConnection): void {
     for (const poll of this.#byConnection.get(connection) ?? []) this.#giveUp(poll);
+  }
+
+  /** A call of `wakeAll` in a pause causes another pass, for the lines that this one has passed. */
+  *#wakeInSlices(): Slices {
+    while (this.#mustWakeAll) {
+      this.#mustWakeAll = false;
+      yield* visitInSlices(
+        [...this.#lines.values()],
+        (line) => this.#wake(line),
+        READERS_PER_SLICE,
+      );
+    }
   }
 
   #wake(line: Line): void {

@@ -4,7 +4,7 @@
  */
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
 import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
-import type { ConsumeQueue } from '../../store/mod.ts';
+import type { ConsumeQueue, StoredTopic } from '../../store/mod.ts';
 import type { PoppedProgress } from '../offsets/progress.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { findLastRecord, hasSoundEnd } from './journal.ts';
@@ -52,9 +52,15 @@ export class PopService {
     const { timers, topics } = this.parts;
     if (!this.#isMaster || this.#loading !== undefined || timers === undefined) return undefined;
     let count = 0;
-    for (const { inflight, next, queueId, topic } of this.state?.queues() ?? []) {
-      const { minOffset = 0, maxOffset = 0 } = topics.find(topic)?.stored.queue(queueId) ?? {};
-      count += inflight + Math.max(0, maxOffset - Math.max(next ?? maxOffset, minOffset));
+    for (const queues of this.state?.byReader.values() ?? []) {
+      let stored: StoredTopic | undefined;
+      for (const { inflight, next, queueId, topic } of queues.values()) {
+        count += inflight;
+        stored ??= topics.find(topic)?.stored;
+        if (next === undefined || stored === undefined) continue;
+        const { minOffset, maxOffset } = stored.queue(queueId);
+        count += Math.max(0, maxOffset - Math.max(next, minOffset));
+      }
     }
     return count;
   }
@@ -83,7 +89,7 @@ export class PopService {
 
   /** For a clean stop: ends waiting pops. Call it until it returns true. */
   finish(): boolean {
-    this.polls.wakeAll();
+    this.polls.wakeAllAtOnce();
     return this.#session?.finish() ?? true;
   }
 
@@ -166,7 +172,7 @@ export class PopService {
     }
     if (this.#session === undefined) return true;
     const { journal, state } = this.#session;
-    const affected = [...state.queues()].filter(isAffected);
+    const affected = state.filterQueues(isAffected);
     for (const queue of affected) {
       state.restart(queue, this.parts.offsets.find(queue.topic, queue.group, queue.queueId));
     }
@@ -186,7 +192,7 @@ export class PopService {
     const loadOn = (): void => {
       try {
         let step = steps.next();
-        for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value !== 'wait'; count++) {
+        for (let count = 1; count < LOAD_STEPS_PER_TURN && step.value === undefined; count++) {
           step = steps.next();
         }
         if (step.done === true) this.#begin(session);

@@ -2,7 +2,16 @@
  * The state of POP and the work on it, from the moment a master loads it until the broker is no longer
  * the master or its log loses records. The next session starts from the log again.
  */
-import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
+import {
+  continueSoon,
+  DiskError,
+  ITEMS_PER_SLICE,
+  runAtOnce,
+  SlicedJob,
+  type Slices,
+  type Timer,
+  visitInSlices,
+} from '../../runtime/mod.ts';
 import { Export } from './export.ts';
 import {
   areNotesInRepair,
@@ -14,7 +23,7 @@ import {
 import { Journal } from './journal.ts';
 import type { PopParts } from './parts.ts';
 import { Revive } from './revive.ts';
-import { type GroupQueue, PopState, visibleMsOf } from './state.ts';
+import { type GroupQueue, PopState, READERS_PER_SLICE, visibleMsOf } from './state.ts';
 
 const EXPORT_MS = 200;
 /** The period of checks for what no event reports: a changed wall clock, offsets set by pulls. */
@@ -28,6 +37,11 @@ export class Session {
   readonly #parts: PopParts;
   readonly #export: Export;
   readonly #revive: Revive;
+  readonly #following: SlicedJob;
+  readonly #shortening: SlicedJob;
+  readonly #exporting: SlicedJob;
+  /** The number of changes to committed offsets when the last complete check of them began. */
+  #followedChanges = -1;
   #checkTimer: Timer | undefined;
   #exportTimer: Timer | undefined;
   #reviveTimer: Timer | undefined;
@@ -41,15 +55,24 @@ export class Session {
     this.journal = new Journal(parts, this.state);
     this.#export = new Export(parts, this.state, this.journal);
     this.#revive = new Revive(parts, this.state);
+    this.#following = new SlicedJob(parts.clock);
+    this.#shortening = new SlicedJob(parts.clock);
+    this.#exporting = new SlicedJob(parts.clock);
   }
 
-  /** Loads the state in small steps. Yields `wait` if it cannot go on at once. */
-  *load(mayBeForeign: boolean): Generator<'wait' | void> {
+  /** Loads the state in small steps. Yields `pause` after a slice, and `wait` if it cannot go on at once. */
+  *load(mayBeForeign: boolean): Generator<'wait' | 'pause' | void> {
     const parts = this.#parts;
     const { offsets, store, timers } = parts;
     const { journal, state } = this;
-    // Offsets that are committed during the load must count as changed.
-    const committed = structuredClone(offsets.toBody().offsetTable);
+    // Offsets that are committed during the load must count as changed. One that is committed before
+    // its slice is copied counts as committed before the load; resets wait for the state anyway.
+    const committed = new Map<string, ReadonlyMap<number, number>>();
+    yield* visitInSlices(
+      offsets.toBody().offsetTable,
+      ([key, queues]) => committed.set(key, new Map(queues)),
+      READERS_PER_SLICE,
+    );
     // Queues show only confirmed messages, but all that a master has in its log counts.
     const { writtenEnd } = store;
     while (store.confirmedEnd < writtenEnd) yield 'wait';
@@ -59,19 +82,19 @@ export class Session {
       let waiting = timers?.findWaiting();
       for (; waiting === undefined; waiting = timers?.findWaiting()) yield 'wait';
       yield* importNotes(parts, state, waiting);
-      importPositions(parts, state);
-      importLocks(parts, state);
-      journal.keepInflight();
+      yield* importPositions(parts, state);
+      yield* importLocks(parts, state);
+      yield* visitInSlices(state.queues(), (queue) => journal.keepInflight(queue));
     }
-    for (const queue of state.queues()) {
+    yield* visitInSlices(state.queues(), (queue) => {
       queue.committed = committed.get(`${queue.topic}@${queue.group}`)?.get(queue.queueId);
       this.#dropIfDeleted(queue);
-    }
+    });
   }
 
   start(): void {
     this.#checkTimer = this.#parts.clock.every(CHECK_MS, () => {
-      this.#followOffsets();
+      this.#following.start(this.#whileSafe(this.#followOffsets()));
       this.#arm();
     });
     this.#arm();
@@ -85,8 +108,8 @@ export class Session {
   /** For a clean stop: call it until it returns true. RocketMQ's formats then have the whole state. */
   finish(): boolean {
     this.#stopTimers();
-    this.#followOffsets();
-    this.#attempt(() => this.#export.run());
+    runAtOnce(this.#followOffsets());
+    this.#attempt(() => runAtOnce(this.#export.run()));
     return this.#export.isSettled;
   }
 
@@ -98,6 +121,7 @@ export class Session {
   #stopTimers(): void {
     this.#isStopped = true;
     for (const timer of [this.#checkTimer, this.#exportTimer, this.#reviveTimer]) timer?.cancel();
+    for (const job of [this.#following, this.#shortening, this.#exporting]) job.cancel();
   }
 
   /** A topic can be deleted while the journal cannot be written, for example to free the disk. */
@@ -106,8 +130,20 @@ export class Session {
     if ((queue.next ?? 0) > end) this.state.restart(queue, queue.committed);
   }
 
-  #followOffsets(): void {
-    this.state.followAll(this.#parts.offsets.toBody().offsetTable);
+  *#followOffsets(): Slices {
+    const { offsets } = this.#parts;
+    const { count } = offsets.changes;
+    if (count === this.#followedChanges) return;
+    let visited = 0;
+    for (const [key, queues] of this.state.byReader) {
+      const committed = offsets.toBody().offsetTable.get(key);
+      for (const queue of queues.values()) this.state.follow(queue, committed?.get(queue.queueId));
+      visited += queues.size;
+      if (visited < ITEMS_PER_SLICE) continue;
+      visited = 0;
+      yield 'pause';
+    }
+    this.#followedChanges = count;
   }
 
   #arm(): void {
@@ -124,20 +160,26 @@ export class Session {
   }
 
   readonly #onExport = (): void => {
-    const { admission, clock, metrics } = this.#parts;
     this.#exportTimer = undefined;
-    // A master that hands over waits until its replicas have the whole log.
-    if (admission.whyUnsafe !== undefined) return;
-    const startMs = clock.monotonicMs();
-    this.#attempt(() => {
-      this.journal.shorten();
-      this.#export.run();
-    });
+    if (this.#parts.admission.whyUnsafe !== undefined) return;
+    this.#shortening.start(this.#whileSafe(this.journal.shorten()));
+    this.#exporting.start(this.#exportOnce());
+  };
+
+  *#exportOnce(): Slices {
+    const { clock, metrics } = this.#parts;
+    let workMs = 0;
+    let sliceStartMs = clock.monotonicMs();
+    for (const pause of this.#whileSafe(this.#export.run())) {
+      workMs += clock.monotonicMs() - sliceStartMs;
+      yield pause;
+      sliceStartMs = clock.monotonicMs();
+    }
     metrics.rocketmq_pop_buffer_scan_time_consume_milliseconds
       .labelled()
-      .observe(clock.monotonicMs() - startMs);
+      .observe(workMs + clock.monotonicMs() - sliceStartMs);
     if (this.#export.hasWork) this.#arm();
-  };
+  }
 
   readonly #onRevive = (): void => {
     const { admission, clock } = this.#parts;
@@ -146,6 +188,19 @@ export class Session {
       this.#arm();
     } else if (!this.#isStopped) this.#reviveTimer = clock.after(RETRY_MS, this.#onRevive);
   };
+
+  /**
+   * Gives the work up if the disk fails or the log must not grow: a master that hands over waits
+   * until its replicas have the whole log. A timer begins the work again.
+   */
+  *#whileSafe(slices: Slices): Slices {
+    const { admission, schedule } = this.#parts;
+    while (admission.whyUnsafe === undefined && this.#attempt(() => slices.next().done) === false) {
+      // Otherwise the journal would get the changes of all slices in one turn.
+      if (this.journal.hasUnsaved) schedule();
+      yield 'pause';
+    }
+  }
 
   #attempt<T>(action: () => T): T | undefined {
     try {

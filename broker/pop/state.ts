@@ -9,6 +9,9 @@ import { DueMessages } from '../timers/due-messages.ts';
 import { allBits, offsetsIn } from './message-bits.ts';
 import { lockedUntilMs, unackedOf } from './order-lock.ts';
 
+/** For work in slices on readers. A reader is one group in all queues of a topic. */
+export const READERS_PER_SLICE = 64;
+
 /** The messages that one pop took from one queue. */
 export interface Popped {
   readonly startOffset: number;
@@ -74,7 +77,13 @@ export class PopState {
     moved: new Set<GroupQueue>(),
   };
   /** Changes that revive notes and committed offsets do not have yet. */
-  readonly unexported = { checkpoints: new Set<Checkpoint>(), moved: new Set<GroupQueue>() };
+  readonly unexported = {
+    /** Checkpoints without a note. */
+    added: new Set<Checkpoint>(),
+    /** Checkpoints whose notes lack an acknowledgement. */
+    acked: new Set<Checkpoint>(),
+    moved: new Set<GroupQueue>(),
+  };
   /** By `topic@group` and queue id. */
   readonly #queues = new Map<string, Map<number, GroupQueue>>();
   readonly #open = new Map<number, Checkpoint>();
@@ -96,8 +105,22 @@ export class PopState {
     return undefined;
   }
 
+  /** All queues, by `topic@group` and queue id. */
+  get byReader(): ReadonlyMap<string, ReadonlyMap<number, GroupQueue>> {
+    return this.#queues;
+  }
+
   *queues(): Generator<GroupQueue> {
     for (const queues of this.#queues.values()) yield* queues.values();
+  }
+
+  /** Several times faster than a filter on `queues`. */
+  filterQueues(isWanted: (queue: GroupQueue) => boolean): GroupQueue[] {
+    const wanted: GroupQueue[] = [];
+    for (const queues of this.#queues.values()) {
+      for (const queue of queues.values()) if (isWanted(queue)) wanted.push(queue);
+    }
+    return wanted;
   }
 
   findQueues(topic: string, group: string): ReadonlyMap<number, GroupQueue> | undefined {
@@ -135,14 +158,6 @@ export class PopState {
     this.move(queue, committed);
   }
 
-  /** `follow` for all queues; `table` has the committed offsets by `topic@group`. */
-  followAll(table: ReadonlyMap<string, ReadonlyMap<number, number>>): void {
-    for (const [key, queues] of this.#queues) {
-      const committed = table.get(key);
-      for (const queue of queues.values()) this.follow(queue, committed?.get(queue.queueId));
-    }
-  }
-
   add(queue: GroupQueue, popped: Popped): Checkpoint {
     const { startOffset, popMs, invisibleMs, reviveQueueId, offsets } = popped;
     const id = ++this.#lastId;
@@ -166,7 +181,7 @@ export class PopState {
     this.#open.set(id, checkpoint);
     this.#due.add(visibleMsOf(checkpoint), id);
     this.unsaved.added.add(checkpoint);
-    this.unexported.checkpoints.add(checkpoint);
+    this.unexported.added.add(checkpoint);
     return checkpoint;
   }
 
@@ -186,20 +201,16 @@ export class PopState {
     this.#onChanged(checkpoint);
   }
 
-  /** Frees abandoned locks, and the queues about which there is nothing to remember. */
-  prune(nowMs: number): void {
-    for (const queue of this.queues()) {
-      const { lock, next } = queue;
-      if (lock !== undefined && lockedUntilMs(lock) < nowMs - ABANDONED_MS) this.move(queue, next);
-    }
-    for (const [key, queues] of this.#queues) {
-      for (const { next, lock, checkpoints, queueId } of queues.values()) {
-        if (next === undefined && lock === undefined && checkpoints.size === 0) {
-          queues.delete(queueId);
-        }
-      }
-      if (queues.size === 0) this.#queues.delete(key);
-    }
+  /** Frees an abandoned lock, and the queue if there is nothing to remember: then it returns true. */
+  prune(queue: GroupQueue, nowMs: number): boolean {
+    const { checkpoints, group, lock, next, queueId, topic } = queue;
+    if (lock !== undefined && lockedUntilMs(lock) < nowMs - ABANDONED_MS) this.move(queue, next);
+    if (next !== undefined || queue.lock !== undefined || checkpoints.size > 0) return false;
+    const key = `${topic}@${group}`;
+    const queues = this.#queues.get(key);
+    queues?.delete(queueId);
+    if (queues?.size === 0) this.#queues.delete(key);
+    return true;
   }
 
   #onChanged(checkpoint: Checkpoint): void {
@@ -207,8 +218,9 @@ export class PopState {
     const isFinished = acked === allBits(offsets.length);
     const needsNote = noted === undefined ? !isFinished : noted !== acked;
     this.unsaved.changed.add(checkpoint);
-    if (needsNote) this.unexported.checkpoints.add(checkpoint);
-    else this.unexported.checkpoints.delete(checkpoint);
+    if (noted !== undefined || isFinished) this.unexported.added.delete(checkpoint);
+    if (noted !== undefined && needsNote) this.unexported.acked.add(checkpoint);
+    else this.unexported.acked.delete(checkpoint);
     if (!isFinished) return;
     this.#open.delete(id);
     if (!needsNote) queue.checkpoints.delete(keyOf(startOffset, popMs));

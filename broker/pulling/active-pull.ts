@@ -225,7 +225,7 @@ export class ActivePull extends HeldPull {
 
   #answer(): void {
     const { coldReads, offsets, counts, store } = this.#parts;
-    if (read.isFarBehind && (this.#waitsForPeriod() || this.#waitsForDisk())) return;
+    if ((read.isFarBehind && this.#waitsForPeriod()) || this.#waitsForDisk()) return;
     const { group, topic } = this.#terms;
     const { connection, queueId } = this.#question;
     const { nextOffset, messages } = read;

@@ -14,15 +14,10 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { crc32, nameServerRequests, PERMISSION } from '../../protocol/mod.ts';
 import { clientTlsOf, RemotingClient } from '../../remoting/mod.ts';
-import {
-  type Address,
-  endOfTurn,
-  formatAddress,
-  type Runtime,
-  type Timer,
-} from '../../runtime/mod.ts';
+import { type Address, formatAddress, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { noVersion } from '../metadata/data-version.ts';
+import { LargeBodies } from '../metadata/large-bodies.ts';
 import { shownMapping } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -62,6 +57,7 @@ export interface RegistrationParts {
 export class Registration {
   readonly #parts: RegistrationParts;
   readonly #client: RemotingClient;
+  readonly #bodies: LargeBodies;
   /** The links by address of the name server. */
   readonly #links = new Map<string, NameServerLink>();
   /** What each name server was told last. */
@@ -71,6 +67,7 @@ export class Registration {
 
   constructor(parts: RegistrationParts) {
     this.#parts = parts;
+    this.#bodies = new LargeBodies(parts.runtime.clock);
     this.#client = new RemotingClient(parts.runtime, {
       tls: clientTlsOf(parts.runtime, parts.config),
     });
@@ -193,7 +190,8 @@ export class Registration {
   ): Promise<void> {
     const { address, config } = this.#parts;
     await this.#leaveFormerAddress(nameServer);
-    const body = await this.#encode(this.#announced(topics, version));
+    const announced = this.#announced(topics, version);
+    const body = await this.#bodies.join(registration.encodeInParts(announced));
     const reply = await this.#client.request(nameServer, nameServerRequests.REGISTER_BROKER, {
       header: {
         ...this.#identity(),
@@ -242,16 +240,6 @@ export class Registration {
       clusterName: config.brokerClusterName,
       brokerId: role.brokerId,
     };
-  }
-
-  /** Encodes a large table in parts and handles other requests in between. */
-  async #encode(announced: Announced): Promise<Buffer> {
-    const parts: Buffer[] = [];
-    for (const part of registration.encodeInParts(announced)) {
-      if (parts.length > 0) await endOfTurn(this.#parts.runtime.clock);
-      parts.push(part);
-    }
-    return Buffer.concat(parts);
   }
 
   #announced(topics: readonly Topic[], version: DataVersion): Announced {

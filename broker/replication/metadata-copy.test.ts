@@ -7,13 +7,29 @@ import {
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
-import { sleep } from '../../runtime/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { DelayProgress } from '../delays/delay-progress.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { StoredTopics } from '../topics/topic.ts';
+import { newTopic } from '../topics/topic-config.ts';
+import { Topics } from '../topics/topics.ts';
 import { MetadataCopy, type MetadataCopyParts } from './metadata-copy.ts';
 
 const MASTER = { host: '127.0.0.1', port: 10911 };
+
+const none = () => undefined;
+const table = { changes: { count: 0 }, load: none, copy: none, putAll: none };
+const UNUSED_PARTS = {
+  delays: table,
+  topics: table,
+  mappings: table,
+  modes: table,
+  groups: table,
+  offsets: table,
+  store: { writtenEnd: 0 },
+  timers: none,
+};
 
 test('a slave knows of delivered messages only when it has them', () =>
   simulated(1, async ({ clock, log }) => {
@@ -35,22 +51,16 @@ test('a slave knows of delivered messages only when it has them', () =>
     };
     const client = {
       request: (_: unknown, { code }: { readonly code: number }) =>
-        Promise.resolve({ body: bodies[code]?.() }),
+        Promise.resolve({ header: {}, body: bodies[code]?.() }),
     };
-    const table = { load: () => undefined, isUnsaved: false };
     const delays = new DelayProgress(() => 0);
     const copy = new MetadataCopy({
+      ...UNUSED_PARTS,
       clock,
       log,
       client,
       delays,
       store,
-      topics: { putAll: () => undefined },
-      mappings: { copy: () => undefined },
-      modes: { copy: () => undefined },
-      groups: table,
-      offsets: table,
-      timers: () => undefined,
     } as unknown as MetadataCopyParts);
     copy.follow(MASTER);
     copy.start();
@@ -70,38 +80,118 @@ test('a slave knows of delivered messages only when it has them', () =>
     copy.stop();
   }));
 
+/** A slave that copies the offsets of a master with POP traffic. */
+function copyingOffsets({ clock, log }: Pick<Runtime, 'clock' | 'log'>) {
+  const [theirs, offsets] = [new ConsumerOffsets(() => 0), new ConsumerOffsets(() => 0)];
+  const journal = { maxOffset: 0, logOffsetOf: (offset: number) => 100 * offset };
+  const store = { writtenEnd: 0, flushedEnd: 0, topic: () => ({ queue: () => journal }) };
+  const request = (
+    _: unknown,
+    { code }: { readonly code: number },
+    { header }: { readonly header: { readonly changesCursor?: string } },
+  ) => {
+    if (code !== 43) return Promise.resolve({ header: {}, body: Buffer.from('{}') });
+    const { entries, cursor } = theirs.changes.since(header.changesCursor);
+    const body = consumerOffsetTable.encode({ ...theirs.toBody(), offsetTable: entries });
+    return Promise.resolve({ header: { changesCursor: cursor }, body });
+  };
+  const copy = new MetadataCopy({
+    ...UNUSED_PARTS,
+    clock,
+    log,
+    client: { request },
+    store,
+    offsets,
+  } as unknown as MetadataCopyParts);
+  /** The master serves pops up to this number; returns the slave's offset after its next copy. */
+  const copiedAfter = async (pops: number) => {
+    theirs.commit('orders', 'g', 0, pops);
+    theirs.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, pops - 1);
+    await sleep(clock, 3100);
+    return offsets.find('orders', 'g', 0);
+  };
+  copy.follow(MASTER);
+  copy.start();
+  return { copy, copiedAfter, journal, offsets, store, theirs };
+}
+
 test('a slave copies offsets only when it has the pops that led to them on disk', () =>
-  simulated(1, async ({ clock, log }) => {
-    const [theirs, offsets] = [new ConsumerOffsets(() => 0), new ConsumerOffsets(() => 0)];
-    const journal = { maxOffset: 0, logOffsetOf: (offset: number) => 100 * offset };
-    const store = { writtenEnd: 0, flushedEnd: 0, topic: () => ({ queue: () => journal }) };
-    const request = (_: unknown, { code }: { readonly code: number }) =>
-      Promise.resolve({
-        body: code === 43 ? consumerOffsetTable.encode(theirs.toBody()) : Buffer.from('{}'),
-      });
-    const table = { load: () => undefined, copy: () => undefined, putAll: () => undefined };
-    const tables = { delays: table, topics: table, mappings: table, modes: table, groups: table };
-    const copy = new MetadataCopy({
-      ...tables,
-      clock,
-      log,
-      client: { request },
-      store,
-      offsets,
-      timers: () => undefined,
-    } as unknown as MetadataCopyParts);
-    const copiedAfter = async (pops: number) => {
-      theirs.commit('orders', 'g', 0, pops);
-      theirs.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, pops - 1);
-      await sleep(clock, 3100);
-      return offsets.find('orders', 'g', 0);
-    };
-    copy.follow(MASTER);
-    copy.start();
+  simulated(1, async (runtime) => {
+    const { copy, copiedAfter, journal, store } = copyingOffsets(runtime);
     expect(await copiedAfter(5)).toBeUndefined();
     journal.maxOffset = 5;
     expect(await copiedAfter(6)).toBeUndefined();
     store.flushedEnd = 500;
     expect(await copiedAfter(7)).toBe(5);
+    copy.stop();
+  }));
+
+test('an offset that changes on a slave is corrected, also while an older answer waits', () =>
+  simulated(1, async (runtime) => {
+    const { copy, copiedAfter, journal, offsets, store, theirs } = copyingOffsets(runtime);
+    store.flushedEnd = 1000;
+    journal.maxOffset = 1;
+    theirs.commit('quiet', 'g', 0, 100);
+    expect(await copiedAfter(1)).toBe(1);
+    expect(await copiedAfter(2)).toBe(1);
+    offsets.commit('quiet', 'g', 0, 999);
+    journal.maxOffset = 2;
+    expect(await copiedAfter(3)).toBe(2);
+    journal.maxOffset = 4;
+    expect(await copiedAfter(4)).toBe(4);
+    expect(offsets.find('quiet', 'g', 0)).toBe(100);
+    copy.stop();
+  }));
+
+const TOPIC_COUNT = 3000;
+
+/** A slave whose master has many topics. `onSlice` is called after each slice of them is copied. */
+function copyingTopics({ clock, log }: Pick<Runtime, 'clock' | 'log'>, onSlice: () => void) {
+  const newTopics = () => new Topics(() => 0, {} as StoredTopics);
+  const [theirs, topics] = [newTopics(), newTopics()];
+  for (let at = 0; at < TOPIC_COUNT; at++) theirs.put(newTopic(`topic-${at}`, 1));
+  topics.listen(onSlice);
+  const sent: number[] = [];
+  const request = (
+    _: unknown,
+    { code }: { readonly code: number },
+    { header }: { readonly header: { readonly changesCursor?: string } },
+  ) => {
+    if (code !== 21) return Promise.resolve({ header: {}, body: Buffer.from('{}') });
+    const { entries, cursor } = theirs.changes.since(header.changesCursor);
+    sent.push(entries.size);
+    const body = topicConfigTable.encode({ ...theirs.toBody(), topicConfigTable: entries });
+    return Promise.resolve({ header: { changesCursor: cursor }, body });
+  };
+  const parts = { ...UNUSED_PARTS, clock, log, client: { request }, topics };
+  const copy = new MetadataCopy(parts as unknown as MetadataCopyParts);
+  copy.follow(MASTER);
+  copy.start();
+  return { copy, sent, topics };
+}
+
+test('many topics are copied in slices, and only once', () =>
+  simulated(1, async (runtime) => {
+    let slices = 0;
+    const { copy, sent, topics } = copyingTopics(runtime, () => slices++);
+    await sleep(runtime.clock, 4000);
+    expect(topics.size).toBe(TOPIC_COUNT);
+    expect(slices).toBeGreaterThan(10);
+    expect(sent).toEqual([TOPIC_COUNT, 0]);
+    copy.stop();
+  }));
+
+test('a slave that becomes a master stops in the middle of a copy, and later copies all again', () =>
+  simulated(1, async (runtime) => {
+    let slices = 0;
+    const { copy, sent, topics } = copyingTopics(runtime, () => {
+      if (++slices === 2) copy.follow(undefined);
+    });
+    await sleep(runtime.clock, 4000);
+    expect(slices).toBe(2);
+    copy.follow(MASTER);
+    await sleep(runtime.clock, 1000);
+    expect(topics.size).toBe(TOPIC_COUNT);
+    expect(sent).toEqual([TOPIC_COUNT, TOPIC_COUNT]);
     copy.stop();
   }));

@@ -10,6 +10,7 @@ import {
   haRuntimeInfo,
   requestModeTable,
   subscriptionGroupTable,
+  type TopicConfig,
   topicConfigTable,
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, Failure, POP_JOURNAL_TOPIC, REVIVE_GROUP } from '../../protocol/mod.ts';
@@ -17,21 +18,32 @@ import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import {
   type Address,
   type Clock,
+  endOfTurn,
   formatAddress,
   type Log,
   NetworkError,
+  type Slices,
   type Timer,
 } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
+import { CopyCursor, type CopyRequest } from '../metadata/recent-changes.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
 
 const PERIOD_MS = 3000;
+/** About a millisecond of work. */
+const TOPICS_PER_SLICE = 256;
+
+const TABLE_REQUESTS = {
+  topics: brokerRequests.GET_ALL_TOPIC_CONFIG,
+  groups: brokerRequests.GET_ALL_SUBSCRIPTIONGROUP_CONFIG,
+  offsets: brokerRequests.GET_ALL_CONSUMER_OFFSET,
+};
 
 export interface MetadataCopyParts {
   readonly clock: Clock;
@@ -53,8 +65,17 @@ interface Delivered {
   readonly logEnd: number;
 }
 
+/** A table of the master, and the cursor that came with it. */
+interface Fetched<T> {
+  readonly request: CopyRequest;
+  readonly table: T;
+  readonly cursor: string | undefined;
+}
+type Offsets = Fetched<ConsumerOffsetTable>;
+
 export class MetadataCopy {
   readonly #parts: MetadataCopyParts;
+  readonly #cursors: Readonly<Record<keyof typeof TABLE_REQUESTS, CopyCursor>>;
   #master: Address | undefined;
   #timer: Timer | undefined;
   #isCopying = false;
@@ -62,16 +83,24 @@ export class MetadataCopy {
   /** Not taken over yet, because this log may lack some of the delivered messages. */
   #delivered: Delivered | undefined;
   /** Not taken over yet, because this log lacks the pops that led to them. */
-  #earlyOffsets: ConsumerOffsetTable | undefined;
+  #earlyOffsets: Offsets | undefined;
 
   constructor(parts: MetadataCopyParts) {
     this.#parts = parts;
+    this.#cursors = {
+      topics: new CopyCursor(parts.topics.changes),
+      groups: new CopyCursor(parts.groups.changes),
+      offsets: new CopyCursor(parts.offsets.changes),
+    };
   }
 
   /** Where the master serves clients; undefined: there is no master. */
   follow(master: Address | undefined): void {
     const former = this.#master;
     this.#master = master;
+    if (master === undefined || !isSame(former, master)) {
+      for (const cursor of Object.values(this.#cursors)) cursor.reset();
+    }
     if (master === undefined || this.#timer === undefined) return;
     if (former === undefined || !isSame(former, master)) {
       this.#earlyOffsets = undefined;
@@ -114,26 +143,57 @@ export class MetadataCopy {
   }
 
   async #copy(master: Address): Promise<void> {
-    const { client, groups, mappings, topics } = this.#parts;
-    const header = {};
-    const all = await Promise.all([
-      client.request(master, brokerRequests.GET_ALL_TOPIC_CONFIG, { header }),
-      client.request(master, brokerRequests.GET_ALL_SUBSCRIPTIONGROUP_CONFIG, { header }),
-      client.request(master, brokerRequests.GET_ALL_CONSUMER_OFFSET, { header }),
-    ]);
-    // It may have become a master itself meanwhile.
-    if (this.#timer === undefined) return;
-    const [theirTopics, theirGroups, theirOffsets] = all;
-    const table = topicConfigTable.decode(theirTopics.body);
-    const configs = [...table.topicConfigTable];
-    topics.putAll(configs.map(([topicName, config]) => ({ ...config, topicName })));
-    mappings.copy(table);
-    groups.load(subscriptionGroupTable.decode(theirGroups.body));
-    groups.isUnsaved = true;
-    this.#copyOffsets(consumerOffsetTable.decode(theirOffsets.body));
+    const { client, clock } = this.#parts;
+    const fetch = async (name: keyof typeof TABLE_REQUESTS): Promise<Fetched<Buffer>> => {
+      const request = this.#cursors[name].next();
+      const { header, body } = await client.request(master, TABLE_REQUESTS[name], {
+        header: { changesCursor: request.cursor },
+      });
+      return { request, table: body, cursor: header.changesCursor };
+    };
+    const tables = await Promise.all([fetch('topics'), fetch('groups'), fetch('offsets')]);
+    const slices = this.#copyTables(...tables);
+    while (this.#isFollowing(master) && slices.next().done !== true) await endOfTurn(clock);
+    if (!this.#isFollowing(master)) return;
     await this.#copyDelays(master);
     await this.#copyTimers(master);
     await this.#copyModes(master);
+  }
+
+  /** False if this broker has become a master, or has another one. */
+  #isFollowing(master: Address): boolean {
+    return this.#timer !== undefined && isSame(this.#master, master);
+  }
+
+  /** Works in slices, because senders may wait for this slave. */
+  *#copyTables(topics: Fetched<Buffer>, groups: Fetched<Buffer>, offsets: Fetched<Buffer>): Slices {
+    yield* this.#copyTopics(topics);
+    yield* this.#copyGroups(groups);
+    const table = yield* consumerOffsetTable.decodeInSlices(offsets.table, 'offsetTable');
+    this.#copyOffsets({ ...offsets, table });
+  }
+
+  *#copyTopics({ request, cursor, table: body }: Fetched<Buffer>): Slices {
+    const { mappings, topics } = this.#parts;
+    const table = yield* topicConfigTable.decodeInSlices(body, 'topicConfigTable');
+    const configs: TopicConfig[] = [];
+    for (const [topicName, config] of table.topicConfigTable) {
+      if (configs.push({ ...config, topicName }) < TOPICS_PER_SLICE) continue;
+      // The cursor moves only with the last slice.
+      this.#cursors.topics.advance(request, request.cursor, () => topics.putAll(configs.splice(0)));
+      yield 'pause';
+    }
+    this.#cursors.topics.advance(request, cursor, () => {
+      topics.putAll(configs);
+      mappings.copy(table);
+    });
+  }
+
+  *#copyGroups({ request, cursor, table: body }: Fetched<Buffer>): Slices {
+    const { groups } = this.#parts;
+    const table = yield* subscriptionGroupTable.decodeInSlices(body, 'subscriptionGroupTable');
+    this.#cursors.groups.advance(request, cursor, () => groups.load(table));
+    groups.isUnsaved ||= table.subscriptionGroupTable.size + table.forbiddenTable.size > 0;
   }
 
   async #copyModes(master: Address): Promise<void> {
@@ -146,17 +206,19 @@ export class MetadataCopy {
   }
 
   /** A POP group's offset is past its unacknowledged messages, which only the log knows about. */
-  #copyOffsets(newest: ConsumerOffsetTable): void {
+  #copyOffsets(newest: Offsets): void {
     const { offsets } = this.#parts;
-    const table = [newest, this.#earlyOffsets].find(
-      (one) => one !== undefined && this.#hasPopsOf(one),
+    const usable = [newest, this.#earlyOffsets].find(
+      (one) => one !== undefined && this.#hasPopsOf(one.table),
     );
-    if (table !== undefined) {
-      offsets.load(table);
-      offsets.isUnsaved = true;
+    if (usable !== undefined) {
+      this.#cursors.offsets.advance(usable.request, usable.cursor, () =>
+        offsets.load(usable.table),
+      );
+      offsets.isUnsaved ||= usable.table.offsetTable.size > 0;
       this.#earlyOffsets = undefined;
     }
-    if (table !== newest) this.#earlyOffsets ??= newest;
+    if (usable !== newest) this.#earlyOffsets ??= newest;
   }
 
   #hasPopsOf({ offsetTable }: ConsumerOffsetTable): boolean {
@@ -179,8 +241,7 @@ export class MetadataCopy {
         header,
       });
       const status = await client.request(master, brokerRequests.GET_BROKER_HA_STATUS, { header });
-      // It may have become a master itself, or have another one.
-      if (this.#timer === undefined || !isSame(this.#master, master)) return;
+      if (!this.#isFollowing(master)) return;
       this.#delivered = {
         table: delayOffsetTable.decode(progress.body),
         logEnd: haRuntimeInfo.decode(status.body).masterCommitLogMaxOffset,

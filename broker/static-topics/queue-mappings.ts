@@ -50,8 +50,13 @@ export class QueueMappings {
   copy(table: TopicConfigTable): void {
     const { mappingDataVersion: version, topicQueueMappingDetailMap: mappings } = table;
     if (version === undefined || mappings === undefined) return;
-    if (isSameVersion(version, this.#version)) return;
-    for (const topic of table.topicConfigTable.keys()) this.#set(topic, mappings.get(topic));
+    // The table may have only the changed topics, but it has all mappings.
+    const noLongerStatic = [...this.#byTopic.keys()].filter(
+      (topic) => table.topicConfigTable.has(topic) && !mappings.has(topic),
+    );
+    if (noLongerStatic.length === 0 && isSameVersion(version, this.#version)) return;
+    for (const topic of noLongerStatic) this.#set(topic, undefined);
+    for (const [topic, mapping] of mappings) this.#set(topic, mapping);
     this.#version = version;
     this.isUnsaved = true;
   }

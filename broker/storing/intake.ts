@@ -6,7 +6,7 @@
  * created. Senders that wait for the disk or for slaves are kept in a separate ring, so that the
  * others do not wait for them.
  */
-import { type Command, Failure } from '../../protocol/mod.ts';
+import { type Command, Failure, LastView, skipPlainWords } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
 import {
@@ -72,6 +72,7 @@ export class Intake {
   readonly #written: Acknowledgements;
   readonly #safe: Acknowledgements;
   readonly #stored: Stored;
+  readonly #keyViews = new LastView();
   #expiry: Timer | undefined;
   /** The time of this turn's first message, precise enough for a timeout of seconds. */
   #turnMs = 0;
@@ -270,7 +271,8 @@ export class Intake {
     const { uniqueKey, uniqueKeyStart, uniqueKeyEnd } = this.output;
     if (uniqueKeyEnd - uniqueKeyStart > KEY_BYTES_MAX) return false;
     if (isBinary) return true;
-    for (let at = uniqueKeyStart; at < uniqueKeyEnd; at++) {
+    const plainEnd = skipPlainWords(this.#keyViews.of(uniqueKey), uniqueKeyStart, uniqueKeyEnd);
+    for (let at = plainEnd; at < uniqueKeyEnd; at++) {
       if (isSpecial[uniqueKey[at] as number] === 1) return false;
     }
     return true;

@@ -12,8 +12,11 @@ export const STORAGE = { storage_type: 'local', storage_medium: 'disk' } as cons
 
 export interface TimerCount {
   waiting: number;
-  /** Undefined after a change: the clock is read when the counts are, not for each message. */
-  changedMs: number | undefined;
+  /** The entry in the file. `toBody` updates it, so that the clock is not read for each message. */
+  count: number;
+  timeStamp: number;
+  /** Whether `waiting` has changed since that update. */
+  isChanged: boolean;
   /** Since the start of the broker. */
   arrived: number;
   delivered: number;
@@ -74,31 +77,35 @@ export class TimerCounts {
   load({ dataVersion, timingCount }: TimerMetrics): void {
     this.#version = dataVersion;
     for (const [topic, { count, timeStamp }] of timingCount) {
-      Object.assign(this.#of(topic), { waiting: count, changedMs: timeStamp });
+      const loaded = { waiting: count, count: Math.max(0, count), timeStamp, isChanged: false };
+      Object.assign(this.#of(topic), loaded);
     }
   }
 
+  /** Returns the table itself, because a copy takes long with many topics. */
   toBody(): TimerMetrics {
-    const entries = [...this.#topics].map(([topic, count]) => {
-      if (count.changedMs === undefined) {
-        count.changedMs = this.#wallMs();
-        this.#version = nextVersion(this.#version, count.changedMs);
-      }
-      return [topic, { count: Math.max(0, count.waiting), timeStamp: count.changedMs }] as const;
-    });
-    return { dataVersion: this.#version, timingCount: new Map(entries) };
+    const nowMs = this.#wallMs();
+    for (const entry of this.#topics.values()) {
+      if (!entry.isChanged) continue;
+      entry.count = Math.max(0, entry.waiting);
+      entry.timeStamp = nowMs;
+      entry.isChanged = false;
+      this.#version = nextVersion(this.#version, nowMs);
+    }
+    return { dataVersion: this.#version, timingCount: this.#topics };
   }
 
   #change(count: TimerCount, change: number): void {
     count.waiting += change;
-    count.changedMs = undefined;
+    count.isChanged = true;
     this.isUnsaved = true;
   }
 
   #of(topic: string): TimerCount {
     let count = this.#topics.get(topic);
     if (count === undefined) {
-      count = { waiting: 0, changedMs: this.#wallMs(), arrived: 0, delivered: 0 };
+      const timeStamp = this.#wallMs();
+      count = { waiting: 0, count: 0, timeStamp, isChanged: false, arrived: 0, delivered: 0 };
       this.#topics.set(topic, count);
       this.#byHash.set(javaHash(topic), count);
     }

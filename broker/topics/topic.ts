@@ -144,7 +144,9 @@ export function hashBytes(buffer: Buffer, start: number, end: number): number {
   for (let at = start; at < end; at++) {
     hash = (hash * 31 + (buffer[at] as number)) | 0;
   }
-  return hash;
+  // Numbered names have adjacent hashes, which would form long runs in the table.
+  hash = Math.imul(hash, 0x9e37_79b1);
+  return hash ^ (hash >>> 15);
 }
 
 function isPlain(config: TopicConfig, nameBytes: number): boolean {

@@ -48,6 +48,22 @@ test('a topic is found by its name and by the bytes of its name, until it is rem
   );
 });
 
+test('a removal leaves topics with the same hash findable', () => {
+  // `Aa` and `BB` have the same hash, and so have all rows of them with the same length.
+  const pair = fc.constantFrom('Aa', 'BB');
+  const name = fc.array(pair, { minLength: 1, maxLength: 6 }).map((pairs) => pairs.join(''));
+  fc.assert(
+    fc.property(fc.array(name, { minLength: 100, maxLength: 300 }), (names) => {
+      const topics = new Topics(() => 7, noQueues);
+      for (const each of names) if (!topics.remove(each)) topics.put(newTopic(each, 1));
+      for (const each of names) {
+        expect(topics.findBytes(Buffer.from(each), 0, each.length)).toBe(topics.find(each));
+      }
+    }),
+    { numRuns: 50 },
+  );
+});
+
 test('a change increases the version and is reported once; an update without a change is not', () => {
   const topics = new Topics(() => 7, noQueues);
   const told: string[][] = [];

@@ -13,6 +13,8 @@ import type {
 } from '../../protocol/bodies/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import { nextVersion, noVersion } from '../metadata/data-version.ts';
+import { RecentChanges } from '../metadata/recent-changes.ts';
+import { PopRetries } from './pop-retries.ts';
 import { hashBytes, type StoredTopics, Topic } from './topic.ts';
 import { isSameConfig, newTopic } from './topic-config.ts';
 
@@ -24,6 +26,7 @@ export class Topics {
   readonly #store: StoredTopics;
   readonly #byName = new Map<string, Topic>();
   readonly #configs = new Map<string, TopicConfig>();
+  readonly #popRetries = new PopRetries();
   readonly #listeners: TopicListener[] = [];
   /** Hash table with open addressing. Its size is a power of two, and it is at most half full. */
   #table: (Topic | undefined)[] = emptyTable(256);
@@ -34,9 +37,11 @@ export class Topics {
   readonly #changed = new Set<string>();
   /** Whether there are changes that `topics.json` does not have yet. */
   isUnsaved = false;
+  readonly changes: RecentChanges<TopicConfig>;
 
   constructor(wallMs: () => number, store: StoredTopics) {
     this.#wallMs = wallMs;
+    this.changes = new RecentChanges(this.#configs, wallMs);
     this.#store = store;
   }
 
@@ -77,6 +82,11 @@ export class Topics {
    */
   forDelivery(name: string): Topic {
     return this.find(name) ?? new Topic(newTopic(name, 1), this.#store);
+  }
+
+  /** The groups that may have a POP retry topic for `topic`. They need not exist. */
+  retryGroupsOf(topic: string): Iterable<string> {
+    return this.#popRetries.groupsOf(topic);
   }
 
   listen(listener: TopicListener): void {
@@ -121,7 +131,8 @@ export class Topics {
     this.#byName.delete(name);
     this.#configs.delete(name);
     this.#fresh.delete(topic);
-    this.#rebuild(this.#table.length);
+    this.#popRetries.remove(name);
+    this.#takeOut(topic);
     this.#moved([], [topic]);
     return true;
   }
@@ -187,6 +198,7 @@ export class Topics {
     const topic = new Topic(config, this.#store);
     this.#byName.set(topic.name, topic);
     this.#configs.set(topic.name, config);
+    this.#popRetries.add(topic.name);
     if (2 * this.#byName.size > this.#table.length) this.#rebuild(2 * this.#table.length);
     else this.#insert(topic);
     return topic;
@@ -204,6 +216,22 @@ export class Topics {
     this.#table[slot] = topic;
   }
 
+  #takeOut(topic: Topic): void {
+    const table = this.#table;
+    const mask = table.length - 1;
+    let slot = topic.hash & mask;
+    while (table[slot] !== topic) slot = (slot + 1) & mask;
+    table[slot] = undefined;
+    // A search ends at an empty slot, so the topics that follow the new gap are inserted again.
+    for (;;) {
+      slot = (slot + 1) & mask;
+      const next = table[slot];
+      if (next === undefined) return;
+      table[slot] = undefined;
+      this.#insert(next);
+    }
+  }
+
   #rebuild(slots: number): void {
     assert(2 * this.#byName.size <= slots, 'a table of topics that is at most half full');
     this.#table = emptyTable(slots);
@@ -212,13 +240,16 @@ export class Topics {
 
   #moved(changed: readonly Topic[], removed: readonly Topic[]): void {
     this.bumpVersion();
-    for (const { name } of [...changed, ...removed]) this.#changed.add(name);
+    for (const { name } of [...changed, ...removed]) {
+      this.#changed.add(name);
+      this.changes.note(name);
+    }
     for (const listener of this.#listeners) listener(changed, removed);
   }
 }
 
 function emptyTable(slots: number): (Topic | undefined)[] {
-  return Array.from({ length: slots }, () => undefined);
+  return Array<Topic | undefined>(slots).fill(undefined);
 }
 
 function isSame(name: Buffer, buffer: Buffer, start: number, end: number): boolean {

@@ -262,9 +262,19 @@ test.each(samples)('%s is also read from standard JSON', (_name, codec, json) =>
 
 test.each(samples)('%s is the same when it is written in parts', (_name, codec, json) => {
   const value = codec.decode(Buffer.from(json));
-  if (Array.isArray(value)) return;
-  const parts = Buffer.concat([...codec.encodeInParts(value)]);
-  expect(parts.toString()).toBe(codec.encode(value, 'standard').toString());
+  for (const form of ['standard', 'legacy'] as const) {
+    const parts = Buffer.concat([...codec.encodeInParts(value, form)]);
+    expect(parts.toString()).toBe(codec.encode(value, form).toString());
+  }
+});
+
+test('a table inside another object is also written in small parts', () => {
+  const empty = bodies.registration.fallback();
+  const topic = bodies.topicConfig.fallback();
+  const topicConfigTable = new Map(Array.from({ length: 5000 }, (_, at) => [`t${at}`, topic]));
+  const topicConfigSerializeWrapper = { ...empty.topicConfigSerializeWrapper, topicConfigTable };
+  const parts = [...bodies.registration.encodeInParts({ ...empty, topicConfigSerializeWrapper })];
+  expect(Math.max(...parts.map(({ length }) => length))).toBeLessThan(70_000);
 });
 
 test('there is a sample of every body', () => {

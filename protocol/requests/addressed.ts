@@ -15,3 +15,6 @@ export const topicAddressed = { ...addressed, lo: optional(flag) };
 
 /** A header without fields. */
 export const nothing = header({});
+
+/** Only in Gantry: a slave asks for the entries that changed after an earlier answer. */
+export const changesCursor = { changesCursor: optional(text) } as const;

@@ -1,7 +1,7 @@
 /** Requests of operators to a broker about consumer groups and their clients. */
 import { flag, group, int, long, optional, text, topic } from '../fields.ts';
 import { header } from '../header.ts';
-import { addressed, nothing, topicAddressed } from './addressed.ts';
+import { addressed, changesCursor, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -24,8 +24,9 @@ export const groupRequests = {
       groupSeq: optional(int),
       maxGroupNum: optional(int),
       dataVersion: optional(text),
+      ...changesCursor,
     }),
-    response: header({ totalGroupNum: optional(int) }),
+    response: header({ totalGroupNum: optional(int), ...changesCursor }),
   },
   GET_CONSUMER_CONNECTION_LIST: {
     code: 203,

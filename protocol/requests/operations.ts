@@ -1,7 +1,7 @@
 /** Requests about a broker as a whole, from operators and from other brokers. */
 import { int, long, optional, text, topic } from '../fields.ts';
 import { header } from '../header.ts';
-import { nothing } from './addressed.ts';
+import { changesCursor, nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -38,10 +38,12 @@ export const operationRequests = {
     actions: ['get'],
   },
   GET_ALL_CONSUMER_OFFSET: {
-    ...bare,
     code: 43,
     doc: 'The offsets of all groups, for replicas.',
+    servedBy,
     actions: ['get'],
+    request: header(changesCursor),
+    response: header(changesCursor),
   },
   GET_ALL_DELAY_OFFSET: {
     ...bare,

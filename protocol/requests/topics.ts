@@ -1,7 +1,7 @@
 /** Requests of operators to a broker about topics and groups. */
 import { flag, group, int, long, optional, text, topic, topicFilter } from '../fields.ts';
 import { header } from '../header.ts';
-import { addressed, nothing, topicAddressed } from './addressed.ts';
+import { addressed, changesCursor, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 const servedBy = ['broker', 'fast'] as const;
@@ -46,8 +46,9 @@ export const topicRequests = {
       topicSeq: optional(int),
       maxTopicNum: optional(int),
       dataVersion: optional(text),
+      ...changesCursor,
     }),
-    response: header({ totalTopicNum: optional(int) }),
+    response: header({ totalTopicNum: optional(int), ...changesCursor }),
   },
   GET_TOPIC_STATS_INFO: {
     code: 202,

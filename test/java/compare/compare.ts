@@ -4,8 +4,7 @@
  * it.
  */
 import fc from 'fast-check';
-import { type Difference, describeDifference, kindOf } from './difference.ts';
-import type { KnownDifference } from './known-differences.ts';
+import { type Difference, describeDifference, type KnownDifference, kindOf } from './difference.ts';
 import { play } from './play.ts';
 import type { Sides } from './sides.ts';
 import type { Step } from './steps.ts';

@@ -1,4 +1,4 @@
-/** Finds the first difference between two answers, and describes it for people. */
+/** Finds the first difference between two answers, matches it with known ones, and describes it. */
 import type { Plain } from './normalize.ts';
 import { describeStep, type Step } from './steps.ts';
 
@@ -21,6 +21,22 @@ export interface Said {
   /** -1 if there is no answer. */
   readonly code: number;
   readonly remark: string;
+}
+
+/** A row of `known-differences.ts`. */
+export interface KnownDifference {
+  readonly reason: string;
+  /** The difference need not occur in a long run. */
+  readonly isRare?: true;
+  /** If absent, the row applies to any request. */
+  readonly requests?: readonly string[];
+  /** The place of the difference in the answers; if absent, their codes. */
+  readonly place?: RegExp;
+  /** A condition on the earlier steps of the sequence. */
+  readonly after?: (steps: readonly Step[]) => boolean;
+  /** The code of the answer, or a pattern for its remark. */
+  readonly java?: number | RegExp;
+  readonly gantry?: number | RegExp;
 }
 
 export function firstDifference(
@@ -59,4 +75,19 @@ export function describeDifference({ steps, place, java, gantry, answers }: Diff
     `  Java:   ${shown(java)} ${answers.java.remark}`,
     `  Gantry: ${shown(gantry)} ${answers.gantry.remark}`,
   ].join('\n');
+}
+
+export function covers(
+  { requests, place = /^code$/, after, java, gantry }: KnownDifference,
+  { steps, place: at, answers }: Difference,
+): boolean {
+  const request = steps.at(-1)?.request ?? '';
+  if (!place.test(at) || requests?.includes(request) === false) return false;
+  if (after !== undefined && !after(steps)) return false;
+  return isLike(answers.java, java) && isLike(answers.gantry, gantry);
+}
+
+function isLike({ code, remark }: Said, wanted: number | RegExp | undefined): boolean {
+  if (wanted === undefined || typeof wanted === 'number') return code === (wanted ?? code);
+  return code !== 0 && wanted.test(remark);
 }

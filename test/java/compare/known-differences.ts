@@ -3,7 +3,7 @@
  * row that is not rare never applies: the difference no longer exists, so remove the row.
  */
 
-import type { Difference } from './difference.ts';
+import { covers, type Difference, type KnownDifference } from './difference.ts';
 import {
   areSeveral,
   someLeftElsewhere,
@@ -12,21 +12,6 @@ import {
   someRenamed,
 } from './registrations.ts';
 import type { Step } from './steps.ts';
-
-export interface KnownDifference {
-  readonly reason: string;
-  /** The difference need not occur in a long run. */
-  readonly isRare?: true;
-  /** If absent, the row applies to any request. */
-  readonly requests?: readonly string[];
-  /** The place of the difference in the answers; if absent, their codes. */
-  readonly place?: RegExp;
-  /** A condition on the earlier steps of the sequence. */
-  readonly after?: (steps: readonly Step[]) => boolean;
-  /** The code of the answer, or a pattern for its remark. */
-  readonly java?: number | RegExp;
-  readonly gantry?: number | RegExp;
-}
 
 const REFUSED = /./;
 const ANY_PLACE = /./;
@@ -102,6 +87,17 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'Says how many there are, as later releases do; earlier clients do not look',
     requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
     place: /^fields\.total(?:Topic|Group)Num$/,
+  },
+  {
+    reason: 'Only a Gantry slave sends a cursor, and only a request with one gets the next',
+    isRare: true,
+    requests: [
+      'GET_ALL_TOPIC_CONFIG',
+      'GET_ALL_SUBSCRIPTIONGROUP_CONFIG',
+      'GET_ALL_CONSUMER_OFFSET',
+    ],
+    place: /^fields\.changesCursor$/,
+    after: (steps) => steps.at(-1)?.fields['changesCursor'] !== undefined,
   },
   {
     reason: 'The refusal of a message has no header: no client looks for one',
@@ -473,22 +469,4 @@ export const knownDifferences: readonly KnownDifference[] = [
 
 export function findKnown(difference: Difference): KnownDifference | undefined {
   return knownDifferences.find((row) => covers(row, difference));
-}
-
-function covers(
-  { requests, place = /^code$/, after, java, gantry }: KnownDifference,
-  { steps, place: at, answers }: Difference,
-): boolean {
-  const request = steps.at(-1)?.request ?? '';
-  if (!place.test(at) || requests?.includes(request) === false) return false;
-  if (after !== undefined && !after(steps)) return false;
-  return isLike(answers.java, java) && isLike(answers.gantry, gantry);
-}
-
-function isLike(
-  { code, remark }: Difference['answers']['java'],
-  wanted: number | RegExp | undefined,
-): boolean {
-  if (wanted === undefined || typeof wanted === 'number') return code === (wanted ?? code);
-  return code !== 0 && wanted.test(remark);
 }

@@ -7,8 +7,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Outcome } from './connection.ts';
-import { type Difference, firstDifference, type Said } from './difference.ts';
-import { EXCEPTION, findKnown, type KnownDifference } from './known-differences.ts';
+import { type Difference, firstDifference, type KnownDifference, type Said } from './difference.ts';
+import { EXCEPTION, findKnown } from './known-differences.ts';
 import { normalize } from './normalize.ts';
 import { Player } from './player.ts';
 import type { Sides } from './sides.ts';

@@ -1,0 +1,150 @@
+/** With many topics, groups and clients, routine work must not visit them all in one step. */
+import { expect, test, vi } from 'vitest';
+import { MetricsRegistry, metricsText } from '../metrics/mod.ts';
+import { orderInfo, orderInfoTable } from '../protocol/bodies/mod.ts';
+import { popRetryTopic, popRetryTopicV1 } from '../protocol/mod.ts';
+import type { RemotingServer, ServerConnection } from '../remoting/mod.ts';
+import { endOfTurn, readText, sleep } from '../runtime/mod.ts';
+import { simulated } from '../simulation/mod.ts';
+import { brokerConfig, STORE } from '../test/fakes/broker-world.ts';
+import type { Joining } from './clients/consumers.ts';
+import { type BrokerParts, openParts } from './components.ts';
+import { forgetTopic } from './deletions.ts';
+import { observe } from './gauges.ts';
+import type { GroupQueue } from './pop/state.ts';
+import { newTopic } from './topics/topic-config.ts';
+
+const COUNT = 600;
+const nothing = (): void => undefined;
+
+/** A broker that is not started. Each of its topics has a message, a group and a client. */
+function withTables(body: (parts: BrokerParts) => void | Promise<void>): Promise<void> {
+  return simulated(1, async (runtime) => {
+    const parts = await openParts(runtime, brokerConfig(['timerWheelEnable=false']), {
+      registry: new MetricsRegistry(),
+      schedule: nothing,
+      onAssigned: nothing,
+      onMaster: nothing,
+      onCutOff: nothing,
+    });
+    observe(parts, { counts: { connections: 0, malformedFrames: 0 } } as RemotingServer);
+    for (let at = 0; at < COUNT; at++) addUser(parts, `t${at}`, `g${at}`);
+    await body(parts);
+    await parts.store.close();
+  });
+}
+
+function addUser(parts: BrokerParts, topic: string, group: string): void {
+  parts.sent.sent(parts.topics.create(newTopic(topic, 1)), 100, false);
+  parts.groups.find(group);
+  parts.offsets.commit(topic, group, 0, 0);
+  parts.delivered.pulled(topic, group, { messages: 1, bytes: 100 });
+  const connection = { notify: nothing } as unknown as ServerConnection;
+  const member = { clientId: group, connection, language: 0, version: 400, seenMs: 0 };
+  parts.consumers.join({ group } as Joining, member);
+  parts.producers.join(group, member);
+}
+
+/** Counts how often a property of the objects is read. */
+class Reads {
+  count = 0;
+
+  constructor(objects: Iterable<object>, property: string) {
+    for (const object of objects) {
+      const value: unknown = Reflect.get(object, property);
+      const get = (): unknown => {
+        this.count++;
+        return value;
+      };
+      Object.defineProperty(object, property, { get });
+    }
+  }
+}
+
+/** Scrapes one metric. Returns the most work between two points at which the scrape can pause. */
+function longestStep({ registry }: BrokerParts, metric: string, workSoFar: () => number): number {
+  const families = [...registry.families()].filter(({ name }) => name === metric);
+  const one = { labels: {}, families: () => families } as unknown as MetricsRegistry;
+  const work = Array.from(metricsText(one), workSoFar);
+  work.push(workSoFar());
+  expect(work.at(-1), 'all the work').toBeGreaterThanOrEqual(COUNT);
+  return Math.max(...work.map((sum, at) => sum - (work[at - 1] ?? 0)));
+}
+
+const membersOf = ({ consumers }: BrokerParts) =>
+  [...consumers.all()].flatMap(({ members }) => [...members.values()]);
+const sizesOf = ({ metrics }: BrokerParts) =>
+  Array.from(metrics.rocketmq_message_size.read(), ({ series }) => series);
+
+test.each<[string, (parts: BrokerParts) => Iterable<object>, string]>([
+  ['rocketmq_throughput_in_total', sizesOf, 'sum'],
+  ['rocketmq_throughput_out_total', ({ delivered }) => delivered.all(), 'bytes'],
+  ['rocketmq_producer_connections', membersOf, 'language'],
+  ['rocketmq_consumer_connections', membersOf, 'language'],
+  ['gantry_consumer_lag_groups_left_out', ({ consumers }) => consumers.all(), 'subscriptions'],
+])('a scrape of %s can pause after each value that it reads', (metric, objectsOf, property) =>
+  withTables((parts) => {
+    const reads = new Reads(objectsOf(parts), property);
+    expect(longestStep(parts, metric, () => reads.count)).toBe(1);
+  }),
+);
+
+test.each([
+  'rocketmq_consumer_lag_messages',
+  'rocketmq_consumer_inflight_messages',
+  'gantry_consumer_lag_groups_left_out',
+])('a scrape of %s can pause after each group, also if it is not shown', (metric) =>
+  withTables((parts) => {
+    for (const { connection } of membersOf(parts)) parts.consumers.disconnect(connection);
+    const { mock } = vi.spyOn(parts.offsets, 'topicsOf');
+    expect(longestStep(parts, metric, () => mock.calls.length)).toBe(1);
+  }),
+);
+
+test('the deletion of a topic finds its POP retry topics without a look at other topics or groups', () =>
+  withTables((parts) => {
+    const { groups, offsets, topics } = parts;
+    for (const group of ['a_b', 'g3_t_1']) groups.find(group);
+    offsets.commit('t_1', 'deleted', 0, 0);
+    const gone = [
+      popRetryTopic('g1', 't_1'),
+      popRetryTopicV1('a_b', 't_1'),
+      popRetryTopic('deleted', 't_1'),
+      popRetryTopic('g2', popRetryTopic('g1', 't_1')),
+    ];
+    const readByOthers = popRetryTopic('g4', 't_1');
+    const kept = [
+      popRetryTopic('stranger', 't_1'),
+      popRetryTopic('g1', 'not_t_1'),
+      popRetryTopicV1('g3', 't_1'),
+      readByOthers,
+    ];
+    topics.putAll([...gone, ...kept].map((name) => newTopic(name, 1)));
+    offsets.commit(readByOthers, 'g5', 0, 0);
+    offsets.commit(popRetryTopic('g1', 't_1'), 'g1', 0, 0);
+    const topic = topics.create(newTopic('t_1', 1));
+    const hashes = new Reads(topics.all(), 'hash');
+    const lookups = vi.spyOn(topics, 'find');
+    const scans = vi.spyOn(offsets.toBody().offsetTable, 'keys');
+    topics.remove(topic.name);
+    forgetTopic(parts, topic);
+    expect(hashes.count + lookups.mock.calls.length).toBeLessThan(50);
+    expect(scans).not.toHaveBeenCalled();
+    expect([...gone, ...kept].filter((name) => topics.find(name))).toEqual(kept);
+  }));
+
+test('order locks are saved a few in each turn, in the format of RocketMQ', () =>
+  withTables(async ({ clock, metadata, orders, runtime }) => {
+    const locks = Array.from({ length: 5000 }, () => orderInfo.fallback());
+    for (const [at, lock] of locks.entries()) {
+      orders.set({ topic: `t${at}`, group: 'g', queueId: 0 } as GroupQueue, lock);
+    }
+    const expected = orderInfoTable.encode(orders.toBody(), 'legacy').toString();
+    const reads = new Reads(locks, 'popTime');
+    metadata.start(1);
+    while (reads.count === 0) await endOfTurn(clock);
+    expect(reads.count).toBeLessThan(locks.length);
+    await sleep(clock, 1000);
+    expect(readText(runtime.disk, `${STORE}/config/consumerOrderInfo.json`)).toBe(expected);
+    metadata.stop();
+  }));

@@ -1,0 +1,42 @@
+/**
+ * Finds the POP retry topics of a topic without a search of all topics or groups.
+ *
+ * Their names are `%RETRY%group+topic` or `%RETRY%group_topic`. Groups and topics may have `_` in
+ * their own names, so a name is listed under each topic that it could belong to.
+ */
+import { isRetryTopic, retryTopic } from '../../protocol/mod.ts';
+
+const GROUP_START = retryTopic('').length;
+
+export class PopRetries {
+  readonly #byTopic = new Map<string, string[]>();
+
+  /** Call this for each new topic. */
+  add(name: string): void {
+    for (const topic of possibleTopicsOf(name)) {
+      const names = this.#byTopic.get(topic);
+      if (names === undefined) this.#byTopic.set(topic, [name]);
+      else names.push(name);
+    }
+  }
+
+  /** The name must have been added. */
+  remove(name: string): void {
+    for (const topic of possibleTopicsOf(name)) {
+      const names = this.#byTopic.get(topic) ?? [];
+      names.splice(names.indexOf(name), 1);
+      if (names.length === 0) this.#byTopic.delete(topic);
+    }
+  }
+
+  /** The names that a group would have if one of the topics were its POP retry topic for `topic`. */
+  groupsOf(topic: string): Set<string> {
+    const names = this.#byTopic.get(topic) ?? [];
+    return new Set(names.map((name) => name.slice(GROUP_START, -topic.length - 1)));
+  }
+}
+
+function possibleTopicsOf(name: string): string[] {
+  if (!isRetryTopic(name)) return [];
+  return Array.from(name.matchAll(/[+_]/g), ({ index }) => name.slice(index + 1));
+}

@@ -25,6 +25,13 @@ test('endless input is not read to its end', async () => {
   expect(body.length).toBeLessThan(20_000_000);
 });
 
+test('empty input is refused with the options that give a body', async () => {
+  await expect(readBody({}, input())).rejects.toMatchObject({
+    exit: 'Usage',
+    message: 'Standard input is empty: give the body with --body or --file',
+  });
+});
+
 test('two bodies are one too many, and a missing file is named', async () => {
   await expect(readBody({ body: 'a', file: 'b' }, input())).rejects.toMatchObject({
     exit: 'Usage',

@@ -20,7 +20,11 @@ export async function readBody(
     throw new CommandError('Usage', 'Say either --body or --file, not both');
   }
   if (body !== undefined) return body;
-  if (file === undefined || file === '-') return readAll(input);
+  if (file === undefined || file === '-') {
+    const piped = await readAll(input);
+    if (piped.length > 0) return piped;
+    throw new CommandError('Usage', 'Standard input is empty: give the body with --body or --file');
+  }
   try {
     await using opened = await open(file);
     return await readAll(opened.createReadStream({ autoClose: false }));

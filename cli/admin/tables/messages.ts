@@ -15,7 +15,7 @@ const COUNT_MAX = 100_000_000;
 const LIST_MAX = 10_000;
 
 export const sendCommand = command({
-  doc: 'send a message; without --body and --file what standard input has',
+  doc: 'send a message; without --body and --file the body is read from standard input',
   options: {
     topic: needed(word('-t, --topic <topic>', 'where to')),
     body: word('--body <text>', 'what it says'),

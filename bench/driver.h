@@ -36,6 +36,7 @@ struct connection {
   struct buffer out;
   int in_skip;         // remoting: bytes of a large answer that are still to be skipped
   long next_offset;    // remoting consumers
+  int has_caught_up;   // remoting consumers of a backlog
   struct http2 *http2; // gRPC
 };
 

@@ -17,14 +17,15 @@ const GROWN_TO = [10, 1000, 10_000] as const;
 const RATE = 20_000;
 /** The requests that a timed start sends. */
 const FIRST_SEND = { sent: 1, answered: 1, accepted: 1 };
-const FILLING = { connections: 16, depth: 16, seconds: 3600, warmSeconds: 0 };
-/** More than one of very many queues keeps in memory. */
-const FIRST_MESSAGES = 17;
+const UNTIL_DONE = { seconds: 3600, warmSeconds: 0 };
+const FILLING = { connections: 16, depth: 16, ...UNTIL_DONE };
+/** One more than a quiet queue keeps in memory. */
+const FIRST_MESSAGES = 33;
 const TOPICS_BESIDE = 60_000;
 /** Time for a broker to save all topics. */
 const SAVED_MS = 3000;
-/** About 8 GiB. */
-const BACKLOG_MESSAGES = 6_500_000;
+/** The size of a message with a body of 1 KiB in the log, roughly. */
+const RECORD_BYTES = 1270;
 
 /** The figures of every part in this file. */
 function grown<N extends string>(name: N, load: Load, run: Run) {
@@ -47,7 +48,7 @@ async function measure(run: Run, name: string, shape: Partial<Shape> = {}): Prom
   const load = (pace: Shape): Promise<Load> =>
     topics === undefined ? send(run, pace) : sendLoad(run.bench, { ...pace, topics }, run.folder);
   const figures = grown(name, await load(open(run, connections, RATE)), run);
-  const full = await load({ ...closed(run, connections, shape.depth ?? 16), seconds: 2 });
+  const full = await load(closed(run, connections, shape.depth ?? 16));
   return { ...figures, [`${name}Rate`]: full.perSecond };
 }
 
@@ -85,6 +86,10 @@ export const growthParts = {
       const figures: Figures = {};
       let made = 0;
       for (const topics of GROWN_TO) {
+        if (topics * BENCH_QUEUES > run.bench.queuesMax) {
+          console.log(`  ${topics} topics are left out: this broker needs a higher \`ulimit -n\``);
+          break;
+        }
         const names = Array.from({ length: topics - made }, (_, index) => manyTopic(made + index));
         await makeTopics(run.bench.address, names);
         made = topics;
@@ -144,19 +149,21 @@ export const growthParts = {
     isLong: true,
     async run(run) {
       const { bench, folder } = run;
-      await fill(run, BACKLOG_MESSAGES);
+      await fill(run, Math.ceil((run.size.backlogGiB * 2 ** 30) / RECORD_BYTES));
       const beside = open(run, 4, 5000);
       const alone = await send(run, beside);
       settleDisk();
       forgetFiles(bench.storeFolder);
-      const backlogDisk = readFirstFile(bench.storeFolder);
+      const backlogDirect = readLog(bench.storeFolder, ['iflag=direct']);
+      const backlogDisk = readLog(bench.storeFolder, []);
       forgetFiles(bench.storeFolder);
       const reading = { perQueue: 1, from: 'oldest' } as const;
-      const load = await consumeLoad(bench, beside, reading, folder);
+      const load = await consumeLoad(bench, { ...beside, ...UNTIL_DONE }, reading, folder);
       run.ran(load);
       return {
         backlog: load.messagesPerSecond,
         backlogDisk,
+        backlogDirect,
         backlogBesideP99: load.p99Ms,
         backlogAloneP99: alone.p99Ms,
       };
@@ -175,26 +182,36 @@ export const growthParts = {
         run.ran(load);
         if (minute === 1) Object.assign(figures, grown('longFirst', load, run));
         Object.assign(figures, grown('longLast', load, run));
+        const memory = figures.longLastMemory?.toFixed(0);
+        console.log(`  minute ${minute}: p99 ${load.p99Ms} ms, ${memory} MiB`);
       }
       return figures;
     },
   },
 } as const satisfies Readonly<Record<string, Part>>;
 
+function logFiles(storeFolder: string): string[] {
+  const folder = join(storeFolder, 'commitlog');
+  return readdirSync(folder)
+    .sort()
+    .map((name) => join(folder, name));
+}
+
 /** Makes the kernel drop the log from its page cache, so that all reads come from the disk. */
 function forgetFiles(storeFolder: string): void {
-  const folder = join(storeFolder, 'commitlog');
-  for (const name of readdirSync(folder)) dd(join(folder, name), ['iflag=nocache', 'count=0']);
+  for (const path of logFiles(storeFolder)) dd(path, ['iflag=nocache', 'count=0']);
 }
 
 /** Messages a second that a program which does nothing else reads from the log. */
-function readFirstFile(storeFolder: string): number {
-  const path = join(storeFolder, 'commitlog', '0'.repeat(20));
+function readLog(storeFolder: string, options: readonly string[]): number {
+  // The last two may be partly empty.
+  const paths = logFiles(storeFolder).slice(0, -2);
+  const [first = ''] = paths;
   const startedMs = performance.now();
-  dd(path, ['of=/dev/null', 'bs=1M']);
+  for (const path of paths) dd(path, ['of=/dev/null', 'bs=2M', ...options]);
   const seconds = (performance.now() - startedMs) / 1000;
-  const recordBytes = dd(path, ['bs=4', 'count=1']).readInt32BE(0);
-  return statSync(path).size / recordBytes / seconds;
+  const recordBytes = dd(first, ['bs=4', 'count=1']).readInt32BE(0);
+  return (paths.length * statSync(first).size) / recordBytes / seconds;
 }
 
 function dd(path: string, options: readonly string[]): Buffer {

@@ -115,8 +115,8 @@ export interface Consumers {
   readonly perQueue: number;
   /**
    * `newest`: the consumers wait for new messages, and latency is the time from a send to its
-   * arrival there. `oldest`: they read all stored messages, and latency is that of the simultaneous
-   * sends.
+   * arrival there. `oldest`: they read all stored messages, which ends the run, and latency is that
+   * of the simultaneous sends.
    */
   readonly from: 'newest' | 'oldest';
 }

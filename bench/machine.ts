@@ -48,6 +48,12 @@ export function memoryOf(pid: number): Memory {
   return { residentMiB: mib('VmRSS'), anonymousMiB: mib('RssAnon') };
 }
 
+/** How many files the process may have open. */
+export function openFilesMax(pid: number): number {
+  const limit = /^Max open files\s+(\d+)/m.exec(readOrEmpty(`/proc/${pid}/limits`))?.[1];
+  return limit === undefined ? Number.POSITIVE_INFINITY : Number(limit);
+}
+
 /** Waits until the data of earlier runs is on disk, so that it does not disturb the next run. */
 export function settleDisk(): void {
   execFileSync('sync');

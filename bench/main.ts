@@ -4,74 +4,23 @@
  */
 import { execFileSync } from 'node:child_process';
 import { cpus, totalmem } from 'node:os';
-import { parseArgs } from 'node:util';
 import { Scratch } from '../test/processes/scratch.ts';
 import type { Figures } from './figures.ts';
 import { buildLoad } from './load.ts';
-import { type PartName, partNames, parts } from './parts.ts';
+import { HELP, type Options, parseOptions } from './options.ts';
+import { type PartName, parts } from './parts.ts';
 import { report } from './report.ts';
-import { type Part, type Size, sessions, sizes } from './run.ts';
+import { type Size, sessions } from './run.ts';
 import { runSession } from './session.ts';
-import { onlySends, type SideName, sideNames } from './sides.ts';
-
-const longNames = partNames.filter((name) => isLong(parts[name]));
-const HELP = `usage: npm run bench -- [options]
-
-  --size full|smoke    full by default; smoke shows that everything runs and totals agree
-  --only a,b           parts: ${partNames.join(', ')}
-                       those that take minutes run only when they are named: ${longNames.join(', ')}
-  --minutes n          of the long run, ${sizes.full.minutes} by default
-  --pause n            seconds before each part, ${sizes.full.pauseSeconds} by default; with 0 free memory is not touched
-  --sides a,b          the first is compared with each other: ${sideNames.join(', ')}
-  --repeats n          runs of each side, in alternation
-
-Whether a change made anything slower, with another checkout that \`npm run build\` was run in:
-  GANTRY_BEFORE=/tmp/before npm run bench -- --sides gantry,before --repeats 5
-
-What the Runtime seam costs on the send path, with the prototype as the floor:
-  npm run bench -- --sides gantry,prototype,prototype-runtime --only send,open`;
+import { onlySends, type SideName } from './sides.ts';
 
 type Session = keyof typeof sessions;
 
-/** Parses a list from the command line; every item must be one of `known`. */
-function listOf<T extends string>(
-  text: string | undefined,
-  known: readonly T[],
-  fallback: readonly T[],
-): T[] {
-  const names = text?.split(',') ?? fallback;
-  return names.map((name) => {
-    const found = known.find((item) => item === name);
-    if (found !== undefined) return found;
-    console.error(`bench: "${name}" is none of ${known.join(', ')}`);
-    return process.exit(2);
-  });
-}
-
 async function main(): Promise<void> {
-  const { values } = parseArgs({
-    options: {
-      size: { type: 'string', default: 'full' },
-      only: { type: 'string' },
-      sides: { type: 'string' },
-      repeats: { type: 'string' },
-      minutes: { type: 'string' },
-      pause: { type: 'string' },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  if (values.help) return console.log(HELP);
-  const [sizeName = 'full'] = listOf(values.size, ['full', 'smoke'] as const, []);
-  const minutes = Number(values.minutes ?? sizes[sizeName].minutes);
-  const pauseSeconds = Number(values.pause ?? sizes[sizeName].pauseSeconds);
-  const size: Size = { ...sizes[sizeName], minutes, pauseSeconds };
-  const sides = listOf(values.sides, sideNames, ['gantry', 'java']);
-  const chosen = listOf(
-    values.only,
-    partNames,
-    partNames.filter((name) => !longNames.includes(name)),
-  );
-  const repeats = Number(values.repeats ?? size.repeats);
+  const options = optionsOrExit();
+  if (options === 'help') return console.log(HELP);
+  const { size, sides, chosen } = options;
+  const { repeats } = size;
 
   buildLoad();
   console.log(machine());
@@ -93,6 +42,15 @@ async function main(): Promise<void> {
   process.exitCode = disagreements.length === 0 ? 0 : 1;
 }
 
+function optionsOrExit(): Options | 'help' {
+  try {
+    return parseOptions(process.argv.slice(2));
+  } catch (error) {
+    console.error(`bench: ${(error as Error).message}; --help lists the options`);
+    return process.exit(2);
+  }
+}
+
 /** Makes one run of a side: its sessions one after another. */
 async function measure(side: SideName, chosen: readonly PartName[], size: Size) {
   using scratch = new Scratch();
@@ -111,10 +69,6 @@ async function measure(side: SideName, chosen: readonly PartName[], size: Size) 
     disagreements.push(...result.disagreements);
   }
   return { figures, disagreements };
-}
-
-function isLong(part: Part): boolean {
-  return part.isLong === true;
 }
 
 const runsIn = (part: PartName, session: Session, side: SideName): boolean =>

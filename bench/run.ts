@@ -39,6 +39,8 @@ export interface Size {
   readonly brief: boolean;
   /** Duration of the long run. */
   readonly minutes: number;
+  /** Size of the backlog that is read from disk. */
+  readonly backlogGiB: number;
   /** Pause before each part: the host of a virtual machine may need it to handle freed memory. */
   readonly pauseSeconds: number;
 }
@@ -51,6 +53,7 @@ export const sizes = {
     repeats: 1,
     brief: true,
     minutes: 0,
+    backlogGiB: 3,
     pauseSeconds: 0,
   },
   full: {
@@ -60,6 +63,7 @@ export const sizes = {
     repeats: 5,
     brief: false,
     minutes: 5,
+    backlogGiB: 8,
     pauseSeconds: 10,
   },
 } as const satisfies Readonly<Record<string, Size>>;

@@ -71,7 +71,7 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
         ),
       );
       console.log(
-        `  ${label(plan, part)}: ${loads.length} loads, ${accepted} accepted; other processes used ${Math.round(others * 100)} % of a core`,
+        `  ${label(plan, part)}: ${accepted} sends accepted; other processes used ${Math.round(others * 100)} % of a core`,
       );
     }
   } finally {

@@ -19,6 +19,7 @@ import { Wire } from '../test/processes/wire.ts';
 import { makeTopics } from './admin.ts';
 import { BENCH_TOPIC, sendFrame } from './frames.ts';
 import type { Target } from './load.ts';
+import { openFilesMax } from './machine.ts';
 
 export const sideNames = ['gantry', 'before', 'java', 'prototype', 'prototype-runtime'] as const;
 export type SideName = (typeof sideNames)[number];
@@ -31,6 +32,8 @@ export interface Bench extends AsyncDisposable {
   /** The gRPC port of the proxy, if the session has one. */
   readonly proxy: Target | undefined;
   readonly storeFolder: string;
+  /** How many queues with messages the broker can have on this machine. */
+  readonly queuesMax: number;
   /** Time from the start of the process to its first accepted send. */
   readonly readyMs: number;
   /** Whether the process is still running, and the end of its output. */
@@ -162,6 +165,9 @@ export async function startSide(
     nameServer,
     proxy: proxy && { address: proxyPlace.address, pid: proxy.pid },
     storeFolder: running.broker.storeFolder,
+    // The Java broker keeps a file open for each queue.
+    queuesMax:
+      name === 'java' ? openFilesMax(running.broker.process.pid) : Number.POSITIVE_INFINITY,
     get pid() {
       return running.broker.process.pid;
     },

@@ -16,9 +16,14 @@ class LongestFirst extends BaseSequencer {
   }
 }
 
-const exclude = ['dist/**', 'node_modules/**', '.gantry/**'];
+const common = {
+  exclude: ['dist/**', 'node_modules/**', '.gantry/**'],
+  setupFiles: ['test/seeded.ts'],
+  // The default of one second is too short for a machine that others use too.
+  expect: { poll: { timeout: 20_000 } },
+};
 /** Ends what a test started and left behind; those on Kubernetes share what one of them restarts. */
-const setupFiles = ['test/processes/each-test.ts'];
+const setupFiles = [...common.setupFiles, 'test/processes/each-test.ts'];
 const components =
   '{runtime,protocol,config,metrics,remoting,grpc,store,raft,nameserver,broker,controller,client,proxy,cli,dashboard,manifest,operator,tools,bench}';
 
@@ -31,46 +36,46 @@ export default defineConfig({
       {
         // Properties of many runs take a second, and ten on a machine that others use too.
         test: {
+          ...common,
           name: 'unit',
           include: [`${components}/**/*.test.ts`],
-          exclude,
           testTimeout: 60_000,
         },
       },
       {
         test: {
+          ...common,
           name: 'architecture',
           include: ['test/*.test.ts', 'test/contract/**/*.test.ts', 'test/wire/**/*.test.ts'],
-          exclude,
           testTimeout: 30_000,
         },
       },
       {
         test: {
+          ...common,
           name: 'integration',
           setupFiles,
           include: ['test/integration/**/*.test.ts'],
-          exclude,
           testTimeout: 60_000,
           hookTimeout: 60_000,
         },
       },
       {
         test: {
+          ...common,
           name: 'simulation',
           include: ['simulation/**/*.test.ts'],
-          exclude,
           testTimeout: 120_000,
         },
       },
       {
         test: {
+          ...common,
           name: 'java',
           setupFiles,
           include: ['test/{java,clients,grpc-clients,chaos}/**/*.test.ts'],
           // The feature tests of the gRPC clients mostly wait for timers.
           maxConcurrency: 100,
-          exclude,
           fileParallelism: false,
           testTimeout: 300_000,
           hookTimeout: 300_000,
@@ -79,10 +84,10 @@ export default defineConfig({
       {
         // Installs packages, and takes the ports that the README names.
         test: {
+          ...common,
           name: 'packages',
           setupFiles,
           include: ['test/packages/**/*.test.ts'],
-          exclude,
           fileParallelism: false,
           testTimeout: 120_000,
           hookTimeout: 600_000,
@@ -91,9 +96,9 @@ export default defineConfig({
       {
         // A real API server for each file: two at once is what two cores and 2 GiB carry.
         test: {
+          ...common,
           name: 'kubernetes-api',
           include: ['test/kubernetes/{with-api-server,campaigns}/**/*.test.ts'],
-          exclude,
           globalSetup: 'test/kubernetes/clusters.ts',
           maxWorkers: 2,
           testTimeout: 120_000,
@@ -102,9 +107,9 @@ export default defineConfig({
       },
       {
         test: {
+          ...common,
           name: 'kubernetes-nodes',
           include: ['test/kubernetes/with-nodes/**/*.test.ts'],
-          exclude,
           globalSetup: 'test/kubernetes/clusters.ts',
           fileParallelism: false,
           testTimeout: 300_000,

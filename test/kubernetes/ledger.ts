@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer, Producer } from '../../client/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { until } from './until.ts';
 
 export interface LedgerOptions {
   /** host:port of every name server, separated by `;`. */
@@ -100,6 +101,10 @@ export class Ledger implements AsyncDisposable {
     return new Ledger(options, producer, consumer);
   }
 
+  untilGroupsAcknowledge(count: number): Promise<void> {
+    return untilGroupsAcknowledge(this.#options.folder, count);
+  }
+
   /** Stops sending, waits until everything is delivered, and returns the report. */
   async close(): Promise<LedgerReport> {
     this.#isOver = true;
@@ -162,6 +167,19 @@ export class Ledger implements AsyncDisposable {
   }
 }
 
+/**
+ * Resolves when `count` broker groups have acknowledged messages of the ledger in `folder`. Clients
+ * learn of a new group only when they next ask for the route.
+ */
+export function untilGroupsAcknowledge(folder: string, count: number): Promise<void> {
+  const [acknowledged] = filesIn(folder);
+  const groups = () => [...new Set(read(acknowledged).map(({ broker }) => broker))];
+  return until(
+    () => groups().length >= count,
+    () => `Only ${groups().join(' and ')} took messages`,
+  );
+}
+
 function filesIn(folder: string): [acknowledged: string, delivered: string] {
   return [join(folder, 'acknowledged.jsonl'), join(folder, 'delivered.jsonl')];
 }
@@ -170,9 +188,10 @@ function append(file: string, line: Line): void {
   appendFileSync(file, `${JSON.stringify(line)}\n`);
 }
 
+/** Leaves out the text after the last line break: another process may be writing that line. */
 function read(file: string): Line[] {
-  const lines = readFileSync(file, 'utf8').split('\n');
-  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Line);
+  const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
+  return lines.map((line) => JSON.parse(line) as Line);
 }
 
 /**

@@ -16,6 +16,7 @@ import { snapshot } from './snapshot.ts';
 const SAMPLE = 2;
 
 const REACHED_SHARE_MIN = 0.9;
+const RETRIES_MAX = 2;
 
 let world: World;
 let runs = 0;
@@ -75,6 +76,18 @@ async function run(operation: Operation, point?: Point): Promise<Outcome> {
   return { calls, wasKilled: wasKilled === true, end };
 }
 
+/** The number of status writes varies. If a run ends before the point, its last call is tried. */
+async function runUntilKilled(operation: Operation, wanted: Point): Promise<Outcome & Point> {
+  let point = wanted;
+  for (let left = RETRIES_MAX; ; left--) {
+    const outcome = await run(operation, point);
+    if (outcome.wasKilled || outcome.calls >= point.call || left === 0) {
+      return { ...outcome, ...point };
+    }
+    point = { ...point, call: outcome.calls };
+  }
+}
+
 /** Calls that record events are skipped: the next call is an equally good point. */
 const isEvent = ({ path }: ProxiedRequest): boolean => path.includes('/events');
 
@@ -95,8 +108,8 @@ describe.each(operations)('$name', (operation) => {
       const points = sample(pointsOf(plain.calls), SAMPLE);
       const differing: string[] = [];
       let reached = 0;
-      for (const point of points) {
-        const { wasKilled, calls, end } = await run(operation, point);
+      for (const wanted of points) {
+        const { wasKilled, calls, end, ...point } = await runUntilKilled(operation, wanted);
         const what = `killed ${point.when} call ${point.call} of ${calls}`;
         if (wasKilled) reached++;
         else if (calls >= point.call) differing.push(`not ${what}`);

@@ -43,6 +43,10 @@ export function copyVolume(from: string, to: string): void {
   execFileSync('cp', ['-r', '--sparse=always', `${from}/.`, to]);
 }
 
+function classOf({ spec }: KubeObject, classes: readonly KubeObject[]): KubeObject | undefined {
+  return classes.find(({ metadata }) => metadata.name === spec.storageClassName);
+}
+
 export class Provisioner {
   readonly #api: KubeApi;
   readonly #node: string;
@@ -56,13 +60,11 @@ export class Provisioner {
   }
 
   async sync({ claims, volumes, classes }: Fleet): Promise<void> {
-    const classOf = ({ spec }: KubeObject): KubeObject | undefined =>
-      classes.find(({ metadata }) => metadata.name === spec.storageClassName);
     for (const claim of claims) {
       if (claim.metadata.deletionTimestamp !== undefined) continue;
       const volume = volumes.find(({ metadata }) => metadata.name === claim['spec'].volumeName);
-      if (volume === undefined) await this.#provision(claim, volumes, classOf(claim));
-      else if (nodeOf(volume) === this.#node) await this.#expand(claim, volume, classOf(claim));
+      if (volume === undefined) await this.#provision(claim, volumes, classOf(claim, classes));
+      else if (nodeOf(volume) === this.#node) await this.#expand(claim, volume);
     }
     for (const volume of volumes) await this.#reclaim(volume);
   }
@@ -112,15 +114,13 @@ export class Provisioner {
     });
   }
 
-  async #expand(
-    claim: KubeObject,
-    volume: KubeObject,
-    storageClass: KubeObject | undefined,
-  ): Promise<void> {
+  async #expand(claim: KubeObject, volume: KubeObject): Promise<void> {
     const wanted = claim['spec'].resources.requests.storage as string;
     const has = (claim['status'].capacity?.storage ?? wanted) as string;
     if (quantityBytes(wanted) <= quantityBytes(has)) return;
-    const how = storageClass?.metadata.annotations?.[EXPANSION] ?? 'Online';
+    // A test changes the class just before the claim, and the watch of classes may be later.
+    const classes = await this.#api.list('/apis/storage.k8s.io/v1/storageclasses');
+    const how = classOf(claim, classes)?.metadata.annotations?.[EXPANSION] ?? 'Online';
     if (how === 'Fails') {
       await this.#report(claim, 'ControllerResizeError', 'ControllerResizeInfeasible');
       return;

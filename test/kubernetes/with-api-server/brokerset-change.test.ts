@@ -78,16 +78,20 @@ test('a key that brokers refuse is named, keeps its value, and the others are ap
 test('a setting that somebody changes is set again, unless an annotation says not to', async () => {
   const change = () =>
     it.admin((admin) => admin.updateBrokerConfig(it.broker('it-0'), { maxMsgsNumBatch: '99' }));
-  const look = (annotations: object) =>
+  const annotate = (annotations: object) =>
     it.world.patch('brokersets', 'it', { metadata: { annotations } });
+  /** An annotation makes no new generation, so only a change of the spec can be waited for. */
+  const reconcile = async (shortPollingTimeMills: string | null) => {
+    await it.patch({ config: { shortPollingTimeMills } });
+    await it.ready();
+  };
   await change();
-  await look({ look: '1' });
+  await annotate({ look: '1' });
   await expect.poll(() => setting('maxMsgsNumBatch'), { timeout: 30_000 }).toEqual(['64', '64']);
-  await look({ 'gantrymq.io/unmanaged-config': 'maxMsgsNumBatch' });
-  await it.ready();
+  await annotate({ 'gantrymq.io/unmanaged-config': 'maxMsgsNumBatch' });
+  await reconcile('700');
   await change();
-  await look({ look: '2' });
-  await it.ready();
+  await reconcile(null);
   expect(await setting('maxMsgsNumBatch')).toEqual(['99', '64']);
 });
 

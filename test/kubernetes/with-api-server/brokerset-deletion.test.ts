@@ -49,6 +49,8 @@ test('one that left the spec says what is on it, and so does its cluster', async
     await using admin = Admin.start(nodeRuntime(), clients());
     await admin.putTopic({ topic: 'sold', cluster: 'orders' });
   }
+  // The producer keeps its first route for 30 seconds.
+  await expect.poll(() => brokersOf('sold')).toHaveLength(2);
   await using producer = Producer.start(nodeRuntime(), clients());
   for (let count = 0; count < COUNT; count++) {
     await producer.send({ topic: 'sold', body: String(count) });

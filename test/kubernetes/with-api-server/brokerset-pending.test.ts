@@ -46,8 +46,8 @@ test('a group that is wanted again takes messages again', async () => {
   await it.patch({ groups: 2 });
   await it.condition({ type: 'DrainBlocked', status: 'False' });
   await it.ready();
-  const settings = await it.admin((admin) => admin.findRoute(TOPIC));
-  expect(settings?.queues.map(({ perm }) => perm)).toEqual([6, 6]);
+  const route = () => it.admin((admin) => admin.findRoute(TOPIC));
+  await expect.poll(async () => (await route())?.queues.map(({ perm }) => perm)).toEqual([6, 6]);
   await send(wire, TOPIC);
 });
 

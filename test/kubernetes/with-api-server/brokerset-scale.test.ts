@@ -28,8 +28,8 @@ test('a new group is given the topics of the others, and only then clients are l
   await expect
     .poll(() => brokersOf('orders'), { timeout: 30_000 })
     .toEqual(['it-0', 'it-1', 'it-2']);
-  const route = await it.admin((admin) => admin.findRoute('orders'));
-  expect(new Set(route?.queues.map(({ perm }) => perm))).toEqual(new Set([6]));
+  const route = () => it.admin((admin) => admin.findRoute('orders'));
+  await expect.poll(async () => (await route())?.queues.map(({ perm }) => perm)).toEqual([6, 6, 6]);
   const file = await it.world.require('configmaps', 'it-2');
   expect(file['data']?.['broker.conf']).not.toContain('brokerPermission');
 });

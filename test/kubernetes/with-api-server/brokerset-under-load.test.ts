@@ -33,7 +33,9 @@ test('one group becomes three and one again: nothing is lost or refused', async 
     senders: 16,
     periodMs: 8,
   });
-  const took = [await scaleTo(3), await scaleTo(1)];
+  const took = [await scaleTo(3)];
+  await ledger.untilGroupsAcknowledge(3);
+  took.push(await scaleTo(1));
   const { acknowledged, lost, refused, groups } = await ledger.close();
   console.log(`out ${took[0]} s, in ${took[1]} s, ${acknowledged} messages`);
   expect({ lost, refused }).toEqual({ lost: [], refused: 0 });

@@ -29,7 +29,7 @@ const told = async (): Promise<number> => {
 };
 
 test('a CRD that lacks a field is told to probes, in the log, and once of each object', async () => {
-  expect(await world.operator.isReady()).toBe(true);
+  await expect.poll(() => world.operator.isReady(), soon).toBe(true);
   const { spec } = await world.api.read(CRD);
   const { versions } = spec as { versions: { schema: { openAPIV3Schema: object } }[] };
   const whole = JSON.stringify(versions[0]?.schema.openAPIV3Schema);

@@ -217,8 +217,11 @@ function disagreement(
   return isSame ? '' : `${[...paths].join(', ') || 'nothing'} against: ${theirs}`;
 }
 
-/** Number of values to search for violations: the rarest is in one of a thousand values. */
-const LOOKED_THROUGH = 4000;
+/**
+ * The most values to search for violations. The rarest is in one of a thousand values, so a search
+ * of only a few thousand would miss it now and then.
+ */
+const LOOKED_THROUGH = 30_000;
 const AT_A_TIME = 50;
 
 /** Values that together violate every rule, so that the coverage does not depend on chance. */

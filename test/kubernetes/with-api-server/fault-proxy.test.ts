@@ -14,6 +14,8 @@ beforeAll(async () => {
   server = await startApiServer();
   proxy = await FaultProxy.start(server.kubeconfig);
   client = new KubeApi(proxy.kubeconfig());
+  // Kubernetes adds this one to each namespace, which must not happen in the middle of a test.
+  await server.kubectl(['wait', '--for=create', 'configmap/kube-root-ca.crt', '--timeout=90s']);
 });
 
 afterAll(async () => {

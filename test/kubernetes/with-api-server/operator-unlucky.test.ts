@@ -6,13 +6,18 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { converged } from '../campaigns/operations.ts';
 import { type ClusterOptions, clusterManifest } from '../manifests.ts';
 import { OperatorProcess } from '../operator-process.ts';
+import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
+
+type Kubectl = (args: readonly string[], input?: string) => Promise<string>;
 
 interface Case {
   readonly namespace: string;
   readonly what: string;
   /** A manifest to apply before the cluster. */
   readonly setting?: string;
+  /** Waits until the API server enforces the setting. Until then it would admit the cluster. */
+  readonly untilEnforced?: (kubectl: Kubectl) => Promise<unknown>;
   readonly cluster?: ClusterOptions;
   readonly plural: Plural;
   readonly name: string;
@@ -33,6 +38,9 @@ kind: ResourceQuota
 metadata: { name: small }
 spec: { hard: { ${hard} } }
 `;
+/** A quota counts only once its controller has written the status. */
+const untilQuotaCounts = (kubectl: Kubectl): Promise<string> =>
+  kubectl(['wait', 'resourcequota/small', '--for=jsonpath={.status.hard}', '--timeout=90s']);
 const noQuota = ['delete', 'resourcequota', 'small'];
 const taken = (annotations: string, labels = ''): string => `
 apiVersion: v1
@@ -66,6 +74,13 @@ spec:
   matchResources:
     namespaceSelector: { matchLabels: { kubernetes.io/metadata.name: no-pods } }
 `;
+
+/** The API server loads policies once a second. */
+function untilPolicyRefuses(kubectl: Kubectl): Promise<void> {
+  const probe = () =>
+    kubectl(['run', 'probe', '--image=probe:1', '--dry-run=server']).catch(String);
+  return until(async () => (await probe()).includes('pods need a cost centre'), probe);
+}
 
 const cases: readonly Case[] = [
   {
@@ -105,6 +120,7 @@ const cases: readonly Case[] = [
     namespace: 'few-claims',
     what: 'a quota without room for a claim',
     setting: quota("persistentvolumeclaims: '1'"),
+    untilEnforced: untilQuotaCounts,
     ...set,
     condition: { type: 'Stalled', reason: 'QuotaExceeded' },
     says: 'exceeded quota: small',
@@ -114,6 +130,7 @@ const cases: readonly Case[] = [
     namespace: 'few-pods',
     what: 'a quota without room for a pod',
     setting: quota("pods: '1'"),
+    untilEnforced: untilQuotaCounts,
     ...set,
     condition: { type: 'Stalled', reason: 'QuotaExceeded' },
     says: 'exceeded quota: small',
@@ -123,6 +140,7 @@ const cases: readonly Case[] = [
     namespace: 'few-objects',
     what: 'a quota without room for an object of the operator',
     setting: quota("count/services: '2'"),
+    untilEnforced: untilQuotaCounts,
     ...set,
     condition: { type: 'Stalled', reason: 'QuotaExceeded' },
     says: 'exceeded quota: small',
@@ -146,6 +164,7 @@ spec: { limits: [{ type: Pod, max: { memory: 1Mi } }] }
     namespace: 'no-pods',
     what: 'an admission policy that refuses the pod',
     setting: REFUSING_POLICY,
+    untilEnforced: untilPolicyRefuses,
     ...servers,
     condition: { type: 'Stalled', reason: 'PodRefused' },
     says: 'pods need a cost centre',
@@ -238,9 +257,10 @@ function print(what: string, { type, reason }: Case['condition'], message: strin
 describe.concurrent('in a namespace of its own', () => {
   test.each(cases)('$what is said, and over when it is put right', async (row) => {
     const { namespace, plural, name, condition } = row;
-    const kubectl = (args: readonly string[], input?: string): Promise<string> =>
+    const kubectl: Kubectl = (args, input) =>
       world.server.kubectl(['-n', namespace, ...args], input);
     if (row.setting !== undefined) await kubectl(['apply', '-f', '-'], row.setting);
+    await row.untilEnforced?.(kubectl);
     await world.server.apply(clusterManifest({ ...SOON, ...row.cluster, namespace }));
     const message = await messageOf(plural, name, condition, namespace);
     print(row.what, condition, message);

@@ -62,6 +62,8 @@ test('it follows its spec; what somebody else changes or removes on a broker is 
 
 test('one that is as it should be is not written to', async () => {
   await ready('first');
+  // The status may still be written after the repair above.
+  await eventually(() => world.changesIn(2000)).toEqual([]);
   await cluster.look('topics', 'first');
   expect(await world.changesIn(2000)).toEqual([]);
 });

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { CLUSTER, run } from '../api-server.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
-import { Namespace, type Seen, showSeen } from './namespace.ts';
+import { type Clients, Namespace, type Seen, showSeen } from './namespace.ts';
 
 const SET = 'it-broker';
 const GROUPS = [`${SET}-0`, `${SET}-1`, `${SET}-2`];
@@ -61,12 +61,12 @@ afterAll(() => nodes.close());
 async function change(
   what: string,
   act: () => Promise<unknown>,
-  isThrough: () => Promise<void>,
+  isThrough: (clients: Clients) => Promise<void>,
 ): Promise<Seen & { readonly fewestReady: number }> {
   const fewest = shop.fewestBrokers();
-  const seen = await shop.whileSending('it', async () => {
+  const seen = await shop.whileSending('it', async (clients) => {
     await act();
-    await isThrough();
+    await isThrough(clients);
     await shop.converged('rmqbs', SET);
     await shop.converged('rmq', 'it');
   });
@@ -90,7 +90,10 @@ test('kubectl scale adds groups, which serve the topics of the others', async ()
   const { lost, groups } = await change(
     'kubectl scale to 3 groups',
     () => shop.kubectl('scale', `rmqbs/${SET}`, '--replicas', '3'),
-    () => shop.until('rmqbs', SET, ({ status }) => status.readyGroups === 3),
+    async (clients) => {
+      await shop.until('rmqbs', SET, ({ status }) => status.readyGroups === 3);
+      await clients.untilGroupsAcknowledge(3);
+    },
   );
   expect(lost).toEqual([]);
   expect(Object.keys(groups).toSorted(), 'groups that took messages').toEqual(GROUPS);

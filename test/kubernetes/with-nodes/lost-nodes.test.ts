@@ -17,7 +17,7 @@ const BROKER = 'it-broker-0-0';
 const OTHER = 'it-broker-1-0';
 const CLAIM = 'data-it-broker-0-0';
 
-/** Longer than Kubernetes needs here to notice a lost node and to delete its pods. */
+/** About as long as Kubernetes needs here to notice a lost node and to delete its pods. */
 const LOST_MS = 12_000;
 
 /** A sender gives up on a broker after 1.5 seconds; the rest is for a slow machine. */
@@ -154,6 +154,8 @@ test.each([
       const unknown = '--for=condition=Ready=Unknown';
       await nodes.kubectl(['wait', `node/${node}`, unknown, '--timeout=60s']);
       await sleep(LOST_MS);
+      const isLeaving = async () => (await lifeOf(BROKER)).isLeaving;
+      await expect.poll(isLeaving, { timeout: SLOW_MS, interval: 500 }).toBe(true);
     },
     mend: (node) => nodes.node(mend, node),
     leaves: (before, during) => {

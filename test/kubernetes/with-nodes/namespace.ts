@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { Scratch } from '../../processes/scratch.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import type { KubeObject } from '../kube-api.ts';
-import type { LedgerReport } from '../ledger.ts';
+import { type Ledger, type LedgerReport, untilGroupsAcknowledge } from '../ledger.ts';
 import type { RealNodes } from '../real-nodes.ts';
 import { until } from '../until.ts';
 
@@ -83,7 +83,10 @@ export class Namespace {
     let last: KubeObject | undefined;
     await until(
       async () => {
-        last = await this.require(kind, name);
+        // A StatefulSet is absent for a moment when the operator creates it again.
+        const text = await this.kubectl('get', kind, name, '-o', 'json', '--ignore-not-found');
+        if (text.trim() === '') return false;
+        last = JSON.parse(text) as KubeObject;
         const { observedGeneration = last.metadata.generation } = last['status'] ?? {};
         return observedGeneration === last.metadata.generation && (await isSo(last));
       },
@@ -145,7 +148,7 @@ export class Namespace {
   }
 
   /** What clients of the topic `ledger` saw during `change`, and how long it took. */
-  async whileSending(cluster: string, change: () => Promise<void>): Promise<Seen> {
+  async whileSending(cluster: string, change: (clients: Clients) => Promise<void>): Promise<Seen> {
     using scratch = new Scratch();
     const options = {
       nameServers: this.nameServer(cluster),
@@ -160,13 +163,18 @@ export class Namespace {
       () => 'No message was acknowledged',
     );
     const startMs = Date.now();
-    await change();
+    await change({
+      untilGroupsAcknowledge: (count) => untilGroupsAcknowledge(scratch.path, count),
+    });
     const seconds = (Date.now() - startMs) / 1000;
     await ledger.stop('SIGTERM', SLOW_MS);
     const report = ledger.output.trimEnd().split('\n').at(-1) ?? '';
     return { ...(JSON.parse(report) as LedgerReport), seconds };
   }
 }
+
+/** The clients of the topic `ledger`, while they run. */
+export type Clients = Pick<Ledger, 'untilGroupsAcknowledge'>;
 
 export interface Seen extends LedgerReport {
   /** Duration of the change. */

@@ -71,7 +71,7 @@ test('an image that does not exist', async () => {
   await shop.apply(brokerSet({ name, image: 'gantry:none' }));
   const message = await told(name, { type: 'Stalled', reason: 'ImagePull' });
   expect(message).toContain('gantry:none');
-  expect(await warnings(name)).toContain('Stalled');
+  await expect.poll(() => warnings(name)).toContain('Stalled');
   await shop.apply(brokerSet({ name }));
   await shop.converged('rmqbs', name);
 });
@@ -127,6 +127,8 @@ kind: ResourceQuota
 metadata: { name: sets }
 spec: { hard: { count/statefulsets.apps: '0' } }
 `);
+  // A quota counts only once its controller has written the status.
+  await small.kubectl('wait', 'resourcequota/sets', '--for=jsonpath={.status.hard}');
   await small.installOperator('--set', 'crds.create=false');
   await small.apply(`
 apiVersion: gantrymq.io/v1alpha1

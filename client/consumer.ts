@@ -42,6 +42,8 @@ export interface ConsumerOptions extends ClientOptions {
   readonly subscriptions: Readonly<Record<string, string>>;
   /** A rejection hands the message back: any member of the group gets it again later. */
   readonly onMessage: (message: ReceivedMessage, signal: AbortSignal) => void | Promise<void>;
+  /** Called when a queue could not be read; the consumer tries again. Must not throw. */
+  readonly onTrouble?: (error: Error) => void;
   /** Where a group begins in a queue that it has never consumed; `last` if absent. */
   readonly startFrom?: StartFrom;
   /**
@@ -232,7 +234,7 @@ export class Consumer implements AsyncDisposable {
   }
 
   #consume(subscription: Subscription, queue: MessageQueue): QueueConsumer {
-    const { group, startFrom = 'last', batchMessages = 32 } = this.#options;
+    const { group, startFrom = 'last', batchMessages = 32, onTrouble } = this.#options;
     return new QueueConsumer({
       session: this.#session,
       group,
@@ -242,6 +244,7 @@ export class Consumer implements AsyncDisposable {
       batchMessages,
       ownOffsets: this.#ownOffsets,
       deliver: (message, signal) => this.#slots.run(() => this.#deliver(message, queue, signal)),
+      onTrouble,
     });
   }
 

@@ -48,6 +48,7 @@ export interface QueueConsumerParts {
   readonly ownOffsets: Map<string, number> | undefined;
   /** Returns whether the message is done; false if the signal was aborted first. */
   readonly deliver: (message: ReceivedMessage, signal: AbortSignal) => Promise<boolean>;
+  readonly onTrouble: ((error: Error) => void) | undefined;
 }
 
 export class QueueConsumer {
@@ -213,11 +214,12 @@ export class QueueConsumer {
   }
 
   async #rest(error: unknown): Promise<void> {
-    const { session, queue } = this.#parts;
+    const { session, queue, onTrouble } = this.#parts;
     const { signal } = this.#end;
     if (signal.aborted) return;
     const isFlowControl =
       error instanceof RemoteRefusal && error.code === responseCodes.FLOW_CONTROL;
+    if (!isFlowControl && error instanceof Error) onTrouble?.(error);
     const restMs = isFlowControl ? FLOW_CONTROL_MS : RETRY_MS;
     this.#brokerId = MASTER_ID;
     await sleep(session.runtime.clock, restMs, signal).catch(() => undefined);

@@ -48,10 +48,11 @@ class Consumption {
   readonly #request: ConsumeRequest;
   readonly #rows: RowStream<ReturnType<typeof messageForm>>;
   readonly #endNow: () => void;
+  /** The errors that were reported since the last message. */
+  readonly #troubles = new Set<string>();
   #end: End | undefined;
   #messages = 0;
   #quiet: Timer | undefined;
-  #trouble: string | undefined;
 
   constructor(invocation: Invocation, request: ConsumeRequest) {
     const { promise, resolve } = Promise.withResolvers<undefined>();
@@ -71,7 +72,7 @@ class Consumption {
 
   take(message: ReceivedMessage): void {
     if (this.isEnough) return;
-    this.#trouble = undefined;
+    this.#troubles.clear();
     this.#rows.add(messageForm(message));
     this.#messages++;
     if (this.#messages === this.#request.count) this.#finish('enough');
@@ -80,8 +81,8 @@ class Consumption {
 
   /** Reports a repeated error once, not at every attempt. */
   tell({ message }: Error): void {
-    if (this.#end !== undefined || message === this.#trouble) return;
-    this.#trouble = message;
+    if (this.#end !== undefined || this.#troubles.has(message)) return;
+    this.#troubles.add(message);
     this.#invocation.note(`${message}; trying again`);
   }
 
@@ -150,6 +151,7 @@ async function join(
       // Do not return from the last message, so that the messages after it stay for other members.
       if (consumption.isEnough) await aborted(signal);
     },
+    onTrouble: (error) => consumption.tell(error),
   });
 }
 

@@ -78,6 +78,17 @@ describe('gantry admin', () => {
     expect(await admin('group', 'list').done()).toMatch(/sharers +Shared +0 /);
   });
 
+  test('a group that may not consume is told why, once, and goes on when it may', async () => {
+    await admin('send', '-t', 'Paused', '--body', 'waiting').done();
+    await admin('group', 'create', 'paused', '--no-consume').done();
+    await using consuming = admin('consume', '-t', 'Paused', '-g', 'paused', '--count', '1');
+    await consuming.seen(/"Paused".*no permission, paused.*; trying again/);
+    await admin('group', 'update', 'paused', '--consume').done();
+    const output = await consuming.done();
+    expect(output).toContain('waiting');
+    expect(output.match(/"Paused".*no permission/g)).toHaveLength(1);
+  });
+
   test('a topic is changed in what was said, and goes with its messages', async () => {
     await admin('topic', 'create', 'Brief', '--queues', '3').done();
     expect(await admin('topic', 'create', 'Brief').done(1)).toContain('is there already');

@@ -25,6 +25,7 @@ import {
   type Fault,
   Faults,
   isMutation,
+  jitter,
   type ProxiedRequest,
   readRequest,
 } from './faults.ts';
@@ -144,6 +145,7 @@ export class FaultProxy implements AsyncDisposable {
     this.seen.push(`${method} ${url}`);
     const body = await bodyOf(incoming);
     const effects = this.#faults.take(proxied);
+    await jitter();
     for (const effect of effects) {
       if (effect.kind === 'latency') await sleep(effect.delayMs);
     }
@@ -198,6 +200,7 @@ export class FaultProxy implements AsyncDisposable {
       return;
     }
     const body = await bodyOf(answer);
+    await jitter();
     if (proxied.isList && statusCode === 200 && first === undefined) {
       this.#firstLists.set(proxied.path, { headers, body });
     }

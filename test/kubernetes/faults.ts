@@ -1,4 +1,5 @@
 /** The faults that a proxy can cause between a client and the API server, as data for the tests. */
+import { setTimeout as sleep } from 'node:timers/promises';
 
 export interface ProxiedRequest {
   readonly method: string;
@@ -93,6 +94,12 @@ function canHappen({ kind }: Effect, request: ProxiedRequest): boolean {
   if (kind === 'lost-answer') return isMutation(request);
   if (kind === 'stale-list') return request.isList;
   return request.isWatch || !OF_WATCHES.has(kind);
+}
+
+/** Under `test/stutter.ts`, delays a request, an answer or an event, so that others overtake it. */
+export async function jitter(): Promise<void> {
+  if (process.env['GANTRY_STUTTER'] === undefined) return;
+  await sleep(Math.random() * (Math.random() < 0.1 ? 300 : 30));
 }
 
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);

@@ -1,7 +1,7 @@
 /** The watches through a proxy, which tests can count, close, and send lines of their own. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Effect } from './faults.ts';
+import { type Effect, jitter } from './faults.ts';
 
 interface Watch {
   readonly response: ServerResponse;
@@ -55,6 +55,7 @@ export class ProxiedWatches {
       waiting.push(...lines);
       if (waiting.length < held) continue;
       if (delayMs > 0) await sleep(delayMs);
+      await jitter();
       for (const line of waiting) response.write(`${line}\n`.repeat(times));
       waiting = [];
     }

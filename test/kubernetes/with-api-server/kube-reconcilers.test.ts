@@ -110,7 +110,8 @@ test('children are made, mended when somebody changes them, and go when they are
 test('what is as it should be costs no write, neither of this operator nor of the next', async () => {
   await putTopic('quiet', { c: '1' });
   const first = start();
-  await eventually(() => writes().length).toBe(2);
+  // Waits for the answers: a change before them would make the operator write the status again.
+  await eventually(() => proxy.mutations.map(({ status }) => status)).toEqual([201, 200]);
   expect(writes().map((request) => request.split('?')[0])).toEqual([
     'PATCH /api/v1/namespaces/default/configmaps/c',
     'PATCH /apis/gantrymq.io/v1alpha1/namespaces/default/topics/quiet/status',

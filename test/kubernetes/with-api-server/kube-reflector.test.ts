@@ -151,6 +151,7 @@ test('a version that is too old, told in either way, ends in a list that finds w
   await remove('anew');
   await put('anew', '2');
   await until(() => restarts.length === 2 && proxy.watches.paths.length === 1);
+  await until(() => changes.length === 5);
   expect(restarts).toEqual(['expired', 'expired']);
   expect(changes.slice(2).sort()).toEqual(['Added anew', 'Deleted anew', 'Deleted gone']);
   expect(store.all('default')).toHaveLength(1);

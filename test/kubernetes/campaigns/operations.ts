@@ -85,7 +85,7 @@ export function isConverged({ metadata, status }: Awaited<ReturnType<World['requ
 }
 
 /** Resolves when everything that was created for the cluster is gone, except its claims. */
-async function gone({ world, namespace }: Place): Promise<void> {
+export async function gone({ world, namespace }: Place): Promise<void> {
   const plurals = [...kinds, 'statefulsets', 'pods'] as const;
   const left = async (): Promise<string[]> => {
     const lists = await Promise.all(plurals.map((plural) => world.list(plural, namespace)));

@@ -3,7 +3,7 @@
  * once the problem is solved. The test prints the messages. Pods are simulated.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { converged } from '../campaigns/operations.ts';
+import { converged, gone } from '../campaigns/operations.ts';
 import { type ClusterOptions, clusterManifest } from '../manifests.ts';
 import { OperatorProcess } from '../operator-process.ts';
 import { until } from '../until.ts';
@@ -271,6 +271,8 @@ describe.concurrent('in a namespace of its own', () => {
     if (row.mending !== undefined) await kubectl(row.mending);
     if (row.isMendable === false) {
       await kubectl(['delete', 'rmq', 'it', '--timeout=60s']);
+      // A StatefulSet outlives its cluster for a moment, and would create its claim again.
+      await gone({ world, namespace });
       await kubectl(['delete', 'pvc', '--all', '--timeout=60s']);
     }
     await world.server.apply(clusterManifest({ ...SOON, namespace }));

@@ -5,15 +5,17 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
+import { constants } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 
 /** Marks the command's processes, also those that leave their parent. */
 const MARK = `GANTRY_STUTTER=${process.pid}`;
 const SEARCH_PERIOD_MS = 200;
 const RUN_MS_MAX = 400;
+const SIGSTOP_BIT = 1n << BigInt(constants.signals.SIGSTOP - 1);
 
 /** Most pauses are short, so that the tests take little longer. */
-const pauseMs = (): number => Math.random() * (Math.random() < 0.03 ? 800 : 60);
+const pauseMs = (): number => Math.random() * (Math.random() < 0.012 ? 2500 : 60);
 
 /** Undefined if the process has ended. */
 function readProcessFile(pid: number, name: string): string | undefined {
@@ -29,6 +31,12 @@ const isMarked = (pid: number): boolean =>
 
 const isStopped = (pid: number): boolean => readProcessFile(pid, 'stat')?.includes(') T ') === true;
 
+/** Whether a test has stopped the process during our pause: the second SIGSTOP stays pending. */
+function isStoppedTwice(pid: number): boolean {
+  const pending = /^ShdPnd:\s+(\w+)/m.exec(readProcessFile(pid, 'status') ?? '')?.[1] ?? '0';
+  return isStopped(pid) && (BigInt(`0x${pending}`) & SIGSTOP_BIT) !== 0n;
+}
+
 function signal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name);
@@ -43,7 +51,7 @@ async function stutter(pid: number, isOver: () => boolean): Promise<void> {
     if (!isStopped(pid)) {
       signal(pid, 'SIGSTOP');
       await sleep(pauseMs());
-      signal(pid, 'SIGCONT');
+      if (!isStoppedTwice(pid)) signal(pid, 'SIGCONT');
     }
     await sleep(Math.random() * RUN_MS_MAX);
   }

@@ -99,7 +99,7 @@ function canHappen({ kind }: Effect, request: ProxiedRequest): boolean {
 /** Under `test/stutter.ts`, delays a request, an answer or an event, so that others overtake it. */
 export async function jitter(): Promise<void> {
   if (process.env['GANTRY_STUTTER'] === undefined) return;
-  await sleep(Math.random() * (Math.random() < 0.1 ? 300 : 30));
+  await sleep(Math.random() * (Math.random() < 0.08 ? 900 : 15));
 }
 
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);

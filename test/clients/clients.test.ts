@@ -49,6 +49,13 @@ async function inEach(play: (language: Language) => Promise<void>): Promise<void
   await Promise.all(languages.map(play));
 }
 
+/** The sum of a group's offsets in the queues of a topic. */
+async function committed(group: string, topic: string): Promise<number> {
+  await using admin = Admin.start(nodeRuntime(), { nameServers: NAME_SERVER });
+  const { queues } = await admin.consumerProgress(group, topic);
+  return queues.reduce((sum, { consumerOffset }) => sum + consumerOffset, 0);
+}
+
 test('what one language sends, every other one receives, and only with the tags it wants', async () => {
   await inEach(async (language) => {
     await programs.send(language, 'shared', 'red', `red-${language}`);
@@ -69,6 +76,8 @@ test('a consumer gets again what it failed at, and after a restart only what is 
     await using first = programs.consume(language, topic, group);
     const all = await first.received('one 0', 'again 1');
     expect(all).toEqual(['again 0', 'again 1', 'one 0']);
+    // A program prints a message before it is done with it. If it stops then, it gets it again.
+    await expect.poll(() => committed(group, `%RETRY%${group}`), { timeout: 60_000 }).toBe(1);
     await first.stop();
 
     await programs.send('go', topic, 'red', 'two');

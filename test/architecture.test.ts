@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { inside, layers, mayImport, violations } from '../tools/architecture.ts';
-import { drawLayers, withLayers } from '../tools/diagram.ts';
+import { drawLayers, layersPage, withLayers } from '../tools/diagram.ts';
 import { importsOf } from '../tools/imports.ts';
 import { readTree } from '../tools/tree.ts';
 
@@ -218,7 +218,10 @@ test('every form of import is read', () => {
 
 test('the picture names every component and what it may import', () => {
   const picture = drawLayers();
-  for (const name of Object.keys(mayImport)) expect(picture).toContain(`| \`${name}/\` |`);
+  for (const name of Object.keys(mayImport)) {
+    expect(picture).toContain(` ${name}`);
+    expect(layersPage()).toContain(`| \`${name}/\` |`);
+  }
   expect(withLayers('# A\n<!-- layers -->\nold\n<!-- /layers -->\nB\n')).toBe(
     `# A\n<!-- layers -->\n${picture}\n<!-- /layers -->\nB\n`,
   );

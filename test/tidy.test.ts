@@ -229,11 +229,13 @@ describe('each check can fail:', () => {
       ...file('docs/reference/a.md', 'old'),
       ...file('docs/reference/c.md', `${NOTICE}\n`),
       ...file('docs/reference/d.md', 'written by hand'),
+      ...file('docs/guides/e.md', 'written by hand'),
     ];
     expect(staleFiles(found, expected)).toEqual([
       { path: 'docs/reference/a.md', problem: 'is not current' },
       { path: 'docs/reference/b.md', problem: 'is missing' },
       { path: 'docs/reference/c.md', problem: 'is made by nothing' },
+      { path: 'docs/reference/d.md', problem: 'is made by nothing' },
     ]);
   });
 });

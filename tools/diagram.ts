@@ -1,19 +1,24 @@
-/** Draws the layers in ARCHITECTURE.md from the table that the architecture test enforces. */
+/** Draws the layers from the table that the architecture test enforces. */
 import { beside, inside, layers, mayImport } from './architecture.ts';
+import { page } from './reference.ts';
 
-/** The Markdown between the two markers. */
+/** The picture of the components, between the two markers in ARCHITECTURE.md. */
 export function drawLayers(): string {
-  return [
-    '```',
-    ...picture(layers),
+  return ['```', ...picture(layers), '', ` beside   ${beside.join('   ')}`, '```'].join('\n');
+}
+
+/** What each component, and each part of a component, may import. */
+export function layersPage(): string {
+  return page('Layers', [
+    'What each component and each of its parts may import. Imports point from higher layers to lower',
+    'ones. The table is in `tools/architecture.ts`, and a test enforces it.',
     '',
-    ` beside   ${beside.join('   ')}`,
-    '```',
+    drawLayers(),
     '',
     ...table('component', layers, mayImport),
     ...Object.entries(inside).flatMap(([component, inner]) => [
       '',
-      `Inside \`${component}/\`, by files:`,
+      `## Inside \`${component}/\``,
       '',
       '```',
       ...picture(inner.layers),
@@ -21,7 +26,7 @@ export function drawLayers(): string {
       '',
       ...table('part', inner.layers, inner.mayImport),
     ]),
-  ].join('\n');
+  ]);
 }
 
 type Rows = readonly (readonly string[])[];
@@ -52,12 +57,12 @@ function shown(name: string): string {
 const OPENING = '<!-- layers -->';
 const CLOSING = '<!-- /layers -->';
 
-/** Returns `page` with a new picture between its markers. */
-export function withLayers(page: string): string {
-  const start = page.indexOf(OPENING);
-  const end = page.indexOf(CLOSING);
+/** Returns `text` with a new picture between its markers. */
+export function withLayers(text: string): string {
+  const start = text.indexOf(OPENING);
+  const end = text.indexOf(CLOSING);
   if (start === -1 || end < start) {
     throw new Error(`Cannot draw the layers: expected the markers ${OPENING} and ${CLOSING}`);
   }
-  return `${page.slice(0, start + OPENING.length)}\n${drawLayers()}\n${page.slice(end)}`;
+  return `${text.slice(0, start + OPENING.length)}\n${drawLayers()}\n${text.slice(end)}`;
 }

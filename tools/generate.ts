@@ -11,14 +11,13 @@ import { alertsPage } from './alerts-page.ts';
 import type { Source } from './architecture.ts';
 import { chartFiles } from './charts.ts';
 import { crdFiles } from './crds.ts';
-import { withLayers } from './diagram.ts';
+import { layersPage, withLayers } from './diagram.ts';
 import { kindPages, operatorPage } from './operator-pages.ts';
 import {
   commandsPage,
   exitCodesPage,
   failuresPage,
   metricsPage,
-  NOTICE,
   optionsPage,
   requestsPage,
 } from './reference.ts';
@@ -26,7 +25,7 @@ import { brokerRequestStates } from './served-requests.ts';
 import { findMetrics, findSchemas } from './tables.ts';
 import { readTree, root } from './tree.ts';
 
-/** Folders that contain only generated files, apart from hand-written pages. */
+/** Folders that contain only generated files. */
 const madeFolders: readonly string[] = [
   'docs/reference/',
   'crds/',
@@ -48,6 +47,7 @@ export async function generated(): Promise<Source[]> {
     ...crds,
     ...chartFiles(tree, crds, ownVersion()),
     { path: 'ARCHITECTURE.md', text: withLayers(architecture) },
+    { path: 'docs/reference/layers.md', text: layersPage() },
     { path: 'docs/reference/requests.md', text: requestsPage(ofBroker) },
     { path: 'docs/reference/failures.md', text: failuresPage() },
     { path: 'docs/reference/metrics.md', text: metricsPage(metrics) },
@@ -73,13 +73,8 @@ export function staleFiles(files: readonly Source[], expected: readonly Source[]
   const found = new Map(files.map(({ path, text }) => [path, text]));
   const known = new Set(expected.map(({ path }) => path));
   const differing = expected.filter(({ path, text }) => found.get(path) !== text);
-  const isWritten = ({ path, text }: Source): boolean =>
-    path.endsWith('.md') && !text.startsWith(NOTICE);
   const orphans = files.filter(
-    (file) =>
-      madeFolders.some((folder) => file.path.startsWith(folder)) &&
-      !known.has(file.path) &&
-      !isWritten(file),
+    ({ path }) => madeFolders.some((folder) => path.startsWith(folder)) && !known.has(path),
   );
   return [
     ...differing.map(({ path }): Stale => {

@@ -134,7 +134,7 @@ export function optionsPage(schema: Schema<Options>): string {
   return `${NOTICE}\n\n${toMarkdown(schema)}`;
 }
 
-/** The first line of every generated page; pages without it are written by hand. */
+/** The first line of every generated page. */
 export const NOTICE =
   '<!-- Made by `npm run generate` from the tables in the code: change those. -->';
 

@@ -17,7 +17,7 @@ const GROUP = 'billing';
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 2 };
 const exit = { usage: 2, notFound: 4, unreachable: 11 } as const;
 
-const page = readFileSync(new URL('../../docs/reference/operating.md', import.meta.url), 'utf8');
+const page = readFileSync(new URL('../../docs/guides/operating.md', import.meta.url), 'utf8');
 const commands = [...page.matchAll(/^(?:\|.*`)?gantry admin ([^`\n]+)/gm)].map(
   ([, words = '']) => words,
 );

@@ -1,10 +1,10 @@
-/** The commands of a reference page, for tests that run them as they are written. */
+/** The commands of a guide, for tests that run them as they are written. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** The block of commands with this number below a heading of `docs/reference/PAGE.md`. */
+/** The block of commands with this number below a heading of `docs/guides/PAGE.md`. */
 export function stepsOf(page: string, heading: string, number = 0): string {
-  const path = fileURLToPath(new URL(`../../docs/reference/${page}.md`, import.meta.url));
+  const path = fileURLToPath(new URL(`../../docs/guides/${page}.md`, import.meta.url));
   const [, section = ''] = readFileSync(path, 'utf8').split(`## ${heading}\n`);
   const [text = ''] = section.split('\n## ');
   const steps = [...text.matchAll(/```sh\n(.*?)```/gs)][number]?.[1];

@@ -16,7 +16,7 @@ let example: string;
 beforeAll(async () => {
   clone = await cloneInto(scratch.path);
   paths = await nodePaths(scratch.path);
-  const page = readFileSync(join(clone, 'docs/reference/client.md'), 'utf8');
+  const page = readFileSync(join(clone, 'docs/guides/client.md'), 'utf8');
   example = /```js\n(.*?)```/s.exec(page)?.[1] ?? '';
 });
 

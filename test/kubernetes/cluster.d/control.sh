@@ -87,7 +87,7 @@ control_programs() {
 	programs+=(kube-controller-manager sh -c "$(when_ready "$api" "${command[@]}")" ,)
 	programs+=(kube-scheduler sh -c "$(when_ready "$api" kube-scheduler --kubeconfig "$keys/scheduler.kubeconfig" \
 		--secure-port 0 --leader-elect=false --kube-api-qps 200 --kube-api-burst 400)" ,)
-	programs+=(dns sh -c "$(when_ready "$api" "$program" dns "$run/Corefile")" ,)
-	programs+=(storage sh -c "$(when_ready "$api" "$program" storage --kubeconfig "$keys/admin.kubeconfig" --hosts "$run/hosts")" ,)
+	programs+=(dns sh -c "$(when_ready "$api" coredns -conf "$run/Corefile")" ,)
+	programs+=(storage sh -c "$(when_ready "$api" gantry-storage --kubeconfig "$keys/admin.kubeconfig" --hosts "$run/hosts")" ,)
 	programs+=(kube-proxy sh -c "$(when_ready "$api" kube-proxy --config "$run/proxy-control.yaml")")
 }

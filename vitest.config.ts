@@ -6,7 +6,7 @@ import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 /** Takes minutes, and must not begin when all others are done. */
-const LONGEST = 'simulation/elected-master.test.ts';
+const LONGEST = 'simulation/scenarios/elected-master.test.ts';
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {

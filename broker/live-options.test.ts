@@ -13,8 +13,8 @@ import {
 } from '../protocol/mod.ts';
 import { dispatcher, RemotingServer } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
+import { brokerProgram, controllerProgram } from '../simulation/clusters/servers.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { brokerProgram, controllerProgram } from '../simulation/programs.ts';
 import type { StoreOptions } from '../store/mod.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
 import { type Experiment, OptionWorld as World } from '../test/fakes/option-world.ts';

@@ -3,8 +3,8 @@ import { brokerRequests } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
 import { NAME_SERVER, withCluster } from '../test/fakes/real-cluster.ts';
-import { Consumer } from './consumer.ts';
-import { Producer } from './producer.ts';
+import { Consumer } from './consumer/consumer.ts';
+import { Producer } from './producer/producer.ts';
 
 test('messages come at their time, unless they were taken back', () =>
   withCluster(1, 1, async (runtime) => {

@@ -6,7 +6,7 @@ import { dispatcher, RemotingServer } from '../remoting/mod.ts';
 import { type Clock, type Runtime, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { type FakeBroker, FakeCluster } from '../test/fakes/cluster.ts';
-import { Producer } from './producer.ts';
+import { Producer } from './producer/producer.ts';
 
 interface World {
   readonly clock: Clock;

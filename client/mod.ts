@@ -1,7 +1,7 @@
 export { Failure, type FailureName } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
-export { Admin, type TopicRequest } from './admin.ts';
+export { Admin, type TopicRequest } from './admin/admin.ts';
 export type {
   BrokerStatus,
   ClusterInfo,
@@ -10,9 +10,8 @@ export type {
   QueueStatus,
   TopicConfig,
   TopicDetails,
-} from './admin-answers.ts';
-export { BrokerInspector, type Stretch } from './broker-inspector.ts';
-export { Consumer, type ConsumerOptions } from './consumer.ts';
+} from './admin/admin-answers.ts';
+export { BrokerInspector, type Stretch } from './admin/broker-inspector.ts';
 export {
   type ControllerState,
   DirectAdmin,
@@ -21,9 +20,9 @@ export {
   newGroupConfig,
   type ReplicasByGroup,
   type TopicWish,
-} from './direct-admin.ts';
-export { type CommittedOffset, isOwnGroup, topicKind } from './direct-answers.ts';
-export type { GroupMember, GroupMembers, GroupSubscription } from './group-answers.ts';
+} from './admin/direct-admin.ts';
+export { type CommittedOffset, isOwnGroup, topicKind } from './admin/direct-answers.ts';
+export type { GroupMember, GroupMembers, GroupSubscription } from './admin/group-answers.ts';
 export type {
   HeldQueue,
   MemberState,
@@ -31,7 +30,11 @@ export type {
   ReplicaState,
   Replication,
   TopicWork,
-} from './inspected.ts';
+} from './admin/inspected.ts';
+export { type KeyQuery, MessageSearch } from './admin/message-search.ts';
+export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
+export type { StartFrom } from './consumer/queue-consumer.ts';
+export { Reader, type ReaderOptions } from './consumer/reader.ts';
 export {
   type MessageQueue,
   type OutgoingMessage,
@@ -39,17 +42,14 @@ export {
   type SendResult,
   type SendStatus,
   showQueue,
-} from './message.ts';
-export { type KeyQuery, MessageSearch } from './message-search.ts';
-export type { ClientOptions } from './options.ts';
-export { Producer, type ProducerOptions, type SendOptions } from './producer.ts';
-export type { StartFrom } from './queue-consumer.ts';
-export { Reader, type ReaderOptions } from './reader.ts';
-export type { BrokerRoute, QueueRoute, TopicRoute } from './route.ts';
-export { byTls } from './starting.ts';
+} from './messages/message.ts';
 export {
   type BegunRecord,
   type ConsumedRecord,
   parseTrace,
   type TraceRecord,
-} from './trace-records.ts';
+} from './messages/trace-records.ts';
+export { Producer, type ProducerOptions, type SendOptions } from './producer/producer.ts';
+export type { ClientOptions } from './session/options.ts';
+export type { BrokerRoute, QueueRoute, TopicRoute } from './session/route.ts';
+export { byTls } from './session/starting.ts';

@@ -2,8 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { brokerReplicas, electMasterAnswer, syncStateSet } from '../protocol/bodies/mod.ts';
 import { controllerRequests, type RequestHeader, responseCodes } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
+import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
-import { controllerProgram } from '../simulation/programs.ts';
 
 type Requests = typeof controllerRequests;
 type Name = Extract<keyof Requests, string>;

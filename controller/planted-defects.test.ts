@@ -1,7 +1,12 @@
 /** Each rule that controllers must keep is broken once. */
 import { expect, test } from 'vitest';
 import { Failure } from '../protocol/mod.ts';
-import { brokenBy, type Defect, replace, SEARCH_MS_MAX } from '../simulation/planted-defects.ts';
+import {
+  brokenBy,
+  type Defect,
+  replace,
+  SEARCH_MS_MAX,
+} from '../simulation/scenarios/planted-defects.ts';
 import type { BrokerGroup, Command } from './commands.ts';
 import { BrokerGroups } from './groups.ts';
 

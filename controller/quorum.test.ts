@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { controllerRequests } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
+import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
-import { controllerProgram } from '../simulation/programs.ts';
 import { nextMembers } from './quorum.ts';
 
 const member = (id: string) => ({ id, address: `${id}:9878` });

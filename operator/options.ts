@@ -1,7 +1,7 @@
 /** Every option of `gantry operator`. */
 import { type ConfigOf, everyRole, flag, integer, type Schema, text } from '../config/mod.ts';
 import { WINDOW_PATTERN } from './cluster/upgrade-window.ts';
-import { findLabelSelector } from './kube/label-selector.ts';
+import { findLabelSelector } from './kube/objects/label-selector.ts';
 
 const NAMESPACE = '[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?';
 

@@ -4,14 +4,14 @@
  * run is the same.
  */
 import { expect, test } from 'vitest';
-import { decodeBatch, encodeBatch } from './batch.ts';
 import { decodeRegistration, encodeCompressed, registration } from './bodies/mod.ts';
-import { decodeCommand, encodeCommand } from './command.ts';
-import { Failure } from './failures.ts';
-import { HeaderScan } from './header-scan.ts';
-import { MalformedFrame } from './malformed-frame.ts';
-import { decodeRecord, encodeRecord } from './record.ts';
+import { Failure } from './failures/failures.ts';
+import { decodeCommand, encodeCommand } from './frames/command.ts';
+import { MalformedFrame } from './frames/malformed-frame.ts';
+import { decodeBatch, encodeBatch } from './messages/batch.ts';
+import { decodeRecord, encodeRecord } from './messages/record.ts';
 import { brokerRequests } from './requests/broker.ts';
+import { HeaderScan } from './scanning/header-scan.ts';
 
 /** Pseudo-random numbers from one seed (mulberry32). */
 function numbers(seed: number): (limit: number) => number {

@@ -1,5 +1,27 @@
-export { binaryField, Piece, putDecimal, putHex16 } from './answer-pieces.ts';
-export { type BatchItem, decodeBatch, encodeBatch, messagesIn, WHOLE_BATCH } from './batch.ts';
+export { isPlain, SeenBytes, skipPlainWords } from './bytes/byte-template.ts';
+export { copyShort } from './bytes/copy-compare.ts';
+export { crc32, loadNativeCrc32 } from './bytes/crc32.ts';
+export { parseDecimal } from './bytes/decimal.ts';
+export { javaHash, javaHashBytes } from './bytes/hash.ts';
+export { clampLong, type Int64, int64Of, readInt, readLong, writeLong } from './bytes/int64.ts';
+export { LastView, viewOf } from './bytes/view-cache.ts';
+export {
+  type Boundary,
+  type Field,
+} from './codecs/fields.ts';
+export {
+  type Described,
+  type HeaderCodec,
+  type HeaderOf,
+  type HeaderRow,
+} from './codecs/header.ts';
+export { Failure, type FailureName, failures, findFailure } from './failures/failures.ts';
+export {
+  type ResponseCodeName,
+  responseCodeName,
+  responseCodes,
+} from './failures/response-codes.ts';
+export { binaryField, Piece, putDecimal, putHex16 } from './frames/answer-writer.ts';
 export {
   ANSWER_FLAG,
   type Command,
@@ -11,52 +33,37 @@ export {
   ONEWAY_FLAG,
   type Serialization,
   VERSION,
-} from './command.ts';
-export { type CommandHeader, NO_FIELDS, type WireFields } from './command-header.ts';
-export { compress, decompress } from './compression.ts';
-export { crc32, loadNativeCrc32 } from './crc32.ts';
-export { parseDecimal } from './decimal.ts';
-export { Failure, type FailureName, failures, findFailure } from './failures.ts';
-export {
-  type Boundary,
-  type Field,
-} from './fields.ts';
-export { javaHash, javaHashBytes } from './hash.ts';
-export { type Described, type HeaderCodec, type HeaderOf, type HeaderRow } from './header.ts';
-export { HeaderScan, HeaderScans } from './header-scan.ts';
-export { formatIp, type Host, hostBytes, parseIp } from './host.ts';
-export { clampLong, type Int64, int64Of, readInt, readLong, writeLong } from './int64.ts';
+} from './frames/command.ts';
+export { type CommandHeader, NO_FIELDS, type WireFields } from './frames/command-header.ts';
+export { JAVA, type LanguageName, languageCode, languageName } from './frames/language.ts';
+export { MalformedFrame } from './frames/malformed-frame.ts';
+export { versionName, versionNumber } from './frames/versions.ts';
 export {
   type Json,
   type JsonObject,
   type Printable,
   parseLenient,
   printJson,
-} from './json.ts';
-export { copyUnescaped } from './json-unescape.ts';
-export { JAVA, type LanguageName, languageCode, languageName } from './language.ts';
-export { LastView, viewOf } from './last-view.ts';
-export { MalformedFrame } from './malformed-frame.ts';
+} from './json/json.ts';
+export { copyUnescaped } from './json/json-unescape.ts';
+export {
+  type BatchItem,
+  decodeBatch,
+  encodeBatch,
+  messagesIn,
+  WHOLE_BATCH,
+} from './messages/batch.ts';
+export { compress, decompress } from './messages/compression.ts';
+export { formatIp, type Host, hostBytes, parseIp } from './messages/host.ts';
 export {
   offsetMessageId,
   parseOffsetMessageId,
   type StoredAt,
   type UniqueKeys,
   uniqueKeys,
-} from './message-id.ts';
-export { NamedFields } from './named-fields.ts';
-export * from './pop-handle.ts';
-export {
-  formatProperties,
-  NAME_SEPARATOR,
-  PROPERTIES_BYTES_MAX,
-  PROPERTY_SEPARATOR,
-  type Properties,
-  parseProperties,
-} from './properties.ts';
-export { findNameEnd, findValueEnd, PropertyList, type PropertyLookup } from './property-list.ts';
-export { isReservedProperty, PROPERTY } from './property-names.ts';
-export { decodeHandle, encodeHandle, type RecallHandle } from './recall-handle.ts';
+} from './messages/message-id.ts';
+export { decodeHandle, encodeHandle, type RecallHandle } from './messages/recall-handle.ts';
+export * from './messages/receipt-handle.ts';
 export {
   type DecodedRecord,
   decodeRecord,
@@ -69,11 +76,24 @@ export {
   RECORD_BYTES_MIN,
   RecordView,
   type StoredMessage,
-} from './record.ts';
+} from './messages/record.ts';
+export { PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
+export * from './messages/topic-names.ts';
+export {
+  formatProperties,
+  NAME_SEPARATOR,
+  PROPERTIES_BYTES_MAX,
+  PROPERTY_SEPARATOR,
+  type Properties,
+  parseProperties,
+} from './properties/properties.ts';
+export {
+  findNameEnd,
+  findValueEnd,
+  PropertyList,
+  type PropertyLookup,
+} from './properties/property-list.ts';
+export { isReservedProperty, PROPERTY } from './properties/property-names.ts';
 export * from './requests/mod.ts';
-export { type ResponseCodeName, responseCodeName, responseCodes } from './response-codes.ts';
-export { isPlain, SeenBytes, skipPlainWords } from './seen-bytes.ts';
-export { copyShort } from './short-bytes.ts';
-export { PERMISSION, PULL_FLAG, SYS_FLAG } from './sys-flag.ts';
-export * from './topic-names.ts';
-export { versionName, versionNumber } from './versions.ts';
+export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
+export { NamedFields } from './scanning/named-fields.ts';

@@ -7,7 +7,7 @@ import {
   receive,
   send,
   TOPIC,
-} from '../simulation/proxied-cluster.ts';
+} from '../simulation/clusters/proxied-cluster.ts';
 import { type CallName, calls } from './api/calls.ts';
 import { RESOLUTION } from './api/messages.ts';
 import type { MessageCodec } from './api/protobuf.ts';

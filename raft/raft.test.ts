@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Prng } from '../simulation/prng.ts';
+import { Prng } from '../simulation/core/prng.ts';
 import { replay, slices } from '../simulation/seeds.ts';
 import { type Defect, RaftGroup } from '../test/fakes/raft-group.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { nameServerProgram } from '../simulation/clusters/servers.ts';
 import { simulated } from '../simulation/mod.ts';
-import { nameServerProgram } from '../simulation/programs.ts';
 import { NameServerClient } from './name-server-client.ts';
 import { RemotingClient } from './remoting-client.ts';
 

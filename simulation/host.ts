@@ -3,16 +3,16 @@
  * process at a time that runs on it.
  */
 import { assert, type Runtime } from '../runtime/mod.ts';
-import { SimulatedClock, type WallClock } from './clock.ts';
-import { SimulatedDisk } from './disk.ts';
-import { type History, historyLog } from './history.ts';
-import { SimulatedNetwork } from './network.ts';
-import type { Prng } from './prng.ts';
-import { Process } from './process.ts';
-import type { Scheduler } from './scheduler.ts';
-import type { Machine, SharedNetwork } from './shared-network.ts';
-import { type DiskFaults, StoredDisk } from './stored-disk.ts';
-import { ROOT, type VolumeSizes } from './volumes.ts';
+import { SimulatedClock, type WallClock } from './core/clock.ts';
+import { type History, historyLog } from './core/history.ts';
+import type { Prng } from './core/prng.ts';
+import { Process } from './core/process.ts';
+import type { Scheduler } from './core/scheduler.ts';
+import { SimulatedDisk } from './disk/disk.ts';
+import { type DiskFaults, StoredDisk } from './disk/stored-disk.ts';
+import { ROOT, type VolumeSizes } from './disk/volumes.ts';
+import { SimulatedNetwork } from './network/network.ts';
+import type { Machine, SharedNetwork } from './network/shared-network.ts';
 
 /** What a process does from its start on; it has started when its promise resolves. */
 export type Main = (runtime: Runtime) => void | Promise<void>;

@@ -3,12 +3,12 @@
  * it, then the next event. The same seed always gives the same history.
  */
 import type { Runtime } from '../runtime/mod.ts';
-import { nextLoopTurn } from './forbidden-globals.ts';
-import { History } from './history.ts';
+import { nextLoopTurn } from './core/forbidden-globals.ts';
+import { History } from './core/history.ts';
+import { Prng } from './core/prng.ts';
+import { Scheduler } from './core/scheduler.ts';
 import { Host, type HostOptions } from './host.ts';
-import { Prng } from './prng.ts';
-import { Scheduler } from './scheduler.ts';
-import { type NetworkFaults, SharedNetwork } from './shared-network.ts';
+import { type NetworkFaults, SharedNetwork } from './network/shared-network.ts';
 
 export interface SimulationOptions {
   readonly network?: Partial<NetworkFaults>;

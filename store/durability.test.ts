@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { DiskError } from '../runtime/mod.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
-import { Append } from './append.ts';
+import { Append } from './appending/append.ts';
 import { openParts } from './opening.ts';
 
 const anyMessage = fc.record({

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { decodeRecord } from '../protocol/mod.ts';
 import { DrivenStore, FOLDER } from '../test/stores/driven-store.ts';
+import { logOffset } from './log/offsets.ts';
 import { MessageStore } from './message-store.ts';
-import { logOffset } from './offsets.ts';
 
 async function opened(...parts: ConstructorParameters<typeof DrivenStore>): Promise<DrivenStore> {
   const driven = new DrivenStore(...parts);

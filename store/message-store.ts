@@ -7,22 +7,22 @@
  * messages below `confirmedEnd`.
  */
 import { assert } from '../runtime/mod.ts';
-import type { Append, Appended } from './append.ts';
-import type { StoreDisks } from './disk-guard.ts';
-import { Flusher } from './flusher.ts';
-import { Housekeeping } from './housekeeping.ts';
+import type { Append, Appended } from './appending/append.ts';
+import { WriteBehind } from './checkpoint/write-behind.ts';
+import { requireDiskError } from './files/store-error.ts';
+import { removeAbort } from './files/store-files.ts';
+import { Flusher } from './log/flusher.ts';
+import { type LogOffset, logOffset } from './log/offsets.ts';
+import { type ConfirmPolicy, confirmAll } from './log/watermarks.ts';
 import type { StoreObserver } from './observers.ts';
-import { type LogOffset, logOffset } from './offsets.ts';
 import { openParts, type StoreParts, type StoreRuntime } from './opening.ts';
 import { RawLog } from './raw-log.ts';
-import type { LogUser } from './retention.ts';
-import { requireDiskError } from './store-error.ts';
-import { removeAbort } from './store-files.ts';
+import { truncate } from './recovery/truncation.ts';
+import type { StoreDisks } from './retention/disk-guard.ts';
+import { Housekeeping } from './retention/housekeeping.ts';
+import type { LogUser } from './retention/retention.ts';
 import type { StoreOptions } from './store-options.ts';
 import { StoredMessages } from './stored-messages.ts';
-import { truncate } from './truncation.ts';
-import { type ConfirmPolicy, confirmAll } from './watermarks.ts';
-import { WriteBehind } from './write-behind.ts';
 
 /** If more than this is appended but not written, the next append writes it first. */
 export const STAGED_BYTES_MAX = 8 * 1024 * 1024;

@@ -1,6 +1,7 @@
 /** The observers of a store. Several parts of a broker are notified of its events. */
-import type { ConsumeQueue } from './consume-queue.ts';
-import type { LogOffset } from './offsets.ts';
+
+import type { LogOffset } from './log/offsets.ts';
+import type { ConsumeQueue } from './queues/consume-queue.ts';
 
 /** Callbacks for events of the store. They must not append. */
 export interface StoreObserver {

@@ -1,9 +1,10 @@
 /** The log as replicas see it: its bytes, and where its records begin. */
-import { LentBytes } from './lent-bytes.ts';
-import { LogScan } from './log-scan.ts';
-import { type LogOffset, logOffset } from './offsets.ts';
+
+import { LogScan } from './log/log-scan.ts';
+import { type LogOffset, logOffset } from './log/offsets.ts';
+import { RecordReader } from './log/record-reader.ts';
+import { LentBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
-import { RecordReader } from './record-reader.ts';
 
 export class RawLog {
   readonly #parts: StoreParts;

@@ -2,13 +2,13 @@
  * The options of a store. Their names follow our style; the broker maps RocketMQ's keys to them.
  */
 import type { Host } from '../protocol/mod.ts';
-import { UNIT_BYTES } from './batch-unit.ts';
-import { ENTRY_BYTES } from './entry-run.ts';
-import type { FlushMode } from './flusher.ts';
-import type { StoreOwner } from './owner.ts';
-import type { ReadLimits } from './reading.ts';
-import { StoreError } from './store-error.ts';
-import type { ConfirmPolicy } from './watermarks.ts';
+import type { StoreOwner } from './files/owner.ts';
+import { StoreError } from './files/store-error.ts';
+import type { FlushMode } from './log/flusher.ts';
+import type { ConfirmPolicy } from './log/watermarks.ts';
+import { UNIT_BYTES } from './queues/batch-unit.ts';
+import { ENTRY_BYTES } from './queues/queue-entries.ts';
+import type { ReadLimits } from './reading/queue-reader.ts';
 
 /** Used shares of the disk, between 0 and 1. */
 export interface DiskLevels {

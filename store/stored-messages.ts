@@ -2,19 +2,20 @@
  * What a store holds, for those who read it: topics, queues, messages, and searches by key and time.
  * `MessageStore` adds the writing.
  */
-import type { ConsumeQueue } from './consume-queue.ts';
-import { KeySearch } from './key-search.ts';
-import type { LentBytes } from './lent-bytes.ts';
-import type { QueueOffset } from './offsets.ts';
+
+import type { QueueOffset } from './log/offsets.ts';
+import { RecordReader } from './log/record-reader.ts';
+import type { LentBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
-import { PropertyReader } from './property-reader.ts';
-import { ReadAhead } from './read-ahead.ts';
-import { type QueueQuery, type QueueRead, QueueReader } from './reading.ts';
-import { RecordReader } from './record-reader.ts';
-import { SharedScan } from './shared-scan.ts';
-import { SpanReader } from './span-reader.ts';
-import type { StoredTopic } from './stored-topic.ts';
-import { type Boundary, offsetByTime } from './time-search.ts';
+import type { ConsumeQueue } from './queues/consume-queue.ts';
+import type { StoredTopic } from './queues/stored-topic.ts';
+import { KeySearch } from './reading/key-search.ts';
+import { PropertyReader } from './reading/property-reader.ts';
+import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
+import { ReadAhead } from './reading/read-ahead.ts';
+import { SharedScan } from './reading/shared-scan.ts';
+import { SpanReader } from './reading/span-reader.ts';
+import { type Boundary, offsetByTime } from './reading/time-search.ts';
 
 export class StoredMessages {
   /** Properties of stored messages, for filters. */

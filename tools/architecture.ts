@@ -238,7 +238,7 @@ const tlsFiles = 'remoting/tls-';
 
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 const packages: Readonly<Record<string, readonly string[]>> = {
-  '@node-rs/crc32': ['protocol/crc32.ts'],
+  '@node-rs/crc32': ['protocol/bytes/crc32.ts'],
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
   '@kubernetes/client-node': ['operator/kube/'],

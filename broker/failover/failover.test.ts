@@ -3,8 +3,12 @@ import { expect, test } from 'vitest';
 import { brokerRequests, type Command, decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { readText } from '../../runtime/mod.ts';
+import {
+  brokerProgram,
+  controllerProgram,
+  nameServerProgram,
+} from '../../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../../simulation/mod.ts';
-import { brokerProgram, controllerProgram, nameServerProgram } from '../../simulation/programs.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
 
 const settings = [

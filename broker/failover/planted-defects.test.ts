@@ -1,7 +1,12 @@
 /** Each rule that a broker must keep in its group is broken once. */
 import { expect, test } from 'vitest';
-import { live } from '../../simulation/elected-master.ts';
-import { brokenBy, type Defect, replace, SEARCH_MS_MAX } from '../../simulation/planted-defects.ts';
+import { live } from '../../simulation/scenarios/elected-master.ts';
+import {
+  brokenBy,
+  type Defect,
+  replace,
+  SEARCH_MS_MAX,
+} from '../../simulation/scenarios/planted-defects.ts';
 import { MessageStore } from '../../store/mod.ts';
 import { EpochMaster, EpochReplica } from '../replication/epoch-protocol.ts';
 import { Epochs } from '../replication/epochs.ts';

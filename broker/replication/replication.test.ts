@@ -3,8 +3,8 @@ import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { brokerProgram, nameServerProgram } from '../../simulation/programs.ts';
 import {
   type BrokerWorld,
   brokerConfig,

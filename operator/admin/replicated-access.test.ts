@@ -1,7 +1,7 @@
 /** The answers of real controllers and brokers, on simulated hosts. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../../simulation/mod.ts';
-import { brokerProgram, controllerProgram } from '../../simulation/programs.ts';
 import type { ClusterAccess, ReplicaSet } from './cluster-access.ts';
 import { liveAccess } from './live-access.ts';
 

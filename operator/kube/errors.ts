@@ -1,5 +1,5 @@
 /** Errors of calls to the API server. */
-import type { OwnerReference } from './object.ts';
+import type { OwnerReference } from './objects/object.ts';
 
 /** The advice when the installed CRDs are older than the operator. */
 export const APPLY_CRDS =

@@ -1,19 +1,31 @@
 /** The Kubernetes client and the machinery of reconcilers; other folders import from here. */
 
 export { operatorMeter, timeCalls } from '../metrics.ts';
-export { ApiServer } from './api-server.ts';
-export { applyChild, sweep } from './apply.ts';
-export { isBug } from './bug.ts';
-export type { Cache, Caches } from './caches.ts';
-export { canonicalHash } from './canonical-json.ts';
+export { ApiServer } from './api/api-server.ts';
 export type {
   ApplyOptions,
   KubeClient,
   ListOptions,
   PatchOptions,
   RemoveOptions,
-} from './client.ts';
-export { type Binding, kubeClient } from './client.ts';
+} from './api/client.ts';
+export { type Binding, kubeClient } from './api/client.ts';
+export type { EventFacts, Events } from './api/events.ts';
+export {
+  type ApiRequest,
+  type ApiResponse,
+  httpTransport,
+  type Transport,
+} from './api/transport.ts';
+export { isBug } from './bug.ts';
+export type { Cache, Caches } from './cache/caches.ts';
+export type { Expectations } from './cache/expectations.ts';
+export { Reflector, type RestartCause } from './cache/reflector.ts';
+export { deepFreeze } from './cache/slim-object.ts';
+export { ALL, type Scope, Store } from './cache/store.ts';
+export { loadCredentials } from './credentials/discovery.ts';
+export { ForeignObjectError, KubeError } from './errors.ts';
+export { canonicalHash } from './objects/canonical-json.ts';
 export {
   type Condition,
   type Stall,
@@ -21,13 +33,8 @@ export {
   stalledConditions,
   stampConditions,
   timeText,
-} from './conditions.ts';
-export { loadCredentials } from './credentials.ts';
-export { ForeignObjectError, KubeError } from './errors.ts';
-export type { EventFacts, Events } from './events.ts';
-export type { Expectations } from './expectations.ts';
-export { inParallel } from './in-parallel.ts';
-export { findLabelSelector } from './label-selector.ts';
+} from './objects/conditions.ts';
+export { findLabelSelector } from './objects/label-selector.ts';
 export {
   controllerOf,
   controllerReference,
@@ -38,17 +45,15 @@ export {
   keyText,
   type ObjectMeta,
   type OwnerReference,
-} from './object.ts';
-export type { Context, Follow, Outcome, Reconciler } from './reconciler.ts';
-export { Reconcilers, type ReconcilersOptions } from './reconcilers.ts';
-export { Reflector, type RestartCause } from './reflector.ts';
+} from './objects/object.ts';
 export {
   type Resource,
   resourceOf,
   resources,
   type Verb,
-} from './resources.ts';
-export { deepFreeze } from './slim-object.ts';
-export { writeStatus } from './status.ts';
-export { ALL, type Scope, Store } from './store.ts';
-export { type ApiRequest, type ApiResponse, httpTransport, type Transport } from './transport.ts';
+} from './objects/resources.ts';
+export { applyChild, sweep } from './reconciling/apply.ts';
+export type { Context, Follow, Outcome, Reconciler } from './reconciling/reconciler.ts';
+export { Reconcilers, type ReconcilersOptions } from './reconciling/reconcilers.ts';
+export { writeStatus } from './reconciling/status.ts';
+export { inParallel } from './scheduling/in-parallel.ts';

@@ -11,7 +11,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 
 /**
  * The version of a table. Two versions are equal if all three members are equal. The newer one is

@@ -1,9 +1,9 @@
 import { deflateSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
-import type { BodyCodec } from '../body.ts';
-import { crc32 } from '../crc32.ts';
-import { Failure } from '../failures.ts';
-import { javaHash } from '../hash.ts';
+import { crc32 } from '../bytes/crc32.ts';
+import { javaHash } from '../bytes/hash.ts';
+import type { BodyCodec } from '../codecs/body.ts';
+import { Failure } from '../failures/failures.ts';
 import * as bodies from './mod.ts';
 
 const queue = '{"brokerName":"broker-a","queueId":0,"topic":"T"}';

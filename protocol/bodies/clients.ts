@@ -11,7 +11,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 import {
   consumeFromWheres,
   consumeTypes,

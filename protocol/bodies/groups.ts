@@ -12,7 +12,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 import { dataVersion } from './blocks.ts';
 
 const exponentialRetryPolicy = body({

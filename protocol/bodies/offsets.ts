@@ -11,7 +11,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 import { dataVersion, messageQueue, subscriptionData } from './blocks.ts';
 
 /** Clients need the keys to be objects: encode as `legacy`. */

@@ -11,7 +11,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 import { brokerMemberGroup } from './route.ts';
 
 const statsItem = body({ avgpt: real, sum: whole, tps: real });

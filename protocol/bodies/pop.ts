@@ -9,7 +9,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 
 /** `b` of `batchAck`: Base64 of a little-endian bit set, in which bit 0 stands for `startOffset`. */
 export function encodeAckBits(startOffset: number, offsets: readonly number[]): string {

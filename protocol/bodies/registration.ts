@@ -9,9 +9,9 @@
  * says that it is not compressed: `isCompressed` checks the bytes.
  */
 import { deflateSync, inflateSync } from 'node:zlib';
-import { type BodyOf, body, codec, listOf, tableOf, text } from '../body.ts';
-import { Failure } from '../failures.ts';
-import type { JsonObject } from '../json.ts';
+import { type BodyOf, body, codec, listOf, tableOf, text } from '../codecs/body.ts';
+import { Failure } from '../failures/failures.ts';
+import type { JsonObject } from '../json/json.ts';
 import { dataVersion } from './blocks.ts';
 import { topicQueueMappingDetail, topicQueueMappingInfo } from './route.ts';
 import { type TopicConfig, topicConfig } from './topics.ts';

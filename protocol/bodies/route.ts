@@ -11,7 +11,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 
 /** One broker group of a route; id 0 is the master. */
 export const brokerData = body({

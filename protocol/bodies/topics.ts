@@ -14,7 +14,7 @@ import {
   tableOf,
   text,
   whole,
-} from '../body.ts';
+} from '../codecs/body.ts';
 import { dataVersion, messageQueue, subscriptionData } from './blocks.ts';
 import { topicQueueMappingDetail, topicQueueMappingInfo } from './route.ts';
 

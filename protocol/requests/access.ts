@@ -1,6 +1,6 @@
 /** Requests of operators to a broker about users and access rules. */
-import { optional, text } from '../fields.ts';
-import { header } from '../header.ts';
+import { optional, text } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -1,6 +1,6 @@
 /** Fields that many requests share; combined with a spread, not by inheritance. */
-import { flag, optional, text } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, optional, text } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 
 /** Fields of requests to a broker: the broker's name, and the namespace of the names. */
 export const addressed = {

@@ -1,6 +1,6 @@
 /** Requests of a server to a client, on the client's own connection. */
-import { flag, group, int, int64, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, group, int, int64, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { addressed, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -1,6 +1,6 @@
 /** Requests of clients to a broker about themselves: heartbeats, offsets, locks, assignments. */
-import { boundary, flag, group, int, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { boundary, flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { addressed, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

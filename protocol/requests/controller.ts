@@ -1,6 +1,6 @@
 /** Requests to a controller, which knows each broker group's master and in-sync replicas. */
-import { flag, int, long, optional, text } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, int, long, optional, text } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

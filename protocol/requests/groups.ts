@@ -1,6 +1,6 @@
 /** Requests of operators to a broker about consumer groups and their clients. */
-import { flag, group, int, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { addressed, changesCursor, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -1,6 +1,6 @@
 /** Requests of producers and consumers to a broker: sending, pulling and finding messages. */
-import { flag, group, int, int64, keyed, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, group, int, int64, keyed, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { addressed, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -1,6 +1,6 @@
 /** All requests that a name server answers. */
-import { flag, int, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

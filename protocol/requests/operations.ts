@@ -1,6 +1,6 @@
 /** Requests about a broker as a whole, from operators and from other brokers. */
-import { int, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { int, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { changesCursor, nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -1,6 +1,6 @@
 /** Requests of POP consumers to a broker. Their codes do not fit the 16 bits of binary headers. */
-import { flag, group, int, long, optional, text, topic } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -2,7 +2,7 @@
  * The type of request tables, with one row per request. The dispatcher, the clients, access
  * control, metrics labels and the reference page are all based on these rows.
  */
-import type { Described, HeaderCodec } from '../header.ts';
+import type { Described, HeaderCodec } from '../codecs/header.ts';
 
 /** The actions that access control checks; any one of a row's actions is sufficient. */
 export type Action = 'pub' | 'sub' | 'create' | 'update' | 'delete' | 'get' | 'list';

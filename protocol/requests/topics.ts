@@ -1,6 +1,6 @@
 /** Requests of operators to a broker about topics and groups. */
-import { flag, group, int, long, optional, text, topic, topicFilter } from '../fields.ts';
-import { header } from '../header.ts';
+import { flag, group, int, long, optional, text, topic, topicFilter } from '../codecs/fields.ts';
+import { header } from '../codecs/header.ts';
 import { addressed, changesCursor, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 

@@ -12,7 +12,7 @@ import {
   ProxiedCluster,
   send,
   TOPIC,
-} from '../../simulation/proxied-cluster.ts';
+} from '../../simulation/clusters/proxied-cluster.ts';
 import { CLIENT_TYPE } from '../api/messages.ts';
 
 const BROKER = 'broker-0:10911';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { codeOf, GROUP, ProxiedCluster, TOPIC } from '../../simulation/proxied-cluster.ts';
+import { codeOf, GROUP, ProxiedCluster, TOPIC } from '../../simulation/clusters/proxied-cluster.ts';
 import { MESSAGE_TYPE, QUEUE_PERMISSION } from '../api/messages.ts';
 
 const endpoints = { scheme: 3, addresses: [{ host: 'mq.example.com', port: 443 }] };

@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import type { RequestOf } from '../../simulation/grpc-client.ts';
+import type { RequestOf } from '../../simulation/clients/grpc-client.ts';
 import {
   ack,
   codeOf,
@@ -12,7 +12,7 @@ import {
   receive,
   send,
   TOPIC,
-} from '../../simulation/proxied-cluster.ts';
+} from '../../simulation/clusters/proxied-cluster.ts';
 import { CLIENT_TYPE, ENCODING, FILTER_TYPE } from '../api/messages.ts';
 
 const PUSH = { autoRenew: true, invisibleDuration: undefined };

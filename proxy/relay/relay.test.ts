@@ -6,7 +6,7 @@ import {
   nameServerRequests,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { GROUP, ProxiedCluster, TOPIC } from '../../simulation/proxied-cluster.ts';
+import { GROUP, ProxiedCluster, TOPIC } from '../../simulation/clusters/proxied-cluster.ts';
 
 const PROXY = 'proxy-0:8080';
 const { SEND_MESSAGE_V2, HEART_BEAT, GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;

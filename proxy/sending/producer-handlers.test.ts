@@ -8,7 +8,7 @@ import {
   type SentMessage,
   send,
   TOPIC,
-} from '../../simulation/proxied-cluster.ts';
+} from '../../simulation/clusters/proxied-cluster.ts';
 import { CLIENT_TYPE, MESSAGE_TYPE, RESOLUTION, TRANSACTION_SOURCE } from '../api/messages.ts';
 
 const bad = (system: SentMessage['systemProperties']): SentMessage => message('bad', system);

@@ -1,4 +1,4 @@
-/** Writes SEND_MESSAGE_V2 with a binary header (`protocol/header-binary.ts`) into an output. */
+/** Writes SEND_MESSAGE_V2 with a binary header (`protocol/frames/header-binary.ts`) into an output. */
 import {
   brokerRequests,
   encodeCommand,

@@ -1,11 +1,11 @@
 /**
  * Brokers killed again and again while clients send messages of every kind, as
- * `simulation/message-kinds.ts` lists them. `npm run chaos` kills more often.
+ * `simulation/clients/message-kinds.ts` lists them. `npm run chaos` kills more often.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
-import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/message-kinds.ts';
+import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
 import { isLong } from '../kubernetes/campaigns/length.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';

@@ -3,7 +3,7 @@ import { assignmentAnswer, assignmentRequest, heartbeatData } from '../../protoc
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { nameServerProgram } from '../../simulation/programs.ts';
+import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { BROKER_AT } from './broker-world.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
 import { popperOf } from './pop-world.ts';

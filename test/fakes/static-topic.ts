@@ -9,8 +9,8 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
+import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
 import type { Host, Simulation } from '../../simulation/mod.ts';
-import { brokerProgram, nameServerProgram } from '../../simulation/programs.ts';
 
 type Requests = typeof brokerRequests;
 type Name = Extract<keyof Requests, string>;

@@ -55,7 +55,11 @@ function isBeside(test: string, source: string): boolean {
   return folder.includes('/') && source.startsWith(`${folder}/`);
 }
 
-const folderOf = (path: string): string => path.slice(0, path.lastIndexOf('/'));
+/** The folders of these are tested together, through the whole that they form. */
+const whole = /^(?:store|protocol|client|simulation|operator\/kube)(?=\/)/;
+
+const folderOf = (path: string): string =>
+  whole.exec(path)?.[0] ?? path.slice(0, path.lastIndexOf('/'));
 
 /** Everything that a file imports, directly or indirectly. */
 function reach(from: string, imports: ReadonlyMap<string, readonly string[]>): string[] {

@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { FAILED, FilterSyntaxError, readExpression } from '../../../broker/mod.ts';
-import { Prng } from '../../../simulation/prng.ts';
+import { Prng } from '../../../simulation/core/prng.ts';
 import { peer } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
 

@@ -1,0 +1,204 @@
+/**
+ * Looks into single brokers for people who search for a fault: into their queues, the members of
+ * their groups, their rates and their replication. Like `DirectAdmin` it asks each broker at its
+ * address. Nothing that it reads counts as consumed.
+ */
+import {
+  brokerStats,
+  type ConsumerRunningInfo,
+  consumerRunningInfo,
+  groupList,
+  haRuntimeInfo,
+} from '../../protocol/bodies/mod.ts';
+import { brokerRequests, Failure, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
+import { decodeMessages } from '../messages/message-encoding.ts';
+import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
+import {
+  type MemberState,
+  memberState,
+  type Rates,
+  type Replication,
+  replicationOf,
+} from './inspected.ts';
+import { nothingFound, uniqueQuery } from './message-search.ts';
+
+const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, SYSTEM_ERROR } = responseCodes;
+
+/** A group for tools, which every broker has. */
+const TOOLS_GROUP = 'TOOLS_CONSUMER';
+const BATCH_MESSAGES = 32;
+const BODIES_BYTES_MAX = 67_108_864;
+/** A member that is asked for its state answers through the broker, which waits for it. */
+const MEMBER_TIMEOUT_MS = 11_000;
+
+/** A part of a queue: from the offset `from` to before the offset `to`. */
+export interface Stretch {
+  readonly from: number;
+  readonly to: number;
+}
+
+export class BrokerInspector implements AsyncDisposable {
+  readonly #calls: DirectCalls;
+
+  private constructor(runtime: Runtime, options: DirectAdminOptions) {
+    this.#calls = new DirectCalls(runtime, options);
+  }
+
+  static start(options: DirectAdminOptions): BrokerInspector;
+  static start(runtime: Runtime, options: DirectAdminOptions): BrokerInspector;
+  static start(...given: StartArguments<DirectAdminOptions>): BrokerInspector {
+    return new BrokerInspector(...withRuntime(given));
+  }
+
+  /** The messages of a queue, in order. Those that have expired are left out. */
+  async *messages(
+    broker: string,
+    queue: MessageQueue,
+    { from, to }: Stretch,
+  ): AsyncGenerator<ReceivedMessage, void, void> {
+    let offset = from;
+    while (offset < to) {
+      const { messages, nextOffset } = await this.#pull(broker, queue, {
+        offset,
+        count: Math.min(BATCH_MESSAGES, to - offset),
+      });
+      for (const message of messages) if (message.queueOffset < to) yield message;
+      if (nextOffset <= offset) return;
+      offset = nextOffset;
+    }
+  }
+
+  /** Like `messages`, all at once. Refuses to if their bodies would fill the memory. */
+  async readMessages(
+    broker: string,
+    queue: MessageQueue,
+    stretch: Stretch,
+  ): Promise<ReceivedMessage[]> {
+    const messages: ReceivedMessage[] = [];
+    let bytes = 0;
+    for await (const message of this.messages(broker, queue, stretch)) {
+      bytes += message.body.length;
+      if (bytes > BODIES_BYTES_MAX) throw tooLarge(queue);
+      messages.push(message);
+    }
+    return messages;
+  }
+
+  /** The copies of a message with this `messageId` that a topic has on the broker. */
+  async findCopies(
+    broker: { readonly address: string; readonly brokerName: string },
+    topic: string,
+    messageId: string,
+  ): Promise<ReceivedMessage[]> {
+    const header = { ...uniqueQuery, topic, key: messageId };
+    const asked = this.#calls.ask(broker.address, brokerRequests.QUERY_MESSAGE, {
+      header,
+      what: `search "${topic}"`,
+    });
+    const body = await asked.then((reply) => reply.body, nothingFound);
+    const found = decodeMessages(body, broker.brokerName);
+    return found.filter((message) => message.messageId === messageId);
+  }
+
+  /** The groups that consume a topic now or have an offset in it. */
+  async groupsOf(broker: string, topic: string): Promise<readonly string[]> {
+    const { body } = await this.#calls.ask(broker, brokerRequests.QUERY_TOPIC_CONSUME_BY_WHO, {
+      header: { topic },
+      what: `list the groups of topic "${topic}"`,
+    });
+    return groupList.decode(body).groupList;
+  }
+
+  /** What a member says about its work. Rejects if it does not answer. */
+  async memberState(
+    broker: string,
+    { group, clientId }: { readonly group: string; readonly clientId: string },
+    { withStacks }: { readonly withStacks: boolean },
+  ): Promise<MemberState> {
+    const { body } = await this.#calls.ask(broker, brokerRequests.GET_CONSUMER_RUNNING_INFO, {
+      header: { consumerGroup: group, clientId, jstackEnable: withStacks },
+      what: `ask member ${clientId} of group "${group}" for its state`,
+      timeoutMs: MEMBER_TIMEOUT_MS,
+    });
+    const info: ConsumerRunningInfo = consumerRunningInfo.decode(body);
+    return memberState(info);
+  }
+
+  /** The rates of a statistic such as TOPIC_PUT_NUMS; undefined if the broker has not counted it. */
+  async findRates(broker: string, statistic: string, key: string): Promise<Rates | undefined> {
+    const asked = this.#calls.ask(broker, brokerRequests.VIEW_BROKER_STATS_DATA, {
+      header: { statsName: statistic, statsKey: key },
+      outcomes: [SYSTEM_ERROR],
+      what: `read the statistic ${statistic} of a broker`,
+    });
+    const { body, code } = await asked;
+    if (code === SYSTEM_ERROR) return undefined;
+    const { statsMinute, statsHour, statsDay } = brokerStats.decode(body);
+    return {
+      perSecond: statsMinute.tps,
+      lastDay: statsDay.sum || statsHour.sum || statsMinute.sum,
+    };
+  }
+
+  /** How far the replicas of a master are, or how a replica follows its master. */
+  async replication(broker: string): Promise<Replication> {
+    const request = { header: {}, what: 'read the replication of a broker' };
+    const { body } = await this.#calls.ask(broker, brokerRequests.GET_BROKER_HA_STATUS, request);
+    return replicationOf(haRuntimeInfo.decode(body));
+  }
+
+  /**
+   * Makes the broker ask the producer again how the transaction of a half message ended, also if it
+   * had given the transaction up. `id` is the message's `offsetMessageId`.
+   */
+  async askProducerAgain(broker: string, topic: string, id: string): Promise<void> {
+    await this.#calls.ask(broker, brokerRequests.RESUME_CHECK_HALF_MESSAGE, {
+      header: { topic, msgId: id },
+      what: `ask again how the transaction of message ${id} ended`,
+    });
+  }
+
+  async close(): Promise<void> {
+    await this.#calls.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #pull(
+    broker: string,
+    { topic, brokerName, queueId }: MessageQueue,
+    { offset, count }: { readonly offset: number; readonly count: number },
+  ): Promise<{ readonly messages: readonly ReceivedMessage[]; readonly nextOffset: number }> {
+    const { header, body } = await this.#calls.ask(broker, brokerRequests.PULL_MESSAGE, {
+      header: {
+        consumerGroup: TOOLS_GROUP,
+        topic,
+        queueId,
+        queueOffset: offset,
+        maxMsgNums: count,
+        sysFlag: PULL_FLAG.subscription,
+        commitOffset: 0,
+        suspendTimeoutMillis: 0,
+        subscription: '*',
+        subVersion: 0,
+        expressionType: 'TAG',
+      },
+      outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
+      what: `read "${topic}"`,
+    });
+    return { messages: decodeMessages(body, brokerName), nextOffset: header.nextBeginOffset };
+  }
+}
+
+function tooLarge({ topic }: MessageQueue): Failure {
+  const limit = `${BODIES_BYTES_MAX / 1_048_576} MiB`;
+  return new Failure(
+    'InvalidParameter',
+    `Cannot read so many messages of "${topic}" at once: their bodies have more than ${limit} in one queue`,
+  );
+}

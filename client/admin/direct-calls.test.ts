@@ -1,0 +1,31 @@
+import { expect, test } from 'vitest';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { simulated } from '../../simulation/mod.ts';
+import { FakeCluster } from '../../test/fakes/cluster.ts';
+import { DirectCalls } from './direct-calls.ts';
+
+type Ask = (address: string) => Promise<unknown>;
+
+/** Three brokers, and calls that may have two connections. */
+function world(body: (calls: DirectCalls, ask: Ask, brokers: string[]) => Promise<void>) {
+  return simulated(1, async (runtime) => {
+    await using cluster = await FakeCluster.start(runtime, 3);
+    const limits = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 2 };
+    const calls = new DirectCalls(runtime, limits);
+    const { GET_BROKER_RUNTIME_INFO: row } = brokerRequests;
+    const addresses = cluster.brokers.map(({ address }) => address);
+    await body(calls, (address) => calls.ask(address, row, { header: {} }), addresses);
+    await calls.close();
+  });
+}
+
+test('the connection that was used longest ago is closed when there are too many', () =>
+  world(async (calls, ask, [one = '', two = '', three = '']) => {
+    for (const address of [one, two, one, three]) await ask(address);
+    expect(calls.connected.toSorted()).toEqual([one, three].toSorted());
+  }));
+
+test('a connection with a running call is not closed', () =>
+  world(async (_, ask, brokers) => {
+    expect(await Promise.all(brokers.map(ask))).toHaveLength(3);
+  }));

@@ -1,0 +1,69 @@
+/**
+ * Calls to many processes over a limited number of connections. Of the connections without a running
+ * call, the least recently used one is closed first.
+ */
+import {
+  clientTls,
+  RemotingClient,
+  type Reply,
+  type TlsOptions,
+  type TypedRequest,
+  type TypedRow,
+} from '../../remoting/mod.ts';
+import type { Log, Runtime } from '../../runtime/mod.ts';
+
+export interface DirectAdminOptions {
+  readonly connectTimeoutMs: number;
+  readonly callTimeoutMs: number;
+  readonly connectionsMax: number;
+  /** Connects by TLS; `{}` trusts the same authorities as Node. */
+  readonly tls?: TlsOptions;
+  readonly log?: Log;
+}
+
+export class DirectCalls {
+  readonly #remoting: RemotingClient;
+  readonly #connectionsMax: number;
+  /** Number of running calls by address, the least recently used address first. */
+  readonly #running = new Map<string, number>();
+
+  constructor(runtime: Runtime, { connectionsMax, tls, ...timeouts }: DirectAdminOptions) {
+    this.#remoting = new RemotingClient(runtime, { ...timeouts, tls: tls && clientTls(tls) });
+    this.#connectionsMax = connectionsMax;
+  }
+
+  /** The addresses that have a connection. */
+  get connected(): string[] {
+    return this.#remoting.connected;
+  }
+
+  async ask<Q, A>(
+    address: string,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    this.#begin(address);
+    try {
+      return await this.#remoting.request(address, row, request);
+    } finally {
+      const running = this.#running.get(address) ?? 1;
+      this.#running.set(address, running - 1);
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#remoting.close();
+  }
+
+  #begin(address: string): void {
+    const running = this.#running.get(address) ?? 0;
+    this.#running.delete(address);
+    this.#running.set(address, running + 1);
+    for (const [other, calls] of this.#running) {
+      if (this.#running.size <= this.#connectionsMax) return;
+      if (calls > 0) continue;
+      this.#running.delete(other);
+      this.#remoting.disconnect(other);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+/** What brokers report about the members of a consumer group. */
+import type { ConsumerConnection } from '../../protocol/bodies/mod.ts';
+
+export interface GroupMember {
+  readonly clientId: string;
+  /** The `host:port` that the member connects from. */
+  readonly address: string;
+  readonly language: string;
+  /** RocketMQ's number for the client's version. */
+  readonly version: number;
+}
+
+export interface GroupSubscription {
+  readonly topic: string;
+  /** For example `TagA || TagB`. */
+  readonly expression: string;
+  readonly expressionType: string;
+}
+
+/** A group with members on one broker. */
+export interface GroupMembers {
+  readonly members: readonly GroupMember[];
+  readonly subscriptions: readonly GroupSubscription[];
+  readonly messageModel: 'CLUSTERING' | 'BROADCASTING' | undefined;
+}
+
+export function groupMembers(answer: ConsumerConnection): GroupMembers {
+  const { connectionSet, subscriptionTable, messageModel } = answer;
+  return {
+    members: connectionSet.map(({ clientId, clientAddr, language, version }) => {
+      return { clientId, address: clientAddr, language, version };
+    }),
+    subscriptions: Array.from(subscriptionTable, ([topic, { subString, expressionType }]) => {
+      return { topic, expression: subString, expressionType };
+    }),
+    messageModel,
+  };
+}

@@ -1,0 +1,207 @@
+/**
+ * Finds single stored messages by the broker's id, by the producer's id, or by key. The answers of
+ * brokers are checked again here: brokers look keys up by hash, and an id gives an offset in a log
+ * but does not prove whose log it is.
+ */
+import { clusterInfo } from '../../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  Failure,
+  formatIp,
+  MalformedFrame,
+  nameServerRequests,
+  parseOffsetMessageId,
+  requireTopicName,
+  responseCodes,
+} from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { formatAddress, type Runtime } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { decodeMessages } from '../messages/message-encoding.ts';
+import type { ClientOptions } from '../session/options.ts';
+import { MASTER_ID } from '../session/route.ts';
+import { Session } from '../session/session.ts';
+import { type StartArguments, withRuntime } from '../session/starting.ts';
+
+const TIMEOUT_MS = 5000;
+const MESSAGES_MAX = 32;
+
+const { QUERY_MESSAGE, VIEW_MESSAGE_BY_ID } = brokerRequests;
+const { SYSTEM_ERROR, QUERY_NOT_FOUND } = responseCodes;
+
+export interface KeyQuery {
+  readonly topic: string;
+  readonly key: string;
+  /** Limit for each broker; the newest messages come first. */
+  readonly messagesMax?: number | undefined;
+  /** When they were stored; any time if absent. */
+  readonly fromTimestamp?: number | undefined;
+  readonly toTimestamp?: number | undefined;
+}
+
+interface ListedBroker {
+  readonly brokerName: string;
+  readonly address: string;
+  /** The master, or the replica with the lowest id if the group has no master. */
+  readonly isFirst: boolean;
+}
+
+interface Sought {
+  readonly id: string;
+  readonly logOffset: number;
+}
+
+export class MessageSearch implements AsyncDisposable {
+  readonly #session: Session;
+
+  private constructor(runtime: Runtime, options: ClientOptions) {
+    this.#session = new Session(runtime, { requestTimeoutMs: TIMEOUT_MS, ...options });
+  }
+
+  /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
+  static start(options: ClientOptions): MessageSearch;
+  static start(runtime: Runtime, options: ClientOptions): MessageSearch;
+  static start(...given: StartArguments<ClientOptions>): MessageSearch {
+    return new MessageSearch(...withRuntime(given));
+  }
+
+  /**
+   * The message with this `offsetMessageId`. The id contains the address at which the message was
+   * stored. If the broker has moved or is known by a name, that address may be unused or belong to
+   * another broker. So the broker that has the address now is asked first, then all others, and the
+   * message in the answer must have the id.
+   */
+  async findByOffsetId(id: string): Promise<ReceivedMessage | undefined> {
+    const { storeHost, logOffset } = parseOffsetMessageId(id);
+    const named = formatAddress({ host: formatIp(storeHost.address), port: storeHost.port });
+    const brokers = await this.#listBrokers();
+    const sought = { id: id.toUpperCase(), logOffset };
+    return (
+      (await this.#findAmong(
+        brokers.filter(({ address }) => address === named),
+        sought,
+      )) ??
+      (await this.#findAmong(
+        brokers.filter(({ address, isFirst }) => isFirst && address !== named),
+        sought,
+      ))
+    );
+  }
+
+  /** The messages of a topic with this `messageId`. There are several if a send was retried. */
+  async findById(topic: string, id: string): Promise<ReceivedMessage[]> {
+    const found = await this.#query({ topic, key: id }, true);
+    return found.filter(({ messageId }) => messageId === id);
+  }
+
+  async findByKey(query: KeyQuery): Promise<ReceivedMessage[]> {
+    const found = await this.#query(query, false);
+    return found.filter(({ keys }) => keys.includes(query.key));
+  }
+
+  async close(): Promise<void> {
+    await this.#session.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #query(query: KeyQuery, isUnique: boolean): Promise<ReceivedMessage[]> {
+    const { topic, key, messagesMax = MESSAGES_MAX } = query;
+    requireTopicName(topic);
+    const route = await this.#session.nameServers.findRoute(topic);
+    if (route === undefined) {
+      throw new Failure('TopicNotFound', `Cannot search "${topic}": no broker has the topic`);
+    }
+    const header = {
+      topic,
+      key,
+      maxNum: messagesMax,
+      beginTimestamp: query.fromTimestamp ?? 0,
+      endTimestamp: query.toTimestamp ?? Number.MAX_SAFE_INTEGER,
+    };
+    const answers = route.brokers.map(async ({ brokerName, addresses }) => {
+      const address = addresses.get(MASTER_ID);
+      if (address === undefined) return [];
+      const request = {
+        header: isUnique ? { ...header, _UNIQUE_KEY_QUERY: true } : header,
+        what: `search "${topic}"`,
+      };
+      const { remoting } = this.#session;
+      const body = await remoting
+        .request(address, QUERY_MESSAGE, request)
+        .then((reply) => reply.body, nothingFound);
+      return decodeMessages(body, brokerName);
+    });
+    return (await Promise.all(answers)).flat();
+  }
+
+  /** An unreachable broker is an error only if no other broker has the message. */
+  async #findAmong(
+    brokers: readonly ListedBroker[],
+    sought: Sought,
+  ): Promise<ReceivedMessage | undefined> {
+    const answers = await Promise.allSettled(brokers.map((broker) => this.#view(broker, sought)));
+    for (const answer of answers) {
+      if (answer.status === 'fulfilled' && answer.value !== undefined) return answer.value;
+    }
+    const failed = answers.find((answer) => answer.status === 'rejected');
+    if (failed !== undefined) throw failed.reason;
+    return undefined;
+  }
+
+  /** The broker's message at the offset, if its id is the one we look for. */
+  async #view(
+    { address, brokerName }: ListedBroker,
+    { id, logOffset }: Sought,
+  ): Promise<ReceivedMessage | undefined> {
+    const { body, code } = await this.#session.remoting.request(address, VIEW_MESSAGE_BY_ID, {
+      header: { offset: logOffset },
+      outcomes: [SYSTEM_ERROR],
+      what: `find message ${id}`,
+    });
+    if (code === SYSTEM_ERROR) return undefined;
+    return decodeAny(body, brokerName).find(({ offsetMessageId }) => offsetMessageId === id);
+  }
+
+  async #listBrokers(): Promise<ListedBroker[]> {
+    const { body } = await this.#session.nameServers.request(
+      nameServerRequests.GET_BROKER_CLUSTER_INFO,
+      { header: {}, what: 'list the brokers' },
+    );
+    const { brokerAddrTable } = clusterInfo.decode(body);
+    return [...brokerAddrTable].flatMap(([brokerName, { brokerAddrs }]) => {
+      const first = Math.min(...brokerAddrs.keys());
+      return Array.from(brokerAddrs, ([brokerId, address]) => ({
+        brokerName,
+        address,
+        isFirst: brokerId === first,
+      }));
+    });
+  }
+}
+
+/** The rest of a search for all copies of a message by its unique key. */
+export const uniqueQuery = {
+  maxNum: MESSAGES_MAX,
+  beginTimestamp: 0,
+  endTimestamp: Number.MAX_SAFE_INTEGER,
+  _UNIQUE_KEY_QUERY: true,
+} as const;
+
+/** Not listed as an outcome, because this answer comes without a header. */
+export function nothingFound(error: unknown): Buffer {
+  if (error instanceof RemoteRefusal && error.code === QUERY_NOT_FOUND) return Buffer.alloc(0);
+  throw error;
+}
+
+/** If no message begins at the offset, a broker may answer with any bytes. */
+function decodeAny(body: Buffer, brokerName: string): ReceivedMessage[] {
+  try {
+    return decodeMessages(body, brokerName);
+  } catch (error) {
+    if (error instanceof MalformedFrame) return [];
+    throw error;
+  }
+}

@@ -1,0 +1,56 @@
+/** What a consumer answers when an operator asks for its state (GET_CONSUMER_RUNNING_INFO). */
+import { consumerRunningInfo, type SubscriptionData } from '../../protocol/bodies/mod.ts';
+import type { MessageQueue } from '../messages/message.ts';
+
+/** The state of a queue in the hands of a consumer. Times are 0 for never. */
+export interface QueueWork {
+  readonly queue: MessageQueue;
+  readonly offset: number;
+  /** Number of messages that were fetched and are not done. */
+  readonly unfinished: number;
+  readonly lastPullTimestamp: number;
+  readonly lastConsumeTimestamp: number;
+}
+
+export interface ConsumerFacts {
+  readonly startTimestamp: number;
+  readonly nameServers: readonly string[];
+  readonly subscriptions: readonly SubscriptionData[];
+  readonly queues: readonly QueueWork[];
+}
+
+export function runningInfo(facts: ConsumerFacts): Buffer {
+  const queues = facts.queues.map(({ offset, queue, unfinished, ...times }) => {
+    const { brokerName, queueId, topic } = queue;
+    const work = { ...IDLE, ...times, cachedMsgCount: unfinished, commitOffset: offset };
+    return [{ brokerName, queueId, topic }, work] as const;
+  });
+  return consumerRunningInfo.encode({
+    mqPopTable: new Map(),
+    mqTable: new Map(queues),
+    properties: new Map([
+      ['PROP_CONSUMEORDERLY', 'false'],
+      ['PROP_CONSUMER_START_TIMESTAMP', String(facts.startTimestamp)],
+      ['PROP_CONSUME_TYPE', 'CONSUME_PASSIVELY'],
+      ['PROP_NAMESERVER_ADDR', facts.nameServers.join(';')],
+      ['PROP_THREADPOOL_CORE_SIZE', '1'],
+    ]),
+    statusTable: new Map(),
+    subscriptionSet: [...facts.subscriptions],
+    userConsumerInfo: new Map(),
+  });
+}
+
+/** Values for what only RocketMQ's consumers have: a cache by size, locks, batches to commit. */
+const IDLE = {
+  cachedMsgMaxOffset: 0,
+  cachedMsgMinOffset: 0,
+  cachedMsgSizeInMiB: 0,
+  droped: false,
+  lastLockTimestamp: 0,
+  locked: false,
+  transactionMsgCount: 0,
+  transactionMsgMaxOffset: 0,
+  transactionMsgMinOffset: 0,
+  tryUnlockTimes: 0,
+};

@@ -1,0 +1,150 @@
+/** Encodes an application's message for a send request, and decodes stored records. */
+import {
+  clampLong,
+  type DecodedRecord,
+  decodeRecords,
+  decompress,
+  Failure,
+  formatIp,
+  formatProperties,
+  type Host,
+  isReservedProperty,
+  messagesIn,
+  NAME_SEPARATOR,
+  offsetMessageId,
+  PROPERTY,
+  PROPERTY_SEPARATOR,
+  parseProperties,
+  requireTopicName,
+  type UniqueKeys,
+} from '../../protocol/mod.ts';
+import { formatAddress } from '../../runtime/mod.ts';
+import type { OutgoingMessage, ReceivedMessage } from './message.ts';
+
+export const BODY_BYTES_MAX = 4_194_304;
+const separators = [NAME_SEPARATOR, PROPERTY_SEPARATOR].map((code) => String.fromCharCode(code));
+
+const MESSAGE_ID_LENGTH_MAX = 255;
+
+export interface EncodedMessage {
+  readonly body: Buffer;
+  readonly properties: string;
+  readonly messageId: string;
+}
+
+export interface EncodingOptions {
+  /** For messages without an id. */
+  readonly keys: UniqueKeys;
+  /** Whether brokers are asked to store it once, however often it is sent. */
+  readonly isIdempotent: boolean;
+}
+
+/** Throws a `Failure` if a broker would refuse the message. */
+export function encodeMessage(
+  message: OutgoingMessage,
+  { keys: uniqueKeys, isIdempotent }: EncodingOptions,
+): EncodedMessage {
+  const { topic, tags, keys, waitForStore = true } = message;
+  requireTopicName(topic);
+  const messageId = message.messageId ?? uniqueKeys.next();
+  requireMessageId(topic, messageId);
+  const body = requireBody(message);
+  const properties = new Map(Object.entries(message.properties ?? {}));
+  for (const [name, value] of properties) requireProperty(topic, name, value);
+  const keyText = typeof keys === 'string' ? keys : keys?.join(' ');
+  if (keyText !== undefined) properties.set(PROPERTY.KEYS, keyText);
+  if (tags !== undefined) properties.set(PROPERTY.TAGS, tags);
+  const delay = delayOf(message);
+  if (delay !== undefined) properties.set(...delay);
+  properties.set(PROPERTY.UNIQUE_KEY, messageId).set(PROPERTY.WAIT, String(waitForStore));
+  if (isIdempotent) properties.set(PROPERTY.IDEMPOTENT, 'true');
+  return { body, properties: formatProperties(properties), messageId };
+}
+
+/** Decodes the messages of a pull answer, also those in batches, and decompresses their bodies. */
+export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
+  const messages = [...decodeRecords(body)].flatMap(messagesIn);
+  return messages.map((message) => decodeMessage(message, brokerName));
+}
+
+function decodeMessage(record: DecodedRecord, brokerName: string): ReceivedMessage {
+  const { topic, queueId, flag, queueOffset, logOffset, reconsumeTimes } = record;
+  const properties = parseProperties(record.properties);
+  const offsetId = offsetMessageId(record.storeHost, logOffset);
+  return {
+    topic,
+    brokerName,
+    queueId,
+    flag,
+    queueOffset,
+    logOffset,
+    reconsumeTimes,
+    properties,
+    body: decompress(record.body, record.sysFlag),
+    tags: properties.get(PROPERTY.TAGS),
+    keys: (properties.get(PROPERTY.KEYS) ?? '').split(' ').filter((key) => key !== ''),
+    messageId: properties.get(PROPERTY.UNIQUE_KEY) ?? offsetId,
+    offsetMessageId: offsetId,
+    bornTimestamp: clampLong(record.bornTimestamp),
+    bornHost: showHost(record.bornHost),
+    storeTimestamp: record.storeTimestamp,
+    storeHost: showHost(record.storeHost),
+  };
+}
+
+function showHost({ address, port }: Host): string {
+  return formatAddress({ host: formatIp(address), port });
+}
+
+function requireBody({ topic, body: given }: OutgoingMessage): Buffer {
+  const body = typeof given === 'string' ? Buffer.from(given) : given;
+  if (body.length > 0 && body.length <= BODY_BYTES_MAX) return body;
+  throw new Failure(
+    'IllegalMessage',
+    `Cannot send to "${topic}": body must be 1 to ${BODY_BYTES_MAX} bytes, is ${body.length}`,
+  );
+}
+
+/** The property that asks for a delay; undefined if the message is for now. */
+function delayOf(message: OutgoingMessage): [name: string, value: string] | undefined {
+  const { topic, delayLevel, delayMs, deliverAt } = message;
+  const wishes: readonly (readonly [name: string, value: number | undefined])[] = [
+    [PROPERTY.DELAY, delayLevel],
+    [PROPERTY.TIMER_DELAY_MS, delayMs],
+    [PROPERTY.TIMER_DELIVER_MS, deliverAt?.valueOf()],
+  ];
+  const given = wishes.flatMap(([name, value]) => (value === undefined ? [] : [{ name, value }]));
+  const [first] = given;
+  if (given.length > 1 || (first !== undefined && !(Math.round(first.value) >= 0))) {
+    throw new Failure(
+      'IllegalMessage',
+      `Cannot send to "${topic}": give one of delayMs, deliverAt and delayLevel, as a time or a number from 0 on`,
+    );
+  }
+  return first && [first.name, String(Math.round(first.value))];
+}
+
+function requireMessageId(topic: string, id: string): void {
+  if (id !== '' && id.length <= MESSAGE_ID_LENGTH_MAX && !hasSeparator(id)) return;
+  throw new Failure(
+    'IllegalMessage',
+    `Cannot send to "${topic}": messageId "${id.slice(0, MESSAGE_ID_LENGTH_MAX)}" must have 1 to ${MESSAGE_ID_LENGTH_MAX} characters, not 1 and 2 among them`,
+  );
+}
+
+function requireProperty(topic: string, name: string, value: string): void {
+  const problem = propertyProblem(name, value);
+  if (problem === undefined) return;
+  throw new Failure('IllegalMessage', `Cannot send to "${topic}": property "${name}" ${problem}`);
+}
+
+function propertyProblem(name: string, value: string): string | undefined {
+  if (isReservedProperty(name)) return 'is reserved for RocketMQ';
+  if (name === '' || value === '') return 'must have a name and a value';
+  if (hasSeparator(name + value)) return 'must not contain the characters 1 and 2';
+  return undefined;
+}
+
+function hasSeparator(text: string): boolean {
+  return separators.some((separator) => text.includes(separator));
+}

@@ -1,0 +1,42 @@
+/** The options of every kind of client. */
+import { Failure } from '../../protocol/mod.ts';
+import type { TlsOptions } from '../../remoting/mod.ts';
+import {
+  type Address,
+  formatAddress,
+  type Log,
+  parseAddress,
+  splitAddresses,
+} from '../../runtime/mod.ts';
+
+export interface ClientOptions {
+  /** `host:port;host:port`, or a list. Some of them may be down. */
+  readonly nameServers: string | readonly (string | Address)[];
+  /** The address of this machine as others see it. Part of the client's id and of message ids. */
+  readonly host?: string;
+  /** Distinguishes clients on one machine; random if absent. */
+  readonly instanceName?: string;
+  /** Connects to name servers and brokers by TLS; `{}` trusts the same authorities as Node. */
+  readonly tls?: TlsOptions;
+  /** Timeout of every request that does not set a longer one. */
+  readonly requestTimeoutMs?: number;
+  /** How often the routes in use are refreshed. */
+  readonly routePollMs?: number;
+  /** How often the client sends heartbeats to brokers. */
+  readonly heartbeatMs?: number;
+  /** Receives warnings and errors; `console` if absent. A `Runtime` brings its own log. */
+  readonly log?: Log;
+}
+
+/** The addresses as `host:port`. Throws a `Failure` that shows the first invalid one. */
+export function nameServerList({ nameServers }: Pick<ClientOptions, 'nameServers'>): string[] {
+  const given = typeof nameServers === 'string' ? splitAddresses(nameServers) : nameServers;
+  const texts = given.map((item) => (typeof item === 'string' ? item.trim() : formatAddress(item)));
+  const list = texts.filter((item) => item !== '');
+  for (const item of list) {
+    if (parseAddress(item) !== undefined) continue;
+    throw new Failure('InvalidParameter', `Cannot use name server "${item}": expected host:port`);
+  }
+  if (list.length > 0) return list;
+  throw new Failure('InvalidParameter', 'Cannot start without name servers: expected host:port');
+}

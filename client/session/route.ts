@@ -1,0 +1,156 @@
+/** The brokers of a topic, from a name server's answer, and the queues on them. */
+import type {
+  BrokerData,
+  TopicQueueMappingInfo,
+  TopicRouteData,
+} from '../../protocol/bodies/mod.ts';
+import { crc32, PERMISSION } from '../../protocol/mod.ts';
+import type { MessageQueue } from '../messages/message.ts';
+
+export const MASTER_ID = 0;
+
+/** A master and its slaves. */
+export interface BrokerRoute {
+  readonly brokerName: string;
+  readonly cluster: string;
+  /** `host:port` by broker id. */
+  readonly addresses: ReadonlyMap<number, string>;
+}
+
+export interface QueueRoute {
+  readonly brokerName: string;
+  readonly perm: number;
+  readonly readQueues: number;
+  readonly writeQueues: number;
+  /** For a static topic: the ids of the logical queues that the broker serves. */
+  readonly logical?: readonly number[];
+}
+
+export interface TopicRoute {
+  readonly topic: string;
+  readonly brokers: readonly BrokerRoute[];
+  readonly queues: readonly QueueRoute[];
+  /** `broker-a:4;broker-b:8` if an operator fixed the queues of an ordered topic. */
+  readonly orderConfig: string | undefined;
+}
+
+export function routeOf(topic: string, data: TopicRouteData): TopicRoute {
+  const logical = data.topicQueueMappingByBroker && logicalQueues(data.topicQueueMappingByBroker);
+  return {
+    topic,
+    brokers: data.brokerDatas.map(brokerOf),
+    queues: data.queueDatas.map(({ brokerName, perm, readQueueNums, writeQueueNums }) => {
+      return {
+        brokerName,
+        perm,
+        readQueues: readQueueNums,
+        writeQueues: writeQueueNums,
+        ...(logical && { logical: logical.get(brokerName) ?? [] }),
+      };
+    }),
+    orderConfig: data.orderTopicConf === '' ? undefined : data.orderTopicConf,
+  };
+}
+
+/** The queues of each broker. While a queue moves, two claim it: the one that learnt last is right. */
+function logicalQueues(
+  mappings: ReadonlyMap<string, TopicQueueMappingInfo>,
+): ReadonlyMap<string, readonly number[]> {
+  const servers = new Map<number, string>();
+  const oldestFirst = [...mappings].toSorted(([, a], [, b]) => a.epoch - b.epoch);
+  for (const [brokerName, { currIdMap }] of oldestFirst) {
+    for (const id of currIdMap.keys()) servers.set(id, brokerName);
+  }
+  const idsOf = (name: string) => [...servers.keys()].filter((id) => servers.get(id) === name);
+  return new Map([...mappings.keys()].map((name) => [name, idsOf(name)]));
+}
+
+export function brokerOf({ brokerName, cluster, brokerAddrs }: BrokerData): BrokerRoute {
+  return { brokerName, cluster, addresses: brokerAddrs };
+}
+
+/** The queues that a producer may send to, in the same order for all producers. */
+export function publishQueues(route: TopicRoute): MessageQueue[] {
+  const { topic, orderConfig } = route;
+  if (orderConfig !== undefined) return orderedQueues(topic, orderConfig);
+  return byBrokerName(route.queues)
+    .filter((data) => isWritable(data) && findMaster(route, data.brokerName) !== undefined)
+    .flatMap((data) => queuesOf(topic, data, data.writeQueues));
+}
+
+/** The broker group for a message with this id: the same one while the topic is on the same groups. */
+export function homeOf({ queues }: TopicRoute, id: string): string | undefined {
+  const names = byBrokerName(queues.filter(isWritable)).map(({ brokerName }) => brokerName);
+  const bytes = Buffer.from(id);
+  return names[crc32(bytes, 0, bytes.length) % names.length];
+}
+
+/** A broker group that would take messages if it had a master. */
+export function findGroupWithoutMaster(route: TopicRoute): string | undefined {
+  return route.queues.find((data) => {
+    return isWritable(data) && findMaster(route, data.brokerName) === undefined;
+  })?.brokerName;
+}
+
+/** The broker groups that had a master `before` and have none now; in a first route, all without. */
+export function groupsThatLostMaster(now: TopicRoute, before: TopicRoute | undefined): string[] {
+  return (before ?? now).brokers
+    .map(({ brokerName }) => brokerName)
+    .filter((name) => findMaster(now, name) === undefined)
+    .filter((name) => before === undefined || findMaster(before, name) !== undefined);
+}
+
+/** The queues that consumers share. Their broker groups need no master. */
+export function subscribeQueues(route: TopicRoute): MessageQueue[] {
+  return byBrokerName(route.queues)
+    .filter(({ perm }) => (perm & PERMISSION.read) !== 0)
+    .flatMap((data) => queuesOf(route.topic, data, data.readQueues));
+}
+
+export function findMaster(route: TopicRoute, brokerName: string): string | undefined {
+  return findBroker(route, brokerName)?.addresses.get(MASTER_ID);
+}
+
+/** The addresses of all masters. */
+export function mastersOf(brokers: Iterable<BrokerRoute>): string[] {
+  return [...brokers].flatMap(({ addresses }) => addresses.get(MASTER_ID) ?? []);
+}
+
+/** The replica with `brokerId`; otherwise the master; otherwise any replica. */
+export function findReplica(
+  route: TopicRoute,
+  brokerName: string,
+  brokerId: number,
+): string | undefined {
+  const addresses = findBroker(route, brokerName)?.addresses;
+  const [any] = addresses?.values() ?? [];
+  return addresses?.get(brokerId) ?? addresses?.get(MASTER_ID) ?? any;
+}
+
+function findBroker({ brokers }: TopicRoute, brokerName: string): BrokerRoute | undefined {
+  return brokers.find((broker) => broker.brokerName === brokerName);
+}
+
+function isWritable({ perm, writeQueues }: QueueRoute): boolean {
+  return (perm & PERMISSION.write) !== 0 && writeQueues > 0;
+}
+
+function byBrokerName(queues: readonly QueueRoute[]): QueueRoute[] {
+  return queues.toSorted((left, right) => (left.brokerName < right.brokerName ? -1 : 1));
+}
+
+function queuesOf(
+  topic: string,
+  { brokerName, logical }: Pick<QueueRoute, 'brokerName' | 'logical'>,
+  count: number,
+): MessageQueue[] {
+  const ids = logical ?? Array.from({ length: count }, (_item, queueId) => queueId);
+  return ids.map((queueId) => ({ topic, brokerName, queueId }));
+}
+
+function orderedQueues(topic: string, orderConfig: string): MessageQueue[] {
+  return orderConfig.split(';').flatMap((part) => {
+    const [brokerName = '', count] = part.split(':');
+    return queuesOf(topic, { brokerName }, Number(count) || 0);
+  });
+}

@@ -1,0 +1,176 @@
+/**
+ * The common part of every client: its id, connections, name servers, routes, and the heartbeat
+ * that tells brokers which groups the client is in.
+ */
+import { type HeartbeatData, heartbeatData } from '../../protocol/bodies/mod.ts';
+import {
+  ANSWER_FLAG,
+  brokerRequests,
+  type Command,
+  JAVA,
+  NO_BODY,
+  NO_FIELDS,
+  ONEWAY_FLAG,
+  parseIp,
+  responseCodes,
+  type UniqueKeys,
+  uniqueKeys,
+  VERSION,
+} from '../../protocol/mod.ts';
+import { clientTls, RemoteRefusal, RemotingClient } from '../../remoting/mod.ts';
+import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
+import { NameServers } from './name-servers.ts';
+import { type ClientOptions, nameServerList } from './options.ts';
+import { MASTER_ID } from './route.ts';
+import { Routes } from './routes.ts';
+
+const POLL_MS = 30_000;
+const HEARTBEAT_MS = 30_000;
+const REQUEST_TIMEOUT_MS = 3000;
+/** Timeout for asking a broker whether it is running. */
+const ANSWER_TIMEOUT_MS = 1000;
+
+/** The groups a client is in. */
+export type Membership = Pick<HeartbeatData, 'producerDataSet' | 'consumerDataSet'>;
+
+export interface SessionParts {
+  /** Absent if the client is in no group. */
+  readonly membership?: () => Membership;
+  /**
+   * Handles a request of a broker, and returns the body of the answer if there is one; false if the
+   * request is unknown, and the session refuses it.
+   */
+  readonly onRequest?: (command: Command) => Buffer | boolean;
+}
+
+export class Session {
+  readonly runtime: Runtime;
+  readonly clientId: string;
+  readonly remoting: RemotingClient;
+  readonly nameServers: NameServers;
+  readonly routes: Routes;
+  readonly uniqueKeys: UniqueKeys;
+  readonly #parts: SessionParts;
+  readonly #heartbeats: Timer | undefined;
+
+  constructor(runtime: Runtime, options: ClientOptions, parts: SessionParts = {}) {
+    const { host = '127.0.0.1', requestTimeoutMs = REQUEST_TIMEOUT_MS } = options;
+    const addresses = nameServerList(options);
+    const instanceName = options.instanceName ?? runtime.random.bytes(6).toString('hex');
+    this.runtime = runtime;
+    this.#parts = parts;
+    this.clientId = `${host}@${instanceName}`;
+    this.remoting = new RemotingClient(runtime, {
+      callTimeoutMs: requestTimeoutMs,
+      tls: options.tls && clientTls(options.tls),
+      onRequest: (command, connection) => {
+        const answer = parts.onRequest?.(command) ?? false;
+        if (answer === true || (command.flag & ONEWAY_FLAG) !== 0) return;
+        connection.send(answer === false ? notSupported(command) : answered(command, answer));
+      },
+    });
+    this.nameServers = new NameServers(this.remoting, runtime.random, addresses);
+    this.routes = new Routes(runtime.clock, this.nameServers, options.routePollMs ?? POLL_MS);
+    this.uniqueKeys = uniqueKeys(runtime, parseIp(host));
+    if (parts.membership === undefined) return;
+    this.#heartbeats = runtime.clock.every(options.heartbeatMs ?? HEARTBEAT_MS, () => {
+      void this.heartbeat();
+    });
+  }
+
+  /** Sends a heartbeat to every broker in use. Unreachable brokers get the next one. */
+  async heartbeat(): Promise<void> {
+    const beat = this.#beat();
+    if (beat === undefined) return;
+    const calls = [...this.#brokers(beat.isConsumer)].map((address) =>
+      this.remoting.request(address, brokerRequests.HEART_BEAT, beat.request),
+    );
+    await Promise.allSettled(calls);
+  }
+
+  /** Whether the broker at `address` answers a heartbeat, even with a refusal. */
+  async answers(address: string): Promise<boolean> {
+    const request = { ...this.#beat()?.request, timeoutMs: ANSWER_TIMEOUT_MS };
+    try {
+      await this.remoting.request(address, brokerRequests.HEART_BEAT, { header: {}, ...request });
+      return true;
+    } catch (error) {
+      if (error instanceof RemoteRefusal) return true;
+      if (error instanceof NetworkError) return false;
+      throw error;
+    }
+  }
+
+  /** Whether a route in use has a broker at `address`. */
+  isInUse(address: string): boolean {
+    return this.#brokers(true).has(address);
+  }
+
+  /** Tells every broker in use that this client leaves the groups in `leaving`. */
+  async leave(leaving: { readonly producerGroup?: string; readonly consumerGroup?: string }) {
+    const header = { clientID: this.clientId, ...leaving };
+    const connected = new Set(this.remoting.connected);
+    const calls = [...this.#brokers(true)]
+      .filter((address) => connected.has(address))
+      .map((address) =>
+        this.remoting.request(address, brokerRequests.UNREGISTER_CLIENT, {
+          header,
+          timeoutMs: 1000,
+        }),
+      );
+    await Promise.allSettled(calls);
+  }
+
+  async close(): Promise<void> {
+    this.#heartbeats?.cancel();
+    this.routes.close();
+    await this.remoting.close();
+  }
+
+  /** The content of a heartbeat; undefined for clients that are in no group. */
+  #beat() {
+    if (this.#parts.membership === undefined) return undefined;
+    const content = {
+      clientID: this.clientId,
+      heartbeatFingerprint: 0,
+      withoutSub: false,
+      ...this.#parts.membership(),
+    };
+    const body = heartbeatData.encode(content, 'standard');
+    const isConsumer = content.consumerDataSet.length > 0;
+    return { isConsumer, request: { header: {}, body } };
+  }
+
+  /** Producers talk only to masters, consumers to every replica. */
+  #brokers(replicasToo: boolean): Set<string> {
+    const addresses = new Set<string>();
+    for (const { brokers } of this.routes.all()) {
+      for (const broker of brokers) {
+        for (const [id, address] of broker.addresses) {
+          if (replicasToo || id === MASTER_ID) addresses.add(address);
+        }
+      }
+    }
+    return addresses;
+  }
+}
+
+function notSupported(command: Command): Command {
+  const remark = ` request type ${command.code} not supported`;
+  const code = responseCodes.REQUEST_CODE_NOT_SUPPORTED;
+  return { ...answered(command, NO_BODY), code, remark };
+}
+
+function answered({ opaque, serialization }: Command, body: Buffer): Command {
+  return {
+    code: responseCodes.SUCCESS,
+    remark: undefined,
+    opaque,
+    serialization,
+    flag: ANSWER_FLAG,
+    version: VERSION,
+    language: JAVA,
+    fields: NO_FIELDS,
+    body,
+  };
+}

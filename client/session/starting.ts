@@ -1,0 +1,22 @@
+/**
+ * The arguments that start a client: its options, after an optional `Runtime` to share, such as
+ * that of a server or a simulation. Applications omit it and use this machine.
+ */
+import { clientTls, overTls, type TlsOptions } from '../../remoting/mod.ts';
+import type { Log, Runtime } from '../../runtime/mod.ts';
+import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
+
+export type StartArguments<T> = readonly [options: T] | readonly [runtime: Runtime, options: T];
+
+export function withRuntime<T extends { readonly log?: Log }>(
+  given: StartArguments<T>,
+): readonly [Runtime, T] {
+  if (given.length === 2) return given;
+  const [options] = given;
+  return [nodeRuntime({ log: options.log ?? consoleLog() }), options];
+}
+
+/** A `Runtime` whose clients connect by TLS, whatever their options say. */
+export function byTls(runtime: Runtime, options: TlsOptions): Runtime {
+  return overTls(runtime, clientTls(options));
+}

@@ -1,0 +1,147 @@
+/**
+ * Calls to the API server, with retries where those are safe.
+ *
+ * Requests that the server has not processed (429, or 503 with Retry-After) are always repeated. A
+ * request without an answer may have been processed: it is repeated only if it is idempotent. The
+ * others are left to the next reconcile, which reads the state first.
+ */
+import { type Clock, type Random, sleep } from '../../../runtime/mod.ts';
+import { KubeError } from '../errors.ts';
+import { BackPressure } from '../scheduling/back-pressure.ts';
+import { type RateLimit, RateLimiter } from '../scheduling/rate-limit.ts';
+import { blockOf, errorOf, isDone } from './responses.ts';
+import type { ApiRequest, ApiResponse, Transport } from './transport.ts';
+
+export interface Call {
+  readonly method: ApiRequest['method'];
+  readonly path: string;
+  readonly body?: object | undefined;
+  readonly contentType?: string;
+  /** Idempotent: repeating it changes nothing. */
+  readonly isRepeatable: boolean;
+  /** Sent before all others, for the lease. */
+  readonly isUrgent?: boolean;
+  /** Time-out of each try. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** For metrics: the status of each answer, such as `200` or `409`; `0` for none. */
+export type OnAnswer = (method: ApiRequest['method'], status: number, durationMs: number) => void;
+
+const TIMEOUT_MS = 20_000;
+const TRIES_MAX = 4;
+const RETRY_BASE_MS = 100;
+
+/** Protects the server from an operator that calls without end because of a bug. */
+const RATE_LIMIT: RateLimit = { perSecond: 200, burst: 400 };
+
+export class ApiServer {
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #transport: Transport;
+  readonly #limiter: RateLimiter;
+  readonly #pressure: BackPressure;
+  readonly #onAnswer: OnAnswer;
+
+  constructor(
+    { clock, random }: { readonly clock: Clock; readonly random: Random },
+    transport: Transport,
+    onAnswer: OnAnswer = () => undefined,
+  ) {
+    this.#clock = clock;
+    this.#random = random;
+    this.#transport = transport;
+    this.#limiter = new RateLimiter(clock, RATE_LIMIT);
+    this.#pressure = new BackPressure(clock);
+    this.#onAnswer = onAnswer;
+  }
+
+  /**
+   * The JSON of the answer. `beforeEach` runs before each try, and throws when the request may not
+   * be sent any more.
+   */
+  async call(call: Call, beforeEach: () => void = () => undefined): Promise<object> {
+    const request = requestOf(call);
+    for (let tries = 1; ; tries++) {
+      try {
+        const response = await this.#try(call, request, beforeEach);
+        if (isDone(response)) return blockOf(request, response);
+        throw errorOf(request, response);
+      } catch (error) {
+        if (!(error instanceof KubeError) || tries === TRIES_MAX) throw error;
+        if (!mayRepeat(call, error)) throw error;
+        await sleep(this.#clock, this.#pauseMs(tries, error), call.signal);
+      }
+    }
+  }
+
+  /** Resolves when work that makes calls may begin. */
+  room(): Promise<void> {
+    return this.#pressure.room();
+  }
+
+  /** A watch; its start counts against the rate limit. */
+  async stream(request: ApiRequest, onLine: (line: string) => void): Promise<ApiResponse> {
+    await this.#limiter.take(false, request.signal);
+    request.signal?.throwIfAborted();
+    return this.#transport.stream(request, onLine);
+  }
+
+  async #try(
+    { isUrgent = false, signal }: Call,
+    request: ApiRequest,
+    before: () => void,
+  ): Promise<ApiResponse> {
+    const underway = this.#pressure.callBegins();
+    try {
+      await this.#limiter.take(isUrgent, signal);
+      signal?.throwIfAborted();
+      before();
+      return await this.#send(request);
+    } finally {
+      this.#pressure.callEnds(underway);
+    }
+  }
+
+  async #send(request: ApiRequest): Promise<ApiResponse> {
+    const startMs = this.#clock.monotonicMs();
+    let status = 0;
+    try {
+      const response = await this.#transport.send(request);
+      ({ status } = response);
+      return response;
+    } finally {
+      this.#onAnswer(request.method, status, this.#clock.monotonicMs() - startMs);
+    }
+  }
+
+  #pauseMs(tries: number, { retryAfterMs = 0 }: KubeError): number {
+    const backOffMs = RETRY_BASE_MS * 2 ** tries;
+    return Math.max(retryAfterMs, backOffMs + this.#random.below(backOffMs));
+  }
+}
+
+function requestOf(call: Call): ApiRequest {
+  const { method, path, body, contentType, timeoutMs = TIMEOUT_MS, signal } = call;
+  return {
+    method,
+    path,
+    timeoutMs,
+    signal,
+    ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+    ...(contentType === undefined ? {} : { contentType }),
+  };
+}
+
+function mayRepeat(
+  { isRepeatable, isUrgent }: Call,
+  { status, reason, retryAfterMs }: KubeError,
+): boolean {
+  // Urgent callers decide again instead of waiting.
+  if (isUrgent === true) return false;
+  if (status === 429 || (status === 503 && retryAfterMs !== undefined)) return true;
+  // An apply with a field that the schema lacks gets status 500 without a reason.
+  const isOfTheMoment = status === 0 || status > 500 || (status === 500 && reason !== 'Unknown');
+  return isRepeatable && isOfTheMoment;
+}

@@ -1,0 +1,126 @@
+/**
+ * Tracks which of our own writes are not in the caches yet, so that an old cache does not make the
+ * operator act twice.
+ *
+ * A write is seen when the cache includes the resource version that the API server returned. A
+ * reconcile begins only when all writes of the last one for that object are seen, so it reads what
+ * it wrote. Nothing expires: a cache catches up with its next list at the latest. Memory is bounded
+ * by the unseen writes: seen ones are removed when they are queried, and those of deleted writers
+ * when the next writer is forgotten.
+ */
+import { MANAGED_BY } from '../../../manifest/mod.ts';
+import type { Written } from '../api/client.ts';
+import { BehindError } from '../errors.ts';
+import { type Key, type KubeObject, keyText } from '../objects/object.ts';
+import { MANAGED_BY_LABEL, type Resource } from '../objects/resources.ts';
+import type { Store } from './store.ts';
+
+export interface Expectations {
+  /** Whether the caches lack a write to this object. */
+  isBehind(resource: Resource, key: Key): boolean;
+  /** Throws a `BehindError` if so, which repeats the reconcile in 100 ms. */
+  requireSeen(resource: Resource, key: Key): void;
+}
+
+interface Expected {
+  readonly resource: Resource;
+  readonly key: Key;
+  readonly version: string | undefined;
+  readonly removedUid: string | undefined;
+}
+
+export class WriteExpectations implements Expectations {
+  readonly #findStore: (resource: Resource) => Store | undefined;
+  /** The last write to each object. */
+  readonly #expected = new Map<string, Expected>();
+  /** The objects that each writer wrote to. */
+  readonly #written = new Map<string, Set<string>>();
+  /** Objects that deleted writers wrote to, which may never be queried again. */
+  readonly #left = new Set<string>();
+
+  constructor(findStore: (resource: Resource) => Store | undefined) {
+    this.#findStore = findStore;
+  }
+
+  /** `writer` is the object whose reconcile has written. */
+  note(writer: string, resource: Resource, key: Key, written: Written): void {
+    if (this.#findStore(resource) === undefined) return;
+    const { object } = written;
+    if (object !== undefined && !isWatched(resource, object)) return;
+    const removedUid = 'removedUid' in written ? written.removedUid : undefined;
+    const id = idOf(resource, key);
+    this.#expected.set(id, {
+      resource,
+      key,
+      removedUid,
+      version: object?.metadata.resourceVersion,
+    });
+    this.#written.set(writer, (this.#written.get(writer) ?? new Set()).add(id));
+  }
+
+  /** Whether all writes of `writer` are seen. */
+  isSettled(writer: string): boolean {
+    const ids = this.#written.get(writer);
+    if (ids === undefined) return true;
+    for (const id of ids) {
+      if (!this.#isPending(id)) ids.delete(id);
+    }
+    if (ids.size > 0) return false;
+    this.#written.delete(writer);
+    return true;
+  }
+
+  /**
+   * Forgets a writer. Its unseen writes are kept, because a later object of the same name must wait
+   * for them too.
+   */
+  forget(writer: string): void {
+    for (const id of this.#written.get(writer) ?? []) this.#left.add(id);
+    this.#written.delete(writer);
+    for (const id of this.#left) {
+      if (!this.#isPending(id)) this.#left.delete(id);
+    }
+  }
+
+  /** Number of tracked objects. */
+  get size(): number {
+    return this.#expected.size;
+  }
+
+  isBehind(resource: Resource, key: Key): boolean {
+    return this.#isPending(idOf(resource, key));
+  }
+
+  requireSeen(resource: Resource, key: Key): void {
+    if (!this.isBehind(resource, key)) return;
+    throw new BehindError(
+      `${resource.kind} "${keyText(key)}" is older in the cache than the last write`,
+    );
+  }
+
+  #isPending(id: string): boolean {
+    const expected = this.#expected.get(id);
+    if (expected === undefined) return false;
+    if (!this.#isSeen(expected)) return true;
+    this.#expected.delete(id);
+    return false;
+  }
+
+  #isSeen({ resource, key, version, removedUid }: Expected): boolean {
+    const store = this.#findStore(resource);
+    if (store === undefined) return true;
+    if (version !== undefined) return store.includes(key.namespace, version);
+    const held = store.find(key);
+    if (held === undefined || held.metadata.uid !== removedUid) return true;
+    return held.metadata.deletionTimestamp !== undefined;
+  }
+}
+
+/** Objects without our label are in no cache, so their writes are never seen. */
+function isWatched(resource: Resource, { metadata }: KubeObject): boolean {
+  return resource.watched !== 'managed' || metadata.labels?.[MANAGED_BY_LABEL] === MANAGED_BY;
+}
+
+function idOf({ plural, apiVersion }: Resource, key: Key): string {
+  return `${apiVersion}/${plural}/${keyText(key)}`;
+}

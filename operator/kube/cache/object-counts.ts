@@ -1,0 +1,35 @@
+/** Counts the objects of a kind by their status, for metrics. Pure. */
+import type { Condition } from '../objects/conditions.ts';
+import type { KubeObject } from '../objects/object.ts';
+
+interface Shown {
+  readonly phase?: string;
+  readonly conditions?: readonly Condition[];
+}
+
+/** `None`: it was not reconciled yet, or its kind has no phases. */
+export function countPhases(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
+  return counts(objects.map((object) => statusOf(object).phase ?? 'None'));
+}
+
+/** By the reason of `Stalled`, while that is true. */
+export function countStalled(objects: readonly KubeObject[]): ReadonlyMap<string, number> {
+  return counts(
+    objects.flatMap((object) => {
+      const { conditions = [] } = statusOf(object);
+      return conditions
+        .filter(({ type, status }) => type === 'Stalled' && status === 'True')
+        .map(({ reason }) => reason);
+    }),
+  );
+}
+
+function statusOf({ status }: KubeObject): Shown {
+  return (status ?? {}) as Shown;
+}
+
+function counts(words: readonly string[]): ReadonlyMap<string, number> {
+  const found = new Map<string, number>();
+  for (const word of words) found.set(word, (found.get(word) ?? 0) + 1);
+  return found;
+}

@@ -1,0 +1,25 @@
+/**
+ * Reduces an object for the cache: `managedFields` and the last applied manifest of `kubectl` are
+ * removed. Nobody reads them, and they are often more than half of the object.
+ */
+import type { KubeObject } from '../objects/object.ts';
+
+const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
+
+/** Changes `object` itself, which was just parsed and is not shared yet. */
+export function slimObject<T extends KubeObject>(object: T): T {
+  const metadata = object.metadata as {
+    managedFields?: unknown;
+    annotations?: Record<string, string>;
+  };
+  delete metadata.managedFields;
+  delete metadata.annotations?.[LAST_APPLIED];
+  return object;
+}
+
+/** Makes changes of a cached object throw. Only for tests, since it walks every object. */
+export function deepFreeze<T>(value: T): T {
+  if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
+  for (const member of Object.values(value)) deepFreeze(member);
+  return Object.freeze(value);
+}

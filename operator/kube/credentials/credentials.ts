@@ -1,0 +1,29 @@
+/** Credentials for the API server, from any source. */
+import type { RequestOptions } from 'node:http';
+import type { Clock } from '../../../runtime/mod.ts';
+
+export interface Credentials {
+  /** Where the API server is, without a trailing slash. */
+  readonly server: string;
+  /** What an authenticated request needs: headers, agent. */
+  options(): Promise<RequestOptions>;
+  /** Forgets tokens and certificates; the next request reads or asks for new ones. */
+  renew(): void;
+  /** Closes all connections. */
+  close(): void;
+}
+
+/** Credentials, and the default namespace. */
+export interface Account {
+  readonly credentials: Credentials;
+  readonly namespace: string;
+}
+
+/** Where to look for credentials. */
+export interface Surroundings {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly homeFolder: string;
+  /** The folder where Kubernetes mounts the service account of a pod. */
+  readonly accountFolder?: string;
+}

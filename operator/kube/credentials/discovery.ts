@@ -1,0 +1,62 @@
+/**
+ * Finds the address of the API server and credentials for it: in a kubeconfig file, or in the
+ * service account of the pod. Like `kubectl`, it prefers the file.
+ */
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import zlib from 'node:zlib';
+import { CredentialsError } from '../errors.ts';
+import type { Account, Surroundings } from './credentials.ts';
+import { podAccount } from './service-account.ts';
+
+const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
+
+/** `file` empty: `KUBECONFIG`, `~/.kube/config`, or the pod's account. */
+export async function loadCredentials(file: string, surroundings: Surroundings): Promise<Account> {
+  const account = await loadAccount(file, surroundings);
+  const { server } = account.credentials;
+  if (URL.canParse(server)) return account;
+  throw new CredentialsError(
+    'Unusable',
+    `Cannot find the API server: "${server}" is no address such as https://10.0.0.1:6443`,
+  );
+}
+
+async function loadAccount(file: string, surroundings: Surroundings): Promise<Account> {
+  const files = kubeconfigFiles(file, surroundings);
+  if (files.length > 0) {
+    if (!('createZstdDecompress' in zlib)) {
+      const message = `Cannot use the kubeconfig ${files.join()}: this needs Node 22.19 or newer, and is ${process.version}`;
+      throw new CredentialsError('Unusable', message);
+    }
+    // Loaded only when needed: its library takes more memory than the rest of the operator.
+    const { kubeconfigAccount } = await import('./kubeconfig.ts');
+    return kubeconfigAccount(files);
+  }
+  const { homeFolder, accountFolder = ACCOUNT_FOLDER } = surroundings;
+  if (existsSync(join(accountFolder, 'token'))) return podAccount(accountFolder, surroundings);
+  throw new CredentialsError(
+    'NotFound',
+    `Cannot find the API server: KUBECONFIG is not set, there is no ${usualFile(homeFolder)}, ` +
+      `and no account of a pod in ${accountFolder}; name a file: kubeconfig=/path/to/file`,
+  );
+}
+
+function kubeconfigFiles(
+  file: string,
+  { environment, homeFolder }: Surroundings,
+): readonly string[] {
+  if (file !== '') return [file];
+  const named = (environment['KUBECONFIG'] ?? '').split(delimiter).filter((one) => one !== '');
+  // Some of several files may be missing. If all are, the error names the first.
+  if (named.length > 0) {
+    const present = named.filter((one) => existsSync(one));
+    return present.length > 0 ? present : named.slice(0, 1);
+  }
+  const usual = usualFile(homeFolder);
+  return existsSync(usual) ? [usual] : [];
+}
+
+function usualFile(homeFolder: string): string {
+  return join(homeFolder, '.kube/config');
+}

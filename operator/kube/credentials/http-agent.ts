@@ -1,0 +1,40 @@
+/**
+ * The HTTP agent with the connections to the API server. It is replaced when keys or certificates
+ * change; the old one finishes its requests and closes.
+ */
+import { Agent as HttpAgent } from 'node:http';
+import { Agent, type AgentOptions } from 'node:https';
+import { canonicalHash } from '../objects/canonical-json.ts';
+
+/** Request options about TLS, which are fixed for a connection. */
+const TLS_MEMBERS = ['ca', 'cert', 'key', 'pfx', 'passphrase', 'rejectUnauthorized', 'servername'];
+
+export class Connections {
+  readonly #isPlain: boolean;
+  #material = '';
+  #agent: Agent | HttpAgent | undefined;
+
+  constructor(server: string) {
+    this.#isPlain = server.startsWith('http:');
+  }
+
+  /** Uses only the TLS settings in `options`. */
+  agentFor(options: object): Agent | HttpAgent {
+    const tls = Object.fromEntries(
+      Object.entries(options).filter(([name, value]) => {
+        return TLS_MEMBERS.includes(name) && value !== undefined;
+      }),
+    ) as AgentOptions;
+    const material = canonicalHash(tls);
+    if (this.#agent !== undefined && material === this.#material) return this.#agent;
+    // No limit: each watch and each worker uses at most one connection.
+    const shared = { keepAlive: true, scheduling: 'lifo' } as const;
+    this.#agent = this.#isPlain ? new HttpAgent(shared) : new Agent({ ...shared, ...tls });
+    this.#material = material;
+    return this.#agent;
+  }
+
+  close(): void {
+    this.#agent?.destroy();
+  }
+}

@@ -1,0 +1,86 @@
+/**
+ * Credentials from a kubeconfig file, read by the library's `KubeConfig`, which supports exec
+ * plug-ins, rotating token files, client certificates and proxies.
+ *
+ * The library reads a token file again after a minute; `renew` reads everything again, when the
+ * server refuses the credentials. Connections are kept in an agent of our own, because the
+ * library's closes each connection after its request. Loaded only when there is a file: see ADR 7
+ * for its memory use.
+ */
+import type { RequestOptions } from 'node:https';
+import { KubeConfig } from '@kubernetes/client-node';
+import { CredentialsError } from '../errors.ts';
+import type { Account } from './credentials.ts';
+import { Connections } from './http-agent.ts';
+
+/** Of several files, the first that defines a value wins, as with `kubectl`. */
+export function kubeconfigAccount(files: readonly string[]): Account {
+  let config = load(files);
+  const server = requireServer(config, files);
+  const connections = new Connections(server);
+  return {
+    namespace: config.getContextObject(config.getCurrentContext())?.namespace ?? 'default',
+    credentials: {
+      server,
+      options: async () => {
+        const options: RequestOptions = { headers: {} };
+        await config.applyToHTTPSOptions(options);
+        const { headers = {}, auth } = options;
+        const agent = usesProxy(config) ? options.agent : connections.agentFor(options);
+        return { headers, ...(auth ? { auth } : {}), ...(agent === undefined ? {} : { agent }) };
+      },
+      renew: () => {
+        config = load(files);
+      },
+      close: () => connections.close(),
+    },
+  };
+}
+
+function load(files: readonly string[]): KubeConfig {
+  const [first = new KubeConfig(), ...others] = files.map(loadOne);
+  for (const other of others) first.mergeConfig(other);
+  return first;
+}
+
+function loadOne(file: string): KubeConfig {
+  const config = new KubeConfig();
+  try {
+    config.loadFromFile(file);
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    const message = `Cannot read the kubeconfig ${file}: ${reasonOf(error)}`;
+    throw new CredentialsError(isMissing ? 'NotFound' : 'Unusable', message, { cause: error });
+  }
+  return config;
+}
+
+function reasonOf(error: unknown): string {
+  const { code, message, name } = error as NodeJS.ErrnoException;
+  if (code === 'ENOENT') return 'there is no such file';
+  if (code === 'EISDIR') return 'it is a folder';
+  if (code === 'EACCES') return 'we may not read it';
+  // The library throws this when the file is empty or no kubeconfig.
+  if (name === 'TypeError') return 'it is no kubeconfig, as `kubectl config view` shows one';
+  return message;
+}
+
+function requireServer(config: KubeConfig, files: readonly string[]): string {
+  const server = config.getCurrentCluster()?.server;
+  if (server === undefined) {
+    const context = config.getCurrentContext() as string | undefined;
+    const said = context
+      ? `its context "${context}" names no cluster`
+      : 'it has no current-context';
+    throw new CredentialsError(
+      'Unusable',
+      `Cannot find the API server: ${files.join(', ')}: ${said}; ` +
+        'choose one with `kubectl config use-context`',
+    );
+  }
+  return server.replace(/\/+$/, '');
+}
+
+function usesProxy(config: KubeConfig): boolean {
+  return config.getCurrentCluster()?.proxyUrl !== undefined;
+}

@@ -1,0 +1,270 @@
+/**
+ * Elects the one of several operators that acts: the holder of the Lease.
+ *
+ * Two operators never act at once, as long as no clock runs faster than another by half. The leader
+ * stops `RENEW_MS` after the start of its last successful renewal, by its own monotonic clock; it
+ * checks that before every write, because a process may have been paused. Others take over no
+ * sooner than `LEASE_MS` after they last saw the Lease change, by their own clocks. The times in
+ * the Lease are only for people.
+ */
+import { type Clock, type Log, type Random, sleep, type Timer } from '../../../runtime/mod.ts';
+import type { ApiServer, Call } from '../api/api-server.ts';
+import { microTime } from '../api/events.ts';
+import { requireObject } from '../api/responses.ts';
+import { unlessBug } from '../bug.ts';
+import { KubeError, LeadershipLostError } from '../errors.ts';
+import { type KubeObject, keyText } from '../objects/object.ts';
+import { collectionPath, objectPath, resources } from '../objects/resources.ts';
+import { jittered } from '../scheduling/back-off.ts';
+
+export const LEASE_MS = 15_000;
+export const RENEW_MS = 10_000;
+export const RETRY_MS = 2_000;
+const RETRY_JITTER = 0.2;
+const REQUEST_TIMEOUT_MS = 5_000;
+
+export interface LeaseOptions {
+  readonly namespace: string;
+  readonly name: string;
+  /** Unique for each process, even after a restart in the same pod. */
+  readonly identity: string;
+  /** Annotations that tell other operators about this one. */
+  readonly marks?: Readonly<Record<string, string>>;
+}
+
+interface Lease extends KubeObject {
+  /** Absent in a Lease that was created by hand: nobody holds it. */
+  readonly spec?: {
+    readonly holderIdentity?: string | null;
+    readonly leaseDurationSeconds?: number | null;
+    readonly leaseTransitions?: number | null;
+  };
+}
+
+interface Parts {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly log: Log;
+}
+
+/** Whether the process leads; checked before every write. */
+export interface Leadership {
+  readonly isLeading: boolean;
+  /** Throws a `LeadershipLostError` when another process may lead by now. */
+  require(): void;
+}
+
+export class LeaderElection implements Leadership {
+  readonly #parts: Parts;
+  readonly #server: ApiServer;
+  readonly #options: LeaseOptions;
+  readonly #stopping = new AbortController();
+  readonly #lost = new AbortController();
+  /** The newest known version of the Lease, and when it was first seen. */
+  #seen: { readonly lease: Lease; readonly sinceMs: number } | undefined;
+  #leadsUntilMs = Number.NEGATIVE_INFINITY;
+  #refusal: string | undefined;
+  #running: Promise<void> | undefined;
+  #watch: Timer | undefined;
+
+  constructor(parts: Parts, server: ApiServer, options: LeaseOptions) {
+    this.#parts = parts;
+    this.#server = server;
+    this.#options = options;
+  }
+
+  get isLeading(): boolean {
+    return !this.#lost.signal.aborted && this.#parts.clock.monotonicMs() < this.#leadsUntilMs;
+  }
+
+  /** Why this process can never lead, in the words of the API server; undefined when it can. */
+  get refusal(): string | undefined {
+    return this.#refusal;
+  }
+
+  /** Aborted when this process stops leading, which is final. */
+  get lost(): AbortSignal {
+    return this.#lost.signal;
+  }
+
+  require(): void {
+    if (this.isLeading) return;
+    this.#lose();
+    throw this.#lost.signal.reason;
+  }
+
+  /** Resolves when this process leads; rejects when it is stopped before. */
+  lead(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const { signal } = this.#stopping;
+      signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
+      this.#running = this.#run(resolve);
+    });
+  }
+
+  /**
+   * Releases the Lease, so that another process does not have to wait. Call it only after the last
+   * write.
+   */
+  async release(): Promise<void> {
+    this.#stopping.abort(new Error('The election is over'));
+    await this.#running;
+    this.#watch?.cancel();
+    const { isLeading } = this;
+    this.#lose();
+    if (!isLeading || this.#seen === undefined) return;
+    try {
+      await this.#patch(this.#seen.lease, { holderIdentity: null, leaseDurationSeconds: 1 });
+    } catch (error) {
+      unlessBug(error);
+      // Others then have to wait until the Lease expires.
+      this.#parts.log.warn('Lease not released', { error });
+    }
+  }
+
+  async #run(onLeading: () => void): Promise<void> {
+    const { clock, random, log } = this.#parts;
+    const { signal } = this.#stopping;
+    let hasLed = false;
+    while (!signal.aborted && !this.#lost.signal.aborted) {
+      await this.#try();
+      if (this.isLeading && !hasLed) {
+        hasLed = true;
+        log.info('Leading', { lease: keyText(this.#options), identity: this.#options.identity });
+        onLeading();
+      }
+      const delayMs = jittered(random, RETRY_MS, RETRY_JITTER);
+      await sleep(clock, delayMs, signal).catch(() => undefined);
+    }
+  }
+
+  /** Renews the Lease, or takes it when it is free. */
+  async #try(): Promise<void> {
+    const startMs = this.#parts.clock.monotonicMs();
+    try {
+      if (await this.#holdLease(startMs)) this.#extend(startMs);
+      this.#refusal = undefined;
+    } catch (error) {
+      if (!(error instanceof KubeError)) throw error;
+      // No permission, or no such namespace: report that, because this process only seems to wait
+      // for its turn.
+      this.#refusal = [403, 404].includes(error.status) ? error.message : undefined;
+      // Another process was faster, or there was no answer: the Lease is read again.
+      const hasLed = this.#leadsUntilMs > Number.NEGATIVE_INFINITY;
+      const facts = { lease: keyText(this.#options), message: error.message };
+      this.#parts.log.warn(
+        hasLed ? 'Lease not renewed' : 'Lease not taken, it does not act',
+        facts,
+      );
+      await this.#look().catch(unlessBug);
+    }
+  }
+
+  async #holdLease(nowMs: number): Promise<boolean> {
+    const { identity } = this.#options;
+    if (this.#seen === undefined || this.#holder() !== identity) await this.#look();
+    if (this.#seen === undefined) {
+      this.#see(await this.#create());
+      return true;
+    }
+    const { lease, sinceMs } = this.#seen;
+    const holder = this.#holder();
+    if (holder === identity) {
+      this.#see(await this.#patch(lease, {}));
+      return true;
+    }
+    const durationMs = (lease.spec?.leaseDurationSeconds ?? LEASE_MS / 1_000) * 1_000;
+    if (holder !== undefined && nowMs < sinceMs + durationMs) return false;
+    const taken = {
+      holderIdentity: identity,
+      leaseDurationSeconds: LEASE_MS / 1_000,
+      leaseTransitions: (lease.spec?.leaseTransitions ?? 0) + 1,
+      acquireTime: microTime(this.#parts.clock.wallMs()),
+    };
+    this.#see(await this.#patch(lease, taken));
+    return true;
+  }
+
+  #holder(): string | undefined {
+    return this.#seen?.lease.spec?.holderIdentity || undefined;
+  }
+
+  #extend(startMs: number): void {
+    this.#leadsUntilMs = startMs + RENEW_MS;
+    const { clock } = this.#parts;
+    this.#watch?.cancel();
+    this.#watch = clock.after(this.#leadsUntilMs - clock.monotonicMs(), () => {
+      if (!this.isLeading) this.#lose();
+    });
+  }
+
+  #lose(): void {
+    if (this.#lost.signal.aborted) return;
+    const lease = keyText(this.#options);
+    this.#lost.abort(new LeadershipLostError(`Cannot go on: Lease "${lease}" was not renewed`));
+  }
+
+  #see(lease: Lease): void {
+    const isSame = this.#seen?.lease.metadata.resourceVersion === lease.metadata.resourceVersion;
+    if (!isSame) this.#seen = { lease, sinceMs: this.#parts.clock.monotonicMs() };
+  }
+
+  async #look(): Promise<void> {
+    try {
+      const path = objectPath(resources.leases, this.#options);
+      this.#see(await this.#call({ method: 'GET', path }));
+    } catch (error) {
+      if (!(error instanceof KubeError) || error.status !== 404) throw error;
+      this.#seen = undefined;
+    }
+  }
+
+  #create(): Promise<Lease> {
+    const { namespace, name, identity, marks } = this.#options;
+    const now = microTime(this.#parts.clock.wallMs());
+    const { apiVersion, kind } = resources.leases;
+    return this.#call({
+      method: 'POST',
+      path: collectionPath(resources.leases, namespace),
+      body: {
+        apiVersion,
+        kind,
+        metadata: { name, namespace, annotations: marks },
+        spec: {
+          holderIdentity: identity,
+          leaseDurationSeconds: LEASE_MS / 1_000,
+          leaseTransitions: 0,
+          acquireTime: now,
+          renewTime: now,
+        },
+      },
+    });
+  }
+
+  /** Fails if the Lease has changed since. */
+  #patch({ metadata }: Lease, spec: object): Promise<Lease> {
+    const { uid, resourceVersion } = metadata;
+    return this.#call({
+      method: 'PATCH',
+      path: objectPath(resources.leases, this.#options),
+      contentType: 'application/merge-patch+json',
+      body: {
+        metadata: { uid, resourceVersion, annotations: this.#options.marks },
+        spec: { ...spec, renewTime: microTime(this.#parts.clock.wallMs()) },
+      },
+    });
+  }
+
+  /**
+   * Without retries: the caller repeats it anyway, and a late success would count as a timely one.
+   */
+  async #call(call: Pick<Call, 'method' | 'path' | 'body' | 'contentType'>): Promise<Lease> {
+    const block = await this.#server.call({
+      ...call,
+      isUrgent: true,
+      isRepeatable: false,
+      timeoutMs: REQUEST_TIMEOUT_MS,
+    } as Call);
+    return requireObject<Lease>(call, block);
+  }
+}

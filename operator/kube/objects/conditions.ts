@@ -1,0 +1,61 @@
+/** Conditions of a status, as `kubectl wait` and other controllers read them. */
+import type { StalledReason, StatedCondition } from '../../../manifest/mod.ts';
+
+export interface Condition<Type extends string = string, Reason extends string = string> {
+  readonly type: Type;
+  readonly status: 'True' | 'False' | 'Unknown';
+  readonly reason: Reason;
+  readonly message: string;
+  readonly observedGeneration?: number;
+  /** When `status` changed last, RFC 3339. */
+  readonly lastTransitionTime: string;
+}
+
+/** The generation that conditions describe, and the current time. */
+export interface Stamp {
+  readonly generation: number;
+  readonly nowMs: number;
+}
+
+/** Longest message that Kubernetes accepts. */
+const MESSAGE_CHARACTERS_MAX = 32_768;
+
+/**
+ * Conditions for a status. `writeStatus` keeps the time of a condition whose `status` has not
+ * changed: a new reason or message is no transition.
+ */
+export function stampConditions<Stated extends { readonly message: string }>(
+  stated: readonly Stated[],
+  { generation: observedGeneration, nowMs }: Stamp,
+) {
+  const lastTransitionTime = timeText(nowMs);
+  return stated.map((condition) => {
+    const message = condition.message.slice(0, MESSAGE_CHARACTERS_MAX);
+    return { ...condition, message, observedGeneration, lastTransitionTime };
+  });
+}
+
+/** A time in seconds, in the format of Kubernetes. */
+export function timeText(epochMs: number): string {
+  return new Date(epochMs).toISOString().replace(/\.\d+Z$/, 'Z');
+}
+
+/** Why nothing more happens to an object until somebody acts. */
+export interface Stall {
+  readonly reason: StalledReason;
+  readonly message: string;
+}
+
+/** The conditions of such an object: all others stay, and nothing is under way any more. */
+export function stalledConditions(
+  before: readonly Condition[],
+  { reason, message }: Stall,
+  stamp: Stamp,
+): readonly Condition[] {
+  const stated: StatedCondition[] = [
+    { type: 'Ready', status: 'False', reason: 'Stalled', message },
+    { type: 'Stalled', status: 'True', reason, message },
+  ];
+  const others = before.filter(({ type }) => !['Ready', 'Stalled', 'Reconciling'].includes(type));
+  return [...stampConditions(stated, stamp), ...others];
+}

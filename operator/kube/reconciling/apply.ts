@@ -1,0 +1,177 @@
+/**
+ * Applies the children of an object, and deletes those that should not exist.
+ *
+ * An unchanged child costs no write: it is left alone when its annotation has the hash of what
+ * would be applied, and nobody has changed an applied field since. The hash detects fields that are
+ * no longer wanted, which a comparison with `desired` would miss; the comparison detects changes by
+ * others.
+ */
+import { annotations, MANAGED_BY } from '../../../manifest/mod.ts';
+import { assert } from '../../../runtime/mod.ts';
+import { ForeignObjectError, KubeError } from '../errors.ts';
+import { canonicalHash } from '../objects/canonical-json.ts';
+import {
+  controllerOf,
+  controllerReference,
+  type Desired,
+  type KubeObject,
+  keyOf,
+} from '../objects/object.ts';
+import { MANAGED_BY_LABEL, type Resource, resourceOf } from '../objects/resources.ts';
+import { findDrift } from './drift.ts';
+import type { Context } from './reconciler.ts';
+
+/** The annotation with the hash of what was last applied. */
+const APPLIED_ANNOTATION = annotations.applied.name;
+
+type Part = Pick<Context, 'client' | 'caches' | 'expectations' | 'log'>;
+
+/** Applies `desired` as a child of `owner`; false when nothing had to be changed. */
+export async function applyChild(
+  context: Part,
+  owner: KubeObject,
+  desired: Desired,
+): Promise<boolean> {
+  const resource = resourceOf(desired);
+  const child = childOf(owner, desired);
+  requireLabel(resource, child);
+  const live = await findLive(context, resource, desired);
+  const made = live === undefined ? await make(context, owner, child) : undefined;
+  if (made !== undefined) return noted(context, child, made);
+  if (live !== undefined) {
+    refuseForeign(owner, live, resource);
+    // A child that is being deleted cannot be changed; its deletion reconciles the owner again.
+    if (live.metadata.deletionTimestamp !== undefined) return false;
+    if (isAsDesired(live, child)) return false;
+  }
+  return noted(context, child, await context.client.apply(resource, child));
+}
+
+/**
+ * Creates a child that no cache has. An object of that name that belongs to somebody else is in no
+ * cache either, and an apply would be merged into it, so the creation fails if there is one.
+ * Undefined when the existing object is ours.
+ */
+async function make(
+  { client }: Part,
+  owner: KubeObject,
+  child: Desired,
+): Promise<KubeObject | undefined> {
+  const resource = resourceOf(child);
+  try {
+    return await client.apply(resource, child, { mustBeNew: true });
+  } catch (error) {
+    if (!(error instanceof KubeError && error.status === 409)) throw error;
+    const live = await client.find(resource, keyOf(child));
+    // It was deleted meanwhile, or the creation was refused for another reason.
+    if (live === undefined) throw error;
+    refuseUnseen(owner, live);
+    return undefined;
+  }
+}
+
+function noted({ log }: Part, child: Desired, applied: KubeObject): true {
+  const drift = findDrift(child, applied);
+  if (drift !== undefined) {
+    // It would be applied with every reconcile: either the comparison or the rendered object is
+    // wrong.
+    log.warn('The API server stores something else than was applied', {
+      child: `${child.kind} ${child.metadata.name}`,
+      path: drift,
+    });
+  }
+  return true;
+}
+
+/** Deletes the children of `owner` that are not in `wanted`, and returns their number. */
+export async function sweep(
+  { client, caches }: Pick<Context, 'client' | 'caches'>,
+  owner: KubeObject,
+  resource: Resource,
+  wanted: readonly string[],
+): Promise<number> {
+  const { uid, namespace } = owner.metadata;
+  const children =
+    resource.watched === 'no'
+      ? await client.list(resource, {
+          ...(namespace === undefined ? {} : { namespace }),
+          labels: { [MANAGED_BY_LABEL]: MANAGED_BY },
+        })
+      : caches.of(resource).ownedBy(uid);
+  const superfluous = children.filter((child) => {
+    const { name, deletionTimestamp } = child.metadata;
+    const isOurs = controllerOf(child)?.uid === uid;
+    return isOurs && deletionTimestamp === undefined && !wanted.includes(name);
+  });
+  for (const child of superfluous) {
+    await client.remove(resource, keyOf(child), { uid: child.metadata.uid });
+  }
+  return superfluous.length;
+}
+
+/** `desired` as it is sent: in the namespace of its owner, with an owner reference and its hash. */
+function childOf(owner: KubeObject, desired: Desired): Desired {
+  const { namespace = owner.metadata.namespace, ...rest } = desired.metadata;
+  const metadata = {
+    ...rest,
+    ...(namespace === undefined ? {} : { namespace }),
+    ownerReferences: desired.metadata.ownerReferences ?? [controllerReference(owner)],
+  };
+  const hash = canonicalHash({ ...desired, metadata });
+  const annotated = { ...metadata.annotations, [APPLIED_ANNOTATION]: hash };
+  return { ...desired, metadata: { ...metadata, annotations: annotated } };
+}
+
+function isAsDesired(live: KubeObject, child: Desired): boolean {
+  const hash = child.metadata.annotations?.[APPLIED_ANNOTATION];
+  return (
+    live.metadata.annotations?.[APPLIED_ANNOTATION] === hash && findDrift(child, live) === undefined
+  );
+}
+
+async function findLive(
+  { client, caches, expectations }: Part,
+  resource: Resource,
+  desired: Desired,
+): Promise<KubeObject | undefined> {
+  const key = keyOf(desired);
+  if (resource.watched === 'no') return client.find(resource, key);
+  expectations.requireSeen(resource, key);
+  return caches.of(resource).find(key);
+}
+
+/** Throws when the object of that name belongs to somebody else, or to a deleted owner. */
+function refuseForeign(owner: KubeObject, live: KubeObject, { watched }: Resource): void {
+  // Cached objects have our label. Without an owner, one was orphaned, and is adopted.
+  if (watched === 'no') return refuseUnseen(owner, live);
+  const other = controllerOf(live);
+  if (other === undefined || other.uid === owner.metadata.uid) return;
+  const { kind, metadata } = live;
+  throw new ForeignObjectError(
+    `Cannot apply ${kind} "${metadata.name}": it belongs to ${other.kind} "${other.name}" (uid ${other.uid})`,
+    other,
+  );
+}
+
+function refuseUnseen(owner: KubeObject, live: KubeObject): void {
+  const other = controllerOf(live);
+  if (other?.uid === owner.metadata.uid) return;
+  const { kind, metadata } = live;
+  const whose =
+    other === undefined
+      ? 'nobody: remove it, or choose another name'
+      : `${other.kind} "${other.name}" (uid ${other.uid})`;
+  throw new ForeignObjectError(
+    `Cannot make ${kind} "${metadata.name}": it exists and belongs to ${whose}`,
+    other,
+  );
+}
+
+/** A child without the label would never be in the caches, and would be applied again and again. */
+function requireLabel(resource: Resource, { kind, metadata }: Desired): void {
+  const isLabelled = metadata.labels?.[MANAGED_BY_LABEL] === MANAGED_BY;
+  assert(
+    resource.watched !== 'managed' || isLabelled,
+    `${kind} "${metadata.name}" to have the label ${MANAGED_BY_LABEL}`,
+  );
+}

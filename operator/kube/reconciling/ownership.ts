@@ -1,0 +1,157 @@
+/**
+ * Decides which of several operators acts on an object. Before it acts, an operator writes the name
+ * of its lease into an annotation of the object. Others leave the object alone while that operator
+ * runs and its options choose the object.
+ *
+ * The lease of another operator may be hidden by missing rights. Then the operator that comes last
+ * gets the object, and the one before stands back until it is restarted: they never fight.
+ */
+import { annotations } from '../../../manifest/mod.ts';
+import type { Clock } from '../../../runtime/mod.ts';
+import { BehindError, KubeError } from '../errors.ts';
+import { findLabelSelector } from '../objects/label-selector.ts';
+import { type Key, type KubeObject, keyOf, keyText } from '../objects/object.ts';
+import { type Resource, resources } from '../objects/resources.ts';
+import type { Context } from './reconciler.ts';
+
+/** Which objects an operator acts on, as its options say it. */
+export interface Scope {
+  readonly namespaces: readonly string[];
+  readonly selector: string;
+}
+
+/** How the lease of an operator tells the others its scope. */
+export function scopeMark(scope: Scope): Readonly<Record<string, string>> {
+  return { [annotations.scope.name]: JSON.stringify(scope) };
+}
+
+/**
+ * Without a renewal for this time, an operator is gone. It renews its lease every two seconds, and a
+ * replica of it takes over within 15.
+ */
+const GONE_MS = 30_000;
+const LOOK_MS = 10_000;
+const LEASES_MAX = 100;
+
+interface Seen {
+  readonly lease: KubeObject | 'Absent' | 'Hidden';
+  /** When this version of the lease was first seen. */
+  readonly sinceMs: number;
+  readonly lookedMs: number;
+}
+
+type Parts = Pick<Context, 'client' | 'events' | 'log'>;
+
+export class Ownership {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #self: string;
+  readonly #leases = new Map<string, Seen>();
+  /** Whom each object belonged to when it was last looked at. */
+  readonly #owners = new Map<string, string>();
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>, lease: Key) {
+    this.#clock = clock;
+    this.#self = keyText(lease);
+  }
+
+  /** The object, which belongs to this operator now; undefined when it belongs to another one. */
+  async claim(
+    resource: Resource,
+    object: KubeObject,
+    parts: Parts,
+  ): Promise<KubeObject | undefined> {
+    const owner = object.metadata.annotations?.[annotations.operator.name];
+    const name = nameOf(resource, keyOf(object));
+    const before = this.#owners.get(name);
+    if (owner !== undefined && owner !== this.#self) {
+      const seen = await this.#look(owner, parts);
+      if (this.#keeps(seen, object, before)) {
+        this.#owners.set(name, owner);
+        if (before !== owner) this.#tell(object, owner, parts);
+        return undefined;
+      }
+    }
+    this.#owners.set(name, this.#self);
+    if (owner === this.#self) return object;
+    const mark = { metadata: { annotations: { [annotations.operator.name]: this.#self } } };
+    const { uid, resourceVersion } = object.metadata;
+    try {
+      return await parts.client.patch(resource, keyOf(object), mark, { uid, resourceVersion });
+    } catch (error) {
+      if (!(error instanceof KubeError && error.status === 409)) throw error;
+      throw new BehindError(`${name} has changed`);
+    }
+  }
+
+  /** For an object that is gone. */
+  forget(resource: Resource, key: Key): void {
+    this.#owners.delete(nameOf(resource, key));
+  }
+
+  #keeps({ lease, sinceMs }: Seen, { metadata }: KubeObject, before: string | undefined): boolean {
+    if (lease === 'Absent') return false;
+    if (lease === 'Hidden') return before !== undefined;
+    return this.#clock.monotonicMs() - sinceMs < GONE_MS && chooses(scopeOf(lease), metadata);
+  }
+
+  async #look(owner: string, { client }: Parts): Promise<Seen> {
+    const nowMs = this.#clock.monotonicMs();
+    const known = this.#leases.get(owner);
+    if (known !== undefined && nowMs - known.lookedMs < LOOK_MS) return known;
+    const lease = await findLease(owner, client);
+    const isSame = known !== undefined && versionOf(known.lease) === versionOf(lease);
+    const seen = { lease, sinceMs: isSame ? known.sinceMs : nowMs, lookedMs: nowMs };
+    // Anybody may write any name into the annotation.
+    if (this.#leases.size >= LEASES_MAX) this.#leases.clear();
+    this.#leases.set(owner, seen);
+    return seen;
+  }
+
+  #tell(object: KubeObject, owner: string, { events, log }: Parts): void {
+    const remedy = `If that operator is gone for good, remove the annotation ${annotations.operator.name}`;
+    const message = `the operator "${this.#self}" leaves this object alone: it belongs to the operator "${owner}". ${remedy}`;
+    log.warn('Object belongs to another operator', { owner });
+    const facts = { type: 'Warning', reason: 'OtherOperator', action: 'Reconcile' } as const;
+    events.record(object, { ...facts, message });
+  }
+}
+
+function nameOf({ kind }: Resource, key: Key): string {
+  return `${kind} "${keyText(key)}"`;
+}
+
+async function findLease(owner: string, client: Parts['client']): Promise<Seen['lease']> {
+  const [namespace = '', name = '', ...more] = owner.split('/');
+  if (namespace === '' || name === '' || more.length > 0) return 'Absent';
+  try {
+    return (await client.find(resources.leases, { namespace, name })) ?? 'Absent';
+  } catch (error) {
+    if (error instanceof KubeError && error.status === 403) return 'Hidden';
+    throw error;
+  }
+}
+
+function versionOf(lease: Seen['lease']): string {
+  return typeof lease === 'string' ? lease : lease.metadata.resourceVersion;
+}
+
+function chooses({ namespaces, selector }: Scope, metadata: KubeObject['metadata']): boolean {
+  const isSeen = namespaces.length === 0 || namespaces.includes(metadata.namespace ?? '');
+  return isSeen && (findLabelSelector(selector)?.(metadata.labels ?? {}) ?? true);
+}
+
+/** Everything, unless the lease names less. */
+function scopeOf({ metadata }: KubeObject): Scope {
+  const everything = { namespaces: [], selector: '' };
+  try {
+    const { namespaces, selector } = JSON.parse(
+      metadata.annotations?.[annotations.scope.name] ?? '{}',
+    ) as Partial<Scope>;
+    return {
+      namespaces: Array.isArray(namespaces) ? namespaces : everything.namespaces,
+      selector: typeof selector === 'string' ? selector : everything.selector,
+    };
+  } catch {
+    return everything;
+  }
+}

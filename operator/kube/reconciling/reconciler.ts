@@ -1,0 +1,61 @@
+/** The interface of a reconciler, and the context that it gets. */
+import type { Clock, Log } from '../../../runtime/mod.ts';
+import type { ClusterAccess } from '../../admin/mod.ts';
+import type { KubeClient } from '../api/client.ts';
+import type { Events } from '../api/events.ts';
+import type { Caches } from '../cache/caches.ts';
+import type { Expectations } from '../cache/expectations.ts';
+import type { Key, KubeObject } from '../objects/object.ts';
+import type { Resource } from '../objects/resources.ts';
+
+export interface Outcome {
+  /**
+   * When to reconcile again; 60 s ± 20 % by default, because the state of brokers cannot be
+   * watched.
+   */
+  readonly requeueAfterMs?: number;
+}
+
+export interface Context {
+  /** Aborted when the reconcile has taken too long, leadership is lost, or the operator stops. */
+  readonly signal: AbortSignal;
+  /** Every line has the kind, the object and an id of this reconcile. */
+  readonly log: Log;
+  /** Client of this reconcile: obeys `signal`, and writes only while this process leads. */
+  readonly client: KubeClient;
+  readonly caches: Caches;
+  readonly events: Events;
+  readonly clock: Clock;
+  readonly expectations: Expectations;
+  /** Makes changes only while this process leads. */
+  readonly access: ClusterAccess;
+  /** Version of the operator, which components run unless they name another one. */
+  readonly version: string;
+}
+
+/** Another resource whose changes matter to a kind, although it does not own the objects. */
+export interface Follow {
+  readonly resource: Resource;
+  /** The objects of the kind to reconcile when `changed` changes or is deleted. */
+  readonly keysOf: (changed: KubeObject, caches: Caches) => readonly Key[];
+  /**
+   * The part of an object that matters: other changes are ignored. By default, everything matters.
+   */
+  readonly matter?: (object: KubeObject) => unknown;
+}
+
+/**
+ * The reconciler of a kind. It keeps no state between two calls. A problem that only a change of
+ * the object can solve is reported in the status (`Stalled`). When it throws, the reconcile is
+ * repeated with growing delays.
+ */
+export interface Reconciler<T extends KubeObject = KubeObject> {
+  /** Used in log lines, metrics and the name of the field manager. */
+  readonly name: string;
+  readonly resource: Resource;
+  /** Resources of its children: a change of a child reconciles its owner. */
+  readonly owns: readonly Resource[];
+  readonly follows?: readonly Follow[];
+  /** Called only after the caches have all writes of the last call for this object. */
+  reconcile(object: Readonly<T>, context: Context): Promise<Outcome>;
+}

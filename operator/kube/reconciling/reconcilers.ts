@@ -1,0 +1,246 @@
+/**
+ * Runs the reconcilers of all kinds. Caches are kept current from the start; workers start when the
+ * caches are complete and this process leads. When it stops leading, `ended` rejects and the
+ * process has to end; another one continues from the state in Kubernetes.
+ */
+import { API_VERSION, type KindName, REPORTING_CONTROLLER } from '../../../manifest/mod.ts';
+import type { Log, Runtime } from '../../../runtime/mod.ts';
+import type { ClusterAccess } from '../../admin/mod.ts';
+import type { OperatorMeter } from '../../metrics.ts';
+import type { ApiServer } from '../api/api-server.ts';
+import { EventRecorder } from '../api/events.ts';
+import { Refusals } from '../api/forbidden-reads.ts';
+import { InstalledCrds } from '../api/installed-crds.ts';
+import { WriteExpectations } from '../cache/expectations.ts';
+import { WatchedCaches, type WatchOptions } from '../cache/watched-caches.ts';
+import { LeadershipLostError } from '../errors.ts';
+import { EventLoopDelay } from '../leadership/event-loop.ts';
+import { LeaderElection, type LeaseOptions } from '../leadership/leader-election.ts';
+import type { LabelSelector } from '../objects/label-selector.ts';
+import { resourceOf } from '../objects/resources.ts';
+import { Ownership } from './ownership.ts';
+import type { Reconciler } from './reconciler.ts';
+import { triggersOf } from './triggers.ts';
+import { itemOf, KindWorkers, type Shared } from './workers.ts';
+
+export interface ReconcilersOptions extends WatchOptions {
+  readonly reconcilers: readonly Reconciler[];
+  readonly selector: LabelSelector;
+  /** How many objects of one kind are reconciled at once. */
+  readonly concurrency: number;
+  /** Without it, the process leads at once, for when there is certainly no other operator. */
+  readonly lease?: LeaseOptions | undefined;
+  /** Name of this process in events. */
+  readonly identity: string;
+  readonly access: ClusterAccess;
+  readonly version: string;
+}
+
+type Parts = Pick<Runtime, 'clock' | 'random' | 'log'>;
+
+const EVENT_LOOP_DELAY_MS_MAX = 5_000;
+const WORK_MS_MAX = 300_000;
+const SYNC_LOOK_MS = 50;
+/**
+ * At most this many objects of a kind get an event about an old CRD; the log names it in any case.
+ */
+const OBJECTS_TOLD = 100;
+/** At a stop, reconciles under way may finish within this time; then they are aborted. */
+const DRAIN_MS = 20_000;
+
+export class Reconcilers {
+  /** Rejects with a `LeadershipLostError` when this process may not act any more. */
+  readonly ended: Promise<void>;
+  readonly #parts: Parts;
+  readonly #concurrency: number;
+  readonly #watching: WatchedCaches;
+  readonly #kinds: readonly KindWorkers[];
+  readonly #events: EventRecorder;
+  readonly #election: LeaderElection | undefined;
+  readonly #crds: InstalledCrds;
+  readonly #eventLoop: EventLoopDelay;
+  /** Stops the caches, after the reconciles. */
+  readonly #stopWatching = new AbortController();
+  readonly #stopWorking = new AbortController();
+  #closing: Promise<void> | undefined;
+  #working: Promise<unknown> = Promise.resolve();
+  #end: (error?: Error) => void = () => undefined;
+
+  constructor(parts: Parts, server: ApiServer, options: ReconcilersOptions, meter: OperatorMeter) {
+    const { lease, identity, concurrency, reconcilers } = options;
+    this.#parts = parts;
+    this.#concurrency = concurrency;
+    this.#watching = new WatchedCaches({ ...parts, server }, options, meter);
+    const reporter = { controller: REPORTING_CONTROLLER, instance: identity.slice(0, 128) };
+    this.#events = new EventRecorder(parts, server, reporter);
+    this.#election = lease && new LeaderElection(parts, server, lease);
+    this.#crds = new InstalledCrds({ ...parts, server }, options.version, (kind, message) =>
+      this.#tellOlder(kind, message),
+    );
+    this.#eventLoop = new EventLoopDelay(parts.clock);
+    const shared = this.#sharedBy(server, options, meter);
+    this.#kinds = reconcilers.map((reconciler) => new KindWorkers(reconciler, shared));
+    this.ended = new Promise((resolve, reject) => {
+      this.#end = (error) => (error === undefined ? resolve() : reject(error));
+    });
+    this.#observe(meter);
+  }
+
+  /** Starts everything in the background. */
+  start(): void {
+    for (const { reconciler, queue } of this.#kinds) {
+      const triggers = triggersOf(reconciler, this.#watching, (key, priority) => {
+        queue.add(itemOf(key), priority);
+      });
+      for (const { resource, onChange } of triggers) {
+        this.#watching.findStore(resource)?.observe(onChange);
+      }
+    }
+    const watching = this.#watching.run(this.#stopWatching.signal);
+    this.#election?.lost.addEventListener('abort', () => this.#lose(), { once: true });
+    const crds = this.#crds.run(this.#stopWatching.signal);
+    this.#working = Promise.all([watching, crds, this.#work()]);
+  }
+
+  /** Problems for which the process should be restarted. */
+  live(): readonly string[] {
+    const delayMs = Math.round(this.#eventLoop.worstMs);
+    const stuck = this.#kinds.filter(({ queue }) => Math.max(0, ...queue.workingMs) > WORK_MS_MAX);
+    return [
+      ...(delayMs > EVENT_LOOP_DELAY_MS_MAX
+        ? [`the event loop stood still for ${delayMs} ms`]
+        : []),
+      ...stuck.map(({ reconciler }) => `a worker of ${reconciler.name} is stuck`),
+    ];
+  }
+
+  /**
+   * What is missing before it could act. Not being the leader does not count, because another
+   * process may lead.
+   */
+  ready(): readonly string[] {
+    if (this.#closing !== undefined) return ['it is stopping'];
+    return [
+      ...this.#watching.missing.map((resource) => `it has not listed ${resource} yet`),
+      ...this.#crds.problems,
+      ...this.#lackOfLease(),
+    ];
+  }
+
+  /** It may never get the lease, and would wait for ever. */
+  #lackOfLease(): readonly string[] {
+    const refusal = this.#election?.refusal;
+    return refusal === undefined ? [] : [`it cannot take its lease: ${refusal}`];
+  }
+
+  /** Waits for running reconciles, then releases the lease. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #work(): Promise<void> {
+    if (!(await this.#mayWork())) return;
+    await Promise.all(this.#kinds.map((kind) => kind.run(this.#concurrency)));
+  }
+
+  /** False when it was stopped, or lost the lease, before its workers started. */
+  async #mayWork(): Promise<boolean> {
+    const { clock } = this.#parts;
+    await this.#election?.lead().catch(() => undefined);
+    while (this.#watching.missing.length > 0 && !this.#isOver()) {
+      await new Promise<void>((resolve) => clock.after(SYNC_LOOK_MS, resolve));
+    }
+    return !this.#isOver();
+  }
+
+  #isOver(): boolean {
+    return this.#closing !== undefined || this.#stopWorking.signal.aborted;
+  }
+
+  async #close(): Promise<void> {
+    const { clock } = this.#parts;
+    const abort = clock.after(DRAIN_MS, () => this.#abortWork());
+    await Promise.all(this.#kinds.map(({ queue }) => queue.shutDown()));
+    abort.cancel();
+    this.#abortWork();
+    this.#stopWatching.abort(new Error('The operator stops'));
+    this.#eventLoop.stop();
+    await this.#events.close();
+    // Only from here on, this process writes nothing any more.
+    await this.#election?.release();
+    await this.#working;
+    this.#end();
+  }
+
+  /** Records an event on objects of a kind whose CRD is too old; only the leader does. */
+  #tellOlder(kind: KindName, message: string): boolean {
+    const resource = resourceOf({ apiVersion: API_VERSION, kind });
+    const store = this.#watching.findStore(resource);
+    const isLeading = this.#election?.isLeading ?? true;
+    if (!isLeading || store?.hasSynced !== true) return false;
+    const facts = { type: 'Warning', reason: 'CrdOutdated', action: 'Reconcile' } as const;
+    for (const object of store.all().slice(0, OBJECTS_TOLD)) {
+      this.#events.record(object, { ...facts, message });
+    }
+    return true;
+  }
+
+  #abortWork(): void {
+    this.#stopWorking.abort(new Error('The operator stops'));
+  }
+
+  #lose(): void {
+    const reason: unknown = this.#election?.lost.reason;
+    this.#stopWorking.abort(reason);
+    if (this.#closing !== undefined) return;
+    const error =
+      reason instanceof Error ? reason : new LeadershipLostError('Cannot go on: not leading');
+    this.#end(error);
+  }
+
+  #sharedBy(server: ApiServer, options: ReconcilersOptions, meter: OperatorMeter): Shared {
+    const { clock, random, log } = this.#parts;
+    const { access, version, selector, lease } = options;
+    return {
+      clock,
+      random,
+      log: log satisfies Log,
+      server,
+      caches: this.#watching,
+      expectations: new WriteExpectations((resource) => this.#watching.findStore(resource)),
+      refusals: new Refusals(clock),
+      events: this.#events,
+      access,
+      meter,
+      version,
+      selector,
+      ownership: lease && new Ownership(clock, lease),
+      requireLeading: () => this.#election?.require(),
+      signal: this.#stopWorking.signal,
+    };
+  }
+
+  #observe(meter: OperatorMeter): void {
+    const each = (valueOf: (kind: KindWorkers) => number) => () =>
+      this.#kinds.map((kind) => ({
+        labels: { name: kind.reconciler.name },
+        value: valueOf(kind),
+      }));
+    const seconds = ({ queue }: KindWorkers): number[] => queue.workingMs.map((ms) => ms / 1000);
+    meter.workqueue_depth.observe(each(({ queue }) => queue.depth));
+    meter.workqueue_unfinished_work_seconds.observe(
+      each((kind) => seconds(kind).reduce((sum, one) => sum + one, 0)),
+    );
+    meter.workqueue_longest_running_processor_seconds.observe(
+      each((kind) => Math.max(0, ...seconds(kind))),
+    );
+    meter.gantry_operator_leading.observe(() => {
+      const isLeading = this.#election?.isLeading ?? true;
+      return [{ labels: {}, value: isLeading ? 1 : 0 }];
+    });
+    meter.gantry_operator_events_lost_total.observe(() => {
+      return [{ labels: {}, value: this.#events.lost }];
+    });
+  }
+}

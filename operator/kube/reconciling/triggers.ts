@@ -1,0 +1,59 @@
+/** Finds the objects to reconcile after a change in the caches. */
+import type { Caches } from '../cache/caches.ts';
+import type { Change } from '../cache/store.ts';
+import { canonicalJson } from '../objects/canonical-json.ts';
+import { type Key, type KubeObject, keyOf } from '../objects/object.ts';
+import type { Resource } from '../objects/resources.ts';
+import { type Priority, priorities } from '../scheduling/fair-queue.ts';
+import type { Reconciler } from './reconciler.ts';
+
+export type Enqueue = (key: Key, priority: Priority) => void;
+
+/** The resources to observe for a kind, each with the objects that a change affects. */
+export function triggersOf(
+  { resource, owns, follows = [] }: Reconciler,
+  caches: Caches,
+  enqueue: Enqueue,
+): readonly { readonly resource: Resource; readonly onChange: (change: Change) => void }[] {
+  const own = (change: Change): void => {
+    if (isForUs(change)) enqueue(keyOf(change.object), priorities.urgent);
+  };
+  const owned = ({ object }: Change): void => {
+    for (const key of ownersOf(object, resource)) enqueue(key, priorities.child);
+  };
+  return [
+    { resource, onChange: own },
+    ...owns.map((child) => ({ resource: child, onChange: owned })),
+    ...follows.map(({ resource: followed, keysOf, matter }) => ({
+      resource: followed,
+      onChange: ({ kind, object, before }: Change): void => {
+        if (kind === 'Modified' && before !== undefined && matter !== undefined) {
+          if (canonicalJson(matter(object)) === canonicalJson(matter(before))) return;
+        }
+        for (const key of keysOf(object, caches)) enqueue(key, priorities.child);
+        // Objects that it affected before have to be reconciled too.
+        for (const key of before ? keysOf(before, caches) : []) enqueue(key, priorities.child);
+      },
+    })),
+  ];
+}
+
+/** A change of the status alone is our own write, and no reason to reconcile again. */
+function isForUs({ kind, object, before }: Change): boolean {
+  if (kind !== 'Modified' || before === undefined) return true;
+  return canonicalJson(withoutStatus(object)) !== canonicalJson(withoutStatus(before));
+}
+
+function withoutStatus({ metadata }: KubeObject): object {
+  const { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp } =
+    metadata;
+  return { generation, labels, annotations, ownerReferences, finalizers, deletionTimestamp };
+}
+
+/** All owner references count: a pod may belong to a StatefulSet and also to one of our kinds. */
+function ownersOf({ metadata }: KubeObject, owner: Resource): Key[] {
+  const { namespace, ownerReferences = [] } = metadata;
+  return ownerReferences
+    .filter(({ apiVersion, kind }) => kind === owner.kind && apiVersion === owner.apiVersion)
+    .map(({ name }) => (namespace === undefined ? { name } : { namespace, name }));
+}

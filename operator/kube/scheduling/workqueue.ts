@@ -1,0 +1,167 @@
+/**
+ * The queue of objects of one kind. It is a set, so that many changes of an object lead to one
+ * reconcile, and two workers never reconcile the same object.
+ *
+ * An item is queued, in progress, or both: then it is taken again afterwards. The queue is only in
+ * memory, because it can be rebuilt from the objects. It is bounded by their number, since an item
+ * is a key.
+ */
+import type { Clock, Random } from '../../../runtime/mod.ts';
+import { type BackOff, backOffMs } from './back-off.ts';
+import { DelayQueue } from './delay-queue.ts';
+import { FairQueue, type Priority, priorities } from './fair-queue.ts';
+
+export interface WorkqueueHooks {
+  readonly onAdded?: () => void;
+  readonly onTaken?: (waitedMs: number) => void;
+  readonly onDone?: (workedMs: number) => void;
+  readonly onRetried?: () => void;
+  /** Resolves when the next item may be taken; by default at once. */
+  readonly room?: () => Promise<void>;
+}
+
+const RETRY: BackOff = { baseMs: 100, maxMs: 60_000, jitter: 0.2 };
+
+export class Workqueue {
+  readonly #clock: Clock;
+  readonly #random: Random;
+  readonly #groupOf: (item: string) => string;
+  readonly #hooks: WorkqueueHooks;
+  readonly #lines = new FairQueue();
+  readonly #delayed: DelayQueue;
+  readonly #addedMs = new Map<string, number>();
+  /** Items in progress, with their start times. */
+  readonly #working = new Map<string, number>();
+  /** Items that were added again while in progress. */
+  readonly #again = new Map<string, Priority>();
+  readonly #failures = new Map<string, number>();
+  /** Workers that wait for an item. */
+  readonly #takers: (() => void)[] = [];
+  #onIdle: (() => void)[] = [];
+  #isShut = false;
+
+  /** `groupOf`: the group of an item for fair turns, its cluster. */
+  constructor(
+    { clock, random }: { readonly clock: Clock; readonly random: Random },
+    groupOf: (item: string) => string = () => '',
+    hooks: WorkqueueHooks = {},
+  ) {
+    this.#clock = clock;
+    this.#random = random;
+    this.#groupOf = groupOf;
+    this.#hooks = hooks;
+    this.#delayed = new DelayQueue(clock, (item) => this.add(item, priorities.periodic));
+  }
+
+  /** Number of queued items, without those that are due later. */
+  get depth(): number {
+    return this.#lines.size;
+  }
+
+  /** How long each item in progress has taken so far. */
+  get workingMs(): readonly number[] {
+    const nowMs = this.#clock.monotonicMs();
+    return Array.from(this.#working.values(), (sinceMs) => nowMs - sinceMs);
+  }
+
+  add(item: string, priority: Priority = priorities.urgent): void {
+    if (this.#isShut) return;
+    if (this.#working.has(item)) {
+      const known = this.#again.get(item) ?? priority;
+      this.#again.set(item, known < priority ? known : priority);
+      return;
+    }
+    if (this.#lines.add(item, this.#groupOf(item), priority)) {
+      this.#addedMs.set(item, this.#clock.monotonicMs());
+      this.#hooks.onAdded?.();
+    }
+    this.#takers.shift()?.();
+  }
+
+  /** The earlier of two times counts. */
+  addAfter(item: string, delayMs: number): void {
+    if (this.#isShut) return;
+    if (delayMs <= 0) this.add(item, priorities.periodic);
+    else this.#delayed.add(item, delayMs);
+  }
+
+  /** After a failure: with a growing delay, until `forget`. */
+  addRateLimited(item: string): void {
+    if (this.#isShut) return;
+    const failures = this.failuresOf(item) + 1;
+    this.#failures.set(item, failures);
+    this.#hooks.onRetried?.();
+    this.#delayed.add(item, backOffMs(this.#random, RETRY, failures));
+  }
+
+  forget(item: string): void {
+    this.#failures.delete(item);
+  }
+
+  failuresOf(item: string): number {
+    return this.#failures.get(item) ?? 0;
+  }
+
+  /**
+   * The next item, as soon as there is one; the caller owns it until `done`. Undefined after a
+   * shutdown.
+   */
+  async take(): Promise<string | undefined> {
+    while (!this.#isShut) {
+      if (this.#lines.size === 0) {
+        await new Promise<void>((resolve) => {
+          this.#takers.push(resolve);
+        });
+        continue;
+      }
+      await this.#hooks.room?.();
+      // The most urgent item by now; another worker may have taken the first.
+      const item = this.#takeNow();
+      if (item !== undefined) return item;
+    }
+    return undefined;
+  }
+
+  done(item: string): void {
+    const sinceMs = this.#working.get(item);
+    if (sinceMs === undefined) return;
+    this.#working.delete(item);
+    this.#hooks.onDone?.(this.#clock.monotonicMs() - sinceMs);
+    const again = this.#again.get(item);
+    this.#again.delete(item);
+    if (again !== undefined) this.add(item, again);
+    if (this.#working.size === 0) this.#tellIdle();
+  }
+
+  /** Gives out no further items; resolves when those in progress are done. */
+  shutDown(): Promise<void> {
+    this.#isShut = true;
+    this.#lines.clear();
+    this.#delayed.clear();
+    this.#again.clear();
+    this.#addedMs.clear();
+    for (const wake of this.#takers.splice(0)) wake();
+    if (this.#working.size === 0) return Promise.resolve();
+    return new Promise((resolve) => {
+      this.#onIdle.push(resolve);
+    });
+  }
+
+  #takeNow(): string | undefined {
+    const item = this.#lines.take();
+    if (item === undefined) return undefined;
+    const nowMs = this.#clock.monotonicMs();
+    this.#hooks.onTaken?.(nowMs - (this.#addedMs.get(item) ?? nowMs));
+    this.#addedMs.delete(item);
+    this.#working.set(item, nowMs);
+    // This reconcile replaces a later one that was planned; it decides when the next is due.
+    this.#delayed.remove(item);
+    return item;
+  }
+
+  #tellIdle(): void {
+    const told = this.#onIdle;
+    this.#onIdle = [];
+    for (const tell of told) tell();
+  }
+}

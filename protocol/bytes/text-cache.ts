@@ -1,0 +1,32 @@
+/** Decodes UTF-8. Most texts are the same as in the message before, and then need no new string. */
+
+import { areSame, copyShort } from './copy-compare.ts';
+import { viewOf } from './view-cache.ts';
+
+const PLACES = 16;
+/** Longer texts are decoded each time. */
+const BYTES_MAX = 64;
+
+export class LastTexts {
+  readonly #texts: string[] = Array<string>(PLACES).fill('');
+  readonly #lengths: number[] = Array<number>(PLACES).fill(0);
+  readonly #bytes = viewOf(Buffer.allocUnsafe(PLACES * BYTES_MAX));
+
+  /**
+   * The text in `buffer[start, end)`; `view` shows the same buffer. `hint` is any number that is the
+   * same for texts that are likely to be the same.
+   */
+  // oxlint-disable-next-line eslint/max-params -- a span; an object would be allocated
+  read(hint: number, buffer: Buffer, view: DataView, start: number, end: number): string {
+    const length = end - start;
+    if (length > BYTES_MAX) return buffer.toString('utf8', start, end);
+    const place = hint % PLACES;
+    const at = place * BYTES_MAX;
+    if (this.#lengths[place] !== length || !areSame(view, start, length, this.#bytes, at)) {
+      this.#texts[place] = buffer.toString('utf8', start, end);
+      this.#lengths[place] = length;
+      copyShort(view, start, length, this.#bytes, at);
+    }
+    return this.#texts[place] as string;
+  }
+}

@@ -1,0 +1,339 @@
+/**
+ * JSON as Java peers write it: numbers as keys without quotes (`{0:"a"}`), objects as keys
+ * (`{{"queueId":1}:5}`), single quotes, 64-bit integers.
+ *
+ * `parseLenient` reads all of that. A key that was an object becomes its JSON text, which some
+ * peers also send as the key. Integers beyond 2^53 become bigints. Integers beyond 64 bits stay
+ * numbers, which code that expects an integer refuses.
+ */
+import { parseInt64, printLong } from '../bytes/int64.ts';
+import { quoteJson, quoteJsonAscii } from './json-quote.ts';
+
+export type Json = null | boolean | number | bigint | string | Json[] | JsonObject;
+export interface JsonObject {
+  [key: string]: Json;
+}
+
+/** Deeper nesting is refused: no body needs it, and the parser is recursive. */
+const DEPTH_MAX = 100;
+/** From this length on, a failed attempt with the built-in parser costs less than it can save. */
+const LARGE_CHARACTERS = 4096;
+/** Integers with this many digits are exact as numbers. */
+const EXACT_DIGITS = 15;
+const PLAIN_MEMBER = { configurable: true, enumerable: true, writable: true };
+
+/** Throws a `SyntaxError` with the position and the problem. */
+export function parseLenient(text: string): Json {
+  if (text.length >= LARGE_CHARACTERS && isWithinLimits(text)) {
+    try {
+      // Five times as fast, and tables of topics are standard JSON.
+      return JSON.parse(text) as Json;
+    } catch (error) {
+      if (!(error instanceof SyntaxError)) throw error;
+    }
+  }
+  return new LenientParser(text).parse();
+}
+
+const [QUOTE, BACKSLASH, OPEN, CLOSE] = Buffer.from('"\\{}');
+/** Turns a square bracket into a brace. */
+const BRACE_BIT = 0x20;
+
+/** For standard JSON: whether its nesting is allowed and all its integers are exact as numbers. */
+function isWithinLimits(text: string): boolean {
+  let [depth, digits] = [0, 0];
+  for (let at = 0; at < text.length; at++) {
+    const unit = text.charCodeAt(at);
+    digits = unit >= 0x30 && unit <= 0x39 ? digits + 1 : 0;
+    if (unit === QUOTE) at = closingQuote(text, at);
+    else if ((unit | BRACE_BIT) === OPEN) depth++;
+    else if ((unit | BRACE_BIT) === CLOSE) depth--;
+    if (depth > DEPTH_MAX || digits > EXACT_DIGITS) return false;
+  }
+  return true;
+}
+
+/** The position of the quote that matches the one at `start`; at least the length if none does. */
+function closingQuote(text: string, start: number): number {
+  const quote = text.charCodeAt(start);
+  let at = start + 1;
+  while (at < text.length && text.charCodeAt(at) !== quote) {
+    at += text.charCodeAt(at) === BACKSLASH ? 2 : 1;
+  }
+  return at;
+}
+
+class LenientParser {
+  readonly #text: string;
+  #position = 0;
+  #depth = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  parse(): Json {
+    const value = this.#value();
+    if (this.#peek() !== '') throw this.#unexpected('the end');
+    return value;
+  }
+
+  #value(): Json {
+    const next = this.#peek();
+    if (next === '{') return this.#nested(() => this.#object());
+    if (next === '[') return this.#nested(() => this.#array());
+    if (next === '"' || next === "'") return this.#string(next);
+    return this.#word();
+  }
+
+  #nested<T>(read: () => T): T {
+    this.#depth++;
+    if (this.#depth > DEPTH_MAX) throw this.#unexpected(`at most ${DEPTH_MAX} levels`);
+    this.#position++;
+    const value = read();
+    this.#depth--;
+    return value;
+  }
+
+  #object(): JsonObject {
+    const object: JsonObject = {};
+    while (!this.#skip('}')) {
+      const key = this.#key();
+      if (!this.#skip(':')) throw this.#unexpected('":"');
+      const value = this.#value();
+      // A plain assignment of "__proto__" would not create a member.
+      if (key === '__proto__') Object.defineProperty(object, key, { ...PLAIN_MEMBER, value });
+      else object[key] = value;
+      if (!this.#skip(',') && this.#peek() !== '}') throw this.#unexpected('"," or "}"');
+    }
+    return object;
+  }
+
+  #key(): string {
+    const key = this.#value();
+    return typeof key === 'string' ? key : printJson(key);
+  }
+
+  #array(): Json[] {
+    const array: Json[] = [];
+    while (!this.#skip(']')) {
+      array.push(this.#value());
+      if (!this.#skip(',') && this.#peek() !== ']') throw this.#unexpected('"," or "]"');
+    }
+    return array;
+  }
+
+  #string(quote: string): string {
+    const position = closingQuote(this.#text, this.#position);
+    const start = ++this.#position;
+    if (position >= this.#text.length) throw this.#unexpected(`a closing ${quote}`);
+    this.#position = position + 1;
+    const raw = this.#text.slice(start, position);
+    return raw.includes('\\') ? this.#unescaped(raw) : raw;
+  }
+
+  #unescaped(raw: string): string {
+    return raw.replace(
+      /\\(?:u([\da-fA-F]{4})|x([\da-fA-F]{2})|(.))/gs,
+      (_all, unit: string | undefined, byte: string | undefined, character: string | undefined) => {
+        const hex = unit ?? byte;
+        if (hex !== undefined) return String.fromCharCode(Number.parseInt(hex, 16));
+        const plain = escapes[character ?? ''];
+        if (plain === undefined) throw this.#unexpected(`an escape, not "\\${character}",`);
+        return plain;
+      },
+    );
+  }
+
+  #word(): Json {
+    const match = /[-+.\w]+/y;
+    match.lastIndex = this.#position;
+    const word = match.exec(this.#text)?.[0] ?? '';
+    const value = wordValue(word);
+    if (value === undefined) throw this.#unexpected('a value');
+    this.#position += word.length;
+    return value;
+  }
+
+  /** The next character that is not white space; empty at the end. */
+  #peek(): string {
+    while (isSpace(this.#text.charCodeAt(this.#position))) this.#position++;
+    return this.#text[this.#position] ?? '';
+  }
+
+  #skip(character: string): boolean {
+    if (this.#peek() !== character) return false;
+    this.#position++;
+    return true;
+  }
+
+  #unexpected(expected: string): SyntaxError {
+    const found = this.#text.slice(this.#position, this.#position + 20);
+    return new SyntaxError(
+      `Expected ${expected} at character ${this.#position}, found ${found === '' ? 'the end' : `"${found}"`}`,
+    );
+  }
+}
+
+const escapes: Readonly<Record<string, string>> = {
+  '"': '"',
+  "'": "'",
+  '\\': '\\',
+  '/': '/',
+  '0': '\0',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
+};
+
+const words: Readonly<Record<string, Json>> = { true: true, false: false, null: null };
+
+function wordValue(word: string): Json | undefined {
+  if (/^\d{1,15}$/.test(word)) return Number(word);
+  if (Object.hasOwn(words, word)) return words[word];
+  // Java's writer puts a letter after some numbers: 5L, 1.5D.
+  if (!/^-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?[LFDlfd]?$/.test(word)) return undefined;
+  const number = Number.parseFloat(word);
+  const digits = /^(-?\d+)[Ll]?$/.exec(word)?.[1];
+  return digits === undefined ? number : (parseInt64(digits) ?? number);
+}
+
+function isSpace(unit: number): boolean {
+  return unit === 0x20 || (unit >= 9 && unit <= 13);
+}
+
+/** A number that Java always writes with a fraction, even as `0.0`. */
+export class Double {
+  readonly value: number;
+
+  constructor(value: number) {
+    this.value = value;
+  }
+}
+
+/** A table whose values are only made while it is printed, because there may be very many. */
+export class PrintedTable {
+  readonly #table: ReadonlyMap<string | number | object, unknown>;
+  readonly #write: (value: never) => Printable;
+
+  constructor(
+    table: ReadonlyMap<string | number | object, unknown>,
+    write: (value: never) => Printable,
+  ) {
+    this.#table = table;
+    this.#write = write;
+  }
+
+  *[Symbol.iterator](): Generator<[string | number | object, Printable]> {
+    for (const [key, value] of this.#table) yield [key, this.#write(value as never)];
+  }
+}
+
+/** A list whose items are only made while it is printed. */
+export class PrintedList {
+  readonly #items: Iterable<unknown>;
+  readonly #write: (item: never) => Printable;
+
+  constructor(items: Iterable<unknown>, write: (item: never) => Printable) {
+    this.#items = items;
+    this.#write = write;
+  }
+
+  *[Symbol.iterator](): Generator<Printable> {
+    for (const item of this.#items) yield this.#write(item as never);
+  }
+}
+
+/** Printable values: JSON, maps with any keys, doubles. Undefined members are left out. */
+export type Printable =
+  | Json
+  | undefined
+  | Double
+  | PrintedList
+  | PrintedTable
+  | readonly Printable[]
+  | ReadonlyMap<string | number | object, Printable>
+  | { readonly [key: string]: Printable };
+
+/** Standard JSON in ASCII with quoted and sorted map keys, in which new clients ask for routes. */
+export function printStrict(value: Printable): string {
+  return print(value, strict);
+}
+
+/** Standard JSON. Map keys are quoted and keep their order. */
+export function printJson(value: Printable): string {
+  return print(value, standard);
+}
+
+/** The format of Java peers, which need it for maps whose keys are objects. */
+export function printLegacy(value: Printable): string {
+  return print(value, legacy);
+}
+
+interface Form {
+  quote(text: string): string;
+  key(key: string | number | object): string;
+  readonly isSorted: boolean;
+}
+
+const standard: Form = {
+  quote: quoteJson,
+  key: (key) => quoteJson(typeof key === 'string' ? key : printJson(key as Printable)),
+  isSorted: false,
+};
+const strict: Form = {
+  quote: quoteJsonAscii,
+  key: (key) => quoteJsonAscii(typeof key === 'string' ? key : printJson(key as Printable)),
+  isSorted: true,
+};
+const legacy: Form = {
+  quote: quoteJson,
+  key: (key) => printLegacy(key as Printable),
+  isSorted: false,
+};
+
+function print(value: Printable, form: Form): string {
+  if (typeof value === 'string') return form.quote(value);
+  if (typeof value === 'bigint') return String(value);
+  if (typeof value === 'number') {
+    return Number.isSafeInteger(value) ? printLong(value) : String(value);
+  }
+  if (typeof value !== 'object' || value === null) return String(value ?? null);
+  if (value instanceof Double) return printDouble(value.value);
+  if (Array.isArray(value) || value instanceof PrintedList) {
+    return `[${[...value].map((item) => print(item, form)).join(',')}]`;
+  }
+  return `{${members(value, form).join(',')}}`;
+}
+
+function printDouble(value: number): string {
+  return Number.isInteger(value) ? `${value}.0` : String(value);
+}
+
+/** Sorts the members of objects, as Java does, but those of maps only if `form` says so. */
+function members(value: object, form: Form): string[] {
+  if (value instanceof Map || value instanceof PrintedTable) {
+    const entries = value as Iterable<[string | number | object, Printable]>;
+    const texts: string[] = [];
+    for (const [key, item] of entries) texts.push(`${form.key(key)}:${print(item, form)}`);
+    return form.isSorted ? texts.toSorted() : texts;
+  }
+  return membersOf(value).map(([key, item]) => `${form.quote(key)}:${print(item, form)}`);
+}
+
+function membersOf(object: object): [string, Printable][] {
+  const found: [string, Printable][] = [];
+  // Most objects already declare their members in this order.
+  let isSorted = true;
+  let before = '';
+  for (const [name, value] of Object.entries(object) as [string, Printable][]) {
+    if (value === undefined) continue;
+    found.push([name, value]);
+    isSorted &&= before <= name;
+    before = name;
+  }
+  return isSorted ? found : found.sort(([a], [b]) => (a < b ? -1 : 1));
+}

@@ -1,0 +1,37 @@
+/** Compressed message bodies, in the three formats that RocketMQ's system flag can name. */
+import zlib, { deflateSync, unzipSync } from 'node:zlib';
+import { Failure } from '../failures/failures.ts';
+import { decompressLz4Frame } from './lz4-frame.ts';
+import { SYS_FLAG } from './sys-flag.ts';
+
+const ZLIB_LEVEL = 5;
+/** A body that would become larger is refused. Frames are limited to 16 MiB. */
+const BODY_BYTES_MAX = 67_108_864;
+
+/** Compresses with zlib; `sysFlag` says so. */
+export function compress(body: Buffer): { readonly body: Buffer; readonly sysFlag: number } {
+  return {
+    body: deflateSync(body, { level: ZLIB_LEVEL }),
+    sysFlag: SYS_FLAG.compressed | SYS_FLAG.compressionZlib,
+  };
+}
+
+/** Returns the original body. Throws if `body` does not have the format that `sysFlag` names. */
+export function decompress(body: Buffer, sysFlag: number, bytesMax = BODY_BYTES_MAX): Buffer {
+  if ((sysFlag & SYS_FLAG.compressed) === 0) return body;
+  const form = sysFlag & SYS_FLAG.compressionMask;
+  if (form === SYS_FLAG.compressionLz4) return decompressLz4Frame(body, bytesMax);
+  if (form === SYS_FLAG.compressionZstd) return decompressZstd(body, bytesMax);
+  // Also reads gzip, which gRPC producers send.
+  return unzipSync(body, { maxOutputLength: bytesMax });
+}
+
+/** Node has zstd since 22.15, but applications may run on an older version. */
+function decompressZstd(body: Buffer, bytesMax: number): Buffer {
+  const { zstdDecompressSync } = zlib as Partial<typeof zlib>;
+  if (zstdDecompressSync !== undefined) {
+    return zstdDecompressSync(body, { maxOutputLength: bytesMax });
+  }
+  const message = 'Cannot read a body that is compressed with zstd: this needs Node 22.15 or newer';
+  throw new Failure('VersionNotSupported', message);
+}

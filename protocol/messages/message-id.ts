@@ -1,0 +1,73 @@
+/**
+ * The two ids of a message. The offset id contains where the message is stored (host, port and log
+ * offset), so that its broker can be asked for it. The unique key is made by the producer before
+ * the send.
+ */
+import type { Clock, Random } from '../../runtime/mod.ts';
+import { readLong, writeLong } from '../bytes/int64.ts';
+import { Failure } from '../failures/failures.ts';
+import { type Host, hostBytes, readHost, writeHost } from './host.ts';
+
+/** Upper-case hexadecimal of the host and the log offset: 32 characters, 56 with IPv6. */
+export function offsetMessageId(storeHost: Host, logOffset: number): string {
+  const bytes = hostBytes(storeHost.address.length === 16);
+  const id = Buffer.allocUnsafe(bytes + 8);
+  writeHost(id, storeHost, 0);
+  writeLong(id, logOffset, bytes);
+  return id.toString('hex').toUpperCase();
+}
+
+export interface StoredAt {
+  readonly storeHost: Host;
+  readonly logOffset: number;
+}
+
+/** Any 32 or 56 hexadecimal digits are accepted, so a unique key is read as an offset id too. */
+export function parseOffsetMessageId(id: string): StoredAt {
+  if (!/^(?:[\da-fA-F]{32}|[\da-fA-F]{56})$/.test(id)) {
+    throw new Failure(
+      'InvalidParameter',
+      `Cannot read message id "${id}": expected 32 or 56 hexadecimal digits`,
+    );
+  }
+  const bytes = Buffer.from(id, 'hex');
+  const host = hostBytes(bytes.length > 16);
+  return { storeHost: readHost(bytes, 0, host), logOffset: readLong(bytes, host) };
+}
+
+export interface UniqueKeys {
+  next(): string;
+}
+
+/**
+ * Makes unique keys from the address, 16 bits for the process, 32 bits for this generator, the
+ * milliseconds since the start of the month, and a counter. Receivers treat keys as opaque; tools
+ * read the time from them.
+ */
+export function uniqueKeys(
+  { clock, random }: { readonly clock: Pick<Clock, 'wallMs'>; readonly random: Random },
+  address: Buffer,
+): UniqueKeys {
+  const prefix = Buffer.concat([address, random.bytes(6)])
+    .toString('hex')
+    .toUpperCase();
+  let counter = 0;
+  return {
+    next() {
+      const now = clock.wallMs();
+      const sinceMonthMs = now - monthStartMs(now);
+      counter = (counter + 1) & 0xffff;
+      return prefix + hex(sinceMonthMs >>> 0, 8) + hex(counter, 4);
+    },
+  };
+}
+
+/** Java uses the start of the month in the producer's time zone. UTC makes runs comparable. */
+function monthStartMs(nowMs: number): number {
+  const now = new Date(nowMs);
+  return Date.UTC(now.getUTCFullYear(), now.getUTCMonth(), 1);
+}
+
+function hex(value: number, digits: number): string {
+  return value.toString(16).toUpperCase().padStart(digits, '0');
+}

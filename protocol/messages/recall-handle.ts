@@ -1,0 +1,37 @@
+/**
+ * With this text a producer takes back a message: `v1 TOPIC BROKER TIME UNIQUE_KEY` in the alphabet
+ * of Base64 for URLs, with padding.
+ */
+import { Failure } from '../failures/failures.ts';
+
+export interface RecallHandle {
+  readonly topic: string;
+  readonly brokerName: string;
+  /** Belongs to the slot that the message waits in. */
+  readonly timeMs: number;
+  readonly uniqueKey: string;
+}
+
+const BASE64 = /^[\w-]+={0,2}$/;
+/** For these characters both alphabets of Base64 give the same result. */
+const USUAL = /^[\w %-]*$/;
+
+export function encodeHandle({ topic, brokerName, timeMs, uniqueKey }: RecallHandle): string {
+  const text = `v1 ${topic} ${brokerName} ${timeMs} ${uniqueKey}`;
+  if (USUAL.test(text)) return btoa(text);
+  return Buffer.from(text).toString('base64').replaceAll('+', '-').replaceAll('/', '_');
+}
+
+export function decodeHandle(handle: string): RecallHandle {
+  const text = BASE64.test(handle) ? Buffer.from(handle, 'base64url').toString() : '';
+  const [version, topic, brokerName, time, ...rest] = text.split(' ');
+  // A key that an application has chosen may contain blanks.
+  const uniqueKey = rest.join(' ');
+  if (version !== 'v1' || !topic || !brokerName || !time || !uniqueKey) {
+    throw new Failure(
+      'IllegalOperation',
+      'Cannot take back the message: the handle is not one that a send has returned',
+    );
+  }
+  return { topic, brokerName, timeMs: /^\d{1,15}$/.test(time) ? Number(time) : 0, uniqueKey };
+}

@@ -1,0 +1,286 @@
+/**
+ * A message in the format of the commit log, in which consumers also receive it:
+ *
+ *     i32 size | i32 magic | i32 body CRC | i32 queue id | i32 flag | i64 queue offset
+ *     i64 log offset | i32 system flag | i64 born time | born host | i64 store time | store host
+ *     i32 reconsume times | i64 prepared transaction offset | i32 length, body
+ *     u8 (or i16) length, topic | i16 length, properties
+ *
+ * A host is 4 bytes of IPv4, or 16 of IPv6 if the system flag says so, and an i32 port. The magic
+ * number says how long the topic's length field is. The store encodes records in place with these
+ * positions; all other code, including the tests of the store, uses this codec.
+ */
+
+import { assert } from '../../runtime/mod.ts';
+import { crc32 } from '../bytes/crc32.ts';
+import { type Int64, readInt, readInt64, readLong, writeLong } from '../bytes/int64.ts';
+import { MalformedFrame } from '../frames/malformed-frame.ts';
+import { PROPERTIES_BYTES_MAX } from '../properties/properties.ts';
+import { isAt } from '../scanning/scanned-fields.ts';
+import { type Host, hostBytes, readHost, writeHost } from './host.ts';
+import { SYS_FLAG } from './sys-flag.ts';
+
+/** Positions in a record. Those from `storeTimestamp` on are valid if both hosts are IPv4. */
+export const RECORD = {
+  size: 0,
+  magic: 4,
+  bodyCrc: 8,
+  queueId: 12,
+  flag: 16,
+  queueOffset: 20,
+  logOffset: 28,
+  sysFlag: 36,
+  bornTimestamp: 40,
+  bornHost: 48,
+  storeTimestamp: 56,
+  storeHost: 64,
+  reconsumeTimes: 72,
+  preparedTransactionOffset: 76,
+  bodyLength: 84,
+  body: 88,
+} as const;
+
+/** Size of a record without body, topic and properties; IPv4 hosts, one-byte topic length. */
+export const RECORD_BYTES_MIN = 91;
+/** Number of bytes that an IPv6 host needs more than an IPv4 host. */
+export const IPV6_BYTES_MORE = 12;
+
+/** Topic length in one byte. */
+export const MAGIC_V1 = 0xdaa3_20a7 | 0;
+/** Topic length in two bytes, for topics longer than 127 bytes. */
+export const MAGIC_V2 = 0xdaa3_20ab | 0;
+/** Fills the rest of a segment if the next record does not fit. */
+export const MAGIC_BLANK = 0xcbd4_3194 | 0;
+
+const NOTHING = Buffer.alloc(0);
+
+const BLANK_BYTES_MIN = 8;
+const TOPIC_BYTES_MAX_V1 = 127;
+
+export interface StoredMessage {
+  readonly queueId: number;
+  /** Set by the user. */
+  readonly flag: number;
+  readonly queueOffset: number;
+  readonly logOffset: number;
+  /** When a record is written, the host bits are derived from the hosts. */
+  readonly sysFlag: number;
+  /** Set by the producer. */
+  readonly bornTimestamp: Int64;
+  readonly bornHost: Host;
+  readonly storeTimestamp: number;
+  readonly storeHost: Host;
+  readonly reconsumeTimes: number;
+  readonly preparedTransactionOffset: number;
+  /** As stored, possibly compressed. After decoding, a view of the record. */
+  readonly body: Buffer;
+  readonly topic: string;
+  /** As stored; `parseProperties` reads it. After decoding, a view of the record. */
+  readonly properties: Buffer;
+}
+
+export interface DecodedRecord extends StoredMessage {
+  /** Size of the record in bytes. */
+  readonly size: number;
+  /** As stored; the reader has to check it. */
+  readonly bodyCrc: number;
+}
+
+/** Reads the record at `position`. Throws `MalformedFrame` if there is no complete record. */
+export function decodeRecord(buffer: Buffer, position = 0): DecodedRecord {
+  const record = new RecordView().read(position === 0 ? buffer : buffer.subarray(position));
+  return {
+    size: record.size,
+    bodyCrc: record.bodyCrc,
+    queueId: record.queueId,
+    flag: record.flag,
+    queueOffset: record.queueOffset,
+    logOffset: record.logOffset,
+    sysFlag: record.sysFlag,
+    bornTimestamp: record.bornTimestamp,
+    bornHost: record.bornHost,
+    storeTimestamp: record.storeTimestamp,
+    storeHost: record.storeHost,
+    reconsumeTimes: record.reconsumeTimes,
+    preparedTransactionOffset: record.preparedTransactionOffset,
+    body: record.body,
+    topic: record.topic,
+    properties: record.properties,
+  };
+}
+
+/**
+ * Decodes each field of a record when it is asked for. One view can be reused for all records. A
+ * spread does not copy its fields: use `decodeRecord` for that.
+ */
+export class RecordView implements DecodedRecord {
+  size = 0;
+  sysFlag = 0;
+  propertiesStart = 0;
+  propertiesEnd = 0;
+  #bytes: Buffer = NOTHING;
+  #bornHostBytes: 8 | 20 = 8;
+  #storeHostBytes: 8 | 20 = 8;
+  #hostsEnd = 0;
+  #bodyEnd = 0;
+  #topicStart = 0;
+
+  /** Shows the record that `bytes` begin with. Throws `MalformedFrame` if there is none. */
+  read(bytes: Buffer): this {
+    if (bytes.length < RECORD_BYTES_MIN) refuse('a record is cut');
+    const size = readInt(bytes, RECORD.size);
+    const magic = readInt(bytes, RECORD.magic);
+    if (magic !== MAGIC_V1 && magic !== MAGIC_V2) refuse(`the magic is ${magic >>> 0}`);
+    if (size < RECORD_BYTES_MIN || size > bytes.length) refuse(`its size is ${size}`);
+    this.#bytes = bytes;
+    this.size = size;
+    this.sysFlag = readInt(bytes, RECORD.sysFlag);
+    this.#bornHostBytes = hostBytes((this.sysFlag & SYS_FLAG.bornHostIpv6) !== 0);
+    this.#storeHostBytes = hostBytes((this.sysFlag & SYS_FLAG.storeHostIpv6) !== 0);
+    this.#hostsEnd = RECORD.bornHost + this.#bornHostBytes + 8 + this.#storeHostBytes;
+    if (this.#hostsEnd + 19 > size) refuse('its hosts do not fit');
+    const topicWidth = magic === MAGIC_V1 ? 1 : 2;
+    this.#bodyEnd = this.#endOfSpan(this.#hostsEnd + 12, 4);
+    this.#topicStart = this.#bodyEnd + topicWidth;
+    const topicEnd = this.#endOfSpan(this.#bodyEnd, topicWidth);
+    this.propertiesStart = topicEnd + 2;
+    this.propertiesEnd = this.#endOfSpan(topicEnd, 2);
+    return this;
+  }
+
+  get bodyCrc(): number {
+    return readInt(this.#bytes, RECORD.bodyCrc);
+  }
+
+  get queueId(): number {
+    return readInt(this.#bytes, RECORD.queueId);
+  }
+
+  get flag(): number {
+    return readInt(this.#bytes, RECORD.flag);
+  }
+
+  get queueOffset(): number {
+    return readLong(this.#bytes, RECORD.queueOffset);
+  }
+
+  get logOffset(): number {
+    return readLong(this.#bytes, RECORD.logOffset);
+  }
+
+  get bornTimestamp(): Int64 {
+    return readInt64(this.#bytes, RECORD.bornTimestamp);
+  }
+
+  get bornHost(): Host {
+    return readHost(this.#bytes, RECORD.bornHost, this.#bornHostBytes);
+  }
+
+  get storeTimestamp(): number {
+    return readLong(this.#bytes, RECORD.bornHost + this.#bornHostBytes);
+  }
+
+  get storeHost(): Host {
+    return readHost(this.#bytes, this.#hostsEnd - this.#storeHostBytes, this.#storeHostBytes);
+  }
+
+  get reconsumeTimes(): number {
+    return readInt(this.#bytes, this.#hostsEnd);
+  }
+
+  get preparedTransactionOffset(): number {
+    return readLong(this.#bytes, this.#hostsEnd + 4);
+  }
+
+  get body(): Buffer {
+    return this.#bytes.subarray(this.#hostsEnd + 16, this.#bodyEnd);
+  }
+
+  get topic(): string {
+    return this.#bytes.toString('utf8', this.#topicStart, this.propertiesStart - 2);
+  }
+
+  /** Faster than a comparison with `topic`; `name` must be ASCII. */
+  hasTopic(name: string): boolean {
+    return (
+      this.propertiesStart - 2 - this.#topicStart === name.length &&
+      isAt(this.#bytes, this.#topicStart, name)
+    );
+  }
+
+  get properties(): Buffer {
+    return this.#bytes.subarray(this.propertiesStart, this.propertiesEnd);
+  }
+
+  /** Reads a length of `width` bytes; returns the position after that many further bytes. */
+  #endOfSpan(position: number, width: 1 | 2 | 4): number {
+    const start = position + width;
+    if (start > this.size) refuse('its parts do not fit');
+    const length = this.#bytes.readIntBE(position, width);
+    if (length < 0 || start + length > this.size) refuse(`the length of a part is ${length}`);
+    return start + length;
+  }
+}
+
+/** Reads consecutive records. An incomplete record at the end is skipped. */
+export function* decodeRecords(buffer: Buffer): Generator<DecodedRecord> {
+  let position = 0;
+  while (position + RECORD_BYTES_MIN <= buffer.length) {
+    if (buffer.readInt32BE(position) > buffer.length - position) return;
+    const record = decodeRecord(buffer, position);
+    yield record;
+    position += record.size;
+  }
+}
+
+function refuse(problem: string): never {
+  throw new MalformedFrame(`Cannot read a stored message: ${problem}`);
+}
+
+export function encodeRecord(message: StoredMessage): Buffer {
+  const { body, bornHost, properties, storeHost } = message;
+  const topic = Buffer.from(message.topic);
+  assert(properties.length <= PROPERTIES_BYTES_MAX, `properties below 32 KiB`);
+  assert(topic.length <= 0x7fff, 'a topic below 32 KiB');
+  const isLongTopic = topic.length > TOPIC_BYTES_MAX_V1;
+  const bornBytes = hostBytes(bornHost.address.length === 16);
+  const storeBytes = hostBytes(storeHost.address.length === 16);
+  const varying = body.length + topic.length + properties.length;
+  const record = Buffer.allocUnsafe(75 + bornBytes + storeBytes + (isLongTopic ? 1 : 0) + varying);
+  record.writeInt32BE(record.length, RECORD.size);
+  record.writeInt32BE(isLongTopic ? MAGIC_V2 : MAGIC_V1, RECORD.magic);
+  record.writeInt32BE(crc32(body, 0, body.length), RECORD.bodyCrc);
+  record.writeInt32BE(message.queueId, RECORD.queueId);
+  record.writeInt32BE(message.flag, RECORD.flag);
+  writeLong(record, message.queueOffset, RECORD.queueOffset);
+  writeLong(record, message.logOffset, RECORD.logOffset);
+  record.writeInt32BE(withHostBits(message), RECORD.sysFlag);
+  writeLong(record, message.bornTimestamp, RECORD.bornTimestamp);
+  let position = writeHost(record, bornHost, RECORD.bornHost);
+  position = writeLong(record, message.storeTimestamp, position);
+  position = writeHost(record, storeHost, position);
+  position = record.writeInt32BE(message.reconsumeTimes, position);
+  position = writeLong(record, message.preparedTransactionOffset, position);
+  position = record.writeInt32BE(body.length, position);
+  position += body.copy(record, position);
+  position = record.writeIntBE(topic.length, position, isLongTopic ? 2 : 1);
+  position += topic.copy(record, position);
+  position = record.writeInt16BE(properties.length, position);
+  properties.copy(record, position);
+  return record;
+}
+
+function withHostBits({ bornHost, storeHost, sysFlag }: StoredMessage): number {
+  const born = bornHost.address.length === 16 ? SYS_FLAG.bornHostIpv6 : 0;
+  const stored = storeHost.address.length === 16 ? SYS_FLAG.storeHostIpv6 : 0;
+  return (sysFlag & ~(SYS_FLAG.bornHostIpv6 | SYS_FLAG.storeHostIpv6)) | born | stored;
+}
+
+/** Ends a segment that has `bytes` left: readers continue in the next segment. */
+export function blankRecord(bytes: number): Buffer {
+  assert(bytes >= BLANK_BYTES_MIN, `at least ${BLANK_BYTES_MIN} bytes for a blank record`);
+  const blank = Buffer.allocUnsafe(BLANK_BYTES_MIN);
+  blank.writeInt32BE(bytes, 0);
+  blank.writeInt32BE(MAGIC_BLANK, 4);
+  return blank;
+}

@@ -1,0 +1,298 @@
+/**
+ * Reads and changes a message's properties in their encoded form, for code that needs a few of them
+ * for very many messages. It gives the same answers as the map of `parseProperties`. The names that
+ * it is asked for must be ASCII.
+ *
+ * One list can be reused for all messages, and is fastest then. Successive messages mostly differ
+ * only inside a few values, so all positions and the other texts stay valid (ADR 10).
+ */
+
+import { areSame, copyShort, encodeName } from '../bytes/copy-compare.ts';
+import { LastTexts } from '../bytes/text-cache.ts';
+import { LastView, viewOf } from '../bytes/view-cache.ts';
+import { copyUnescaped } from '../json/json-unescape.ts';
+import {
+  formatProperties,
+  NAME_SEPARATOR,
+  PROPERTIES_BYTES_MAX,
+  PROPERTY_SEPARATOR,
+  type Properties,
+  parseProperties,
+} from './properties.ts';
+
+/** What both a map and a list of properties can answer. */
+export type PropertyLookup = Pick<Properties, 'get' | 'has'>;
+
+const NOTHING = Buffer.alloc(0);
+const NO_VIEW = viewOf(NOTHING);
+/** Room for the properties that a broker usually adds. */
+const SPARE_BYTES = 256;
+const UTF8_BYTES_PER_UNIT = 3;
+const WORD_BYTES = 4;
+
+/** A property's positions in the list's memory, and its texts once they were needed. */
+class Item {
+  start = 0;
+  nameEnd = 0;
+  end = 0;
+  /** `keyOf` its name. */
+  key = 0;
+  name: string | undefined = undefined;
+  value: string | undefined = undefined;
+}
+
+export class PropertyList implements PropertyLookup {
+  #memory: Buffer = NOTHING;
+  #view: DataView = NO_VIEW;
+  /** The last result of `bytes`. */
+  #encoded: Buffer = NOTHING;
+  #unescaped: Buffer = NOTHING;
+  readonly #items: Item[] = [];
+  #count = 0;
+  #end = 0;
+  /** `#count` and `#end` before `set` appended anything. */
+  #readCount = 0;
+  #readEnd = 0;
+  /** The items from `#count` up to here were appended to the last message and are still in memory. */
+  #intactCount = 0;
+  /** A bit for each key, so that most searches for an absent name end at once. */
+  #keyBits = 0;
+  readonly #views = new LastView();
+  readonly #values = new LastTexts();
+
+  static of(properties: Properties): PropertyList {
+    return new PropertyList().read(Buffer.from(formatProperties(properties)));
+  }
+
+  /** Replaces the content by a copy of these bytes. */
+  read(buffer: Buffer, start = 0, end: number = buffer.length): this {
+    const isAlike = end - start === this.#readEnd && this.#update(this.#views.of(buffer), start);
+    if (!isAlike) this.#parse(buffer, start, end);
+    this.#count = this.#readCount;
+    this.#end = this.#readEnd;
+    return this;
+  }
+
+  /** Like `read`, for the content of a JSON string whose escapes were checked. */
+  readEscaped(buffer: Buffer, start: number, end: number): this {
+    const bytes = end - start;
+    const into = bytes > this.#unescaped.length ? Buffer.allocUnsafe(bytes) : this.#unescaped;
+    if (bytes <= PROPERTIES_BYTES_MAX) this.#unescaped = into;
+    return this.read(into, 0, copyUnescaped(into, 0, buffer, start, end));
+  }
+
+  /** The encoded properties; valid until the list changes. */
+  bytes(): Buffer {
+    if (this.#encoded.length !== this.#end) this.#encoded = this.#memory.subarray(0, this.#end);
+    return this.#encoded;
+  }
+
+  has(name: string): boolean {
+    return this.#indexOf(name) >= 0;
+  }
+
+  get(name: string): string | undefined {
+    const index = this.#indexOf(name);
+    if (index < 0) return undefined;
+    const item = this.#items[index] as Item;
+    item.value ??= this.#values.read(index, this.#memory, this.#view, item.nameEnd + 1, item.end);
+    return item.value;
+  }
+
+  set(name: string, value: string): this {
+    const last = this.#count < this.#intactCount ? this.#items[this.#count] : undefined;
+    if (last?.name === name && last.value?.length === value.length && this.#reuse(last, value)) {
+      return this;
+    }
+    const former = this.get(name);
+    if (former === undefined) this.#append(name, value);
+    else if (former !== value) this.#replace(parseProperties(this.bytes()).set(name, value));
+    return this;
+  }
+
+  delete(name: string): void {
+    if (!this.has(name)) return;
+    const properties = parseProperties(this.bytes());
+    properties.delete(name);
+    this.#replace(properties);
+  }
+
+  /** Copies the values that differ from the last message; returns false if anything else differs. */
+  #update(source: DataView, start: number): boolean {
+    const view = this.#view;
+    const end = this.#readEnd;
+    let index = 0;
+    let at = findDifference(view, 0, end, source, start);
+    while (at < end) {
+      while (index < this.#readCount && (this.#items[index] as Item).end <= at) index++;
+      if (index === this.#readCount) return false;
+      const item = this.#items[index] as Item;
+      if (at <= item.nameEnd) return false;
+      copyShort(source, start + at, item.end - at, view, at);
+      if (findLowByte(view, at, item.end) < item.end) return false;
+      item.value = undefined;
+      at = findDifference(view, item.end, end, source, start);
+    }
+    return true;
+  }
+
+  #parse(buffer: Buffer, start: number, sourceEnd: number): void {
+    const end = sourceEnd - start;
+    // What was needed for more properties than a record can hold is not kept.
+    if (this.#end > PROPERTIES_BYTES_MAX) {
+      this.#memory = NOTHING;
+      this.#items.length = 0;
+    }
+    this.#count = this.#intactCount = this.#end = this.#keyBits = 0;
+    this.#reserve(end);
+    if (end > 0) buffer.copy(this.#memory, 0, start, sourceEnd);
+    const view = this.#view;
+    for (let at = 0; at < end; ) {
+      const nameEnd = findNameEnd(view, at, end);
+      const valueEnd = findValueEnd(view, nameEnd, end);
+      this.#add(at, nameEnd, valueEnd);
+      at = valueEnd + 1;
+    }
+    this.#readCount = this.#count;
+    this.#readEnd = end;
+  }
+
+  /** Ignores an item without a name or a value. */
+  #add(start: number, nameEnd: number, end: number): Item | undefined {
+    if (nameEnd === start || end - nameEnd <= 1) return undefined;
+    if (this.#count === this.#items.length) this.#items.push(new Item());
+    const item = this.#items[this.#count++] as Item;
+    item.start = start;
+    item.nameEnd = nameEnd;
+    item.end = end;
+    item.key = keyOf(nameEnd - start, this.#memory[nameEnd - 1] as number);
+    item.name = item.value = undefined;
+    this.#keyBits |= bitOf(item.key);
+    return item;
+  }
+
+  /** Of several properties with this name, the last one; -1 if there is none. */
+  #indexOf(name: string): number {
+    const key = keyOf(name.length, name.charCodeAt(name.length - 1));
+    return (this.#keyBits & bitOf(key)) === 0 ? -1 : this.#search(name, key);
+  }
+
+  #search(name: string, key: number): number {
+    const items = this.#items;
+    for (let index = this.#count - 1; index >= 0; index--) {
+      const item = items[index] as Item;
+      if (item.key !== key) continue;
+      if (item.name === name) return index;
+      if (!areSame(this.#view, item.start, name.length, encodeName(name), 0)) continue;
+      item.name = name;
+      return index;
+    }
+    return -1;
+  }
+
+  /** Reuses an item that was appended to the last message. Returns false if a value is not ASCII. */
+  #reuse(item: Item, value: string): boolean {
+    if (item.value !== value && !writeAscii(this.#memory, item.nameEnd + 1, value)) return false;
+    if (item.end - item.nameEnd - 1 !== value.length) return false;
+    item.value = value;
+    this.#count++;
+    this.#end = item.end + 1;
+    return true;
+  }
+
+  #append(name: string, value: string): void {
+    if (value === '') return;
+    let start = this.#end;
+    this.#reserve(start + name.length + UTF8_BYTES_PER_UNIT * value.length + 3);
+    const memory = this.#memory;
+    if (start > 0 && memory[start - 1] !== PROPERTY_SEPARATOR) memory[start++] = PROPERTY_SEPARATOR;
+    const nameEnd = copyShort(encodeName(name), 0, name.length, this.#view, start);
+    memory[nameEnd] = NAME_SEPARATOR;
+    const isAscii = writeAscii(memory, nameEnd + 1, value);
+    const end = nameEnd + 1 + (isAscii ? value.length : memory.write(value, nameEnd + 1));
+    memory[end] = PROPERTY_SEPARATOR;
+    this.#end = end + 1;
+    const item = this.#add(start, nameEnd, end);
+    this.#intactCount = this.#count;
+    if (item === undefined || !isAscii) return;
+    item.name = name;
+    item.value = value;
+  }
+
+  #replace(properties: Properties): void {
+    this.read(Buffer.from(formatProperties(properties)));
+  }
+
+  /** Makes the memory large enough, and keeps its content. */
+  #reserve(bytes: number): void {
+    if (this.#memory.length >= bytes) return;
+    const larger = Buffer.allocUnsafe(bytes + SPARE_BYTES);
+    this.#memory.copy(larger, 0, 0, this.#end);
+    this.#memory = larger;
+    this.#view = viewOf(larger);
+    this.#encoded = NOTHING;
+  }
+}
+
+/** The first position in `own[from, end)` whose byte is not that of `other`, `shift` later; or `end`. */
+// oxlint-disable-next-line eslint/max-params -- two spans; an object would be allocated
+function findDifference(
+  own: DataView,
+  from: number,
+  end: number,
+  other: DataView,
+  shift: number,
+): number {
+  let at = from;
+  while (at + WORD_BYTES <= end && own.getInt32(at, true) === other.getInt32(shift + at, true)) {
+    at += WORD_BYTES;
+  }
+  while (at < end && own.getInt8(at) === other.getInt8(shift + at)) at++;
+  return at;
+}
+
+/** Position of the first separator of either kind, or `end`. */
+export function findNameEnd(view: DataView, start: number, end: number): number {
+  let at = findLowByte(view, start, end);
+  while (at < end && view.getUint8(at) === 0) at = findLowByte(view, at + 1, end);
+  return at;
+}
+
+/** Position of the separator that ends the property whose name ends at `nameEnd`, or `end`. */
+export function findValueEnd(view: DataView, nameEnd: number, end: number): number {
+  let at = nameEnd;
+  while (at < end && view.getUint8(at) !== PROPERTY_SEPARATOR) at = findLowByte(view, at + 1, end);
+  return at;
+}
+
+/** Position of the first byte below 3, or `end`. Looks at four bytes at a time. */
+function findLowByte(view: DataView, start: number, end: number): number {
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const word = view.getInt32(at, true);
+    // The first such byte borrows in the subtraction, which sets its high bit.
+    const marks = (word - 0x0303_0303) & ~word & 0x8080_8080;
+    if (marks !== 0) return at + 3 - (Math.clz32(marks ^ (marks - 1)) >> 3);
+  }
+  while (at < end && view.getUint8(at) > PROPERTY_SEPARATOR) at++;
+  return at;
+}
+
+/** Equal names have the same key, and others seldom. Many names begin alike, but few end alike. */
+function keyOf(length: number, lastByte: number): number {
+  return (length << 8) | lastByte;
+}
+
+function bitOf(key: number): number {
+  return 1 << (key + (key >> 8));
+}
+
+/** For short texts a loop is faster than `write`. Stops and returns false if the text is not ASCII. */
+function writeAscii(buffer: Buffer, start: number, text: string): boolean {
+  for (let index = 0; index < text.length; index++) {
+    const unit = text.charCodeAt(index);
+    if (unit >= 0x80) return false;
+    buffer[start + index] = unit;
+  }
+  return true;
+}

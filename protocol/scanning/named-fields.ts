@@ -1,0 +1,81 @@
+/**
+ * Finds the fields of scanned headers by name. This is fast if the fields have the same order as in
+ * the previous header, which is true for requests of one kind from one client.
+ */
+
+import { areSame, encodeName } from '../bytes/copy-compare.ts';
+import { parseDecimal } from '../bytes/decimal.ts';
+import { LastTexts } from '../bytes/text-cache.ts';
+import { LastView } from '../bytes/view-cache.ts';
+import type { ScannedFields } from './scanned-fields.ts';
+
+export class NamedFields {
+  readonly #names: readonly string[];
+  readonly #encoded: readonly DataView[];
+  readonly #views = new LastView();
+  /** The last index of each name's field, by the name's position in the list. */
+  readonly #guesses: Int32Array;
+  /** The index of each name's field, by the name's position in the list; -1 if there is none. */
+  readonly indexes: Int32Array;
+  readonly #texts = new LastTexts();
+  /** The header for which `indexes` is valid. */
+  #scan: ScannedFields | undefined;
+  #layout = 0;
+
+  constructor(names: readonly string[]) {
+    this.#names = names;
+    this.#encoded = names.map(encodeName);
+    this.#guesses = new Int32Array(names.length);
+    this.indexes = new Int32Array(names.length);
+  }
+
+  /** Returns false if the header has other fields or duplicates; `indexes` is then invalid. */
+  find(scan: ScannedFields, buffer: Buffer): boolean {
+    if (scan === this.#scan && scan.layout === this.#layout) return true;
+    const names = this.#names;
+    const view = this.#views.of(buffer);
+    let found = 0;
+    for (let place = 0; place < names.length; place++) {
+      const name = names[place] as string;
+      let index = this.#guesses[place] as number;
+      if (!isNamed(scan, view, index, this.#encoded[place] as DataView)) {
+        index = scan.find(buffer, name);
+        if (index >= 0) this.#guesses[place] = index;
+      }
+      this.indexes[place] = index;
+      if (index >= 0) found++;
+    }
+    this.#scan = found === scan.fieldCount ? scan : undefined;
+    this.#layout = scan.layout;
+    return this.#scan !== undefined;
+  }
+
+  /** After `find`: the number in the field at `place` of the list; NaN if it is no plain number. */
+  number(scan: ScannedFields, buffer: Buffer, place: number, missing: number = Number.NaN): number {
+    const index = this.indexes[place] as number;
+    if (index < 0) return missing;
+    return parseDecimal(buffer, scan.valueStart(index), scan.valueEnd(index));
+  }
+
+  /** Like `number`, for a text; undefined if it is missing or has escapes. */
+  text(scan: ScannedFields, buffer: Buffer, place: number): string | undefined {
+    const index = this.indexes[place] as number;
+    if (index < 0 || scan.escaped[index] === 1) return undefined;
+    return this.#texts.read(
+      place,
+      buffer,
+      this.#views.of(buffer),
+      scan.valueStart(index),
+      scan.valueEnd(index),
+    );
+  }
+}
+
+function isNamed(scan: ScannedFields, view: DataView, index: number, name: DataView): boolean {
+  if (index >= scan.fieldCount) return false;
+  const start = scan.keyStarts[index] as number;
+  return (
+    (scan.keyEnds[index] as number) - start === name.byteLength &&
+    areSame(view, scan.origin + start, name.byteLength, name, 0)
+  );
+}

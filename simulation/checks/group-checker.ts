@@ -1,0 +1,195 @@
+/** Checks the rules of a broker group after every event of a simulation. */
+import { createHash } from 'node:crypto';
+import type { Broker } from '../../broker/mod.ts';
+import type { BrokerGroup, Controller } from '../../controller/mod.ts';
+import type { Host } from '../host.ts';
+import { type BrokerState, brokerRules, controllerRules } from './group-invariants.ts';
+
+/** A host and the server on it, from when that has started to its end. */
+class Seat<T> {
+  readonly host: Host;
+  #server: T | undefined;
+  #life = 0;
+
+  constructor(host: Host) {
+    this.host = host;
+  }
+
+  get server(): T | undefined {
+    const isSame = this.host.isRunning && this.host.lives === this.#life;
+    return isSame ? this.#server : undefined;
+  }
+
+  readonly take = (server: T): void => {
+    this.#server = server;
+    this.#life = this.host.lives;
+  };
+}
+
+const withoutProcess = {
+  process: undefined,
+  isMaster: false,
+  toldEnd: 0,
+  confirmedEnd: 0,
+  before: undefined,
+} as const;
+
+const changing = ['id', 'isMaster', 'epochs', 'writtenEnd', 'confirmedEnd', 'toldEnd'] as const;
+const none: ReadonlyMap<number, number> = new Map();
+
+const rulesOfBrokers = Object.entries(brokerRules);
+const rulesOfControllers = Object.entries(controllerRules);
+
+export class GroupWatch {
+  readonly #groupName: string;
+  readonly #brokers: Seat<Broker>[] = [];
+  readonly #controllers: Seat<Controller>[] = [];
+  /** Broken rules, each with the server that broke it first. */
+  readonly #broken = new Map<string, string>();
+  #brokerStates: readonly (BrokerState | undefined)[] = [];
+  #mastersMax = 0;
+  /** What each controller knows. */
+  readonly #known = new Map<Host, BrokerGroup>();
+  /** The first state with the same epochs that any controller reached. */
+  readonly #byEpochs = new Map<string, BrokerGroup>();
+  /** By epoch. */
+  readonly #masters = new Map<number, number>();
+  /** As the controllers last agreed on it. */
+  #group: BrokerGroup | undefined;
+  #checkedGroup: BrokerGroup | undefined;
+
+  constructor(groupName: string) {
+    this.#groupName = groupName;
+  }
+
+  get broken(): readonly string[] {
+    return [...this.#broken].map(([rule, server]) => `${server} breaks a rule: ${rule}`);
+  }
+
+  /** How often the group was in states that no log tells of. */
+  get states(): ReadonlyMap<string, number> {
+    const groups = [...this.#byEpochs.values()];
+    const withSet = (size: number): number =>
+      groups.filter(({ syncStateSet }) => syncStateSet.length === size).length;
+    return new Map([
+      ['masters elected', this.#masters.size],
+      ['no replica that could be elected', groups.filter((group) => !group.masterId).length],
+      ['one broker in sync', withSet(1)],
+      ['two brokers in sync', withSet(2)],
+      ['three brokers in sync', withSet(3)],
+      ['two masters at once', Number(this.#mastersMax > 1)],
+    ]);
+  }
+
+  /** Returns what must be called with each broker that has started there. */
+  broker(host: Host): (broker: Broker) => void {
+    const seat = new Seat<Broker>(host);
+    this.#brokers.push(seat);
+    return seat.take;
+  }
+
+  /** Returns what must be called with each controller that has started there. */
+  controller(host: Host): (controller: Controller) => void {
+    const seat = new Seat<Controller>(host);
+    this.#controllers.push(seat);
+    return seat.take;
+  }
+
+  look(): void {
+    for (const { host, server } of this.#controllers) {
+      const group = server?.groups.find(this.#groupName);
+      if (group === undefined) this.#known.delete(host);
+      else if (group !== this.#known.get(host)) this.#onChange(host, group);
+    }
+    const group = this.#group;
+    if (group === undefined) return;
+    const last = this.#brokerStates;
+    this.#brokerStates = this.#brokers.map((seat, index) => stateOf(seat, last[index]));
+    const isSame = this.#brokerStates.every((state, index) => state === last[index]);
+    if (isSame && group === this.#checkedGroup) return;
+    this.#checkedGroup = group;
+    const brokers = this.#brokerStates.filter((state) => state !== undefined);
+    const masters = brokers.filter(({ isMaster }) => isMaster).length;
+    this.#mastersMax = Math.max(this.#mastersMax, masters);
+    for (const [rule, findCulprit] of rulesOfBrokers) {
+      const culprit = findCulprit({ brokers, group });
+      if (culprit !== undefined) this.#note(rule, culprit.name);
+    }
+  }
+
+  /** Whether all brokers run, and have the same bytes and epochs. */
+  haveSameLog(): boolean {
+    const logs = this.#brokers.map(({ server }) => server && logOf(server));
+    return logs.every((log) => log !== undefined && log === logs[0]);
+  }
+
+  #onChange(host: Host, group: BrokerGroup): void {
+    const before = this.#known.get(host);
+    this.#known.set(host, group);
+    const { masterEpoch, masterId, replicas, syncStateSetEpoch } = group;
+    const epochs = `${masterEpoch} ${syncStateSetEpoch} ${replicas.size}`;
+    const same = this.#byEpochs.get(epochs) ?? group;
+    this.#byEpochs.set(epochs, same);
+    const master = this.#masters.get(masterEpoch) ?? masterId;
+    if (master !== undefined) this.#masters.set(masterEpoch, master);
+    for (const [rule, isKept] of rulesOfControllers) {
+      if (!isKept({ group, before, same, master })) this.#note(rule, host.name);
+    }
+    if (isNewer(group, this.#group)) this.#group = group;
+  }
+
+  #note(rule: string, culprit: string): void {
+    if (!this.#broken.has(rule)) this.#broken.set(rule, culprit);
+  }
+}
+
+function isNewer(group: BrokerGroup, than: BrokerGroup | undefined): boolean {
+  if (than === undefined || group.masterEpoch > than.masterEpoch) return true;
+  return (
+    group.masterEpoch === than.masterEpoch && group.syncStateSetEpoch >= than.syncStateSetEpoch
+  );
+}
+
+/** `last` is what it was a moment ago; returned as it is if nothing has changed. */
+function stateOf({ host, server }: Seat<Broker>, last?: BrokerState): BrokerState | undefined {
+  if (server === undefined) {
+    return last?.process === undefined ? last : { ...last, ...withoutProcess };
+  }
+  const before = last?.process === server ? last : undefined;
+  const known = knownBy(server);
+  const state = {
+    ...known,
+    name: host.name,
+    writtenEndMax: Math.max(last?.writtenEndMax ?? 0, known.writtenEnd),
+    before: before && { confirmedEnd: before.confirmedEnd, epochs: before.epochs },
+  };
+  return before && changing.every((key) => before[key] === state[key]) ? before : state;
+}
+
+function knownBy(server: Broker) {
+  const { replication, role, store } = server;
+  const { isMaster } = role;
+  return {
+    process: server,
+    id: replication.ownId,
+    isMaster,
+    epochs: replication.epochs.all,
+    writtenEnd: store.writtenEnd,
+    confirmedEnd: store.confirmedEnd,
+    toldEnd: isMaster ? replication.toldEnd : 0,
+    reported: isMaster ? replication.replicas.ends() : none,
+  };
+}
+
+/** What follows the last record of a file has no meaning, and may differ. */
+function logOf({ replication, store: { rawLog } }: Broker): string {
+  const hash = createHash('sha1').update(JSON.stringify(replication.epochs.all));
+  for (const file of rawLog.fileStarts) {
+    const last = rawLog.recordStarts(file).at(-1);
+    if (last === undefined) continue;
+    const lent = rawLog.lend(file, rawLog.recordEnd(last) - file);
+    for (const bytes of lent.buffers) hash.update(bytes);
+    lent.giveBack();
+  }
+  return hash.digest('hex');
+}

@@ -1,0 +1,128 @@
+/**
+ * What must hold at every moment in a broker group with controllers, whatever happens to it. The
+ * rules look at what the servers themselves know, so they notice a danger before a client does.
+ */
+import { commonEnd, type Epoch } from '../../broker/mod.ts';
+import type { BrokerGroup } from '../../controller/mod.ts';
+
+/** What a broker knows. Of one that is down: what it knew last, without a role. */
+export interface BrokerState {
+  readonly name: string;
+  /** Undefined while it is down. */
+  readonly process: object | undefined;
+  /** 0 before it has one. */
+  readonly id: number;
+  readonly isMaster: boolean;
+  readonly epochs: readonly Epoch[];
+  readonly writtenEnd: number;
+  /** Consumers may see everything before it. */
+  readonly confirmedEnd: number;
+  /** Senders of everything before it were told that it is safe. */
+  readonly toldEnd: number;
+  /** Up to where replicas say that they have the log, by their ids. */
+  readonly reported: ReadonlyMap<number, number>;
+  /** The most that it ever had. */
+  readonly writtenEndMax: number;
+  /** The same process a moment ago. */
+  readonly before: Pick<BrokerState, 'confirmedEnd' | 'epochs'> | undefined;
+}
+
+export interface Moment {
+  readonly brokers: readonly BrokerState[];
+  /** As the controllers last agreed on it. */
+  readonly group: BrokerGroup;
+}
+
+/** Each returns the broker that breaks the rule. */
+export const brokerRules: Readonly<Record<string, (now: Moment) => BrokerState | undefined>> = {
+  'two masters never have the same epoch': ({ brokers }) =>
+    brokers.find((one) =>
+      brokers.some((other) => {
+        const areMasters = one !== other && one.isMaster && other.isMaster;
+        return areMasters && one.epochs.at(-1)?.epoch === other.epochs.at(-1)?.epoch;
+      }),
+    ),
+
+  'two brokers never have the same id': ({ brokers }) =>
+    brokers.find((one) =>
+      brokers.some((other) => one !== other && one.id !== 0 && one.id === other.id),
+    ),
+
+  'replicas in sync have every message that a sender was told is safe': (now) =>
+    now.brokers.find((broker) => lacks(now, broker, broker.toldEnd)),
+
+  'replicas in sync have every message that consumers may see': (now) =>
+    now.brokers.find((broker) => lacks(now, broker, broker.confirmedEnd)),
+
+  'what consumers may see is written, and is never taken back': ({ brokers }) =>
+    brokers.find(
+      ({ before, confirmedEnd, writtenEnd }) =>
+        confirmedEnd > writtenEnd || confirmedEnd < (before?.confirmedEnd ?? 0),
+    ),
+
+  'each epoch begins behind the one before it': ({ brokers }) =>
+    brokers.find(({ before, epochs }) => {
+      if (epochs === before?.epochs) return false;
+      return epochs.some(({ epoch, start }, index) => {
+        const last = epochs[index - 1];
+        return last !== undefined && (last.epoch >= epoch || last.start >= start);
+      });
+    }),
+
+  'no replica is believed to have more than it ever had': ({ brokers }) =>
+    brokers.find(({ isMaster, reported }) => {
+      const isWrong = ({ id, writtenEndMax }: BrokerState): boolean =>
+        (reported.get(id) ?? 0) > writtenEndMax;
+      return isMaster && brokers.some(isWrong);
+    }),
+};
+
+/** Whether a replica that the controllers may elect lacks a part of this broker's log. */
+function lacks({ brokers, group }: Moment, broker: BrokerState, end: number): boolean {
+  if (end === 0) return false;
+  const ours = { epochs: broker.epochs, end: broker.writtenEnd };
+  return brokers.some(({ epochs, id, writtenEnd }) => {
+    if (id === broker.id || !group.syncStateSet.includes(id)) return false;
+    return (commonEnd(ours, { epochs, end: writtenEnd }) ?? 0) < end;
+  });
+}
+
+/** A state of the group that a controller has reached, and the one that it had before. */
+export interface Step {
+  readonly group: BrokerGroup;
+  readonly before: BrokerGroup | undefined;
+  /** The first state with these epochs that any controller reached. */
+  readonly same: BrokerGroup;
+  /** The first master of this epoch. */
+  readonly master: number | undefined;
+}
+
+/** Each returns whether the rule is kept. */
+export const controllerRules: Readonly<Record<string, (step: Step) => boolean>> = {
+  'an epoch has one master': ({ group, master }) =>
+    group.masterId === undefined || group.masterId === master,
+
+  'epochs never fall': ({ before, group }) =>
+    before === undefined ||
+    (group.masterEpoch >= before.masterEpoch &&
+      group.syncStateSetEpoch >= before.syncStateSetEpoch),
+
+  'the master is in sync': ({ group: { masterId, syncStateSet } }) =>
+    masterId === undefined || syncStateSet.includes(masterId),
+
+  'a new master was in sync': ({ before, group: { masterId, syncStateSetEpoch } }) => {
+    // Several changes may come at once; then the set between them is not known.
+    const isNext = before !== undefined && before.syncStateSetEpoch + 1 === syncStateSetEpoch;
+    const isNew = masterId !== undefined && masterId !== before?.masterId;
+    return !isNext || !isNew || before.masterEpoch === 0 || before.syncStateSet.includes(masterId);
+  },
+
+  'an id stays with its broker': ({ before, group }) =>
+    [...(before?.replicas ?? [])].every(
+      ([id, { checkCode }]) => group.replicas.get(id)?.checkCode === checkCode,
+    ),
+
+  'controllers with the same epochs know the same': ({ group, same }) =>
+    JSON.stringify({ ...group, replicas: [...group.replicas] }) ===
+    JSON.stringify({ ...same, replicas: [...same.replicas] }),
+};

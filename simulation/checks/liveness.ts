@@ -1,0 +1,42 @@
+/**
+ * Checks that a system works again after all faults have ended: each demand must be met within a
+ * time limit. A check for lost messages cannot show this, as a cluster that does nothing loses
+ * none.
+ */
+import type { Simulation } from '../simulation.ts';
+
+export interface Demand {
+  /** What must become true, for instance "broker-a takes messages". */
+  readonly what: string;
+  /** Asked again until it is true; a failure counts as no. */
+  readonly isMet: () => boolean | Promise<boolean>;
+}
+
+const LOOK_MS = 100;
+
+/** Lets time pass until all demands are met, or `limitMs` is over; says which were not. */
+export async function unmetDemands(
+  simulation: Simulation,
+  demands: readonly Demand[],
+  limitMs: number,
+): Promise<string[]> {
+  const endMs = simulation.nowMs + limitMs;
+  let open = [...demands];
+  const reasons = new Map<Demand, string>();
+  while (open.length > 0 && simulation.nowMs < endMs) {
+    await simulation.run(LOOK_MS);
+    const answers = open.map(async (demand) => {
+      try {
+        return await demand.isMet();
+      } catch (error) {
+        reasons.set(demand, `: ${String(error)}`);
+        return false;
+      }
+    });
+    const areMet = await simulation.settle(Promise.all(answers));
+    open = open.filter((_, index) => areMet[index] !== true);
+  }
+  return open.map((demand) => {
+    return `not within ${limitMs} ms: ${demand.what}${reasons.get(demand) ?? ''}`;
+  });
+}

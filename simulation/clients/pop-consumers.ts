@@ -1,0 +1,139 @@
+/**
+ * Producers and two POP groups, a plain and an ordered one, that acknowledge, forget and hand back
+ * messages at random. They note every promise that a broker breaks.
+ */
+import { RemotingClient } from '../../remoting/mod.ts';
+import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
+import { send } from './clients.ts';
+import { type PoppedMessage, Popper } from './pop-client.ts';
+
+const INVISIBLE_MS = 1500;
+
+/** What one group has done. Messages are known by their bodies. */
+class Group {
+  readonly isOrdered: boolean;
+  readonly broken: string[] = [];
+  /** Messages for which an acknowledgement was sent, whether it was answered or not. */
+  readonly finished = new Set<string>();
+  /** Messages that came again. */
+  retries = 0;
+  /** When an acknowledgement that was in time got its answer. */
+  readonly #ackedMs = new Map<string, number>();
+  readonly #invisible = new Map<string, { fromMs: number; untilMs: number }>();
+  /** For the order: the places of finished messages. */
+  readonly #places = new Set<string>();
+
+  constructor(isOrdered: boolean) {
+    this.isOrdered = isOrdered;
+  }
+
+  async consume(runtime: Runtime, broker: string): Promise<never> {
+    const { clock, random } = runtime;
+    const client = new RemotingClient(runtime, { callTimeoutMs: 2000, connectTimeoutMs: 200 });
+    const order = this.isOrdered;
+    const usual = {
+      consumerGroup: order ? 'ordered' : 'plain',
+      order,
+      invisibleTime: INVISIBLE_MS,
+      pollTime: 1000,
+    };
+    const popper = new Popper((request) => client.call(broker, request), usual);
+    for (;;) {
+      try {
+        const messages = await popper.pop({ maxMsgNums: 1 + random.below(16) });
+        this.#check(messages);
+        await sleep(
+          clock,
+          messages.length === 0 ? 100 : random.below(random.below(4) === 0 ? 500 : 10),
+        );
+        await this.#work(runtime, popper, messages);
+      } catch (error) {
+        if (!(error instanceof NetworkError)) throw error;
+        await sleep(clock, 100);
+      }
+    }
+  }
+
+  #check(messages: readonly PoppedMessage[]): void {
+    if (this.isOrdered) this.#checkOrder(messages);
+    for (const message of messages) {
+      const { text, retries, handle } = message;
+      const { popMs } = handle;
+      const { fromMs = 0, untilMs = 0 } = this.#invisible.get(text) ?? {};
+      if (popMs > (this.#ackedMs.get(text) ?? popMs)) {
+        this.broken.push(`again after its ack: ${text}`);
+      }
+      if (popMs >= fromMs && popMs < untilMs) this.broken.push(`early: ${text}`);
+      if (retries > 0) this.retries++;
+      if (isOnlyCopy(message)) {
+        this.#invisible.set(text, { fromMs: popMs, untilMs: popMs + INVISIBLE_MS });
+      }
+    }
+  }
+
+  #checkOrder(messages: readonly PoppedMessage[]): void {
+    const here = new Set(messages.map((message) => placeOf(message)));
+    for (const message of messages) {
+      const before = placeOf(message, -1);
+      const isNext = message.handle.offset === 0 || here.has(before) || this.#places.has(before);
+      if (!isNext) this.broken.push(`out of order: ${message.text}`);
+    }
+  }
+
+  async #work(
+    { clock, random }: Runtime,
+    popper: Popper,
+    messages: readonly PoppedMessage[],
+  ): Promise<void> {
+    const count = random.below(6) === 0 ? random.below(messages.length + 1) : messages.length;
+    const done = messages.slice(0, count);
+    for (const message of done) {
+      this.finished.add(message.text);
+      this.#places.add(placeOf(message));
+    }
+    if (count > 0 && (await popper.ackAll(done)) === 0) {
+      const nowMs = clock.wallMs();
+      const inTime = done.filter(({ handle }) => nowMs < handle.popMs + INVISIBLE_MS);
+      for (const { text } of inTime.filter(isOnlyCopy)) this.#ackedMs.set(text, nowMs);
+    }
+    if (random.below(2) === 0) return;
+    for (const message of messages.slice(count)) {
+      this.#invisible.delete(message.text);
+      await popper.change(message, random.below(300));
+    }
+  }
+}
+
+export class PopConsumers {
+  readonly groups: readonly Group[] = [new Group(false), new Group(true)];
+  /** The bodies of the messages that producers were told are stored. */
+  readonly sent: string[] = [];
+
+  get broken(): string[] {
+    return this.groups.flatMap(({ broken }) => broken);
+  }
+
+  start(runtime: Runtime, broker: string): void {
+    const load = { broker, queues: 2, senders: 1, bodyBytesMax: 1, pauseMs: 100, name: broker };
+    send(runtime, load, ({ body }) => this.sent.push(body));
+    for (const group of [...this.groups, ...this.groups]) void group.consume(runtime, broker);
+  }
+
+  /** Whether both groups have finished the first `count` messages. */
+  haveFinished(count: number): boolean {
+    const wanted = this.sent.slice(0, count);
+    return (
+      wanted.length === count &&
+      this.groups.every(({ finished }) => wanted.every((text) => finished.has(text)))
+    );
+  }
+}
+
+function placeOf({ handle }: PoppedMessage, step = 0): string {
+  return `${handle.queueId} ${handle.offset + step}`;
+}
+
+/** A crash may leave two copies of a message in the retry topic. */
+function isOnlyCopy({ handle }: PoppedMessage): boolean {
+  return handle.retry === 0;
+}

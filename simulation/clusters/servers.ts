@@ -1,0 +1,83 @@
+/** The servers as programs of simulated hosts, with the settings that a run gives them. */
+
+import { type Broker, brokerSchema, startBroker } from '../../broker/mod.ts';
+import { loadConfig } from '../../config/mod.ts';
+import { type Controller, controllerSchema, startController } from '../../controller/mod.ts';
+import { nameServerSchema, startNameServer } from '../../nameserver/mod.ts';
+import { proxySchema, type RunningProxy, startProxy } from '../../proxy/mod.ts';
+import { makeDurableFolder } from '../../runtime/mod.ts';
+import type { Host, Main } from '../host.ts';
+
+const HOME = '/data';
+const STORE = `${HOME}/store`;
+
+/** Files so small that a short run fills several of each kind. */
+export const SMALL_FILES = [
+  'mappedFileSizeCommitLog=262144',
+  'mappedFileSizeConsumeQueue=2000',
+  'maxMessageSize=32768',
+  'maxHashSlotNum=100',
+  'maxIndexNum=400',
+];
+
+export function brokerProgram(
+  host: Host,
+  settings: readonly string[],
+  onStarted: (broker: Broker) => void = () => undefined,
+): Main {
+  const { config } = loadConfig(brokerSchema, {
+    host: identityOf(host),
+    assignments: [`brokerName=${host.name}`, `storePathRootDir=${STORE}`, ...settings],
+  });
+  return async (runtime) => {
+    makeDurableFolder(runtime.disk, STORE);
+    onStarted(await startBroker(runtime, config));
+  };
+}
+
+export function nameServerProgram(host: Host, settings: readonly string[] = []): Main {
+  const { config } = loadConfig(nameServerSchema, {
+    host: identityOf(host),
+    assignments: settings,
+  });
+  return async (runtime) => {
+    // As an installation does; the files in it are the name server's own.
+    makeDurableFolder(runtime.disk, `${HOME}/namesrv`);
+    await startNameServer(runtime, config);
+  };
+}
+
+export function proxyProgram(
+  host: Host,
+  settings: readonly string[],
+  onStarted: (proxy: RunningProxy) => void,
+): Main {
+  const { config } = loadConfig(proxySchema, { host: identityOf(host), assignments: settings });
+  return async (runtime) => {
+    onStarted(await startProxy(runtime, config));
+  };
+}
+
+/** `hosts` are all controllers of the group. */
+export function controllerProgram(
+  host: Host,
+  hosts: readonly Host[],
+  onStarted: (controller: Controller) => void = () => undefined,
+): Main {
+  const peers = hosts.map(({ name }) => `${name}-${name}:9878`).join(';');
+  const { config } = loadConfig(controllerSchema, {
+    host: identityOf(host),
+    assignments: [
+      `controllerDLegerPeers=${peers}`,
+      `controllerDLegerSelfId=${host.name}`,
+      `controllerStorePath=${HOME}/controller`,
+    ],
+  });
+  return async (runtime) => {
+    onStarted(await startController(runtime, config));
+  };
+}
+
+function identityOf({ name, address }: Host) {
+  return { name, address, homeFolder: HOME, environment: {} };
+}

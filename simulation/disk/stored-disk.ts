@@ -1,0 +1,139 @@
+/**
+ * What is on the disk of a host. It outlives processes: what was written is there after a process
+ * died, what was synced is there after the power went. Faults are set from outside and drawn from
+ * the seed.
+ */
+import { DiskError, type DiskSpace } from '../../runtime/mod.ts';
+import type { Prng } from '../core/prng.ts';
+import type { Process } from '../core/process.ts';
+import { PAGE_BYTES, type Survival } from './stored-file.ts';
+import { StoredFolder, type StoredNode } from './stored-folder.ts';
+import { ROOT, type Volume, type VolumeSizes, Volumes } from './volumes.ts';
+
+/** What is wrong with a disk; may be changed while it is in use. */
+export interface DiskFaults {
+  /** Nothing that takes space can be written; what has its space can be written again. */
+  full: boolean;
+  /** How long a sync takes: between these. */
+  syncUsMin: number;
+  syncUsMax: number;
+  /** How long a read takes that is not for the caller to wait for: between these. */
+  readUsMin: number;
+  readUsMax: number;
+  /** A sync says it is done and is not: for showing that a checker notices. */
+  syncsNothing: boolean;
+  /** Every sync fails, and what it covered is not durable. */
+  syncFails: boolean;
+  /** What a power cut leaves of what was not synced; drawn anew each time when absent. */
+  survival: Survival | undefined;
+}
+
+/** What one process leaves, the next one on the same host finds. */
+export class StoredDisk {
+  readonly faults: DiskFaults;
+  readonly prng: Prng;
+  readonly locks = new Map<StoredNode, Process>();
+  readonly #root = new StoredFolder();
+  readonly #volumes: Volumes;
+
+  constructor(prng: Prng, sizes: VolumeSizes, faults: Partial<DiskFaults>) {
+    this.prng = prng;
+    this.#volumes = new Volumes(sizes);
+    for (const folder of Object.keys(sizes)) if (folder !== ROOT) this.#mount(folder);
+    this.faults = {
+      full: false,
+      syncUsMin: 100,
+      syncUsMax: 2_000,
+      readUsMin: 50,
+      readUsMax: 5_000,
+      syncsNothing: false,
+      syncFails: false,
+      survival: undefined,
+      ...faults,
+    };
+  }
+
+  crash(): void {
+    const survival = this.faults.survival ?? this.prng.pick(['none', 'all', 'some', 'some']);
+    this.#root.crash(this.prng, survival);
+    this.recount();
+  }
+
+  /** Takes a page that is free, or throws. */
+  takePage(path: string): void {
+    const volume = this.#volumes.of(path);
+    if (this.#freeBytesOf(volume) < PAGE_BYTES) {
+      throw new DiskError('NoSpace', `Cannot write ${path}: the disk is full`);
+    }
+    volume.usedPages++;
+  }
+
+  /** After pages may have become free. */
+  recount(): void {
+    this.#volumes.recount((path) => this.find(path));
+  }
+
+  spaceAt(path: string): DiskSpace {
+    const volume = this.#volumes.of(path);
+    return { totalBytes: volume.totalBytes, freeBytes: this.#freeBytesOf(volume) };
+  }
+
+  isOneDisk(path: string, other: string): boolean {
+    return this.#volumes.of(path) === this.#volumes.of(other);
+  }
+
+  #freeBytesOf({ totalBytes, usedPages }: Volume): number {
+    return this.faults.full ? 0 : Math.max(0, totalBytes - usedPages * PAGE_BYTES);
+  }
+
+  /** Mounted at every start: no power cut takes the folder. */
+  #mount(folder: string): void {
+    this.makeFolder(folder);
+    for (let path = folder; path !== ''; path = path.slice(0, path.lastIndexOf('/'))) {
+      const node = this.find(path.slice(0, path.lastIndexOf('/')));
+      if (node instanceof StoredFolder) node.sync();
+    }
+  }
+
+  find(path: string): StoredNode | undefined {
+    let node: StoredNode | undefined = this.#root;
+    for (const name of namesOf(path)) {
+      node = node instanceof StoredFolder ? node.find(name) : undefined;
+    }
+    return node;
+  }
+
+  /** The folder that holds `path`, and what `path` is called there. */
+  requireParent(path: string, action: string): { folder: StoredFolder; name: string } {
+    const names = namesOf(path);
+    const name = names.pop();
+    const folder = this.find(names.join('/'));
+    if (!(folder instanceof StoredFolder) || name === undefined) {
+      throw notFound(action);
+    }
+    return { folder, name };
+  }
+
+  makeFolder(path: string): void {
+    let folder = this.#root;
+    for (const name of namesOf(path)) {
+      let next = folder.find(name);
+      if (next === undefined) {
+        next = new StoredFolder();
+        folder.put(name, next);
+      }
+      if (!(next instanceof StoredFolder)) {
+        throw new DiskError('Exists', `Cannot make ${path}: it exists already`);
+      }
+      folder = next;
+    }
+  }
+}
+
+function namesOf(path: string): string[] {
+  return path.split('/').filter((name) => name !== '' && name !== '.');
+}
+
+export function notFound(action: string): DiskError {
+  return new DiskError('NotFound', `Cannot ${action}: there is no such file or folder`);
+}

@@ -1,0 +1,145 @@
+/**
+ * What connects the simulated hosts, shared by all of them: who listens where, which connections
+ * there are, how long bytes travel and between whom they do not get through.
+ */
+import type { Connection, ConnectionEvents } from '../../runtime/mod.ts';
+import type { Prng } from '../core/prng.ts';
+import type { Process } from '../core/process.ts';
+import type { Scheduler } from '../core/scheduler.ts';
+
+/** How bad the network is; a seed draws it, a test may change it while it is in use. */
+export interface NetworkFaults {
+  /** How long bytes travel: between these. */
+  delayUsMin: number;
+  delayUsMax: number;
+  /** Of 100 writes, how many are kept by the sender for a while though there was room. */
+  lendPercent: number;
+  /** Of 100 deliveries, how many bring a few bytes only. */
+  cutPercent: number;
+}
+
+/** A machine on the network: up or down, and the process that runs on it now. */
+export interface Machine {
+  readonly name: string;
+  readonly address: string;
+  isUp: boolean;
+}
+
+export interface Bound {
+  readonly process: Process;
+  readonly accept: (connection: Connection) => ConnectionEvents;
+}
+
+/** Where a process is: what the network must know of it. */
+export interface Place {
+  readonly machine: Machine;
+  readonly process: Process;
+}
+
+const PORT_MIN = 32_768;
+const ANY_ADDRESS = /^(?:0\.0\.0\.0|::|127\..*|localhost|::1)$/;
+
+/** A connection as far as the network can break it. */
+export interface Breakable {
+  readonly process: Process;
+  /** Both ends learn that it broke. */
+  reset(): void;
+  /** The process at this end died, and perhaps its machine. */
+  die(machineDied: boolean): void;
+}
+
+export class SharedNetwork {
+  readonly prng: Prng;
+  readonly scheduler: Scheduler;
+  readonly faults: NetworkFaults;
+  readonly #machines: Machine[] = [];
+  readonly #bound = new Map<string, Bound>();
+  readonly #connections = new Set<Breakable>();
+  /** `from>to` of machines between which nothing gets through, and how many cuts say so. */
+  readonly #cuts = new Map<string, number>();
+  #nextPort = PORT_MIN;
+
+  constructor(scheduler: Scheduler, prng: Prng, faults: Partial<NetworkFaults>) {
+    this.scheduler = scheduler;
+    this.prng = prng;
+    this.faults = { delayUsMin: 50, delayUsMax: 500, lendPercent: 10, cutPercent: 10, ...faults };
+  }
+
+  addMachine(name: string): Machine {
+    const machine = { name, address: `10.0.0.${this.#machines.length + 1}`, isUp: true };
+    this.#machines.push(machine);
+    return machine;
+  }
+
+  delayUs(): number {
+    return this.prng.between(this.faults.delayUsMin, this.faults.delayUsMax);
+  }
+
+  /**
+   * Nothing gets from `from` to `to`, nor back unless `oneWay`, until `heal` or the answer is
+   * called.
+   */
+  partition(from: string, to: string, oneWay = false): () => void {
+    const ways = oneWay ? [`${from}>${to}`] : [`${from}>${to}`, `${to}>${from}`];
+    for (const way of ways) this.#cuts.set(way, (this.#cuts.get(way) ?? 0) + 1);
+    return () => {
+      for (const way of ways) this.#cuts.set(way, Math.max(0, (this.#cuts.get(way) ?? 0) - 1));
+    };
+  }
+
+  heal(): void {
+    this.#cuts.clear();
+  }
+
+  /** Whether bytes get through now; those that do not are sent again until they do. */
+  reaches(from: Machine, to: Machine): boolean {
+    return to.isUp && (this.#cuts.get(`${from.name}>${to.name}`) ?? 0) === 0;
+  }
+
+  /** Breaks a connection drawn from the seed, if there is any: both ends learn of it. */
+  resetAny(): void {
+    if (this.#connections.size === 0) return;
+    this.prng.pick([...this.#connections]).reset();
+  }
+
+  freePort(): number {
+    return this.#nextPort++;
+  }
+
+  find(host: string, from: Machine): Machine | undefined {
+    if (ANY_ADDRESS.test(host)) return from;
+    return this.#machines.find(({ name, address }) => host === name || host === address);
+  }
+
+  bind(machine: Machine, port: number, bound: Bound): boolean {
+    const key = `${machine.name}:${port}`;
+    if (this.#bound.get(key)?.process.alive === true) return false;
+    this.#bound.set(key, bound);
+    return true;
+  }
+
+  unbind(machine: Machine, port: number, process: Process): void {
+    const key = `${machine.name}:${port}`;
+    if (this.#bound.get(key)?.process === process) this.#bound.delete(key);
+  }
+
+  findBound(machine: Machine, port: number): Bound | undefined {
+    const bound = this.#bound.get(`${machine.name}:${port}`);
+    return bound?.process.alive === true ? bound : undefined;
+  }
+
+  add(connection: Breakable): void {
+    this.#connections.add(connection);
+  }
+
+  remove(connection: Breakable): void {
+    this.#connections.delete(connection);
+  }
+
+  /** The process at `place` died: its machine, if it is up, ends what the process had open. */
+  end(process: Process, machineDied: boolean): void {
+    for (const connection of this.#connections) {
+      if (connection.process === process) connection.die(machineDied);
+    }
+  }
+}

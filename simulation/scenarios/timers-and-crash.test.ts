@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { replay, seeds } from '../seeds.ts';
+import { timersAndCrash } from './timers-and-crash.ts';
+
+test.each([
+  ['kill', 'ASYNC_FLUSH'],
+  ['power cut', 'SYNC_FLUSH'],
+] as const)(
+  'after each %s every timed message is delivered, none early and none that was taken back',
+  async (trouble, flush) => {
+    const complaints: string[] = [];
+    const sum = { acknowledged: 0, recalled: 0 };
+    for (const seed of seeds(6)) {
+      const outcome = await timersAndCrash(seed, flush, trouble);
+      const broken = [
+        ...outcome.lost.map((body) => `lost: ${body}`),
+        ...outcome.early.map((body) => `early: ${body}`),
+        ...outcome.unwanted.map((body) => `taken back and delivered: ${body}`),
+      ];
+      if (broken.length > 0) {
+        complaints.push(
+          [...broken.slice(0, 5), replay(seed), ...outcome.lines.slice(-30)].join('\n'),
+        );
+      }
+      sum.acknowledged += outcome.acknowledged;
+      sum.recalled += outcome.recalled;
+    }
+    expect(complaints).toEqual([]);
+    expect(sum.acknowledged).toBeGreaterThan(200);
+    expect(sum.recalled).toBeGreaterThan(10);
+  },
+);

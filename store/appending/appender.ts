@@ -1,0 +1,162 @@
+/**
+ * Appends a message: encodes it, assigns its log offset and queue offset, and registers it for
+ * dispatch. This is the hottest code of the store: no allocation, no string, one copy of each byte.
+ */
+import { assert, type Clock } from '../../runtime/mod.ts';
+import type { Dispatch } from '../dispatch/dispatch.ts';
+import { type DispatchNotes, type Found, Placed } from '../dispatch/dispatch-requests.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import type { Chunk } from '../log/log-tail.ts';
+import { logOffset, queueOffset } from '../log/offsets.ts';
+import { hasQueuePlace } from '../log/record-layout.ts';
+import { batchProperties } from '../queues/batch-record.ts';
+import type { StoredTopic } from '../queues/stored-topic.ts';
+import type { Append, Appended, AppendStatus } from './append.ts';
+import type { RecordWriter } from './record-writer.ts';
+
+export interface AppenderParts {
+  readonly clock: Pick<Clock, 'wallMs'>;
+  readonly log: CommitLog;
+  readonly dispatch: Dispatch;
+  readonly notes: DispatchNotes;
+  readonly writer: RecordWriter;
+}
+
+export class Appender {
+  readonly #clock: Pick<Clock, 'wallMs'>;
+  readonly #log: CommitLog;
+  readonly #dispatch: Dispatch;
+  readonly #notes: DispatchNotes;
+  readonly #writer: RecordWriter;
+  readonly #placed = new Placed();
+  readonly #found: Found;
+  /** Store time of this turn's messages; 0 before the first one. */
+  #turnMs = 0;
+  /** Store time never goes back, even if the clock does. */
+  #lastMs: number;
+
+  constructor({ clock, log, dispatch, notes, writer }: AppenderParts, lastTimestamp: number) {
+    this.#clock = clock;
+    this.#log = log;
+    this.#dispatch = dispatch;
+    this.#notes = notes;
+    this.#writer = writer;
+    this.#found = { buffer: Buffer.alloc(0), walk: writer.walk };
+    this.#lastMs = lastTimestamp;
+  }
+
+  /** Called at the end of a turn: the next append reads the clock again. */
+  endTurn(): void {
+    this.#turnMs = 0;
+  }
+
+  /**
+   * Records copied from another broker were stored at `storeMs`: later appends must not be older.
+   */
+  noteTime(storeMs: number): void {
+    this.#lastMs = Math.max(this.#lastMs, storeMs);
+  }
+
+  append(input: Append, output: Appended): void {
+    const { topic } = input;
+    assert(topic !== undefined, 'an append with a topic');
+    if (input.messages > 0) {
+      this.#appendBatch(input, topic, output);
+      return;
+    }
+    if (topic.isRemoved) {
+      output.status = 'topicRemoved';
+      return;
+    }
+    if (this.#dispatch.pending.isFull) {
+      output.status = 'busy';
+      return;
+    }
+    let chunk = this.#log.chunkFor(this.#writer.boundOf(input));
+    let status = this.#writer.write(input, topic, chunk);
+    if (status === 'stored' && !this.#log.fits(this.#writer.size)) {
+      status = this.#rollFor(this.#writer.size);
+      if (status === 'stored') {
+        chunk = this.#log.chunkFor(this.#writer.boundOf(input));
+        status = this.#writer.write(input, topic, chunk);
+      }
+    }
+    output.status = status;
+    if (status === 'stored') this.#place(input, topic, chunk, output);
+  }
+
+  /** The record of a batch says which offsets of the queue it takes. */
+  #appendBatch(input: Append, topic: StoredTopic, output: Appended): void {
+    assert(topic.hasBatches, `${topic.name} to take batches`);
+    const { pending } = this.#dispatch;
+    const { extraProperties, messages } = input;
+    if (topic.isRemoved) {
+      output.status = 'topicRemoved';
+      return;
+    }
+    if (pending.room < messages) {
+      output.status = 'busy';
+      return;
+    }
+    const queue = topic.queue(input.queueId);
+    const place = batchProperties(messages, queue.nextOffset);
+    input.extraProperties = Buffer.concat([extraProperties, place]);
+    input.messages = 0;
+    this.append(input, output);
+    input.messages = messages;
+    input.extraProperties = extraProperties;
+    if (output.status !== 'stored') return;
+    pending.repeat(messages - 1);
+    queue.nextOffset += messages - 1;
+  }
+
+  /**
+   * Starts a new file if records of `bytes` in total do not fit into the current one, so that a
+   * batch stays in one file.
+   */
+  keepTogether(bytes: number): void {
+    if (this.#log.mayHold(bytes) && !this.#log.fits(bytes)) this.#log.roll();
+  }
+
+  #rollFor(bytes: number): AppendStatus {
+    if (!this.#log.mayHold(bytes)) return 'recordTooLarge';
+    this.#log.roll();
+    return 'stored';
+  }
+
+  #place(input: Append, topic: StoredTopic, chunk: Chunk, output: Appended): void {
+    const queue = topic.queue(input.queueId);
+    const writer = this.#writer;
+    const { walk, size, sysFlag } = writer;
+    const place = hasQueuePlace(sysFlag) ? queue.nextOffset++ : 0;
+    // Delays are measured exactly: the time at the start of a long turn would be too early.
+    const isExact = topic.isDelayTopic || topic.isTimerTopic || input.isCopy;
+    if (this.#turnMs === 0 || isExact) this.#turnMs = this.#now();
+    writer.stamp(chunk, place, this.#turnMs);
+
+    output.logOffset = logOffset(chunk.start + chunk.used);
+    output.logEnd = logOffset(output.logOffset + size);
+    output.queueOffset = queueOffset(place);
+    output.storeTimestamp = this.#turnMs;
+    output.uniqueKey = chunk.buffer;
+    output.uniqueKeyStart = walk.uniqueKeyStart;
+    output.uniqueKeyEnd = walk.uniqueKeyEnd;
+    output.waits = walk.waits;
+    output.isIdempotent = walk.isIdempotent;
+    output.isSharded = walk.isSharded;
+
+    const placed = this.#placed;
+    placed.sysFlag = sysFlag;
+    placed.logEnd = output.logEnd;
+    placed.size = size;
+    placed.storeTimestamp = this.#turnMs;
+    this.#found.buffer = chunk.buffer;
+    this.#notes.add(queue.reference, topic, placed, this.#found);
+    this.#log.take(chunk, size);
+  }
+
+  #now(): number {
+    this.#lastMs = Math.max(this.#lastMs, this.#clock.wallMs());
+    return this.#lastMs;
+  }
+}

@@ -1,0 +1,162 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { DrivenStore } from '../../test/stores/driven-store.ts';
+import { logOffset } from '../log/offsets.ts';
+
+const anyContent = {
+  queueId: fc.integer({ min: 0, max: 2 }),
+  body: fc.string({ maxLength: 3000 }),
+  properties: fc.constant({ KEYS: 'key' }),
+};
+const anyMessage = fc.record({
+  ...anyContent,
+  topic: fc.constantFrom('orders', 'bills'),
+  sysFlag: fc.constantFrom(0, 0, 0, 4, 8),
+});
+const anyBatch = fc.record({
+  ...anyContent,
+  topic: fc.constant('bundles'),
+  messages: fc.integer({ min: 0, max: 4 }),
+});
+const anyMessages = fc.array(fc.oneof({ weight: 2, arbitrary: anyMessage }, anyBatch), {
+  minLength: 1,
+  maxLength: 30,
+});
+
+async function opened(): Promise<DrivenStore> {
+  const driven = new DrivenStore();
+  await driven.open();
+  return driven;
+}
+
+/**
+ * The bytes of the log from `from` on, as a connection sends them: in blocks that may end anywhere.
+ */
+function* blocks({ store }: DrivenStore, from: number, blockBytes: number): Generator<Buffer> {
+  for (let at = from; at < store.writtenEnd; at += blockBytes) {
+    const lent = store.rawLog.lend(at, blockBytes);
+    yield Buffer.concat(lent.buffers);
+    lent.giveBack();
+  }
+}
+
+/** Between two commits, the replica may write what it has received several times. */
+function replicate(
+  master: DrivenStore,
+  replica: DrivenStore,
+  blockBytes: number,
+  writesPerCommit = 1,
+): void {
+  let rest: Buffer = Buffer.alloc(0);
+  let writes = 0;
+  for (const block of blocks(master, replica.store.appendedEnd, blockBytes)) {
+    rest = Buffer.concat([rest, block]);
+    rest = rest.subarray(replica.store.appendRecords(rest, 0, rest.length));
+    replica.store.write();
+    if (++writes % writesPerCommit === 0) replica.store.commit();
+  }
+  replica.store.commit();
+  expect(rest.length).toBe(0);
+}
+
+test('a replica that receives the log in blocks of any size has the same log and messages', async () => {
+  const anyBlock = fc.integer({ min: 1, max: 5000 });
+  const anyWrites = fc.integer({ min: 1, max: 4 });
+  const property = fc.asyncProperty(anyMessages, anyBlock, anyWrites, async (messages, ...how) => {
+    const [master, replica] = [await opened(), await opened()];
+    // The replica finds that out from the messages, and if the first ones do not show it, later.
+    master.store.useBatches('bundles');
+    const half = Math.floor(messages.length / 2);
+    master.put(...messages.slice(0, half));
+    replicate(master, replica, ...how);
+    master.put(...messages.slice(half));
+    replicate(master, replica, ...how);
+    replica.store.useBatches('bundles');
+    await replica.pass(100);
+    expect(replica.served()).toEqual(master.served());
+    expect(replica.byKey('bills', 'key')).toEqual(master.byKey('bills', 'key'));
+    expect(replica.files('commitlog')).toEqual(master.files('commitlog'));
+    // The replica can take over: its own messages continue where the master's ended.
+    for (const driven of [master, replica]) driven.put({ topic: 'orders', body: 'next' });
+    expect(replica.served()).toEqual(master.served());
+    replica.kill();
+    await replica.open();
+    await replica.pass(100);
+    expect(replica.served()).toEqual(master.served());
+  });
+  await fc.assert(property, { numRuns: 40 });
+});
+
+test('queues are right when more is written before a commit than memory holds', async () => {
+  const options = { commitLogFileBytes: 1024 * 1024, tailBytes: 16 * 1024 * 1024 };
+  const [master, replica] = [new DrivenStore(options), new DrivenStore(options)];
+  for (const driven of [master, replica]) await driven.open();
+  const padding = 'a'.repeat(40_000);
+  for (let n = 0; n < 800; n++) master.put({ topic: `topic ${n % 7}`, body: `${n} ${padding}` });
+  replicate(master, replica, 100_000, Number.POSITIVE_INFINITY);
+  const begins = (driven: DrivenStore) => driven.served().map((line) => line.slice(0, 20));
+  expect(begins(replica)).toEqual(begins(master));
+});
+
+test('records that do not belong at the end of the log are refused, and none is kept', async () => {
+  const [master, replica] = [await opened(), await opened()];
+  master.put({ body: 'a' });
+  const end = master.store.writtenEnd;
+  master.put({ body: 'b' });
+  const [second = Buffer.alloc(0)] = blocks(master, end, 5000);
+  expect(() => replica.store.appendRecords(second, 0, second.length)).toThrow(
+    /at 0: .*not the next record/,
+  );
+  const [both = Buffer.alloc(0)] = blocks(master, 0, 5000);
+  both.fill(0, 0, 8);
+  expect(() => replica.store.appendRecords(both, 0, both.length)).toThrow(
+    /at 0: .*not the next record/,
+  );
+  expect(replica.store.appendedEnd).toBe(0);
+});
+
+test('a log with another file size is refused', async () => {
+  const master = await opened();
+  const replica = new DrivenStore({ commitLogFileBytes: 16_384 });
+  await replica.open();
+  master.put({ body: 'a'.repeat(5000) }, { body: 'b'.repeat(5000) });
+  const [bytes = Buffer.alloc(0)] = blocks(master, 0, 16_000);
+  expect(() => replica.store.appendRecords(bytes, 0, bytes.length)).toThrow(
+    /the same log file size/,
+  );
+});
+
+test('a replica that lost its first records in a crash begins where the master does now', async () => {
+  const [master, replica] = [await opened(), await opened()];
+  master.put(...Array.from({ length: 6 }, () => ({ body: 'a'.repeat(4000) })));
+  replica.put({ body: 'lost' });
+  replica.store.truncate(logOffset(0));
+  const begin = 8192;
+  replica.store.beginAt(begin);
+  replicate(master, replica, 5000);
+  // The queue had a file: its missing beginning is looked up in the log first.
+  await replica.pass(1000);
+  expect(replica.store.minOffset).toBe(begin);
+  expect(replica.served()).toEqual(master.served().slice(1));
+  replica.kill();
+  await replica.open();
+  expect(replica.served()).toEqual(master.served().slice(1));
+});
+
+test('a replica that is cut below where it started gives queue offsets like its new master', async () => {
+  const master = await opened();
+  const replica = await opened();
+  const count = (text: string, messages: number) =>
+    Array.from({ length: messages }, (_, index) => ({ topic: 'orders', body: `${text} ${index}` }));
+  master.put(...count('shared', 3));
+  replicate(master, replica, 1000);
+  const cut = logOffset(replica.store.writtenEnd);
+  replica.put(...count('lost', 5));
+  replica.kill();
+  await replica.open();
+  replica.store.truncate(cut);
+  master.put(...count('new', 3));
+  replicate(master, replica, 1000);
+  for (const driven of [master, replica]) driven.put({ topic: 'orders', body: 'next' });
+  expect(replica.served()).toEqual(master.served());
+});

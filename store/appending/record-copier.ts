@@ -1,0 +1,94 @@
+/**
+ * Appends the records of another broker's log without changes, as a replica receives them. Each
+ * record is checked and copied at once. Queues and index can wait until the replica has reported
+ * what it has, because senders wait for that: `register` then adds the records to them.
+ */
+import { viewOf } from '../../protocol/mod.ts';
+import type { Replay } from '../dispatch/replay.ts';
+import { StoreError } from '../files/store-error.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import { BLANK, CUT, ScannedRecord } from '../log/log-scan.ts';
+
+export interface RecordCopierParts {
+  readonly log: CommitLog;
+  readonly replay: Replay;
+  /** How many more messages may wait for confirmation. */
+  readonly room: () => number;
+  /** Records were registered; the newest was stored at `newestMs`. */
+  readonly onRegistered: (newestMs: number) => void;
+}
+
+/** Records to keep before they are registered. */
+const COPIED_MAX = 1024;
+
+export class RecordCopier {
+  readonly #parts: RecordCopierParts;
+  /** The first `#count` are copied and not registered. All are used again. */
+  readonly #copied: ScannedRecord[] = [];
+  #count = 0;
+
+  constructor(parts: RecordCopierParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * Appends the complete records at the beginning of `bytes[start, end)`; returns where the rest
+   * begins. Throws `StoreError` if a record does not belong at the end of the log.
+   */
+  copy(bytes: Buffer, start: number, end: number): number {
+    const { log, room } = this.#parts;
+    const view = viewOf(bytes);
+    let at = start;
+    while (at < end && this.#count < room()) {
+      const record = (this.#copied[this.#count] ??= new ScannedRecord());
+      const size = record.read(bytes, view, at, end);
+      if (size === CUT) break;
+      if (size === BLANK) {
+        const blankBytes = this.#requireBlank(view.getInt32(at));
+        if (at + blankBytes > end) break;
+        log.roll();
+        at += blankBytes;
+        continue;
+      }
+      this.#requireNext(record, size);
+      const chunk = log.chunkFor(size);
+      bytes.copy(chunk.buffer, chunk.used, at, at + size);
+      record.moveTo(chunk.buffer, chunk.used - at);
+      log.take(chunk, size);
+      at += size;
+      if (++this.#count === COPIED_MAX) this.register();
+    }
+    return at;
+  }
+
+  /** Registers the copied records for their queues and the index. */
+  register(): void {
+    const count = this.#count;
+    if (count === 0) return;
+    const { onRegistered, replay } = this.#parts;
+    this.#count = 0;
+    for (let index = 0; index < count; index++) replay.add(this.#copied[index] as ScannedRecord);
+    onRegistered(replay.lastTimestamp);
+  }
+
+  /** Checks that a blank record fills the rest of its file, as it must. */
+  #requireBlank(bytes: number): number {
+    const { appendedEnd, segments } = this.#parts.log;
+    const left = segments.fileBytes - (appendedEnd % segments.fileBytes);
+    if (bytes === left) return bytes;
+    throw new StoreError(
+      'WrongFileSize',
+      `Cannot copy the log at ${appendedEnd}: the file there ends after ${bytes} more bytes, the one here after ${left}. Configure the same log file size for both brokers`,
+    );
+  }
+
+  #requireNext(record: ScannedRecord, size: number): void {
+    const { log } = this.#parts;
+    const { appendedEnd } = log;
+    if (size > 0 && record.logOffset === appendedEnd && log.fits(size)) return;
+    throw new StoreError(
+      'Unreadable',
+      `Cannot copy the log at ${appendedEnd}: the received bytes are not the next record`,
+    );
+  }
+}

@@ -1,0 +1,149 @@
+/**
+ * Files and folders of queues and index that were written but not yet synced, so that a power
+ * failure could lose the changes.
+ *
+ * Invariant: a changed file stays recorded, here or where it was changed, until its sync has ended.
+ * A sync covers everything recorded at its start: first the files, then the folders that contain
+ * their names.
+ */
+import type { OpenFile } from '../../runtime/mod.ts';
+import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import type { MessageIndex } from '../index/message-index.ts';
+import type { QueueMemory } from '../queues/queue-memory.ts';
+
+export interface TouchedParts {
+  readonly files: OpenFiles;
+  readonly memory: QueueMemory;
+  readonly index: MessageIndex | undefined;
+  readonly unsyncedFolders: Set<string>;
+}
+
+/** Callbacks of a background sync. Neither is called after `stop`. */
+interface Ended {
+  readonly done: () => void;
+  /** A file could not be opened. The remaining files are synced the next time. */
+  readonly failed: (error: unknown) => void;
+}
+
+export class TouchedFiles {
+  readonly #parts: TouchedParts;
+  /** The files of the running sync. */
+  #syncing: string[] = [];
+  #syncingFolders: string[] = [];
+  #isStopped = false;
+
+  constructor(parts: TouchedParts) {
+    this.#parts = parts;
+  }
+
+  /** Number of files that `syncNow` would sync. */
+  get count(): number {
+    const { index, memory } = this.#parts;
+    return this.#syncing.length + memory.unsynced.size + (index?.unsynced.size ?? 0);
+  }
+
+  /** Starts no more syncs, except by `syncNow`. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  /** Syncs everything and blocks meanwhile. */
+  syncNow(): void {
+    const { files } = this.#parts;
+    this.#take();
+    syncOrEnd(() => {
+      for (const path of this.#syncing) {
+        if (files.disk.exists(path)) files.open(path).syncNow();
+      }
+      this.#takeFolders();
+      for (const folder of this.#syncingFolders) {
+        if (files.disk.exists(folder)) files.disk.syncFolder(folder);
+      }
+    });
+    this.#syncing = [];
+    this.#syncingFolders = [];
+  }
+
+  /** Syncs in the background, because a busy disk can take a tenth of a second. */
+  syncLater(ended: Ended): void {
+    this.#take();
+    this.#syncNext(0, {
+      ...ended,
+      done: () => {
+        this.#syncing = [];
+        this.#takeFolders();
+        this.#syncNextFolder(0, () => {
+          this.#syncingFolders = [];
+          ended.done();
+        });
+      },
+    });
+  }
+
+  #take(): void {
+    const { index, memory } = this.#parts;
+    this.#syncing = takeAll(memory.unsynced, [...this.#syncing, ...(index?.unsynced ?? [])]);
+    index?.unsynced.clear();
+  }
+
+  #takeFolders(): void {
+    this.#syncingFolders = takeAll(this.#parts.unsyncedFolders, this.#syncingFolders);
+  }
+
+  /** Syncs the files one after another and keeps each open during its sync. */
+  #syncNext(from: number, ended: Ended): void {
+    if (this.#isStopped) return;
+    const { files } = this.#parts;
+    const index = this.#skipRemoved(this.#syncing, from);
+    const path = this.#syncing[index];
+    if (path === undefined) {
+      ended.done();
+      return;
+    }
+    let file: OpenFile;
+    try {
+      file = files.pin(path);
+    } catch (error) {
+      ended.failed(error);
+      return;
+    }
+    file.sync(
+      orEnd(() => {
+        files.unpin(path);
+        this.#syncNext(index + 1, ended);
+      }),
+    );
+  }
+
+  /** Retention or an administrator may have removed any number of them. */
+  #skipRemoved(paths: readonly string[], from: number): number {
+    let index = from;
+    while (index < paths.length && !this.#parts.files.disk.exists(paths[index] as string)) index++;
+    return index;
+  }
+
+  #syncNextFolder(from: number, done: () => void): void {
+    if (this.#isStopped) return;
+    const { disk } = this.#parts.files;
+    const index = this.#skipRemoved(this.#syncingFolders, from);
+    const folder = this.#syncingFolders[index];
+    if (folder === undefined) done();
+    else {
+      syncOrEnd(() => {
+        disk.syncFolderLater(
+          folder,
+          orEnd(() => this.#syncNextFolder(index + 1, done)),
+        );
+      });
+    }
+  }
+}
+
+/** Empties `paths`, which may be very many; returns them and `others`, each once. */
+function takeAll(paths: Set<string>, others: readonly string[]): string[] {
+  for (const path of others) paths.add(path);
+  const all = [...paths];
+  paths.clear();
+  return all;
+}

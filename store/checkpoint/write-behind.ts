@@ -1,0 +1,250 @@
+/**
+ * Writes the in-memory entries of queues and index: a little at a time. From time to time it makes
+ * everything durable and updates the checkpoint.
+ *
+ * A pass writes the queues that had new entries when it began. A round: record the state of dispatch
+ * (`checkpoint-snapshot.ts`); make a pass and write the index; wait until the log is flushed up to there; sync
+ * every changed file and folder (`dirty-files.ts`); only then write the mark to the checkpoint.
+ *
+ * Neither waits for changes that come after its beginning: under load it would never end.
+ */
+
+import { type Clock, DiskError, type Timer } from '../../runtime/mod.ts';
+import { syncOrEnd } from '../files/fatal-sync.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import { type MarkParts, type RoundMark, setMark, takeMark } from './checkpoint-snapshot.ts';
+import { TouchedFiles, type TouchedParts } from './dirty-files.ts';
+
+/** How long entries are only in memory. */
+const WRITE_DELAY_MS = 200;
+/**
+ * The time from one pass or round to the next grows with its queues. So each write has many entries,
+ * and the syncs of a round, at 0.2 ms of CPU a file, take about a tenth of a core.
+ */
+const PAUSE_MS_PER_QUEUE = 2;
+/** Delay between two slices of the same task. */
+const SLICE_DELAY_MS = 1;
+const RETRY_DELAY_MS = 1000;
+/** Size of a slice: small enough not to delay messages noticeably. */
+const SLICE_QUEUES = 4;
+const SLICE_EXTENTS = 256;
+const SLICE_INDEX_BYTES = 128 * 1024;
+/** After this much new log a round starts, even if the interval has not passed. */
+const ROUND_BYTES = 256 * 1024 * 1024;
+/**
+ * With many changed queues the limit is higher, this much for each: a start reads so much of the log
+ * in the time that a round needs to sync one file.
+ */
+const ROUND_BYTES_PER_QUEUE = 64 * 1024;
+/** A disk syncs so many files in some seconds; a start reads so much of the log in that time. */
+const LAST_FILES_MAX = 4096;
+const RECOVERED_BYTES_MAX = 1024 * 1024 * 1024;
+
+export interface WriteBehindParts extends MarkParts, TouchedParts {
+  readonly clock: Clock;
+  readonly log: CommitLog;
+  readonly onFailure: (error: DiskError) => void;
+}
+
+export class WriteBehind {
+  readonly #parts: WriteBehindParts;
+  readonly #intervalMs: number;
+  readonly #touched: TouchedFiles;
+  #timer: Timer | undefined;
+  #round: RoundMark | undefined;
+  #roundEndMs: number;
+  /** The queues that the current pass still has to write. */
+  #pass: ConsumeQueue[] = [];
+  #nextPassMs = 0;
+  /** Log offset in the checkpoint. */
+  #durable: number;
+  #isSyncing = false;
+  #isStopped = false;
+
+  constructor(parts: WriteBehindParts, intervalMs: number) {
+    this.#parts = parts;
+    this.#intervalMs = intervalMs;
+    this.#touched = new TouchedFiles(parts);
+    this.#roundEndMs = parts.clock.monotonicMs();
+    this.#durable = parts.checkpoint.point?.logOffset ?? -1;
+  }
+
+  /** Log offset up to which a start after a crash relies on the files. */
+  get durableEnd(): number {
+    return this.#durable;
+  }
+
+  /** Must be called after messages were dispatched. */
+  onDispatched(): void {
+    if (this.#timer === undefined && !this.#isSyncing && !this.#isStopped) {
+      this.#arm(WRITE_DELAY_MS);
+    }
+  }
+
+  /** Cancels the current round, because its recorded state is no longer valid. */
+  dropRound(): void {
+    this.#round = undefined;
+  }
+
+  /** Stops writing. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#touched.stop();
+    this.#timer?.cancel();
+    this.#timer = undefined;
+  }
+
+  /**
+   * Whether a stop should call `finishNow`. With tens of thousands of changed queues that takes
+   * minutes, and the next start recovers them from the log in a second.
+   */
+  get isWorthFinishing(): boolean {
+    const { dispatch } = this.#parts;
+    const files = this.#touched.count + this.#pass.length + dispatch.dirty.length;
+    const hasCheckpoint = this.#durable >= 0;
+    const isShort = dispatch.end - this.#durable <= RECOVERED_BYTES_MAX;
+    return files <= LAST_FILES_MAX || !hasCheckpoint || !isShort;
+  }
+
+  /** Writes and syncs everything at once and updates the checkpoint. */
+  finishNow(): void {
+    const { checkpoint, dispatch, index, log } = this.#parts;
+    this.#beginPass();
+    while (this.#pass.length > 0) this.#writeSlice();
+    while (index?.writeSome(Number.POSITIVE_INFINITY) === false);
+    const mark = takeMark(this.#parts);
+    if (mark.index !== undefined) index?.writeHeader(mark.index);
+    log.syncNow();
+    this.#writeExtents();
+    this.#touched.syncNow();
+    this.#name({ ...mark, logOffset: dispatch.end });
+    syncOrEnd(() => checkpoint.syncNow());
+  }
+
+  /**
+   * Updates the number of topics in the checkpoint after a topic was removed. Otherwise a start
+   * after a crash would treat its missing queues as damage.
+   */
+  noteTopicRemoved(): void {
+    const { checkpoint, queues } = this.#parts;
+    const { point } = checkpoint;
+    if (point !== undefined) checkpoint.setPoint({ ...point, topics: queues.countFolders() });
+  }
+
+  #arm(delayMs: number): void {
+    if (!this.#isStopped) this.#timer = this.#parts.clock.after(delayMs, this.#tick);
+  }
+
+  readonly #tick = (): void => {
+    this.#timer = undefined;
+    try {
+      this.#step();
+    } catch (error) {
+      this.#retry(error);
+    }
+  };
+
+  /** Tries again later. Nothing is lost: the data to write or sync is still recorded. */
+  #retry(error: unknown): void {
+    if (!(error instanceof DiskError)) throw error;
+    this.#parts.onFailure(error);
+    this.#arm(RETRY_DELAY_MS);
+  }
+
+  #step(): void {
+    const { clock, dispatch, index } = this.#parts;
+    const isFree = this.#pass.length === 0 && this.#round === undefined;
+    const beginsRound = isFree && this.#isRoundDue;
+    if (beginsRound || (isFree && clock.monotonicMs() >= this.#nextPassMs)) this.#beginPass();
+    this.#writeSlice();
+    if (beginsRound) this.#round = takeMark(this.#parts);
+    if (beginsRound || this.#pass.length > 0) {
+      this.#arm(SLICE_DELAY_MS);
+      return;
+    }
+    index?.writeEntries();
+    if (this.#round !== undefined) this.#continueRound(this.#round);
+    else if (dispatch.end !== this.#durable) this.#arm(WRITE_DELAY_MS);
+  }
+
+  get #isRoundDue(): boolean {
+    const { clock, dispatch } = this.#parts;
+    const newBytes = dispatch.end - this.#durable;
+    const dueBytes = Math.max(ROUND_BYTES, ROUND_BYTES_PER_QUEUE * dispatch.dirty.length);
+    const dueMs = Math.max(this.#roundEndMs + this.#intervalMs, this.#nextPassMs);
+    return newBytes >= dueBytes || (newBytes !== 0 && clock.monotonicMs() >= dueMs);
+  }
+
+  #beginPass(): void {
+    const { clock, dispatch } = this.#parts;
+    this.#pass = this.#pass.concat(dispatch.dirty.splice(0));
+    this.#nextPassMs = clock.monotonicMs() + PAUSE_MS_PER_QUEUE * this.#pass.length;
+  }
+
+  #writeSlice(): void {
+    for (let count = 0; count < SLICE_QUEUES; count++) {
+      const queue = this.#pass.at(-1);
+      if (queue === undefined) return;
+      if (!queue.isRemoved) queue.writeOut();
+      queue.isDirty = false;
+      this.#pass.pop();
+    }
+  }
+
+  #continueRound(mark: RoundMark): void {
+    const { extents, index, log } = this.#parts;
+    const isRecorded = extents.recordSome(SLICE_EXTENTS);
+    if (index?.isMarkWritten === false) index.writeSome(SLICE_INDEX_BYTES);
+    const isWritten = index?.isMarkWritten !== false && log.flushedEnd >= mark.logOffset;
+    if (isRecorded && isWritten) this.#syncRound(mark);
+    else this.#arm(SLICE_DELAY_MS);
+  }
+
+  #syncRound(mark: RoundMark): void {
+    const { index } = this.#parts;
+    this.#isSyncing = true;
+    if (mark.index !== undefined) index?.writeHeader(mark.index);
+    this.#writeExtents();
+    this.#touched.syncLater({
+      done: () => {
+        if (this.#round === mark) {
+          this.#name(mark);
+          this.#syncCheckpoint(mark);
+        } else {
+          this.#isSyncing = false;
+          this.onDispatched();
+        }
+      },
+      failed: (error) => this.#retry(error),
+    });
+  }
+
+  /**
+   * Writes the extents. The log is already on disk up to there. On a full disk the old extents
+   * remain, and the next start sees that they do not belong to the checkpoint.
+   */
+  #writeExtents(): void {
+    const { extents, memory } = this.#parts;
+    try {
+      memory.noteWritten(extents.write());
+    } catch (error) {
+      if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
+    }
+  }
+
+  #syncCheckpoint(mark: RoundMark): void {
+    const { checkpoint, clock, dispatch } = this.#parts;
+    checkpoint.sync(() => {
+      this.#isSyncing = false;
+      this.#round = undefined;
+      this.#roundEndMs = clock.monotonicMs();
+      if (dispatch.end !== mark.logOffset) this.onDispatched();
+    });
+  }
+
+  #name(mark: RoundMark): void {
+    setMark(this.#parts, mark);
+    this.#durable = mark.logOffset;
+  }
+}

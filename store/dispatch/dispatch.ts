@@ -1,0 +1,120 @@
+/**
+ * Adds confirmed messages of the log to their queues and to the index.
+ *
+ * Invariant: queues and index hold exactly the messages that end at or before `end`, and `end`
+ * never passes the confirmed offset. So messages that consumers have seen are not cut from the log
+ * later.
+ */
+
+import type { MessageIndex } from '../index/message-index.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import type { Extents } from '../queues/extents.ts';
+import { NO_QUEUE, PendingRing } from './pending-ring.ts';
+
+const NONE: readonly number[] = [];
+
+export class Dispatch {
+  readonly pending: PendingRing;
+  readonly #index: MessageIndex | undefined;
+  readonly #extents: Extents;
+  readonly #onArrival: (queue: ConsumeQueue) => void;
+  /** All queues, by their `reference`. */
+  readonly queues: ConsumeQueue[] = [];
+  /** Queues with entries that are not yet in a file. */
+  readonly dirty: ConsumeQueue[] = [];
+  readonly #grown: ConsumeQueue[] = [];
+  /** Log offset after the last message in queues and index. */
+  end = 0;
+  /** Log offset of that message; -1 if there is none. */
+  lastRecord = -1;
+  /** Store time of that message; 0 if there is none. */
+  lastTimestamp = 0;
+
+  constructor(
+    pendingMax: number,
+    index: MessageIndex | undefined,
+    extents: Extents,
+    onArrival: (queue: ConsumeQueue) => void,
+  ) {
+    this.pending = new PendingRing(pendingMax);
+    this.#index = index;
+    this.#extents = extents;
+    this.#onArrival = onArrival;
+  }
+
+  /**
+   * Dispatches the messages that end at or before `confirmed`, then reports each queue that grew,
+   * once.
+   */
+  advance(confirmed: number): void {
+    const { pending } = this;
+    while (pending.firstEnd <= confirmed) this.#move();
+    const grown = this.#grown;
+    for (let index = 0; index < grown.length; index++) {
+      const queue = grown[index] as ConsumeQueue;
+      queue.hasGrown = false;
+      this.#onArrival(queue);
+    }
+    grown.length = 0;
+  }
+
+  /** Log offsets of the pending messages with a key, ascending. */
+  waitingWith(hash: number): readonly number[] {
+    if (!this.pending.hasKey(hash)) return NONE;
+    const found = this.pending.withKey(hash);
+    return found
+      .filter(({ queue }) => queue === NO_QUEUE || this.queues[queue]?.isRemoved === false)
+      .map(({ start }) => start);
+  }
+
+  /** Forgets all pending messages. */
+  clear(): void {
+    while (this.pending.popBehind(-1) !== undefined);
+  }
+
+  /** Forgets the pending messages that end after `offset` and takes back their queue offsets. */
+  takeBack(offset: number): void {
+    for (;;) {
+      const reference = this.pending.popBehind(offset);
+      if (reference === undefined) return;
+      if (reference !== NO_QUEUE) (this.queues[reference] as ConsumeQueue).nextOffset--;
+    }
+  }
+
+  /** Called after queues and index were cut: they hold the messages that end at or before `end`. */
+  goBackTo(end: number, lastRecord: number): void {
+    this.end = end;
+    this.lastRecord = lastRecord;
+  }
+
+  #move(): void {
+    const { pending } = this;
+    const end = pending.firstEnd;
+    const start = end - pending.firstSize;
+    const reference = pending.firstQueue;
+    const time = pending.firstTime;
+    if (reference !== NO_QUEUE) {
+      this.#addEntry(this.queues[reference] as ConsumeQueue, start, time);
+    }
+    const keys = pending.firstKeyCount;
+    for (let key = 0; key < keys; key++) this.#index?.add(pending.takeKey(), start, time);
+    pending.shift();
+    this.end = end;
+    this.lastRecord = start;
+    this.lastTimestamp = time;
+  }
+
+  #addEntry(queue: ConsumeQueue, start: number, time: number): void {
+    if (queue.isRemoved) return;
+    this.#extents.note(queue);
+    queue.add(start, this.pending.firstSize, this.pending.firstTagsCode, time);
+    if (!queue.isDirty) {
+      queue.isDirty = true;
+      this.dirty.push(queue);
+    }
+    if (!queue.hasGrown) {
+      queue.hasGrown = true;
+      this.#grown.push(queue);
+    }
+  }
+}

@@ -1,0 +1,211 @@
+/**
+ * The messages that are appended but not yet confirmed, in log order. It holds all that queues and
+ * index will need, so that nothing must be read back from the log. Numbers in typed arrays; no
+ * object is created for a message.
+ *
+ * Bounded: when it is full, appends get the status `busy` until replicas or the disk catch up.
+ */
+import { assert } from '../../runtime/mod.ts';
+
+const ENTRIES_MIN = 1024;
+/** Messages usually have two keys: the unique key and one from the application. */
+const KEYS_MIN = 2048;
+/** Stands for no queue: prepared messages of transactions are indexed but are not in a queue. */
+export const NO_QUEUE = -1;
+
+export class PendingRing {
+  readonly #entriesMax: number;
+  /** Total counts that never wrap; the array index is the count with the mask applied. */
+  #head = 0;
+  #tail = 0;
+  #mask = ENTRIES_MIN - 1;
+  #queues = new Int32Array(ENTRIES_MIN);
+  #ends = new Float64Array(ENTRIES_MIN);
+  #sizes = new Int32Array(ENTRIES_MIN);
+  #tags = new Float64Array(ENTRIES_MIN);
+  #times = new Float64Array(ENTRIES_MIN);
+  #keyCounts = new Int32Array(ENTRIES_MIN);
+  #keys = new Int32Array(KEYS_MIN);
+  #keyMask = KEYS_MIN - 1;
+  #keyHead = 0;
+  #keyTail = 0;
+
+  constructor(entriesMax: number) {
+    this.#entriesMax = entriesMax;
+  }
+
+  get length(): number {
+    return this.#tail - this.#head;
+  }
+
+  /**
+   * `addedCount`: all messages ever added, without those taken back. `takenCount`: those of them
+   * that have left the ring.
+   */
+  get addedCount(): number {
+    return this.#tail;
+  }
+
+  get takenCount(): number {
+    return this.#head;
+  }
+
+  /** How many more messages it takes. */
+  get room(): number {
+    return this.#entriesMax - this.length;
+  }
+
+  get isFull(): boolean {
+    return this.room <= 0;
+  }
+
+  /** Adds a message; add its keys with `pushKey`. */
+  push(queue: number, end: number, size: number): void {
+    if (this.length > this.#mask) this.#grow();
+    const place = this.#tail++ & this.#mask;
+    this.#queues[place] = queue;
+    this.#ends[place] = end;
+    this.#sizes[place] = size;
+    this.#keyCounts[place] = 0;
+  }
+
+  /** Adds `count` messages that share the record of the newest one. Only that one has keys. */
+  repeat(count: number): void {
+    for (let added = 0; added < count; added++) {
+      const last = (this.#tail - 1) & this.#mask;
+      const [end, size] = [this.#ends[last] as number, this.#sizes[last] as number];
+      const [tagsCode, time] = [this.#tags[last] as number, this.#times[last] as number];
+      this.push(this.#queues[last] as number, end, size);
+      this.describe(tagsCode, time);
+    }
+  }
+
+  /** Sets the other fields of the newest message. */
+  describe(tagsCode: number, storeTimestamp: number): void {
+    const place = (this.#tail - 1) & this.#mask;
+    this.#tags[place] = tagsCode;
+    this.#times[place] = storeTimestamp;
+  }
+
+  /** Adds a key to the newest message. */
+  pushKey(hash: number): void {
+    if (this.#keyTail - this.#keyHead > this.#keyMask) this.#growKeys();
+    this.#keys[this.#keyTail++ & this.#keyMask] = hash;
+    const place = (this.#tail - 1) & this.#mask;
+    this.#keyCounts[place] = (this.#keyCounts[place] as number) + 1;
+  }
+
+  /** Whether any message has the key, perhaps without looking at the newest one. */
+  hasKey(hash: number, exceptNewest = false): boolean {
+    const keys = this.#keys;
+    const mask = this.#keyMask;
+    const newest = (this.#tail - 1) & this.#mask;
+    const tail = this.#keyTail - (exceptNewest ? (this.#keyCounts[newest] as number) : 0);
+    for (let key = this.#keyHead; key < tail; key++) if (keys[key & mask] === hash) return true;
+    return false;
+  }
+
+  /** Where the messages with the key begin in the log, and their queues. */
+  withKey(hash: number): { readonly start: number; readonly queue: number }[] {
+    const found = [];
+    let key = this.#keyHead;
+    for (let entry = this.#head; entry < this.#tail; entry++) {
+      const place = entry & this.#mask;
+      const nextKey = key + (this.#keyCounts[place] as number);
+      let isFound = false;
+      for (; key < nextKey; key++) isFound ||= this.#keys[key & this.#keyMask] === hash;
+      const start = (this.#ends[place] as number) - (this.#sizes[place] as number);
+      if (isFound) found.push({ start, queue: this.#queues[place] as number });
+    }
+    return found;
+  }
+
+  /** Log offset of the newest message; undefined if there is none. */
+  get newestStart(): number | undefined {
+    const place = (this.#tail - 1) & this.#mask;
+    return this.length === 0
+      ? undefined
+      : (this.#ends[place] as number) - (this.#sizes[place] as number);
+  }
+
+  // The fields of the oldest message:
+
+  /** The log offset after the message; infinite if there is none. */
+  get firstEnd(): number {
+    if (this.#head === this.#tail) return Number.POSITIVE_INFINITY;
+    return this.#ends[this.#head & this.#mask] as number;
+  }
+
+  get firstQueue(): number {
+    return this.#queues[this.#head & this.#mask] as number;
+  }
+
+  get firstSize(): number {
+    return this.#sizes[this.#head & this.#mask] as number;
+  }
+
+  get firstTagsCode(): number {
+    return this.#tags[this.#head & this.#mask] as number;
+  }
+
+  get firstTime(): number {
+    return this.#times[this.#head & this.#mask] as number;
+  }
+
+  get firstKeyCount(): number {
+    return this.#keyCounts[this.#head & this.#mask] as number;
+  }
+
+  /** Removes and returns the next key of the oldest message. */
+  takeKey(): number {
+    return this.#keys[this.#keyHead++ & this.#keyMask] as number;
+  }
+
+  /** Drops the oldest message. Its keys must have been taken before. */
+  shift(): void {
+    this.#head++;
+  }
+
+  /**
+   * Drops the newest message if it ends after `offset` and returns its queue; otherwise undefined.
+   */
+  popBehind(offset: number): number | undefined {
+    if (this.#head === this.#tail) return undefined;
+    const place = (this.#tail - 1) & this.#mask;
+    if ((this.#ends[place] as number) <= offset) return undefined;
+    this.#tail--;
+    this.#keyTail -= this.#keyCounts[place] as number;
+    return this.#queues[place] as number;
+  }
+
+  #grow(): void {
+    const size = this.#mask + 1;
+    assert(size * 2 <= Math.max(this.#entriesMax * 2, ENTRIES_MIN), 'a caller that asks isFull');
+    this.#queues = unrolled(this.#queues, this.#head);
+    this.#ends = unrolled(this.#ends, this.#head);
+    this.#sizes = unrolled(this.#sizes, this.#head);
+    this.#tags = unrolled(this.#tags, this.#head);
+    this.#times = unrolled(this.#times, this.#head);
+    this.#keyCounts = unrolled(this.#keyCounts, this.#head);
+    this.#mask = size * 2 - 1;
+  }
+
+  #growKeys(): void {
+    this.#keys = unrolled(this.#keys, this.#keyHead);
+    this.#keyMask = this.#keys.length - 1;
+  }
+}
+
+/**
+ * Copies a full ring to an array of twice the size, each item to the index that its count gives
+ * there.
+ */
+function unrolled<A extends Int32Array | Float64Array>(ring: A, head: number): A {
+  const size = ring.length;
+  const Kind = ring.constructor as new (length: number) => A;
+  const larger = new Kind(size * 2);
+  for (let count = head; count < head + size; count++) {
+    larger[count & (size * 2 - 1)] = ring[count & (size - 1)] as number;
+  }
+  return larger;
+}

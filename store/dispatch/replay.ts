@@ -1,0 +1,135 @@
+/**
+ * Adds messages from the log to queues and index: those that recovery finds and those that a
+ * replica receives. Both look at each record once. Messages from clients are added by
+ * `appender.ts`.
+ */
+import type { Log } from '../../runtime/mod.ts';
+import type { ScannedRecord } from '../log/log-scan.ts';
+import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
+import { equals } from '../properties/property-names.ts';
+import { PropertyWalk } from '../properties/property-walk.ts';
+import { countMessages } from '../queues/batch-record.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import type { Extents } from '../queues/extents.ts';
+import type { Queues } from '../queues/queues.ts';
+import type { StoredTopic } from '../queues/stored-topic.ts';
+import type { Dispatch } from './dispatch.ts';
+import { type DispatchNotes, type Found, Placed } from './dispatch-requests.ts';
+import { NO_QUEUE } from './pending-ring.ts';
+
+export interface ReplayParts {
+  readonly log: Log;
+  readonly queues: Queues;
+  readonly dispatch: Dispatch;
+  readonly notes: DispatchNotes;
+  readonly extents: Extents;
+}
+
+export class Replay {
+  readonly #parts: ReplayParts;
+  #queuesEnd: number;
+  readonly #placed = new Placed();
+  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyWalk() };
+  /** The topic of the last record; the next one often has the same. */
+  #topic: StoredTopic | undefined;
+  /** Store time of the newest message; 0 if there was none. */
+  lastTimestamp = 0;
+
+  /** Queues already have all messages before `queuesEnd`; these are added only to the index. */
+  constructor(parts: ReplayParts, queuesEnd: number) {
+    this.#parts = parts;
+    this.#queuesEnd = queuesEnd;
+  }
+
+  /** The log was cut: queues no longer have anything from `offset` on. */
+  goBackTo(offset: number): void {
+    this.#queuesEnd = Math.min(this.#queuesEnd, offset);
+  }
+
+  /** Registers the next record of the log for dispatch. */
+  add(record: ScannedRecord): void {
+    const topic = this.#topicOf(record);
+    this.lastTimestamp = Math.max(this.lastTimestamp, record.storeTimestamp);
+    let reference = NO_QUEUE;
+    const messages = topic.hasBatches ? countMessages(record) : Number(!isBatch(record.sysFlag));
+    const isQueued = messages > 0 && hasQueuePlace(record.sysFlag);
+    if (isQueued && record.logOffset >= this.#queuesEnd) {
+      const queue = topic.queue(record.queueId);
+      if (queue.nextOffset === record.queueOffset || this.#fit(queue, record)) {
+        queue.nextOffset += messages;
+        reference = queue.reference;
+      } else if (!topic.hasBatches) return;
+    }
+    const placed = this.#placed;
+    placed.sysFlag = record.sysFlag;
+    placed.logEnd = record.end;
+    placed.size = record.size;
+    placed.storeTimestamp = record.storeTimestamp;
+    this.#found.buffer = record.buffer;
+    this.#found.walk.run(record.buffer, record.propertiesStart, record.propertiesEnd);
+    this.#parts.notes.add(reference, topic, placed, this.#found);
+    if (messages > 1 && reference !== NO_QUEUE) {
+      this.#parts.dispatch.pending.repeat(messages - 1);
+    }
+  }
+
+  #topicOf(record: ScannedRecord): StoredTopic {
+    const { buffer, sysFlag, topicStart, topicEnd } = record;
+    const { queues } = this.#parts;
+    const last = this.#topic;
+    const isLast =
+      last !== undefined &&
+      !last.isRemoved &&
+      last.nameBytes.length === topicEnd - topicStart &&
+      equals(last.nameBytes, buffer, topicStart);
+    if (isLast && (last.hasBatches || !isBatch(sysFlag))) return last;
+    const name = buffer.toString('utf8', topicStart, topicEnd);
+    // A replica gets a new topic's messages before its settings.
+    if (isBatch(sysFlag)) queues.useBatches(name);
+    this.#topic = queues.topic(name);
+    return this.#topic;
+  }
+
+  /**
+   * Adjusts the queue if its next offset is not the record's. Returns false if the queue has no
+   * place for the record.
+   */
+  #fit(queue: ConsumeQueue, { queueOffset, logOffset }: ScannedRecord): boolean {
+    const { dispatch, extents, log, queues } = this.#parts;
+    const next = queue.nextOffset;
+    const facts = { topic: queue.topic.name, queueId: queue.queueId };
+    // The repair will find the message.
+    if (queueOffset > 0 && queue.topic.hasBatches && queueOffset >= queue.damagedFrom) return false;
+    if (queueOffset < next && queueOffset > 0) {
+      log.warn(
+        'A message has a queue offset that is already in use: it is not added to its queue',
+        {
+          ...facts,
+          queueOffset,
+          logOffset,
+        },
+      );
+      return false;
+    }
+    // Dispatch pending messages first: they belong before the change.
+    dispatch.advance(logOffset);
+    extents.note(queue);
+    if (queueOffset === 0) {
+      // The topic was deleted and created again.
+      queue.clear(0);
+      extents.restart(queue);
+      return true;
+    }
+    // The first messages have expired, or the topic was deleted and created again.
+    if (!queue.hasFiles) queue.skipTo(queueOffset);
+    else {
+      log.warn('A consume queue lacks entries: they are rebuilt from the log', {
+        ...facts,
+        end: next,
+        goesOnAt: queueOffset,
+      });
+      queues.leaveHole(queue, queueOffset);
+    }
+    return true;
+  }
+}

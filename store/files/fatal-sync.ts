@@ -1,0 +1,25 @@
+/**
+ * After a failed sync the process cannot continue: the system may have dropped the unwritten pages
+ * and report the next sync as successful. So the process ends, and recovery checks what is really
+ * on disk.
+ */
+import { AssertionError, DiskError } from '../../runtime/mod.ts';
+
+export function orEnd(done: () => void): (error?: DiskError) => void {
+  return (error) => {
+    if (error !== undefined) {
+      throw new AssertionError(`Expected syncs to work. ${error.message}`);
+    }
+    done();
+  };
+}
+
+/** Runs a blocking sync. */
+export function syncOrEnd<T>(sync: () => T): T {
+  try {
+    return sync();
+  } catch (error) {
+    if (!(error instanceof DiskError)) throw error;
+    throw new AssertionError(`Expected syncs to work. ${error.message}`);
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * Removes files in the background. Each file is first moved away, because a new file with the same
+ * name may be created before the removal is done. Files left by a crash are removed at the next
+ * start.
+ *
+ * A file can only be moved within its disk, and each of RocketMQ's folders may be on a disk of its
+ * own. So there is one folder next to them and, for such disks, a hidden one inside, which RocketMQ
+ * ignores.
+ */
+import { type Disk, DiskError, type Log } from '../../runtime/mod.ts';
+
+const INSIDE = '.gantry-removed';
+
+export class Discarded {
+  readonly #disk: Disk;
+  readonly #log: Log;
+  /** Folders to move files to; the first one on the same disk is used. */
+  readonly #places: readonly string[];
+  /**
+   * Prefix of the new names, followed by a number. RocketMQ would take a plain number for a queue.
+   */
+  readonly #name: string;
+  #count = 1;
+  readonly #running = new Set<Promise<void>>();
+
+  /**
+   * `beside` is a folder outside of RocketMQ's folders; `folder` is the RocketMQ folder that files
+   * are removed from.
+   */
+  constructor({ disk, log }: { disk: Disk; log: Log }, beside: string, folder: string) {
+    this.#disk = disk;
+    this.#log = log;
+    this.#places = [beside, `${folder}/${INSIDE}`];
+    this.#name = folder.slice(folder.lastIndexOf('/') + 1);
+    for (const place of this.#places) {
+      for (const { name } of disk.list(place)) {
+        this.#count = Math.max(this.#count, 1 + Number(/\d+$/.exec(name)?.[0] ?? 0));
+        this.#remove(`${place}/${name}`);
+      }
+    }
+  }
+
+  /** On return the name can be used again, even if someone else had already removed the file. */
+  discard(path: string): void {
+    const place = this.#places.find((folder) => this.#move(path, folder));
+    if (place === undefined) {
+      const tried = this.#places.join(' or ');
+      throw new DiskError('Other', `Cannot remove ${path}: it cannot be moved to ${tried}`);
+    }
+  }
+
+  /** Like `discard`, for names that are never used again: the file may stay for a while. */
+  discardForGood(path: string): void {
+    const [beside = ''] = this.#places;
+    if (!this.#move(path, beside)) this.#remove(path);
+  }
+
+  /** Resolves when all discarded files are deleted. */
+  async settled(): Promise<void> {
+    await Promise.all(this.#running);
+  }
+
+  /** Returns false if the folder is on another disk. */
+  #move(path: string, folder: string): boolean {
+    const place = `${folder}/${this.#name}-${this.#count++}`;
+    if (!this.#hasFolder(folder)) return false;
+    try {
+      this.#disk.rename(path, place);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      if (error.code === 'OtherDisk') return false;
+      if (error.code !== 'NotFound') throw error;
+      this.#log.warn('A file that was to be removed is gone already', { path });
+      return true;
+    }
+    this.#remove(place);
+    return true;
+  }
+
+  /** The folder that a disk is mounted in may belong to someone else. */
+  #hasFolder(folder: string): boolean {
+    try {
+      this.#disk.makeFolder(folder);
+      return true;
+    } catch (error) {
+      if (error instanceof DiskError && error.code === 'NotPermitted') return false;
+      throw error;
+    }
+  }
+
+  #remove(path: string): void {
+    const running = this.#disk
+      .remove(path)
+      .catch((error: unknown) => {
+        if (!(error instanceof DiskError)) throw error;
+        this.#log.warn('A removed file still takes space: it is tried again at the next start', {
+          path,
+          error,
+        });
+      })
+      .finally(() => this.#running.delete(running));
+    this.#running.add(running);
+  }
+}

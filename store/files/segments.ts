@@ -1,0 +1,294 @@
+/**
+ * A folder of files of equal size that together form one long sequence of bytes: the commit log, or
+ * a consume queue. A file's name is the position of its first byte, in 20 digits.
+ *
+ * Invariant: there are no gaps between files, and each file has its full size from its creation on
+ * (it is sparse). Like RocketMQ, we refuse a folder with other files in it.
+ */
+import { assert, type OpenFile } from '../../runtime/mod.ts';
+import type { Discarded } from './file-remover.ts';
+import type { OpenFiles } from './open-files.ts';
+import { StoreError } from './store-error.ts';
+
+const NAME = /^\d{20}$/;
+
+export interface SegmentsDeps {
+  /** The store's folder, whose name is already durable. */
+  readonly root: string;
+  readonly files: OpenFiles;
+  readonly discarded: Discarded;
+  /** Folders to sync before anything relies on the names in them. */
+  readonly unsyncedFolders: Set<string>;
+  /** Called when the folder was created. */
+  readonly onFolder?: (folder: string) => void;
+}
+
+/** Which faults are accepted in the files of a folder. */
+export type LoadMode =
+  /** None, as in RocketMQ. */
+  | 'strict'
+  /** The last file may be too short, because a power failure came right after its creation. */
+  | 'shortEnd'
+  /** Files may be too short or missing, because all data that was not synced can be rebuilt. */
+  | 'derived';
+
+export class Segments {
+  readonly folder: string;
+  readonly fileBytes: number;
+  readonly #deps: SegmentsDeps;
+  /** Position of each file's first byte, ascending. */
+  #starts: number[] = [];
+  /** The last path, because most accesses go to the same file as before. */
+  #path = '';
+  #pathStart = -1;
+
+  constructor(deps: SegmentsDeps, folder: string, fileBytes: number) {
+    this.folder = folder;
+    this.fileBytes = fileBytes;
+    this.#deps = deps;
+  }
+
+  /**
+   * Finds the existing files. Refuses what RocketMQ would refuse, and repairs what a crash can
+   * leave.
+   */
+  load(mode: LoadMode): void {
+    const { disk } = this.#deps.files;
+    this.#starts = [];
+    const names = disk.list(this.folder).filter(({ kind }) => kind === 'file');
+    for (const [index, { name }] of names.entries()) {
+      const start = this.#requireStart(name);
+      const bytes = this.#deps.files.open(this.pathOf(start)).size();
+      const isLast = index === names.length - 1;
+      if (bytes === 0 && isLast) {
+        // The process died after creating the file and before setting its size.
+        this.#remove(start);
+      } else if (mode === 'derived' && !this.#follows(start)) {
+        // The file before it was lost, so nothing refers to this one.
+        this.#remove(start);
+      } else {
+        const mayBeShort = mode === 'derived' || (mode === 'shortEnd' && isLast);
+        this.#requireSize(name, bytes, mayBeShort);
+        this.#requireNext(start);
+        if (bytes < this.fileBytes) {
+          this.#deps.files.open(this.pathOf(start)).resize(this.fileBytes);
+        }
+        this.#starts.push(start);
+      }
+    }
+  }
+
+  /**
+   * Like `load`, if it is known that there must be files from `start` to `end`. Creates missing
+   * files, restores the size of short ones, and returns how many there were. Lost data reads as
+   * zeros.
+   */
+  restore(start: number, end: number): number {
+    const { files } = this.#deps;
+    const there = files.disk.list(this.folder).filter(({ kind }) => kind === 'file');
+    const others = new Set(there.map(({ name }) => this.#requireStart(name)));
+    if (others.size === 0) this.#makeFolder();
+    this.#starts = [];
+    let restored = 0;
+    for (let next = start; next < end || others.has(next); next += this.fileBytes) {
+      others.delete(next);
+      const file = files.open(this.pathOf(next), 'create');
+      if (file.size() !== this.fileBytes) {
+        this.#requireSize(file.path, file.size(), true);
+        file.resize(this.fileBytes);
+        this.#deps.unsyncedFolders.add(this.folder);
+        restored++;
+      }
+      this.#starts.push(next);
+    }
+    for (const other of others) this.#remove(other);
+    return restored;
+  }
+
+  /** Handles the removal of files. */
+  get discarded(): Discarded {
+    return this.#deps.discarded;
+  }
+
+  get isEmpty(): boolean {
+    return this.#starts.length === 0;
+  }
+
+  get count(): number {
+    return this.#starts.length;
+  }
+
+  /** Position of the first byte; 0 if there is no file. */
+  get start(): number {
+    return this.#starts[0] ?? 0;
+  }
+
+  /** Position after the last file; 0 if there is none. */
+  get end(): number {
+    const last = this.#starts.at(-1);
+    return last === undefined ? 0 : last + this.fileBytes;
+  }
+
+  get starts(): readonly number[] {
+    return this.#starts;
+  }
+
+  startFor(position: number): number {
+    return position - (position % this.fileBytes);
+  }
+
+  has(position: number): boolean {
+    return position >= this.start && position < this.end;
+  }
+
+  pathOf(start: number): string {
+    if (start !== this.#pathStart) {
+      this.#path = `${this.folder}/${String(start).padStart(20, '0')}`;
+      this.#pathStart = start;
+    }
+    return this.#path;
+  }
+
+  /** The file that contains `position`; it must exist. Valid until the next file is opened. */
+  fileAt(position: number): OpenFile {
+    return this.#deps.files.open(this.pathOf(this.startFor(position)));
+  }
+
+  /** Creates the next file, or a first file that contains `position`. */
+  add(position: number): void {
+    const start = this.isEmpty ? this.startFor(position) : this.end;
+    if (this.isEmpty) this.#makeFolder();
+    const file = this.#deps.files.open(this.pathOf(start), 'create');
+    file.resize(this.fileBytes);
+    // An array that grows by `push` reserves 16 more items: too much memory for tens of thousands
+    // of queues.
+    this.#starts = this.#starts.concat(start);
+    this.#deps.unsyncedFolders.add(this.folder);
+  }
+
+  /**
+   * Marks this folder, if it exists, and those above it as unsynced, because their names may not be
+   * durable.
+   */
+  noteUnsynced(): void {
+    const { files, root, unsyncedFolders } = this.#deps;
+    let folder = this.folder;
+    while (folder.includes('/') && folder.length >= root.length) {
+      if (files.disk.exists(folder)) unsyncedFolders.add(folder);
+      folder = folder.slice(0, folder.lastIndexOf('/'));
+    }
+  }
+
+  /** Makes the names of the files durable. */
+  syncFolders(): void {
+    const { files, unsyncedFolders } = this.#deps;
+    for (const folder of unsyncedFolders) files.disk.syncFolder(folder);
+    unsyncedFolders.clear();
+  }
+
+  /** Writes within one file. Creates the next file if needed. */
+  write(bytes: Buffer, position: number): void {
+    while (this.isEmpty || position >= this.end) this.add(position);
+    assert(position >= this.start, `position ${position} to be in ${this.folder}`);
+    assert(
+      (position % this.fileBytes) + bytes.length <= this.fileBytes,
+      `a write of ${bytes.length} bytes at ${position} to stay in its file`,
+    );
+    this.fileAt(position).write(bytes, position % this.fileBytes);
+  }
+
+  /** Fills `into` from `position` on, across files; returns the number of bytes read. */
+  read(into: Buffer, position: number): number {
+    let filled = 0;
+    while (filled < into.length && this.has(position + filled)) {
+      const at = position + filled;
+      const inFile = at % this.fileBytes;
+      const wanted = Math.min(into.length - filled, this.fileBytes - inFile);
+      const part =
+        filled === 0 && wanted === into.length ? into : into.subarray(filled, filled + wanted);
+      const count = this.fileAt(at).read(part, inFile);
+      filled += count;
+      if (count < wanted) break;
+    }
+    return filled;
+  }
+
+  /**
+   * Truncates the file at `position` and restores its size, so that the rest is zeros without
+   * writing them.
+   */
+  clearFrom(position: number): void {
+    const file = this.fileAt(position);
+    file.resize(position % this.fileBytes);
+    file.resize(this.fileBytes);
+  }
+
+  /** Removes the first file. After a `DiskError` the file still counts, so that there is no gap. */
+  removeFirst(): void {
+    this.#remove(this.#starts[0]);
+    this.#starts.shift();
+  }
+
+  /** Removes the files that begin at or after `position`. */
+  removeFrom(position: number): void {
+    while ((this.#starts.at(-1) ?? -1) >= position) {
+      this.#remove(this.#starts.at(-1));
+      this.#starts.pop();
+    }
+  }
+
+  #remove(start: number | undefined): void {
+    assert(start !== undefined, `a file in ${this.folder}`);
+    this.#deps.files.close(this.pathOf(start));
+    this.#deps.discarded.discard(this.pathOf(start));
+    this.#deps.unsyncedFolders.add(this.folder);
+  }
+
+  /** Creates the folder. Parent folders may be new as well, so their names need a sync too. */
+  #makeFolder(): void {
+    const { files, unsyncedFolders } = this.#deps;
+    let folder = this.folder;
+    while (!files.disk.exists(folder)) {
+      folder = folder.slice(0, folder.lastIndexOf('/'));
+      unsyncedFolders.add(folder);
+    }
+    files.disk.makeFolder(this.folder);
+    this.#deps.onFolder?.(this.folder);
+  }
+
+  #requireStart(name: string): number {
+    if (!NAME.test(name)) {
+      throw new StoreError(
+        'Unreadable',
+        `Cannot open ${this.folder}: its file "${name}" does not belong there. Files in this folder have names of 20 digits; move this one elsewhere`,
+      );
+    }
+    const start = Number(name);
+    if (start % this.fileBytes === 0) return start;
+    throw new StoreError(
+      'WrongFileSize',
+      `Cannot open ${this.folder}/${name}: its name is not a multiple of the configured file size, ${this.fileBytes}. Configure the size that the store was written with`,
+    );
+  }
+
+  #follows(start: number): boolean {
+    return start === (this.isEmpty ? this.startFor(start) : this.end);
+  }
+
+  #requireNext(start: number): void {
+    if (this.#follows(start)) return;
+    const expected = this.isEmpty ? this.startFor(start) : this.end;
+    throw new StoreError(
+      'Unreadable',
+      `Cannot open ${this.pathOf(expected)}: it is missing, the next file is ${start}. Put it back from a backup, or move the files before it elsewhere to continue without their messages. If the files were written with another size than ${this.fileBytes} bytes, configure that size`,
+    );
+  }
+
+  #requireSize(name: string, bytes: number, mayBeShort: boolean): void {
+    if (bytes === this.fileBytes || (mayBeShort && bytes < this.fileBytes)) return;
+    throw new StoreError(
+      'WrongFileSize',
+      `Cannot open ${this.folder}/${name}: it has ${bytes} bytes, the configured file size is ${this.fileBytes}. If the store was written with another size, configure that one. Otherwise the file was truncated: put it back from a backup`,
+    );
+  }
+}

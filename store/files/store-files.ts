@@ -1,0 +1,92 @@
+/**
+ * The small files in a store's root folder: the version of its format, and the sign that a broker
+ * is running.
+ *
+ *     gantry.json   {"formatVersion":1}   ours; RocketMQ ignores it
+ *     abort                               exists while a broker runs; found at a start, it means a crash
+ */
+import { type Disk, DiskError } from '../../runtime/mod.ts';
+import { StoreError } from './store-error.ts';
+
+/**
+ * The format that this version writes. Increase it when older versions cannot read the new format.
+ */
+const FORMAT_VERSION = 1;
+const TEXT_BYTES_MAX = 4096;
+const NOT_OURS = /^(?:lost\+found$|\.)/;
+
+/** Refuses a store written by a newer version; otherwise writes the format version. */
+export function requireFormat(disk: Disk, folder: string): void {
+  const path = `${folder}/gantry.json`;
+  const found = disk.exists(path) ? readVersion(disk, path) : undefined;
+  if (found === undefined) {
+    writeText(disk, path, `{"formatVersion":${FORMAT_VERSION}}\n`);
+  } else if (found > FORMAT_VERSION) {
+    throw new StoreError(
+      'NewerFormat',
+      `Cannot open ${folder}: its format is version ${found}, this program knows versions up to ${FORMAT_VERSION}. Use the version that wrote it or a newer one`,
+    );
+  }
+}
+
+/** Undefined if the process died while writing the file. */
+function readVersion(disk: Disk, path: string): number | undefined {
+  const match = /"formatVersion"\s*:\s*(\d+)/.exec(readText(disk, path));
+  return match === null ? undefined : Number(match[1]);
+}
+
+/** Lists subfolders, without hidden ones and those that ext4 creates in the root of a disk. */
+export function foldersIn(disk: Disk, folder: string): string[] {
+  return disk
+    .list(folder)
+    .filter(({ kind, name }) => kind === 'folder' && !NOT_OURS.test(name))
+    .map(({ name }) => name);
+}
+
+/** Reads a small file completely, or the beginning of a larger one. */
+export function readText(disk: Disk, path: string): string {
+  return readBytes(disk, path, TEXT_BYTES_MAX).toString('utf8');
+}
+
+export function readBytes(disk: Disk, path: string, bytesMax = Number.POSITIVE_INFINITY): Buffer {
+  const file = disk.open(path, 'existing');
+  try {
+    const bytes = Buffer.alloc(Math.min(file.size(), bytesMax));
+    return bytes.subarray(0, file.read(bytes, 0));
+  } finally {
+    file.close();
+  }
+}
+
+export function hasAbort(disk: Disk, folder: string): boolean {
+  return disk.exists(`${folder}/abort`);
+}
+
+/**
+ * Writes the file `abort`. Until `removeAbort`, it tells the next start that the store was not
+ * closed.
+ */
+export function writeAbort(disk: Disk, folder: string): void {
+  writeText(disk, `${folder}/abort`, '0');
+  disk.syncFolder(folder);
+}
+
+/**
+ * On a full disk the file stays empty: the store must still open, so that it can be read and
+ * cleaned.
+ */
+export function writeText(disk: Disk, path: string, text: string): void {
+  const file = disk.open(path, 'create');
+  try {
+    file.write(Buffer.from(text), 0);
+  } catch (error) {
+    if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
+  } finally {
+    file.close();
+  }
+}
+
+export async function removeAbort(disk: Disk, folder: string): Promise<void> {
+  await disk.remove(`${folder}/abort`);
+  disk.syncFolder(folder);
+}

@@ -1,0 +1,430 @@
+/**
+ * One file of the message index: RocketMQ's hash table on disk. It leads from the hash of
+ * `topic#key` to log offsets, newest first.
+ *
+ *     header 40 | slots × i32, the number of the newest entry | entries × 20, entry 0 is not used
+ *     header: i64 begin time | i64 end time | i64 begin offset | i64 end offset
+ *             i32 slots used | i32 number of the next entry
+ *     entry:  i32 key hash | i64 log offset | i32 seconds since begin time | i32 number before
+ *
+ * Entries are appended to a buffer and written many at once. Slots are changed in memory and
+ * written later, page by page; until then the file's slots are out of date.
+ */
+
+import { readLong, viewOf, writeLong } from '../../protocol/mod.ts';
+import type { OpenFile } from '../../runtime/mod.ts';
+import { syncOrEnd } from '../files/fatal-sync.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import { allocateViewed, readInt64, writeInt64 } from '../log/int64.ts';
+import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
+
+const HEADER_BYTES = 40;
+const ENTRY_BYTES = 20;
+/** A multiple of both the entry size and the slot size. */
+const BLOCK_BYTES = 65_520;
+
+const AT = { beginTime: 0, endTime: 8, beginOffset: 16, endOffset: 24, slots: 32, next: 36 };
+const ENTRY = { hash: 0, logOffset: 4, seconds: 12, previous: 16 };
+
+export interface IndexSize {
+  readonly slots: number;
+  readonly entries: number;
+}
+
+export function indexFileBytes({ slots, entries }: IndexSize): number {
+  return HEADER_BYTES + slots * SLOT_BYTES + entries * ENTRY_BYTES;
+}
+
+const NO_VIEW = new DataView(new ArrayBuffer(0));
+
+/** A search in one chain of entries. */
+export interface IndexQuery {
+  readonly hash: number;
+  readonly beginMs: number;
+  readonly endMs: number;
+  readonly hitsMax: number;
+}
+
+export class IndexFile {
+  readonly path: string;
+  readonly name: string;
+  readonly #files: OpenFiles;
+  readonly #size: IndexSize;
+  /** The fields of the header. */
+  #beginTime = 0;
+  #endTime = 0;
+  #beginOffset = 0;
+  #endOffset = 0;
+  #slotsUsed = 0;
+  /** The number that the next entry gets. */
+  #next = 1;
+  /** Undefined until the first slot is needed. */
+  #loadedSlots: IndexSlots | undefined;
+  /** This process has created the file, and has not used a slot of it yet. */
+  #isNew = false;
+  #staged: Buffer | undefined;
+  #stagedView: DataView = NO_VIEW;
+  /** Number of the first entry in `#staged`. */
+  #stagedFirst = 1;
+  /** Whether a search has found an impossible value. */
+  isDamaged = false;
+  readonly #entry: Buffer = Buffer.alloc(ENTRY_BYTES);
+  readonly #entryView: DataView = viewOf(this.#entry);
+
+  constructor(files: OpenFiles, path: string, size: IndexSize) {
+    this.#files = files;
+    this.path = path;
+    this.name = path.slice(path.lastIndexOf('/') + 1);
+    this.#size = size;
+  }
+
+  get beginTime(): number {
+    return this.#beginTime;
+  }
+
+  get beginOffset(): number {
+    return this.#beginOffset;
+  }
+
+  get endTime(): number {
+    return this.#endTime;
+  }
+
+  get endOffset(): number {
+    return this.#endOffset;
+  }
+
+  get isEmpty(): boolean {
+    return this.#next <= 1;
+  }
+
+  get isFull(): boolean {
+    return this.#next >= this.#size.entries;
+  }
+
+  /** Whether the file can be a later state of the one that `header` describes. */
+  hasGrownFrom(header: Buffer): boolean {
+    const wasEmpty = header.readInt32BE(AT.next) <= 1;
+    return (
+      (wasEmpty || this.#beginOffset === readLong(header, AT.beginOffset)) &&
+      this.#endOffset >= readLong(header, AT.endOffset) &&
+      this.#next >= header.readInt32BE(AT.next)
+    );
+  }
+
+  /** Whether the file is full and `next` continues where it ends. */
+  isSoundBefore(next: IndexFile): boolean {
+    return (
+      this.#next === this.#size.entries &&
+      this.#beginOffset <= this.#endOffset &&
+      this.#endOffset <= next.#beginOffset
+    );
+  }
+
+  get isWritten(): boolean {
+    return this.#loadedSlots?.isWritten !== false && this.#stagedFirst === this.#next;
+  }
+
+  /** Creates the file; it continues where the previous one ended. */
+  create(endTime: number, endOffset: number): void {
+    const file = this.#files.open(this.path, 'create');
+    file.resize(indexFileBytes(this.#size));
+    // Sync the size: after a crash, a file of another size would look like one written with other
+    // settings.
+    syncOrEnd(() => file.syncNow());
+    this.#isNew = true;
+    this.#beginTime = this.#endTime = endTime;
+    this.#beginOffset = this.#endOffset = endOffset;
+  }
+
+  /** Lets this new file use the memory of the `full` one, whose predecessors must be written. */
+  takeMemoryOf(full: IndexFile): void {
+    this.#loadSlots(full.#loadedSlots);
+  }
+
+  /** Reads the header from the file, or uses `given` instead. */
+  load(given?: Buffer): void {
+    const header = given ?? Buffer.alloc(HEADER_BYTES);
+    if (given === undefined) this.#file.read(header, 0);
+    this.#beginTime = readLong(header, AT.beginTime);
+    this.#endTime = readLong(header, AT.endTime);
+    this.#beginOffset = readLong(header, AT.beginOffset);
+    this.#endOffset = readLong(header, AT.endOffset);
+    this.#slotsUsed = header.readInt32BE(AT.slots);
+    this.#next = Math.max(1, header.readInt32BE(AT.next));
+    this.#stagedFirst = this.#next;
+  }
+
+  copyHeader(): Buffer {
+    const header = Buffer.alloc(HEADER_BYTES);
+    writeLong(header, this.#beginTime, AT.beginTime);
+    writeLong(header, this.#endTime, AT.endTime);
+    writeLong(header, this.#beginOffset, AT.beginOffset);
+    writeLong(header, this.#endOffset, AT.endOffset);
+    header.writeInt32BE(this.#slotsUsed, AT.slots);
+    header.writeInt32BE(this.#next, AT.next);
+    return header;
+  }
+
+  /**
+   * Touches the slots of the first `count` hashes, so that adding these entries does not wait for
+   * memory.
+   */
+  prefetch(hashes: Int32Array, count: number): number {
+    let mixed = 0;
+    for (let index = 0; index < count; index++) {
+      mixed ^= this.#slots.at((hashes[index] as number) % this.#size.slots);
+    }
+    return mixed;
+  }
+
+  put(hash: number, logOffset: number, timestamp: number): void {
+    const number = this.#next;
+    const slot = hash % this.#size.slots;
+    const newest = this.#slots.at(slot);
+    const previous = newest > 0 && newest < number ? newest : 0;
+    const view = this.#stagedFor(number);
+    const at = (number - this.#stagedFirst) * ENTRY_BYTES;
+    view.setInt32(at + ENTRY.hash, hash);
+    writeInt64(view, at + ENTRY.logOffset, logOffset);
+    view.setInt32(at + ENTRY.seconds, secondsSince(this.#beginTime, timestamp));
+    view.setInt32(at + ENTRY.previous, previous);
+    this.#slots.set(slot, number);
+    if (number <= 1) {
+      this.#beginTime = timestamp;
+      this.#beginOffset = logOffset;
+    }
+    if (previous === 0) this.#slotsUsed++;
+    this.#next = number + 1;
+    this.#endTime = timestamp;
+    this.#endOffset = logOffset;
+  }
+
+  /**
+   * Adds the log offsets of matching entries to `hits`, newest first; returns how many entries it
+   * read.
+   */
+  collect({ hash, beginMs, endMs, hitsMax }: IndexQuery, hits: number[], readsMax: number): number {
+    const begin = this.beginTime;
+    const slot = hash % this.#size.slots;
+    let number = this.#newestIn(slot);
+    let reads = 0;
+    this.isDamaged ||= !this.#mayBe(number);
+    while (number > 0 && this.#mayBe(number) && hits.length < hitsMax && reads < readsMax) {
+      reads++;
+      if (!this.#readEntry(number)) break;
+      this.isDamaged ||= !this.#isInChain(slot, number);
+      const time = begin + this.#entryView.getInt32(ENTRY.seconds) * 1000;
+      if (time < beginMs) break;
+      if (this.#entryView.getInt32(ENTRY.hash) === hash && time <= endMs) {
+        hits.push(readInt64(this.#entryView, ENTRY.logOffset));
+      }
+      const previous = this.#entryView.getInt32(ENTRY.previous);
+      if (previous >= number) break;
+      number = previous;
+    }
+    return reads;
+  }
+
+  /** Whether a slot or an entry can refer to this number; 0 ends a chain. */
+  #mayBe(number: number): boolean {
+    return number >= 0 && number < this.#next;
+  }
+
+  /** Whether the entry just read belongs to the slot and refers to an older one. */
+  #isInChain(slot: number, number: number): boolean {
+    const isOfSlot = this.#entryView.getInt32(ENTRY.hash) % this.#size.slots === slot;
+    return isOfSlot && this.#entryView.getInt32(ENTRY.previous) < number;
+  }
+
+  /**
+   * The header as it was before the first entry of the message at `logOffset`. All entries must be
+   * written.
+   */
+  headerBefore(logOffset: number): Buffer {
+    const header = this.copyHeader();
+    let last = this.#next - 1;
+    let slots = this.#slotsUsed;
+    for (; last > 0 && this.#readEntry(last); last--) {
+      if (readInt64(this.#entryView, ENTRY.logOffset) < logOffset) break;
+      if (this.#entryView.getInt32(ENTRY.previous) === 0) slots--;
+    }
+    if (last + 1 === this.#next) return header;
+    // Entries store whole seconds, so round up: the end time must not be earlier than the last
+    // entry.
+    const endTime = this.#beginTime + (this.#entryView.getInt32(ENTRY.seconds) + 1) * 1000;
+    writeLong(header, Math.min(this.#endTime, endTime), AT.endTime);
+    writeLong(header, readInt64(this.#entryView, ENTRY.logOffset), AT.endOffset);
+    header.writeInt32BE(slots, AT.slots);
+    header.writeInt32BE(last + 1, AT.next);
+    return header;
+  }
+
+  /** Writes the entries that are not yet in the file. */
+  writeEntries(): void {
+    const count = this.#next - this.#stagedFirst;
+    if (count === 0 || this.#staged === undefined) return;
+    const bytes = this.#staged.subarray(0, count * ENTRY_BYTES);
+    this.#file.write(bytes, this.#entryAt(this.#stagedFirst));
+    this.#stagedFirst = this.#next;
+  }
+
+  /**
+   * Writes all new entries and up to `bytesMax` of changed slots; returns true when nothing is
+   * left.
+   */
+  writeSome(bytesMax: number): boolean {
+    this.writeEntries();
+    this.#loadedSlots?.writeSome(bytesMax);
+    return this.isWritten;
+  }
+
+  mark(): void {
+    this.#loadedSlots?.mark();
+  }
+
+  /** Whether the slots that were changed before `mark` are written. */
+  get isMarkWritten(): boolean {
+    return this.#loadedSlots?.isMarkWritten !== false;
+  }
+
+  /**
+   * Ends a written file before it is full. It then counts as full, and no slot refers to the rest.
+   */
+  seal(): void {
+    this.#next = this.#size.entries;
+    this.#stagedFirst = this.#next;
+  }
+
+  /** Writes `header`, an earlier result of `copyHeader`, or the current header. */
+  writeHeader(header: Buffer = this.copyHeader()): void {
+    this.#file.write(header, 0);
+  }
+
+  /**
+   * After a crash, slots may refer to entries that no longer exist. Follows the chain of each such
+   * slot back to the newest existing entry. If a chain is broken, rebuilds all slots.
+   */
+  mendSlots(): void {
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    const view = viewOf(block);
+    for (let first = 0; first < this.#size.slots; first += BLOCK_BYTES / SLOT_BYTES) {
+      const count = Math.min(this.#size.slots - first, BLOCK_BYTES / SLOT_BYTES);
+      this.#file.read(block.subarray(0, count * SLOT_BYTES), HEADER_BYTES + first * SLOT_BYTES);
+      let index = wrongSlot(view, 0, count, this.#next);
+      for (; index < count; index = wrongSlot(view, index + 1, count, this.#next)) {
+        const slot = first + index;
+        const trusted = this.#olderThan(this.#next, view.getInt32(index * SLOT_BYTES), slot);
+        if (trusted === undefined) {
+          this.#makeSlots();
+          return;
+        }
+        this.#slots.set(slot, trusted);
+      }
+    }
+  }
+
+  /** Frees the memory of a full and written file. Its slots are read from disk from now on. */
+  release(): void {
+    this.#loadedSlots = undefined;
+    this.#staged = undefined;
+    this.#stagedView = NO_VIEW;
+  }
+
+  /** The newest entry below `limit` in the slot's chain; undefined if the chain is broken. */
+  #olderThan(limit: number, newest: number, slot: number): number | undefined {
+    let number = newest;
+    while (number >= limit) {
+      if (number >= this.#size.entries || !this.#readEntry(number)) return undefined;
+      const previous = this.#entryView.getInt32(ENTRY.previous);
+      const isOfChain =
+        this.#entryView.getInt32(ENTRY.hash) % this.#size.slots === slot &&
+        readInt64(this.#entryView, ENTRY.logOffset) >= this.#endOffset;
+      if (!isOfChain || previous >= number) return undefined;
+      number = previous;
+    }
+    return number < 0 ? undefined : number;
+  }
+
+  /** Rebuilds all slots from the entries: each slot refers to the newest entry of its chain. */
+  #makeSlots(): void {
+    this.#slots.clear();
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    for (let number = 1; number < this.#next; ) {
+      const count = Math.min(this.#next - number, BLOCK_BYTES / ENTRY_BYTES);
+      this.#file.read(block.subarray(0, count * ENTRY_BYTES), this.#entryAt(number));
+      for (let index = 0; index < count; index++, number++) {
+        const hash = block.readInt32BE(index * ENTRY_BYTES);
+        this.#slots.set(hash % this.#size.slots, number);
+      }
+    }
+  }
+
+  get #file(): OpenFile {
+    return this.#files.open(this.path);
+  }
+
+  #entryAt(number: number): number {
+    return HEADER_BYTES + this.#size.slots * SLOT_BYTES + number * ENTRY_BYTES;
+  }
+
+  #readEntry(number: number): boolean {
+    if (number >= this.#stagedFirst && number < this.#next && this.#staged !== undefined) {
+      const at = (number - this.#stagedFirst) * ENTRY_BYTES;
+      this.#staged.copy(this.#entry, 0, at, at + ENTRY_BYTES);
+      return true;
+    }
+    return this.#file.read(this.#entry, this.#entryAt(number)) === ENTRY_BYTES;
+  }
+
+  /** The buffer of unwritten entries, with room for entry `number`. */
+  #stagedFor(number: number): DataView {
+    const needed = (number - this.#stagedFirst + 1) * ENTRY_BYTES;
+    if (this.#staged !== undefined && needed <= this.#staged.length) return this.#stagedView;
+    if (this.#staged !== undefined) {
+      this.writeEntries();
+      return this.#stagedView;
+    }
+    const { buffer, view } = allocateViewed(BLOCK_BYTES);
+    this.#staged = buffer;
+    this.#stagedView = view;
+    return view;
+  }
+
+  get #slots(): IndexSlots {
+    return this.#loadedSlots ?? this.#loadSlots();
+  }
+
+  #loadSlots(former?: IndexSlots): IndexSlots {
+    const place = { file: () => this.#file, start: HEADER_BYTES, count: this.#size.slots };
+    this.#loadedSlots = new IndexSlots({ ...place, isEmpty: this.#isNew }, former);
+    this.#isNew = false;
+    return this.#loadedSlots;
+  }
+
+  /** Reads a slot without allocating memory for all slots of a file that is only searched. */
+  #newestIn(slot: number): number {
+    const loaded = this.#loadedSlots?.peek(slot);
+    if (loaded !== undefined) return loaded;
+    const bytes = this.#entry.subarray(0, SLOT_BYTES);
+    this.#file.read(bytes, HEADER_BYTES + slot * SLOT_BYTES);
+    return bytes.readInt32BE(0);
+  }
+}
+
+/**
+ * The first slot from `index` on that refers to no entry before `next`; `count` if there is none. A
+ * function of its own, because a start after a crash calls it for millions of slots.
+ */
+function wrongSlot(view: DataView, index: number, count: number, next: number): number {
+  let at = index;
+  // A negative number is a large one without its sign.
+  while (at < count && view.getInt32(at * SLOT_BYTES) >>> 0 < next) at++;
+  return at;
+}
+
+function secondsSince(begin: number, timestamp: number): number {
+  if (begin <= 0) return 0;
+  const seconds = Math.trunc((timestamp - begin) / 1000);
+  return Math.min(Math.max(seconds, 0), 0x7fff_ffff);
+}

@@ -1,0 +1,150 @@
+/**
+ * The slots of an index file: for each one, the number of its newest entry. They are read page by
+ * page when they are first needed, changed in memory, and written later.
+ *
+ * The next file takes over this memory, page by page. Otherwise the 20 MB of each full file would
+ * stay until the next full garbage collection, which may be hours away.
+ */
+import { viewOf } from '../../protocol/mod.ts';
+import type { OpenFile } from '../../runtime/mod.ts';
+
+export const SLOT_BYTES = 4;
+const PAGE_BITS = 12;
+const PAGE_BYTES = 1 << PAGE_BITS;
+/** The states of a page. */
+const UNREAD = 0;
+const AS_ON_DISK = 1;
+const CHANGED = 2;
+
+/** Above this size glibc always maps memory by itself, and gives it back when it is freed. */
+const MAPPED_BYTES_MIN = 33 * 1024 * 1024;
+const SMALL_BYTES_MAX = 1024 * 1024;
+
+/** Allocates more than needed, so that the system gets the memory back. Unused pages cost nothing. */
+function allocateZeros(bytes: number): Buffer {
+  if (bytes <= SMALL_BYTES_MAX) return Buffer.alloc(bytes);
+  return Buffer.alloc(Math.max(bytes, MAPPED_BYTES_MIN)).subarray(0, bytes);
+}
+
+export interface SlotsPlace {
+  readonly file: () => Pick<OpenFile, 'read' | 'write'>;
+  /** Position of the first slot in the file. */
+  readonly start: number;
+  readonly count: number;
+  /** All slots in the file are zero, so they need not be read. */
+  readonly isEmpty: boolean;
+}
+
+export class IndexSlots {
+  readonly #place: SlotsPlace;
+  /** In the format of the file. The system allocates this memory page by page, on first access. */
+  readonly #bytes: Buffer;
+  readonly #view: DataView;
+  readonly #pages: Uint8Array;
+  #changedPages = 0;
+  /** `writeSome` goes round the pages: the next one, and how many are left to visit since `mark`. */
+  #nextPage = 0;
+  #markedPages = 0;
+  /** The full file whose unwritten pages are still in this memory. */
+  #former: IndexSlots | undefined;
+  /** The next file has taken over the memory: only changed pages are still valid. */
+  #isHandedOver = false;
+
+  /** `former` must not change any more, and the slots before it must be written. */
+  constructor(place: SlotsPlace, former?: IndexSlots) {
+    this.#place = place;
+    this.#bytes = former === undefined ? allocateZeros(place.count * SLOT_BYTES) : former.#bytes;
+    this.#view = viewOf(this.#bytes);
+    this.#pages = new Uint8Array(Math.ceil(this.#bytes.length / PAGE_BYTES));
+    this.#former = former;
+    if (former !== undefined) former.#handOver();
+    else if (place.isEmpty) this.#pages.fill(AS_ON_DISK);
+  }
+
+  get isWritten(): boolean {
+    return this.#changedPages === 0;
+  }
+
+  /** Whether the changes before `mark` are written; later ones need not be. */
+  get isMarkWritten(): boolean {
+    return this.#markedPages <= 0;
+  }
+
+  mark(): void {
+    this.#markedPages = this.isWritten ? 0 : this.#pages.length;
+  }
+
+  /** Like `at`, but undefined if the file has the slot's value and the memory does not. */
+  peek(slot: number): number | undefined {
+    const state = this.#pages[(slot * SLOT_BYTES) >>> PAGE_BITS];
+    if (this.#isHandedOver) return state === CHANGED ? this.at(slot) : undefined;
+    return state === UNREAD && this.#place.isEmpty ? 0 : this.at(slot);
+  }
+
+  at(slot: number): number {
+    this.#load(slot);
+    return this.#view.getInt32(slot * SLOT_BYTES);
+  }
+
+  set(slot: number, number: number): void {
+    const page = this.#load(slot);
+    this.#view.setInt32(slot * SLOT_BYTES, number);
+    if (this.#pages[page] === CHANGED) return;
+    this.#pages[page] = CHANGED;
+    this.#changedPages++;
+  }
+
+  clear(): void {
+    this.#bytes.fill(0);
+    this.#pages.fill(CHANGED);
+    this.#changedPages = this.#pages.length;
+  }
+
+  /** Writes up to `bytesMax` of changed pages. After a `DiskError` they still count as changed. */
+  writeSome(bytesMax: number): void {
+    const pages = this.#pages;
+    for (let left = bytesMax; !this.isWritten && left > 0; ) {
+      const first = this.#nextPage;
+      let end = first;
+      for (; pages[end] === CHANGED && left > 0; end++) left -= PAGE_BYTES;
+      if (end > first) this.#write(first, end);
+      else end++;
+      this.#markedPages -= end - first;
+      this.#nextPage = end % pages.length;
+    }
+    if (this.isWritten) this.#markedPages = 0;
+  }
+
+  #handOver(): void {
+    this.#former = undefined;
+    this.#isHandedOver = true;
+  }
+
+  /** Reads the page of a slot if necessary; returns its number. */
+  #load(slot: number): number {
+    const page = (slot * SLOT_BYTES) >>> PAGE_BITS;
+    if (this.#pages[page] === UNREAD) this.#read(page);
+    return page;
+  }
+
+  #read(page: number): void {
+    const { file, isEmpty, start } = this.#place;
+    const former = this.#former;
+    if (former !== undefined && former.#pages[page] === CHANGED) former.#write(page, page + 1);
+    const bytes = this.#bytesOf(page, page + 1);
+    if (isEmpty) bytes.fill(0);
+    else file().read(bytes, start + page * PAGE_BYTES);
+    this.#pages[page] = AS_ON_DISK;
+  }
+
+  #write(first: number, end: number): void {
+    const { file, start } = this.#place;
+    file().write(this.#bytesOf(first, end), start + first * PAGE_BYTES);
+    this.#pages.fill(AS_ON_DISK, first, end);
+    this.#changedPages -= end - first;
+  }
+
+  #bytesOf(firstPage: number, endPage: number): Buffer {
+    return this.#bytes.subarray(firstPage * PAGE_BYTES, endPage * PAGE_BYTES);
+  }
+}

@@ -1,0 +1,350 @@
+/**
+ * Finds messages by key: a folder of index files; new entries go to the newest one.
+ *
+ * Like queues, it is derived from the log: if it is deleted, it is rebuilt, which only takes time.
+ */
+import { javaHash, readLong } from '../../protocol/mod.ts';
+import { assert, DiskError, type Log } from '../../runtime/mod.ts';
+import type { IndexFile, IndexQuery, IndexSize } from './index-file.ts';
+import { IndexFolder, type IndexFolderDeps } from './index-folder.ts';
+import { GATHERED_MAX, GatheredKeys } from './key-buffer.ts';
+
+/** A query reads at most this many entries: a popular key could have millions. */
+const READS_MAX = 20_000;
+/** Number of names for files of `addBefore`: those just below the name of the file behind them. */
+const FILES_BEFORE = 1_000_000n;
+
+export interface KeyQuery {
+  readonly topic: string;
+  readonly key: string;
+  readonly hitsMax: number;
+  readonly beginMs: number;
+  readonly endMs: number;
+}
+
+/** The state of the index that a start after a crash continues from. */
+export interface IndexMark {
+  readonly name: string;
+  readonly header: Buffer;
+}
+
+export function endTimeOf({ header }: IndexMark): number {
+  return readLong(header, 8);
+}
+
+export interface MessageIndexDeps extends IndexFolderDeps {
+  readonly log: Log;
+  readonly onFailure: (error: DiskError) => void;
+}
+
+/** The absolute value of a Java hash, as RocketMQ computes it. */
+export function keyHash(hash: number): number {
+  return hash === -0x8000_0000 ? 0 : Math.abs(hash);
+}
+
+export class MessageIndex {
+  readonly #deps: MessageIndexDeps;
+  readonly #folder: IndexFolder;
+  /** Oldest first; all but the last are full. */
+  #files: IndexFile[] = [];
+  /** Full files that are not yet completely written. */
+  readonly #settling: IndexFile[] = [];
+  /** Log offset of the newest entry. Keys of older messages are not added again. */
+  #endOffset = -1;
+  readonly #gathered = new GatheredKeys();
+  readonly #toldDamage = new Set<string>();
+
+  constructor(deps: MessageIndexDeps, folder: string, size: IndexSize) {
+    this.#deps = deps;
+    this.#folder = new IndexFolder(deps, folder, size);
+  }
+
+  /** Files with bytes that a power failure would lose. */
+  get unsynced(): Set<string> {
+    return this.#folder.unsynced;
+  }
+
+  get isEmpty(): boolean {
+    return this.#files.length === 0;
+  }
+
+  get fileCount(): number {
+    return this.#files.length;
+  }
+
+  /** Whether the newest file is in the state of `mark` and all others are full and in order. */
+  isAt(mark: IndexMark | undefined): boolean {
+    const newest = this.#files.at(-1);
+    if (newest === undefined || mark === undefined) return newest === mark;
+    const isSound = this.#files.every((file, place) => {
+      const next = this.#files[place + 1];
+      return next === undefined || file.isSoundBefore(next);
+    });
+    return isSound && newest.name === mark.name && newest.copyHeader().equals(mark.header);
+  }
+
+  get endOffset(): number {
+    this.#settle();
+    return this.#files.at(-1)?.endOffset ?? 0;
+  }
+
+  get endTime(): number {
+    this.#settle();
+    return this.#files.at(-1)?.endTime ?? 0;
+  }
+
+  /** Opens the existing files. */
+  load(): void {
+    this.#files = this.#folder.list('afterStop');
+    for (const file of this.#files) file.load();
+    this.#noteEnd();
+  }
+
+  /**
+   * Opens the existing files after a crash of another broker: only those that end at or before
+   * `trustedMs`.
+   */
+  loadUpTo(trustedMs: number): void {
+    for (const file of this.#folder.list('afterCrash')) {
+      file.load();
+      if (file.endTime > trustedMs) this.#folder.discard(file);
+      else this.#files.push(file);
+    }
+    this.#noteEnd();
+  }
+
+  /**
+   * Opens the existing files after a crash, in the state of `mark`; later messages are indexed
+   * again. Returns false if the files do not match the mark; the index is then empty.
+   */
+  loadAt(mark: IndexMark): boolean {
+    for (const file of this.#folder.list('afterCrash')) {
+      if (file.name > mark.name) this.#folder.discard(file);
+      else this.#files.push(file);
+    }
+    const newest = this.#files.at(-1);
+    if (newest?.name !== mark.name) {
+      this.clear();
+      return false;
+    }
+    for (const file of this.#files) file.load();
+    // The header was written before the checkpoint, so it must include at least the marked entries.
+    if (!newest.hasGrownFrom(mark.header)) {
+      this.clear();
+      return false;
+    }
+    newest.load(mark.header);
+    newest.mendSlots();
+    this.#noteEnd();
+    return true;
+  }
+
+  /**
+   * Adds an empty file for messages before `logOffset`, where the rest of the index begins. The
+   * caller fills it.
+   */
+  addBefore(logOffset: number): IndexFile {
+    this.#settle();
+    if (this.isEmpty) {
+      this.#addFile(undefined, logOffset);
+      this.#noteEnd();
+    }
+    const place = this.#files.findIndex(({ beginOffset }) => beginOffset >= logOffset);
+    const [before, behind] = [this.#files[place - 1], this.#files[place]];
+    assert(behind !== undefined, `the index to go on at ${logOffset}`);
+    const name =
+      before === undefined ? BigInt(behind.name) - FILES_BEFORE : BigInt(before.name) + 1n;
+    const file = this.#folder.create(name, before?.endTime ?? 0, before?.endOffset ?? 0);
+    this.#files.splice(place, 0, file);
+    return file;
+  }
+
+  /** The end of the files before `logOffset`, where the rest begins; -1 if there are none. */
+  endBefore(logOffset: number): number {
+    return this.#files.findLast(({ beginOffset }) => beginOffset < logOffset)?.endOffset ?? -1;
+  }
+
+  /** Removes files that were not filled, except the newest one. */
+  dropUnfinished(): void {
+    const newest = this.#files.at(-1);
+    for (const file of this.#files) if (file !== newest && !file.isFull) this.#folder.discard(file);
+    this.#files = this.#files.filter((file) => file === newest || file.isFull);
+  }
+
+  /** Removes the whole index. */
+  clear(): void {
+    this.#gathered.drop(this.#gathered.count);
+    this.#settling.length = 0;
+    for (const file of this.#files) this.#folder.discard(file);
+    this.#files = [];
+    for (const file of this.#folder.list('afterCrash')) this.#folder.discard(file);
+    this.#noteEnd();
+  }
+
+  /**
+   * Adds a key, given as `keyHash`, of the message at `logOffset`. Keys are gathered first: slots
+   * are spread over the whole file, and reading many in a row lets the processor fetch them in
+   * parallel.
+   */
+  add(hash: number, logOffset: number, timestamp: number): void {
+    if (this.#gathered.count >= GATHERED_MAX) this.#settle();
+    this.#gathered.add(hash, logOffset, timestamp);
+  }
+
+  /**
+   * Log offsets of messages with this key, ascending. Messages whose key has the same hash may be
+   * among them.
+   */
+  find({ topic, key, ...limits }: KeyQuery): number[] {
+    return this.findHash({ hash: keyHash(javaHash(`${topic}#${key}`)), ...limits });
+  }
+
+  /** The same for a `keyHash`. */
+  findHash(query: IndexQuery): number[] {
+    this.#settle();
+    const { beginMs, endMs, hitsMax } = query;
+    const hits: number[] = [];
+    let readsMax = READS_MAX;
+    for (let place = this.#files.length - 1; place >= 0; place--) {
+      const file = this.#files[place] as IndexFile;
+      if (hits.length >= hitsMax || readsMax <= 0) break;
+      if (!file.isEmpty && file.beginTime <= endMs && file.endTime >= beginMs) {
+        readsMax -= file.collect(query, hits, readsMax);
+        if (file.isDamaged) this.#tellDamage(file);
+      }
+      if (!file.isEmpty && file.beginTime < beginMs) break;
+    }
+    return hits.length === 0 ? hits : [...new Set(hits)].sort((a, b) => a - b);
+  }
+
+  #tellDamage({ path }: IndexFile): void {
+    if (this.#toldDamage.has(path)) return;
+    this.#toldDamage.add(path);
+    const facts = {
+      file: path,
+      remedy: 'stop the broker, remove the file, start the broker: the file is rebuilt',
+    };
+    this.#deps.log.error('The message index is damaged: messages may not be found by key', facts);
+  }
+
+  /** Writes a part of the data that is not yet in the files; returns true when nothing is left. */
+  writeSome(bytesMax: number): boolean {
+    this.#settle();
+    for (let file = this.#settling[0]; file !== undefined; file = this.#settling[0]) {
+      this.unsynced.add(file.path);
+      if (!file.writeSome(bytesMax)) return false;
+      file.writeHeader();
+      file.release();
+      this.#settling.shift();
+    }
+    const newest = this.#files.at(-1);
+    if (newest === undefined || newest.isWritten) return true;
+    this.unsynced.add(newest.path);
+    return newest.writeSome(bytesMax);
+  }
+
+  writeEntries(): void {
+    this.#settle();
+    const file = this.#files.at(-1);
+    if (file === undefined || file.isWritten) return;
+    this.unsynced.add(file.path);
+    file.writeEntries();
+  }
+
+  /** The current state, for `loadAt`. Valid once `isMarkWritten` and the files are synced. */
+  mark(): IndexMark | undefined {
+    this.#settle();
+    const file = this.#files.at(-1);
+    file?.mark();
+    return file && { name: file.name, header: file.copyHeader() };
+  }
+
+  get isMarkWritten(): boolean {
+    return this.#settling.length === 0 && this.#files.at(-1)?.isMarkWritten !== false;
+  }
+
+  /**
+   * Like `mark`, for the state before the message at `logOffset`; undefined if the index was empty
+   * then.
+   */
+  markBefore(logOffset: number): IndexMark | undefined {
+    while (!this.writeSome(Number.POSITIVE_INFINITY));
+    const file = this.#files.findLast((candidate) => candidate.beginOffset < logOffset);
+    if (file === undefined) return undefined;
+    file.writeHeader();
+    return { name: file.name, header: file.headerBefore(logOffset) };
+  }
+
+  /** Drops all entries after `mark`, a result of `markBefore`. */
+  goBackTo(mark: IndexMark | undefined): void {
+    if (mark === undefined) {
+      this.clear();
+      return;
+    }
+    this.#files = [];
+    this.loadAt(mark);
+  }
+
+  /** Writes the marked state into the file's header, for programs that read only the file. */
+  writeHeader(mark: IndexMark): void {
+    const file = this.#files.at(-1);
+    // A full file already has its final header.
+    if (file?.name !== mark.name) return;
+    this.unsynced.add(file.path);
+    file.writeHeader(mark.header);
+  }
+
+  /** Removes the files whose messages are all gone from the log; the last file always stays. */
+  removeExpired(logMin: number): void {
+    for (;;) {
+      const [file] = this.#files;
+      if (file === undefined || this.#files.length === 1 || file.endOffset >= logMin) return;
+      // It is still being filled.
+      if (!file.isFull) return;
+      this.#folder.discard(file);
+      this.#files.shift();
+    }
+  }
+
+  /**
+   * Adds the gathered keys to the files. Keys that could not be added because of a disk error are
+   * kept.
+   */
+  #settle(): void {
+    const { count } = this.#gathered;
+    let done = 0;
+    try {
+      this.#files.at(-1)?.prefetch(this.#gathered.hashes, count);
+      for (; done < count; done++) this.#put(done);
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#deps.onFailure(error);
+    }
+    this.#gathered.drop(done);
+  }
+
+  #put(place: number): void {
+    const { hashes, offsets, times } = this.#gathered;
+    const logOffset = offsets[place] as number;
+    if (logOffset < this.#endOffset) return;
+    let file = this.#files.at(-1);
+    if (file === undefined || file.isFull) file = this.#addFile(file);
+    file.put(hashes[place] as number, logOffset, times[place] as number);
+    this.#endOffset = logOffset;
+  }
+
+  /** `endOffset`: keys of messages before it are not added. */
+  #addFile(full: IndexFile | undefined, endOffset = full?.endOffset ?? 0): IndexFile {
+    full?.writeEntries();
+    const file = this.#folder.createBehind(full?.name, full?.endTime ?? 0, endOffset);
+    this.#files.push(file);
+    if (full === undefined) return file;
+    if (this.#settling.length === 0) file.takeMemoryOf(full);
+    this.#settling.push(full);
+    return file;
+  }
+
+  #noteEnd(): void {
+    this.#endOffset = this.#files.at(-1)?.endOffset ?? -1;
+  }
+}

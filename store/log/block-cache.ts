@@ -1,0 +1,150 @@
+/**
+ * A cache of blocks of the log's files, for consumers that are behind.
+ *
+ * In the log, the messages of a queue lie between those of other queues, whose consumers soon need
+ * the same block. So a block that is read often is loaded as a whole; the block after it is then
+ * loaded at its first read. Blocks that are read rarely are not loaded.
+ *
+ * The least recently used block is replaced. The cache starts with `BLOCKS_MIN` blocks, because
+ * copies are faster while the data fits into the processor's caches. It grows by one block, up to
+ * `BLOCKS_MAX`, each time a replaced block is needed again by a consumer further behind. A block
+ * holds only bytes that no write can change any more.
+ */
+import { viewOf } from '../../protocol/mod.ts';
+import type { Segments } from '../files/segments.ts';
+
+export const BLOCK_BYTES = 256 * 1024;
+const BLOCKS_MIN = 16;
+const BLOCKS_MAX = 64;
+/** Number of replaced blocks to remember. */
+const REMEMBERED = 256;
+/** Reading a whole block takes as long as this many single reads. */
+const READS_WORTH = 8;
+/** Number of blocks, not yet loaded, whose reads are counted; a power of two. */
+const COUNTED = 64;
+
+export class LogBlock {
+  readonly buffer: Buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+  readonly view: DataView = viewOf(this.buffer);
+  /** Number of the block in the log; -1 if the buffer is empty. */
+  number = -1;
+  reads = 0;
+  /** The value of `#reads` when this block was last read. */
+  lastRead = 0;
+
+  get start(): number {
+    return this.number * BLOCK_BYTES;
+  }
+
+  get end(): number {
+    return this.start + BLOCK_BYTES;
+  }
+}
+
+export class LogBlocks {
+  readonly #segments: Segments;
+  readonly #onSequence: ((offset: number) => void) | undefined;
+  readonly #blocks: LogBlock[] = [];
+  #recent: LogBlock | undefined;
+  #reads = 0;
+  #readsAtTrim = 0;
+  /** Blocks that are not loaded, by number modulo `COUNTED`; `#counts` has their reads. */
+  readonly #counted = new Float64Array(COUNTED).fill(-1);
+  readonly #counts = new Uint8Array(COUNTED);
+  /** Recently replaced blocks, by number modulo `REMEMBERED`. */
+  readonly #gone = new Float64Array(REMEMBERED).fill(-1);
+  #blocksMax = BLOCKS_MIN;
+
+  /** `onSequence` gets the offset of each block that is loaded because the one before it was. */
+  constructor(segments: Segments, onSequence?: (offset: number) => void) {
+    this.#onSequence = onSequence;
+    this.#segments = segments;
+  }
+
+  /**
+   * The block with the byte at `offset`, loaded now if that pays off; otherwise undefined. The
+   * block ends at or before `end`. Throws `DiskError`.
+   */
+  at(offset: number, end: number): LogBlock | undefined {
+    const number = Math.floor(offset / BLOCK_BYTES);
+    this.#reads++;
+    const block = this.#recent?.number === number ? this.#recent : this.#find(number, end);
+    if (block === undefined) return undefined;
+    this.#recent = block;
+    block.reads++;
+    block.lastRead = this.#reads;
+    return block;
+  }
+
+  /** Empties the cache. Needed when the log is cut, because the blocks may be outdated. */
+  clear(): void {
+    this.#blocks.length = 0;
+    this.#recent = undefined;
+    this.#gone.fill(-1);
+    this.#blocksMax = BLOCKS_MIN;
+  }
+
+  /** Frees the memory if it was not used since the last call. */
+  trim(): void {
+    if (this.#reads === this.#readsAtTrim) this.clear();
+    this.#readsAtTrim = this.#reads;
+  }
+
+  #find(number: number, end: number): LogBlock | undefined {
+    const known = this.#known(number);
+    if (known !== undefined) return known;
+    if ((number + 1) * BLOCK_BYTES > end || !this.#isWorth(number)) return undefined;
+    return this.#load(number);
+  }
+
+  #known(number: number): LogBlock | undefined {
+    const blocks = this.#blocks;
+    for (let index = 0; index < blocks.length; index++) {
+      if ((blocks[index] as LogBlock).number === number) return blocks[index];
+    }
+    return undefined;
+  }
+
+  /** Counts a read of a block that is not loaded; returns whether loading it pays off. */
+  #isWorth(number: number): boolean {
+    const before = this.#known(number - 1);
+    if (before !== undefined && before.reads >= READS_WORTH) {
+      this.#onSequence?.(number * BLOCK_BYTES);
+      return true;
+    }
+    const slot = number % COUNTED;
+    if (this.#counted[slot] !== number) {
+      this.#counted[slot] = number;
+      this.#counts[slot] = 0;
+    }
+    const count = (this.#counts[slot] as number) + 1;
+    this.#counts[slot] = count;
+    return count >= READS_WORTH;
+  }
+
+  /** Undefined if the log does not have the whole block. */
+  #load(number: number): LogBlock | undefined {
+    if (this.#gone[number % REMEMBERED] === number && this.#blocksMax < BLOCKS_MAX) {
+      this.#blocksMax++;
+    }
+    const block = this.#free();
+    if (block.number >= 0) this.#gone[block.number % REMEMBERED] = block.number;
+    block.number = -1;
+    block.reads = 0;
+    const count = this.#segments.read(block.buffer, number * BLOCK_BYTES);
+    if (count < BLOCK_BYTES) return undefined;
+    block.number = number;
+    return block;
+  }
+
+  #free(): LogBlock {
+    if (this.#blocks.length < this.#blocksMax) {
+      const block = new LogBlock();
+      this.#blocks.push(block);
+      return block;
+    }
+    let oldest = this.#blocks[0] as LogBlock;
+    for (const block of this.#blocks) if (block.lastRead < oldest.lastRead) oldest = block;
+    return oldest;
+  }
+}

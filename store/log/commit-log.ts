@@ -1,0 +1,424 @@
+/**
+ * The commit log: every message of every topic, in the order of arrival, in files of equal size.
+ *
+ * Records are encoded into the tail and written by `write`, once a turn. A record never spans two
+ * files: one that does not fit leaves a blank record and goes to the next file.
+ *
+ * Invariant: `appendedEnd ≥ writtenEnd ≥ flushedEnd`. Written bytes survive a crash of the process,
+ * flushed bytes a crash of the machine. Bytes after the end must never look like a record: where
+ * old data may follow, each write ends with zeros.
+ */
+
+import { MAGIC_BLANK } from '../../protocol/mod.ts';
+import { assert, DiskError } from '../../runtime/mod.ts';
+import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import type { Segments } from '../files/segments.ts';
+import type { ReadLimits } from '../reading/queue-reader.ts';
+import { LogBlocks } from './block-cache.ts';
+import { LogStream } from './log-prefetcher.ts';
+import { type Chunk, LogTail } from './log-tail.ts';
+import { type LogOffset, logOffset } from './offsets.ts';
+import { NextFile } from './preallocation.ts';
+import { type LentBytes, ReadBuffers } from './zero-copy.ts';
+
+/** Size of a blank record's header. This many zeros end every scan. */
+const MARK_BYTES = 8;
+
+/** Create the next file once fewer than this many bytes remain in the current one. */
+const NEXT_FILE_AHEAD_BYTES = 64 * 1024 * 1024;
+
+/** Holds the log from offset `start` to `end`. */
+export type LogMemory = Readonly<Pick<Chunk, 'buffer' | 'view' | 'start' | 'end'>>;
+
+export class CommitLog {
+  readonly segments: Segments;
+  readonly stream: LogStream;
+  readonly #files: OpenFiles;
+  readonly #tail: LogTail;
+  readonly #buffers = new ReadBuffers();
+  readonly #blocks: LogBlocks;
+  #appendedEnd: number;
+  #writtenEnd: number;
+  #flushedEnd: number;
+  /** `flushedEnd` after the running sync has ended. */
+  #syncingEnd = 0;
+  /** Start offsets of the files that the running sync covers. */
+  #syncing: number[] = [];
+  #isStopped = false;
+  /** Between the end of the log and this offset, files may contain old data. */
+  #staleEnd: number;
+  readonly #nextFile: NextFile;
+  /** Once the log is written up to this offset, check whether to create the next file. */
+  #nextFileFrom = 0;
+  /** Start offsets of the files written since their last sync, ascending. */
+  readonly #unsynced = new Set<number>();
+
+  /** `end` is where recovery found the end of the log. */
+  constructor(
+    segments: Segments,
+    files: OpenFiles,
+    end: number,
+    { readLimits, tailBytes }: { readLimits: ReadLimits; tailBytes: number },
+  ) {
+    this.segments = segments;
+    this.#files = files;
+    this.#blocks = new LogBlocks(segments, (offset) => this.stream.offer(offset));
+    const limit = (): number => Math.min(this.tailStart, this.#writtenEnd);
+    this.stream = new LogStream({ segments, disk: files.disk, limit, readLimits });
+    this.#nextFile = new NextFile(segments, files.disk);
+    this.#tail = new LogTail(tailBytes, end, segments.fileBytes);
+    this.#tail.unwrittenFrom = end;
+    this.#appendedEnd = end;
+    this.#writtenEnd = end;
+    this.#flushedEnd = end;
+    this.#staleEnd = end;
+  }
+
+  get minOffset(): LogOffset {
+    return logOffset(this.segments.start);
+  }
+
+  get appendedEnd(): LogOffset {
+    return logOffset(this.#appendedEnd);
+  }
+
+  get writtenEnd(): LogOffset {
+    return logOffset(this.#writtenEnd);
+  }
+
+  get flushedEnd(): LogOffset {
+    return logOffset(this.#flushedEnd);
+  }
+
+  /** From this offset on, the whole log is also in memory. */
+  get tailStart(): number {
+    return this.#tail.start;
+  }
+
+  get stagedBytes(): number {
+    return this.#appendedEnd - this.#writtenEnd;
+  }
+
+  /** The chunk to encode the next record into, at `used`; it has room for `bytes`. */
+  chunkFor(bytes: number): Chunk {
+    return this.#tail.chunkFor(bytes);
+  }
+
+  /** Whether a record of `bytes` fits into the current file. */
+  fits(bytes: number): boolean {
+    const { fileBytes } = this.segments;
+    return (this.#appendedEnd % fileBytes) + bytes + MARK_BYTES <= fileBytes;
+  }
+
+  /** Whether any file can hold a record of `bytes`. */
+  mayHold(bytes: number): boolean {
+    return bytes + MARK_BYTES <= this.segments.fileBytes;
+  }
+
+  /** Adds the record of `bytes` that was encoded at the end of `chunk` to the log. */
+  take(chunk: Chunk, bytes: number): void {
+    chunk.used += bytes;
+    this.#appendedEnd += bytes;
+  }
+
+  /** Ends the file with a blank record: the next record goes to the next file. */
+  roll(): void {
+    const chunk = this.#tail.current;
+    const { fileBytes } = this.segments;
+    const left = fileBytes - (this.#appendedEnd % fileBytes);
+    chunk.view.setInt32(chunk.used, left);
+    chunk.view.setInt32(chunk.used + 4, MAGIC_BLANK);
+    chunk.used += MARK_BYTES;
+    this.#appendedEnd += left;
+    this.#tail.startAt(this.#appendedEnd);
+  }
+
+  /**
+   * Writes the records appended since the last call. Throws `DiskError`; then none of them counts
+   * as written.
+   */
+  write(): void {
+    for (const chunk of this.#tail.chunksFrom(this.#writtenEnd)) {
+      const from = Math.max(0, this.#writtenEnd - chunk.start);
+      const position = chunk.start + from;
+      if (!this.segments.has(position)) this.#addFile(position);
+      else if (position >= this.#nextFile.start) this.#nextFile.finishNow();
+      const { used } = chunk;
+      const isStale = chunk.end < this.#staleEnd && this.#fitsMark(chunk.end);
+      if (isStale) chunk.buffer.fill(0, used, used + MARK_BYTES);
+      const bytes = chunk.buffer.subarray(from, isStale ? used + MARK_BYTES : used);
+      this.segments.fileAt(position).write(bytes, position % this.segments.fileBytes);
+      this.#unsynced.add(this.segments.startFor(position));
+    }
+    this.#writtenEnd = this.#appendedEnd;
+    this.#tail.unwrittenFrom = this.#writtenEnd;
+    if (this.#writtenEnd >= this.#nextFileFrom) this.#makeNextFile();
+  }
+
+  /** Drops all records that were appended but not yet written. */
+  dropStaged(): void {
+    this.#staleEnd = Math.max(this.#staleEnd, this.#appendedEnd);
+    this.#cut(this.#writtenEnd);
+  }
+
+  /** Removes the records appended in this turn from `offset` on. */
+  takeBack(offset: number): void {
+    assert(offset >= this.#writtenEnd, `${offset} to be behind what was written`);
+    this.#cut(offset);
+  }
+
+  /**
+   * Cuts the log at `offset`, the start of a record, in memory and in the files. The cut is durable
+   * on return.
+   */
+  truncate(offset: number): void {
+    assert(this.stagedBytes === 0, 'nothing staged when the log is cut');
+    assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
+    this.#blocks.clear();
+    this.stream.clear();
+    this.#cut(offset);
+    this.#writtenEnd = offset;
+    this.#tail.unwrittenFrom = offset;
+    this.#flushedEnd = Math.min(this.#flushedEnd, offset);
+    this.#syncingEnd = Math.min(this.#syncingEnd, offset);
+    this.mend(offset);
+  }
+
+  /**
+   * Called after a crash or a cut. Removes the files after the end, writes the end mark, and syncs
+   * all files from `unsyncedFrom` on. The rest of the last file counts as old data.
+   */
+  mend(unsyncedFrom: number): void {
+    const end = this.#writtenEnd;
+    // Keep a file that begins exactly at the end: after a power failure its name could reappear.
+    this.segments.removeFrom(Math.max(end, this.segments.start) + 1);
+    this.#nextFile.forget();
+    this.#nextFileFrom = 0;
+    this.#staleEnd = Math.max(this.#staleEnd, this.segments.end);
+    for (const start of this.#unsynced) if (start > end) this.#unsynced.delete(start);
+    for (const start of this.segments.starts) {
+      if (start + this.segments.fileBytes > unsyncedFrom) this.#unsynced.add(start);
+    }
+    this.#markEnd(end);
+    this.segments.noteUnsynced();
+    this.syncNow();
+    syncOrEnd(() => this.segments.syncFolders());
+  }
+
+  /** Lets an empty log begin at `offset`. */
+  beginAt(offset: number): void {
+    assert(this.#appendedEnd === 0, 'an empty log');
+    // A crash can leave a file without records.
+    this.segments.removeFrom(0);
+    this.#nextFile.forget();
+    this.#nextFileFrom = 0;
+    this.#cut(offset);
+    this.#writtenEnd = offset;
+    this.#flushedEnd = offset;
+    this.#tail.unwrittenFrom = offset;
+  }
+
+  get hasUnsynced(): boolean {
+    return this.#unsynced.size > 0;
+  }
+
+  /**
+   * Syncs everything written so far without blocking the event loop. Must not be called again
+   * before `done`.
+   */
+  sync(done: () => void): void {
+    this.#syncingEnd = this.#writtenEnd;
+    this.#syncing = this.#takeUnsynced();
+    this.#syncNext(0, done);
+  }
+
+  /** Ignores the result of a running sync. */
+  stop(): void {
+    this.#isStopped = true;
+    this.stream.clear();
+    this.#nextFile.forget();
+  }
+
+  syncNow(): void {
+    const starts = new Set([...this.#syncing, ...this.#takeUnsynced()]);
+    syncOrEnd(() => {
+      for (const start of starts) {
+        if (this.segments.has(start)) this.segments.fileAt(start).syncNow();
+      }
+    });
+    this.#flushedEnd = this.#writtenEnd;
+  }
+
+  /** Copies bytes of the log from `offset` on into `into`; returns how many were copied. */
+  copy(into: Buffer, offset: number): number {
+    const wanted = Math.min(into.length, this.#writtenEnd - offset);
+    let copied = 0;
+    while (copied < wanted) {
+      const at = offset + copied;
+      const chunk = this.#tail.find(at);
+      const limit = Math.min(wanted - copied, (chunk?.end ?? this.#tail.nextStart(at)) - at);
+      if (chunk === undefined) {
+        const count = this.segments.read(into.subarray(copied, copied + limit), at);
+        copied += count;
+        if (count < limit) break;
+      } else {
+        const from = at - chunk.start;
+        copied += chunk.buffer.copy(into, copied, from, from + limit);
+      }
+    }
+    return copied;
+  }
+
+  /**
+   * Copies written bytes to `into` at `to`. Made for consumers, which read many short runs close to
+   * each other. Returns true if some bytes came from files, which may be damaged. Throws
+   * `DiskError`.
+   */
+  copyRun(offset: number, bytes: number, into: Buffer, to: number): boolean {
+    const end = offset + bytes;
+    let isFromFiles = false;
+    for (let at = offset; at < end; ) {
+      const start = to + at - offset;
+      const chunk = this.#tail.find(at);
+      if (chunk !== undefined) {
+        const limit = Math.min(end, chunk.end);
+        chunk.buffer.copy(into, start, at - chunk.start, limit - chunk.start);
+        at = limit;
+        continue;
+      }
+      isFromFiles = true;
+      const block = this.#findLoaded(at);
+      let limit = Math.min(end, this.#tail.nextStart(at));
+      if (block === undefined) {
+        const count = this.segments.read(into.subarray(start, start + limit - at), at);
+        assert(count === limit - at, `the log to have ${limit - at} bytes at ${at}`);
+      } else {
+        limit = Math.min(limit, block.end);
+        block.buffer.copy(into, start, at - block.start, limit - block.start);
+      }
+      at = limit;
+    }
+    return isFromFiles;
+  }
+
+  /**
+   * The memory that has these written bytes in one piece, if there is any; valid until the next
+   * read or append. Throws `DiskError`.
+   */
+  findInMemory(offset: number, bytes: number): LogMemory | undefined {
+    const memory = this.#tail.find(offset) ?? this.#findLoaded(offset);
+    return memory !== undefined && offset + bytes <= memory.end ? memory : undefined;
+  }
+
+  /** Frees memory that readers have not used since the last call. */
+  trim(): void {
+    this.#blocks.trim();
+    this.stream.trim();
+  }
+
+  /**
+   * Adds [offset, offset + bytes) to `lent`: bytes in the tail without a copy, bytes in files with
+   * one read.
+   */
+  lend(offset: number, bytes: number, lent: LentBytes): void {
+    const end = Math.min(offset + bytes, this.#writtenEnd);
+    let at = offset;
+    while (at < end) {
+      const chunk = this.#tail.find(at);
+      const limit = Math.min(end, chunk?.end ?? this.#tail.nextStart(at));
+      if (chunk === undefined) {
+        const buffer = this.#buffers.take(limit - at);
+        const count = this.segments.read(buffer.subarray(0, limit - at), at);
+        assert(count === limit - at, `the log to have ${limit - at} bytes at ${at}`);
+        lent.addRead(buffer, limit - at, this.#buffers);
+      } else {
+        lent.addChunk(chunk, at - chunk.start, limit - chunk.start);
+      }
+      at = limit;
+    }
+  }
+
+  #findLoaded(offset: number): LogMemory | undefined {
+    return this.stream.at(offset) ?? this.#blocks.at(offset, this.#writtenEnd);
+  }
+
+  /** Whether an end mark at `end` lies in the same file as the bytes before it. */
+  #fitsMark(end: number): boolean {
+    const { fileBytes } = this.segments;
+    return end % fileBytes !== 0 && (end % fileBytes) + MARK_BYTES <= fileBytes;
+  }
+
+  /**
+   * Writes the mark even if the file already reads as zeros there: after a failed sync the disk may
+   * differ.
+   */
+  #markEnd(end: number): void {
+    const mark = Buffer.alloc(MARK_BYTES);
+    if (this.segments.read(mark, end) < MARK_BYTES) return;
+    const isMarked = mark.every((byte) => byte === 0);
+    try {
+      this.segments.write(mark.fill(0), end);
+    } catch (error) {
+      // The full disk has no space for the zeros, so this part of the file is a hole, which reads
+      // as zeros anyway.
+      const isHole = isMarked && error instanceof DiskError && error.code === 'NoSpace';
+      if (!isHole) throw error;
+    }
+  }
+
+  #cut(offset: number): void {
+    this.#tail.cutTo(offset);
+    this.#appendedEnd = offset;
+  }
+
+  #takeUnsynced(): number[] {
+    const starts = [...this.#unsynced].sort((a, b) => a - b);
+    this.#unsynced.clear();
+    return starts;
+  }
+
+  /** Syncs the files one after another and keeps each open during its sync. */
+  #syncNext(index: number, done: () => void): void {
+    const start = this.#syncing[index];
+    if (start === undefined) {
+      this.#syncing = [];
+      this.#flushedEnd = Math.max(this.#flushedEnd, this.#syncingEnd);
+      done();
+      return;
+    }
+    // Retention or a truncation may have removed the file.
+    if (!this.segments.has(start)) {
+      this.#syncNext(index + 1, done);
+      return;
+    }
+    const path = this.segments.pathOf(start);
+    // A file that cannot be opened counts as a failed sync, not as a failed write, which would
+    // refuse the senders.
+    const file = syncOrEnd(() => this.#files.pin(path));
+    file.sync(
+      orEnd(() => {
+        if (this.#isStopped) return;
+        this.#files.unpin(path);
+        this.#syncNext(index + 1, done);
+      }),
+    );
+  }
+
+  /** Creates the next file before it is needed. */
+  #makeNextFile(): void {
+    const { end, fileBytes } = this.segments;
+    const aheadBytes = Math.min(NEXT_FILE_AHEAD_BYTES, fileBytes / 4);
+    if (this.#writtenEnd >= end - aheadBytes) this.#nextFile.make();
+    this.#nextFileFrom = this.segments.end - aheadBytes;
+  }
+
+  /** Makes a new file's name and size durable before anything is written to it. */
+  #addFile(position: number): void {
+    this.segments.add(position);
+    syncOrEnd(() => {
+      this.segments.fileAt(position).syncNow();
+      this.segments.syncFolders();
+    });
+  }
+}

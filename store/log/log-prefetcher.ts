@@ -1,0 +1,200 @@
+/**
+ * Loads the log in large parts on another thread, ahead of consumers that read it from old to new.
+ * The copy from the page cache is a third of the work of such a pull, and a read from disk far more.
+ *
+ * There is one stream, which follows the leading reader. It moves to other readers when
+ * nobody uses it. Like a block, a part holds only bytes that no write can change any more.
+ *
+ * A backlog that is larger than the memory is read past the page cache. That is several times as
+ * fast, and leaves the newest messages in it. But while others read elsewhere in the backlog, the
+ * stream shares the cache with them, or the disk would have to deliver everything twice.
+ */
+import { viewOf } from '../../protocol/mod.ts';
+import { type Disk, DiskError, type ReadDone } from '../../runtime/mod.ts';
+import type { Segments } from '../files/segments.ts';
+import type { ReadLimits } from '../reading/queue-reader.ts';
+
+export const STREAM_PART_BYTES = 2 * 1024 * 1024;
+const PARTS_AHEAD = 3;
+/** Parts before the leader's, for readers that are a little behind. */
+export const PARTS_BEHIND = 2;
+const PARTS = PARTS_BEHIND + 1 + PARTS_AHEAD;
+/** The page cache is assumed to keep this much of what was loaded last. */
+const CACHED_BYTES = 64 * 1024 * 1024;
+/** The stream moves after this many offers without a read in between. */
+const OFFERS_TO_MOVE = 8;
+/** By default, `memoryBytes` times this is the machine's memory. */
+const ALL_MEMORY_FACTOR = 2.5;
+/** After a cold read elsewhere in the log, this many parts are loaded through the page cache. */
+const SHARED_PARTS = 128;
+
+export interface StreamParts {
+  readonly segments: Segments;
+  readonly disk: Pick<Disk, 'allocate'>;
+  /** The end of what may be loaded. */
+  readonly limit: () => number;
+  readonly readLimits: Pick<ReadLimits, 'memoryBytes'>;
+}
+
+class Part {
+  readonly buffer: Buffer;
+  readonly view: DataView;
+  start = 0;
+  /** Equal to `start` unless the part is loaded. */
+  end = 0;
+  /** Whether the page cache got no copy. */
+  isDirect = false;
+
+  constructor(buffer: Buffer) {
+    this.buffer = buffer;
+    this.view = viewOf(buffer);
+  }
+}
+
+export class LogStream {
+  readonly #source: StreamParts;
+  /** By number modulo `PARTS`. */
+  #parts: (Part | undefined)[] = [];
+  #recent: Part | undefined;
+  /** Number of the leading reader's part, and of the next part to load; -1 without a stream. */
+  #head = -1;
+  #next = -1;
+  /** What was loaded last without a gap. */
+  #passedStart = 0;
+  #passedEnd = 0;
+  /** The first part that may be loaded past the page cache; infinite for a small backlog. */
+  #directFrom = Number.POSITIVE_INFINITY;
+  #offers = 0;
+  #wasRead = false;
+  /** The part being loaded, or -1. One at a time, because syncs need threads too. */
+  #loading = -1;
+  /** Called when a load has ended, also after an error. */
+  onLoaded: (() => void) | undefined;
+
+  constructor(source: StreamParts) {
+    this.#source = source;
+  }
+
+  /** Number of the leading reader's part; -1 without a stream. */
+  get head(): number {
+    return this.#head;
+  }
+
+  /** Whether the part is being loaded, or is among the next ones. If so, `onLoaded` will be called. */
+  isPending(part: number): boolean {
+    return this.#loading >= 0 && part >= this.#loading && part <= this.#head + PARTS_AHEAD;
+  }
+
+  /** The loaded part with the byte at `offset`; valid until the next call of this class. */
+  at(offset: number): Readonly<Part> | undefined {
+    const part = holds(this.#recent, offset) ? this.#recent : this.#find(offset);
+    if (part === undefined) return undefined;
+    this.#recent = part;
+    this.#offers = 0;
+    this.#wasRead = true;
+    return part;
+  }
+
+  /** Whether [start, end) was loaded so recently that a part or the page cache still has it. */
+  hasPassed(start: number, end: number): boolean {
+    const passedEnd = this.#passedEnd;
+    return end <= passedEnd && start >= Math.max(this.#passedStart, passedEnd - CACHED_BYTES);
+  }
+
+  /** Call this for each read of a consumer that is far behind. */
+  noteColdRead(offset: number): void {
+    const distance = partOf(offset) - this.#head;
+    if (distance >= -PARTS_BEHIND && distance <= PARTS_AHEAD) return;
+    this.#directFrom = Math.max(this.#directFrom, this.#head + SHARED_PARTS);
+  }
+
+  /** Tells that somebody reads the log in order and has come to `offset`. */
+  offer(offset: number): void {
+    const number = partOf(offset);
+    if (number === this.#head || ++this.#offers < OFFERS_TO_MOVE) return;
+    this.#offers = 0;
+    this.#next = 0;
+    const { limit, readLimits } = this.#source;
+    const isLarge = limit() - offset > ALL_MEMORY_FACTOR * readLimits.memoryBytes;
+    this.#directFrom = isLarge ? number : Number.POSITIVE_INFINITY;
+    this.#moveTo(number);
+  }
+
+  /** Ends the stream and frees its memory. The result of a running read is ignored. */
+  clear(): void {
+    this.#parts = [];
+    this.#recent = undefined;
+    this.#head = this.#next = -1;
+    this.#passedStart = this.#passedEnd = 0;
+  }
+
+  /** Frees the memory if it was not used since the last call. */
+  trim(): void {
+    if (!this.#wasRead) this.clear();
+    this.#wasRead = false;
+  }
+
+  #find(offset: number): Part | undefined {
+    if (this.#head < 0) return undefined;
+    const number = partOf(offset);
+    if (number === this.#head + 1) this.#moveTo(number);
+    const part = this.#parts[number % PARTS];
+    return holds(part, offset) ? part : undefined;
+  }
+
+  #moveTo(head: number): void {
+    this.#head = head;
+    this.#next = Math.max(this.#next, head + 1);
+    this.#loadNext();
+  }
+
+  #noteLoaded(part: Part): void {
+    part.end = part.start + STREAM_PART_BYTES;
+    if (part.start !== this.#passedEnd) this.#passedStart = part.start;
+    this.#passedEnd = part.end;
+  }
+
+  #loadNext(): void {
+    const { disk, limit, readLimits, segments } = this.#source;
+    const start = this.#next * STREAM_PART_BYTES;
+    if (this.#loading >= 0 || this.#next > this.#head + PARTS_AHEAD) return;
+    if (!segments.has(start) || start + STREAM_PART_BYTES > limit()) return;
+    const number = this.#next++;
+    if ((start % segments.fileBytes) + STREAM_PART_BYTES > segments.fileBytes) return;
+    const part = (this.#parts[number % PARTS] ??= new Part(disk.allocate(STREAM_PART_BYTES)));
+    if (part.isDirect && this.hasPassed(part.start, part.end)) this.#passedStart = part.end;
+    part.start = part.end = start;
+    part.isDirect = number >= this.#directFrom && limit() - start > readLimits.memoryBytes;
+    if (this.#load(part)) this.#loading = number;
+  }
+
+  /** Returns false if the read cannot begin. After an error, readers read by themselves. */
+  #load(part: Part): boolean {
+    const { segments } = this.#source;
+    const parts = this.#parts;
+    const done: ReadDone = (_error, bytes) => {
+      this.#loading = -1;
+      if (bytes === STREAM_PART_BYTES && parts === this.#parts) this.#noteLoaded(part);
+      this.#loadNext();
+      this.onLoaded?.();
+    };
+    try {
+      const file = segments.fileAt(part.start);
+      const position = part.start % segments.fileBytes;
+      if (part.isDirect) file.readDirect(part.buffer, position, done);
+      else file.readLater(part.buffer, position, done);
+      return true;
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return false;
+    }
+  }
+}
+
+export function partOf(offset: number): number {
+  return Math.floor(offset / STREAM_PART_BYTES);
+}
+
+function holds(part: Part | undefined, offset: number): boolean {
+  return part !== undefined && offset >= part.start && offset < part.end;
+}

@@ -1,0 +1,284 @@
+/**
+ * Reads the records of the log's files in order, for recovery. Checks each one and stops at the
+ * first that is not complete, which is where the log ends.
+ *
+ * It can write the checked bytes to the files again. After a failed sync the system may show pages
+ * that it will never write to disk, and later return other bytes for them.
+ */
+import {
+  crc32,
+  MAGIC_BLANK,
+  MAGIC_V1,
+  MAGIC_V2,
+  RECORD,
+  RECORD_BYTES_MIN,
+  viewOf,
+} from '../../protocol/mod.ts';
+import type { Log } from '../../runtime/mod.ts';
+import type { Segments } from '../files/segments.ts';
+import { readInt64 } from './int64.ts';
+import { bodyAt, storeTimestampAt } from './record-layout.ts';
+
+const BLOCK_BYTES = 1024 * 1024;
+/** The size that a disk writes completely or not at all. */
+const SECTOR_BYTES = 512;
+/** A blank record has only a size and a magic number. */
+const BLANK_BYTES = 8;
+
+/** Results of reading a record; a positive result is the size of the record. */
+const NOT_A_RECORD = 0;
+export const BLANK = -1;
+/** The record continues after the available bytes. */
+export const CUT = -2;
+
+/** Limits and extra tasks of a scan. */
+export interface ScanOptions {
+  /** Stops at the first record that begins at or after this offset. */
+  readonly until?: number;
+  /** Complete records from this offset on are written again, block by block, without a sync. */
+  readonly rewriteFrom?: number;
+  /** Below this offset, bytes that are no record are damage: they are reported and skipped. */
+  readonly soundEnd?: number;
+  readonly onDamage?: (from: number, end: number) => void;
+  /** The end of the log may have been cut by a power failure. */
+  readonly mayBeTorn?: boolean;
+}
+
+/** A record in a shared buffer, which the next record overwrites. */
+export class ScannedRecord {
+  buffer: Buffer = Buffer.alloc(0);
+  logOffset = 0;
+  size = 0;
+  queueId = 0;
+  queueOffset = 0;
+  sysFlag = 0;
+  storeTimestamp = 0;
+  topicStart = 0;
+  topicEnd = 0;
+  propertiesStart = 0;
+  propertiesEnd = 0;
+
+  get end(): number {
+    return this.logOffset + this.size;
+  }
+
+  /**
+   * Whether the last sector was never written. It then contains zeros, and no checksum covers it.
+   */
+  get isTorn(): boolean {
+    const sectorBytes = this.end % SECTOR_BYTES;
+    const { buffer, propertiesEnd, propertiesStart } = this;
+    // Without properties a record ends with their length, two bytes of zeros.
+    const zeros = propertiesEnd > propertiesStart ? 0 : 2;
+    if (sectorBytes <= zeros || sectorBytes >= this.size) return false;
+    let at = propertiesEnd - 1;
+    while (at >= propertiesEnd - sectorBytes && buffer[at] === 0) at--;
+    return at < propertiesEnd - sectorBytes;
+  }
+
+  /**
+   * Reads the record at `position` of `buffer`, of which `limit` bytes are filled. Returns the size
+   * of the record or one of the codes above.
+   */
+  read(buffer: Buffer, view: DataView, position: number, limit: number): number {
+    if (position + RECORD_BYTES_MIN > limit) {
+      return this.#isBlank(view, position, limit) ? BLANK : CUT;
+    }
+    const size = view.getInt32(position);
+    const magic = view.getInt32(position + RECORD.magic);
+    if (magic === MAGIC_BLANK) return BLANK;
+    if ((magic !== MAGIC_V1 && magic !== MAGIC_V2) || size < RECORD_BYTES_MIN) return NOT_A_RECORD;
+    if (position + size > limit) return CUT;
+    this.buffer = buffer;
+    this.size = size;
+    this.queueId = view.getInt32(position + RECORD.queueId);
+    this.queueOffset = readInt64(view, position + RECORD.queueOffset);
+    this.sysFlag = view.getInt32(position + RECORD.sysFlag);
+    this.logOffset = readInt64(view, position + RECORD.logOffset);
+    this.storeTimestamp = readInt64(view, position + storeTimestampAt(this.sysFlag));
+    const bodyStart = position + bodyAt(this.sysFlag);
+    const bodyEnd = bodyStart + view.getInt32(bodyStart - 4);
+    const end = position + size;
+    if (bodyEnd < bodyStart || bodyEnd + 3 > end) return NOT_A_RECORD;
+    if (!this.#findParts(view, bodyEnd, end, magic)) return NOT_A_RECORD;
+    const crc = view.getInt32(position + RECORD.bodyCrc);
+    return crc32(buffer, bodyStart, bodyEnd) === crc ? size : NOT_A_RECORD;
+  }
+
+  /** The record was copied to `buffer`, `distance` bytes further. */
+  moveTo(buffer: Buffer, distance: number): void {
+    this.buffer = buffer;
+    this.topicStart += distance;
+    this.topicEnd += distance;
+    this.propertiesStart += distance;
+    this.propertiesEnd += distance;
+  }
+
+  #isBlank(view: DataView, position: number, limit: number): boolean {
+    return (
+      position + BLANK_BYTES <= limit && view.getInt32(position + RECORD.magic) === MAGIC_BLANK
+    );
+  }
+
+  #findParts(view: DataView, bodyEnd: number, end: number, magic: number): boolean {
+    const isLong = magic === MAGIC_V2;
+    const topicBytes = isLong ? view.getInt16(bodyEnd) : view.getInt8(bodyEnd);
+    this.topicStart = bodyEnd + (isLong ? 2 : 1);
+    this.topicEnd = this.topicStart + topicBytes;
+    if (topicBytes < 0 || this.topicEnd + 2 > end) return false;
+    this.propertiesStart = this.topicEnd + 2;
+    this.propertiesEnd = this.propertiesStart + view.getInt16(this.topicEnd);
+    return this.propertiesEnd === end;
+  }
+}
+
+export class LogScan {
+  readonly #segments: Segments;
+  readonly #record = new ScannedRecord();
+  #buffer: Buffer = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+  #view: DataView = viewOf(this.#buffer);
+  /** Log offset of the buffer's first byte, and number of filled bytes. */
+  #start = 0;
+  #filled = 0;
+  /** Checked bytes from `#rewriteFrom` to `#checkedEnd` must still be written again. */
+  #rewriteFrom = Number.POSITIVE_INFINITY;
+  #checkedEnd = 0;
+
+  constructor(segments: Segments) {
+    this.#segments = segments;
+  }
+
+  /** Visits the records from `start` on; returns the end of the last complete one. */
+  run(start: number, visit: (record: ScannedRecord) => void, options: ScanOptions = {}): number {
+    this.#rewriteFrom = options.rewriteFrom ?? Number.POSITIVE_INFINITY;
+    this.#checkedEnd = start;
+    // The files may have changed since the last read.
+    this.#filled = 0;
+    const end = this.#visitAll(start, visit, options);
+    this.#rewrite();
+    return end;
+  }
+
+  #visitAll(start: number, visit: (record: ScannedRecord) => void, options: ScanOptions): number {
+    const { until = Number.POSITIVE_INFINITY, soundEnd = 0, mayBeTorn = false } = options;
+    let end = start;
+    while (end < until) {
+      const size = this.#recordAt(end);
+      if (size > 0) {
+        if (mayBeTorn && end >= soundEnd && this.#record.isTorn) return end;
+        visit(this.#record);
+        end += size;
+        this.#checkedEnd = end;
+      } else {
+        const next = size === BLANK ? this.#nextFile(end) : this.#behindDamage(end, options);
+        if (next === undefined) return end;
+        end = next;
+      }
+    }
+    return end;
+  }
+
+  /** Where the log continues after the blank record at `end`; undefined if it ends there. */
+  #nextFile(end: number): number | undefined {
+    const next = this.#segments.startFor(end) + this.#segments.fileBytes;
+    if (!this.#segments.has(next)) return undefined;
+    this.#checkedEnd = end + BLANK_BYTES;
+    return next;
+  }
+
+  /** Where the next record after a damaged part begins; undefined if the log ends here. */
+  #behindDamage(end: number, { soundEnd = 0, onDamage }: ScanOptions): number | undefined {
+    if (end >= soundEnd) return undefined;
+    const next = this.#findNext(end + 1, soundEnd);
+    onDamage?.(end, next);
+    return next;
+  }
+
+  /**
+   * Finds the next complete record before `limit`. A record contains its own log offset, which must
+   * match.
+   */
+  #findNext(from: number, limit: number): number {
+    this.#rewrite();
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
+    const view = viewOf(block);
+    for (let start = from; start < limit; start += BLOCK_BYTES - RECORD_BYTES_MIN) {
+      const filled = this.#segments.read(block, start);
+      for (let at = 0; at + RECORD_BYTES_MIN <= filled; at++) {
+        const magic = view.getInt32(at + RECORD.magic);
+        if (magic !== MAGIC_V1 && magic !== MAGIC_V2) continue;
+        const isInPlace = readInt64(view, at + RECORD.logOffset) === start + at;
+        if (isInPlace && start + at < limit && this.find(start + at)) return start + at;
+      }
+    }
+    return limit;
+  }
+
+  /** The record at `offset`; undefined if there is none. Valid until the next call. */
+  find(offset: number): ScannedRecord | undefined {
+    this.#filled = 0;
+    return this.#recordAt(offset) > 0 ? this.#record : undefined;
+  }
+
+  #recordAt(offset: number): number {
+    for (let isFresh = false; ; isFresh = true) {
+      const position = offset - this.#start;
+      const isInside = position >= 0 && position < this.#filled;
+      if (isInside) {
+        const size = this.#record.read(this.#buffer, this.#view, position, this.#filled);
+        if (size > 0 && this.#record.logOffset !== offset) return NOT_A_RECORD;
+        if (size !== CUT) return size;
+      }
+      if (isFresh) return NOT_A_RECORD;
+      if (!this.#fill(offset)) return NOT_A_RECORD;
+    }
+  }
+
+  /**
+   * Reads a block from `offset`, or more if the record there is larger, but never beyond the file.
+   */
+  #fill(offset: number): boolean {
+    const { fileBytes } = this.#segments;
+    if (offset < this.#segments.start || offset >= this.#segments.end) return false;
+    this.#rewrite();
+    const left = fileBytes - (offset % fileBytes);
+    const size = this.#sizeAt(offset);
+    const wanted = Math.min(left, Math.max(BLOCK_BYTES, size <= left ? size : 0));
+    if (wanted > this.#buffer.length) {
+      this.#buffer = Buffer.allocUnsafeSlow(wanted);
+      this.#view = viewOf(this.#buffer);
+    }
+    this.#start = offset;
+    this.#filled = this.#segments.read(this.#buffer.subarray(0, wanted), offset);
+    return true;
+  }
+
+  /** Writes the checked part of this block again, before the next block replaces it. */
+  #rewrite(): void {
+    const from = Math.max(this.#rewriteFrom, this.#start);
+    const end = Math.min(this.#checkedEnd, this.#start + this.#filled);
+    if (from >= end) return;
+    this.#segments.write(this.#buffer.subarray(from - this.#start, end - this.#start), from);
+    this.#rewriteFrom = end;
+  }
+
+  #sizeAt(offset: number): number {
+    const bytes = Buffer.alloc(4);
+    return this.#segments.read(bytes, offset) === 4 ? bytes.readInt32BE(0) : 0;
+  }
+}
+
+/**
+ * Start of the file that contains the byte before `end`, if a record begins there; otherwise -1.
+ */
+export function recordBefore(segments: Segments, end: number): number {
+  if (end <= segments.start) return -1;
+  const start = segments.startFor(end - 1);
+  return new LogScan(segments).find(start) === undefined ? -1 : start;
+}
+
+/** Logs that messages were lost in a damaged part of the log. */
+export function tellDamage(log: Log, segments: Segments, from: number, end: number): void {
+  const file = segments.pathOf(segments.startFor(from));
+  log.error('The commit log is damaged: messages are lost', { file, from, end });
+}

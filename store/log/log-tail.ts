@@ -1,0 +1,148 @@
+/**
+ * The end of the commit log, kept in memory. Records are encoded here in place and written to the
+ * files once a turn. Consumers and replicas read them here without a copy.
+ *
+ * It consists of chunks in log order. A record never spans two chunks. The last `SPARE_BYTES` of a
+ * chunk hold no record, so a blank record and an end mark always fit after the newest one.
+ *
+ * Invariant: unwritten records are never dropped, even beyond the memory limit; the writer must
+ * keep their number small. Bytes that readers have borrowed are not overwritten before they are
+ * given back. If a chunk is still borrowed when it should be reused, it is left to the garbage
+ * collector.
+ */
+import { viewOf } from '../../protocol/mod.ts';
+
+/** Chunks grow from the first size to the second, so that an idle broker needs little memory. */
+const CHUNK_BYTES_MIN = 256 * 1024;
+const CHUNK_BYTES = 4 * 1024 * 1024;
+/** Room for a blank record and for an end mark. */
+const SPARE_BYTES = 16;
+
+export class Chunk {
+  readonly buffer: Buffer;
+  readonly view: DataView;
+  /** Log offset of the first byte. */
+  start: number;
+  /** Number of bytes with log data. */
+  used = 0;
+  /** Number of readers that have borrowed bytes of this chunk. */
+  lent = 0;
+
+  constructor(bytes: number, start: number) {
+    this.buffer = Buffer.allocUnsafeSlow(bytes);
+    this.view = viewOf(this.buffer);
+    this.start = start;
+  }
+
+  get end(): number {
+    return this.start + this.used;
+  }
+}
+
+/** Where a record is written: a buffer and its view. */
+export type Target = Pick<Chunk, 'buffer' | 'view'>;
+
+export class LogTail {
+  /** Oldest first; the last one is `current`. */
+  readonly #chunks: Chunk[] = [];
+  readonly #bytesMax: number;
+  readonly #chunkBytesMax: number;
+  #bytes = 0;
+  #spare: Chunk | undefined;
+  current: Chunk;
+  /** Bytes from this log offset on are not yet written to the files. */
+  unwrittenFrom = Number.POSITIVE_INFINITY;
+
+  /** `fileBytes` is the size of the log's files; a chunk never extends beyond one. */
+  constructor(bytesMax: number, start: number, fileBytes = CHUNK_BYTES) {
+    this.#bytesMax = bytesMax;
+    this.#chunkBytesMax = Math.min(CHUNK_BYTES, fileBytes + SPARE_BYTES);
+    this.current = this.#begin(start, 0);
+  }
+
+  /** Log offset of the first byte in memory. */
+  get start(): number {
+    return (this.#chunks[0] as Chunk).start;
+  }
+
+  /** The chunk for the next `bytes`: the current one, or a new one after it. */
+  chunkFor(bytes: number): Chunk {
+    const { current } = this;
+    if (current.used + bytes + SPARE_BYTES <= current.buffer.length) return current;
+    return this.#begin(current.end, bytes);
+  }
+
+  /**
+   * Continues in a new chunk at `offset`, because a chunk never spans two files. There may be a gap
+   * before it.
+   */
+  startAt(offset: number): void {
+    this.#begin(offset, 0);
+  }
+
+  /** The chunk that holds the byte at `offset`. */
+  find(offset: number): Chunk | undefined {
+    if (offset < (this.#chunks[0] as Chunk).start) return undefined;
+    for (let index = this.#chunks.length - 1; index >= 0; index--) {
+      const chunk = this.#chunks[index] as Chunk;
+      if (offset >= chunk.start) return offset < chunk.end ? chunk : undefined;
+    }
+    return undefined;
+  }
+
+  /** Start of the first chunk after `offset`; infinite if there is none. */
+  nextStart(offset: number): number {
+    for (const chunk of this.#chunks) if (chunk.start > offset) return chunk.start;
+    return Number.POSITIVE_INFINITY;
+  }
+
+  /** The chunks with bytes from `offset` on, oldest first. */
+  chunksFrom(offset: number): Chunk[] {
+    const { current } = this;
+    if (offset >= current.start) return current.end > offset ? [current] : [];
+    return this.#chunks.filter((chunk) => chunk.end > offset);
+  }
+
+  /** Drops the bytes from `offset` on; the next record goes there. */
+  cutTo(offset: number): void {
+    let last = this.#chunks.at(-1);
+    while (last !== undefined && last.start >= offset) {
+      this.#chunks.pop();
+      this.#bytes -= last.buffer.length;
+      last = this.#chunks.at(-1);
+    }
+    if (last !== undefined) last.used = Math.min(last.used, offset - last.start);
+    // Readers may still use the old bytes, so continue in another chunk.
+    if (last === undefined || last.lent > 0 || last.end !== offset) this.#begin(offset, 0);
+    else this.current = last;
+  }
+
+  #begin(start: number, recordBytes: number): Chunk {
+    const grown = Math.min(
+      this.#chunkBytesMax,
+      this.#bytes === 0 ? CHUNK_BYTES_MIN : this.#bytes * 2,
+    );
+    const bytes = Math.max(grown, recordBytes + SPARE_BYTES);
+    this.#bytes += bytes;
+    this.#dropOldest();
+    const reused = this.#spare?.buffer.length === bytes ? this.#spare : undefined;
+    this.#spare = undefined;
+    const chunk = reused ?? new Chunk(bytes, start);
+    chunk.start = start;
+    chunk.used = 0;
+    this.#chunks.push(chunk);
+    this.current = chunk;
+    return chunk;
+  }
+
+  /** Drops the oldest written chunks until the memory limit is met. */
+  #dropOldest(): void {
+    while (this.#bytes > this.#bytesMax) {
+      const [oldest] = this.#chunks;
+      if (oldest === undefined || oldest.end > this.unwrittenFrom) return;
+      this.#chunks.shift();
+      this.#bytes -= oldest.buffer.length;
+      if (oldest.buffer.length === this.#chunkBytesMax && oldest.lent === 0) this.#spare = oldest;
+    }
+  }
+}

@@ -1,0 +1,75 @@
+/** Reads single records by log offset, for all uses except reading a queue. */
+import { MAGIC_BLANK, RECORD, RECORD_BYTES_MIN, readLong, viewOf } from '../../protocol/mod.ts';
+import type { CommitLog } from './commit-log.ts';
+import { isRecordAt, storeTimestampAt } from './record-layout.ts';
+
+/** Enough for the fields before the body, also with IPv6 hosts. */
+const HEAD_BYTES = 80;
+
+export class RecordReader {
+  readonly #log: CommitLog;
+  readonly #head: Buffer = Buffer.alloc(HEAD_BYTES);
+  readonly #headView = viewOf(this.#head);
+
+  constructor(log: CommitLog) {
+    this.#log = log;
+  }
+
+  /** A copy of the record at `offset`, in `into` if it fits; undefined if there is none. */
+  find(offset: number, into?: Buffer): Buffer | undefined {
+    if (!this.#mayBegin(offset)) return undefined;
+    const memory = this.#log.findInMemory(offset, HEAD_BYTES);
+    const size =
+      memory === undefined
+        ? this.#readSize(offset)
+        : this.#sizeIn(memory.view, offset - memory.start, offset);
+    if (size === 0) return undefined;
+    const record = into !== undefined && size <= into.length ? into : Buffer.allocUnsafe(size);
+    const copied =
+      memory === undefined || offset + size > memory.end
+        ? this.#log.copy(record.subarray(0, size), offset)
+        : memory.buffer.copy(record, 0, offset - memory.start, offset - memory.start + size);
+    return copied === size ? record : undefined;
+  }
+
+  /** Store time of the record at `offset`; undefined if there is none. */
+  readonly storeTimeOf = (offset: number): number | undefined => {
+    if (!this.#readHead(offset)) return undefined;
+    return readLong(this.#head, storeTimestampAt(this.#head.readInt32BE(RECORD.sysFlag)));
+  };
+
+  /**
+   * Whether the log can be cut at `offset`: it must be the start of a record (or blank record) or
+   * the end of the log.
+   */
+  isBoundary(offset: number): boolean {
+    const log = this.#log;
+    if (offset === log.writtenEnd || this.#readHead(offset)) return true;
+    const blank = this.#head.subarray(0, 8);
+    const isInside = offset >= log.minOffset && offset < log.writtenEnd;
+    return isInside && log.copy(blank, offset) === 8 && blank.readInt32BE(4) === MAGIC_BLANK;
+  }
+
+  /** Whether a record begins at `offset`, judged by its first fields. */
+  #readHead(offset: number): boolean {
+    return this.#mayBegin(offset) && this.#readSize(offset) > 0;
+  }
+
+  #mayBegin(offset: number): boolean {
+    const { minOffset, writtenEnd } = this.#log;
+    return (
+      Number.isSafeInteger(offset) && offset >= minOffset && offset + RECORD_BYTES_MIN <= writtenEnd
+    );
+  }
+
+  #readSize(offset: number): number {
+    const isWhole = this.#log.copy(this.#head, offset) === HEAD_BYTES;
+    return isWhole ? this.#sizeIn(this.#headView, 0, offset) : 0;
+  }
+
+  /** The size of the record at `at` of `view`; 0 if it is not the record of this log offset. */
+  #sizeIn(view: DataView, at: number, offset: number): number {
+    const size = view.getInt32(at + RECORD.size);
+    return isRecordAt(view, at, offset) && offset + size <= this.#log.writtenEnd ? size : 0;
+  }
+}

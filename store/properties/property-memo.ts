@@ -1,0 +1,206 @@
+/**
+ * Remembers how the last properties were unescaped. If the next ones differ only in the bytes of a
+ * few values, each byte is copied the same way, and everything found in them is at the same
+ * position.
+ */
+import { findNameEnd, findValueEnd, isPlain, PROPERTY, SeenBytes } from '../../protocol/mod.ts';
+import type { Target } from '../log/log-tail.ts';
+import { PropertyFacts } from './property-facts.ts';
+import type { PropertyNames } from './property-names.ts';
+
+/** Longer properties are parsed each time. */
+const SOURCE_BYTES_MAX = 1024;
+const WORD_BYTES = 4;
+const BACKSLASH = 0x5c;
+const ZERO = 0x30;
+/** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
+const ESCAPE_BYTES = 6;
+const NAME_END = 1;
+
+export class PropertyMemo {
+  readonly #seen = new SeenBytes(SOURCE_BYTES_MAX);
+  readonly #free = new Uint8Array(SOURCE_BYTES_MAX);
+  /** Pairs of positions, in the source and in the target, of whole words and of single bytes. */
+  readonly #words = new Int32Array(2 * SOURCE_BYTES_MAX);
+  readonly #bytes = new Int32Array(2 * SOURCE_BYTES_MAX);
+  /** Pairs of a position in the target and the byte to write there. */
+  readonly #separators = new Int32Array(2 * SOURCE_BYTES_MAX);
+  #wordsEnd = 0;
+  #bytesEnd = 0;
+  #separatorsEnd = 0;
+  #reserved: PropertyNames | undefined;
+  /** Start of the remembered properties in the target. */
+  at = 0;
+  targetBytes = 0;
+  readonly facts: PropertyFacts = new PropertyFacts();
+
+  /** Copies [start, end) if it matches the remembered properties; returns false if it does not. */
+  // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
+  copy(
+    { buffer, view: into }: Target,
+    at: number,
+    source: DataView,
+    start: number,
+    end: number,
+    reserved: PropertyNames | undefined,
+  ): boolean {
+    if (!this.#seen.knows(source, start, end) || reserved !== this.#reserved) return false;
+    const words = this.#words;
+    const wordsEnd = this.#wordsEnd;
+    for (let pair = 0; pair < wordsEnd; pair += 2) {
+      const word = source.getInt32(start + (words[pair] as number));
+      into.setInt32(at + (words[pair + 1] as number), word);
+    }
+    const bytes = this.#bytes;
+    for (let pair = 0; pair < this.#bytesEnd; pair += 2) {
+      buffer[at + (bytes[pair + 1] as number)] = source.getUint8(start + (bytes[pair] as number));
+    }
+    const separators = this.#separators;
+    for (let pair = 0; pair < this.#separatorsEnd; pair += 2) {
+      buffer[at + (separators[pair] as number)] = separators[pair + 1] as number;
+    }
+    return true;
+  }
+
+  /**
+   * Called after new properties in [start, end) were copied to `at` and parsed, with the result
+   * `facts`. Remembers them if that pays off.
+   */
+  // oxlint-disable-next-line eslint/max-params -- as above
+  consider(
+    facts: PropertyFacts,
+    at: number,
+    source: DataView,
+    start: number,
+    end: number,
+    reserved: PropertyNames | undefined,
+  ): void {
+    if (!this.#seen.isWorth(end - start)) return;
+    this.#wordsEnd = this.#bytesEnd = this.#separatorsEnd = 0;
+    this.#free.fill(0, 0, end - start);
+    this.#plan(source, start, end);
+    this.#seen.take(source, start, end, this.#free);
+    this.#reserved = reserved;
+    this.at = at;
+    this.facts.take(facts, 0);
+  }
+
+  /**
+   * Records where each byte goes, and which bytes may differ next time: those of values that the
+   * store does not evaluate.
+   */
+  #plan(source: DataView, start: number, end: number): void {
+    let to = 0;
+    let nameStart = start;
+    let isValue = false;
+    for (let from = start; from < end; ) {
+      if (source.getUint8(from) === BACKSLASH) {
+        const separator = source.getUint8(from + ESCAPE_BYTES - 1) - ZERO;
+        this.#separators[this.#separatorsEnd++] = to++;
+        this.#separators[this.#separatorsEnd++] = separator;
+        from += ESCAPE_BYTES;
+        isValue = separator === NAME_END;
+        if (!isValue) nameStart = from;
+        continue;
+      }
+      const runEnd = backslashFrom(source, from, end);
+      const isFree = isValue && !isJudged(source, nameStart, backslashFrom(source, nameStart, end));
+      if (isFree) this.#freeRun(source, start, from, runEnd);
+      this.#planRun(from - start, to, runEnd - from);
+      to += runEnd - from;
+      from = runEnd;
+    }
+    this.targetBytes = to;
+  }
+
+  #freeRun(source: DataView, start: number, from: number, to: number): void {
+    for (let at = from; at < to; at++) {
+      if (isPlain(source.getUint8(at))) this.#free[at - start] = 1;
+    }
+  }
+
+  /** The last word ends where the run ends, so it may overlap the word before. */
+  #planRun(from: number, to: number, bytes: number): void {
+    if (bytes < WORD_BYTES) {
+      for (let byte = 0; byte < bytes; byte++) {
+        this.#bytes[this.#bytesEnd++] = from + byte;
+        this.#bytes[this.#bytesEnd++] = to + byte;
+      }
+      return;
+    }
+    for (let done = 0; done < bytes; done += WORD_BYTES) {
+      const word = Math.min(done, bytes - WORD_BYTES);
+      this.#words[this.#wordsEnd++] = from + word;
+      this.#words[this.#wordsEnd++] = to + word;
+    }
+  }
+}
+
+function backslashFrom(source: DataView, start: number, end: number): number {
+  let at = start;
+  while (at < end && source.getUint8(at) !== BACKSLASH) at++;
+  return at;
+}
+
+/** Properties whose values the store evaluates. */
+const judged = [PROPERTY.WAIT, PROPERTY.DELAY, PROPERTY.IDEMPOTENT].map((name) => {
+  return Buffer.from(name);
+});
+
+/** Whether the name in [start, end) is in `judged`. */
+function isJudged(source: DataView, start: number, end: number): boolean {
+  return judged.some(
+    (name) =>
+      name.length === end - start &&
+      name.every((byte, index) => source.getUint8(start + index) === byte),
+  );
+}
+
+/** Like `PropertyMemo`, for properties without escapes, which need no copy. */
+export class PlainPropertyMemo {
+  readonly #seen = new SeenBytes(SOURCE_BYTES_MAX);
+  readonly #facts = new PropertyFacts();
+  #reserved: PropertyNames | undefined;
+  #start = 0;
+
+  /** Sets `facts` if [start, end) matches the remembered properties; returns false if it does not. */
+  // oxlint-disable-next-line eslint/max-params -- a span; an object per message is what to avoid
+  match(
+    facts: PropertyFacts,
+    view: DataView,
+    start: number,
+    end: number,
+    reserved: PropertyNames | undefined,
+  ): boolean {
+    if (reserved !== this.#reserved || !this.#seen.knows(view, start, end)) return false;
+    facts.take(this.#facts, start - this.#start);
+    return true;
+  }
+
+  /** Called after [start, end) was parsed, with the result `facts`. Remembers it if that pays off. */
+  // oxlint-disable-next-line eslint/max-params -- as above
+  consider(
+    facts: PropertyFacts,
+    view: DataView,
+    start: number,
+    end: number,
+    reserved: PropertyNames | undefined,
+  ): void {
+    if (!this.#seen.isWorth(end - start)) return;
+    const free = new Uint8Array(end - start);
+    for (let item = start; item < end; ) {
+      const nameEnd = findNameEnd(view, item, end);
+      const valueEnd = findValueEnd(view, nameEnd, end);
+      if (!isJudged(view, item, nameEnd)) {
+        for (let at = nameEnd + 1; at < valueEnd; at++) {
+          free[at - start] = isPlain(view.getUint8(at)) ? 1 : 0;
+        }
+      }
+      item = valueEnd + 1;
+    }
+    this.#seen.take(view, start, end, free);
+    this.#facts.take(facts, 0);
+    this.#reserved = reserved;
+    this.#start = start;
+  }
+}

@@ -1,0 +1,82 @@
+/**
+ * The entry of a queue with batches, which stands for one record of the log and all messages in it:
+ *
+ *     i64 log offset | i32 size | i64 tags code | i64 store time
+ *     i64 queue offset of the first message | i16 messages | i32 -1 | i32 0
+ *
+ * The first 20 bytes are those of an entry in any other queue. The last two fields are RocketMQ's,
+ * for compacted topics.
+ */
+import { readInt64, writeInt64 } from '../log/int64.ts';
+
+export const UNIT_BYTES = 46;
+/** RocketMQ keeps the number of messages in 16 bits. */
+export const BATCH_MESSAGES_MAX = 0x7fff;
+
+const AT = { size: 8, tagsCode: 12, storeTimestamp: 20, first: 28, messages: 36, compacted: 38 };
+
+/** The fields of a new unit. */
+export interface Unit {
+  readonly logOffset: number;
+  readonly size: number;
+  readonly tagsCode: number;
+  readonly storeTimestamp: number;
+  /** Queue offset of the first message. */
+  readonly first: number;
+  readonly messages: number;
+}
+
+/** A unit in memory, to be read field by field. One object is used for all units of a queue. */
+export class UnitView {
+  view: DataView = new DataView(new ArrayBuffer(UNIT_BYTES));
+  position = 0;
+
+  get logOffset(): number {
+    return readInt64(this.view, this.position);
+  }
+
+  get size(): number {
+    return this.view.getInt32(this.position + AT.size);
+  }
+
+  get storeTimestamp(): number {
+    return readInt64(this.view, this.position + AT.storeTimestamp);
+  }
+
+  get first(): number {
+    return readInt64(this.view, this.position + AT.first);
+  }
+
+  get messages(): number {
+    return this.view.getInt16(this.position + AT.messages);
+  }
+
+  /** Queue offset after the last message. */
+  get end(): number {
+    return this.first + this.messages;
+  }
+
+  /** Whether it can be a unit. Behind the last one, a file has zeros. */
+  get isWritten(): boolean {
+    const { first, logOffset, messages, size } = this;
+    const isPossible = logOffset <= Number.MAX_SAFE_INTEGER && first <= Number.MAX_SAFE_INTEGER;
+    return isPossible && logOffset >= 0 && size > 0 && first >= 0 && messages > 0;
+  }
+
+  set(unit: Unit): void {
+    const { view, position } = this;
+    writeInt64(view, position, unit.logOffset);
+    view.setInt32(position + AT.size, unit.size);
+    writeInt64(view, position + AT.tagsCode, unit.tagsCode);
+    writeInt64(view, position + AT.storeTimestamp, unit.storeTimestamp);
+    writeInt64(view, position + AT.first, unit.first);
+    view.setInt16(position + AT.messages, unit.messages);
+    view.setInt32(position + AT.compacted, -1);
+    view.setInt32(position + AT.compacted + 4, 0);
+  }
+
+  /** One more message of the same record. */
+  grow(): void {
+    this.view.setInt16(this.position + AT.messages, this.messages + 1);
+  }
+}

@@ -1,0 +1,131 @@
+/**
+ * A queue of a topic: for each message, in order, the position in the commit log, the size and the
+ * tags code. There are two kinds, chosen when a queue is opened: `simple-queue.ts` and
+ * `batch-queue.ts`. The rest of the store and the broker know only what is declared here.
+ */
+
+import type { QueueOffset } from '../log/offsets.ts';
+import { EntryRun } from './queue-entries.ts';
+import type { FilesState, QueueExtent } from './queue-files.ts';
+
+/** What a queue knows about its topic. */
+export interface QueueTopic {
+  readonly name: string;
+  /** Whether a record may hold several messages, each with its queue offset. */
+  readonly hasBatches: boolean;
+  /** In RocketMQ's delay topic the tags code of a message is the time of its delivery. */
+  readonly isDelayTopic: boolean;
+  /** Whether its messages wait for a time. */
+  readonly isTimerTopic: boolean;
+}
+
+export interface QueueIdentity {
+  readonly topic: QueueTopic;
+  readonly queueId: number;
+  /** Its number in the table of queues; the pending ring refers to queues by it. */
+  readonly reference: number;
+}
+
+export abstract class ConsumeQueue {
+  readonly topic: QueueTopic;
+  readonly queueId: number;
+  readonly reference: number;
+  /** The queue offset of the next message, confirmed or not. */
+  nextOffset = 0;
+  /**
+   * Pulls that wait for new messages. They belong to the broker; the store does not read this
+   * field.
+   */
+  waiters: unknown = undefined;
+  /** Whether it is in the list of queues to write. */
+  isDirty = false;
+  /** The round of `Extents` for which it is noted as changed; -1 if there is none. */
+  notedRound = -1;
+  /** Whether it got messages in the current round of `Dispatch`. */
+  hasGrown = false;
+  /** Entries from `damagedFrom` to `damagedEnd` are being repaired and cannot be read. */
+  damagedFrom = Number.POSITIVE_INFINITY;
+  damagedEnd = 0;
+  /** The queue's files were deleted. Remaining references must not add entries. */
+  isRemoved = false;
+
+  constructor({ topic, queueId, reference }: QueueIdentity) {
+    this.topic = topic;
+    this.queueId = queueId;
+    this.reference = reference;
+  }
+
+  /** The first offset whose message is still in the log; equal to `maxOffset` when none is. */
+  abstract get minOffset(): QueueOffset;
+
+  /** The offset after the last confirmed message. */
+  abstract get maxOffset(): QueueOffset;
+
+  /** The first offset that has an entry. */
+  abstract get firstEntry(): number;
+
+  abstract get hasFiles(): boolean;
+
+  /** Adds the entry of the next confirmed message, which is stored since `storeTimestamp`. */
+  abstract add(logOffset: number, size: number, tagsCode: number, storeTimestamp: number): void;
+
+  /**
+   * Looks up entries from `offset` on: at most `entriesMax`, and only those that are contiguous in
+   * memory or in one file. Finds at least one if `offset` is within the queue's files.
+   */
+  abstract entries(offset: number, entriesMax: number, run: EntryRun): void;
+
+  /** Writes the entries that are only in memory. */
+  abstract writeOut(): void;
+
+  /**
+   * Sets the queue's first and last offset from its files, or from `extent` if given. `logMin` is
+   * the first offset of the log.
+   */
+  abstract load(logMin: number, extent?: QueueExtent): FilesState;
+
+  /** Like `load`, after a crash: keeps only the entries of messages below `logEnd`. */
+  abstract recover(logMin: number, logEnd: number, extent?: QueueExtent): FilesState;
+
+  /** Continues at a later offset. The messages in between were lost with a part of the log. */
+  abstract skipTo(offset: number): void;
+
+  /** Continues at `end`. The entries in between are missing until they are repaired. */
+  abstract leaveHole(end: number): void;
+
+  /** Drops the entries from `end` on, because the log is being cut. */
+  abstract cutTo(end: number): void;
+
+  /**
+   * Deletes all entries and files. The next message gets offset `next`, which is stored on disk.
+   */
+  abstract clear(next: number): void;
+
+  /** Called when the owner deletes the files: frees the memory and accepts no more entries. */
+  abstract remove(): void;
+
+  /** Moves `minOffset` past the messages that are no longer in the log. */
+  abstract correctMin(logMin: number): void;
+
+  /**
+   * Removes the oldest files whose messages are all gone from the log; the last file always stays.
+   */
+  abstract removeExpired(logMin: number): void;
+
+  /** Queue offset of the first message in the record of the message at `offset`. */
+  firstOfRecord(offset: number): number {
+    return offset;
+  }
+
+  /** Log offset of the message at `offset`; -1 if there is none. */
+  logOffsetOf(offset: number): number {
+    const run = new EntryRun();
+    this.entries(offset, 1, run);
+    return run.count === 1 && run.isMessage(0) ? run.logOffset(0) : -1;
+  }
+
+  /** Log offset of the last message; -1 if there is none. */
+  get lastRecord(): number {
+    return this.maxOffset === 0 ? -1 : this.logOffsetOf(this.maxOffset - 1);
+  }
+}

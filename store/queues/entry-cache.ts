@@ -1,0 +1,76 @@
+/**
+ * Cache of queue entries read from files. Consumers that are behind need the following entries with
+ * their next pull.
+ *
+ * At most `PAGES_MAX` pages. They hold only entries that are normally not changed any more; code
+ * that does change such entries must call `forget`.
+ */
+import { viewOf } from '../../protocol/mod.ts';
+import { ENTRY_BYTES, type EntryRun } from './queue-entries.ts';
+
+export const PAGE_ENTRIES = 800;
+const PAGES_MAX = 64;
+
+/** The files of one queue. */
+interface PagedFiles {
+  readonly number: number;
+  readonly entriesPerFile: number;
+  /** Reads entries of one file from `offset` on; returns how many. */
+  read(offset: number, into: Buffer): number;
+}
+
+class EntryPage {
+  readonly buffer = Buffer.allocUnsafeSlow(PAGE_ENTRIES * ENTRY_BYTES);
+  readonly view = viewOf(this.buffer);
+  files: PagedFiles | undefined = undefined;
+  first = 0;
+  count = 0;
+
+  load(files: PagedFiles, first: number, end: number): void {
+    this.files = undefined;
+    const entries = Math.min(PAGE_ENTRIES, end - first);
+    this.count = files.read(first, this.buffer.subarray(0, entries * ENTRY_BYTES));
+    this.first = first;
+    this.files = files;
+  }
+}
+
+export class EntryPages {
+  /** Indexed by `slotOf`. */
+  readonly #pages: (EntryPage | undefined)[] = [];
+  #reads = 0;
+  #readsAtTrim = 0;
+
+  /**
+   * Looks up the entries from `offset` to the end of its page. Entries from `end` on may still
+   * change. Throws `DiskError`.
+   */
+  read(files: PagedFiles, offset: number, end: number, run: EntryRun): void {
+    this.#reads++;
+    const first = offset - ((offset % files.entriesPerFile) % PAGE_ENTRIES);
+    const slot = slotOf(files.number, first);
+    this.#pages[slot] ??= new EntryPage();
+    const page = this.#pages[slot];
+    const isThere = page.files === files && page.first === first && offset < first + page.count;
+    if (!isThere) page.load(files, first, end);
+    run.view = page.view;
+    run.position = (offset - first) * ENTRY_BYTES;
+    run.count = Math.max(0, first + page.count - offset);
+  }
+
+  /** Must be called when entries of `files` were changed or removed. */
+  forget(files: PagedFiles): void {
+    for (const page of this.#pages) if (page?.files === files) page.files = undefined;
+  }
+
+  /** Frees memory that was not used since the last call. */
+  trim(): void {
+    if (this.#reads === this.#readsAtTrim) this.#pages.length = 0;
+    this.#readsAtTrim = this.#reads;
+  }
+}
+
+/** Adjacent pages of a queue, and equal pages of adjacent queues, get different slots. */
+function slotOf(queue: number, first: number): number {
+  return (queue + 8 * Math.floor(first / PAGE_ENTRIES)) % PAGES_MAX;
+}

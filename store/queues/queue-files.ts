@@ -1,0 +1,200 @@
+/**
+ * The files of a consume queue: a sequence of files of equal size, with the entry of queue offset q
+ * at byte 20 q. The rest after the last entry reads as zeros.
+ */
+
+import type { LoadMode, Segments } from '../files/segments.ts';
+import { ENTRY_BYTES, type EntryRun, FILLER_SIZE, SIZE_AT } from './queue-entries.ts';
+import type { QueueMemory } from './queue-memory.ts';
+
+/** The range of a queue's entries, as recorded outside of its files. */
+export interface QueueExtent {
+  /** Offset of the first entry in the files. */
+  readonly first: number;
+  readonly end: number;
+}
+
+/** How many of the expected files existed. */
+export type FilesState = 'whole' | 'incomplete' | 'missing';
+
+export class QueueFiles {
+  readonly #segments: Segments;
+  readonly #memory: QueueMemory;
+  readonly entriesPerFile: number;
+  readonly number: number;
+
+  constructor(segments: Segments, memory: QueueMemory) {
+    this.#segments = segments;
+    this.#memory = memory;
+    this.entriesPerFile = segments.fileBytes / ENTRY_BYTES;
+    this.number = memory.nextNumber();
+  }
+
+  get isEmpty(): boolean {
+    return this.#segments.isEmpty;
+  }
+
+  get count(): number {
+    return this.#segments.count;
+  }
+
+  /** The first offset in the first file. */
+  get first(): number {
+    return this.#segments.start / ENTRY_BYTES;
+  }
+
+  load(mode: LoadMode): void {
+    this.#segments.load(mode);
+  }
+
+  /**
+   * Like `load`, if it is known which files must exist: creates missing files again and restores
+   * the size of truncated ones.
+   */
+  restore({ first, end }: QueueExtent): FilesState {
+    const start = this.#segments.startFor(first * ENTRY_BYTES);
+    const restored = this.#segments.restore(start, end * ENTRY_BYTES);
+    if (restored === 0) return 'whole';
+    this.#noteAllWritten();
+    return restored === this.count ? 'missing' : 'incomplete';
+  }
+
+  /** Creates files up to `end`; missing entries read as zeros. */
+  reach(end: number): void {
+    if (this.isEmpty) this.#segments.add((end - 1) * ENTRY_BYTES);
+    while (this.#segments.end < end * ENTRY_BYTES) this.#segments.add(this.#segments.end);
+    this.#noteAllWritten();
+  }
+
+  /** Reads the entry at `offset`, if it exists. */
+  readOne(offset: number, run: EntryRun): void {
+    const { scratch, scratchView } = this.#memory;
+    run.view = scratchView;
+    run.position = 0;
+    run.count = this.read(offset, scratch);
+  }
+
+  /** Reads entries of one file from `offset` on; returns how many. */
+  read(offset: number, into: Buffer): number {
+    const count = this.fitting(offset, into.length / ENTRY_BYTES);
+    const part = into.subarray(0, count * ENTRY_BYTES);
+    return Math.floor(this.#segments.read(part, offset * ENTRY_BYTES) / ENTRY_BYTES);
+  }
+
+  /** How many of `entries` entries from `offset` on fit into the file of `offset`. */
+  fitting(offset: number, entries: number): number {
+    return Math.min(entries, this.entriesPerFile - (offset % this.entriesPerFile));
+  }
+
+  /** Writes entries from `offset` on. They must fit into one file. */
+  write(entries: Buffer, offset: number): void {
+    if (this.#segments.isEmpty) this.begin(offset);
+    this.#segments.write(entries, offset * ENTRY_BYTES);
+    this.#noteWritten(offset);
+  }
+
+  /**
+   * Creates the first file. If the queue begins with a later message, fillers are written before
+   * it.
+   */
+  begin(offset: number): void {
+    this.#segments.add(offset * ENTRY_BYTES);
+    const fillers = offset - this.first;
+    if (fillers > 0) this.#fill(fillers);
+    this.#noteWritten(this.first);
+  }
+
+  /**
+   * The end of the valid entries at the beginning of the files: those that ascend without a gap and
+   * point below `logEnd`. `expected` is tried first, because a search reads a dozen pages.
+   */
+  findEnd(logEnd: number, expected: number = this.first): number {
+    if (this.#endsAt(expected, logEnd)) return expected;
+    // The last file that begins with a valid entry contains the end.
+    let low = this.first;
+    for (const start of this.#segments.starts.toReversed()) {
+      if (!this.#holds(start / ENTRY_BYTES, logEnd)) continue;
+      low = start / ENTRY_BYTES;
+      break;
+    }
+    let high = Math.min(this.#segments.end / ENTRY_BYTES, low + this.entriesPerFile);
+    while (low < high) {
+      const middle = low + Math.floor((high - low) / 2);
+      if (this.#holds(middle, logEnd)) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  /** Makes all entries from `offset` on read as zeros. */
+  clearFrom(offset: number): void {
+    // Without an older entry, it is unknown whether the names of the folders are durable.
+    if (offset === this.first) this.#segments.noteUnsynced();
+    const position = offset * ENTRY_BYTES;
+    this.#segments.removeFrom(Math.max(position, this.#segments.start + 1));
+    if (!this.#segments.has(position)) return;
+    this.#segments.clearFrom(position);
+    this.#noteWritten(offset);
+  }
+
+  removeFirst(): void {
+    this.#segments.removeFirst();
+  }
+
+  removeAll(): void {
+    this.#segments.removeFrom(0);
+  }
+
+  /** Whether `offset` has the first entry from `logEnd` on, after a valid one. */
+  #endsAt(offset: number, logEnd: number): boolean {
+    const here = this.#memory.scratchRun;
+    const isBeyond = (at: number): boolean => {
+      this.readOne(at, here);
+      return here.count === 1 && here.isMessage(0) && here.logOffset(0) >= logEnd;
+    };
+    // Two entries, because one could be damaged.
+    if (!isBeyond(offset) || !isBeyond(offset + 1)) return false;
+    return offset === this.first || this.#holds(offset - 1, logEnd);
+  }
+
+  /**
+   * Whether the entry at `offset` is valid. A power failure can damage the entry at the end of the
+   * synced part so that it points anywhere; so the entry before it must point to a lower offset.
+   */
+  #holds(offset: number, logEnd: number): boolean {
+    const here = this.#memory.scratchRun;
+    this.readOne(offset, here);
+    if (here.count === 0) return false;
+    const isFiller = here.isFiller(0);
+    const target = here.logOffset(0);
+    if (!isFiller && !(here.isMessage(0) && target < logEnd)) return false;
+    if (offset === this.first) return true;
+    this.readOne(offset - 1, here);
+    return here.isFiller(0) || (!isFiller && here.isMessage(0) && here.logOffset(0) < target);
+  }
+
+  /** Writes the fillers or removes the file: without them it would begin with a gap. */
+  #fill(fillers: number): void {
+    const bytes = Buffer.alloc(fillers * ENTRY_BYTES);
+    for (let index = 0; index < fillers; index++) {
+      bytes.writeInt32BE(FILLER_SIZE, index * ENTRY_BYTES + SIZE_AT);
+    }
+    try {
+      this.#segments.write(bytes, this.#segments.start);
+    } catch (error) {
+      this.#segments.removeFrom(0);
+      throw error;
+    }
+  }
+
+  #noteAllWritten(): void {
+    for (const start of this.#segments.starts) {
+      this.#memory.noteWritten(this.#segments.pathOf(start));
+    }
+  }
+
+  #noteWritten(offset: number): void {
+    const start = this.#segments.startFor(offset * ENTRY_BYTES);
+    this.#memory.noteWritten(this.#segments.pathOf(start));
+  }
+}

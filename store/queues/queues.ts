@@ -1,0 +1,283 @@
+/**
+ * Topics and their queues, on disk and as objects. A queue is opened when it is first looked up, so
+ * that a store with thousands of queues opens quickly.
+ */
+import type { Log } from '../../runtime/mod.ts';
+import type { Discarded } from '../files/file-remover.ts';
+import { Segments, type SegmentsDeps } from '../files/segments.ts';
+import { foldersIn } from '../files/store-files.ts';
+import { BatchFiles, UnitPage } from './batch-files.ts';
+import { BatchQueue } from './batch-queue.ts';
+import type { ConsumeQueue, QueueIdentity } from './consume-queue.ts';
+import type { Extents } from './extents.ts';
+import { QueueFiles } from './queue-files.ts';
+import { findBatchTopics, isLightQueue } from './queue-kinds.ts';
+import type { QueueMemory } from './queue-memory.ts';
+import type { QueueTable } from './queue-table.ts';
+import { SimpleQueue } from './simple-queue.ts';
+import { StoredTopic } from './stored-topic.ts';
+
+const QUEUE_NAME = /^\d{1,10}$/;
+
+export type DamageListener = (queue: ConsumeQueue, first: number, end: number) => void;
+
+export interface QueuePlace {
+  readonly topic: StoredTopic;
+  readonly queueId: number;
+}
+
+export interface QueuesOptions {
+  readonly folder: string;
+  readonly fileBytes: number;
+  readonly batchFileBytes: number;
+}
+
+export interface QueuesDeps extends SegmentsDeps {
+  readonly log: Log;
+  readonly extents: Extents;
+  /** Removes files of queues with batches, which may be on another disk than the others. */
+  readonly discardedBatches: Discarded;
+}
+
+export class Queues {
+  readonly #deps: QueuesDeps;
+  readonly #options: QueuesOptions;
+  readonly #memory: QueueMemory;
+  readonly #table: QueueTable;
+  readonly #topics = new Map<string, StoredTopic>();
+  readonly #names: Set<string>;
+  readonly #batchFolder: string;
+  readonly #batchTopics: Set<string>;
+  /** Paths. Kept in memory, because each checkpoint needs their number. */
+  readonly #topicFolders = new Set<string>();
+  readonly #unitPage = new UnitPage();
+  /** Called with missing entries of a queue, which must be rebuilt from the log. */
+  onDamage: DamageListener = () => undefined;
+  /** Set after a crash: queues that are opened keep only the entries that point below it. */
+  trustedEnd: number | undefined = undefined;
+  /** Whether the log was scanned, so that each queue must have the entries that `extents` names. */
+  isRecovered = false;
+  /** The first offset of the log. */
+  logMin = 0;
+
+  constructor(deps: QueuesDeps, options: QueuesOptions, memory: QueueMemory, table: QueueTable) {
+    const onFolder = (folder: string): void => {
+      this.#topicFolders.add(folder.slice(0, folder.lastIndexOf('/')));
+    };
+    this.#deps = { ...deps, onFolder };
+    this.#options = options;
+    this.#memory = memory;
+    this.#table = table;
+    this.#batchFolder = `${deps.root}/batchconsumequeue`;
+    this.#batchTopics = findBatchTopics(deps.files.disk, deps.root, this.#batchFolder);
+    for (const parent of [options.folder, this.#batchFolder]) {
+      for (const name of foldersIn(deps.files.disk, parent)) {
+        this.#topicFolders.add(`${parent}/${name}`);
+      }
+    }
+    // If a topic's folder is missing, its queues are rebuilt from the log.
+    const names = [...this.#folders(), ...deps.extents.topics()];
+    this.#names = new Set(names.filter((name) => !isLightQueue(name)));
+  }
+
+  /** Whether the topic's queues hold batches. */
+  hasBatches(topic: string): boolean {
+    return this.#batchTopics.has(topic);
+  }
+
+  /** Names of the topics that have queues or were looked up. */
+  get names(): ReadonlySet<string> {
+    return this.#names;
+  }
+
+  /** Number of topics with a folder. */
+  countFolders(): number {
+    return this.#topicFolders.size;
+  }
+
+  /** The handle of a topic. */
+  topic(name: string): StoredTopic {
+    let topic = this.#topics.get(name);
+    if (topic === undefined) {
+      topic = new StoredTopic(name, this.#open, this.hasBatches(name));
+      this.#topics.set(name, topic);
+      this.#names.add(name);
+    }
+    return topic;
+  }
+
+  /**
+   * The topic's queues hold batches from now on. If it has other queues already, they are made anew
+   * from the log: a replica gets a new topic's messages before its settings.
+   */
+  useBatches(name: string): void {
+    if (this.hasBatches(name)) return;
+    const former = this.#names.has(name) ? this.queuesOf(name) : [];
+    const ends = former.map(({ queueId, nextOffset }) => ({ queueId, end: nextOffset }));
+    this.remove(name);
+    this.#deps.extents.forget(name);
+    this.#batchTopics.add(name);
+    for (const { queueId, end } of ends) {
+      const queue = this.topic(name).queue(queueId);
+      if (end === 0) continue;
+      queue.leaveHole(end);
+      this.onDamage(queue, 0, end);
+    }
+  }
+
+  /** The topic's queues, both those on disk and those looked up so far, by queue id. */
+  queuesOf(name: string): ConsumeQueue[] {
+    const topic = this.topic(name);
+    for (const queueId of this.#storedIds(name)) topic.queue(queueId);
+    return topic.openQueues().sort((a, b) => a.queueId - b.queueId);
+  }
+
+  /** All queues of all topics. */
+  *all(): Generator<ConsumeQueue> {
+    for (const { topic, queueId } of this.places()) yield topic.queue(queueId);
+  }
+
+  /** Like `all`, but does not open the queues. */
+  *places(): Generator<QueuePlace> {
+    for (const name of this.#names) {
+      const ids = this.#storedIds(name);
+      const topic = this.topic(name);
+      for (const { queueId } of topic.openQueues()) ids.add(queueId);
+      for (const queueId of ids) yield { topic, queueId };
+    }
+  }
+
+  /** The queues that were looked up since the store was opened. */
+  *opened(): Generator<ConsumeQueue> {
+    for (const topic of this.#topics.values()) yield* topic.openQueues();
+  }
+
+  /** Lets the queue continue at `end`; the missing entries are repaired from the log. */
+  leaveHole(queue: ConsumeQueue, end: number): void {
+    const first = queue.maxOffset;
+    this.#deps.extents.note(queue);
+    queue.leaveHole(end);
+    this.onDamage(queue, first, end);
+  }
+
+  /**
+   * Opens the queues of topics whose folder is missing, which starts their repair. Otherwise nobody
+   * might ever look them up.
+   */
+  openMissing(): void {
+    const there = new Set(this.#folders());
+    for (const name of this.#deps.extents.topics()) if (!there.has(name)) this.queuesOf(name);
+  }
+
+  /** Opens the queues of one topic of each kind. Opening their files shows wrong settings. */
+  openFirst(): void {
+    for (const hasBatches of [false, true]) {
+      const names = [...this.#names].filter((name) => this.hasBatches(name) === hasBatches);
+      names.find((name) => this.queuesOf(name).length > 0);
+    }
+  }
+
+  /** Deletes the topic's queues. Its messages stay in the log until they expire. */
+  remove(name: string): void {
+    const topic = this.#topics.get(name);
+    if (topic !== undefined) {
+      topic.isRemoved = true;
+      for (const queue of topic.openQueues()) {
+        queue.remove();
+        this.#table.release(queue);
+      }
+    }
+    this.#topics.delete(name);
+    this.#names.delete(name);
+    this.#removeFolder(this.#options.folder, name, this.#deps.discarded);
+    this.#removeFolder(this.#batchFolder, name, this.#deps.discardedBatches);
+    this.#batchTopics.delete(name);
+  }
+
+  /**
+   * Removes folders that earlier versions created for topics with batches among the other queues,
+   * because RocketMQ does not start with them. Returns whether there were any.
+   */
+  removeMisplaced(): boolean {
+    const { folder } = this.#options;
+    const misplaced = foldersIn(this.#deps.files.disk, folder).filter((name) => {
+      return this.hasBatches(name);
+    });
+    for (const name of misplaced) this.#removeFolder(folder, name, this.#deps.discarded);
+    return misplaced.length > 0;
+  }
+
+  /** The folders of all topics. */
+  #folders(): string[] {
+    return Array.from(this.#topicFolders, (path) => path.slice(path.lastIndexOf('/') + 1));
+  }
+
+  #folderOf(topic: string): string {
+    return `${this.hasBatches(topic) ? this.#batchFolder : this.#options.folder}/${topic}`;
+  }
+
+  #removeFolder(parent: string, name: string, discarded: Discarded): void {
+    const { files, unsyncedFolders } = this.#deps;
+    const folder = `${parent}/${name}`;
+    this.#topicFolders.delete(folder);
+    if (!files.disk.exists(folder)) return;
+    files.closeIn(folder);
+    for (const path of this.#memory.unsynced) {
+      if (path.startsWith(`${folder}/`)) this.#memory.unsynced.delete(path);
+    }
+    for (const path of unsyncedFolders) {
+      if (path === folder || path.startsWith(`${folder}/`)) unsyncedFolders.delete(path);
+    }
+    discarded.discard(folder);
+    unsyncedFolders.add(parent);
+  }
+
+  /** Ids of the topic's queues that have had messages. */
+  #storedIds(name: string): Set<number> {
+    const { extents, files } = this.#deps;
+    const folders = foldersIn(files.disk, this.#folderOf(name));
+    const ids = folders.filter((folder) => QUEUE_NAME.test(folder)).map(Number);
+    return new Set([...ids, ...extents.queuesOf(name)]);
+  }
+
+  readonly #open = (topic: StoredTopic, queueId: number): ConsumeQueue => {
+    return this.#table.add((reference) => {
+      const identity = { topic, queueId, reference };
+      const queue = topic.hasBatches ? this.#makeBatch(identity) : this.#makeSimple(identity);
+      this.#load(queue);
+      return queue;
+    });
+  };
+
+  #makeSimple(identity: QueueIdentity): ConsumeQueue {
+    const folder = `${this.#options.folder}/${identity.topic.name}/${identity.queueId}`;
+    const segments = new Segments(this.#deps, folder, this.#options.fileBytes);
+    return new SimpleQueue(identity, new QueueFiles(segments, this.#memory), this.#memory);
+  }
+
+  #makeBatch(identity: QueueIdentity): ConsumeQueue {
+    const folder = `${this.#batchFolder}/${identity.topic.name}/${identity.queueId}`;
+    const deps = { ...this.#deps, discarded: this.#deps.discardedBatches };
+    const segments = new Segments(deps, folder, this.#options.batchFileBytes);
+    return new BatchQueue(identity, new BatchFiles(segments, this.#memory, this.#unitPage));
+  }
+
+  #load(queue: ConsumeQueue): void {
+    const { extents, log } = this.#deps;
+    const { topic, queueId } = queue;
+    const extent = extents.find(topic.name, queueId);
+    const state =
+      this.trustedEnd === undefined
+        ? queue.load(this.logMin, extent)
+        : queue.recover(this.logMin, this.trustedEnd, extent);
+    if (this.isRecovered && extent !== undefined && queue.maxOffset < extent.end) {
+      this.leaveHole(queue, extent.end);
+    }
+    extents.note(queue);
+    if (state === 'whole') return;
+    const facts = { topic: topic.name, queueId };
+    log.warn('A consume queue has missing files: their entries are rebuilt from the log', facts);
+    // If only some files are missing, the repair starts when their entries are read.
+    if (state === 'missing') this.onDamage(queue, queue.firstEntry, queue.maxOffset);
+  }
+}

@@ -1,0 +1,268 @@
+/**
+ * The usual queue, RocketMQ's SimpleCQ: one entry of 20 bytes for each message, in files of equal
+ * size.
+ *
+ * The newest entries are kept in memory and written to the files later, many at once. Entries lost
+ * in a crash are rebuilt from the commit log.
+ *
+ * Invariant: the entry of queue offset q is at byte 20 q, entries exist only for confirmed
+ * messages, and `first in memory ≤ written ≤ maxOffset ≤ nextOffset`.
+ */
+import { DiskError } from '../../runtime/mod.ts';
+import { writeInt64 } from '../log/int64.ts';
+import { type QueueOffset, queueOffset } from '../log/offsets.ts';
+import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
+import { ENTRY_BYTES, EntryRun, FILLER_SIZE, SIZE_AT, TAGS_AT } from './queue-entries.ts';
+import type { FilesState, QueueExtent, QueueFiles } from './queue-files.ts';
+import { NO_RING, type QueueMemory, type Ring } from './queue-memory.ts';
+
+/** A gap with more missing entries than this counts as damage: the queue then restarts after it. */
+const FILLERS_MAX = 1_000_000;
+/** A ring that fills within this time is enlarged. */
+const BUSY_MS = 1000;
+/**
+ * The first write of a queue comes up to this many entries early. Otherwise thousands of queues that
+ * get messages in turn would all be written at the same moment.
+ */
+const STAGGER_ENTRIES = 24;
+
+export class SimpleQueue extends ConsumeQueue {
+  readonly #files: QueueFiles;
+  readonly #memory: QueueMemory;
+  #ring: Ring = NO_RING;
+  /** Entries before this offset were never in the ring. */
+  #ringStart = 0;
+  /** The queue offset at which `#makeRoom` is called next, and the store time of its last call. */
+  #roomEnd = 0;
+  #roomMs = Number.NEGATIVE_INFINITY;
+  #written = 0;
+  #max = 0;
+  #min = 0;
+
+  constructor(identity: QueueIdentity, files: QueueFiles, memory: QueueMemory) {
+    super(identity);
+    this.#files = files;
+    this.#memory = memory;
+  }
+
+  get minOffset(): QueueOffset {
+    return queueOffset(this.#min);
+  }
+
+  get maxOffset(): QueueOffset {
+    return queueOffset(this.#max);
+  }
+
+  add(logOffset: number, size: number, tagsCode: number, storeTimestamp = 0): void {
+    if (this.#max === this.#roomEnd) this.#makeRoom(storeTimestamp);
+    const { view, start, bytes } = this.#ring;
+    const at = start + ((this.#max * ENTRY_BYTES) % bytes);
+    writeInt64(view, at, logOffset);
+    view.setInt32(at + SIZE_AT, size);
+    writeInt64(view, at + TAGS_AT, tagsCode);
+    this.#max++;
+  }
+
+  entries(offset: number, entriesMax: number, run: EntryRun): void {
+    run.count = 0;
+    if (offset >= this.#max || offset < 0) return;
+    const wanted = Math.min(entriesMax, this.#max - offset);
+    if (offset >= this.#ringFirst) {
+      const { view, start, bytes } = this.#ring;
+      const at = (offset * ENTRY_BYTES) % bytes;
+      run.view = view;
+      run.position = start + at;
+      run.count = Math.min(wanted, (bytes - at) / ENTRY_BYTES);
+      return;
+    }
+    if (wanted === 1) this.#files.readOne(offset, run);
+    else this.#memory.pages.read(this.#files, offset, this.#ringFirst, run);
+    run.count = Math.min(run.count, wanted);
+  }
+
+  writeOut(): void {
+    const { buffer, start, bytes } = this.#ring;
+    while (this.#written < this.#max) {
+      const at = (this.#written * ENTRY_BYTES) % bytes;
+      const inRow = Math.min(this.#max - this.#written, (bytes - at) / ENTRY_BYTES);
+      const count = this.#files.fitting(this.#written, inRow);
+      const from = start + at;
+      this.#files.write(buffer.subarray(from, from + count * ENTRY_BYTES), this.#written);
+      this.#written += count;
+    }
+  }
+
+  load(logMin: number, extent?: QueueExtent): FilesState {
+    let state: FilesState = 'whole';
+    if (extent === undefined) {
+      this.#files.load('strict');
+      this.#setEnd(this.#files.findEnd(Number.POSITIVE_INFINITY));
+    } else {
+      state = this.#files.restore(extent);
+      this.#setEnd(extent.end);
+    }
+    this.correctMin(logMin);
+    return state;
+  }
+
+  recover(logMin: number, logEnd: number, extent?: QueueExtent): FilesState {
+    const state = extent === undefined ? 'whole' : this.#files.restore(extent);
+    if (extent === undefined) this.#files.load('derived');
+    const end = this.#files.findEnd(logEnd, extent?.end);
+    this.#files.clearFrom(end);
+    this.#setEnd(end);
+    this.correctMin(logMin);
+    return state;
+  }
+
+  get hasFiles(): boolean {
+    return !this.#files.isEmpty;
+  }
+
+  skipTo(offset: number): void {
+    const isEmpty = !this.hasFiles && this.#max === this.#ringFirst;
+    if (isEmpty || offset - this.#max > FILLERS_MAX) {
+      this.clear(offset);
+      return;
+    }
+    while (this.#max < offset) this.add(0, FILLER_SIZE, 0);
+    this.nextOffset = offset;
+  }
+
+  /** Until they are repaired, the missing entries read as zeros. */
+  leaveHole(end: number): void {
+    this.writeOut();
+    this.#files.reach(end);
+    this.#setEnd(end);
+  }
+
+  cutTo(end: number): void {
+    if (end >= this.#max) return;
+    if (end < this.firstEntry) {
+      this.clear(end);
+      return;
+    }
+    this.writeOut();
+    this.#files.clearFrom(end);
+    this.#setEnd(end);
+    this.#min = Math.min(this.#min, end);
+    this.damagedEnd = Math.min(this.damagedEnd, end);
+  }
+
+  /** Replaces damaged entries. */
+  repair(entries: Buffer, offset: number): void {
+    this.#memory.pages.forget(this.#files);
+    for (let at = 0; at < entries.length; ) {
+      const place = offset + at / ENTRY_BYTES;
+      const count = this.#files.fitting(place, (entries.length - at) / ENTRY_BYTES);
+      this.#files.write(entries.subarray(at, at + count * ENTRY_BYTES), place);
+      at += count * ENTRY_BYTES;
+    }
+  }
+
+  remove(): void {
+    this.isRemoved = true;
+    this.#memory.giveBack(this.#ring);
+    this.#ring = NO_RING;
+    this.#setEnd(this.#max);
+    this.#min = this.#max;
+  }
+
+  clear(next: number): void {
+    this.#files.removeAll();
+    this.#setEnd(next);
+    this.#min = next;
+    if (next > 0) this.#files.begin(next);
+  }
+
+  correctMin(logMin: number): void {
+    let low = Math.max(this.#min, this.firstEntry);
+    // Usually there is nothing to move.
+    let high = low < this.#max && this.#isGone(low, logMin) ? this.#max : low;
+    while (low < high) {
+      const middle = low + Math.floor((high - low) / 2);
+      if (this.#isGone(middle, logMin)) low = middle + 1;
+      else high = middle;
+    }
+    this.#min = Math.min(low, this.#max);
+  }
+
+  removeExpired(logMin: number): void {
+    const run = new EntryRun();
+    while (this.#files.count > 1) {
+      const last = this.firstEntry + this.#files.entriesPerFile - 1;
+      this.entries(last, 1, run);
+      if (last >= this.#written || run.count === 0 || run.logOffset(0) >= logMin) break;
+      this.#files.removeFirst();
+    }
+    this.correctMin(logMin);
+  }
+
+  /** A damaged entry counts as present: reading it starts the repair. */
+  #isGone(offset: number, logMin: number): boolean {
+    const run = new EntryRun();
+    this.entries(offset, 1, run);
+    return run.count === 1 && run.isGone(0, logMin);
+  }
+
+  get firstEntry(): number {
+    return this.#files.isEmpty ? this.#ringFirst : this.#files.first;
+  }
+
+  #setEnd(end: number): void {
+    this.#memory.pages.forget(this.#files);
+    this.#max = end;
+    this.#written = end;
+    this.#ringStart = end;
+    this.#roomEnd = end + this.#ringEntries;
+    this.nextOffset = end;
+    if (this.#files.isEmpty) this.#min = end;
+  }
+
+  /** Enlarges the ring of a busy queue while memory lasts; otherwise writes its entries. */
+  #makeRoom(storeMs: number): void {
+    const memory = this.#memory;
+    if (this.#ring === NO_RING) {
+      this.#ring = memory.take();
+      this.#roomEnd = this.#max + this.#ringEntries - (this.reference % STAGGER_ENTRIES);
+      return;
+    }
+    const larger = storeMs - this.#roomMs < BUSY_MS ? memory.grow(this.#ring) : undefined;
+    this.#roomMs = storeMs;
+    if (larger !== undefined) this.#moveTo(larger);
+    else if (this.#max - this.#written > this.#ringEntries / 4) this.#tryWriteOut();
+    const isFull = this.#max - this.#written === this.#ringEntries;
+    if (isFull) this.#moveTo(memory.growAnyway(this.#ring));
+    this.#roomEnd = this.#written + this.#ringEntries;
+  }
+
+  #moveTo(larger: Ring): void {
+    this.#ringStart = this.#ringFirst;
+    const { buffer, start, bytes } = this.#ring;
+    for (let offset = this.#ringStart; offset < this.#max; offset++) {
+      const from = start + ((offset * ENTRY_BYTES) % bytes);
+      const to = larger.start + ((offset * ENTRY_BYTES) % larger.bytes);
+      buffer.copy(larger.buffer, to, from, from + ENTRY_BYTES);
+    }
+    this.#memory.giveBack(this.#ring);
+    this.#ring = larger;
+  }
+
+  #tryWriteOut(): void {
+    try {
+      this.writeOut();
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      this.#memory.fail(error);
+    }
+  }
+
+  /** The first entry in memory. */
+  get #ringFirst(): number {
+    return Math.max(this.#ringStart, this.#max - this.#ringEntries);
+  }
+
+  get #ringEntries(): number {
+    return this.#ring.bytes / ENTRY_BYTES;
+  }
+}

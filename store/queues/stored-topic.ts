@@ -1,0 +1,57 @@
+/**
+ * The store's handle of a topic, used to append messages and to find queues. Look it up once by
+ * name and keep it. Everything that can be computed from the name is computed here, once.
+ */
+import { javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
+import type { ConsumeQueue, QueueTopic } from './consume-queue.ts';
+
+export class StoredTopic implements QueueTopic {
+  readonly name: string;
+  readonly nameBytes: Buffer;
+  /**
+   * Java's hash of `name#`, the first part of an index key. The hash of the full key is computed
+   * from it.
+   */
+  readonly keyHashSeed: number;
+  readonly isDelayTopic: boolean;
+  /** Whether its messages wait for a time. */
+  readonly isTimerTopic: boolean;
+  readonly hasBatches: boolean;
+  readonly #openQueue: (topic: StoredTopic, queueId: number) => ConsumeQueue;
+  /** By queue id; may have holes. */
+  readonly #queues: ConsumeQueue[] = [];
+  /** Set when the topic is removed: drop the handle then. */
+  isRemoved = false;
+
+  constructor(
+    name: string,
+    openQueue: (topic: StoredTopic, queueId: number) => ConsumeQueue,
+    hasBatches = false,
+  ) {
+    this.name = name;
+    this.hasBatches = hasBatches;
+    this.nameBytes = Buffer.from(name);
+    this.keyHashSeed = javaHash(`${name}#`);
+    this.isDelayTopic = name === 'SCHEDULE_TOPIC_XXXX';
+    this.isTimerTopic = name === TIMER_TOPIC;
+    this.#openQueue = openQueue;
+  }
+
+  /**
+   * Returns a queue. It is opened at the first call and takes no disk space before it has messages.
+   */
+  queue(queueId: number): ConsumeQueue {
+    return this.#queues[queueId] ?? this.#open(queueId);
+  }
+
+  /** The queues that were looked up since the store was opened. */
+  openQueues(): ConsumeQueue[] {
+    return Object.values(this.#queues);
+  }
+
+  #open(queueId: number): ConsumeQueue {
+    const queue = this.#openQueue(this, queueId);
+    this.#queues[queueId] = queue;
+    return queue;
+  }
+}

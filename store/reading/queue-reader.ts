@@ -1,0 +1,240 @@
+/**
+ * Selects a consumer's messages from a queue: reads the queue's entries from an offset on, filters
+ * them, and returns the ranges of the log to send. It does not read the messages themselves, except
+ * for filters by properties.
+ *
+ * The limits are RocketMQ's: an answer is smaller if the messages are no longer in memory, a
+ * filtered read examines a bounded number of entries, and one message is always returned, however
+ * large it is.
+ */
+
+import { type QueueOffset, queueOffset } from '../log/offsets.ts';
+import { UNIT_BYTES } from '../queues/batch-unit.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import { ENTRY_BYTES, EntryRun } from '../queues/queue-entries.ts';
+
+export type ReadStatus =
+  | 'FOUND'
+  | 'NO_MATCHED_MESSAGE'
+  | 'MESSAGE_WAS_REMOVING'
+  | 'NO_MESSAGE_IN_QUEUE'
+  /** The queue is damaged at this offset. */
+  | 'OFFSET_FOUND_NULL'
+  | 'OFFSET_TOO_SMALL'
+  | 'OFFSET_OVERFLOW_ONE'
+  | 'OFFSET_OVERFLOW_BADLY';
+
+export interface ReadLimits {
+  readonly bytesInMemory: number;
+  readonly messagesInMemory: number;
+  readonly bytesOnDisk: number;
+  readonly messagesOnDisk: number;
+  /** Messages in this many bytes at the end of the log count as being in memory. */
+  readonly memoryBytes: number;
+  /** Bytes of queue entries that a filtered read examines. */
+  readonly filterBytes: number;
+}
+
+/** A consumer's request; one object can be reused for all. */
+export class QueueQuery {
+  queue: ConsumeQueue | undefined = undefined;
+  offset = 0;
+  messagesMax = 32;
+  bytesMax = 128 * 1024 * 1024;
+  /** Filter by the lower 32 bits of the tags code; undefined if all messages match. */
+  matches: ((tagsHash: number) => boolean) | undefined = undefined;
+  /** Filter that reads the messages themselves; undefined if none is needed. */
+  accepts: ((logOffset: number, size: number) => boolean) | undefined = undefined;
+}
+
+/**
+ * What to send; one object can be reused for all reads. Spans are ranges of the log; adjacent ones
+ * are joined.
+ */
+export class QueueRead {
+  status: ReadStatus = 'NO_MESSAGE_IN_QUEUE';
+  queueId = 0;
+  /** The queue offset at which the read began. */
+  firstOffset = 0;
+  nextOffset: QueueOffset = queueOffset(0);
+  minOffset: QueueOffset = queueOffset(0);
+  maxOffset: QueueOffset = queueOffset(0);
+  messages = 0;
+  bytes = 0;
+  spans = 0;
+  readonly starts: number[] = [];
+  readonly lengths: number[] = [];
+  /** The consumer is so far behind that it should rather read from a replica. */
+  isFarBehind = false;
+
+  /** Forgets all spans. */
+  clear(): void {
+    this.messages = 0;
+    this.bytes = 0;
+    this.spans = 0;
+    this.isFarBehind = false;
+  }
+
+  addBatch(start: number, length: number, messages: number): void {
+    this.add(start, length);
+    this.messages += messages - 1;
+  }
+
+  add(start: number, length: number): void {
+    const last = this.spans - 1;
+    this.messages++;
+    this.bytes += length;
+    if (last >= 0 && (this.starts[last] as number) + (this.lengths[last] as number) === start) {
+      this.lengths[last] = (this.lengths[last] as number) + length;
+      return;
+    }
+    this.starts[this.spans] = start;
+    this.lengths[this.spans] = length;
+    this.spans++;
+  }
+}
+
+/** The part of the log that can be read. */
+export interface LogBounds {
+  readonly min: number;
+  readonly max: number;
+}
+
+export class QueueReader {
+  limits: ReadLimits;
+  readonly #run = new EntryRun();
+  #next = 0;
+  #isCut = false;
+  #lastLogOffset = 0;
+  /** Messages from this log offset on count as being in memory. */
+  #memoryFrom = 0;
+  /** The limits of the answer. */
+  readonly #inMemory = { messages: 0, bytes: 0 };
+  readonly #onDisk = { messages: 0, bytes: 0 };
+
+  constructor(limits: ReadLimits) {
+    this.limits = limits;
+  }
+
+  read(query: QueueQuery, bounds: LogBounds, result: QueueRead): void {
+    const { queue, offset } = query;
+    result.clear();
+    const min = queue?.minOffset ?? 0;
+    const max = queue?.maxOffset ?? 0;
+    result.minOffset = queueOffset(min);
+    result.maxOffset = queueOffset(max);
+    if (queue === undefined || max === 0) this.#refuse(result, 'NO_MESSAGE_IN_QUEUE', 0);
+    else if (offset < min) this.#refuse(result, 'OFFSET_TOO_SMALL', min);
+    else if (offset === max) this.#refuse(result, 'OFFSET_OVERFLOW_ONE', offset);
+    else if (offset > max) this.#refuse(result, 'OFFSET_OVERFLOW_BADLY', max);
+    else if (offset >= queue.damagedFrom && offset < queue.damagedEnd) {
+      this.#refuse(result, 'OFFSET_FOUND_NULL', offset);
+    } else this.#walk(queue, query, bounds, result);
+  }
+
+  #refuse(result: QueueRead, status: ReadStatus, next: number): void {
+    result.status = status;
+    result.nextOffset = queueOffset(next);
+  }
+
+  #begin({ offset, messagesMax, bytesMax }: QueueQuery, { max }: LogBounds): void {
+    const { limits } = this;
+    this.#next = offset;
+    this.#isCut = false;
+    this.#lastLogOffset = 0;
+    this.#memoryFrom = max - limits.memoryBytes;
+    this.#inMemory.messages = Math.min(messagesMax, limits.messagesInMemory);
+    this.#inMemory.bytes = Math.min(bytesMax, limits.bytesInMemory);
+    this.#onDisk.messages = Math.min(messagesMax, limits.messagesOnDisk);
+    this.#onDisk.bytes = Math.min(bytesMax, limits.bytesOnDisk);
+  }
+
+  #walk(queue: ConsumeQueue, query: QueueQuery, bounds: LogBounds, result: QueueRead): void {
+    const { filterBytes } = this.limits;
+    const { hasBatches } = queue.topic;
+    const entryBytes = hasBatches ? UNIT_BYTES : ENTRY_BYTES;
+    const examinedMax = Math.ceil(
+      Math.max(filterBytes, query.messagesMax * entryBytes) / entryBytes,
+    );
+    const end = Math.min(queue.maxOffset, query.offset + examinedMax);
+    const run = this.#run;
+    result.queueId = queue.queueId;
+    result.firstOffset = queue.firstOfRecord(query.offset);
+    this.#begin(query, bounds);
+    let isFull = false;
+    while (!isFull && this.#next < end) {
+      queue.entries(this.#next, end - this.#next, run);
+      if (run.count === 0) break;
+      isFull = hasBatches
+        ? this.#takeBatches(query, bounds, result)
+        : this.#takeRun(query, bounds, result);
+    }
+    result.nextOffset = queueOffset(this.#next);
+    if (result.messages > 0) result.status = 'FOUND';
+    else if (this.#next === query.offset) result.status = 'OFFSET_FOUND_NULL';
+    else result.status = this.#isCut ? 'MESSAGE_WAS_REMOVING' : 'NO_MATCHED_MESSAGE';
+    result.isFarBehind = this.#lastLogOffset < this.#memoryFrom;
+  }
+
+  /**
+   * Adds matching entries to the answer. Returns true if the answer is full or the next entry is
+   * damaged.
+   */
+  #takeRun(query: QueueQuery, { min, max }: LogBounds, result: QueueRead): boolean {
+    const run = this.#run;
+    for (let index = 0; index < run.count; index++) {
+      const start = run.logOffset(index);
+      const size = run.size(index);
+      if (start < this.#lastLogOffset) return true;
+      const isMessage = start >= min && start + size <= max && run.isMessage(index);
+      if (!isMessage && !run.isGone(index, min)) return true;
+      if (result.messages > 0 && this.#isFull(result, start, size)) return true;
+      this.#next++;
+      this.#lastLogOffset = start;
+      if (!isMessage) this.#isCut = true;
+      else if (isWanted(run, index, query)) result.add(start, size);
+    }
+    return false;
+  }
+
+  /** Like `#takeRun`, for entries that stand for several messages or for none. */
+  #takeBatches(query: QueueQuery, { min, max }: LogBounds, result: QueueRead): boolean {
+    const run = this.#run;
+    for (let index = 0; index < run.count; index++) {
+      const start = run.logOffset(index);
+      const size = run.size(index);
+      const messages = run.messages[index] as number;
+      if (start < this.#lastLogOffset) return true;
+      const isMessage = start >= min && start + size <= max && run.isMessage(index);
+      if (!isMessage && !run.isGone(index, min)) return true;
+      const isTooMuch = result.messages + messages > query.messagesMax;
+      if (result.messages > 0 && (isTooMuch || this.#isFull(result, start, size))) return true;
+      this.#next += messages;
+      this.#lastLogOffset = start;
+      if (!isMessage) this.#isCut = true;
+      else if (isWantedBatch(run, index, query)) result.addBatch(start, size, messages);
+    }
+    return false;
+  }
+
+  #isFull({ messages, bytes }: QueueRead, start: number, size: number): boolean {
+    const room = start >= this.#memoryFrom ? this.#inMemory : this.#onDisk;
+    return messages >= room.messages || bytes + size > room.bytes;
+  }
+}
+
+/** Messages without a known hash of tags are sent too, because consumers filter again. */
+function isWanted(run: EntryRun, index: number, { matches, accepts }: QueueQuery): boolean {
+  const isOther = matches !== undefined && !matches(run.tagsHash(index));
+  if (isOther && run.hasTagsHash(index)) return false;
+  return accepts === undefined || accepts(run.logOffset(index), run.size(index));
+}
+
+/**
+ * Producers seldom give tags to a batch, only to its messages. So a record without tags is sent
+ * whatever tags are wanted; RocketMQ does not send it, and its consumers miss these messages.
+ */
+function isWantedBatch(run: EntryRun, index: number, query: QueueQuery): boolean {
+  if (run.tagsHash(index) !== 0) return isWanted(run, index, query);
+  return query.accepts === undefined || query.accepts(run.logOffset(index), run.size(index));
+}

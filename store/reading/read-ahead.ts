@@ -1,0 +1,152 @@
+/**
+ * Reads data for consumers that are far behind from the disk in the background, while others are
+ * served. Afterwards the kernel has it in its page cache, and a read takes microseconds.
+ *
+ * It remembers the parts that were read last. When a consumer goes from one part to the next, the
+ * parts after that are read ahead. Bounds: `RUNNING_MAX` reads at a time, because syncs need
+ * threads too, and `KNOWN_MAX` remembered parts.
+ */
+import { DiskError } from '../../runtime/mod.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import type { Segments } from '../files/segments.ts';
+import type { QueueRead } from './queue-reader.ts';
+
+export const PART_BYTES = 256 * 1024;
+const PARTS_AHEAD = 8;
+const RUNNING_MAX = 2;
+const KNOWN_MAX = 256;
+
+/** A consumer's request for some parts. */
+interface Reader {
+  missing: number;
+  /** Whether the consumer was told to wait, so that `done` must be called. */
+  isWaiting: boolean;
+  readonly done: () => void;
+}
+
+interface Part {
+  readonly number: number;
+  isRead: boolean;
+  readonly readers: Reader[];
+}
+
+export class ReadAhead {
+  readonly #segments: Segments;
+  readonly #files: OpenFiles;
+  /** Whether to read more than what consumers ask for. */
+  readonly #isAhead: () => boolean;
+  /** The known parts by number, least recently requested first. */
+  readonly #parts = new Map<number, Part>();
+  /** Parts whose read has not started. */
+  readonly #next: Part[] = [];
+  /** All reads share this buffer, because their result is not used. */
+  #into = Buffer.alloc(0);
+  #running = 0;
+  #isStopped = false;
+
+  constructor(segments: Segments, files: OpenFiles, isAhead: () => boolean) {
+    this.#segments = segments;
+    this.#files = files;
+    this.#isAhead = isAhead;
+  }
+
+  /**
+   * Returns false if all parts of `read` were read recently. Otherwise calls `done` when they have
+   * been read.
+   */
+  begin({ spans, starts, lengths }: QueueRead, done: () => void): boolean {
+    const reader: Reader = { missing: 0, isWaiting: false, done };
+    let last = -1;
+    for (let span = 0; span < spans; span++) {
+      const start = starts[span] as number;
+      const end = partOf(start + (lengths[span] as number) - 1);
+      for (let number = Math.max(last + 1, partOf(start)); number <= end; number++) {
+        this.#want(number, reader);
+        last = number;
+      }
+    }
+    this.#readOn();
+    reader.isWaiting = reader.missing > 0;
+    return reader.isWaiting;
+  }
+
+  /** Makes no more calls of `done`. */
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #want(number: number, reader: Reader): void {
+    const part = this.#use(number);
+    if (!part.isRead) {
+      part.readers.push(reader);
+      reader.missing++;
+    }
+    if (!this.#parts.has(number - 1) || !this.#isAhead()) return;
+    for (let ahead = number + 1; ahead <= number + PARTS_AHEAD; ahead++) this.#use(ahead);
+  }
+
+  /** Returns the part and schedules its read if it is not known yet. */
+  #use(number: number): Part {
+    let part = this.#parts.get(number);
+    if (part === undefined) {
+      part = { number, isRead: false, readers: [] };
+      this.#next.push(part);
+    }
+    this.#parts.delete(number);
+    this.#parts.set(number, part);
+    if (this.#parts.size > KNOWN_MAX) this.#parts.delete(firstOf(this.#parts));
+    return part;
+  }
+
+  /** Starts reads; parts that consumers wait for come first. */
+  #readOn(): void {
+    while (this.#running < RUNNING_MAX && this.#next.length > 0) {
+      const wanted = this.#next.findIndex(({ readers }) => readers.length > 0);
+      const [part] = this.#next.splice(Math.max(0, wanted), 1);
+      if (part !== undefined && !this.#read(part)) this.#end(part);
+    }
+  }
+
+  /**
+   * Returns false if there is nothing to read or the file cannot be opened. The consumer's own read
+   * then reports the error.
+   */
+  #read(part: Part): boolean {
+    const position = part.number * PART_BYTES;
+    if (!this.#segments.has(position)) return false;
+    const path = this.#segments.pathOf(this.#segments.startFor(position));
+    if (this.#into.length === 0) this.#into = Buffer.allocUnsafeSlow(PART_BYTES);
+    try {
+      const file = this.#files.pin(path);
+      file.readLater(this.#into, position % this.#segments.fileBytes, () => {
+        if (this.#isStopped) return;
+        this.#running--;
+        this.#files.unpin(path);
+        this.#end(part);
+        this.#readOn();
+      });
+    } catch (error) {
+      if (!(error instanceof DiskError)) throw error;
+      return false;
+    }
+    this.#running++;
+    return true;
+  }
+
+  #end(part: Part): void {
+    part.isRead = true;
+    for (const reader of part.readers.splice(0)) {
+      reader.missing--;
+      if (reader.missing === 0 && reader.isWaiting) reader.done();
+    }
+  }
+}
+
+function partOf(offset: number): number {
+  return Math.floor(offset / PART_BYTES);
+}
+
+function firstOf(parts: ReadonlyMap<number, unknown>): number {
+  const [first = 0] = parts.keys();
+  return first;
+}

@@ -1,0 +1,85 @@
+/**
+ * Keeps consumers of a backlog close together, so that one `LogStream` serves them all.
+ *
+ * The messages of their queues alternate in the log. Consumers that drift apart each read all of it
+ * again, which slows down every one of them. So the leader waits before it enters the next part
+ * while others still read the oldest one. It also waits for a part that is being loaded.
+ */
+import type { Clock, Timer } from '../../runtime/mod.ts';
+import { type LogStream, PARTS_BEHIND, partOf } from '../log/log-prefetcher.ts';
+
+/** A follower that pauses longer than this between two reads is not waited for. */
+const PAUSE_MS_MAX = 2;
+/** The leader waits at most this long for each part, so it still passes 250 MiB of log a second. */
+export const HOLD_MS_MAX = 8;
+/** Readers that are further behind than this many parts cannot catch up. */
+const DISTANCE_MAX = 32;
+const CHECK_MS = 1;
+
+interface Waiter {
+  readonly part: number;
+  readonly done: () => void;
+}
+
+export class SharedScan {
+  readonly #clock: Clock;
+  readonly #stream: Pick<LogStream, 'head' | 'isPending' | 'onLoaded'>;
+  #waiters: Waiter[] = [];
+  #timer: Timer | undefined;
+  #followerMs = Number.NEGATIVE_INFINITY;
+  /** The head at which the leader was last held, and since when. */
+  #heldHead = -1;
+  #heldSinceMs = 0;
+
+  constructor(clock: Clock, stream: Pick<LogStream, 'head' | 'isPending' | 'onLoaded'>) {
+    this.#clock = clock;
+    this.#stream = stream;
+    stream.onLoaded = this.#release;
+  }
+
+  /** Returns true if a read of [start, end) should wait; `done` is then called when it may go on. */
+  delays(start: number, end: number, done: () => void): boolean {
+    const { head } = this.#stream;
+    const first = partOf(start);
+    const part = partOf(end - 1);
+    const isNear = head >= 0 && first >= head - DISTANCE_MAX && first <= head + 1;
+    if (!isNear || part - first > PARTS_BEHIND) return false;
+    if (first <= head - PARTS_BEHIND) this.#followerMs = this.#clock.monotonicMs();
+    if (!this.#mustWait(part)) return false;
+    this.#waiters.push({ part, done });
+    return true;
+  }
+
+  /** Makes no more calls of `done`. */
+  stop(): void {
+    this.#timer?.cancel();
+    this.#waiters = [];
+  }
+
+  #mustWait(part: number): boolean {
+    const { head } = this.#stream;
+    if (this.#stream.isPending(part)) return true;
+    if (part <= head) return false;
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#followerMs >= PAUSE_MS_MAX) return false;
+    if (this.#heldHead !== head) {
+      this.#heldHead = head;
+      this.#heldSinceMs = nowMs;
+    }
+    if (nowMs - this.#heldSinceMs >= HOLD_MS_MAX) return false;
+    this.#timer ??= this.#clock.after(CHECK_MS, () => {
+      this.#timer = undefined;
+      this.#release();
+    });
+    return true;
+  }
+
+  readonly #release = (): void => {
+    const waiters = this.#waiters;
+    this.#waiters = [];
+    for (const waiter of waiters) {
+      if (this.#mustWait(waiter.part)) this.#waiters.push(waiter);
+      else waiter.done();
+    }
+  };
+}

@@ -1,0 +1,60 @@
+/**
+ * After a crash, files of queues may have entries of messages that the log does not have. They are
+ * removed when a queue is opened. This opens the queues that nobody has asked for, a few at a time,
+ * because such entries could later be taken for valid ones.
+ */
+import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
+import { StoreError } from '../files/store-error.ts';
+import type { QueuePlace, Queues } from '../queues/queues.ts';
+
+/** The checkpoint syncs the files of these queues, so there must not be too many at once. */
+const SLICE_QUEUES = 16;
+const SLICE_DELAY_MS = 20;
+/** A stop does not take noticeably longer for so many. */
+const LAST_QUEUES = 512;
+
+export class QueueSweep {
+  readonly #clock: Clock;
+  readonly #log: Log;
+  readonly #places: Generator<QueuePlace>;
+  #timer: Timer | undefined;
+  /** Until all queues are checked, a start must treat the store as after a crash. */
+  #isDone: boolean;
+  #hasFailed = false;
+
+  constructor({ clock, log }: { clock: Clock; log: Log }, queues: Queues) {
+    this.#clock = clock;
+    this.#log = log;
+    this.#places = queues.places();
+    this.#isDone = queues.trustedEnd === undefined;
+    if (!this.#isDone) this.#arm();
+  }
+
+  /** Ends the work, unless much is left. Returns whether all queues are sound. */
+  finish(): boolean {
+    this.#timer?.cancel();
+    this.#openSome(LAST_QUEUES);
+    return this.#isDone && !this.#hasFailed;
+  }
+
+  #arm(): void {
+    this.#timer = this.#clock.after(SLICE_DELAY_MS, () => {
+      this.#openSome(SLICE_QUEUES);
+      if (!this.#isDone) this.#arm();
+    });
+  }
+
+  #openSome(queuesMax: number): void {
+    for (let count = 0; count < queuesMax && !this.#isDone; count++) {
+      try {
+        const { done, value } = this.#places.next();
+        this.#isDone = done === true;
+        if (done !== true && !value.topic.isRemoved) value.topic.queue(value.queueId);
+      } catch (error) {
+        if (!(error instanceof DiskError || error instanceof StoreError)) throw error;
+        this.#hasFailed = true;
+        this.#log.error('Cannot open a consume queue: its messages are not served', { error });
+      }
+    }
+  }
+}

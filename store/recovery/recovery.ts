@@ -1,0 +1,251 @@
+/**
+ * Determines the state of a store when it is opened: where the log ends, and what queues and index
+ * lack. Idempotent: a crash during recovery does not change the result.
+ *
+ * The scan begins at the durable point of the checkpoint, so it is short, however large the store
+ * is. Without that point (another broker wrote last) it begins where RocketMQ would begin.
+ *
+ * After a crash, data after the durable point may be readable and still not be on disk: after a
+ * failed sync the system shows pages that it will never write, and reports the next sync as
+ * successful. So the scan writes the records that it accepts again, for the sync that follows. With
+ * a checkpoint that is a few hundred MiB; without one there is a limit.
+ */
+import type { Log } from '../../runtime/mod.ts';
+import type { Checkpoint, DurablePoint } from '../checkpoint/checkpoint.ts';
+import type { Dispatch } from '../dispatch/dispatch.ts';
+import type { DispatchNotes } from '../dispatch/dispatch-requests.ts';
+import { Replay } from '../dispatch/replay.ts';
+import type { Segments } from '../files/segments.ts';
+import { StoreError } from '../files/store-error.ts';
+import type { IndexGap } from '../index/index-gap.ts';
+import type { MessageIndex } from '../index/message-index.ts';
+import { LogScan, type ScanOptions, tellDamage } from '../log/log-scan.ts';
+import type { Extents } from '../queues/extents.ts';
+import type { Queues } from '../queues/queues.ts';
+
+/** At most this much of the log's end, or its last two files if that is more, is written again. */
+const REWRITE_BYTES_MAX = 1024 * 1024 * 1024;
+
+export type StartMode = 'afterStop' | 'afterCrash';
+
+export interface RecoveryParts {
+  readonly log: Log;
+  readonly segments: Segments;
+  readonly checkpoint: Checkpoint;
+  readonly queues: Queues;
+  readonly index: MessageIndex | undefined;
+  readonly dispatch: Dispatch;
+  readonly notes: DispatchNotes;
+  readonly extents: Extents;
+  readonly gap: IndexGap;
+}
+
+export interface Recovered {
+  /** Where the scan began; everything before it was durable. */
+  readonly start: number;
+  /** Where the log ends. */
+  readonly end: number;
+  /** Store time of the newest message in the scan; 0 if there was none. */
+  readonly lastTimestamp: number;
+  readonly scannedBytes: number;
+  /**
+   * Whether the whole log was scanned from its beginning, without other information about its end.
+   */
+  readonly isRebuilt: boolean;
+}
+
+interface Scan extends ScanOptions {
+  /** Messages after this offset are registered but wait for confirmation. */
+  readonly confirmedEnd: number;
+}
+
+/** Messages after `confirmedEnd` may still be cut from the log and are not shown to consumers. */
+export function recover(parts: RecoveryParts, mode: StartMode, confirmedEnd: number): Recovered {
+  const { queues, segments } = parts;
+  queues.logMin = segments.start;
+  requireWholeLog(parts);
+  const start = findStart(parts, mode);
+  // Whoever switches the index on later finds out that it lacks messages.
+  if (parts.index === undefined) parts.gap.end = 0;
+  if (mode === 'afterCrash') queues.trustedEnd = start ?? Number.POSITIVE_INFINITY;
+  const scan = {
+    rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
+    soundEnd: findSoundEnd(parts, mode),
+    confirmedEnd,
+    mayBeTorn: mode === 'afterCrash',
+  };
+  const recovered = start === undefined ? rebuild(parts, scan) : replay(parts, start, scan);
+  holdToExtents(parts);
+  return recovered;
+}
+
+/** Throws if the last known message of the log is missing, because others may be missing too. */
+function requireWholeLog({ extents, log, segments }: RecoveryParts): void {
+  if (extents.log === undefined) return;
+  const { start, lastRecord, end } = extents.log;
+  if (segments.start > start) {
+    log.warn('The first files of the log are missing: their messages are lost', {
+      folder: segments.folder,
+      from: start,
+      end: segments.start,
+    });
+  }
+  if (lastRecord < segments.start || new LogScan(segments).find(lastRecord)) return;
+  throw new StoreError(
+    'Unreadable',
+    `Cannot open ${segments.pathOf(segments.startFor(lastRecord))}: it is missing or damaged, the log went up to ${end}. Put the file back from a backup; or remove ${extents.folder}/checkpoint to continue without the lost messages`,
+  );
+}
+
+/**
+ * Adds the entries that a queue must have but that neither its files nor the scan provided. They
+ * are repaired when they are read. Other queues are looked at when they are opened.
+ */
+function holdToExtents({ dispatch, extents, queues }: RecoveryParts): void {
+  for (const queue of queues.opened()) {
+    const end = extents.find(queue.topic.name, queue.queueId)?.end ?? 0;
+    if (queue.nextOffset >= end) continue;
+    // Dispatch pending messages first: they belong before the missing entries.
+    dispatch.advance(Number.MAX_SAFE_INTEGER);
+    queues.leaveHole(queue, end);
+  }
+  queues.isRecovered = true;
+}
+
+/**
+ * Below the returned offset, bytes that are no record are damage and not the end of the log.
+ * Without our checkpoint: a file's existence proves that the one before it is complete, except
+ * after a power failure.
+ */
+function findSoundEnd({ checkpoint, segments }: RecoveryParts, mode: StartMode): number {
+  if (checkpoint.point !== undefined) return checkpoint.point.logOffset;
+  if (mode === 'afterCrash') return 0;
+  const scan = new LogScan(segments);
+  return segments.starts.findLast((start) => scan.find(start) !== undefined) ?? 0;
+}
+
+/** Rebuilds all queues and the index from the whole log. */
+function rebuild(parts: RecoveryParts, scan: Scan): Recovered {
+  const { dispatch, gap, index, log, queues, segments } = parts;
+  if (!segments.isEmpty) log.warn('Consume queues are missing: all are rebuilt from the log');
+  dispatch.clear();
+  index?.clear();
+  gap.end = undefined;
+  const before = [...queues.all()].map((queue) => ({ queue, end: queue.maxOffset }));
+  for (const { queue } of before) queue.clear(0);
+  const recovered = replay(parts, segments.start, scan);
+  // All messages of these queues have expired, but their offsets must continue.
+  for (const { queue, end } of before) if (queue.nextOffset === 0) queue.clear(end);
+  return { ...recovered, isRebuilt: true };
+}
+
+/**
+ * Where the scan starts: queues are complete before that. Undefined if queues are missing or cannot
+ * be trusted; all of them must then be rebuilt.
+ */
+function findStart(parts: RecoveryParts, mode: StartMode): number | undefined {
+  const { checkpoint, extents, queues, segments } = parts;
+  const { point } = checkpoint;
+  if (point === undefined || point.logOffset < segments.start || point.logOffset > segments.end) {
+    return findStartAsRocketMq(parts, mode);
+  }
+  // If the extents are known, missing queues are rebuilt one by one instead.
+  if (extents.log === undefined && queues.countFolders() < point.topics) return undefined;
+  loadIndex(parts, point, mode);
+  return point.logOffset;
+}
+
+/** Where the scan starts if RocketMQ has used the store, or our part of the checkpoint is lost. */
+function findStartAsRocketMq(parts: RecoveryParts, mode: StartMode): number | undefined {
+  const { checkpoint, gap, index } = parts;
+  if (mode === 'afterCrash') index?.loadUpTo(checkpoint.indexMs);
+  else index?.load();
+  const start = mode === 'afterCrash' ? startByTime(parts) : startByQueues(parts);
+  if (start !== undefined && gap.end !== undefined) {
+    // RocketMQ does not know that the index was incomplete.
+    index?.clear();
+    gap.end = start;
+  }
+  return start;
+}
+
+/** The offset from which on the log may be readable but not on disk. */
+function findRewriteStart(
+  { checkpoint, segments }: RecoveryParts,
+  start: number | undefined,
+): number {
+  const { logOffset } = checkpoint.point ?? {};
+  // The checkpoint's log offset is valid even if the queues must be rebuilt.
+  const isKnown =
+    logOffset !== undefined && logOffset >= segments.start && logOffset <= segments.end;
+  const bytesMax = Math.max(REWRITE_BYTES_MAX, 2 * segments.fileBytes);
+  return Math.max(isKnown ? logOffset : (start ?? segments.start), segments.end - bytesMax);
+}
+
+/** Opens the index. What it lacks before the checkpoint is noted in `gap`, for `IndexBuild`. */
+function loadIndex(parts: RecoveryParts, point: DurablePoint, mode: StartMode): void {
+  const { gap, index } = parts;
+  if (index === undefined) return;
+  if (mode === 'afterStop') index.load();
+  else if (point.index === undefined) index.clear();
+  else index.loadAt(point.index);
+  const isGrowing = gap.end !== undefined;
+  if (isGrowing) index.dropUnfinished();
+  const hasAllFiles = isGrowing || hasIndexFiles(parts, point);
+  if (hasAllFiles && gap.end !== 0 && index.isAt(point.index)) return;
+  index.clear();
+  // Without a mark, the index was empty.
+  if (point.index !== undefined || isGrowing) gap.end = point.logOffset;
+}
+
+/** Whether the index has as many files as at the checkpoint; true if that is not known. */
+function hasIndexFiles({ extents, index }: RecoveryParts, point: DurablePoint): boolean {
+  const { log } = extents;
+  return log?.end !== point.logOffset || log.indexFiles === index?.fileCount;
+}
+
+/** After a normal stop: messages after the last one in any queue were never dispatched. */
+function startByQueues({ queues, segments }: RecoveryParts): number | undefined {
+  let last = -1;
+  for (const queue of queues.all()) last = Math.max(last, queue.lastRecord);
+  return last < 0 ? undefined : new LogScan(segments).find(last)?.end;
+}
+
+/** After a crash: start of the newest file whose first message is old enough to be durable. */
+function startByTime({ checkpoint, segments }: RecoveryParts): number {
+  const scan = new LogScan(segments);
+  for (const start of segments.starts.toReversed()) {
+    const time = scan.find(start)?.storeTimestamp ?? 0;
+    if (time > 0 && time <= checkpoint.trustedMs) return start;
+  }
+  return segments.start;
+}
+
+/** Adds the messages from `start` on to queues and index, as far as they are confirmed. */
+function replay(
+  parts: RecoveryParts,
+  start: number,
+  { confirmedEnd, ...options }: Scan,
+): Recovered {
+  const { dispatch, log, segments } = parts;
+  const records = new Replay(parts, start);
+  dispatch.end = start;
+  const end = new LogScan(segments).run(
+    start,
+    (record) => {
+      records.add(record);
+      const { pending } = dispatch;
+      // Appends stop when so many wait to be confirmed, so the oldest of more were confirmed.
+      const known = pending.isFull ? Math.max(pending.firstEnd, confirmedEnd) : confirmedEnd;
+      dispatch.advance(Math.min(record.end, known));
+    },
+    { ...options, onDamage: (from, to) => tellDamage(log, segments, from, to) },
+  );
+  return {
+    start,
+    end,
+    lastTimestamp: records.lastTimestamp,
+    scannedBytes: end - start,
+    isRebuilt: false,
+  };
+}

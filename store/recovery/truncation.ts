@@ -1,0 +1,77 @@
+/**
+ * Cuts the log at a record; queues and index follow, even if consumers have already seen the
+ * messages. A former master does this with messages that its successor does not have.
+ *
+ * After a crash in between, the store is consistent, whether cut or not: first the checkpoint is
+ * set back, so that a start does not rely on anything after the cut; then queues and index are cut,
+ * and the log last.
+ */
+
+import type { WriteBehind } from '../checkpoint/write-behind.ts';
+import { LogScan, recordBefore } from '../log/log-scan.ts';
+import type { LogOffset } from '../log/offsets.ts';
+import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
+import type { StoreParts } from '../opening.ts';
+
+/**
+ * Requires that all appended messages are written, and that `offset` is the start of a record or
+ * the end of the log. Throws `DiskError`.
+ */
+export function truncate(parts: StoreParts, writeBehind: WriteBehind, offset: LogOffset): void {
+  const { dispatch, extents, log } = parts;
+  dispatch.takeBack(offset);
+  if (offset < dispatch.end) cutDerived(parts, writeBehind, offset);
+  // The extents may be ahead of the checkpoint, if a crash came between the two writes.
+  else if (offset < (extents.log?.end ?? 0)) writeBehind.finishNow();
+  log.truncate(offset);
+  parts.replay.goBackTo(offset);
+}
+
+function cutDerived(parts: StoreParts, writeBehind: WriteBehind, offset: LogOffset): void {
+  const { checkpoint, dispatch, index, indexBuild, indexGap, log, queues, repair } = parts;
+  writeBehind.dropRound();
+  // An index that is still being built begins anew.
+  if (indexGap.end !== undefined) {
+    indexGap.end = offset;
+    index?.clear();
+  }
+  const mark = index?.markBefore(offset);
+  const { point } = checkpoint;
+  if (point !== undefined && point.logOffset > offset) {
+    checkpoint.setPoint({ logOffset: offset, topics: queues.countFolders(), index: mark });
+    checkpoint.syncNow();
+  }
+  repair.restart();
+  cutQueues(parts, offset);
+  index?.goBackTo(mark);
+  dispatch.goBackTo(offset, recordBefore(log.segments, offset));
+  writeBehind.finishNow();
+  indexBuild?.begin();
+}
+
+/** Cuts each queue at its first message that is removed from the log. */
+function cutQueues({ dispatch, extents, log, queues }: StoreParts, offset: LogOffset): void {
+  const ends = new Map<string, Map<number, number>>();
+  const until = dispatch.end;
+  new LogScan(log.segments).run(
+    offset,
+    ({ buffer, queueId, queueOffset, sysFlag, topicStart, topicEnd }) => {
+      if (!hasQueuePlace(sysFlag)) return;
+      const topic = buffer.toString('utf8', topicStart, topicEnd);
+      if (isBatch(sysFlag) && !queues.hasBatches(topic)) return;
+      const ofTopic = ends.get(topic) ?? new Map<number, number>();
+      ends.set(topic, ofTopic);
+      // A topic that was deleted and created again starts at 0 again.
+      ofTopic.set(queueId, Math.min(queueOffset, ofTopic.get(queueId) ?? queueOffset));
+    },
+    { until, soundEnd: until },
+  );
+  for (const [topic, ofTopic] of ends) {
+    if (!queues.names.has(topic)) continue;
+    for (const [queueId, end] of ofTopic) {
+      const queue = queues.topic(topic).queue(queueId);
+      queue.cutTo(end);
+      extents.note(queue);
+    }
+  }
+}

@@ -1,0 +1,87 @@
+/**
+ * A range of damaged queue entries and their replacements from the log. The log is read in order.
+ * Where queue offsets are missing there, the messages are lost, and the new entries say so.
+ */
+
+import { viewOf } from '../../protocol/mod.ts';
+import { writeInt64 } from '../log/int64.ts';
+import { ENTRY_BYTES, FILLER_SIZE, SIZE_AT, TAGS_AT } from '../queues/queue-entries.ts';
+import type { SimpleQueue } from '../queues/simple-queue.ts';
+
+const ENTRIES_MAX = 4096;
+
+/** The sound entries around the damage. They limit the part of the log to search. */
+export interface Surroundings {
+  readonly first: number;
+  readonly end: number;
+  readonly logStart: number;
+  readonly logEnd: number;
+  /** Whether the queue has a sound entry before `first`. */
+  readonly hasBefore: boolean;
+}
+
+export class DamagedStretch {
+  readonly queue: SimpleQueue;
+  readonly around: Surroundings;
+  /** Number of messages that are missing from the log. */
+  lost = 0;
+  found = 0;
+  /** The next queue offset to find. */
+  #next: number;
+  readonly #entries: Buffer = Buffer.alloc(ENTRIES_MAX * ENTRY_BYTES);
+  readonly #view: DataView = viewOf(this.#entries);
+  #count = 0;
+
+  constructor(queue: SimpleQueue, around: Surroundings) {
+    this.queue = queue;
+    this.around = around;
+    this.#next = around.first;
+  }
+
+  /** Called for each message of the queue that is found in the log. */
+  add(queueOffset: number, logOffset: number, size: number, tagsCode: number): void {
+    if (queueOffset < this.around.first || queueOffset >= this.around.end) return;
+    if (queueOffset < this.#next) {
+      // The topic was deleted and created again: the entries found so far belong to the old topic.
+      this.write();
+      this.#next = queueOffset;
+    }
+    this.#fill(queueOffset, logOffset);
+    this.found++;
+    this.#put(logOffset, size, tagsCode);
+  }
+
+  /** Called when the search of the log is complete. */
+  finish(): void {
+    this.#fill(this.around.end, this.around.logEnd);
+    this.write();
+  }
+
+  write(): void {
+    if (this.#count === 0) return;
+    this.queue.repair(
+      this.#entries.subarray(0, this.#count * ENTRY_BYTES),
+      this.#next - this.#count,
+    );
+    this.#count = 0;
+  }
+
+  /** Adds filler entries, which stand for no message, up to `end`. */
+  #fill(end: number, logOffset: number): void {
+    // If there is no older message, these have expired, unless the log still has its first file.
+    const { hasBefore, logStart } = this.around;
+    const mayBeExpired = logStart > 0 || end <= this.queue.minOffset;
+    const isExpired = mayBeExpired && !hasBefore && this.found === 0;
+    if (!isExpired) this.lost += end - this.#next;
+    while (this.#next < end) this.#put(isExpired ? 0 : logOffset, FILLER_SIZE, 0);
+  }
+
+  #put(logOffset: number, size: number, tagsCode: number): void {
+    if (this.#count === ENTRIES_MAX) this.write();
+    const at = this.#count++ * ENTRY_BYTES;
+    writeInt64(this.#view, at, logOffset);
+    this.#view.setInt32(at + SIZE_AT, size);
+    writeInt64(this.#view, at + TAGS_AT, tagsCode);
+    this.#next++;
+  }
+}

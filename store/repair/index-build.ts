@@ -1,0 +1,203 @@
+/**
+ * Adds to the index what it lacks, from the log, while the store serves: a little at a time.
+ *
+ * New messages are indexed as always, in files of their own. Older ones go into files before those,
+ * oldest message first, so queries find more and more of them. After a restart this continues
+ * behind the last file that was filled.
+ */
+import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
+import { orEnd } from '../files/fatal-sync.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import type { IndexFile } from '../index/index-file.ts';
+import type { IndexGap } from '../index/index-gap.ts';
+import type { MessageIndex } from '../index/message-index.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import { LogScan, type ScannedRecord } from '../log/log-scan.ts';
+import type { Extents } from '../queues/extents.ts';
+import type { DiskGuard } from '../retention/disk-guard.ts';
+import { RecordKeys } from './record-keys.ts';
+
+/** Small enough not to delay messages noticeably. */
+const SLICE_BYTES = 512 * 1024;
+/** A pause is this many times as long as the work before it. */
+const PAUSE_RATIO = 3;
+const RETRY_DELAY_MS = 1000;
+const TELL_INTERVAL_MS = 30_000;
+
+export interface IndexBuildParts {
+  readonly clock: Clock;
+  readonly logger: Log;
+  readonly files: OpenFiles;
+  readonly log: CommitLog;
+  readonly index: MessageIndex;
+  readonly extents: Extents;
+  readonly guard: DiskGuard;
+  readonly gap: IndexGap;
+}
+
+export class IndexBuild {
+  readonly #parts: IndexBuildParts;
+  readonly #keys = new RecordKeys();
+  #scan: LogScan | undefined;
+  /** Reads from the disk end here first, because they must not hold up the event loop. */
+  #ahead: Buffer = Buffer.alloc(0);
+  /** The file that is being filled, behind full ones that are not on disk yet. */
+  #files: IndexFile[] = [];
+  /** The index has all messages before this offset. */
+  #position = 0;
+  #toldMs = 0;
+  #timer: Timer | undefined;
+  /** Counts calls of `begin`: what was started before the last one is no longer valid. */
+  #run = 0;
+  #isStopped = false;
+
+  constructor(parts: IndexBuildParts) {
+    this.#parts = parts;
+    this.begin();
+  }
+
+  /** Bytes of the log whose messages cannot be found by key yet. */
+  get missingBytes(): number {
+    const { gap, log } = this.#parts;
+    return Math.max(0, (gap.end ?? 0) - Math.max(this.#position, log.minOffset));
+  }
+
+  /** Begins, or begins again after the log was cut. Does nothing if the index is whole. */
+  begin(): void {
+    const { clock, gap, index, log, logger } = this.#parts;
+    this.#run++;
+    this.#timer?.cancel();
+    this.#files = [];
+    if (gap.end === undefined || this.#isStopped) return;
+    this.#position = Math.max(log.minOffset, index.endBefore(gap.end));
+    this.#toldMs = clock.monotonicMs();
+    logger.warn('The message index lacks old messages: they are added from the log', {
+      missingBytes: this.missingBytes,
+    });
+    this.#arm(0);
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#timer?.cancel();
+  }
+
+  #arm(delayMs: number): void {
+    const step = this.#attempt(() => this.#step());
+    this.#timer = this.#parts.clock.after(delayMs, step);
+  }
+
+  /** For callbacks: does `action` if it is still wanted. After a `DiskError` the step is repeated. */
+  #attempt(action: () => void): () => void {
+    const run = this.#run;
+    return () => {
+      if (this.#isStopped || run !== this.#run) return;
+      try {
+        action();
+      } catch (error) {
+        if (!(error instanceof DiskError)) throw error;
+        this.#parts.logger.warn('Cannot build the message index: trying again', { error });
+        this.#arm(RETRY_DELAY_MS);
+      }
+    };
+  }
+
+  #step(): void {
+    const { gap, guard } = this.#parts;
+    const isDone = this.missingBytes === 0;
+    const [oldest] = this.#files;
+    if (guard.isFull) this.#arm(RETRY_DELAY_MS);
+    else if (oldest !== undefined && (oldest.isFull || isDone)) this.#finishFile(oldest);
+    else if (!isDone) this.#readAhead();
+    else if (gap.end !== undefined) this.#finish();
+  }
+
+  /** Lets the system read the next part of the log, so that it is in memory when it is scanned. */
+  #readAhead(): void {
+    const { files, log } = this.#parts;
+    const { segments } = log;
+    if (this.#ahead.length === 0) this.#ahead = Buffer.allocUnsafeSlow(SLICE_BYTES);
+    this.#position = Math.max(this.#position, log.minOffset);
+    const path = segments.pathOf(segments.startFor(this.#position));
+    const add = this.#attempt(() => this.#addSlice());
+    files.pin(path).readLater(this.#ahead, this.#position % segments.fileBytes, () => {
+      files.unpin(path);
+      add();
+    });
+  }
+
+  #addSlice(): void {
+    const { clock, gap, log } = this.#parts;
+    const startedMs = clock.monotonicMs();
+    const end = gap.end ?? 0;
+    this.#scan ??= new LogScan(log.segments);
+    const start = Math.max(this.#position, log.minOffset);
+    const until = Math.min(end, start + SLICE_BYTES);
+    this.#position = this.#scan.run(start, this.#visit, { until, soundEnd: end });
+    this.#tell();
+    this.#arm(PAUSE_RATIO * (clock.monotonicMs() - startedMs));
+  }
+
+  readonly #visit = (record: ScannedRecord): void => this.#keys.each(record, this.#add);
+
+  readonly #add = (hash: number, { logOffset, storeTimestamp }: ScannedRecord): void => {
+    const { gap, index } = this.#parts;
+    let file = this.#files.at(-1);
+    // A slice is read again after an error.
+    if (file !== undefined && logOffset < file.endOffset) return;
+    if (file === undefined || file.isFull) {
+      file = index.addBefore(gap.end ?? 0);
+      this.#files.push(file);
+    }
+    file.put(hash, logOffset, storeTimestamp);
+  };
+
+  /** Makes the file durable. Its header comes last, because it says that the rest is there. */
+  #finishFile(file: IndexFile): void {
+    const { files } = this.#parts;
+    if (!files.disk.exists(file.path)) {
+      // All its messages have expired meanwhile.
+      this.#files.shift();
+      this.#arm(0);
+    } else if (!file.writeSome(SLICE_BYTES)) {
+      this.#arm(1);
+    } else {
+      this.#sync(file, () => {
+        file.seal();
+        file.writeHeader();
+        this.#sync(file, () => {
+          file.release();
+          this.#files.shift();
+          this.#arm(0);
+        });
+      });
+    }
+  }
+
+  #sync({ path }: IndexFile, done: () => void): void {
+    const { files } = this.#parts;
+    const goOn = this.#attempt(done);
+    files.pin(path).sync(
+      orEnd(() => {
+        files.unpin(path);
+        goOn();
+      }),
+    );
+  }
+
+  #finish(): void {
+    const { extents, gap, index, log, logger } = this.#parts;
+    extents.noteRemoved(log.minOffset, index.fileCount);
+    gap.end = undefined;
+    this.#scan = undefined;
+    this.#ahead = Buffer.alloc(0);
+    logger.info('The message index is complete');
+  }
+
+  #tell(): void {
+    const { clock, logger } = this.#parts;
+    if (clock.monotonicMs() - this.#toldMs < TELL_INTERVAL_MS) return;
+    this.#toldMs = clock.monotonicMs();
+    logger.info('Adding old messages to the message index', { missingBytes: this.missingBytes });
+  }
+}

@@ -1,0 +1,49 @@
+/** Finds the keys of records in the log, for an index that is built later than its messages. */
+import { AssertionError } from '../../runtime/mod.ts';
+import { DispatchNotes, type Found, Placed } from '../dispatch/dispatch-requests.ts';
+import { NO_QUEUE, PendingRing } from '../dispatch/pending-ring.ts';
+import type { ScannedRecord } from '../log/log-scan.ts';
+import { equals } from '../properties/property-names.ts';
+import { PropertyWalk } from '../properties/property-walk.ts';
+import { StoredTopic } from '../queues/stored-topic.ts';
+
+export class RecordKeys {
+  readonly #pending: PendingRing = new PendingRing(1);
+  readonly #notes: DispatchNotes;
+  readonly #placed = new Placed();
+  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyWalk() };
+  /** The topic of the last record; the next one often has the same. */
+  #topic: StoredTopic = topicNamed('');
+
+  constructor() {
+    // Tags codes are not used, so neither are delays.
+    const options = { isIndexed: true, delayLevelsMs: [] };
+    this.#notes = new DispatchNotes({ pending: this.#pending }, options);
+  }
+
+  /** Calls `visit` with the hash of each key of the record. */
+  each(record: ScannedRecord, visit: (hash: number, record: ScannedRecord) => void): void {
+    const pending = this.#pending;
+    this.#placed.sysFlag = record.sysFlag;
+    this.#found.buffer = record.buffer;
+    this.#found.walk.run(record.buffer, record.propertiesStart, record.propertiesEnd);
+    this.#notes.add(NO_QUEUE, this.#topicOf(record), this.#placed, this.#found);
+    for (let left = pending.firstKeyCount; left > 0; left--) visit(pending.takeKey(), record);
+    pending.shift();
+  }
+
+  #topicOf({ buffer, topicEnd, topicStart }: ScannedRecord): StoredTopic {
+    const { nameBytes } = this.#topic;
+    const isLast =
+      nameBytes.length === topicEnd - topicStart && equals(nameBytes, buffer, topicStart);
+    if (!isLast) this.#topic = topicNamed(buffer.toString('utf8', topicStart, topicEnd));
+    return this.#topic;
+  }
+}
+
+/** A handle that is used for the topic's name alone. */
+function topicNamed(name: string): StoredTopic {
+  return new StoredTopic(name, () => {
+    throw new AssertionError(`Expected no queue of ${name} to be opened`);
+  });
+}

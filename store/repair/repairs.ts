@@ -1,0 +1,46 @@
+/** Repairs damaged queues, each kind in its own way. */
+import { BatchQueue } from '../queues/batch-queue.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import type { SimpleQueue } from '../queues/simple-queue.ts';
+import { BatchRepair, type BatchRepairParts } from './batch-repair.ts';
+import { QueueRepair } from './queue-repair.ts';
+
+export class Repairs {
+  readonly #simple: QueueRepair;
+  readonly #batches: BatchRepair;
+
+  constructor(parts: BatchRepairParts) {
+    this.#simple = new QueueRepair(parts);
+    this.#batches = new BatchRepair(parts);
+  }
+
+  /** Whether the entry matches the message in the log, or its message is gone. */
+  isSound(queue: ConsumeQueue, offset: number): boolean {
+    return queue instanceof BatchQueue
+      ? this.#batches.isSound(queue, offset)
+      : this.#simple.isSound(queue as SimpleQueue, offset);
+  }
+
+  /** Repairs entries that the queue itself has found missing, unless it was rebuilt since. */
+  complete(queue: ConsumeQueue, first: number, end: number): void {
+    if (!(queue instanceof BatchQueue)) this.ask(queue, first, end);
+    else if (queue.isBehind) this.ask(queue, queue.damagedFrom);
+  }
+
+  /** Requests a repair of the entries from `first` to `end`, of which at least some are damaged. */
+  ask(queue: ConsumeQueue, first: number, end?: number): void {
+    if (queue instanceof BatchQueue) this.#batches.ask(queue, first);
+    else this.#simple.ask(queue as SimpleQueue, first, end);
+  }
+
+  /** Starts all repairs again. Needed when queues have changed during them. */
+  restart(): void {
+    this.#simple.restart();
+    this.#batches.restart();
+  }
+
+  stop(): void {
+    this.#simple.stop();
+    this.#batches.stop();
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Watches disk usage. Above one level, files are removed early; above another, messages are
+ * refused. They are also refused after a failed write, until there is space again.
+ *
+ * Log, queues and index may be on different disks. The fullest one decides: removing messages frees
+ * space on all three, and a message needs space on each.
+ */
+import type { Disk, DiskError, DiskSpace, Log } from '../../runtime/mod.ts';
+import type { StoreFolders } from '../files/store-folders.ts';
+import type { DiskLevels } from '../store-options.ts';
+
+export interface StoreDisk extends DiskSpace {
+  readonly folder: string;
+  /** Used share of the disk, rounded up to a whole percent as RocketMQ does. */
+  readonly usedRatio: number;
+}
+
+/** The disk of each part of the store, and the fullest of them. */
+export type StoreDisks = Readonly<Record<keyof StoreFolders | 'fullest', StoreDisk>>;
+
+export class DiskGuard {
+  readonly #disk: Disk;
+  readonly #log: Log;
+  readonly #folders: StoreFolders;
+  levels: DiskLevels;
+  #isFull = false;
+  #ratio = 0;
+
+  constructor({ disk, log }: { disk: Disk; log: Log }, folders: StoreFolders, levels: DiskLevels) {
+    this.#disk = disk;
+    this.#log = log;
+    this.#folders = folders;
+    this.levels = levels;
+  }
+
+  /** Whether appends must be refused. */
+  get isFull(): boolean {
+    return this.#isFull;
+  }
+
+  /** Used share of the fullest disk at the last check. */
+  get ratio(): number {
+    return this.#ratio;
+  }
+
+  measure(): StoreDisks {
+    const log = this.#measure(this.#folders.log);
+    const queues = this.#measure(this.#folders.queues);
+    const index = this.#measure(this.#folders.index);
+    const fullest = [log, queues, index].reduce((a, b) => (b.usedRatio > a.usedRatio ? b : a));
+    return { log, queues, index, fullest };
+  }
+
+  look(): void {
+    const { folder, usedRatio } = this.measure().fullest;
+    this.#ratio = usedRatio;
+    const isFull = usedRatio > this.levels.refuseRatio;
+    if (isFull === this.#isFull) return;
+    this.#isFull = isFull;
+    const facts = { folder, ratio: usedRatio, refuseRatio: this.levels.refuseRatio };
+    if (isFull) this.#log.warn('Disk is full: messages are refused', facts);
+    else this.#log.info('Disk has space again: messages are accepted', facts);
+  }
+
+  /** A write failed: refuse messages until the next check finds space. */
+  onFailure(error: DiskError): void {
+    if (!this.#isFull) {
+      this.#log.error('Cannot write to the store: messages are refused', { error });
+    }
+    this.#isFull = true;
+  }
+
+  /** A folder that does not exist yet will be on its parent's disk. */
+  #measure(folder: string): StoreDisk {
+    let there = folder;
+    while (there !== '' && !this.#disk.exists(there)) {
+      there = there.slice(0, there.lastIndexOf('/'));
+    }
+    const { totalBytes, freeBytes } = this.#disk.space(there || '/');
+    const usedRatio =
+      totalBytes === 0 ? 1 : Math.ceil((100 * (totalBytes - freeBytes)) / totalBytes) / 100;
+    return { folder, totalBytes, freeBytes, usedRatio };
+  }
+}

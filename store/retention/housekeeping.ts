@@ -1,0 +1,69 @@
+/**
+ * Keeps the store within its disk: checks the disk and removes expired files from time to time, and
+ * more often while the disk refuses writes.
+ */
+import type { Clock, DiskError, Timer } from '../../runtime/mod.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import type { StoreParts } from '../opening.ts';
+import { type LogUser, Retention } from './retention.ts';
+
+/** Time between two checks of a full disk. */
+const PROBE_INTERVAL_MS = 1000;
+
+export class Housekeeping {
+  readonly #parts: StoreParts;
+  readonly #clock: Clock;
+  readonly #retention: Retention;
+  readonly #cleaning: Timer;
+  #probe: Timer | undefined;
+
+  /** `keepFrom`: the log from this offset on must stay. */
+  constructor(parts: StoreParts, keepFrom: () => number) {
+    const { guard, options, runtime } = parts;
+    const { clock, log: logger } = runtime;
+    this.#parts = parts;
+    this.#clock = clock;
+    this.#retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
+    guard.look();
+    this.#cleaning = clock.every(options.cleanIntervalMs, () => this.clean());
+  }
+
+  /** Number of failed attempts, since the start, to remove expired files. */
+  get failures(): number {
+    return this.#retention.failures;
+  }
+
+  /** Keeps old messages that this user needs, while the disk allows. */
+  addUser(user: LogUser): void {
+    this.#retention.addUser(user);
+  }
+
+  /** Checks the disk and removes expired files. `isAsked`: requested by an administrator. */
+  clean(isAsked = false): void {
+    this.#parts.log.trim();
+    this.#parts.memory.pages.trim();
+    try {
+      this.#parts.guard.look();
+      this.#retention.run(isAsked);
+    } catch (error) {
+      this.onFailure(requireDiskError(error));
+    }
+  }
+
+  /** The disk refused a write: messages are refused until a check finds space. */
+  onFailure(error: DiskError): void {
+    const { guard } = this.#parts;
+    guard.onFailure(error);
+    this.#probe ??= this.#clock.after(PROBE_INTERVAL_MS, () => {
+      this.#probe = undefined;
+      this.clean();
+      if (guard.isFull) this.onFailure(error);
+    });
+  }
+
+  stop(): void {
+    this.#cleaning.cancel();
+    this.#probe?.cancel();
+    this.#retention.stop();
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * Removes expired data: first files of the log, then the parts of queues and index that point to
+ * them.
+ *
+ * A file has expired when its last message is older than the retention time. The store time of the
+ * next file's first message shows that. (RocketMQ uses the modification time of the file, which
+ * changes when the store is copied.) The file being written is never removed.
+ *
+ * An expired file stays while somebody still needs its messages: delayed ones that are not yet due,
+ * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) That ends
+ * when the disk fills up: then the file goes, and the log says who has lost messages.
+ *
+ * If the disk refuses a removal, this is logged and counted, and the next pass tries again. Other
+ * queues and new messages are not affected.
+ */
+import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
+import { StoreError } from '../files/store-error.ts';
+import type { MessageIndex } from '../index/message-index.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import { RecordReader } from '../log/record-reader.ts';
+import type { CutParts } from '../log/truncation-archive.ts';
+import type { Extents } from '../queues/extents.ts';
+import type { QueuePlace, Queues } from '../queues/queues.ts';
+import type { DiskGuard } from './disk-guard.ts';
+
+const HOUR_MS = 3_600_000;
+/** Number of queues to update in one turn of the event loop. */
+const SLICE_QUEUES = 8;
+const SLICE_DELAY_MS = 1;
+const FILES_MAX = 10;
+
+export interface RetentionOptions {
+  readonly reservedHours: number;
+  /** Hours of the day, in local time, at which expired files are removed. */
+  readonly deleteHours: readonly number[];
+  readonly mayCleanForcibly: boolean;
+}
+
+/** Somebody who needs old messages, whatever their age. */
+export interface LogUser {
+  /** What needs them, for the log: "delayed messages". */
+  readonly name: string;
+  /** The log offset of the oldest message that it needs; infinite if there is none. */
+  readonly neededFrom: () => number;
+}
+
+export interface RetentionParts {
+  readonly clock: Clock;
+  readonly logger: Log;
+  readonly log: CommitLog;
+  readonly queues: Queues;
+  readonly index: MessageIndex | undefined;
+  readonly extents: Extents;
+  readonly guard: DiskGuard;
+  readonly cutParts: CutParts;
+  /** The log from this offset on must always stay, because dispatch or recovery needs it. */
+  readonly keepFrom: () => number;
+}
+
+export class Retention {
+  readonly #parts: RetentionParts;
+  readonly #records: RecordReader;
+  readonly #users: LogUser[] = [];
+  /** Who needs the oldest file, which has expired. */
+  #keptFor: LogUser | undefined;
+  options: RetentionOptions;
+  #isCorrecting = false;
+  /** The current pass over the queues had a failure; the next pass repeats it. */
+  #hasFailed = false;
+  #timer: Timer | undefined;
+  #failures = 0;
+  /** The start of the log that queues and index were last updated for. */
+  #corrected: number;
+
+  constructor(parts: RetentionParts, options: RetentionOptions) {
+    this.#parts = parts;
+    this.#records = new RecordReader(parts.log);
+    this.options = options;
+    this.#corrected = parts.log.minOffset;
+  }
+
+  /** Number of removals that the disk refused. */
+  get failures(): number {
+    return this.#failures;
+  }
+
+  /** Keeps what this user needs, while the disk allows. */
+  addUser(user: LogUser): void {
+    this.#users.push(user);
+  }
+
+  /**
+   * One pass. `isAsked`: an administrator requested it, so expired files are removed at any hour.
+   */
+  run(isAsked = false): void {
+    const { guard } = this.#parts;
+    const { cleanForciblyRatio, cleanRatio } = guard.levels;
+    const isForcible = guard.ratio > cleanForciblyRatio && this.options.mayCleanForcibly;
+    const isTime = isAsked || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
+    if (isForcible || isTime) {
+      const removed = this.#attempt(() => this.#removeCutParts(isForcible)) ?? 0;
+      // Parts that were cut off serve nobody: if they make room, no message has to go yet.
+      if (!isForcible || removed === 0) this.#attempt(() => this.#removeFiles(isForcible));
+    }
+    this.#correctQueues();
+  }
+
+  /** Stops the running pass over the queues. */
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  #removeCutParts(isForcible: boolean): number {
+    const { clock, cutParts, log, logger } = this.#parts;
+    const before = isForcible ? Number.POSITIVE_INFINITY : clock.wallMs() - this.#reservedMs;
+    const removed = cutParts.removeBefore(before, log.segments.discarded);
+    if (removed > 0) logger.info('Removed old parts that were cut off the log', { removed });
+    return removed;
+  }
+
+  #removeFiles(isForcible: boolean): void {
+    const { log, logger } = this.#parts;
+    let removed = 0;
+    try {
+      while (removed < FILES_MAX && this.#mayRemoveFirst(isForcible)) {
+        log.segments.removeFirst();
+        removed++;
+      }
+    } finally {
+      if (removed > 0) {
+        const facts = { files: removed, minOffset: log.minOffset, isForcible };
+        logger.info('Removed the oldest files of the log', facts);
+      }
+    }
+  }
+
+  #mayRemoveFirst(isForcible: boolean): boolean {
+    const { keepFrom, log } = this.#parts;
+    const { segments } = log;
+    const next = segments.start + segments.fileBytes;
+    if (segments.count < 2 || next > Math.min(keepFrom(), log.flushedEnd)) return false;
+    return (isForcible || this.#hasExpired(next)) && !this.#isKept(next);
+  }
+
+  /** Whether all messages before `next`, the start of a file, are old enough. */
+  #hasExpired(next: number): boolean {
+    const finishedMs = this.#records.storeTimeOf(next);
+    if (finishedMs === undefined) return false;
+    return finishedMs + this.#reservedMs <= this.#parts.clock.wallMs();
+  }
+
+  get #reservedMs(): number {
+    return this.options.reservedHours * HOUR_MS;
+  }
+
+  /** Whether the file before `next` must stay for somebody. Tells about it once. */
+  #isKept(next: number): boolean {
+    const { guard, logger } = this.#parts;
+    const user = this.#users.find(({ neededFrom }) => neededFrom() < next);
+    const isRoom = guard.ratio <= guard.levels.cleanForciblyRatio && !guard.isFull;
+    if (user !== undefined && user !== this.#keptFor) {
+      const facts = { neededBy: user.name, before: next };
+      if (isRoom) logger.info('Expired messages stay, because they are still needed', facts);
+      else logger.warn('The disk is full: messages that are still needed are removed', facts);
+    }
+    this.#keptFor = isRoom ? user : undefined;
+    return isRoom && user !== undefined;
+  }
+
+  #isHour(): boolean {
+    const hour = new Date(this.#parts.clock.wallMs()).getHours();
+    return this.options.deleteHours.includes(hour);
+  }
+
+  /** Updates queues and index for the new start of the log, some queues at a time. */
+  #correctQueues(): void {
+    const { extents, index, log, queues } = this.#parts;
+    if (this.#isCorrecting || log.minOffset === this.#corrected) return;
+    const target = log.minOffset;
+    queues.logMin = target;
+    this.#isCorrecting = true;
+    this.#hasFailed = false;
+    this.#attempt(() => index?.removeExpired(target));
+    this.#attempt(() => extents.noteRemoved(target, index?.fileCount ?? 0));
+    this.#correctSome(queues.places(), target);
+  }
+
+  #correctSome(rest: Generator<QueuePlace>, target: number): void {
+    for (let count = 0; count < SLICE_QUEUES; count++) {
+      // If a disk error ends the iteration, this is undefined too.
+      const place = this.#attempt(() => rest.next().value as QueuePlace | undefined);
+      if (place === undefined) {
+        this.#isCorrecting = false;
+        if (!this.#hasFailed) this.#corrected = target;
+        return;
+      }
+      if (!place.topic.isRemoved) this.#attempt(() => this.#correct(place, target));
+    }
+    this.#timer = this.#parts.clock.after(SLICE_DELAY_MS, () => this.#correctSome(rest, target));
+  }
+
+  #correct({ topic, queueId }: QueuePlace, target: number): void {
+    const queue = topic.queue(queueId);
+    queue.removeExpired(target);
+    this.#parts.extents.noteStart(queue);
+  }
+
+  /**
+   * Returns the result of `action`, or undefined if the disk refuses; the next pass then tries
+   * again.
+   */
+  #attempt<T>(action: () => T): T | undefined {
+    try {
+      return action();
+    } catch (error) {
+      // A queue whose files cannot be opened must not stop the others.
+      if (!(error instanceof DiskError || error instanceof StoreError)) throw error;
+      this.#hasFailed = true;
+      this.#failures++;
+      this.#parts.logger.warn('Cannot remove expired files: the next pass tries again', {
+        error,
+      });
+      return undefined;
+    }
+  }
+}

@@ -5,12 +5,12 @@ import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import type { OutputForm } from '../output.ts';
-import { changeConfig, listCluster, showConfig, stateOf } from './brokers.ts';
-import { showProgress } from './groups.ts';
-import { queryMessages, viewMessage } from './messages.ts';
+import { changeConfig, listCluster, showConfig, stateOf } from './brokers/settings.ts';
+import { showProgress } from './groups/progress.ts';
+import { queryMessages, viewMessage } from './messages/search.ts';
 import { showTime } from './times.ts';
-import { createTopic, deleteTopic } from './topic-changes.ts';
-import { listTopics, showRoute, showTopic } from './topics.ts';
+import { createTopic, deleteTopic } from './topics/changes.ts';
+import { listTopics, showRoute, showTopic } from './topics/list.ts';
 
 interface World {
   readonly cluster: FakeCluster;

@@ -1,12 +1,13 @@
 /** The table of all commands of `gantry admin`. */
 import type { Command } from 'commander';
+import { brokerCommands, clusterCommands } from './brokers/commands.ts';
 import { addCommands, type CommandTable } from './command-table.ts';
-import { brokerCommands, clusterCommands } from './tables/brokers.ts';
-import { deadLetterCommands } from './tables/dead-letters.ts';
-import { groupCommands } from './tables/groups.ts';
-import { consumeCommand, messageCommands, sendCommand } from './tables/messages.ts';
-import { topicCommands } from './tables/topics.ts';
-import { delayedCommands, transactionCommands } from './tables/waiting.ts';
+import { deadLetterCommands } from './dead-letters/commands.ts';
+import { delayedCommands } from './delayed/commands.ts';
+import { groupCommands } from './groups/commands.ts';
+import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
+import { topicCommands } from './topics/commands.ts';
+import { transactionCommands } from './transactions/commands.ts';
 
 export const adminCommands: CommandTable = {
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },

@@ -14,7 +14,7 @@ import { CommandError } from '../command-error.ts';
 import { requirePlaces } from './group-places.ts';
 import type { Invocation } from './invocation.ts';
 import type { Masters } from './masters.ts';
-import { requireMessages } from './messages.ts';
+import { requireMessages } from './messages/search.ts';
 
 /** A queue of dead letters, up to the end that it had when it was looked at. */
 export interface LetterQueue extends QueueStatus {

@@ -8,11 +8,11 @@ import { explain } from '../failure.ts';
 import { calledAs } from '../hint.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
 import { findAbsence } from './absent-brokers.ts';
+import { explained, isTopicMissing } from './error-advice.ts';
 import type { Invocation } from './invocation.ts';
 import { chooseNameServers, type NameServerOptions } from './name-server-choice.ts';
 import { findNearTopic } from './near-topic.ts';
 import { untilStarted } from './starting-pods.ts';
-import { explained, isTopicMissing } from './trouble.ts';
 import { PERIOD_MS, type Screen, watch } from './watching.ts';
 
 export interface ConnectionOptions extends NameServerOptions {

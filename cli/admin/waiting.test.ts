@@ -5,9 +5,13 @@ import { parseOffsetMessageId } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
-import { changeConfig } from './brokers.ts';
-import { countDelayed, listDelayed } from './delayed.ts';
-import { askProducers, countTransactions, listTransactions } from './transactions.ts';
+import { changeConfig } from './brokers/settings.ts';
+import { countDelayed, listDelayed } from './delayed/delayed-messages.ts';
+import {
+  askProducers,
+  countTransactions,
+  listTransactions,
+} from './transactions/open-transactions.ts';
 
 test('transactions are open until their producer ends them', () =>
   withAdminWorld(1, async (it) => {

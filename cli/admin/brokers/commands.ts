@@ -1,0 +1,71 @@
+/** The commands for clusters and brokers. */
+import { assignment, wholeNumber } from '../arguments.ts';
+import { argumentOf, type CommandTable, command, option, word } from '../command-table.ts';
+
+export const clusterCommands: CommandTable = {
+  list: command({
+    doc: 'show every broker and how it is',
+    isWatched: true,
+    run: async (it) => (await import('./settings.ts')).listCluster(it),
+  }),
+};
+
+export const brokerCommands: CommandTable = {
+  status: command({
+    doc: 'show the traffic, disk and replication of brokers',
+    options: {
+      broker: word('-b, --broker <broker>', 'of this one, by name or host:port'),
+      cluster: word('-c, --cluster <cluster>', 'of the brokers of this cluster'),
+    },
+    isWatched: true,
+    run: async (it, options) => (await import('./status.ts')).showBrokers(it, options),
+  }),
+  'hand-over': command({
+    doc: 'let a replica that is in sync become the master, without losing a message',
+    options: {
+      broker: word('-b, --broker <broker>', 'of this group'),
+      to: option(
+        '--to <id>',
+        'this replica, by its id in `cluster list`',
+        wholeNumber(1, 2 ** 31 - 1),
+      ),
+    },
+    run: async (it, options) => (await import('./settings.ts')).handOver(it, options),
+  }),
+  config: {
+    doc: 'settings of running brokers',
+    commands: {
+      get: command({
+        doc: 'show settings',
+        arguments: {
+          settings: argumentOf<string[]>('[setting...]', 'their names; all when left out'),
+        },
+        options: {
+          broker: word(
+            '-b, --broker <broker>',
+            'of this one, by name or host:port; of all when left out',
+          ),
+          cluster: word('-c, --cluster <cluster>', 'of the brokers of this cluster'),
+        },
+        run: async (it, { settings, ...options }) =>
+          (await import('./settings.ts')).showConfig(it, settings, options),
+      }),
+      set: command({
+        doc: 'change settings of running brokers: all of them or none',
+        arguments: {
+          changes: argumentOf(
+            '<setting=value...>',
+            'those that may change while a broker runs',
+            assignment,
+          ),
+        },
+        options: {
+          broker: word('-b, --broker <broker>', 'of this one, by name or host:port'),
+          cluster: word('-c, --cluster <cluster>', 'of all brokers of this cluster'),
+        },
+        run: async (it, { changes, ...options }) =>
+          (await import('./settings.ts')).changeConfig(it, changes, options),
+      }),
+    },
+  },
+};

@@ -1,0 +1,58 @@
+/** The commands for dead letters. */
+import { timeArgument, wholeNumber } from '../arguments.ts';
+import {
+  argument,
+  argumentOf,
+  type CommandTable,
+  command,
+  flag,
+  option,
+  word,
+} from '../command-table.ts';
+
+const COUNT_MAX = 10_000;
+
+const group = argument('<group>', 'which failed to consume them');
+
+export const deadLetterCommands: CommandTable = {
+  count: command({
+    doc: 'show which groups have dead letters, how many and since when',
+    isWatched: true,
+    run: async (it) => (await import('./list.ts')).countDeadLetters(it),
+  }),
+  list: command({
+    doc: 'show the newest dead letters of a group, with why and when, and whether they were sent again',
+    arguments: { group },
+    options: {
+      count: option('--count <count>', 'so many, 20 when left out', wholeNumber(1, COUNT_MAX)),
+    },
+    run: async (it, { group: name, ...options }) =>
+      (await import('./list.ts')).listDeadLetters(it, name, options),
+  }),
+  view: command({
+    doc: 'show one dead letter with its properties and body',
+    arguments: { group, id: argument('<id>', 'which its producer made, or its broker') },
+    options: {
+      save: word(
+        '--save <file>',
+        'save its body in this new file, byte for byte; - for standard output',
+      ),
+    },
+    run: async (it, given) => (await import('./list.ts')).viewDeadLetter(it, given),
+  }),
+  send: command({
+    doc: 'send dead letters again to their topics, each once: after an interruption the same command goes on',
+    arguments: { group, ids: argumentOf<readonly string[]>('[id...]', 'these') },
+    options: {
+      all: flag('--all', 'all of the group'),
+      topic: word('-t, --topic <topic>', 'those that came from this topic'),
+      from: option('--from <time>', 'those given up at this time or later', timeArgument),
+      to: option('--to <time>', 'those given up before', timeArgument),
+    },
+    asks: true,
+    run: async (it, { group: name, ...selection }, consent) => {
+      const { sendDeadLetters } = await import('./resend.ts');
+      await sendDeadLetters(it, name, selection, consent);
+    },
+  }),
+};

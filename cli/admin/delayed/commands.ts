@@ -1,0 +1,25 @@
+/** The commands for delayed messages. */
+import { wholeNumber } from '../arguments.ts';
+import { argument, type CommandTable, command, option, word } from '../command-table.ts';
+
+const COUNT_MAX = 10_000;
+
+const count = option('--count <count>', 'so many, 20 when left out', wholeNumber(1, COUNT_MAX));
+
+export const delayedCommands: CommandTable = {
+  count: command({
+    doc: 'show how many wait on each broker, and when the first is due',
+    isWatched: true,
+    run: async (it) => (await import('./delayed-messages.ts')).countDelayed(it),
+  }),
+  list: command({
+    doc: 'show those that are due first',
+    options: { topic: word('-t, --topic <topic>', 'those for this topic'), count },
+    run: async (it, options) => (await import('./delayed-messages.ts')).listDelayed(it, options),
+  }),
+  recall: command({
+    doc: 'take a message back before consumers see it; brokers allow it with recallMessageEnable=true',
+    arguments: { handle: argument('<handle>', 'which `send` printed') },
+    run: async (it, { handle }) => (await import('../messages/send.ts')).recall(it, handle),
+  }),
+};

@@ -1,0 +1,127 @@
+/** The commands for consumer groups. */
+import { queueArgument, startFrom, wholeNumber } from '../arguments.ts';
+import {
+  argument,
+  type CommandTable,
+  command,
+  flag,
+  needed,
+  option,
+  word,
+} from '../command-table.ts';
+
+const QUEUES_MAX = 1024;
+const RETRIES_MAX = 1_000_000;
+
+const group = argument('<group>', 'its name');
+const cluster = word(
+  '-c, --cluster <cluster>',
+  'on the brokers of this cluster; on all when left out',
+);
+
+/** The options for the settings of a group. */
+const settings = {
+  cluster,
+  consume: flag('--consume', 'its members get messages', 'they get none'),
+  broadcast: flag(
+    '--broadcast',
+    'each member may get all messages',
+    'members that want all messages get none',
+  ),
+  order: flag('--order', 'it consumes in order', 'it does not'),
+  retries: option(
+    '--retries <count>',
+    'how often a message is tried again',
+    wholeNumber(0, RETRIES_MAX),
+  ),
+  retryQueues: option('--retry-queues <count>', 'of its retry topic', wholeNumber(0, QUEUES_MAX)),
+};
+
+export const groupCommands: CommandTable = {
+  list: command({
+    doc: 'show the groups and how far behind they are',
+    isWatched: true,
+    run: async (it) => (await import('./progress.ts')).listGroups(it),
+  }),
+  progress: command({
+    doc: 'show how far a group is in every queue',
+    arguments: { group },
+    options: { topic: word('-t, --topic <topic>', 'in this topic alone') },
+    isWatched: true,
+    run: async (it, { group: name, ...options }) =>
+      (await import('./progress.ts')).showProgress(it, name, options),
+  }),
+  describe: command({
+    doc: 'show who is in a group, what it consumes and how far it is',
+    arguments: { group },
+    options: { cluster },
+    isWatched: true,
+    run: async (it, { group: name, ...options }) =>
+      (await import('./description.ts')).describeGroup(it, name, options),
+  }),
+  members: command({
+    doc: 'show who consumes which queues, how far behind they are, and whether a member hangs',
+    arguments: { group },
+    options: { cluster, stacks: flag('--stacks', 'what its threads do now, from members in Java') },
+    isWatched: true,
+    run: async (it, { group: name, ...options }) =>
+      (await import('./members.ts')).showMembers(it, name, options),
+  }),
+  retries: command({
+    doc: 'show how often and when a group gets a message again that it failed to consume',
+    arguments: { group },
+    options: { cluster },
+    run: async (it, { group: name, ...options }) =>
+      (await import('./retries.ts')).showRetries(it, name, options),
+  }),
+  reset: command({
+    doc: 'make a group go on from another place, --to or --offset; shows what would change, then asks',
+    arguments: { group },
+    options: {
+      cluster,
+      topic: needed(word('-t, --topic <topic>', 'in this topic')),
+      to: option('--to <place>', 'first, last or a time, local unless it has a zone', startFrom),
+      offset: {
+        ...option(
+          '--offset <offset>',
+          'an offset that the queue has',
+          wholeNumber(0, Number.MAX_SAFE_INTEGER),
+        ),
+        excludes: 'to',
+      },
+      queue: option('--queue <queue>', 'in this one alone, such as broker-a:3', queueArgument),
+      dryRun: flag('--dry-run', 'only show what would change'),
+    },
+    asks: true,
+    run: async (it, { group: name, ...options }, consent) =>
+      (await import('./offset-reset.ts')).resetGroup(it, name, options, consent),
+  }),
+  create: command({
+    doc: 'make a group before it has a consumer',
+    arguments: { group },
+    options: settings,
+    run: async (it, { group: name, ...options }) =>
+      (await import('./changes.ts')).createGroup(it, name, options),
+  }),
+  update: command({
+    doc: 'change a group; what is not said stays as it is',
+    arguments: { group },
+    options: settings,
+    run: async (it, { group: name, ...options }) =>
+      (await import('./changes.ts')).updateGroup(it, name, options),
+  }),
+  delete: command({
+    doc: 'delete a group; its offsets stay, for when it comes back',
+    arguments: { group },
+    options: {
+      cluster,
+      clean: flag('--clean', 'with its offsets and the messages that it failed to consume'),
+    },
+    asks: true,
+    run: async (it, { group: name, ...options }, consent) => {
+      const rest = options.clean === true ? ' with its offsets and failed messages' : '';
+      await consent(`delete group ${name}${rest}`);
+      await (await import('./changes.ts')).deleteGroup(it, name, options);
+    },
+  }),
+};

@@ -1,0 +1,144 @@
+/** The commands for messages: to send, consume and find them. */
+import {
+  assignment,
+  delayArgument,
+  oneMore,
+  queueArgument,
+  secondsMs,
+  startFrom,
+  timeArgument,
+  wholeNumber,
+} from '../arguments.ts';
+import { argument, type CommandTable, command, needed, option, word } from '../command-table.ts';
+
+const COUNT_MAX = 100_000_000;
+const LIST_MAX = 10_000;
+
+export const sendCommand = command({
+  doc: 'send a message; without --body and --file the body is read from standard input',
+  options: {
+    topic: needed(word('-t, --topic <topic>', 'where to')),
+    body: word('--body <text>', 'what it says'),
+    file: word('--file <file>', 'what it says is in this file; - for standard input'),
+    tag: word('--tag <tag>', 'one word that consumers can filter by'),
+    key: option('--key <key>', 'what it can be found by; again for more', oneMore),
+    property: option(
+      '--property <name=value>',
+      'a property of its own; again for more',
+      assignment,
+    ),
+    queue: option('--queue <queue>', 'this one, such as broker-a:3', queueArgument),
+    delay: option('--delay <seconds>', 'consumers see it so much later', delayArgument),
+    at: {
+      ...option('--at <time>', 'consumers see it at this time', timeArgument),
+      excludes: 'delay',
+    },
+    count: option('--count <count>', 'send it so many times', wholeNumber(1, COUNT_MAX)),
+  },
+  run: async (it, options) => {
+    const { readBody } = await import('./body-input.ts');
+    const isTyped = options.body === undefined && options.file === undefined;
+    if (isTyped && process.stdin.isTTY) it.note('Type the message, then Ctrl-D');
+    const message = {
+      topic: options.topic,
+      body: await readBody(options, process.stdin),
+      ...(options.tag !== undefined && { tags: options.tag }),
+      ...(options.key !== undefined && { keys: options.key }),
+      ...(options.property !== undefined && { properties: options.property }),
+      delayMs: options.delay,
+      deliverAt: options.at,
+    };
+    const { send } = await import('./send.ts');
+    await send(it, { message, count: options.count ?? 1, queue: options.queue });
+  },
+});
+
+export const consumeCommand = command({
+  doc: 'print the messages of a topic, and those that come, until Ctrl-C',
+  options: {
+    topic: needed(word('-t, --topic <topic>', 'what to consume')),
+    group: word('-g, --group <group>', 'as a member of this group; without it nothing is consumed'),
+    from: option(
+      '--from <place>',
+      'first, last or a time, local unless it has a zone; first when left out; a group that is at another place is refused: `group reset` moves it',
+      startFrom,
+    ),
+    tag: word('--tag <expression>', 'only these tags, as in "A || B"'),
+    count: option('--count <count>', 'end after so many messages', wholeNumber(1, COUNT_MAX)),
+    timeout: option('--timeout <seconds>', 'end when none has come for so long', secondsMs),
+  },
+  run: async (it, options) =>
+    (await import('./consume.ts')).consume(it, { ...options, timeoutMs: options.timeout }),
+});
+
+const id = argument('<id>', 'which its producer made, or its broker');
+const topic = word('-t, --topic <topic>', 'its topic: needed for an id that its producer made');
+
+export const messageCommands: CommandTable = {
+  view: command({
+    doc: 'show one message',
+    arguments: { id },
+    options: {
+      topic,
+      save: word(
+        '--save <file>',
+        'save its body in this new file, byte for byte; - for standard output',
+      ),
+    },
+    run: async (it, { id: name, ...options }) =>
+      (await import('./search.ts')).viewMessage(it, name, options),
+  }),
+  query: command({
+    doc: 'find messages by a key',
+    options: {
+      topic: needed(word('-t, --topic <topic>', 'their topic')),
+      key: needed(word('--key <key>', 'one of their keys')),
+      count: option('--count <count>', 'so many of each broker at most', wholeNumber(1, 64)),
+      from: option('--from <time>', 'stored at this time or later', timeArgument),
+      to: option('--to <time>', 'stored before', timeArgument),
+    },
+    run: async (it, options) => (await import('./search.ts')).queryMessages(it, options),
+  }),
+  list: command({
+    doc: 'show the newest messages of a topic, or those from a time or an offset on',
+    options: {
+      topic: needed(word('-t, --topic <topic>', 'their topic')),
+      from: option(
+        '--from <place>',
+        'first, or a time, local unless it has a zone: those from there on',
+        startFrom,
+      ),
+      to: option('--to <place>', 'last, or a time: those before', startFrom),
+      queue: option('--queue <queue>', 'in this one alone, such as broker-a:3', queueArgument),
+      offset: {
+        ...option(
+          '--offset <offset>',
+          'those from this offset of the queue on',
+          wholeNumber(0, Number.MAX_SAFE_INTEGER),
+        ),
+        excludes: 'from',
+      },
+      count: option('--count <count>', 'so many, 20 when left out', wholeNumber(1, LIST_MAX)),
+    },
+    run: async (it, options) => (await import('./list.ts')).listMessages(it, options),
+  }),
+  track: command({
+    doc: 'show what has become of a message in each group: consumed, failed or not reached yet',
+    arguments: { id },
+    options: { topic },
+    run: async (it, { id: name, ...options }) =>
+      (await import('./track.ts')).trackMessage(it, name, options),
+  }),
+  trace: command({
+    doc: 'show the way of a message through producer and consumers, where they write traces',
+    arguments: { id: argument('<id>', 'which its producer made') },
+    options: {
+      traceTopic: word(
+        '--trace-topic <topic>',
+        'where clients write traces; RMQ_SYS_TRACE_TOPIC when left out',
+      ),
+    },
+    run: async (it, { id: name, ...options }) =>
+      (await import('./trace.ts')).traceMessage(it, name, options),
+  }),
+};

@@ -1,0 +1,99 @@
+/** The commands for topics. */
+import { assignment, wholeNumber } from '../arguments.ts';
+import {
+  argument,
+  argumentOf,
+  type CommandTable,
+  choice,
+  command,
+  flag,
+  option,
+  word,
+} from '../command-table.ts';
+
+const QUEUES_MAX = 1024;
+
+const topic = argument('<topic>', 'its name');
+
+/** The options for the settings of a topic. */
+function settings(queues: string) {
+  const count = wholeNumber(1, QUEUES_MAX);
+  return {
+    broker: word('-b, --broker <broker>', 'on this one, by name or host:port'),
+    cluster: word('-c, --cluster <cluster>', 'on all brokers of this cluster'),
+    queues: option('--queues <count>', `queues on each broker, ${queues} when left out`, count),
+    readQueues: option('--read-queues <count>', 'queues to read, where they differ', count),
+    writeQueues: option('--write-queues <count>', 'queues to write, where they differ', count),
+    perm: choice('--perm <perm>', 'what is allowed', ['r', 'w', 'rw']),
+    order: flag(
+      '--order',
+      'its queues stay when a broker is gone, for the sake of order',
+      'they do not',
+    ),
+    idempotent: flag(
+      '--idempotent',
+      'a message that is sent again, for want of an answer, is stored once',
+      'it is stored again',
+    ),
+    attribute: option(
+      '--attribute <name=value>',
+      'such as message.type=FIFO; again for more',
+      assignment,
+    ),
+  };
+}
+
+export const topicCommands: CommandTable = {
+  list: command({
+    doc: 'show the topics',
+    options: { all: flag('--all', 'those that the cluster has for itself too') },
+    run: async (it, options) => (await import('./list.ts')).listTopics(it, options),
+  }),
+  route: command({
+    doc: 'show which brokers have a topic',
+    arguments: { topic },
+    run: async (it, given) => (await import('./list.ts')).showRoute(it, given.topic),
+  }),
+  status: command({
+    doc: 'show what each queue holds',
+    arguments: { topic },
+    isWatched: true,
+    run: async (it, given) => (await import('./list.ts')).showTopic(it, given.topic),
+  }),
+  rates: command({
+    doc: 'show how much comes into topics, and how much each group takes out of them',
+    arguments: { topic: argumentOf<string | undefined>('[topic]', 'its name; all when left out') },
+    options: { all: flag('--all', 'also those that nobody used in the last day') },
+    isWatched: true,
+    run: async (it, options) => (await import('./rates.ts')).showRates(it, options),
+  }),
+  create: command({
+    doc: 'make a topic',
+    arguments: { topic },
+    options: settings('8'),
+    run: async (it, { topic: name, ...options }) =>
+      (await import('./changes.ts')).createTopic(it, name, options),
+  }),
+  update: command({
+    doc: 'change a topic; what is not said stays as it is',
+    arguments: { topic },
+    options: settings('as it is'),
+    run: async (it, { topic: name, ...options }) =>
+      (await import('./changes.ts')).updateTopic(it, name, options),
+  }),
+  delete: command({
+    doc: 'delete a topic with its messages',
+    arguments: { topic },
+    options: {
+      cluster: word(
+        '-c, --cluster <cluster>',
+        'from the brokers of this cluster; from all when left out',
+      ),
+    },
+    asks: true,
+    run: async (it, { topic: name, ...options }, consent) => {
+      await consent(`delete topic ${name} with all its messages`);
+      await (await import('./changes.ts')).deleteTopic(it, name, options);
+    },
+  }),
+};

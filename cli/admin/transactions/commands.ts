@@ -1,0 +1,30 @@
+/** The commands for open transactions. */
+import { wholeNumber } from '../arguments.ts';
+import { argumentOf, type CommandTable, command, flag, option } from '../command-table.ts';
+
+const COUNT_MAX = 10_000;
+
+const count = option('--count <count>', 'so many, 20 when left out', wholeNumber(1, COUNT_MAX));
+const givenUp = flag('--given-up', 'those that brokers have given up, as nobody had answered');
+
+export const transactionCommands: CommandTable = {
+  count: command({
+    doc: 'show how many are open on each broker, and since when',
+    isWatched: true,
+    run: async (it) => (await import('./open-transactions.ts')).countTransactions(it),
+  }),
+  list: command({
+    doc: 'show open transactions, the oldest first',
+    options: { givenUp, count },
+    run: async (it, options) =>
+      (await import('./open-transactions.ts')).listTransactions(it, options),
+  }),
+  ask: command({
+    doc: 'make brokers ask the producers again how transactions ended',
+    arguments: { ids: argumentOf<readonly string[]>('[id...]', 'of their messages') },
+    options: { all: flag('--all', 'for all that are open'), givenUp },
+    asks: true,
+    run: async (it, options, consent) =>
+      (await import('./open-transactions.ts')).askProducers(it, options, consent),
+  }),
+};

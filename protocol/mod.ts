@@ -1,10 +1,19 @@
-export { isPlain, SeenBytes, skipPlainWords } from './bytes/byte-template.ts';
-export { copyShort } from './bytes/copy-compare.ts';
+export { skipPlainWords } from './bytes/byte-template.ts';
+export { copyShort, hasBytesAt } from './bytes/copy-compare.ts';
 export { crc32, loadNativeCrc32 } from './bytes/crc32.ts';
+export { allocateWithView, ViewCache, viewOf } from './bytes/data-view.ts';
 export { parseDecimal } from './bytes/decimal.ts';
 export { javaHash, javaHashBytes } from './bytes/hash.ts';
-export { clampLong, type Int64, int64Of, readInt, readLong, writeLong } from './bytes/int64.ts';
-export { LastView, viewOf } from './bytes/view-cache.ts';
+export {
+  clampLong,
+  type Int64,
+  int64Of,
+  readInt,
+  readLong,
+  readViewLong,
+  writeLong,
+  writeViewLong,
+} from './bytes/int64.ts';
 export {
   type Boundary,
   type Field,
@@ -88,12 +97,11 @@ export {
   parseProperties,
 } from './properties/properties.ts';
 export {
-  findNameEnd,
-  findValueEnd,
   PropertyList,
   type PropertyLookup,
 } from './properties/property-list.ts';
-export { isReservedProperty, PROPERTY } from './properties/property-names.ts';
+export { isReservedProperty, PROPERTY, PropertyNames } from './properties/property-names.ts';
+export { PropertyScan } from './properties/property-scan.ts';
 export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';

@@ -1,6 +1,7 @@
 /**
  * The options of a store. Their names follow our style; the broker maps RocketMQ's keys to them.
  */
+
 import type { Host } from '../protocol/mod.ts';
 import type { StoreOwner } from './files/owner.ts';
 import { StoreError } from './files/store-error.ts';
@@ -9,16 +10,7 @@ import type { ConfirmPolicy } from './log/watermarks.ts';
 import { UNIT_BYTES } from './queues/batch-unit.ts';
 import { ENTRY_BYTES } from './queues/queue-entries.ts';
 import type { ReadLimits } from './reading/queue-reader.ts';
-
-/** Used shares of the disk, between 0 and 1. */
-export interface DiskLevels {
-  /** Above this, expired files are removed at any hour. */
-  readonly cleanRatio: number;
-  /** Above this, the oldest files are removed even if they have not expired. */
-  readonly cleanForciblyRatio: number;
-  /** Above this, messages are refused. */
-  readonly refuseRatio: number;
-}
+import type { DiskLevels } from './retention/disk-guard.ts';
 
 export interface StoreOptions {
   /** The store's root folder. */

@@ -6,11 +6,11 @@ import {
   ANSWER_FLAG,
   binaryField,
   JAVA,
-  LastView,
   Piece,
   putDecimal,
   responseCodes,
   VERSION,
+  ViewCache,
 } from '../../protocol/mod.ts';
 import type { ReadStatus } from '../../store/mod.ts';
 
@@ -64,7 +64,7 @@ export function codeOf(status: PullStatus, offset: number): number {
   }
 }
 
-const views = new LastView();
+const views = new ViewCache();
 
 /**
  * Encodes the header of an answer; a body of `bodyBytes` follows it. `PULL_HEADER_BYTES_MAX` bytes

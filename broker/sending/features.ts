@@ -2,8 +2,7 @@
  * Properties that ask the broker for more than storing the message. The store does not take such a
  * message before `destination.ts` has evaluated them.
  */
-import { Failure, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
-import { PropertyNames } from '../../store/mod.ts';
+import { Failure, PROPERTY, type PropertyLookup, PropertyNames } from '../../protocol/mod.ts';
 
 /**
  * Never stored: this property is a consumer's handle, which the broker would mistake for its own.

@@ -12,11 +12,11 @@ import {
   type Command,
   copyShort,
   JAVA,
-  LastView,
   NO_BODY,
   NO_FIELDS,
   responseCodes,
   VERSION,
+  ViewCache,
   viewOf,
 } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -86,7 +86,7 @@ export class Acknowledgements {
   readonly #ints: Int32Array;
   readonly #keys: Buffer;
   readonly #keysView: DataView;
-  readonly #sourceViews = new LastView();
+  readonly #sourceViews = new ViewCache();
   readonly #sent: Sent;
   #head = 0;
   #tail = 0;

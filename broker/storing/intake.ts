@@ -6,7 +6,7 @@
  * created. Senders that wait for the disk or for slaves are kept in a separate ring, so that the
  * others do not wait for them.
  */
-import { type Command, Failure, LastView, skipPlainWords } from '../../protocol/mod.ts';
+import { type Command, Failure, skipPlainWords, ViewCache } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
 import {
@@ -72,7 +72,7 @@ export class Intake {
   readonly #written: Acknowledgements;
   readonly #safe: Acknowledgements;
   readonly #stored: Stored;
-  readonly #keyViews = new LastView();
+  readonly #keyViews = new ViewCache();
   #expiry: Timer | undefined;
   /** The time of this turn's first message, precise enough for a timeout of seconds. */
   #turnMs = 0;

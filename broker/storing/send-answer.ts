@@ -7,12 +7,12 @@ import {
   binaryField,
   copyShort,
   JAVA,
-  LastView,
   Piece,
   putDecimal,
   putHex16,
   responseCodes,
   VERSION,
+  ViewCache,
   type WireFields,
 } from '../../protocol/mod.ts';
 
@@ -52,8 +52,8 @@ export class SendAnswer {
   readonly #binaryKey = new Piece(binaryField('transactionId', ''));
   readonly #binaryHandle = new Piece(binaryField('recallHandle', ''));
   readonly #binaryEnd: Piece;
-  readonly #outputs = new LastView();
-  readonly #keys = new LastView();
+  readonly #outputs = new ViewCache();
+  readonly #keys = new ViewCache();
   readonly #host: string;
   readonly #common: WireFields;
 

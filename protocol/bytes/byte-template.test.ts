@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { isPlain, SeenBytes } from './byte-template.ts';
-import { viewOf } from './view-cache.ts';
+import { ByteTemplate, isPlain } from './byte-template.ts';
+import { viewOf } from './data-view.ts';
 
 const BYTES_MAX = 64;
 
 /** Stores `bytes` as if the same number of bytes had come before. */
-function taken(bytes: Buffer, free: Uint8Array): SeenBytes {
-  const seen = new SeenBytes(BYTES_MAX);
+function taken(bytes: Buffer, free: Uint8Array): ByteTemplate {
+  const seen = new ByteTemplate(BYTES_MAX);
   seen.isWorth(bytes.length);
   expect(seen.isWorth(bytes.length)).toBe(true);
   seen.take(viewOf(bytes), 0, bytes.length, free);
@@ -52,7 +52,7 @@ test('plain are all bytes of ASCII text but quotes, backslashes, spaces and cont
 
 describe('it is worth taking in', () => {
   test('what is as long as what came before, and neither too short nor too long', () => {
-    const seen = new SeenBytes(BYTES_MAX);
+    const seen = new ByteTemplate(BYTES_MAX);
     const worths = [10, 10, 12, 12, 3, 3, 65, 65].map((bytes) => seen.isWorth(bytes));
     expect(worths).toEqual([false, true, false, true, false, false, false, false]);
   });

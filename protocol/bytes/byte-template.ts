@@ -14,7 +14,7 @@ const FILLER = 0x4141_4141;
 /** How many times nothing is stored after stored bytes were useless. */
 const PAUSE = 16;
 
-export class SeenBytes {
+export class ByteTemplate {
   readonly #words: Int32Array;
   /** Each two words as a double, to skip equal ones at once. A NaN equals nothing. */
   readonly #pairs: Float64Array;

@@ -2,7 +2,7 @@
  * Copies and compares several bytes at a time. Up to some hundred bytes, that is faster than a native
  * call, and several times faster than a loop over the characters of a string.
  */
-import { viewOf } from './view-cache.ts';
+import { viewOf } from './data-view.ts';
 
 const WORD_BYTES = 4;
 const DOUBLE_BYTES = 8;
@@ -59,4 +59,12 @@ export function encodeName(name: string): DataView {
   encoded = viewOf(Buffer.alloc(name.length, name));
   if (name.length <= NAME_BYTES_MAX) encodedNames.set(name, encoded);
   return encoded;
+}
+
+/** Whether the bytes of `name` are in `buffer` at `start`. For short names a loop is fastest. */
+export function hasBytesAt(name: Buffer, buffer: Buffer, start: number): boolean {
+  for (let index = 0; index < name.length; index++) {
+    if (name[index] !== buffer[start + index]) return false;
+  }
+  return true;
 }

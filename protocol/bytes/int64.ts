@@ -67,6 +67,17 @@ export function writeLong(buffer: Buffer, value: Int64, position: number): numbe
   return writeInt(buffer, value | 0, writeInt(buffer, Math.floor(value / TWO_32), position));
 }
 
+/** Like `writeLong`, but faster: only for offsets and times, which stay far below 2^53. */
+export function writeViewLong(view: DataView, position: number, value: number): void {
+  view.setInt32(position, Math.floor(value / TWO_32));
+  view.setInt32(position + 4, value | 0);
+}
+
+/** Like `readLong`, but faster: it does not limit the value. */
+export function readViewLong(view: DataView, position: number): number {
+  return view.getInt32(position) * TWO_32 + view.getUint32(position + 4);
+}
+
 /** Like `readInt32BE`, but small enough for the engine to inline it. */
 export function readInt(b: Buffer, at: number): number {
   if (!(at >= 0 && at + 4 <= b.length)) return b.readInt32BE(at);

@@ -1,13 +1,13 @@
 /** Decodes UTF-8. Most texts are the same as in the message before, and then need no new string. */
 
 import { areSame, copyShort } from './copy-compare.ts';
-import { viewOf } from './view-cache.ts';
+import { viewOf } from './data-view.ts';
 
 const PLACES = 16;
 /** Longer texts are decoded each time. */
 const BYTES_MAX = 64;
 
-export class LastTexts {
+export class TextCache {
   readonly #texts: string[] = Array<string>(PLACES).fill('');
   readonly #lengths: number[] = Array<number>(PLACES).fill(0);
   readonly #bytes = viewOf(Buffer.allocUnsafe(PLACES * BYTES_MAX));

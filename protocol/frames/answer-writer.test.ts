@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { LastView } from '../bytes/view-cache.ts';
+import { ViewCache } from '../bytes/data-view.ts';
 import { Piece, putDecimal, putHex16 } from './answer-writer.ts';
 
 const buffer = Buffer.alloc(400);
-const view = new LastView().of(buffer);
+const view = new ViewCache().of(buffer);
 const anyNumber = fc.oneof(
   fc.maxSafeInteger(),
   fc.integer(),

@@ -6,6 +6,8 @@
  */
 export const NAME_SEPARATOR = 1;
 export const PROPERTY_SEPARATOR = 2;
+/** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
+export const ESCAPED_SEPARATOR_BYTES = 6;
 
 /** The largest length that fits the 16 bits in a record. */
 export const PROPERTIES_BYTES_MAX = 32_767;
@@ -32,4 +34,31 @@ export function formatProperties(properties: Properties): string {
   let text = '';
   for (const [name, value] of properties) text += `${name}\u0001${value}\u0002`;
   return text;
+}
+
+/** Position of the first separator of either kind, or `end`. */
+export function findNameEnd(view: DataView, start: number, end: number): number {
+  let at = findLowByte(view, start, end);
+  while (at < end && view.getUint8(at) === 0) at = findLowByte(view, at + 1, end);
+  return at;
+}
+
+/** Position of the separator that ends the property whose name ends at `nameEnd`, or `end`. */
+export function findValueEnd(view: DataView, nameEnd: number, end: number): number {
+  let at = nameEnd;
+  while (at < end && view.getUint8(at) !== PROPERTY_SEPARATOR) at = findLowByte(view, at + 1, end);
+  return at;
+}
+
+/** Position of the first byte below 3, or `end`. Looks at four bytes at a time. */
+export function findLowByte(view: DataView, start: number, end: number): number {
+  let at = start;
+  for (; at + 4 <= end; at += 4) {
+    const word = view.getInt32(at, true);
+    // The first such byte borrows in the subtraction, which sets its high bit.
+    const marks = (word - 0x0303_0303) & ~word & 0x8080_8080;
+    if (marks !== 0) return at + 3 - (Math.clz32(marks ^ (marks - 1)) >> 3);
+  }
+  while (at < end && view.getUint8(at) > PROPERTY_SEPARATOR) at++;
+  return at;
 }

@@ -8,10 +8,13 @@
  */
 
 import { areSame, copyShort, encodeName } from '../bytes/copy-compare.ts';
-import { LastTexts } from '../bytes/text-cache.ts';
-import { LastView, viewOf } from '../bytes/view-cache.ts';
+import { ViewCache, viewOf } from '../bytes/data-view.ts';
+import { TextCache } from '../bytes/text-cache.ts';
 import { copyUnescaped } from '../json/json-unescape.ts';
 import {
+  findLowByte,
+  findNameEnd,
+  findValueEnd,
   formatProperties,
   NAME_SEPARATOR,
   PROPERTIES_BYTES_MAX,
@@ -57,8 +60,8 @@ export class PropertyList implements PropertyLookup {
   #intactCount = 0;
   /** A bit for each key, so that most searches for an absent name end at once. */
   #keyBits = 0;
-  readonly #views = new LastView();
-  readonly #values = new LastTexts();
+  readonly #views = new ViewCache();
+  readonly #values = new TextCache();
 
   static of(properties: Properties): PropertyList {
     return new PropertyList().read(Buffer.from(formatProperties(properties)));
@@ -248,33 +251,6 @@ function findDifference(
     at += WORD_BYTES;
   }
   while (at < end && own.getInt8(at) === other.getInt8(shift + at)) at++;
-  return at;
-}
-
-/** Position of the first separator of either kind, or `end`. */
-export function findNameEnd(view: DataView, start: number, end: number): number {
-  let at = findLowByte(view, start, end);
-  while (at < end && view.getUint8(at) === 0) at = findLowByte(view, at + 1, end);
-  return at;
-}
-
-/** Position of the separator that ends the property whose name ends at `nameEnd`, or `end`. */
-export function findValueEnd(view: DataView, nameEnd: number, end: number): number {
-  let at = nameEnd;
-  while (at < end && view.getUint8(at) !== PROPERTY_SEPARATOR) at = findLowByte(view, at + 1, end);
-  return at;
-}
-
-/** Position of the first byte below 3, or `end`. Looks at four bytes at a time. */
-function findLowByte(view: DataView, start: number, end: number): number {
-  let at = start;
-  for (; at + 4 <= end; at += 4) {
-    const word = view.getInt32(at, true);
-    // The first such byte borrows in the subtraction, which sets its high bit.
-    const marks = (word - 0x0303_0303) & ~word & 0x8080_8080;
-    if (marks !== 0) return at + 3 - (Math.clz32(marks ^ (marks - 1)) >> 3);
-  }
-  while (at < end && view.getUint8(at) > PROPERTY_SEPARATOR) at++;
   return at;
 }
 

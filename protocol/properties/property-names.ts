@@ -1,4 +1,5 @@
 /** The names of message properties with a meaning in RocketMQ. All other names belong to users. */
+import { hasBytesAt } from '../bytes/copy-compare.ts';
 export const PROPERTY = {
   KEYS: 'KEYS',
   TAGS: 'TAGS',
@@ -93,4 +94,29 @@ const reserved: ReadonlySet<string> = new Set(
 /** Whether clients refuse `name` as the name of a user's property. */
 export function isReservedProperty(name: string): boolean {
   return reserved.has(name);
+}
+
+/** A set of property names that is searched by bytes. Comparing the length rules out most names. */
+export class PropertyNames {
+  readonly #byLength: Buffer[][] = [];
+
+  constructor(names: readonly string[]) {
+    for (const name of names) {
+      const bytes = Buffer.from(name);
+      const sameLength = this.#byLength[bytes.length] ?? [];
+      this.#byLength[bytes.length] = [...sameLength, bytes];
+    }
+    // Fill the holes: arrays with holes are slower.
+    for (let length = 0; length < this.#byLength.length; length++) this.#byLength[length] ??= [];
+  }
+
+  has(buffer: Buffer, start: number, end: number): boolean {
+    const length = end - start;
+    if (length >= this.#byLength.length) return false;
+    const names = this.#byLength[length] ?? [];
+    for (let index = 0; index < names.length; index++) {
+      if (hasBytesAt(names[index] as Buffer, buffer, start)) return true;
+    }
+    return false;
+  }
 }

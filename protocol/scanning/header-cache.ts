@@ -4,7 +4,7 @@
  * remembered header are valid for the new one too, with a constant shift.
  */
 
-import { isPlain, SeenBytes } from '../bytes/byte-template.ts';
+import { ByteTemplate, isPlain } from '../bytes/byte-template.ts';
 import type { ScannedFields } from './scanned-fields.ts';
 
 /** Longer headers are always read in full. */
@@ -22,8 +22,8 @@ export interface ReadHeader extends ScannedFields {
   readonly opaqueEnd: number;
 }
 
-export class HeaderMemo {
-  readonly #seen = new SeenBytes(HEADER_BYTES_MAX);
+export class HeaderCache {
+  readonly #seen = new ByteTemplate(HEADER_BYTES_MAX);
   readonly #free = new Uint8Array(HEADER_BYTES_MAX);
   /** Position of the remembered header in its buffer. */
   start = 0;

@@ -221,7 +221,7 @@ function setNumber(scan: JsonHeader, member: number, start: number, end: number)
 function setOpaque(scan: JsonHeader, value: number, start: number, end: number): void {
   scan.opaque = value;
   scan.opaqueStart = start;
-  // `HeaderMemo` does not read the digits of negative numbers again.
+  // `HeaderCache` does not read the digits of negative numbers again.
   scan.opaqueEnd = value < 0 ? start : end;
 }
 

@@ -11,9 +11,9 @@
  * `copyUnescaped` writes its text. In a binary frame, values are the bytes as sent.
  */
 
-import { LastView } from '../bytes/view-cache.ts';
+import { ViewCache } from '../bytes/data-view.ts';
 import type { Serialization } from '../frames/command.ts';
-import { HeaderMemo } from './header-cache.ts';
+import { HeaderCache } from './header-cache.ts';
 import { scanJsonHeader } from './header-scan-json.ts';
 import { SCANNED_FIELDS_MAX, ScannedFields } from './scanned-fields.ts';
 
@@ -30,11 +30,11 @@ export class HeaderScan extends ScannedFields {
   flag = 0;
   bodyStart = 0;
   bodyEnd = 0;
-  /** Position of the digits of a JSON header's `opaque`; only for `HeaderMemo`. */
+  /** Position of the digits of a JSON header's `opaque`; only for `HeaderCache`. */
   opaqueStart = 0;
   opaqueEnd = 0;
-  readonly #memo = new HeaderMemo();
-  readonly #views = new LastView();
+  readonly #memo = new HeaderCache();
+  readonly #views = new ViewCache();
 
   /** Reads the frame at [frameStart, frameEnd), including its length. */
   scan(buffer: Buffer, frameStart: number, frameEnd: number): boolean {

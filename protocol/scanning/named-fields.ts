@@ -4,20 +4,20 @@
  */
 
 import { areSame, encodeName } from '../bytes/copy-compare.ts';
+import { ViewCache } from '../bytes/data-view.ts';
 import { parseDecimal } from '../bytes/decimal.ts';
-import { LastTexts } from '../bytes/text-cache.ts';
-import { LastView } from '../bytes/view-cache.ts';
+import { TextCache } from '../bytes/text-cache.ts';
 import type { ScannedFields } from './scanned-fields.ts';
 
 export class NamedFields {
   readonly #names: readonly string[];
   readonly #encoded: readonly DataView[];
-  readonly #views = new LastView();
+  readonly #views = new ViewCache();
   /** The last index of each name's field, by the name's position in the list. */
   readonly #guesses: Int32Array;
   /** The index of each name's field, by the name's position in the list; -1 if there is none. */
   readonly indexes: Int32Array;
-  readonly #texts = new LastTexts();
+  readonly #texts = new TextCache();
   /** The header for which `indexes` is valid. */
   #scan: ScannedFields | undefined;
   #layout = 0;

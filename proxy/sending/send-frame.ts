@@ -3,11 +3,11 @@ import {
   brokerRequests,
   encodeCommand,
   JAVA,
-  LastView,
   NO_BODY,
   Piece,
   putDecimal,
   VERSION,
+  ViewCache,
 } from '../../protocol/mod.ts';
 import type { ClientConnection } from '../../remoting/mod.ts';
 import { putText } from '../api/protobuf-wire.ts';
@@ -39,7 +39,7 @@ const START = new Piece(
   }),
 );
 
-const views = new LastView();
+const views = new ViewCache();
 
 export function writeSend(
   outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd'>,

@@ -2,10 +2,8 @@
  * The input and the result of an append. The caller creates one object of each and reuses them for
  * every message, so that appending allocates nothing.
  */
-import type { Int64 } from '../../protocol/mod.ts';
-import type { LogOffset, QueueOffset } from '../log/offsets.ts';
-import { logOffset, queueOffset } from '../log/offsets.ts';
-import type { PropertyNames } from '../properties/property-names.ts';
+import type { Int64, PropertyNames } from '../../protocol/mod.ts';
+import { type LogOffset, logOffset, type QueueOffset, queueOffset } from '../log/offsets.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 
 const EMPTY = Buffer.alloc(0);

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { decodeRecord, encodeRecord, parseIp } from '../../protocol/mod.ts';
+import { decodeRecord, encodeRecord, PropertyNames, parseIp } from '../../protocol/mod.ts';
 import { Chunk } from '../log/log-tail.ts';
-import { PropertyNames } from '../properties/property-names.ts';
 import { StoredTopic } from '../queues/stored-topic.ts';
 import { Append } from './append.ts';
 import { RecordWriter } from './record-writer.ts';

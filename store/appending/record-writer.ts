@@ -9,11 +9,15 @@ import {
   type Host,
   MAGIC_V1,
   MAGIC_V2,
+  NAME_SEPARATOR,
   PROPERTIES_BYTES_MAX,
+  PROPERTY,
+  PROPERTY_SEPARATOR,
+  PropertyScan,
   RECORD,
   SYS_FLAG,
+  writeViewLong,
 } from '../../protocol/mod.ts';
-import { writeInt64 } from '../log/int64.ts';
 import type { Chunk } from '../log/log-tail.ts';
 import {
   BEFORE_BODY_BYTES,
@@ -21,12 +25,10 @@ import {
   TOPIC_BYTES_MAX,
   TOPIC_BYTES_MAX_V1,
 } from '../log/record-layout.ts';
-import { PropertyWalk } from '../properties/property-walk.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Append, AppendStatus } from './append.ts';
 
-const UNIQUE_KEY_NAME = Buffer.from('UNIQ_KEY\x01');
-const VALUE_END = 2;
+const UNIQUE_KEY_NAME = Buffer.from([...Buffer.from(PROPERTY.UNIQUE_KEY), NAME_SEPARATOR]);
 /** Up to this size a loop that copies bytes is faster than a call of the native copy. */
 const LOOP_COPY_BYTES = 24;
 
@@ -36,7 +38,7 @@ const HOST_BYTES_6 = 20;
 const FIXED_BYTES_MAX = RECORD.bornHost + 2 * HOST_BYTES_6 + BEFORE_BODY_BYTES + 32;
 
 export class RecordWriter {
-  readonly walk = new PropertyWalk();
+  readonly walk = new PropertyScan();
   readonly #host: Buffer;
   readonly #hostFlag: number;
   /** May be changed at any time. */
@@ -86,7 +88,7 @@ export class RecordWriter {
 
     const bodyAt = this.#writeHosts(input, chunk, start) + BEFORE_BODY_BYTES;
     view.setInt32(bodyAt - 16, input.reconsumeTimes);
-    writeInt64(view, bodyAt - 12, input.preparedTransactionOffset);
+    writeViewLong(view, bodyAt - 12, input.preparedTransactionOffset);
     view.setInt32(bodyAt - 4, bodyBytes);
     const bodyEnd = bodyAt + bodyBytes;
 
@@ -117,9 +119,9 @@ export class RecordWriter {
   /** Fills in the offsets and the time, which are assigned at the append. */
   stamp(chunk: Chunk, queueOffset: number, storeTimestamp: number): void {
     const { view, used } = chunk;
-    writeInt64(view, used + RECORD.queueOffset, queueOffset);
-    writeInt64(view, used + RECORD.logOffset, chunk.start + used);
-    writeInt64(view, this.#storeTimestampAt, storeTimestamp);
+    writeViewLong(view, used + RECORD.queueOffset, queueOffset);
+    writeViewLong(view, used + RECORD.logOffset, chunk.start + used);
+    writeViewLong(view, this.#storeTimestampAt, storeTimestamp);
   }
 
   /** Writes both hosts; returns the position after them. */
@@ -191,7 +193,7 @@ export class RecordWriter {
       buffer,
       value,
     );
-    buffer[value + bytes] = VALUE_END;
+    buffer[value + bytes] = PROPERTY_SEPARATOR;
     this.walk.uniqueKeyStart = value;
     this.walk.uniqueKeyEnd = value + bytes;
     return value + bytes + 1;
@@ -200,8 +202,8 @@ export class RecordWriter {
 
 /** Adds the last 0x02 if it is missing; returns where the next property can begin. */
 function closed(buffer: Buffer, start: number, end: number): number {
-  if (end === start || buffer[end - 1] === VALUE_END) return end;
-  buffer[end] = VALUE_END;
+  if (end === start || buffer[end - 1] === PROPERTY_SEPARATOR) return end;
+  buffer[end] = PROPERTY_SEPARATOR;
   return end + 1;
 }
 

@@ -2,14 +2,14 @@
  * Registers a record in the log for its queue and the index, both for new messages and for those
  * that recovery finds.
  */
-import { javaHashBytes, LastView, skipPlainWords } from '../../protocol/mod.ts';
+
+import { javaHashBytes, type PropertyScan, skipPlainWords, ViewCache } from '../../protocol/mod.ts';
 import { keyHash } from '../index/message-index.ts';
 import { hasQueuePlace, isRolledBack } from '../log/record-layout.ts';
-import type { PropertyWalk } from '../properties/property-walk.ts';
 import type { QueueTopic } from '../queues/consume-queue.ts';
+import { NO_QUEUE } from '../queues/pending-ring.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Dispatch } from './dispatch.ts';
-import { NO_QUEUE } from './pending-ring.ts';
 
 const BLANK = 32;
 /** RocketMQ's delay for a level it does not know. */
@@ -32,7 +32,7 @@ export class Placed {
 export class DispatchNotes {
   readonly #dispatch: Pick<Dispatch, 'pending'>;
   readonly #options: DispatchNotesOptions;
-  readonly #views = new LastView();
+  readonly #views = new ViewCache();
 
   constructor(dispatch: Pick<Dispatch, 'pending'>, options: DispatchNotesOptions) {
     this.#dispatch = dispatch;
@@ -81,5 +81,5 @@ export class DispatchNotes {
 /** A record's parsed properties and the buffer that they are in. */
 export interface Found {
   buffer: Buffer;
-  readonly walk: PropertyWalk;
+  readonly walk: PropertyScan;
 }

@@ -9,7 +9,7 @@
 import type { MessageIndex } from '../index/message-index.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
-import { NO_QUEUE, PendingRing } from './pending-ring.ts';
+import { NO_QUEUE, PendingRing } from '../queues/pending-ring.ts';
 
 const NONE: readonly number[] = [];
 

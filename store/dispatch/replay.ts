@@ -3,19 +3,19 @@
  * replica receives. Both look at each record once. Messages from clients are added by
  * `appender.ts`.
  */
+
+import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
 import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
-import { equals } from '../properties/property-names.ts';
-import { PropertyWalk } from '../properties/property-walk.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
+import { NO_QUEUE } from '../queues/pending-ring.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Dispatch } from './dispatch.ts';
 import { type DispatchNotes, type Found, Placed } from './dispatch-requests.ts';
-import { NO_QUEUE } from './pending-ring.ts';
 
 export interface ReplayParts {
   readonly log: Log;
@@ -29,7 +29,7 @@ export class Replay {
   readonly #parts: ReplayParts;
   #queuesEnd: number;
   readonly #placed = new Placed();
-  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyWalk() };
+  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyScan() };
   /** The topic of the last record; the next one often has the same. */
   #topic: StoredTopic | undefined;
   /** Store time of the newest message; 0 if there was none. */
@@ -81,7 +81,7 @@ export class Replay {
       last !== undefined &&
       !last.isRemoved &&
       last.nameBytes.length === topicEnd - topicStart &&
-      equals(last.nameBytes, buffer, topicStart);
+      hasBytesAt(last.nameBytes, buffer, topicStart);
     if (isLast && (last.hasBatches || !isBatch(sysFlag))) return last;
     const name = buffer.toString('utf8', topicStart, topicEnd);
     // A replica gets a new topic's messages before its settings.

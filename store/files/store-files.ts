@@ -90,3 +90,20 @@ export async function removeAbort(disk: Disk, folder: string): Promise<void> {
   await disk.remove(`${folder}/abort`);
   disk.syncFolder(folder);
 }
+
+/** The folders of those parts of a store that grow with its messages. */
+export interface StoreFolders {
+  readonly log: string;
+  readonly queues: string;
+  readonly index: string;
+}
+
+export function storeFolders({
+  folder,
+  commitLogFolder = `${folder}/commitlog`,
+}: {
+  readonly folder: string;
+  readonly commitLogFolder?: string;
+}): StoreFolders {
+  return { log: commitLogFolder, queues: `${folder}/consumequeue`, index: `${folder}/index` };
+}

@@ -11,11 +11,17 @@
  * written later, page by page; until then the file's slots are out of date.
  */
 
-import { readLong, viewOf, writeLong } from '../../protocol/mod.ts';
+import {
+  allocateWithView,
+  readLong,
+  readViewLong,
+  viewOf,
+  writeLong,
+  writeViewLong,
+} from '../../protocol/mod.ts';
 import type { OpenFile } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
-import { allocateViewed, readInt64, writeInt64 } from '../log/int64.ts';
 import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
 
 const HEADER_BYTES = 40;
@@ -186,7 +192,7 @@ export class IndexFile {
     const view = this.#stagedFor(number);
     const at = (number - this.#stagedFirst) * ENTRY_BYTES;
     view.setInt32(at + ENTRY.hash, hash);
-    writeInt64(view, at + ENTRY.logOffset, logOffset);
+    writeViewLong(view, at + ENTRY.logOffset, logOffset);
     view.setInt32(at + ENTRY.seconds, secondsSince(this.#beginTime, timestamp));
     view.setInt32(at + ENTRY.previous, previous);
     this.#slots.set(slot, number);
@@ -217,7 +223,7 @@ export class IndexFile {
       const time = begin + this.#entryView.getInt32(ENTRY.seconds) * 1000;
       if (time < beginMs) break;
       if (this.#entryView.getInt32(ENTRY.hash) === hash && time <= endMs) {
-        hits.push(readInt64(this.#entryView, ENTRY.logOffset));
+        hits.push(readViewLong(this.#entryView, ENTRY.logOffset));
       }
       const previous = this.#entryView.getInt32(ENTRY.previous);
       if (previous >= number) break;
@@ -246,7 +252,7 @@ export class IndexFile {
     let last = this.#next - 1;
     let slots = this.#slotsUsed;
     for (; last > 0 && this.#readEntry(last); last--) {
-      if (readInt64(this.#entryView, ENTRY.logOffset) < logOffset) break;
+      if (readViewLong(this.#entryView, ENTRY.logOffset) < logOffset) break;
       if (this.#entryView.getInt32(ENTRY.previous) === 0) slots--;
     }
     if (last + 1 === this.#next) return header;
@@ -254,7 +260,7 @@ export class IndexFile {
     // entry.
     const endTime = this.#beginTime + (this.#entryView.getInt32(ENTRY.seconds) + 1) * 1000;
     writeLong(header, Math.min(this.#endTime, endTime), AT.endTime);
-    writeLong(header, readInt64(this.#entryView, ENTRY.logOffset), AT.endOffset);
+    writeLong(header, readViewLong(this.#entryView, ENTRY.logOffset), AT.endOffset);
     header.writeInt32BE(slots, AT.slots);
     header.writeInt32BE(last + 1, AT.next);
     return header;
@@ -339,7 +345,7 @@ export class IndexFile {
       const previous = this.#entryView.getInt32(ENTRY.previous);
       const isOfChain =
         this.#entryView.getInt32(ENTRY.hash) % this.#size.slots === slot &&
-        readInt64(this.#entryView, ENTRY.logOffset) >= this.#endOffset;
+        readViewLong(this.#entryView, ENTRY.logOffset) >= this.#endOffset;
       if (!isOfChain || previous >= number) return undefined;
       number = previous;
     }
@@ -385,7 +391,7 @@ export class IndexFile {
       this.writeEntries();
       return this.#stagedView;
     }
-    const { buffer, view } = allocateViewed(BLOCK_BYTES);
+    const { buffer, view } = allocateWithView(BLOCK_BYTES);
     this.#staged = buffer;
     this.#stagedView = view;
     return view;

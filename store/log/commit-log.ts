@@ -14,9 +14,8 @@ import { assert, DiskError } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
-import type { ReadLimits } from '../reading/queue-reader.ts';
 import { LogBlocks } from './block-cache.ts';
-import { LogStream } from './log-prefetcher.ts';
+import { LogStream, type MemoryLimit } from './log-prefetcher.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
 import { NextFile } from './preallocation.ts';
@@ -59,7 +58,7 @@ export class CommitLog {
     segments: Segments,
     files: OpenFiles,
     end: number,
-    { readLimits, tailBytes }: { readLimits: ReadLimits; tailBytes: number },
+    { readLimits, tailBytes }: { readLimits: MemoryLimit; tailBytes: number },
   ) {
     this.segments = segments;
     this.#files = files;

@@ -12,7 +12,6 @@
 import { viewOf } from '../../protocol/mod.ts';
 import { type Disk, DiskError, type ReadDone } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
-import type { ReadLimits } from '../reading/queue-reader.ts';
 
 export const STREAM_PART_BYTES = 2 * 1024 * 1024;
 const PARTS_AHEAD = 3;
@@ -28,12 +27,17 @@ const ALL_MEMORY_FACTOR = 2.5;
 /** After a cold read elsewhere in the log, this many parts are loaded through the page cache. */
 const SHARED_PARTS = 128;
 
+export interface MemoryLimit {
+  /** Messages in this many bytes at the end of the log count as being in memory. */
+  readonly memoryBytes: number;
+}
+
 export interface StreamParts {
   readonly segments: Segments;
   readonly disk: Pick<Disk, 'allocate'>;
   /** The end of what may be loaded. */
   readonly limit: () => number;
-  readonly readLimits: Pick<ReadLimits, 'memoryBytes'>;
+  readonly readLimits: MemoryLimit;
 }
 
 class Part {

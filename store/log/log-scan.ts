@@ -12,11 +12,11 @@ import {
   MAGIC_V2,
   RECORD,
   RECORD_BYTES_MIN,
+  readViewLong,
   viewOf,
 } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
-import { readInt64 } from './int64.ts';
 import { bodyAt, storeTimestampAt } from './record-layout.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
@@ -92,10 +92,10 @@ export class ScannedRecord {
     this.buffer = buffer;
     this.size = size;
     this.queueId = view.getInt32(position + RECORD.queueId);
-    this.queueOffset = readInt64(view, position + RECORD.queueOffset);
+    this.queueOffset = readViewLong(view, position + RECORD.queueOffset);
     this.sysFlag = view.getInt32(position + RECORD.sysFlag);
-    this.logOffset = readInt64(view, position + RECORD.logOffset);
-    this.storeTimestamp = readInt64(view, position + storeTimestampAt(this.sysFlag));
+    this.logOffset = readViewLong(view, position + RECORD.logOffset);
+    this.storeTimestamp = readViewLong(view, position + storeTimestampAt(this.sysFlag));
     const bodyStart = position + bodyAt(this.sysFlag);
     const bodyEnd = bodyStart + view.getInt32(bodyStart - 4);
     const end = position + size;
@@ -207,7 +207,7 @@ export class LogScan {
       for (let at = 0; at + RECORD_BYTES_MIN <= filled; at++) {
         const magic = view.getInt32(at + RECORD.magic);
         if (magic !== MAGIC_V1 && magic !== MAGIC_V2) continue;
-        const isInPlace = readInt64(view, at + RECORD.logOffset) === start + at;
+        const isInPlace = readViewLong(view, at + RECORD.logOffset) === start + at;
         if (isInPlace && start + at < limit && this.find(start + at)) return start + at;
       }
     }

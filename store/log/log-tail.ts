@@ -39,9 +39,6 @@ export class Chunk {
   }
 }
 
-/** Where a record is written: a buffer and its view. */
-export type Target = Pick<Chunk, 'buffer' | 'view'>;
-
 export class LogTail {
   /** Oldest first; the last one is `current`. */
   readonly #chunks: Chunk[] = [];

@@ -9,9 +9,9 @@ import {
   MAGIC_V2,
   RECORD,
   RECORD_BYTES_MIN,
+  readViewLong,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
-import { readInt64 } from './int64.ts';
 
 /**
  * Size of the fields between hosts and body: reconsumeTimes, preparedTransactionOffset, bodyLength.
@@ -29,7 +29,7 @@ export function isRecordAt(view: DataView, at: number, logOffset: number): boole
   return (
     (magic === MAGIC_V1 || magic === MAGIC_V2) &&
     view.getInt32(at + RECORD.size) >= RECORD_BYTES_MIN &&
-    readInt64(view, at + RECORD.logOffset) === logOffset
+    readViewLong(view, at + RECORD.logOffset) === logOffset
   );
 }
 

@@ -7,7 +7,7 @@
  * The first 20 bytes are those of an entry in any other queue. The last two fields are RocketMQ's,
  * for compacted topics.
  */
-import { readInt64, writeInt64 } from '../log/int64.ts';
+import { readViewLong, writeViewLong } from '../../protocol/mod.ts';
 
 export const UNIT_BYTES = 46;
 /** RocketMQ keeps the number of messages in 16 bits. */
@@ -32,7 +32,7 @@ export class UnitView {
   position = 0;
 
   get logOffset(): number {
-    return readInt64(this.view, this.position);
+    return readViewLong(this.view, this.position);
   }
 
   get size(): number {
@@ -40,11 +40,11 @@ export class UnitView {
   }
 
   get storeTimestamp(): number {
-    return readInt64(this.view, this.position + AT.storeTimestamp);
+    return readViewLong(this.view, this.position + AT.storeTimestamp);
   }
 
   get first(): number {
-    return readInt64(this.view, this.position + AT.first);
+    return readViewLong(this.view, this.position + AT.first);
   }
 
   get messages(): number {
@@ -65,11 +65,11 @@ export class UnitView {
 
   set(unit: Unit): void {
     const { view, position } = this;
-    writeInt64(view, position, unit.logOffset);
+    writeViewLong(view, position, unit.logOffset);
     view.setInt32(position + AT.size, unit.size);
-    writeInt64(view, position + AT.tagsCode, unit.tagsCode);
-    writeInt64(view, position + AT.storeTimestamp, unit.storeTimestamp);
-    writeInt64(view, position + AT.first, unit.first);
+    writeViewLong(view, position + AT.tagsCode, unit.tagsCode);
+    writeViewLong(view, position + AT.storeTimestamp, unit.storeTimestamp);
+    writeViewLong(view, position + AT.first, unit.first);
     view.setInt16(position + AT.messages, unit.messages);
     view.setInt32(position + AT.compacted, -1);
     view.setInt32(position + AT.compacted + 4, 0);

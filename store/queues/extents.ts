@@ -15,9 +15,8 @@
  *
  * Invariant: on disk it is never ahead of the log.
  */
-import { crc32, readLong, viewOf, writeLong } from '../../protocol/mod.ts';
+import { crc32, hasBytesAt, readLong, viewOf, writeLong } from '../../protocol/mod.ts';
 import type { OpenFiles } from '../files/open-files.ts';
-import { equals } from '../properties/property-names.ts';
 import type { ConsumeQueue } from './consume-queue.ts';
 import type { QueueExtent } from './queue-files.ts';
 
@@ -100,7 +99,7 @@ export class Extents {
       const start = at + QUEUE_BYTES;
       const end = start + view.getUint8(at + AT.name);
       if (end > bytes.length || view.getInt32(at) !== crc32(bytes, at + 4, end)) return;
-      if (topicBytes.length !== end - start || !equals(topicBytes, bytes, start)) {
+      if (topicBytes.length !== end - start || !hasBytesAt(topicBytes, bytes, start)) {
         topicBytes = bytes.subarray(start, end);
         topic = topicBytes.toString();
       }

@@ -3,8 +3,7 @@
  *
  *     i64 log offset | i32 size | i64 tags code
  */
-import { type Int64, int64Of } from '../../protocol/mod.ts';
-import { readInt64 } from '../log/int64.ts';
+import { type Int64, int64Of, readViewLong } from '../../protocol/mod.ts';
 
 export const ENTRY_BYTES = 20;
 export const SIZE_AT = 8;
@@ -31,7 +30,7 @@ export class EntryRun {
   messages: Int32Array = NO_MESSAGES;
 
   logOffset(index: number): number {
-    return readInt64(this.view, this.position + index * ENTRY_BYTES);
+    return readViewLong(this.view, this.position + index * ENTRY_BYTES);
   }
 
   size(index: number): number {

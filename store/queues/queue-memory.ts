@@ -3,9 +3,8 @@
  * from files, and the list of files that were written but not yet synced.
  */
 
-import { viewOf } from '../../protocol/mod.ts';
+import { allocateWithView, viewOf } from '../../protocol/mod.ts';
 import type { DiskError } from '../../runtime/mod.ts';
-import { allocateViewed } from '../log/int64.ts';
 import { EntryPages } from './entry-cache.ts';
 import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';
 
@@ -28,7 +27,7 @@ export interface Ring {
 }
 
 /** The ring of a queue that has had no message since it was opened. */
-export const NO_RING: Ring = { ...allocateViewed(0), start: 0, bytes: 0 };
+export const NO_RING: Ring = { ...allocateWithView(0), start: 0, bytes: 0 };
 
 export class QueueMemory {
   /** Buffer for reading single entries. */
@@ -81,12 +80,12 @@ export class QueueMemory {
 
   #make(bytes: number): Ring {
     this.#bytes += bytes;
-    const { buffer, view } = allocateViewed(bytes);
+    const { buffer, view } = allocateWithView(bytes);
     return { buffer, view, start: 0, bytes };
   }
 
   #makeSmallRings(): void {
-    const { buffer, view } = allocateViewed(SMALL_RINGS_A_BUFFER * RING_BYTES_MIN);
+    const { buffer, view } = allocateWithView(SMALL_RINGS_A_BUFFER * RING_BYTES_MIN);
     for (let start = 0; start < buffer.length; start += RING_BYTES_MIN) {
       this.#smallRings.push({ buffer, view, start, bytes: RING_BYTES_MIN });
     }

@@ -4,8 +4,8 @@
  * number of queues open at one time, plus some recently removed ones.
  */
 
-import type { PendingRing } from '../dispatch/pending-ring.ts';
 import type { ConsumeQueue } from './consume-queue.ts';
+import type { PendingRing } from './pending-ring.ts';
 
 interface Released {
   readonly reference: number;

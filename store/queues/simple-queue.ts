@@ -8,8 +8,9 @@
  * Invariant: the entry of queue offset q is at byte 20 q, entries exist only for confirmed
  * messages, and `first in memory ≤ written ≤ maxOffset ≤ nextOffset`.
  */
+
+import { writeViewLong } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
-import { writeInt64 } from '../log/int64.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
 import { ENTRY_BYTES, EntryRun, FILLER_SIZE, SIZE_AT, TAGS_AT } from './queue-entries.ts';
@@ -57,9 +58,9 @@ export class SimpleQueue extends ConsumeQueue {
     if (this.#max === this.#roomEnd) this.#makeRoom(storeTimestamp);
     const { view, start, bytes } = this.#ring;
     const at = start + ((this.#max * ENTRY_BYTES) % bytes);
-    writeInt64(view, at, logOffset);
+    writeViewLong(view, at, logOffset);
     view.setInt32(at + SIZE_AT, size);
-    writeInt64(view, at + TAGS_AT, tagsCode);
+    writeViewLong(view, at + TAGS_AT, tagsCode);
     this.#max++;
   }
 

@@ -8,6 +8,7 @@
  * large it is.
  */
 
+import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { UNIT_BYTES } from '../queues/batch-unit.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
@@ -24,13 +25,11 @@ export type ReadStatus =
   | 'OFFSET_OVERFLOW_ONE'
   | 'OFFSET_OVERFLOW_BADLY';
 
-export interface ReadLimits {
+export interface ReadLimits extends MemoryLimit {
   readonly bytesInMemory: number;
   readonly messagesInMemory: number;
   readonly bytesOnDisk: number;
   readonly messagesOnDisk: number;
-  /** Messages in this many bytes at the end of the log count as being in memory. */
-  readonly memoryBytes: number;
   /** Bytes of queue entries that a filtered read examines. */
   readonly filterBytes: number;
 }

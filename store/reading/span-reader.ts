@@ -7,16 +7,15 @@
  * Consumers check the bodies.
  */
 
-import { LastView, RECORD, RECORD_BYTES_MIN, viewOf } from '../../protocol/mod.ts';
+import { RECORD, RECORD_BYTES_MIN, readViewLong, ViewCache, viewOf } from '../../protocol/mod.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { readInt64 } from '../log/int64.ts';
 import { isRecordAt } from '../log/record-layout.ts';
 import { LentBytes } from '../log/zero-copy.ts';
 import type { QueueRead } from './queue-reader.ts';
 
 export class SpanReader {
   readonly #log: CommitLog;
-  readonly #views = new LastView();
+  readonly #views = new ViewCache();
 
   constructor(log: CommitLog) {
     this.#log = log;
@@ -79,7 +78,7 @@ function areRecords(
   let at = from;
   while (at + RECORD_BYTES_MIN <= end) {
     const size = view.getInt32(at);
-    const queueOffset = readInt64(view, at + RECORD.queueOffset);
+    const queueOffset = readViewLong(view, at + RECORD.queueOffset);
     const isRecord =
       isRecordAt(view, at, logOffset + at - from) &&
       view.getInt32(at + RECORD.queueId) === queueId &&

@@ -7,17 +7,43 @@
  * and the log last.
  */
 
+import type { Checkpoint } from '../checkpoint/checkpoint.ts';
 import type { WriteBehind } from '../checkpoint/write-behind.ts';
+import type { Dispatch } from '../dispatch/dispatch.ts';
+import type { Replay } from '../dispatch/replay.ts';
+import type { IndexGap } from '../index/index-gap.ts';
+import type { MessageIndex } from '../index/message-index.ts';
+import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, recordBefore } from '../log/log-scan.ts';
 import type { LogOffset } from '../log/offsets.ts';
 import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
-import type { StoreParts } from '../opening.ts';
+import type { Extents } from '../queues/extents.ts';
+import type { Queues } from '../queues/queues.ts';
+import type { IndexBuild } from '../repair/index-build.ts';
+import type { Repairs } from '../repair/repairs.ts';
+
+export interface TruncationParts {
+  readonly log: CommitLog;
+  readonly checkpoint: Checkpoint;
+  readonly dispatch: Dispatch;
+  readonly replay: Replay;
+  readonly queues: Queues;
+  readonly extents: Extents;
+  readonly repair: Repairs;
+  readonly index: MessageIndex | undefined;
+  readonly indexGap: IndexGap;
+  readonly indexBuild: IndexBuild | undefined;
+}
 
 /**
  * Requires that all appended messages are written, and that `offset` is the start of a record or
  * the end of the log. Throws `DiskError`.
  */
-export function truncate(parts: StoreParts, writeBehind: WriteBehind, offset: LogOffset): void {
+export function truncate(
+  parts: TruncationParts,
+  writeBehind: WriteBehind,
+  offset: LogOffset,
+): void {
   const { dispatch, extents, log } = parts;
   dispatch.takeBack(offset);
   if (offset < dispatch.end) cutDerived(parts, writeBehind, offset);
@@ -27,7 +53,7 @@ export function truncate(parts: StoreParts, writeBehind: WriteBehind, offset: Lo
   parts.replay.goBackTo(offset);
 }
 
-function cutDerived(parts: StoreParts, writeBehind: WriteBehind, offset: LogOffset): void {
+function cutDerived(parts: TruncationParts, writeBehind: WriteBehind, offset: LogOffset): void {
   const { checkpoint, dispatch, index, indexBuild, indexGap, log, queues, repair } = parts;
   writeBehind.dropRound();
   // An index that is still being built begins anew.
@@ -50,7 +76,7 @@ function cutDerived(parts: StoreParts, writeBehind: WriteBehind, offset: LogOffs
 }
 
 /** Cuts each queue at its first message that is removed from the log. */
-function cutQueues({ dispatch, extents, log, queues }: StoreParts, offset: LogOffset): void {
+function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: LogOffset): void {
   const ends = new Map<string, Map<number, number>>();
   const until = dispatch.end;
   new LogScan(log.segments).run(

@@ -4,10 +4,11 @@
  * log again. Meanwhile the queue is behind: its new messages are read from the log too, until the
  * end of the log is reached.
  */
+
+import { PropertyScan } from '../../protocol/mod.ts';
 import { DiskError, type Timer } from '../../runtime/mod.ts';
 import { LogScan, type ScannedRecord, tellDamage } from '../log/log-scan.ts';
 import { hasQueuePlace } from '../log/record-layout.ts';
-import { PropertyWalk } from '../properties/property-walk.ts';
 import type { BatchQueue } from '../queues/batch-queue.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { UnitView } from '../queues/batch-unit.ts';
@@ -34,7 +35,7 @@ interface Repaired {
 export class BatchRepair {
   readonly #parts: BatchRepairParts;
   readonly #scan: LogScan;
-  readonly #walk = new PropertyWalk();
+  readonly #walk = new PropertyScan();
   /** By topic and queue id. */
   readonly #repaired = new Map<string, Repaired>();
   #timer: Timer | undefined;

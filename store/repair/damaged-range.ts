@@ -3,8 +3,7 @@
  * Where queue offsets are missing there, the messages are lost, and the new entries say so.
  */
 
-import { viewOf } from '../../protocol/mod.ts';
-import { writeInt64 } from '../log/int64.ts';
+import { viewOf, writeViewLong } from '../../protocol/mod.ts';
 import { ENTRY_BYTES, FILLER_SIZE, SIZE_AT, TAGS_AT } from '../queues/queue-entries.ts';
 import type { SimpleQueue } from '../queues/simple-queue.ts';
 
@@ -79,9 +78,9 @@ export class DamagedStretch {
   #put(logOffset: number, size: number, tagsCode: number): void {
     if (this.#count === ENTRIES_MAX) this.write();
     const at = this.#count++ * ENTRY_BYTES;
-    writeInt64(this.#view, at, logOffset);
+    writeViewLong(this.#view, at, logOffset);
     this.#view.setInt32(at + SIZE_AT, size);
-    writeInt64(this.#view, at + TAGS_AT, tagsCode);
+    writeViewLong(this.#view, at + TAGS_AT, tagsCode);
     this.#next++;
   }
 }

@@ -5,13 +5,14 @@
  * The log is scanned from the last valid entry before the damage to the first valid one after it,
  * for all damaged queues at once, some MiB at a time.
  */
+
+import { PropertyScan } from '../../protocol/mod.ts';
 import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
 import type { DispatchNotes } from '../dispatch/dispatch-requests.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, type ScannedRecord, tellDamage } from '../log/log-scan.ts';
 import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
 import type { Observers } from '../observers.ts';
-import { PropertyWalk } from '../properties/property-walk.ts';
 import { EntryRun } from '../queues/queue-entries.ts';
 import type { SimpleQueue } from '../queues/simple-queue.ts';
 import { DamagedStretch, type Surroundings } from './damaged-range.ts';
@@ -39,7 +40,7 @@ export class QueueRepair {
   readonly #stretches = new Map<string, DamagedStretch>();
   #position = 0;
   #end = 0;
-  readonly #walk = new PropertyWalk();
+  readonly #walk = new PropertyScan();
   #timer: Timer | undefined;
   #isStopped = false;
 

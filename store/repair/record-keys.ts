@@ -1,17 +1,17 @@
 /** Finds the keys of records in the log, for an index that is built later than its messages. */
+
+import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
 import { AssertionError } from '../../runtime/mod.ts';
 import { DispatchNotes, type Found, Placed } from '../dispatch/dispatch-requests.ts';
-import { NO_QUEUE, PendingRing } from '../dispatch/pending-ring.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
-import { equals } from '../properties/property-names.ts';
-import { PropertyWalk } from '../properties/property-walk.ts';
+import { NO_QUEUE, PendingRing } from '../queues/pending-ring.ts';
 import { StoredTopic } from '../queues/stored-topic.ts';
 
 export class RecordKeys {
   readonly #pending: PendingRing = new PendingRing(1);
   readonly #notes: DispatchNotes;
   readonly #placed = new Placed();
-  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyWalk() };
+  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyScan() };
   /** The topic of the last record; the next one often has the same. */
   #topic: StoredTopic = topicNamed('');
 
@@ -35,7 +35,7 @@ export class RecordKeys {
   #topicOf({ buffer, topicEnd, topicStart }: ScannedRecord): StoredTopic {
     const { nameBytes } = this.#topic;
     const isLast =
-      nameBytes.length === topicEnd - topicStart && equals(nameBytes, buffer, topicStart);
+      nameBytes.length === topicEnd - topicStart && hasBytesAt(nameBytes, buffer, topicStart);
     if (!isLast) this.#topic = topicNamed(buffer.toString('utf8', topicStart, topicEnd));
     return this.#topic;
   }

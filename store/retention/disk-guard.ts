@@ -6,8 +6,17 @@
  * space on all three, and a message needs space on each.
  */
 import type { Disk, DiskError, DiskSpace, Log } from '../../runtime/mod.ts';
-import type { StoreFolders } from '../files/store-folders.ts';
-import type { DiskLevels } from '../store-options.ts';
+import type { StoreFolders } from '../files/store-files.ts';
+
+/** Used shares of the disk, between 0 and 1. */
+export interface DiskLevels {
+  /** Above this, expired files are removed at any hour. */
+  readonly cleanRatio: number;
+  /** Above this, the oldest files are removed even if they have not expired. */
+  readonly cleanForciblyRatio: number;
+  /** Above this, messages are refused. */
+  readonly refuseRatio: number;
+}
 
 export interface StoreDisk extends DiskSpace {
   readonly folder: string;

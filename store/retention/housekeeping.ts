@@ -2,23 +2,35 @@
  * Keeps the store within its disk: checks the disk and removes expired files from time to time, and
  * more often while the disk refuses writes.
  */
-import type { Clock, DiskError, Timer } from '../../runtime/mod.ts';
+
+import type { Clock, DiskError, Runtime, Timer } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
-import type { StoreParts } from '../opening.ts';
-import { type LogUser, Retention } from './retention.ts';
+import type { QueueMemory } from '../queues/queue-memory.ts';
+import {
+  type LogUser,
+  Retention,
+  type RetentionOptions,
+  type RetentionParts,
+} from './retention.ts';
 
 /** Time between two checks of a full disk. */
 const PROBE_INTERVAL_MS = 1000;
 
+export interface HousekeepingParts extends Omit<RetentionParts, 'clock' | 'logger' | 'keepFrom'> {
+  readonly runtime: Pick<Runtime, 'clock' | 'log'>;
+  readonly options: RetentionOptions & { readonly cleanIntervalMs: number };
+  readonly memory: QueueMemory;
+}
+
 export class Housekeeping {
-  readonly #parts: StoreParts;
+  readonly #parts: HousekeepingParts;
   readonly #clock: Clock;
   readonly #retention: Retention;
   readonly #cleaning: Timer;
   #probe: Timer | undefined;
 
   /** `keepFrom`: the log from this offset on must stay. */
-  constructor(parts: StoreParts, keepFrom: () => number) {
+  constructor(parts: HousekeepingParts, keepFrom: () => number) {
     const { guard, options, runtime } = parts;
     const { clock, log: logger } = runtime;
     this.#parts = parts;

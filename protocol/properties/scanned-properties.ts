@@ -2,7 +2,7 @@
  * The properties of a message that the store needs. A span is empty if the message does not have
  * the property.
  */
-export class PropertyFacts {
+export class ScannedProperties {
   tagsStart = 0;
   tagsEnd = 0;
   keysStart = 0;
@@ -31,7 +31,7 @@ export class PropertyFacts {
   }
 
   /** Copies `facts` and moves all its positions by `by` bytes. */
-  take(facts: PropertyFacts, by: number): void {
+  take(facts: ScannedProperties, by: number): void {
     this.tagsStart = facts.tagsStart + by;
     this.tagsEnd = facts.tagsEnd + by;
     this.keysStart = facts.keysStart + by;

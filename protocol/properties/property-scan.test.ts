@@ -1,8 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { copyUnescaped, parseProperties, viewOf } from '../../protocol/mod.ts';
+import { viewOf } from '../bytes/data-view.ts';
+import { copyUnescaped } from '../json/json-unescape.ts';
+import { parseProperties } from './properties.ts';
 import { PropertyNames } from './property-names.ts';
-import { PropertyWalk } from './property-walk.ts';
+import { PropertyScan } from './property-scan.ts';
 
 const meant = ['TAGS', 'KEYS', 'UNIQ_KEY', 'WAIT', 'DELAY', '__SHARDINGKEY'];
 const names = [...meant, 'TAGX', 'UNIQ_KEX', '__SHARDINGKEX', 'a', ''];
@@ -16,7 +18,7 @@ const anyText = fc
   .map(([items, end]) => items.map((item) => item.join('')).join('\u0002') + end);
 
 test('the walk finds the same properties as the decoder', () => {
-  const walk = new PropertyWalk();
+  const walk = new PropertyScan();
   fc.assert(
     fc.property(anyText, fc.nat({ max: 9 }), (text, padding) => {
       const buffer = Buffer.from(`${'x'.repeat(padding)}${text}yy`);
@@ -45,7 +47,7 @@ test('the walk finds the same properties as the decoder', () => {
 });
 
 test('copying from JSON gives the same result as unescaping and then walking, or returns -1', () => {
-  const [both, walk] = [new PropertyWalk(), new PropertyWalk()];
+  const [both, walk] = [new PropertyScan(), new PropertyScan()];
   const reserved = new PropertyNames(['DELAY', 'a']);
   const escaped = fc
     .tuple(anyText, fc.constantFrom('', '"', '\u00fc', '\n', '\ud83d\ude00'))
@@ -76,7 +78,7 @@ test('copying from JSON gives the same result as unescaping and then walking, or
 });
 
 test('properties that resemble the last ones are copied and found correctly at any position', () => {
-  const [both, walk] = [new PropertyWalk(), new PropertyWalk()];
+  const [both, walk] = [new PropertyScan(), new PropertyScan()];
   const reserved = new PropertyNames(['DELAY', 'a']);
   const letters = fc.array(fc.tuple(fc.nat(), fc.constantFrom('x', 'T', '7', ' ', 'é')), {
     maxLength: 5,
@@ -108,7 +110,7 @@ test('properties that resemble the last ones are copied and found correctly at a
   );
 });
 
-function facts(walk: PropertyWalk): unknown {
+function facts(walk: PropertyScan): unknown {
   const { tagsStart, tagsEnd, keysStart, keysEnd, uniqueKeyStart, uniqueKeyEnd } = walk;
   const { delayLevel, isSharded, waits, isReserved } = walk;
   const spans = [
@@ -120,7 +122,7 @@ function facts(walk: PropertyWalk): unknown {
 }
 
 test('a reserved name is found among any other properties', () => {
-  const walk = new PropertyWalk();
+  const walk = new PropertyScan();
   const reserved = new PropertyNames(['POP_CK', 'DELAY']);
   const isReserved = (text: string): boolean => {
     walk.run(Buffer.from(text), 0, Buffer.byteLength(text), reserved);
@@ -143,7 +145,7 @@ test('properties that differ from the last ones in any one byte are read as by a
     '__IDEMPOTENT=true',
   ];
   const usual = Buffer.from(items.join('\u0002').replaceAll('=', '\u0001'));
-  const read = (walk: PropertyWalk, bytes: Buffer, start: number) => {
+  const read = (walk: PropertyScan, bytes: Buffer, start: number) => {
     walk.run(bytes, start, bytes.length, reserved);
     const spans = [
       [walk.tagsStart, walk.tagsEnd],
@@ -155,11 +157,11 @@ test('properties that differ from the last ones in any one byte are read as by a
   };
   for (let at = 0; at < usual.length; at++) {
     for (const byte of 'X7 \u0001\u0002') {
-      const walk = new PropertyWalk();
+      const walk = new PropertyScan();
       for (let times = 0; times < 3; times++) read(walk, usual, 0);
       const other = Buffer.concat([Buffer.alloc(5), usual]);
       other.write(byte, 5 + at);
-      expect(read(walk, other, 5)).toEqual(read(new PropertyWalk(), other, 5));
+      expect(read(walk, other, 5)).toEqual(read(new PropertyScan(), other, 5));
     }
   }
 });

@@ -4,26 +4,22 @@
  * again. Follows RocketMQ's decoder: the last separator may be missing, items without a name or a
  * value are ignored, and of several items with the same name the last one wins.
  */
+import { hasBytesAt } from '../bytes/copy-compare.ts';
+import { ViewCache, type ViewedBuffer } from '../bytes/data-view.ts';
 import {
+  ESCAPED_SEPARATOR_BYTES,
   findNameEnd,
   findValueEnd,
-  LastView,
   NAME_SEPARATOR,
-  PROPERTY,
   PROPERTY_SEPARATOR,
-} from '../../protocol/mod.ts';
-import type { Target } from '../log/log-tail.ts';
-import { PropertyFacts } from './property-facts.ts';
-import { PlainPropertyMemo, PropertyMemo } from './property-memo.ts';
-import type { PropertyNames } from './property-names.ts';
+} from './properties.ts';
+import { PROPERTY, type PropertyNames } from './property-names.ts';
+import { EscapedScanCache, PlainScanCache } from './property-scan-cache.ts';
+import { ScannedProperties } from './scanned-properties.ts';
 
-const NAME_END = NAME_SEPARATOR;
-const VALUE_END = PROPERTY_SEPARATOR;
 const BACKSLASH = 0x5c;
 const ZERO = 0x30;
 const U = 0x75;
-/** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
-const ESCAPE_BYTES = 6;
 /** Number of bytes copied at once if they contain no escape. */
 const WORD_BYTES = 4;
 
@@ -38,17 +34,17 @@ const IDEMPOTENT = Buffer.from(PROPERTY.IDEMPOTENT);
 const SHARDING_KEY = Buffer.from(PROPERTY.SHARDING_KEY);
 const TRUE = Buffer.from('true');
 
-export class PropertyWalk extends PropertyFacts {
-  readonly #views = new LastView();
-  readonly #walkedViews = new LastView();
-  readonly #memo = new PropertyMemo();
+export class PropertyScan extends ScannedProperties {
+  readonly #views = new ViewCache();
+  readonly #walkedViews = new ViewCache();
+  readonly #memo = new EscapedScanCache();
   /** By length, because messages and the broker's copies of them come in turn. */
-  readonly #plainMemos = Array<PlainPropertyMemo | undefined>(PLAIN_MEMOS).fill(undefined);
+  readonly #plainMemos = Array<PlainScanCache | undefined>(PLAIN_MEMOS).fill(undefined);
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
   run(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
     const view = this.#walkedViews.of(buffer);
-    const memo = (this.#plainMemos[(end - start) % PLAIN_MEMOS] ??= new PlainPropertyMemo());
+    const memo = (this.#plainMemos[(end - start) % PLAIN_MEMOS] ??= new PlainScanCache());
     if (memo.match(this, view, start, end, reserved)) return;
     this.reset();
     this.goOn(buffer, start, end, reserved);
@@ -74,7 +70,7 @@ export class PropertyWalk extends PropertyFacts {
    */
   // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
   copyUnescaped(
-    target: Target,
+    target: ViewedBuffer,
     at: number,
     source: Buffer,
     start: number,
@@ -94,7 +90,7 @@ export class PropertyWalk extends PropertyFacts {
 
   // oxlint-disable-next-line eslint/max-params, eslint/complexity -- one loop, two spans
   #copyEach(
-    { buffer: target, view: into }: Target,
+    { buffer: target, view: into }: ViewedBuffer,
     at: number,
     source: Buffer,
     start: number,
@@ -115,9 +111,10 @@ export class PropertyWalk extends PropertyFacts {
       }
       while (from < end && source[from] !== BACKSLASH) target[to++] = source[from++] as number;
       if (from === end) break;
-      const separator = from + ESCAPE_BYTES <= end ? escapedSeparatorAt(source, from) : 0;
+      const separator =
+        from + ESCAPED_SEPARATOR_BYTES <= end ? escapedSeparatorAt(source, from) : 0;
       if (separator === 0) return -1;
-      if (separator === VALUE_END) {
+      if (separator === PROPERTY_SEPARATOR) {
         this.#noteItem(target, item, nameEnd < 0 ? to : nameEnd, to, reserved);
         item = to + 1;
         nameEnd = -1;
@@ -125,7 +122,7 @@ export class PropertyWalk extends PropertyFacts {
         nameEnd = to;
       }
       target[to++] = separator;
-      from += ESCAPE_BYTES;
+      from += ESCAPED_SEPARATOR_BYTES;
     }
     this.#noteItem(target, item, nameEnd < 0 ? to : nameEnd, to, reserved);
     return to;
@@ -152,21 +149,21 @@ export class PropertyWalk extends PropertyFacts {
         this.#noteFour(buffer, start, valueEnd);
         break;
       case 5:
-        if (is(DELAY, buffer, start)) this.delayLevel = levelIn(buffer, value, valueEnd);
+        if (hasBytesAt(DELAY, buffer, start)) this.delayLevel = levelIn(buffer, value, valueEnd);
         break;
       case 8:
-        if (is(UNIQ_KEY, buffer, start)) {
+        if (hasBytesAt(UNIQ_KEY, buffer, start)) {
           this.uniqueKeyStart = value;
           this.uniqueKeyEnd = valueEnd;
         }
         break;
       case 12:
-        if (is(IDEMPOTENT, buffer, start)) {
-          this.isIdempotent = valueEnd - value === TRUE.length && is(TRUE, buffer, value);
+        if (hasBytesAt(IDEMPOTENT, buffer, start)) {
+          this.isIdempotent = valueEnd - value === TRUE.length && hasBytesAt(TRUE, buffer, value);
         }
         break;
       case 13:
-        if (is(SHARDING_KEY, buffer, start)) this.isSharded = true;
+        if (hasBytesAt(SHARDING_KEY, buffer, start)) this.isSharded = true;
         break;
       default:
     }
@@ -174,13 +171,13 @@ export class PropertyWalk extends PropertyFacts {
 
   #noteFour(buffer: Buffer, start: number, valueEnd: number): void {
     const value = start + 5;
-    if (is(TAGS, buffer, start)) {
+    if (hasBytesAt(TAGS, buffer, start)) {
       this.tagsStart = value;
       this.tagsEnd = valueEnd;
-    } else if (is(KEYS, buffer, start)) {
+    } else if (hasBytesAt(KEYS, buffer, start)) {
       this.keysStart = value;
       this.keysEnd = valueEnd;
-    } else if (is(WAIT, buffer, start)) {
+    } else if (hasBytesAt(WAIT, buffer, start)) {
       this.waits = valueEnd - value === TRUE.length && isIgnoringCase(TRUE, buffer, value);
     }
   }
@@ -199,14 +196,7 @@ function hasBackslash(word: number): boolean {
 function escapedSeparatorAt(b: Buffer, p: number): number {
   if (b[p + 1] !== U || b[p + 2] !== ZERO || b[p + 3] !== ZERO || b[p + 4] !== ZERO) return 0;
   const separator = (b[p + 5] as number) - ZERO;
-  return separator === NAME_END || separator === VALUE_END ? separator : 0;
-}
-
-function is(name: Buffer, buffer: Buffer, start: number): boolean {
-  for (let index = 0; index < name.length; index++) {
-    if (name[index] !== buffer[start + index]) return false;
-  }
-  return true;
+  return separator === NAME_SEPARATOR || separator === PROPERTY_SEPARATOR ? separator : 0;
 }
 
 function isIgnoringCase(word: Buffer, buffer: Buffer, start: number): boolean {

@@ -3,22 +3,26 @@
  * few values, each byte is copied the same way, and everything found in them is at the same
  * position.
  */
-import { findNameEnd, findValueEnd, isPlain, PROPERTY, SeenBytes } from '../../protocol/mod.ts';
-import type { Target } from '../log/log-tail.ts';
-import { PropertyFacts } from './property-facts.ts';
-import type { PropertyNames } from './property-names.ts';
+
+import { ByteTemplate, isPlain } from '../bytes/byte-template.ts';
+import type { ViewedBuffer } from '../bytes/data-view.ts';
+import {
+  ESCAPED_SEPARATOR_BYTES,
+  findNameEnd,
+  findValueEnd,
+  NAME_SEPARATOR,
+} from './properties.ts';
+import { PROPERTY, type PropertyNames } from './property-names.ts';
+import { ScannedProperties } from './scanned-properties.ts';
 
 /** Longer properties are parsed each time. */
 const SOURCE_BYTES_MAX = 1024;
 const WORD_BYTES = 4;
 const BACKSLASH = 0x5c;
 const ZERO = 0x30;
-/** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
-const ESCAPE_BYTES = 6;
-const NAME_END = 1;
 
-export class PropertyMemo {
-  readonly #seen = new SeenBytes(SOURCE_BYTES_MAX);
+export class EscapedScanCache {
+  readonly #seen = new ByteTemplate(SOURCE_BYTES_MAX);
   readonly #free = new Uint8Array(SOURCE_BYTES_MAX);
   /** Pairs of positions, in the source and in the target, of whole words and of single bytes. */
   readonly #words = new Int32Array(2 * SOURCE_BYTES_MAX);
@@ -32,12 +36,12 @@ export class PropertyMemo {
   /** Start of the remembered properties in the target. */
   at = 0;
   targetBytes = 0;
-  readonly facts: PropertyFacts = new PropertyFacts();
+  readonly facts: ScannedProperties = new ScannedProperties();
 
   /** Copies [start, end) if it matches the remembered properties; returns false if it does not. */
   // oxlint-disable-next-line eslint/max-params -- two spans; an object per message is what to avoid
   copy(
-    { buffer, view: into }: Target,
+    { buffer, view: into }: ViewedBuffer,
     at: number,
     source: DataView,
     start: number,
@@ -68,7 +72,7 @@ export class PropertyMemo {
    */
   // oxlint-disable-next-line eslint/max-params -- as above
   consider(
-    facts: PropertyFacts,
+    facts: ScannedProperties,
     at: number,
     source: DataView,
     start: number,
@@ -95,11 +99,11 @@ export class PropertyMemo {
     let isValue = false;
     for (let from = start; from < end; ) {
       if (source.getUint8(from) === BACKSLASH) {
-        const separator = source.getUint8(from + ESCAPE_BYTES - 1) - ZERO;
+        const separator = source.getUint8(from + ESCAPED_SEPARATOR_BYTES - 1) - ZERO;
         this.#separators[this.#separatorsEnd++] = to++;
         this.#separators[this.#separatorsEnd++] = separator;
-        from += ESCAPE_BYTES;
-        isValue = separator === NAME_END;
+        from += ESCAPED_SEPARATOR_BYTES;
+        isValue = separator === NAME_SEPARATOR;
         if (!isValue) nameStart = from;
         continue;
       }
@@ -156,17 +160,17 @@ function isJudged(source: DataView, start: number, end: number): boolean {
   );
 }
 
-/** Like `PropertyMemo`, for properties without escapes, which need no copy. */
-export class PlainPropertyMemo {
-  readonly #seen = new SeenBytes(SOURCE_BYTES_MAX);
-  readonly #facts = new PropertyFacts();
+/** Like `EscapedScanCache`, for properties without escapes, which need no copy. */
+export class PlainScanCache {
+  readonly #seen = new ByteTemplate(SOURCE_BYTES_MAX);
+  readonly #facts = new ScannedProperties();
   #reserved: PropertyNames | undefined;
   #start = 0;
 
   /** Sets `facts` if [start, end) matches the remembered properties; returns false if it does not. */
   // oxlint-disable-next-line eslint/max-params -- a span; an object per message is what to avoid
   match(
-    facts: PropertyFacts,
+    facts: ScannedProperties,
     view: DataView,
     start: number,
     end: number,
@@ -180,7 +184,7 @@ export class PlainPropertyMemo {
   /** Called after [start, end) was parsed, with the result `facts`. Remembers it if that pays off. */
   // oxlint-disable-next-line eslint/max-params -- as above
   consider(
-    facts: PropertyFacts,
+    facts: ScannedProperties,
     view: DataView,
     start: number,
     end: number,

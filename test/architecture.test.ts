@@ -1,11 +1,14 @@
 import { describe, expect, test } from 'vitest';
-import { inside, layers, mayImport, violations } from '../tools/architecture.ts';
+import { inside, layers, mayImport } from '../tools/architecture.ts';
 import { drawLayers, layersPage, withLayers } from '../tools/diagram.ts';
+import { violations } from '../tools/import-check.ts';
 import { importsOf } from '../tools/imports.ts';
 import { readTree } from '../tools/tree.ts';
 
+const tree = readTree();
+
 test('every import points down the layers, through a door, at a known package', () => {
-  const sources = readTree().filter(({ path }) => path.endsWith('.ts'));
+  const sources = tree.filter(({ path }) => path.endsWith('.ts'));
   expect(sources.length).toBeGreaterThan(100);
   expect(sources.flatMap(violations)).toEqual([]);
 });
@@ -28,10 +31,11 @@ describe.each([['the components', { mayImport, layers }], ...Object.entries(insi
 );
 
 test.each(Object.keys(inside))('every folder of %s/ has its place in the table', (component) => {
-  const folders = readTree()
-    .map(({ path }) => path.split('/'))
-    .filter((parts) => parts[0] === component && parts.length > 2)
-    .map((parts) => parts[1]);
+  const folders = tree
+    .filter(({ path }) => path.startsWith(`${component}/`))
+    .map(({ path }) => path.slice(component.length + 1).split('/'))
+    .filter((parts) => parts.length > 1)
+    .map((parts) => parts[0]);
   const parts = Object.keys(inside[component]?.mayImport ?? {});
   expect(new Set(parts.filter((part) => !part.includes('.')))).toEqual(new Set(folders));
 });
@@ -115,6 +119,18 @@ describe('the check finds', () => {
       'operator/new/a.ts',
       "import { a } from '../kube/store.ts';",
       'operator/new/a.ts imports operator/kube, which is not below operator/new',
+    ],
+    [
+      'an import upwards inside a part',
+      'operator/kube/api/a.ts',
+      "import { a } from '../cache/store.ts';",
+      'operator/kube/api/a.ts imports operator/kube/cache, which is not below operator/kube/api',
+    ],
+    [
+      'an import upwards inside the simulator',
+      'simulation/disk/a.ts',
+      "import { a } from '../host.ts';",
+      'simulation/disk/a.ts imports simulation/host.ts, which is not below simulation/disk',
     ],
     [
       'fixtures in what is shipped',

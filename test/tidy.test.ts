@@ -9,11 +9,14 @@ import { readTree, root, withoutStrays } from '../tools/tree.ts';
 
 const tree = readTree();
 const file = (path: string, text = '/** A thing. */\n') => [{ path, text }];
+const sources = (folder: string, count: number) =>
+  Array.from({ length: count }, (_, index) => file(`${folder}/a${index}.ts`)).flat();
 const lines = (count: number) => `/** Long. */\n${'a;\n'.repeat(count - 1)}`;
 
 const rules: readonly [string, tidy.Rule][] = [
   ['files are short', tidy.shortFiles],
   ['files are short on the whole', tidy.shortOnTheWhole],
+  ['folders are small', tidy.smallFolders],
   ['sources open with a header', tidy.headers],
   ['doors only export', tidy.doors],
   ['files do not import each other in circles', tidy.circles],
@@ -67,6 +70,12 @@ describe('each check can fail:', () => {
       tidy.shortFiles,
       file('store/a.ts', lines(501)),
       'store/a.ts has 501 lines, at most 500: split it by concept',
+    ],
+    [
+      'a crowded folder',
+      tidy.smallFolders,
+      [...sources('a/b', 31), ...file('a/b/a.test.ts'), ...sources('a', 30)],
+      'a/b/ has 31 sources, at most 30: group them in folders',
     ],
     [
       'a long tree',

@@ -1,9 +1,7 @@
 /**
- * Which folder may import which, lowest first. This table is the architecture:
- * `test/architecture.test.ts` enforces it and `tools/diagram.ts` draws ARCHITECTURE.md from it, so
- * they always agree.
+ * Which folder may import which, lowest first. This table is the architecture: `import-check.ts`
+ * enforces it in a test and `diagram.ts` draws ARCHITECTURE.md from it, so they always agree.
  */
-import { importsOf } from './imports.ts';
 
 export const mayImport: Readonly<Record<string, readonly string[]>> = {
   runtime: [],
@@ -52,9 +50,10 @@ interface Layering {
 }
 
 /**
- * The same rules inside a component with many parts. A part is a folder, or a single file that
- * other parts use. Parts import each other's files directly, not through a door. The other files of
- * the component combine the parts, and no part imports them.
+ * The same rules inside a folder with many parts, by its path; a part may have a table of its own.
+ * A part is a folder, or a single file that other parts use. Parts import each other's files
+ * directly, not through a door. The other files of the folder combine the parts, and no part
+ * imports them.
  */
 export const inside: Readonly<Record<string, Layering>> = {
   broker: {
@@ -220,24 +219,132 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['admin', 'monitoring', 'metrics.ts'],
     ],
   },
+  store: {
+    mayImport: {
+      files: [],
+      log: ['files'],
+      index: ['files'],
+      queues: ['files', 'log'],
+      'observers.ts': ['log', 'queues'],
+      dispatch: ['log', 'index', 'queues'],
+      retention: ['files', 'log', 'index', 'queues'],
+      appending: ['files', 'log', 'queues', 'dispatch'],
+      reading: ['files', 'log', 'index', 'queues', 'dispatch'],
+      checkpoint: ['files', 'log', 'index', 'queues', 'dispatch'],
+      repair: ['files', 'log', 'index', 'queues', 'observers.ts', 'dispatch', 'retention'],
+      recovery: ['files', 'log', 'index', 'queues', 'dispatch', 'checkpoint', 'repair'],
+    },
+    layers: [
+      ['recovery'],
+      ['appending', 'reading', 'checkpoint', 'repair'],
+      ['observers.ts', 'dispatch', 'retention'],
+      ['queues'],
+      ['log', 'index'],
+      ['files'],
+    ],
+  },
+  protocol: {
+    mayImport: {
+      bytes: [],
+      json: ['bytes'],
+      frames: ['json'],
+      properties: ['bytes', 'json'],
+      failures: ['frames'],
+      scanning: ['bytes', 'json', 'frames'],
+      codecs: ['bytes', 'json', 'frames', 'failures'],
+      messages: ['bytes', 'frames', 'properties', 'failures', 'scanning'],
+      requests: ['codecs'],
+      bodies: ['json', 'failures', 'codecs'],
+    },
+    layers: [
+      ['requests', 'bodies'],
+      ['codecs', 'messages'],
+      ['failures', 'scanning'],
+      ['frames', 'properties'],
+      ['json'],
+      ['bytes'],
+    ],
+  },
+  client: {
+    mayImport: {
+      messages: [],
+      session: ['messages'],
+      producer: ['messages', 'session'],
+      consumer: ['messages', 'session'],
+      admin: ['messages', 'session'],
+    },
+    layers: [['producer', 'consumer', 'admin'], ['session'], ['messages']],
+  },
+  'operator/kube': {
+    mayImport: {
+      objects: [],
+      scheduling: [],
+      'bug.ts': [],
+      'errors.ts': ['objects'],
+      credentials: ['objects', 'errors.ts'],
+      api: ['objects', 'scheduling', 'bug.ts', 'errors.ts', 'credentials'],
+      cache: ['objects', 'scheduling', 'errors.ts', 'api'],
+      leadership: ['objects', 'scheduling', 'bug.ts', 'errors.ts', 'api'],
+      reconciling: ['objects', 'scheduling', 'bug.ts', 'errors.ts', 'api', 'cache', 'leadership'],
+    },
+    layers: [
+      ['reconciling'],
+      ['cache', 'leadership'],
+      ['api'],
+      ['credentials'],
+      ['errors.ts'],
+      ['objects', 'scheduling', 'bug.ts'],
+    ],
+  },
+  simulation: {
+    mayImport: {
+      core: [],
+      disk: ['core'],
+      network: ['core'],
+      'host.ts': ['core', 'disk', 'network'],
+      'simulation.ts': ['core', 'network', 'host.ts'],
+      faults: ['core', 'host.ts', 'simulation.ts'],
+      checks: ['host.ts', 'simulation.ts'],
+      clients: ['checks'],
+      clusters: ['host.ts', 'simulation.ts', 'faults', 'checks', 'clients'],
+      scenarios: [
+        'core',
+        'network',
+        'host.ts',
+        'simulation.ts',
+        'faults',
+        'checks',
+        'clients',
+        'clusters',
+      ],
+    },
+    layers: [
+      ['scenarios'],
+      ['clusters'],
+      ['clients'],
+      ['faults', 'checks'],
+      ['simulation.ts'],
+      ['host.ts'],
+      ['disk', 'network'],
+      ['core'],
+    ],
+  },
 };
 
 /** These folders may import every component through its door; only tests import them. */
 export const beside: readonly string[] = ['simulation', 'test', 'bench', 'tools'];
 
 /** Programs are run, not imported: they have no door. Tests of whole programs import files. */
-const programs: readonly string[] = ['cli'];
+export const programs: readonly string[] = ['cli'];
 
 /** The only places that may use the machine without a `Runtime`, because they compose programs. */
-const machineRooms = ['runtime/node/', 'cli/', 'metrics/management.ts', 'operator/'];
-const machine =
-  /^(?:node:)?(?:fs|net|http|http2|https|tls|dgram|dns|os|child_process|worker_threads|cluster|timers|process|perf_hooks|inspector|readline|repl|tty|sqlite|v8|vm)(?:\/|$)/;
+export const machineUsers = ['runtime/node/', 'cli/', 'metrics/management.ts', 'operator/'];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
-const tlsFiles = 'remoting/tls-';
+export const tlsFiles = 'remoting/tls-';
 
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
-const packages: Readonly<Record<string, readonly string[]>> = {
+export const packages: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['protocol/bytes/crc32.ts'],
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
@@ -251,80 +358,4 @@ export interface Source {
   /** Relative to the repository, with `/` as separator. */
   readonly path: string;
   readonly text: string;
-}
-
-/** The forbidden imports of `source`, one sentence each. */
-export function violations({ path, text }: Source): string[] {
-  const { targets, computed } = importsOf(text);
-  const isLayered = Object.hasOwn(mayImport, path.split('/')[0] ?? '');
-  const isTest = path.endsWith('.test.ts');
-  return [
-    ...targets.flatMap((target) => {
-      if (target.startsWith('.')) return wrongPlace(path, target);
-      return isLayered && !isTest ? wrongPackage(path, target) : [];
-    }),
-    ...computed
-      .filter(() => isLayered && !isTest)
-      .map((name) => `${path} imports ${name}: name the module, so that its layer can be told`),
-  ];
-}
-
-function wrongPackage(path: string, target: string): string[] {
-  if (machine.test(target)) {
-    if (machineRooms.some((room) => path.startsWith(room))) return [];
-    if (target === 'node:tls' && path.startsWith(tlsFiles)) return [];
-    return [`${path} uses ${target}: take it from the Runtime`];
-  }
-  if (target.startsWith('node:')) return [];
-  const name = target.split('/', target.startsWith('@') ? 2 : 1).join('/');
-  const places = Object.hasOwn(packages, name) ? (packages[name] ?? []) : [];
-  if (places.some((place) => path.startsWith(place))) return [];
-  const right = places.length === 0 ? 'nowhere' : places.join(' and ');
-  return [`${path} uses the package ${name}, which is for ${right}: see tools/architecture.ts`];
-}
-
-function wrongPlace(path: string, target: string): string[] {
-  const resolved = new URL(target, `file:///${path}`).pathname.slice(1);
-  const isTest = path.endsWith('.test.ts');
-  if (isFixture(resolved) && !isTest && !isFixture(path)) {
-    return [`${path} imports ${resolved}, which is for tests`];
-  }
-  const component = path.split('/')[0] ?? '';
-  if (resolved.split('/')[0] !== component) return wrongNeighbour(path, target, resolved);
-  // A test may import every part of its component.
-  return isTest ? [] : wrongPart(path, resolved);
-}
-
-function isFixture(path: string): boolean {
-  return path.includes('/fixtures/');
-}
-
-function wrongPart(path: string, resolved: string): string[] {
-  const [component = '', part = ''] = path.split('/');
-  const [, other = ''] = resolved.split('/');
-  const layering = Object.hasOwn(inside, component) ? inside[component] : undefined;
-  if (layering === undefined || other === part) return [];
-  const { mayImport: below } = layering;
-  const isPart = Object.hasOwn(below, part);
-  // Files that are not parts combine the parts. A folder that is missing in the table is a mistake.
-  if (!isPart && path.split('/').length === 2) return [];
-  if (isPart && below[part]?.includes(other) === true) return [];
-  return [`${path} imports ${component}/${other}, which is not below ${component}/${part}`];
-}
-
-function wrongNeighbour(path: string, target: string, resolved: string): string[] {
-  const [module = ''] = path.split('/');
-  const [other = ''] = resolved.split('/');
-  if (module === 'tools') return [];
-  if (beside.includes(other)) {
-    // Tests may share their equipment, but shipped code must not use it.
-    if (path.endsWith('.test.ts') || beside.includes(module)) return [];
-    return [`${path} imports ${other}/, which is not below ${module}/`];
-  }
-  const allowed = mayImport[module];
-  if (allowed !== undefined && !allowed.includes(other)) {
-    return [`${path} imports ${other}/, which is not below ${module}/`];
-  }
-  const isOpen = target.endsWith('/mod.ts') || programs.includes(other);
-  return isOpen ? [] : [`${path} imports ${target}: use the door, mod.ts`];
 }

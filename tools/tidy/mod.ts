@@ -10,6 +10,7 @@ export {
   promises,
   shortFiles,
   shortOnTheWhole,
+  smallFolders,
   verbs,
   wholeTests,
 } from './sources.ts';

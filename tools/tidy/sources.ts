@@ -1,8 +1,10 @@
-/** Rules about a single source file: its length, its header, its door, its words. */
+/** Rules about source files: their length and number, their headers, doors and words. */
+import { posix } from 'node:path';
 import { eachFile, isDoor, isTest, place, type Rule } from './rule.ts';
 
 const LINES_MAX = 500;
 const MEDIAN_MAX = 150;
+const FOLDER_SOURCES_MAX = 30;
 
 const linesOf = (text: string): number => text.replace(/\n$/, '').split('\n').length;
 
@@ -21,6 +23,16 @@ export const shortOnTheWhole: Rule = (files) => {
   const median = lengths[Math.floor(lengths.length / 2)] ?? 0;
   if (median <= MEDIAN_MAX) return [];
   return [`The median source has ${median} lines, at most ${MEDIAN_MAX}`];
+};
+
+/** A folder with many sources hides the design. Tests are not counted. */
+export const smallFolders: Rule = (files) => {
+  const sources = files.filter(({ path }) => path.endsWith('.ts') && !isTest(path));
+  return [...Map.groupBy(sources, ({ path }) => posix.dirname(path))]
+    .filter(([, { length }]) => length > FOLDER_SOURCES_MAX)
+    .map(([folder, { length }]) => {
+      return `${folder}/ has ${length} sources, at most ${FOLDER_SOURCES_MAX}: group them in folders`;
+    });
 };
 
 export const headers: Rule = eachFile('.ts', ({ path, text }) => {

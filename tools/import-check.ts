@@ -1,0 +1,93 @@
+/** Checks the imports of a source file against the tables in `architecture.ts`. */
+import {
+  beside,
+  inside,
+  machineUsers,
+  mayImport,
+  packages,
+  programs,
+  type Source,
+  tlsFiles,
+} from './architecture.ts';
+import { importsOf } from './imports.ts';
+
+/** The modules of Node that use the machine. */
+const machine =
+  /^(?:node:)?(?:fs|net|http|http2|https|tls|dgram|dns|os|child_process|worker_threads|cluster|timers|process|perf_hooks|inspector|readline|repl|tty|sqlite|v8|vm)(?:\/|$)/;
+
+/** The forbidden imports of `source`, one sentence each. */
+export function violations({ path, text }: Source): string[] {
+  const { targets, computed } = importsOf(text);
+  const isLayered = Object.hasOwn(mayImport, path.split('/')[0] ?? '');
+  const isTest = path.endsWith('.test.ts');
+  return [
+    ...targets.flatMap((target) => {
+      if (target.startsWith('.')) return wrongPlace(path, target);
+      return isLayered && !isTest ? wrongPackage(path, target) : [];
+    }),
+    ...computed
+      .filter(() => isLayered && !isTest)
+      .map((name) => `${path} imports ${name}: name the module, so that its layer can be told`),
+  ];
+}
+
+function wrongPackage(path: string, target: string): string[] {
+  if (machine.test(target)) {
+    if (machineUsers.some((place) => path.startsWith(place))) return [];
+    if (target === 'node:tls' && path.startsWith(tlsFiles)) return [];
+    return [`${path} uses ${target}: take it from the Runtime`];
+  }
+  if (target.startsWith('node:')) return [];
+  const name = target.split('/', target.startsWith('@') ? 2 : 1).join('/');
+  const places = Object.hasOwn(packages, name) ? (packages[name] ?? []) : [];
+  if (places.some((place) => path.startsWith(place))) return [];
+  const right = places.length === 0 ? 'nowhere' : places.join(' and ');
+  return [`${path} uses the package ${name}, which is for ${right}: see tools/architecture.ts`];
+}
+
+function wrongPlace(path: string, target: string): string[] {
+  const resolved = new URL(target, `file:///${path}`).pathname.slice(1);
+  const isTest = path.endsWith('.test.ts');
+  if (isFixture(resolved) && !isTest && !isFixture(path)) {
+    return [`${path} imports ${resolved}, which is for tests`];
+  }
+  const component = path.split('/')[0] ?? '';
+  if (resolved.split('/')[0] !== component) return wrongNeighbour(path, target, resolved);
+  // A test may import every part of its component.
+  return isTest ? [] : wrongPart(path, resolved);
+}
+
+function isFixture(path: string): boolean {
+  return path.includes('/fixtures/');
+}
+
+/** Checks the import against the table of each folder that holds both files. */
+function wrongPart(path: string, resolved: string): string[] {
+  return Object.entries(inside).flatMap(([folder, { mayImport: below }]) => {
+    if (!path.startsWith(`${folder}/`) || !resolved.startsWith(`${folder}/`)) return [];
+    const [part = '', ...deeper] = path.slice(folder.length + 1).split('/');
+    const [other = ''] = resolved.slice(folder.length + 1).split('/');
+    const isPart = Object.hasOwn(below, part);
+    // Files that are not parts combine the parts. A folder that is missing in the table is a mistake.
+    if (other === part || (!isPart && deeper.length === 0)) return [];
+    if (isPart && below[part]?.includes(other) === true) return [];
+    return [`${path} imports ${folder}/${other}, which is not below ${folder}/${part}`];
+  });
+}
+
+function wrongNeighbour(path: string, target: string, resolved: string): string[] {
+  const [module = ''] = path.split('/');
+  const [other = ''] = resolved.split('/');
+  if (module === 'tools') return [];
+  if (beside.includes(other)) {
+    // Tests may share their equipment, but shipped code must not use it.
+    if (path.endsWith('.test.ts') || beside.includes(module)) return [];
+    return [`${path} imports ${other}/, which is not below ${module}/`];
+  }
+  const allowed = mayImport[module];
+  if (allowed !== undefined && !allowed.includes(other)) {
+    return [`${path} imports ${other}/, which is not below ${module}/`];
+  }
+  const isOpen = target.endsWith('/mod.ts') || programs.includes(other);
+  return isOpen ? [] : [`${path} imports ${target}: use the door, mod.ts`];
+}

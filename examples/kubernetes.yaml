@@ -1,6 +1,5 @@
-# For the operator only (`gantry up` refuses it): a cluster that loses no message when any node or
-# volume is lost. Its pods are spread over nodes and zones where there are several; topics and groups
-# are declared beside it.
+# For the operator only (`gantry up` refuses it): a cluster with three copies of each message, proxies
+# and monitoring. A topic and a consumer group are declared beside it.
 #
 #   kubectl apply -n mq -f examples/kubernetes.yaml
 apiVersion: gantrymq.io/v1alpha1

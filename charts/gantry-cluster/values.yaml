@@ -1,5 +1,5 @@
-# The spec of one RocketMQCluster. Any of its fields may stand here, as values.schema.json and
-# `kubectl explain rocketmqcluster.spec` list them; what is left out has its default there.
+# The spec of one RocketMQCluster. You may set any of its fields: see values.schema.json or
+# `kubectl explain rocketmqcluster.spec`. Fields that you leave out have the defaults shown there.
 
 # Name of the cluster, also as its clients see it; the release's name when empty.
 name: ""
@@ -10,14 +10,14 @@ annotations: {}
 nameServer:
   replicas: 2
 
-# A list: setting one of its entries sets all of them.
+# Helm replaces a list as a whole: to change one field, repeat all others.
 brokerSets:
   - name: broker
-    # How many broker groups; each takes a part of the queues of each topic. Left out it is one, and
-    # `kubectl scale` may change it; what is said here the operator writes back.
+    # How many broker groups; each takes a part of the queues of each topic. The default is one,
+    # and `kubectl scale` may change it. If you set it here, the operator undoes such changes.
     # groups: 1
     # One copy of each message: losing the volume loses the messages. With `replicas: 3` and
-    # `durability: Quorum` nothing is lost, and three controllers are added, which elect masters.
+    # `durability: Quorum` there are three copies, and three controllers that elect masters.
     replicas: 1
     durability: Async
     storage:

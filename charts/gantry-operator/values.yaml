@@ -1,7 +1,7 @@
 # Everything that can be set, with its default. values.schema.json checks what you set.
 
 image:
-  # Where the image is, of the operator and of the clusters whose manifests name no other.
+  # Repository of the operator's image, also used by clusters without an `image`.
   repository: gantry
   # The chart's own version when empty.
   tag: ""
@@ -24,15 +24,15 @@ watch:
 
 crds:
   # Installs and upgrades the CustomResourceDefinitions with this release. They and all clusters
-  # stay when the release is uninstalled. Turn it off in all but one release of a Kubernetes.
+  # stay when the release is uninstalled. With several releases, turn it off in all but one.
   create: true
 
 rbac:
-  # Off: somebody else grants what the README lists.
+  # If false, an administrator must grant the rules of files/rbac.yaml.
   create: true
-  # Lets an operator without `watch.allNamespaces` read nodes, volumes and storage classes one by
-  # one, by a ClusterRole. Without it it cannot tell a lost node from a slow one, nor whether a
-  # volume can grow before it asks for it.
+  # Lets an operator without `watch.allNamespaces` read single namespaces, nodes and storage
+  # classes, through a ClusterRole. Without this it cannot tell a lost node from a slow one, or check
+  # in advance whether a volume can grow.
   readClusterObjects: false
 
 serviceAccount:
@@ -54,10 +54,10 @@ resources:
 # Port of /metrics, /livez and /readyz in the pod.
 managementPort: 8090
 
-# What watches the operator itself. Each cluster has `spec.monitoring` of its own.
+# Monitoring of the operator itself. Each cluster has `spec.monitoring` of its own.
 monitoring:
-  # A PodMonitor: Enabled, Disabled, or Auto, which is Enabled where Kubernetes knows the kind at the
-  # time of the installation.
+  # A PodMonitor: Enabled, Disabled, or Auto. Auto creates one if its CRD exists when the chart is
+  # installed.
   podMonitor: Auto
   # A PrometheusRule with alert rules, likewise.
   prometheusRule: Auto

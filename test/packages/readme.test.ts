@@ -1,6 +1,6 @@
 /**
- * The commands and programs of the README, in its order, as a user with a fresh clone would try
- * them. `test/kubernetes` tests the parts about Kubernetes.
+ * The commands and programs of the README and of the guides that need no Kubernetes, in their
+ * order, as a user with a fresh clone would try them.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,26 +23,40 @@ afterAll(async () => {
   scratch[Symbol.dispose]();
 });
 
-test('leads from nothing to messages in its order, and leaves nothing running', async () => {
-  const readme = readFileSync(join(folder, 'README.md'), 'utf8').replaceAll(
-    '/tmp/',
-    `${scratch.path}/`,
-  );
-  const [before = ''] = readme.split('\n## On Kubernetes');
-  const tried = before.replace(/\n## Test it\n.*?(?=\n## )/s, '');
+test('the README leads from nothing to messages, and leaves nothing running', async () => {
+  const [firstScreen = ''] = read('README.md').split('\n## Test it\n');
+  const said = await followPage(firstScreen);
+  expect(said).toContain('SEND_OK');
+  expect(said).toContain('received: hi from gRPC');
+  expect(await status()).toContain('quickstart: stopped');
+}, 600_000);
+
+test('the guide to a local cluster leads to a program that gets its message', async () => {
+  expect(await followPage(read('docs/guides/local-cluster.md'))).toMatch(/^hi$/m);
+  expect(await status()).toContain('quickstart: stopped');
+}, 600_000);
+
+test('the guide without Kubernetes starts three servers that take a message', async () => {
+  expect(await followPage(read('docs/guides/without-kubernetes.md'))).toContain('SEND_OK');
+  expect(servers).toHaveLength(3);
+}, 600_000);
+
+const status = (): Promise<string> => run(['bin/gantry', 'status'], { cwd: folder });
+
+function read(page: string): string {
+  return readFileSync(join(folder, page), 'utf8').replaceAll('/tmp/', `${scratch.path}/`);
+}
+
+/** Runs the `sh` blocks of a page, saves its `js` blocks, and returns what the commands printed. */
+async function followPage(page: string): Promise<string> {
   const output: string[] = [];
-  for (const [, language, text = ''] of tried.matchAll(/```(sh|js)\n(.*?)```/gs)) {
+  for (const [, language, text = ''] of page.matchAll(/```(sh|js)\n(.*?)```/gs)) {
     if (language === 'js') writeFileSync(join(folder, /^\/\/ (\S+)/.exec(text)?.[1] ?? ''), text);
     else if (/^bin\/gantry (?:nameserver|broker) /m.test(text)) await serve(text);
     else output.push(await follow(text));
   }
-  const said = output.join('\n');
-  expect(said).toContain('SEND_OK');
-  expect(said).toMatch(/^hi$/m);
-  expect(said).toContain('received: hi from gRPC');
-  expect(servers).toHaveLength(3);
-  expect(await run(['bin/gantry', 'status'], { cwd: folder })).toContain('quickstart: stopped');
-}, 600_000);
+  return output.join('\n');
+}
 
 /** Runs commands in the folder where the last ones ended. */
 async function follow(commands: string): Promise<string> {

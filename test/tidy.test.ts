@@ -27,6 +27,7 @@ const rules: readonly [string, tidy.Rule][] = [
   ['tests have addresses of their own', tidy.addresses],
   ['behaviour is tested beside its source', tidy.tested],
   ['links lead somewhere', tidy.links],
+  ['paths in documents exist', tidy.paths],
   ['there is one version', tidy.versions],
   ['no machine is mentioned', tidy.noMachine(root)],
 ];
@@ -184,6 +185,31 @@ describe('each check can fail:', () => {
       tidy.links,
       [...file('docs/a.md', '[b](../B.md#two)'), ...file('B.md', '# One\n')],
       'docs/a.md:1 links to ../B.md#two, which is not there',
+    ],
+    [
+      'a source that has moved',
+      tidy.paths,
+      [
+        ...file('store/log/a.ts'),
+        ...file('a.md', '`store/log/a.ts`, `log/a.ts`, `a.ts`, `store/*/a.ts`\n`store/a.ts`'),
+      ],
+      'a.md:2 names store/a.ts, which is not there',
+    ],
+    [
+      'a source that has another name',
+      tidy.paths,
+      [...file('store/commit-log.ts'), ...file('a.md', '`log.ts`')],
+      'a.md:1 names log.ts, which is not there',
+    ],
+    [
+      'a folder that is gone',
+      tidy.paths,
+      [
+        ...file('config/a.ts'),
+        ...file('store/log/a.ts'),
+        ...file('a.md', '`store/log/`, `example.io/paused`, `config/topics.json`, `store/old/`'),
+      ],
+      'a.md:1 names store/old/, which is not there',
     ],
     [
       'two versions',

@@ -1,4 +1,4 @@
-/** Rules about documents: their links must work, and they must agree about versions. */
+/** Rules about documents: their links and paths must exist, and they must agree about versions. */
 import { posix } from 'node:path';
 import { eachFile, place, type Rule } from './rule.ts';
 
@@ -23,6 +23,27 @@ export const links: Rule = (files) => {
   })(files);
 };
 
+/**
+ * Checks the paths that documents name in backticks. A path may leave out the folders at its
+ * beginning, and `*` stands for any part of a name. Other texts with slashes, such as labels, are
+ * told apart from paths by their beginning, which is not the name of any folder.
+ */
+export const paths: Rule = (files) => {
+  const folders = [...new Set(files.flatMap(({ path }) => foldersAbove(path)))];
+  const folderNames = new Set(folders.map((folder) => posix.basename(folder)));
+  const everything = [...folders, ...files.map(({ path }) => path)].join('\n');
+  const isPath = (name: string): boolean =>
+    SOURCE.test(name) ||
+    (name.includes('/') && folderNames.has(name.split('/', 1)[0] ?? '') && !OF_A_STORE.test(name));
+  return eachFile('.md', ({ path, text }) =>
+    [...text.matchAll(/`(?:\.\.?\/)*([\w.*/-]+)`/g)].flatMap(({ 1: name = '', index }) =>
+      isPath(name) && !pathPattern(name).test(everything)
+        ? [`${place(path, text, index)} names ${name}, which is not there`]
+        : [],
+    ),
+  )(files);
+};
+
 /** The version must be the same everywhere. */
 export const versions: Rule = (files) => {
   const read = (path: string, form: RegExp): (readonly [string, string])[] => {
@@ -39,6 +60,16 @@ export const versions: Rule = (files) => {
     .filter(([, other]) => other !== version)
     .map(([path, other]) => `${path} has version ${other}, package.json ${version ?? 'none'}`);
 };
+
+const SOURCE = /[\w*]\.(?:ts|md|go|sh)$/;
+/** Files of a broker's store, whose folders have the same names as folders of the repository. */
+const OF_A_STORE = /^(?:config|index)\//;
+
+/** Matches a line that ends with this path. */
+function pathPattern(name: string): RegExp {
+  const pattern = name.replace(/\/$/, '').replaceAll('.', '\\.').replaceAll('*', '[^/\\n]*');
+  return new RegExp(`(?:^|/)${pattern}$`, 'm');
+}
 
 function foldersAbove(path: string): string[] {
   const parts = path.split('/').slice(0, -1);

@@ -1,5 +1,5 @@
 export { circles } from './circles.ts';
-export { links, versions } from './documents.ts';
+export { links, paths, versions } from './documents.ts';
 export { noMachine, subjects } from './repository.ts';
 export type { Rule } from './rule.ts';
 export {

@@ -34,7 +34,7 @@ export const paths: Rule = (files) => {
   const everything = [...folders, ...files.map(({ path }) => path)].join('\n');
   const isPath = (name: string): boolean =>
     SOURCE.test(name) ||
-    (name.includes('/') && folderNames.has(name.split('/', 1)[0] ?? '') && !OF_A_STORE.test(name));
+    (name.includes('/') && folderNames.has(name.split('/', 1)[0] ?? '') && !NO_FILE.test(name));
   return eachFile('.md', ({ path, text }) =>
     [...text.matchAll(/`(?:\.\.?\/)*([\w.*/-]+)`/g)].flatMap(({ 1: name = '', index }) =>
       isPath(name) && !pathPattern(name).test(everything)
@@ -62,8 +62,8 @@ export const versions: Rule = (files) => {
 };
 
 const SOURCE = /[\w*]\.(?:ts|md|go|sh)$/;
-/** Files of a broker's store, whose folders have the same names as folders of the repository. */
-const OF_A_STORE = /^(?:config|index)\//;
+/** Paths in a broker's store, whose folders are named like ours, and paths with a placeholder. */
+const NO_FILE = /^(?:config|index)\/|NAME/;
 
 /** Matches a line that ends with this path. */
 function pathPattern(name: string): RegExp {

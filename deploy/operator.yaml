@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 402fc3db6d7863fb
-# text 28c81eec183ca111
+# chart 2d49e3d9820c7eb4
+# text e6fb82ee801fd0be
 ---
 apiVersion: v1
 kind: Namespace
@@ -20,7 +20,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 automountServiceAccountToken: false
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -32,7 +32,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups:
       - gantrymq.io
@@ -208,7 +208,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -228,7 +228,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 rules:
   - apiGroups:
       - coordination.k8s.io
@@ -249,7 +249,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -269,7 +269,7 @@ metadata:
     app.kubernetes.io/instance: gantry-operator
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: gantry
-    app.kubernetes.io/version: 0.1.0
+    app.kubernetes.io/version: 0.2.0
 spec:
   replicas: 2
   selector:
@@ -283,7 +283,7 @@ spec:
         app.kubernetes.io/instance: gantry-operator
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: gantry
-        app.kubernetes.io/version: 0.1.0
+        app.kubernetes.io/version: 0.2.0
     spec:
       serviceAccountName: gantry-operator
       automountServiceAccountToken: true
@@ -297,7 +297,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: operator
-          image: gantry:0.1.0
+          image: gantry:0.2.0
           imagePullPolicy: IfNotPresent
           command:
             - gantry

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Address } from '../../runtime/mod.ts';
+import { ownVersion } from '../version.ts';
 import { type Prepared, prepare } from './cluster.ts';
 
 const QUICKSTART = readFileSync(new URL('../../examples/quickstart.yaml', import.meta.url), 'utf8');
@@ -41,6 +42,21 @@ describe('what a manifest asks of this machine', () => {
     expect(desired.processes[2]).toMatchObject({ host: '127.0.0.1', port: 8081 });
     expect(folder.path).toBe(join(root, 'quickstart'));
     expect(notes).toEqual([]);
+  });
+
+  test.each([
+    [
+      'version: 0.1.0',
+      [`The manifest names version 0.1.0; a local cluster runs this gantry, ${ownVersion()}`],
+    ],
+    ['image: gantry:0.1.0', []],
+  ])('a cluster with "%s" starts again with its addresses and data', async (field, notes) => {
+    const text = QUICKSTART.replace('spec:', `spec:\n  ${field}`);
+    const before = await started(text);
+    const again = await wanted(text);
+    expect(again.notes).toEqual(notes);
+    expect(again.desired).toEqual(before.desired);
+    expect((await wanted(QUICKSTART)).desired.networks).toEqual(before.desired.networks);
   });
 
   test('is the same the second time', async () => {

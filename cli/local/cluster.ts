@@ -17,7 +17,7 @@ import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { DEFAULT_ADDRESS } from '../default-name-server.ts';
 import { hint } from '../hint.ts';
-import { ownVersion } from '../version.ts';
+import { EARLIER_VERSIONS, ownVersion } from '../version.ts';
 import { localProcesses } from './local-process.ts';
 import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
 import { type Pod, podsOf, workloadsOf } from './pods.ts';
@@ -70,7 +70,7 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
   return {
     folder,
     desired: { cluster: folder.cluster, networks, nameServers, processes },
-    notes: [...notes, ...notesOn(objects), ...remarksOn(processes)],
+    notes: [...notes, ...notesOnVersions(components), ...notesOn(objects), ...remarksOn(processes)],
   };
 }
 
@@ -109,7 +109,7 @@ function clusterName(components: Components): string {
 function refuseOtherVersions(components: Components, file: string): void {
   const own = ownVersion();
   const others = componentsOf(components).filter(({ spec }) => {
-    return spec.version !== undefined && spec.version !== own;
+    return spec.version !== undefined && ![own, ...EARLIER_VERSIONS].includes(spec.version);
   });
   refuse(
     file,
@@ -163,6 +163,14 @@ function componentsOf({
 
 function refuse(file: string, problems: readonly ManifestProblem[]): void {
   if (problems.length > 0) throw new ManifestError(file, problems);
+}
+
+/** A manifest that names an earlier version still starts, but with this version. */
+function notesOnVersions(components: Components): string[] {
+  const named = new Set(componentsOf(components).map(({ spec }) => spec.version));
+  return EARLIER_VERSIONS.filter((version) => named.has(version)).map((version) => {
+    return `The manifest names version ${version}; a local cluster runs this gantry, ${ownVersion()}`;
+  });
 }
 
 /** These limits are reported, so that nobody believes they apply. */

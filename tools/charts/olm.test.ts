@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
+import { ownVersion } from '../../cli/version.ts';
 import { kinds } from '../../manifest/mod.ts';
 import { operatorSchema } from '../../operator/options.ts';
 import { generated } from '../generate.ts';
@@ -7,6 +8,8 @@ import { generated } from '../generate.ts';
 interface ServiceVersion {
   readonly metadata: { readonly annotations: Readonly<Record<string, string>> };
   readonly spec: {
+    readonly version: string;
+    readonly replaces: string;
     readonly install: {
       readonly spec: {
         readonly deployments: readonly {
@@ -45,4 +48,11 @@ test('the operator acts in the namespaces that OLM chooses, and its lease is in 
   expect(names.filter((name) => !(name in operatorSchema.options))).toEqual([]);
   expect(args).toContain('namespaces=$(NAMESPACES)');
   expect(names).not.toContain('leaseNamespace');
+});
+
+test('an installation of 0.1.0 is upgraded to it', () => {
+  expect(spec.version).toBe(ownVersion());
+  expect(spec.replaces).toMatch(/^gantry-operator\.v\d+\.\d+\.\d+$/);
+  expect(spec.replaces).not.toBe(`gantry-operator.v${spec.version}`);
+  expect(metadata.annotations['olm.skipRange']).toBe(`>=0.1.0 <${spec.version}`);
 });

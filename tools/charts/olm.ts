@@ -4,6 +4,7 @@
  * account and grants it the rules.
  */
 import { parseAllDocuments, stringify } from 'yaml';
+import { EARLIER_VERSIONS } from '../../cli/version.ts';
 import { API_VERSION, definitions, type KindName } from '../../manifest/mod.ts';
 import type { Source } from '../architecture.ts';
 import type { RoleRules } from './rules.ts';
@@ -77,6 +78,7 @@ function serviceVersion({ rules, operator, version }: BundleParts): object {
         categories: 'Streaming & Messaging',
         containerImage: image,
         description: DESCRIPTION,
+        'olm.skipRange': `>=${EARLIER_VERSIONS.at(-1)} <${version}`,
         'operatorframework.io/suggested-namespace': 'gantry-system',
       },
     },
@@ -84,6 +86,8 @@ function serviceVersion({ rules, operator, version }: BundleParts): object {
       displayName: 'Gantry',
       description: `${DESCRIPTION} Unmodified RocketMQ clients and tools work against it.`,
       version,
+      // OLM upgrades an installation only to a bundle that names its version.
+      replaces: `${PACKAGE}.v${EARLIER_VERSIONS[0]}`,
       maturity: 'alpha',
       minKubeVersion: '1.29.0',
       keywords: ['rocketmq', 'messaging', 'operator'],

@@ -8,7 +8,7 @@ import { gzipSync } from 'node:zlib';
 import { type TarEntry, tar } from './tar.ts';
 
 export interface Image {
-  /** For example `gantry:0.1.0`. */
+  /** For example `gantry:1.2.3`. */
   readonly tag: string;
   readonly architecture: 'amd64' | 'arm64';
   /** Lowest layer first. Layers that rarely change come before those that change often. */

@@ -352,6 +352,7 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   typebox: ['manifest/'],
   yaml: ['manifest/', 'operator/', 'cli/'],
   commander: ['cli/'],
+  tar: ['broker/backup/tar.ts'],
 };
 
 export interface Source {

@@ -1,13 +1,15 @@
-/** Unpacks store directories of RocketMQ to any disk. Reads archives that GNU tar has written. */
+/**
+ * Unpacks store directories of RocketMQ to any disk. Reads archives that GNU tar has written. The
+ * library decodes the headers, but not the maps of sparse files, which are read here.
+ */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { zstdDecompressSync } from 'node:zlib';
+import { Header } from 'tar/header';
 import { type Disk, makeDurableFolder } from '../../runtime/mod.ts';
 
 const STORES = fileURLToPath(new URL('../java/fixtures/stores', import.meta.url));
 const BLOCK = 512;
-const FOLDER = '5';
-const SPARSE = 'S';
 
 /** Unpacks the store `name` of the fixtures to `folder/store`. */
 export function layOut(disk: Disk, name: string, folder: string): void {
@@ -20,16 +22,15 @@ export function layOut(disk: Disk, name: string, folder: string): void {
 /** Unpacks one file or folder; returns the position of the next entry. */
 function layOutEntry(disk: Disk, archive: Buffer, start: number, folder: string): number {
   const header = archive.subarray(start, start + BLOCK);
-  const path = `${folder}/${text(header, 0, 100)}`.replace(/\/$/, '');
-  const type = text(header, 156, 1);
-  const stored = number(header, 124);
+  const { path: name = '', type, size: stored = 0 } = new Header(header);
+  const path = `${folder}/${name}`.replace(/\/$/, '');
   let data = start + BLOCK;
-  if (type === FOLDER) {
+  if (type === 'Directory') {
     makeDurableFolder(disk, path);
     return data;
   }
   const spans = [[0, stored] as const];
-  if (type === SPARSE) {
+  if (type === 'SparseFile') {
     spans.length = 0;
     addSpans(header, 386, 4, spans);
     for (let isMore = header[482] !== 0; isMore; data += BLOCK) {
@@ -39,7 +40,7 @@ function layOutEntry(disk: Disk, archive: Buffer, start: number, folder: string)
     }
   }
   const file = disk.open(path, 'create');
-  file.resize(type === SPARSE ? number(header, 483) : stored);
+  file.resize(type === 'SparseFile' ? number(header, 483) : stored);
   let from = data;
   for (const [position, bytes] of spans) {
     if (bytes > 0) file.write(archive.subarray(from, from + bytes), position);
@@ -61,10 +62,6 @@ function addSpans(
   }
 }
 
-function text(block: Buffer, start: number, bytes: number): string {
-  return block.toString('utf8', start, start + bytes).replace(/\0.*$/s, '');
-}
-
 function number(block: Buffer, start: number): number {
-  return Number.parseInt(text(block, start, 12).trim() || '0', 8);
+  return Number.parseInt(block.toString('latin1', start, start + 12), 8);
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
 import { type Image, imageArchive } from './archive.ts';
+import { readArchive } from './fixtures/read-archive.ts';
 import { librariesIn } from './shared-libraries.ts';
 
 const image: Image = {
@@ -21,19 +22,7 @@ const image: Image = {
   },
 };
 
-/** The files in an archive, by path. */
-function unpack(archive: Buffer): Map<string, Buffer> {
-  const files = new Map<string, Buffer>();
-  for (let at = 0; archive[at] !== 0; ) {
-    const path = archive.toString('utf8', at, at + 100).replace(/\0.*$/s, '');
-    const sizeBytes = Number.parseInt(archive.toString('utf8', at + 124, at + 135), 8);
-    files.set(path, archive.subarray(at + 512, at + 512 + sizeBytes));
-    at += 512 + Math.ceil(sizeBytes / 512) * 512;
-  }
-  return files;
-}
-
-const files = unpack(imageArchive(image));
+const files = new Map(readArchive(imageArchive(image)).map(({ path, bytes }) => [path, bytes]));
 const json = (path: string) => JSON.parse(String(files.get(path)));
 
 test('every blob has the name of its contents', () => {

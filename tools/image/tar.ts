@@ -1,7 +1,10 @@
 /**
- * A tar archive (POSIX ustar) whose bytes depend only on its contents: entries are sorted by path,
- * all have the same date, and owners are numbers. So equal contents give equal layers.
+ * A tar archive whose bytes depend only on its contents: entries are sorted by path, all have the
+ * same date, and owners are numbers. So equal contents give equal layers. The library encodes the
+ * headers. Its `Pack` is not used, because it drops the group of an entry that is not on disk.
  */
+import { Header } from 'tar/header';
+import { Pax } from 'tar/pax';
 
 export interface TarEntry {
   /** Relative, without `./`. The path of a folder does not end with a slash. */
@@ -16,9 +19,7 @@ export interface TarEntry {
 }
 
 const BLOCK_BYTES = 512;
-const NAME_BYTES_MAX = 100;
-const PREFIX_BYTES_MAX = 155;
-const typeFlags = { file: '0', link: '2', folder: '5' } as const;
+const types = { file: 'File', link: 'SymbolicLink', folder: 'Directory' } as const;
 
 /** The archive of `entries` and the folders above them, sorted. */
 export function tar(entries: readonly TarEntry[]): Buffer {
@@ -26,7 +27,7 @@ export function tar(entries: readonly TarEntry[]): Buffer {
   const blocks = sorted.flatMap((entry) => {
     const bytes = entry.content.kind === 'file' ? entry.content.bytes : Buffer.alloc(0);
     const padding = Buffer.alloc((BLOCK_BYTES - (bytes.length % BLOCK_BYTES)) % BLOCK_BYTES);
-    return [header(entry, bytes.length), bytes, padding];
+    return [...headers(entry, bytes.length), bytes, padding];
   });
   return Buffer.concat([...blocks, Buffer.alloc(2 * BLOCK_BYTES)]);
 }
@@ -45,41 +46,19 @@ function withFolders(entries: readonly TarEntry[]): TarEntry[] {
   return [...all.values()];
 }
 
-function header({ path, mode, owner = 0, content }: TarEntry, sizeBytes: number): Buffer {
+/** An extended (pax) header comes first if the path or the target is too long for the plain one. */
+function headers({ path, mode, owner = 0, content }: TarEntry, size: number): Buffer[] {
+  const fields = {
+    type: types[content.kind],
+    path: content.kind === 'folder' ? `${path}/` : path,
+    ...(content.kind === 'link' && { linkpath: content.target }),
+    mode,
+    uid: owner,
+    gid: owner,
+    size,
+    mtime: new Date(0),
+  };
   const block = Buffer.alloc(BLOCK_BYTES);
-  const { name, prefix } = splitName(content.kind === 'folder' ? `${path}/` : path);
-  const octal = (value: number, width: number) => value.toString(8).padStart(width - 1, '0');
-  block.write(name, 0);
-  block.write(octal(mode, 8), 100);
-  block.write(octal(owner, 8), 108);
-  block.write(octal(owner, 8), 116);
-  block.write(octal(sizeBytes, 12), 124);
-  block.write(octal(0, 12), 136); // 1970
-  block.write(' '.repeat(8), 148); // The checksum is computed with blanks in its own field.
-  block.write(typeFlags[content.kind], 156);
-  if (content.kind === 'link') {
-    if (Buffer.byteLength(content.target) > NAME_BYTES_MAX) throw tooLong(content.target);
-    block.write(content.target, 157);
-  }
-  block.write('ustar\u000000', 257);
-  block.write(prefix, 345);
-  const sum = block.reduce((total, byte) => total + byte, 0);
-  block.write(`${octal(sum, 7)}\u0000 `, 148);
-  return block;
-}
-
-/** Splits the path at a slash so that both parts fit into their fields. */
-function splitName(path: string): { readonly name: string; readonly prefix: string } {
-  if (Buffer.byteLength(path) <= NAME_BYTES_MAX) return { name: path, prefix: '' };
-  for (let at = path.indexOf('/'); at !== -1; at = path.indexOf('/', at + 1)) {
-    const [prefix, name] = [path.slice(0, at), path.slice(at + 1)];
-    const fits =
-      Buffer.byteLength(prefix) <= PREFIX_BYTES_MAX && Buffer.byteLength(name) <= NAME_BYTES_MAX;
-    if (fits && name !== '') return { name, prefix };
-  }
-  throw tooLong(path);
-}
-
-function tooLong(path: string): Error {
-  return new Error(`Cannot put ${path} into an archive: its path is too long for ustar`);
+  const needsPax = new Header(fields).encode(block);
+  return needsPax ? [new Pax(fields).encode(), block] : [block];
 }

@@ -12,6 +12,7 @@ ARG BASE=gcr.io/distroless/cc-debian12
 FROM ${NODE} AS build
 WORKDIR /source
 COPY package.json package-lock.json ./
+COPY libraries/package.json libraries/
 RUN npm ci --ignore-scripts
 COPY . .
 RUN node tools/image/stage.ts /image

@@ -9,24 +9,30 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
+import { bundledPackages, namesBeside, packagesBeside, type Shipped } from './shipped/packages.ts';
+import { writeShipped } from './shipped/write.ts';
 import { root } from './tree.ts';
 
-/** Built for one kind of machine, so it is loaded from its own package if that is installed. */
-const apart = ['@node-rs/crc32'];
+/**
+ * A library loads it if it happens to be installed, and works without. Here only a tool of the tests
+ * installs it, so it must not get into the bundle.
+ */
+const accidental = ['supports-color'];
 
 const olderNode = join(root, 'tools/older-node.ts');
 
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
- * applications, and `parts/` holds what both load when they need it.
+ * applications, and `parts/` holds what both load when they need it. The bill of materials and
+ * the notices list what is bundled, what npm installs beside it, and `more`.
  */
-export async function build(folder: string): Promise<void> {
+export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
   rmSync(join(folder, 'parts'), { recursive: true, force: true });
   await using bundle = await rolldown({
     cwd: root,
     input: { main: 'cli/main.ts', client: 'client/mod.ts' },
     platform: 'node',
-    external: apart,
+    external: [...namesBeside(), ...accidental],
     transform: {
       target: 'node20',
       inject: {
@@ -35,12 +41,14 @@ export async function build(folder: string): Promise<void> {
       },
     },
   });
-  await bundle.write({
+  const { output } = await bundle.write({
     dir: folder,
     format: 'esm',
     entryFileNames: '[name].js',
     chunkFileNames: 'parts/[name].js',
   });
+  const files = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+  writeShipped(folder, [...bundledPackages(files), ...packagesBeside(), ...more]);
 }
 
 /** Writes the client's types, one file per source. */

@@ -50,6 +50,15 @@ describe.each(Object.entries(forms))('what comes by %s', (form, source) => {
     expect(files.filter((file) => /\.test\.|(?<!\.d)\.ts$|\.tar$/.test(file))).toEqual([]);
   });
 
+  test('names the libraries in it, and brings none of them along', () => {
+    const text = (file: string) =>
+      readFileSync(join(folder, 'node_modules/gantry/dist', file), 'utf8');
+    expect(text('sbom.cdx.json')).toContain('"purl": "pkg:npm/pino@');
+    expect(text('THIRD-PARTY-NOTICES.txt')).toMatch(/^pino \S+ \(MIT\)$/m);
+    const installed = readdirSync(join(folder, 'node_modules')).filter((name) => name[0] !== '.');
+    expect(installed.toSorted()).toEqual(['@node-rs', 'gantry']);
+  });
+
   test.each(['20', '24'])('runs a cluster and a client on Node %s', async (version) => {
     const nameServer = `127.0.67.${version}:9876`;
     const env = { PATH: paths.get(version) ?? '' };

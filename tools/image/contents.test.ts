@@ -7,7 +7,7 @@ test('a package of native code alone comes along: what loads it fails without', 
   expect(paths).toContainEqual(expect.stringMatching(/crc32[\w-]*\/crc32\.[\w-]+\.node$/));
 });
 
-test('a package of types alone stays away', () => {
+test('bundled libraries and packages of types stay away', () => {
   const paths = packageEntries().map(({ path }) => path);
-  expect(paths.filter((path) => path.includes('/@types/'))).toEqual([]);
+  expect(paths.filter((path) => !path.startsWith('app/node_modules/@node-rs/crc32'))).toEqual([]);
 });

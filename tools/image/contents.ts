@@ -1,13 +1,14 @@
 /**
  * The contents of the image except Node and its libraries, both for `make image` and for the
- * Dockerfile: the built sources, the packages they need at run time (without files that only people
- * and compilers read), the program `gantry`, and its user.
+ * Dockerfile: the built sources with their bill of materials and notices, the packages that are not
+ * bundled (without files that only people and compilers read), the program `gantry`, and its user.
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { PLUGIN } from '../../cli/hint.ts';
 import { QUICKSTART } from '../../cli/own-package.ts';
 import { build } from '../build.ts';
+import { manifestIn, nativePackages, ownNode, packagesBeside } from '../shipped/packages.ts';
 import { root } from '../tree.ts';
 import type { TarEntry } from './tar.ts';
 
@@ -36,9 +37,8 @@ export interface Contents {
 /** Builds the sources into `scratch`, which is emptied first, and reads the packages they need. */
 export async function imageContents(scratch: string): Promise<Contents> {
   rmSync(scratch, { recursive: true, force: true });
-  await build(scratch);
-  const { version, license } = readJson('package.json') as Readonly<Record<string, string>>;
-  if (version === undefined) throw new Error('Cannot name the image: package.json has no version');
+  await build(scratch, [...nativePackages(), ownNode()]);
+  const { version, license } = manifestIn();
   return {
     version,
     packages: packageEntries(),
@@ -71,56 +71,26 @@ function user(): TarEntry[] {
   ];
 }
 
-interface Lock {
-  readonly packages: Readonly<Record<string, { readonly dev?: boolean }>>;
-}
-
-/** The files of the installed packages that are needed at run time. */
+/** The files of the packages that are not bundled. */
 export function packageEntries(): TarEntry[] {
-  return packageFolders().flatMap((folder) => packageFiles(folder));
+  const packages = [...packagesBeside(), ...nativePackages()];
+  return packages.flatMap(({ name }) => packageFiles(`node_modules/${name}`));
 }
 
-/** The folders of the installed packages, without development dependencies. */
-function packageFolders(): string[] {
-  const { packages } = readJson('package-lock.json') as Lock;
-  return Object.entries(packages)
-    .filter(([path, { dev }]) => path !== '' && dev !== true)
-    .map(([path]) => path)
-    .toSorted();
-}
-
-/** Returns nothing for a package without code, such as one with only types. */
 function packageFiles(folder: string): TarEntry[] {
   const files = filesBelow(join(root, folder)).filter((path) => {
     return needed.test(path.slice(path.lastIndexOf('/') + 1));
   });
-  if (!files.some((path) => /\.(?:[cm]?js|node)$/.test(path))) return [];
   return files.map((path) => copied(path, `app/${relative(root, path)}`));
 }
 
 function filesBelow(folder: string): string[] {
-  let entries: ReturnType<typeof readFolder>;
-  try {
-    entries = readFolder(folder);
-  } catch (error) {
-    // The lock file lists packages for other kinds of machines, which are not installed.
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
-  return entries.flatMap((entry) => {
+  return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (entry.isFile()) return [path];
     const isSkipped = unneeded.has(entry.name) || entry.name === 'node_modules';
     return entry.isDirectory() && !isSkipped ? filesBelow(path) : [];
   });
-}
-
-function readFolder(folder: string) {
-  return readdirSync(folder, { withFileTypes: true });
-}
-
-function readJson(path: string): unknown {
-  return JSON.parse(readFileSync(join(root, path), 'utf8'));
 }
 
 /** A copy of this machine's file `from`, at `path`. */

@@ -55,6 +55,12 @@ test('what is in it is staged by the list that the packed image is made of', () 
   }
 });
 
+test('npm finds the manifest of every workspace when it installs', () => {
+  const { workspaces } = JSON.parse(textOf('package.json')) as { readonly workspaces: string[] };
+  const before = said('COPY', build.slice(0, build.indexOf('RUN npm ci')));
+  expect(before.slice(1)).toEqual(workspaces.map((folder) => `${folder}/package.json ${folder}/`));
+});
+
 /** The files of the repository that `path` imports, directly or indirectly, including types. */
 function reach(path: string, found = new Set<string>()): Set<string> {
   if (found.has(path) || textOf(path) === '') return found;
@@ -75,7 +81,7 @@ test('everything that staging needs is sent to the engine, and no test is', () =
   const patterns = textOf('.dockerignore').trim().split('\n');
   const needed = [...reach('tools/image/stage.ts'), ...reach('cli/main.ts')];
   expect(needed.length).toBeGreaterThan(200);
-  const all = [...needed, 'LICENSE', 'package.json', 'package-lock.json'];
+  const all = [...needed, 'LICENSE', 'package.json', 'package-lock.json', 'libraries/package.json'];
   const ignored = (path: string) => patterns.some((pattern) => isIgnored(path, pattern));
   expect(all.filter(ignored)).toEqual([]);
   expect(ignored('tools/image/dockerfile.test.ts')).toBe(true);

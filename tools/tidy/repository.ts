@@ -12,6 +12,7 @@ const areas = new Set([
   'charts',
   'crds',
   'bin',
+  'libraries',
   'ci',
   'build',
   'deploy',

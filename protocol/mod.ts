@@ -87,6 +87,7 @@ export {
   type StoredMessage,
 } from './messages/record.ts';
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
+export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';
 export * from './messages/topic-names.ts';
 export {
   formatProperties,
@@ -102,6 +103,11 @@ export {
 } from './properties/property-list.ts';
 export { isReservedProperty, PROPERTY, PropertyNames } from './properties/property-names.ts';
 export { PropertyScan } from './properties/property-scan.ts';
+export {
+  type AllocationRequest,
+  allocateQueues,
+  averageShare,
+} from './rebalance/queue-allocation.ts';
 export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';

@@ -255,8 +255,10 @@ export const inside: Readonly<Record<string, Layering>> = {
       messages: ['bytes', 'frames', 'properties', 'failures', 'scanning'],
       requests: ['codecs'],
       bodies: ['json', 'failures', 'codecs'],
+      rebalance: ['bodies'],
     },
     layers: [
+      ['rebalance'],
       ['requests', 'bodies'],
       ['codecs', 'messages'],
       ['failures', 'scanning'],

@@ -1,12 +1,11 @@
 /**
- * A consumer's subscription to a topic. A TAG expression lists tags separated by `||`, or is `*`
- * for all messages.
+ * A consumer's subscription to a topic, by a tag expression or by an expression about properties.
  *
  * The broker compares only the hash codes of tags, which queue entries contain. If two tags have
  * the same hash, the client separates them.
  */
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
-import { type Int64, javaHash } from '../../protocol/mod.ts';
+import { type Int64, javaHash, parseTagExpression } from '../../protocol/mod.ts';
 
 export interface Subscription {
   readonly topic: string;
@@ -25,20 +24,15 @@ export function isTagType(expressionType: string | undefined): boolean {
 /** Parses a TAG expression; undefined if it contains no tag. */
 export function tagSubscription(
   topic: string,
-  expression: string | undefined,
+  stated: string | undefined,
   version: Int64,
 ): Subscription | undefined {
-  const all = expression === undefined || expression.trim() === '' || expression.trim() === '*';
-  const tags = all
-    ? []
-    : expression
-        .split('||')
-        .map((tag) => tag.trim())
-        .filter((tag) => tag !== '');
-  if (!all && tags.length === 0) return undefined;
+  const expression = stated ?? '*';
+  const tags = parseTagExpression(expression);
+  if (tags === undefined) return undefined;
   return {
     topic,
-    expression: all ? '*' : expression,
+    expression: tags.length === 0 ? '*' : expression,
     expressionType: 'TAG',
     version,
     tags,

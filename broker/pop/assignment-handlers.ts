@@ -8,12 +8,18 @@ import {
   requestModeTable,
   type TopicRouteData,
 } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure, isRetryTopic, PERMISSION } from '../../protocol/mod.ts';
+import {
+  type AllocationRequest,
+  allocateQueues,
+  type brokerRequests,
+  Failure,
+  isRetryTopic,
+  PERMISSION,
+} from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
-import { type Asking, assign } from './assignment.ts';
 import type { PopParts } from './parts.ts';
 
 type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';
@@ -38,7 +44,7 @@ export function assignmentHandlers(
       const clientIds = [...new Set(Array.from(members, ({ clientId }) => clientId))];
       const getsAll = request.messageModel === 'BROADCASTING' || !config.serverLoadBalancerEnable;
       const all = route && readableQueues(request.topic, route);
-      const queues = all === undefined || getsAll ? all : assign(all, clientIds, asking);
+      const queues = all === undefined || getsAll ? all : allocateQueues(all, clientIds, asking);
       const messageQueueAssignments = queues?.map((messageQueue) => ({
         messageQueue,
         mode: asking.mode,
@@ -73,7 +79,10 @@ export function assignmentHandlers(
   };
 }
 
-function askingOf({ config, modes }: AssignmentParts, request: AssignmentRequest): Asking {
+function askingOf(
+  { config, modes }: AssignmentParts,
+  request: AssignmentRequest,
+): AllocationRequest {
   const { topic, consumerGroup } = request;
   const mode = isRetryTopic(topic) ? 'PULL' : config.defaultMessageRequestMode;
   return {

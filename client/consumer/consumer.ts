@@ -7,6 +7,7 @@
  */
 import { type ConsumerData, consumerIdList } from '../../protocol/bodies/mod.ts';
 import {
+  averageShare,
   brokerRequests,
   type Command,
   clientRequests,
@@ -22,7 +23,6 @@ import { findMaster, subscribeQueues, type TopicRoute } from '../session/route.t
 import { type Membership, Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/starting.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
-import { averageShare } from './allocation.ts';
 import { QueueConsumer, type StartFrom } from './queue-consumer.ts';
 import { runningInfo } from './running-info.ts';
 import { Slots } from './slots.ts';

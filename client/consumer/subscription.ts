@@ -1,6 +1,6 @@
 /** The messages that a consumer wants from a topic: all, or those with certain tags. */
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
-import { Failure, javaHash } from '../../protocol/mod.ts';
+import { Failure, javaHash, splitTagExpression } from '../../protocol/mod.ts';
 
 export interface Subscription {
   readonly topic: string;
@@ -19,7 +19,7 @@ export function subscriptionOf(topic: string, expression: unknown, version: numb
       `Cannot subscribe to "${topic}": the filter is of type ${typeof expression}, expected a text such as "*" or "TagA || TagB"`,
     );
   }
-  const parts = expression.split('||').map((part) => part.trim());
+  const parts = splitTagExpression(expression);
   const tags = new Set(parts.filter((part) => part !== '' && part !== '*'));
   if (parts.includes('*') && tags.size > 0) {
     throw new Failure(

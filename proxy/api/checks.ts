@@ -1,5 +1,11 @@
 /** Checks of the parts that several requests share: names and filters. */
-import { Failure, isSystemTopic, requireGroupName, requireTopicName } from '../../protocol/mod.ts';
+import {
+  Failure,
+  isSystemTopic,
+  parseTagExpression,
+  requireGroupName,
+  requireTopicName,
+} from '../../protocol/mod.ts';
 import { FILTER_TYPE, type FilterExpression, type Resource } from './messages.ts';
 import { type CodeName, quoted, StatusError } from './status.ts';
 
@@ -49,16 +55,11 @@ export function filterOf({ type, expression }: FilterExpression): Filter {
   if (expression.length > EXPRESSION_LENGTH_MAX) {
     throw refusal(`at most ${EXPRESSION_LENGTH_MAX} characters`);
   }
-  const trimmed = expression.trim();
   if (type === FILTER_TYPE.SQL) {
-    if (trimmed === '') throw refusal('an SQL92 expression');
+    if (expression.trim() === '') throw refusal('an SQL92 expression');
     return { type: 'SQL92', expression, tags: [] };
   }
-  if (trimmed === '' || trimmed === '*') return { type: 'TAG', expression: '*', tags: [] };
-  const tags = trimmed
-    .split('||')
-    .map((tag) => tag.trim())
-    .filter((tag) => tag !== '');
-  if (tags.length === 0) throw refusal('* or tags separated by ||');
-  return { type: 'TAG', expression, tags };
+  const tags = parseTagExpression(expression);
+  if (tags === undefined) throw refusal('* or tags separated by ||');
+  return { type: 'TAG', expression: tags.length === 0 ? '*' : expression, tags };
 }

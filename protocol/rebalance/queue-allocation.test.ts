@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { averageShare } from './allocation.ts';
+import { type AllocationRequest, allocateQueues, averageShare } from './queue-allocation.ts';
 
 const queuesOf = (count: number) =>
   Array.from({ length: count }, (_item, queueId) => ({ topic: 'T', brokerName: 'a', queueId }));
@@ -77,4 +77,57 @@ describe('averageShare()', () => {
       'a10',
     ]);
   });
+});
+
+function sharesOf(
+  queueCount: number,
+  clients: number,
+  request: Omit<AllocationRequest, 'clientId'>,
+) {
+  const queues = Array.from({ length: queueCount }, (_, queueId) => ({
+    brokerName: 'a',
+    queueId,
+    topic: 't',
+  }));
+  const ids = Array.from({ length: clients }, (_, index) => `c${index}`);
+  return ids.map((clientId) =>
+    allocateQueues(queues, ids.toReversed(), { ...request, clientId })?.map(
+      ({ queueId }) => queueId,
+    ),
+  );
+}
+
+describe('allocateQueues()', () => {
+  test('each queue is pulled by exactly one consumer', () => {
+    fc.assert(
+      fc.property(
+        fc.nat(20),
+        fc.integer({ min: 1, max: 9 }),
+        fc.constantFrom('AVG', 'AVG_BY_CIRCLE'),
+        (queues, clients, strategyName) => {
+          const all = sharesOf(queues, clients, {
+            mode: 'PULL',
+            popShareQueueNum: 0,
+            strategyName,
+          }).flat();
+          expect([all.length, new Set(all).size]).toEqual([queues, queues]);
+        },
+      ),
+    );
+  });
+
+  test.each([
+    [4, 0, 'AVG', '-1 -1 -1'],
+    [4, 2, 'AVG', '-1 -1 -1'],
+    [4, 1, 'AVG', '0,1,2 2,3 3,0,1'],
+    [2, 1, 'AVG', '0 1 0'],
+    [4, 0, 'OTHER', 'undefined undefined undefined'],
+  ])(
+    '%i queues shared with %i others by %s are popped as %s',
+    (queues, popShareQueueNum, strategyName, shares) => {
+      expect(
+        sharesOf(queues, 3, { mode: 'POP', popShareQueueNum, strategyName }).map(String).join(' '),
+      ).toBe(shares);
+    },
+  );
 });

@@ -83,7 +83,6 @@ export {
 export {
   NAME_SERVER_FILE,
   NAME_SERVER_PORT,
-  type NameServerShape,
   nameServerAddresses,
   nameServerObjects,
   workloadName,

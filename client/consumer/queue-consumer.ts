@@ -20,14 +20,11 @@ import { findMaster, findReplica, MASTER_ID } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { Progress } from './progress.ts';
+import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
 import type { QueueWork } from './running-info.ts';
 import { type Subscription, wants } from './subscription.ts';
 
-const SUSPEND_MS = 15_000;
-const PULL_TIMEOUT_MS = 30_000;
-const RETRY_MS = 1000;
 const FLOW_CONTROL_MS = 20;
-const BATCH_BYTES_MAX = 262_144;
 
 const { PULL_MESSAGE, QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET } = brokerRequests;
 const { GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;

@@ -20,16 +20,13 @@ import { findReplica, MASTER_ID, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/starting.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
+import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
 import type { StartFrom } from './queue-consumer.ts';
 import { type Subscription, subscriptionOf, wants } from './subscription.ts';
 
 /** A group for tools, which every broker has. */
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const BATCH_MESSAGES = 32;
-const BATCH_BYTES_MAX = 262_144;
-const SUSPEND_MS = 15_000;
-const PULL_TIMEOUT_MS = 30_000;
-const RETRY_MS = 1000;
 const LOOK_MS = 10_000;
 
 const { PULL_MESSAGE, GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;

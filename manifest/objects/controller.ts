@@ -1,9 +1,9 @@
 /** The Kubernetes objects of a `Controller`. Pure. */
 import type { Controller } from '../kinds/controller.ts';
 import { controllerProperties, peerId } from '../role-files/controller-conf.ts';
-import { everyKeyRestarts, type KeyTable, type Properties } from '../role-files/key-table.ts';
+import { everyKeyRestarts } from '../role-files/key-table.ts';
 import { restartHash } from '../role-files/role-file.ts';
-import type { ClaimTemplate, Rendered } from './kubernetes.ts';
+import type { Rendered } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
 import type { Role } from './pod-template.ts';
 import { APART, spreadConstraints } from './spread.ts';
@@ -13,6 +13,7 @@ import {
   headlessService,
   metadataOf,
   podAddresses,
+  type ServerShape,
   serviceAccount,
   statefulSet,
 } from './workload.ts';
@@ -28,21 +29,11 @@ const POD_INDEX = {
   valueFrom: { fieldRef: { fieldPath: `metadata.labels['${POD_INDEX_LABEL}']` } },
 };
 
-/** What differs over time. */
-export interface ControllerShape {
-  /** The content of its `controller.conf`; by default from the spec. */
-  readonly properties?: Properties;
-  /** The templates of an existing StatefulSet, which cannot be changed. */
-  readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
-  /** Tells which keys need a restart; by default all. */
-  readonly keys?: Pick<KeyTable, 'isLive'>;
-}
-
 /** `version` is that of the operator, which applies when the spec names none. */
 export function controllerObjects(
   controller: Controller,
   version: string,
-  shape: ControllerShape = {},
+  shape: ServerShape = {},
 ): Rendered[] {
   const { metadata, spec } = controller;
   const { keys = everyKeyRestarts } = shape;

@@ -1,9 +1,9 @@
 /** The Kubernetes objects of a `NameServer`. Pure. */
 import type { NameServer } from '../kinds/name-server.ts';
-import { everyKeyRestarts, type KeyTable, type Properties } from '../role-files/key-table.ts';
+import { everyKeyRestarts } from '../role-files/key-table.ts';
 import { nameServerProperties } from '../role-files/namesrv-conf.ts';
 import { restartHash } from '../role-files/role-file.ts';
-import type { ClaimTemplate, Rendered } from './kubernetes.ts';
+import type { Rendered } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
 import type { Role } from './pod-template.ts';
 import { APART, spreadConstraints } from './spread.ts';
@@ -13,6 +13,7 @@ import {
   headlessService,
   metadataOf,
   podAddresses,
+  type ServerShape,
   serviceAccount,
   statefulSet,
 } from './workload.ts';
@@ -20,21 +21,11 @@ import {
 export const NAME_SERVER_PORT = 9876;
 export const NAME_SERVER_FILE = 'namesrv.conf';
 
-/** What differs over time. */
-export interface NameServerShape {
-  /** The content of its `namesrv.conf`; by default from the spec. */
-  readonly properties?: Properties;
-  /** The templates of an existing StatefulSet, which cannot be changed. */
-  readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
-  /** Tells which keys need a restart; by default all. */
-  readonly keys?: Pick<KeyTable, 'isLive'>;
-}
-
 /** `version` is that of the operator, which applies when the spec names none. */
 export function nameServerObjects(
   nameServer: NameServer,
   version: string,
-  shape: NameServerShape = {},
+  shape: ServerShape = {},
 ): Rendered[] {
   const { metadata, spec } = nameServer;
   const { properties = nameServerProperties(spec), keys = everyKeyRestarts } = shape;

@@ -1,7 +1,7 @@
 /** The objects that components with pods have in common. Pure. */
 import type { ServiceSpec } from '../fields/service.ts';
 import type { StorageSpec } from '../fields/storage.ts';
-import type { Properties } from '../role-files/key-table.ts';
+import type { KeyTable, Properties } from '../role-files/key-table.ts';
 import { formatRoleFile } from '../role-files/role-file.ts';
 import type {
   ClaimTemplate,
@@ -14,6 +14,16 @@ import type {
 } from './kubernetes.ts';
 import { labelsOf, type Owner, selectorOf } from './labels.ts';
 import { claimTemplates, type PodRole, podTemplate, type Role } from './pod-template.ts';
+
+/** What differs over time for name servers and controllers. */
+export interface ServerShape {
+  /** The content of the configuration file; by default from the spec. */
+  readonly properties?: Properties;
+  /** The templates of an existing StatefulSet, which cannot be changed. */
+  readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
+  /** Tells which keys need a restart; by default all. */
+  readonly keys?: Pick<KeyTable, 'isLive'>;
+}
 
 export function metadataOf(owner: Owner, name: string): ObjectMeta {
   return { name, namespace: owner.metadata.namespace, labels: labelsOf(owner) };

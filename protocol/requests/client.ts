@@ -1,7 +1,7 @@
 /** Requests of a server to a client, on the client's own connection. */
-import { flag, group, int, int64, long, optional, text, topic } from '../codecs/fields.ts';
+import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { addressed, nothing, topicAddressed } from './addressed.ts';
+import { addressed, nothing, sentMessage, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 const servedBy = ['client'] as const;
@@ -94,17 +94,7 @@ export const clientRequests = {
     doc: 'The reply to a request that a producer has sent as a message.',
     servedBy,
     request: header({
-      producerGroup: text,
-      topic,
-      defaultTopic: text,
-      defaultTopicQueueNums: int,
-      queueId: int,
-      sysFlag: int,
-      bornTimestamp: int64,
-      flag: int,
-      properties: optional(text),
-      reconsumeTimes: optional(int),
-      unitMode: optional(flag),
+      ...sentMessage,
       bornHost: text,
       storeHost: text,
       storeTimestamp: long,

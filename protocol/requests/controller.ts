@@ -1,7 +1,7 @@
 /** Requests to a controller, which knows each broker group's master and in-sync replicas. */
 import { flag, int, long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { nothing } from './addressed.ts';
+import { brokerHeartbeat, nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 const servedBy = ['controller'] as const;
@@ -19,17 +19,7 @@ export const controllerRequests = {
     doc: 'Keeps a broker alive and tells how far its log is.',
     servedBy,
     oneway: true,
-    request: header({
-      clusterName: text,
-      brokerAddr: text,
-      brokerName: text,
-      brokerId: optional(long),
-      epoch: optional(int),
-      maxOffset: optional(long),
-      confirmOffset: optional(long),
-      heartbeatTimeoutMills: optional(long),
-      electionPriority: optional(int),
-    }),
+    request: brokerHeartbeat,
     response: nothing,
   },
   CONTROLLER_ALTER_SYNC_STATE_SET: {

@@ -1,26 +1,15 @@
 /** Requests of producers and consumers to a broker: sending, pulling and finding messages. */
 import { flag, group, int, int64, keyed, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { addressed, nothing, topicAddressed } from './addressed.ts';
+import { addressed, nothing, sentMessage, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 /** Both broker ports, and the proxy, which forwards. */
 const anywhere = ['broker', 'fast', 'proxy'] as const;
 const pulling = ['broker', 'proxy'] as const;
 
-/** A producer's group is not a resource: a client that may publish to the topic may send. */
 const message = {
-  producerGroup: text,
-  topic,
-  defaultTopic: text,
-  defaultTopicQueueNums: int,
-  queueId: int,
-  sysFlag: int,
-  bornTimestamp: int64,
-  flag: int,
-  properties: optional(text),
-  reconsumeTimes: optional(int),
-  unitMode: optional(flag),
+  ...sentMessage,
   maxReconsumeTimes: optional(int),
   batch: optional(flag),
 };

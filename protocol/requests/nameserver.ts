@@ -1,7 +1,7 @@
 /** All requests that a name server answers. */
 import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { nothing, topicAddressed } from './addressed.ts';
+import { brokerHeartbeat, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
 
 const servedBy = ['nameserver'] as const;
@@ -186,17 +186,7 @@ export const nameServerRequests = {
     code: 904,
     doc: 'Keeps a broker alive; nothing happens for an unknown one.',
     servedBy,
-    request: header({
-      clusterName: text,
-      brokerAddr: text,
-      brokerName: text,
-      brokerId: optional(long),
-      epoch: optional(int),
-      maxOffset: optional(long),
-      confirmOffset: optional(long),
-      heartbeatTimeoutMills: optional(long),
-      electionPriority: optional(int),
-    }),
+    request: brokerHeartbeat,
     response: nothing,
   },
 } as const satisfies RequestTable;

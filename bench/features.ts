@@ -7,7 +7,7 @@ import { consumeLoad, pullLoad } from './load.ts';
 import { cpuSecondsOf, memoryOf } from './machine.ts';
 import { backlogEnd, closed, type Part, type Run, send } from './run.ts';
 
-/** A million timers, sent before the first is due. */
+/** A million timers, all sent before the first is due. */
 const PENDING = { ratePerSecond: 30_000, seconds: 33.4, warmSeconds: 0, kind: 'late' } as const;
 const DELAY_MS = 1000;
 const POLL_MS = 20;

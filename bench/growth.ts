@@ -202,7 +202,7 @@ function forgetFiles(storeFolder: string): void {
   for (const path of logFiles(storeFolder)) dd(path, ['iflag=nocache', 'count=0']);
 }
 
-/** Messages a second that a program which does nothing else reads from the log. */
+/** The rate, in messages per second, at which a program that does nothing else reads the log. */
 function readLog(storeFolder: string, options: readonly string[]): number {
   // The last two may be partly empty.
   const paths = logFiles(storeFolder).slice(0, -2);

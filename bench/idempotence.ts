@@ -1,6 +1,6 @@
 /**
- * What it costs to store messages once: the same load to an ordinary topic and to an idempotent one
- * of the same broker, in alternation. `node bench/idempotence.ts [pairs of runs]`
+ * Measures the cost of idempotent sends: the same load goes to an ordinary topic and to an
+ * idempotent one of the same broker, in alternation. `node bench/idempotence.ts [pairs of runs]`
  */
 import { startBroker } from '../test/processes/gantry.ts';
 import { Scratch } from '../test/processes/scratch.ts';

@@ -1,4 +1,4 @@
-/** What the kernel reports about processes and the whole machine; Linux only. */
+/** Reads the kernel's statistics about processes and the whole machine; Linux only. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { freemem } from 'node:os';

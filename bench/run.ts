@@ -1,4 +1,6 @@
-/** What the parts of the benchmark share: their sizes, and loads whose totals are checked. */
+/**
+ * The code that the parts of the benchmark share: their sizes, and loads whose totals are checked.
+ */
 
 import { storedByQueue } from './admin.ts';
 import type { Figures } from './figures.ts';

@@ -1,4 +1,4 @@
-/** A command that cannot be done. The message is for the user who typed the command. */
+/** The error of a command that cannot be carried out. The message is for the user. */
 import type { ExitName } from './exit-codes.ts';
 
 export class CommandError extends Error {

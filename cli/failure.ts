@@ -1,4 +1,4 @@
-/** What a failed command prints, and its exit code. */
+/** Turns an error into the output and the exit code of a failed command. */
 import { type ExitName, exitCodes } from './exit-codes.ts';
 
 /**

@@ -7,7 +7,10 @@ export const DEFAULT_STATE = '.gantry';
 /** The name under which `kubectl` runs the program. */
 export const PLUGIN = 'kubectl gantry';
 
-/** The local cluster that a hint is about, without what the command finds by itself. */
+/**
+ * The options that a hint needs to select a local cluster; those that the command finds by itself
+ * are left out.
+ */
 export interface HintCluster {
   readonly name?: string | undefined;
   readonly state?: string | undefined;

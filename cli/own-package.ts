@@ -1,4 +1,4 @@
-/** Files that come with this package besides its code. */
+/** Finds the files that this package ships besides its code. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 

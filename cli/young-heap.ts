@@ -1,10 +1,14 @@
 /**
- * Limits V8's space for new objects. Under load it grows to 128 MiB, more than all else that a broker
- * needs. Its maximum can only be set before Node starts, but its growth can be switched off.
+ * Limits V8's space for new objects (the young generation). Under load it grows to 128 MiB, more
+ * than all the other memory of a broker. Its maximum can only be set before Node starts, but its
+ * growth can be switched off.
  */
 import type { Clock } from '../runtime/mod.ts';
 
-/** Growth stops at the first size above this. The smallest size costs transactions a sixth of their speed. */
+/**
+ * Growth stops at the first size above this. With the smallest size, transactions are a sixth
+ * slower.
+ */
 const ENOUGH_BYTES = 6 * 1024 * 1024;
 const LOOK_MS = 500;
 
@@ -13,7 +17,7 @@ export function limitYoungHeap(clock: Clock): void {
   const flags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
   if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
   let mayGrow = true;
-  // Again and again, because V8 shrinks the space of an idle process.
+  // Checked repeatedly, because V8 shrinks the space of an idle process.
   clock.every(LOOK_MS, () => {
     const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8');
     const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');

@@ -2,7 +2,8 @@
  * Changes settings on request while the process runs: either all of them or none. The changes are
  * first written to the file that the process was started from, so that a restart does not undo a
  * confirmed change. If the process may not write the file, for example because Kubernetes mounts
- * it, somebody else maintains it: the changes then apply until a restart, and the outcome says so.
+ * it, the file is maintained elsewhere: the changes then apply until a restart, and the outcome
+ * says so.
  */
 import { type Disk, DiskError, type Log, readBytes, replaceFile } from '../runtime/mod.ts';
 import { ConfigError } from './config-error.ts';

@@ -1,6 +1,5 @@
 /**
- * Everything that is wrong with a configuration, in one error, so that the user can correct all
- * mistakes at once.
+ * One error that lists all problems of a configuration, so that the user can correct them at once.
  */
 
 export interface Problem {

@@ -18,7 +18,7 @@ export interface Host {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
-/** What a derived default may depend on: the host and other options, resolved on request. */
+/** The inputs of a derived default: the host and other options, resolved on request. */
 export interface Known {
   readonly host: Host;
   text(option: string): string;

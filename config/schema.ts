@@ -1,6 +1,6 @@
 /**
- * Everything that can stand in a role's configuration: the options it implements, and RocketMQ's
- * other keys with their treatment here. Any other key is refused.
+ * The schema of a role's configuration: the options it implements, and RocketMQ's other keys with
+ * their treatment here. Any other key is refused.
  */
 import type { ConfigOf, Options } from './options.ts';
 

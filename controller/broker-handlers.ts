@@ -1,11 +1,11 @@
-/** Handles requests of brokers about themselves: heartbeats, ids, registration; and their removal. */
+/** Handles the requests about single brokers: heartbeat, broker id, registration and removal. */
 import { syncStateSet } from '../protocol/bodies/mod.ts';
 import { type controllerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import { masterOf, orThrow, upToDate } from './decisions.ts';
 import type { ControllerParts } from './parts.ts';
 
-/** What brokers say if they do not know better: RocketMQ's default. */
+/** RocketMQ's default, for brokers that send no timeout of their own. */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
 const PRIORITY_LAST = 2 ** 31 - 1;
 const FIRST_ID = 1;

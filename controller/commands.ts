@@ -1,14 +1,15 @@
 /**
  * The state of a broker group, and the commands that change it.
  *
- * Every controller carries out each command by itself. So a command has all that its outcome depends
- * on, also which brokers were alive when the leader took the request. One that is refused changes
- * nothing.
+ * Commands are stored in the Raft log as JSON, so their field names are a disk format. Every
+ * controller applies each command by itself. A command therefore contains everything that its
+ * outcome depends on, including the brokers that were alive when the leader received the request. A
+ * refused command changes nothing.
  */
 
 export interface Replica {
   readonly address: string;
-  /** Tells a broker that repeats its request for an id from another one that wants the same. */
+  /** Distinguishes a repeated request for an id from another broker's request for the same id. */
   readonly checkCode: string;
 }
 
@@ -38,16 +39,16 @@ export interface AlterSyncStateSet {
 export interface ElectMaster {
   readonly kind: 'elect-master';
   readonly brokerName: string;
-  /** The broker that asks, or the one that a person chose. */
+  /** The broker that sent the request, or the one that a person chose. */
   readonly brokerId: number | undefined;
-  /** Only that broker will do. */
+  /** Only `brokerId` may be elected. */
   readonly isDesignated: boolean;
   readonly candidates: readonly Candidate[];
   /** Whether replicas that may lack acknowledged messages can be elected. */
   readonly mayBeUnclean: boolean;
   /**
-   * The master has started anew. If its machine lost power, it may lack what the others have: it
-   * is elected again only if no other replica in sync is alive.
+   * The master has restarted. After a power loss it may lack messages that the others have, so it
+   * is elected again only if no other member of the SyncStateSet is alive.
    */
   readonly hasRestarted?: boolean;
 }
@@ -70,7 +71,7 @@ export interface RegisterBroker {
 export interface CleanBrokers {
   readonly kind: 'clean-brokers';
   readonly brokerName: string;
-  /** All of the group if absent. */
+  /** If absent, all brokers of the group. */
   readonly brokerIds: readonly number[] | undefined;
   readonly alive: readonly number[];
   readonly mayBeAlive: boolean;

@@ -67,7 +67,7 @@ const electing = {
     max: 60_000,
     doc: 'Milliseconds without the leading controller after which another one takes over, at most twice as many. An option of Gantry.',
   }),
-  /** RocketMQ looks every 5 seconds, which is most of the time that its failovers take. */
+  /** RocketMQ scans every 5 seconds, which accounts for most of its failover time. */
   scanNotActiveBrokerInterval: integer({
     java: 'long',
     fallback: 100,
@@ -100,7 +100,7 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
   options: controllerOptions,
   elsewhere: controllerElsewhere,
   check: checkTls,
-  // One that leaves the group while it runs is no longer among the peers.
+  // Only checked at the start: a running controller may be removed from the peers.
   checkAtStart: ({ controllerDLegerPeers, controllerDLegerSelfId }) => {
     const isKnown = peersOf(controllerDLegerPeers).some(({ id }) => id === controllerDLegerSelfId);
     const wrong = `controllerDLegerSelfId is "${controllerDLegerSelfId}", which is not in controllerDLegerPeers; expected one of its ids`;

@@ -1,4 +1,4 @@
-/** Handles requests about the controllers themselves: who leads, their settings, their messages. */
+/** Handles the requests about the controllers themselves: leader, settings and Raft messages. */
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import { type controllerRequests, Failure } from '../protocol/mod.ts';
 import { decodeMessage, type Message } from '../raft/mod.ts';

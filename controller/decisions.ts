@@ -1,4 +1,4 @@
-/** What handlers share when they ask for the state of the group, or change it. */
+/** Helpers with which request handlers read and change the replicated state. */
 import { Failure } from '../protocol/mod.ts';
 import { RaftRefusal } from '../raft/mod.ts';
 import type { BrokerGroup } from './commands.ts';
@@ -6,7 +6,9 @@ import { addressOfMaster } from './elections.ts';
 import type { Outcome } from './groups.ts';
 import type { ControllerParts } from './parts.ts';
 
-/** Waits until this controller knows all that any has answered; throws if it does not lead. */
+/**
+ * Waits until this controller has applied every committed change. Throws if it is not the leader.
+ */
 export async function upToDate({ node }: ControllerParts): Promise<void> {
   await node.readBarrier().catch(translate);
 }

@@ -3,8 +3,8 @@ import type { BrokerGroup, Candidate, ElectMaster } from './commands.ts';
 
 /**
  * The id of the new master, or of the present one if it can stay; undefined if there is none.
- * Brokers in sync come first. Others may lack acknowledged messages: they are considered only if
- * that is allowed, or if the group never had a master.
+ * Members of the SyncStateSet come first. Other brokers may lack acknowledged messages: they are
+ * considered only if that is allowed, or if the group never had a master.
  */
 export function chooseMaster(group: BrokerGroup, asked: ElectMaster): number | undefined {
   const registered = [...group.replicas.keys()];

@@ -1,6 +1,6 @@
 /**
- * Sees that each broker group has a live master, while this controller leads: elects another one
- * when the master dies, or as soon as a replica that is in sync is back.
+ * Master election: keeps a live master in each broker group while this controller is the leader. It
+ * elects a new master when the old one dies, or as soon as a member of the SyncStateSet is back.
  */
 
 import { syncStateSet as syncStateSetBody } from '../protocol/bodies/mod.ts';
@@ -12,7 +12,7 @@ import type { ControllerConfig } from './config.ts';
 import type { BrokerGroups, Outcome } from './groups.ts';
 import type { Heartbeat, LiveBrokers } from './live-brokers.ts';
 
-/** A new leader may not have heard all brokers yet. */
+/** A new leader may not have received heartbeats from all brokers yet. */
 const GRACE_MS = 3000;
 
 const { NOTIFY_BROKER_ROLE_CHANGED: notice } = brokerRequests;
@@ -25,7 +25,7 @@ export interface ElectionsParts {
   readonly groups: BrokerGroups;
   readonly live: LiveBrokers;
   readonly isLeader: () => boolean;
-  /** Rejects if this controller does not lead. */
+  /** Proposes a command to Raft. Rejects if this controller is not the leader. */
   readonly decide: (command: Command) => Promise<Outcome>;
 }
 
@@ -33,7 +33,7 @@ export class Elections {
   readonly #parts: ElectionsParts;
   /** Groups whose election has begun. */
   readonly #underWay = new Set<string>();
-  /** Since when this controller leads; undefined while it does not. */
+  /** When this controller became the leader; undefined while it is not the leader. */
   #leadsSinceMs: number | undefined;
   held = 0;
 
@@ -41,7 +41,7 @@ export class Elections {
     this.#parts = parts;
   }
 
-  /** Looks for brokers that are silent and for groups without a live master. */
+  /** Expires silent brokers, and starts an election for each group without a live master. */
   look(): void {
     const { clock, groups, isLeader, live } = this.#parts;
     const nowMs = clock.monotonicMs();
@@ -65,7 +65,7 @@ export class Elections {
     }
   }
 
-  /** Elects and tells the members. */
+  /** Elects a master and notifies the brokers of the group. */
   async elect(
     asked: Pick<ElectMaster, 'brokerId' | 'brokerName' | 'hasRestarted' | 'isDesignated'>,
   ): Promise<Outcome> {
@@ -93,7 +93,7 @@ export class Elections {
     if (this.#underWay.has(brokerName)) return;
     this.#underWay.add(brokerName);
     const asked = { brokerName, brokerId: undefined, isDesignated: false };
-    // If this controller no longer leads, another one sees to it.
+    // If this controller has lost the leadership, the next leader holds the election.
     void this.elect(asked)
       .catch(() => undefined)
       .then(() => this.#underWay.delete(brokerName));
@@ -113,7 +113,7 @@ export class Elections {
     });
     const body = syncStateSetBody.encode({ syncStateSet, syncStateSetEpoch });
     for (const { address } of live.of(brokerName)) {
-      // A broker that misses it asks for the master a little later.
+      // A broker that misses the notice asks for the master a little later.
       client.notify(address, { code: notice.code, fields, body }).catch(() => undefined);
     }
   }

@@ -1,6 +1,7 @@
 /**
- * What the controllers agree on: for each broker group its replicas, its master and which replicas
- * are in sync. Commands come in the same order on every controller and give the same state.
+ * The state machine that the controllers replicate: the replicas, the master and the SyncStateSet
+ * of each broker group. Every controller applies the same commands in the same order, and so
+ * reaches the same state.
  */
 import { Failure, type FailureName } from '../protocol/mod.ts';
 import type {
@@ -18,7 +19,7 @@ import { chooseMaster } from './election.ts';
 /** The id that the first broker of a group gets. */
 const FIRST_ID = 1;
 
-/** The state after a command, or why there is none. */
+/** The group after a command, or the reason why the command was refused. */
 export type Outcome = BrokerGroup | Failure;
 
 export class BrokerGroups {
@@ -32,7 +33,7 @@ export class BrokerGroups {
     return [...this.#groups.values()];
   }
 
-  /** The group as the command leaves it; for a group that is removed, as it was. */
+  /** Returns the group after the command; if the command removes the group, its last state. */
   apply(command: Command): Outcome {
     switch (command.kind) {
       case 'alter-sync-state-set':

@@ -1,6 +1,6 @@
 /**
- * Which brokers are alive, by their heartbeats. Each controller keeps its own table, because
- * brokers send heartbeats to all of them: after a change of the leader the new one knows at once.
+ * Tracks which brokers are alive, from their heartbeats. Brokers send heartbeats to all controllers
+ * and each controller keeps its own table, so a new leader has this information at once.
  */
 import type { Candidate } from './commands.ts';
 
@@ -13,13 +13,13 @@ export interface Heartbeat extends Candidate {
 
 interface LiveBroker extends Heartbeat {
   readonly heardMs: number;
-  /** The connection it came from; when that ends, the broker counts as dead at once. */
+  /** The connection of the heartbeat. When it closes, the broker counts as dead at once. */
   readonly connection: object;
 }
 
 export class LiveBrokers {
   readonly #brokers = new Map<string, LiveBroker>();
-  /** Brokers whose connection ended, until they are heard again. */
+  /** Brokers whose connection closed, until their next heartbeat. */
   readonly #left = new Set<string>();
 
   get size(): number {
@@ -32,7 +32,7 @@ export class LiveBrokers {
     this.#left.delete(key);
   }
 
-  /** Removes the brokers whose time is over, and returns them. */
+  /** Removes the brokers whose heartbeat has timed out, and returns them. */
   expire(nowMs: number): readonly Heartbeat[] {
     return this.#remove(({ heardMs, timeoutMs }) => nowMs - heardMs > timeoutMs);
   }
@@ -56,7 +56,7 @@ export class LiveBrokers {
     return this.#brokers.has(keyOf(brokerName, brokerId));
   }
 
-  /** Whether its connection ended: more than silence, which may be this controller's own fault. */
+  /** Whether its connection closed. That is surer than silence, which this controller may cause. */
   hasLeft(brokerName: string, brokerId: number | undefined): boolean {
     return this.#left.has(keyOf(brokerName, brokerId));
   }

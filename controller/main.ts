@@ -1,7 +1,8 @@
 /**
- * A controller: knows the master and the in-sync replicas of each broker group, and elects another
- * master when one dies. Several controllers share this state by Raft; one of them leads and answers.
- * No message passes through them: without controllers brokers go on, only their roles are frozen.
+ * A controller: knows the master and the SyncStateSet of each broker group, and elects a new master
+ * when one dies. Several controllers replicate this state with Raft, and their leader answers
+ * requests. No message passes through controllers: without them brokers keep serving, but cannot
+ * change roles.
  */
 import { MetricsRegistry } from '../metrics/mod.ts';
 import { controllerRequests } from '../protocol/mod.ts';

@@ -1,4 +1,4 @@
-/** Handles requests about masters and the replicas that are in sync. */
+/** Handles the requests about masters and SyncStateSets. */
 import {
   brokerNames,
   brokerReplicas,

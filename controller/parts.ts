@@ -20,7 +20,7 @@ export interface ControllerParts {
   readonly node: RaftNode;
   readonly peers: Peers;
   readonly quorum: Quorum;
-  /** Rejects with a `Failure` if this controller does not lead. */
+  /** Proposes a command to Raft. Rejects with a `Failure` if this controller is not the leader. */
   readonly decide: (command: Command) => Promise<Outcome>;
   /** The properties file of the controller, to which live changes are written. */
   readonly configFile: string | undefined;

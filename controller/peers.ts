@@ -1,6 +1,7 @@
 /**
- * Carries messages of Raft to the other controllers, as oneway requests. Each controller answers on
- * connections of its own, so silence of a peer, not of a connection, tells that one is dead.
+ * Sends Raft messages to the other controllers as oneway requests. Each controller replies on its
+ * own connections, so a connection counts as dead when no message has come from its peer for a
+ * while.
  */
 import { controllerRequests } from '../protocol/mod.ts';
 import { encodeMessage, type Member, type Message } from '../raft/mod.ts';
@@ -10,7 +11,7 @@ import type { Clock } from '../runtime/mod.ts';
 const { CONTROLLER_RAFT_MESSAGE: row } = controllerRequests;
 
 /**
- * After a partition, what was written to a connection meanwhile may take minutes to arrive. A new
+ * After a network partition, data written to an old connection may take minutes to arrive. A new
  * connection works at once.
  */
 const SILENT_MS_MAX = 2000;
@@ -19,13 +20,13 @@ export interface PeersParts {
   readonly clock: Clock;
   readonly client: Pick<RemotingClient, 'disconnect' | 'notify'>;
   readonly group: string;
-  /** Those who began the group, and those who are in it now. */
+  /** The configured members and the current members of the group. */
   readonly members: () => readonly Member[];
 }
 
 export class Peers {
   readonly #parts: PeersParts;
-  /** When a peer was last heard, or its connection was last given up. */
+  /** By peer: the time of its last message, or when its connection was last dropped. */
   readonly #heardMs = new Map<string, number>();
 
   constructor(parts: PeersParts) {
@@ -36,7 +37,7 @@ export class Peers {
     this.#heardMs.set(id, this.#parts.clock.monotonicMs());
   }
 
-  /** What does not arrive is lost: Raft repeats what matters. */
+  /** Lost messages are not sent again here: Raft repeats what it needs. */
   send(message: Message): void {
     const { clock, client, group, members } = this.#parts;
     const address = members().find(({ id }) => id === message.to)?.address;

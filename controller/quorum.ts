@@ -1,8 +1,9 @@
 /**
- * Makes those controllers the members of the group that `controllerDLegerPeers` names. It may change
+ * Changes the members of the Raft group to match `controllerDLegerPeers`. That option may change
  * while the leader runs, for instance by `mqadmin updateControllerConfig`.
  *
- * One member comes or goes at a time. A new one has no vote until it has everything.
+ * One member is added or removed at a time. A new member is a learner, without a vote, until it has
+ * caught up.
  */
 import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
 import type { Log } from '../runtime/mod.ts';
@@ -41,7 +42,7 @@ export class Quorum {
       const names = members.map(({ id, isLearner }) => (isLearner ? `${id} (no vote yet)` : id));
       this.#parts.log.info('Other controllers belong to the group', { members: names });
     } catch (error) {
-      // Another change is under way, or another controller leads: the next look decides.
+      // Another change is under way, or the leader has changed: the next call tries again.
       if (!(error instanceof RaftRefusal)) throw error;
     }
   }
@@ -52,7 +53,7 @@ interface Knowledge {
   readonly hasAll: (id: string) => boolean;
 }
 
-/** The next step from the members to the wanted ones; undefined if there is none now. */
+/** The members after the next step towards `wanted`; undefined if no step is possible now. */
 export function nextMembers(
   members: readonly Member[],
   wanted: readonly Peer[],

@@ -1,4 +1,6 @@
-/** Bytes that wait in one buffer. It grows as they arrive, and a budget pays for its size. */
+/**
+ * A queue of bytes in one buffer. The buffer grows as needed, and its size counts against a budget.
+ */
 
 export const NO_BYTES: Buffer = Buffer.alloc(0);
 

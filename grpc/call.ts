@@ -1,4 +1,6 @@
-/** What a service sees of gRPC: methods and their calls. Messages are bytes here. */
+/**
+ * The gRPC interface that a service implements: methods and their calls. Messages are plain bytes.
+ */
 import type { Address } from '../runtime/mod.ts';
 
 export const GRPC_STATUS = {
@@ -27,7 +29,7 @@ export interface Call {
   readonly timeoutMs: number;
   /** False after `end` or a cancellation. `write` and `end` then do nothing. */
   readonly isOpen: boolean;
-  /** Bytes of all calls on this connection that were written and have not left. */
+  /** The bytes that all calls on this connection have written and that are not sent yet. */
   readonly unsentBytes: number;
   /**
    * Called once if the call ends without `end`: the client cancelled it, its connection closed, or

@@ -25,7 +25,7 @@ export class FrameWriter {
   #end = 0;
   #lentBytes = 0;
 
-  /** `onRoom` is called whenever a write has left. */
+  /** `onRoom` is called whenever a write has been sent. */
   constructor(connection: Connection, clock: Clock, onRoom: () => void) {
     this.#connection = connection;
     this.#clock = clock;

@@ -1,4 +1,6 @@
-/** What the last header block of a connection means for gRPC: a call, or a reason to refuse it. */
+/**
+ * Interprets the last header block of a connection as a gRPC call, or finds a reason to refuse it.
+ */
 import { GRPC_STATUS } from './call.ts';
 import { HEADER_LIST_BYTES_MAX } from './frames.ts';
 import { HeaderDecoder } from './header-decoder.ts';

@@ -1,8 +1,9 @@
 /**
  * Sends the responses of a connection as the peer's flow-control windows allow.
  *
- * What cannot go into the writer now waits in the queue of its stream, and waiting streams take
- * turns frame by frame. Queues are bounded for the connection and, by a budget, for the server.
+ * Data that cannot go into the writer yet waits in the queue of its stream, and waiting streams
+ * take turns frame by frame. Queues are bounded for the connection and, by a budget, for the
+ * server.
  */
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import type { FrameWriter } from './frame-writer.ts';
@@ -19,7 +20,7 @@ import {
 import { RESPONSE_HEADERS } from './response-headers.ts';
 import type { Stream } from './stream.ts';
 
-/** With more in the writer, messages wait in queues, where the budget counts them. */
+/** When the writer holds more than this, messages wait in queues, where the budget counts them. */
 export const WRITER_BYTES_MAX = 1024 * 1024;
 const QUEUED_BYTES_MAX = 128 * 1024 * 1024;
 const messageHead = Buffer.alloc(MESSAGE_HEAD_BYTES);
@@ -96,7 +97,7 @@ export class Sender {
     for (const stream of streams) if (!this.growStreamWindow(stream, 0)) throw windowTooLarge();
   }
 
-  /** Call it after a window has grown or a write has left. */
+  /** Call it after a window has grown or a write has been sent. */
   sendQueued(writerBytesMax = WRITER_BYTES_MAX): void {
     if (this.#waiting.size === 0) return;
     // The loop also visits the streams that it adds again.

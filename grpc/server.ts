@@ -1,6 +1,7 @@
 /**
- * A gRPC server for connections that somebody else has accepted (docs/adr/0016). It owns what they
- * share: the methods, the memory budgets, and the one timer that finds idle and dead connections.
+ * A gRPC server for connections that another server has accepted (docs/adr/0016). It owns what
+ * these connections share: the methods, the memory budgets, and one timer that finds idle and dead
+ * connections.
  */
 import {
   type Address,
@@ -17,14 +18,14 @@ import { Receiver } from './receiver.ts';
 import { Session, SWEEPS } from './session.ts';
 import type { SharedParts } from './streams.ts';
 
-/** For partly received messages, and once more for responses that wait for their clients. */
+/** The size of two budgets: one for partly received messages, one for unsent responses. */
 const BUDGET_BYTES = 256 * 1024 * 1024;
 const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 
 export interface GrpcServerOptions {
   /** By path, such as `/package.Service/Method`. */
   readonly methods: ReadonlyMap<string, Method>;
-  /** The request headers that calls show, in lower case. */
+  /** The names of the request headers that `Call.metadata` contains, in lower case. */
   readonly metadataNames: readonly string[];
   /** For a request message, before and after decompression. */
   readonly messageBytesMax: number;

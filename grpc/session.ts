@@ -2,8 +2,8 @@
  * One HTTP/2 connection from its preface to its end: settings, pings, draining and idleness.
  *
  * Draining has two steps (RFC 9113, section 6.8). The first GOAWAY only asks the client to start no
- * more calls. When it answers the PING behind it, all its calls have arrived, and the second GOAWAY
- * names the last one.
+ * more calls. A PING follows it. When the client answers the PING, all its calls have arrived, and
+ * the second GOAWAY names the last call.
  */
 import type { Address, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
@@ -22,7 +22,7 @@ import { WRITER_BYTES_MAX } from './sender.ts';
 import { readSettings, SERVER_SETTINGS } from './settings.ts';
 import { type SharedParts, Streams } from './streams.ts';
 
-/** Sweeps in `idleMs`. */
+/** The number of sweeps per `idleMs`. */
 export const SWEEPS = 8;
 /** How long the second GOAWAY waits for the answer to the PING. */
 const DRAIN_PING_MS = 2000;

@@ -1,4 +1,6 @@
-/** SETTINGS frames: the server's own, and what it needs from a client's. */
+/**
+ * SETTINGS frames: encodes the server's own, and reads the values that it needs from a client's.
+ */
 import type { Frame } from './frame-reader.ts';
 import {
   ConnectionError,

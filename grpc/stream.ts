@@ -60,7 +60,7 @@ export class Stream implements Call {
     return this.#owner.unsentBytes;
   }
 
-  /** The client owes the rest of a message, or a window for the response. */
+  /** Whether the client has yet to send the rest of a message, or a window for the response. */
   get isWaitingForClient(): boolean {
     if (this.input !== undefined || this.output !== undefined) return true;
     return !this.hasRequestEnded && !this.method.isClientStream;
@@ -76,7 +76,7 @@ export class Stream implements Call {
     this.#owner.end(this, status, message);
   }
 
-  /** Ends the call in place of the service, and tells the service. */
+  /** Ends the call on behalf of the service, and notifies the service. */
   abort(status: number, message: string): void {
     if (!this.isOpen) return;
     this.end(status, message);

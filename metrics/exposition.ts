@@ -2,9 +2,9 @@
  * The text of `/metrics`: our series, and prom-client's metrics of the process (CPU, memory, event
  * loop lag, garbage collection, file descriptors) under their usual names.
  *
- * A broker with many topics has a hundred thousand lines. They come in parts, between which the
- * process serves. So the values of a page are not all of the same moment, but those of one series
- * are.
+ * A broker with many topics has a hundred thousand lines. They are produced in parts, and the
+ * process serves requests between two parts. So the values of a page are not all read at the same
+ * moment, but those of one series are.
  *
  * Loaded only at the first scrape: prom-client costs about 30 ms and 13 MiB, which a start, or a
  * process that is never scraped, should not pay.
@@ -14,12 +14,12 @@ import { hideUnmeasuredDelays } from './event-loop-delay.ts';
 import type { MetricsRegistry } from './registry.ts';
 import { metricsText } from './text.ts';
 
-/** Lines of a part: a line may take a tenth of a millisecond if its value is read from the log. */
+/** Lines per part. A line may take a tenth of a millisecond if its value is read from the log. */
 const PART_LINES = 200;
 
 export interface Exposition {
   readonly contentType: string;
-  /** The parts of the page, each when it is asked for. */
+  /** The parts of the page, each produced on demand. */
   print(): AsyncIterable<string>;
 }
 

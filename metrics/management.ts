@@ -126,8 +126,8 @@ async function answer(
 }
 
 /**
- * Each part is made in a turn of its own, when the one before has left, or not at all if the client
- * is gone.
+ * Produces each part in its own turn, after the previous part was sent. Stops if the client is
+ * gone.
  */
 async function sendParts(response: ServerResponse, parts: AsyncIterable<string>): Promise<void> {
   for await (const part of parts) {

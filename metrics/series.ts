@@ -1,4 +1,7 @@
-/** Counted values. They are plain numbers, so that counting is a simple addition for the engine. */
+/**
+ * The values of counters, gauges and histograms. They are plain numbers, so that counting is one
+ * addition.
+ */
 
 export class CounterSeries {
   value = 0;

@@ -2,8 +2,8 @@
 import type { MetricsRegistry, Sample } from './registry.ts';
 
 /**
- * One or two lines at a time, since a broker with many topics has a hundred thousand. An empty text
- * stands for work that gave no line.
+ * Yields one or two lines at a time, because a broker with many topics has a hundred thousand. An
+ * empty text stands for work that produced no line.
  */
 export function* metricsText(registry: MetricsRegistry): Generator<string, void> {
   const shared = Object.entries(registry.labels).map(pair).join(',');

@@ -1,4 +1,4 @@
-/** Tells the members of a broker group that its lowest id has changed (oneway, best effort). */
+/** Notifies the brokers of a group that its lowest broker id has changed (oneway, best effort). */
 import { brokerRequests } from '../protocol/mod.ts';
 import type { RemotingClient } from '../remoting/mod.ts';
 import { type MinIdChange, minId } from './routes.ts';

@@ -98,7 +98,7 @@ function route(parts: NameServerParts, request: Request<Table, 'GET_ROUTEINFO_BY
   return { body: topicRouteData.encode(data, isStrict ? 'strict' : 'legacy') };
 }
 
-/** Whether routes are answered: always, or only after all brokers had time to register. */
+/** Whether routes are served: always, or only after all brokers have had time to register. */
 export function isReady({ config, clock, startMs }: NameServerParts): boolean {
   if (!config.needWaitForService) return true;
   return clock.monotonicMs() - startMs >= config.waitSecondsForService * 1000;

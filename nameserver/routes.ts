@@ -1,6 +1,7 @@
 /**
- * All brokers and their topics: everything a name server knows. A state machine without clock,
- * network or disk: callers pass the time in, and the results say what to do outside.
+ * The route table: all brokers and their topics, which is everything a name server knows. A state
+ * machine without clock, network or disk: callers pass the time in, and the results say what the
+ * caller has to do.
  *
  * Kept only in memory, because brokers repeat their registration every 30 s at each name server,
  * and name servers never talk to each other. So every rule must lead to the same state for any
@@ -211,7 +212,7 @@ export class Routes {
     return entry !== undefined && entry.dataVersion.stateVersion > dataVersion.stateVersion;
   }
 
-  /** An address with a new name leaves its old name, where its absence would never be noticed. */
+  /** A renamed broker is removed from its old group, which would otherwise keep it for ever. */
   #leaveFormerName(registration: BrokerRegistration): void {
     const former = this.live.find(registration.cluster, registration.brokerAddr)?.brokerName;
     if (former === undefined || former === registration.brokerName) return;
@@ -259,7 +260,7 @@ export class Routes {
 
   #takeMappings(mappings: readonly TopicQueueMappingInfo[]): void {
     for (const info of mappings) {
-      // For a topic without queues nobody would get the mapping, and nothing would remove it later.
+      // A mapping for a topic without queues would never be served, and never be removed.
       if (!this.topics.has(info.topic)) continue;
       const byBroker = this.mappings.get(info.topic) ?? new Map<string, TopicQueueMappingInfo>();
       this.mappings.set(info.topic, byBroker.set(info.bname, info));

@@ -1,4 +1,7 @@
-/** What is the same for every gRPC call: decode the request, run its handler, answer, record. */
+/**
+ * The steps that all gRPC calls share: decode the request, run its handler, answer, record the
+ * call.
+ */
 import { type Call, GRPC_STATUS, type Method } from '../grpc/mod.ts';
 import { MalformedFrame } from '../protocol/mod.ts';
 import type { Clock } from '../runtime/mod.ts';

@@ -1,8 +1,10 @@
 /**
- * Messages between nodes as bytes: a JSON head without the data, then the data of all entries, or
- * of the snapshot, one after another.
+ * Encodes Raft messages: a JSON head without the data, then the data of all entries or of the
+ * snapshot.
  *
  *     i32 bytes of the head | head | data
+ *
+ * In the head, `isPreVote` is spelled `isTrial`.
  */
 import { areMembers, decodeMembers } from './members.ts';
 import type { Entry, EntryKind, Message, Snapshot } from './message.ts';
@@ -41,7 +43,7 @@ function dataOf(message: Message): readonly Buffer[] {
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && Number(value) >= 0;
 const kinds: readonly unknown[] = ['data', 'empty', 'members'] satisfies EntryKind[];
 
-/** What a field of a message can be. */
+/** The types of fields, each with its check. */
 const checks = {
   text: (value: unknown) => typeof value === 'string',
   count: isCount,

@@ -1,4 +1,13 @@
-/** The votes that a node collects, in a trial or in an election. */
+/**
+ * Leader election: the votes that a candidate collects, in a pre-vote or in a real election.
+ *
+ * A node whose election timeout has passed first holds a pre-vote (Ongaro's thesis, §9.6): it asks
+ * whether the voters would elect it, and no node changes its term or its vote. Only after winning
+ * the pre-vote does it raise its term and hold the real election. So a node that was cut off cannot
+ * end the term of a healthy leader. A leadership transfer skips the pre-vote.
+ *
+ * `raft.ts` starts elections and answers the requests for votes.
+ */
 import { isMajority } from './members.ts';
 import type { Member } from './message.ts';
 

@@ -1,30 +1,33 @@
 /**
- * What a leader knows about one other member, and what it may send it.
+ * The replication progress of one follower, as the leader tracks it.
  *
- * - `probing`: where the logs agree is unknown. One append at a time, until one is accepted.
- * - `streaming`: entries leave without waiting for answers, up to a limit of appends in flight.
- * - `installing`: it needs a snapshot, which is on its way; until it has it, only heartbeats.
+ * - `probing`: the leader does not know up to where the logs match. It sends one append at a time,
+ *   until one is accepted.
+ * - `streaming`: the leader sends entries without waiting for answers, up to a limit of appends in
+ *   flight.
+ * - `installing`: a snapshot is on its way. Until it has arrived, the follower gets only
+ *   heartbeats.
  */
 export type FollowerState = 'probing' | 'streaming' | 'installing';
 
 export class Follower {
   state: FollowerState = 'probing';
-  /** All up to here is stored there. */
+  /** The last index that the follower is known to have stored. */
   match = 0;
   /** The first entry to send next. */
   next: number;
-  /** The newest commit index it was told. */
+  /** The newest commit index that was sent to the follower. */
   toldCommit = 0;
   /** The newest round it answered. */
   round = 0;
-  /** Whether it lacks data that the group may count on. */
+  /** Whether the follower has lost data that the group may rely on. */
   isBehind = false;
-  /** Whether it answered since the leader last counted who is there. */
+  /** Whether the follower has answered since the leader's last quorum check. */
   isActive = true;
   readonly #inFlightMax: number;
   /** The last index of each append without an answer, oldest first. */
   #inFlight: number[] = [];
-  /** Ticks since the snapshot left. */
+  /** Ticks since the snapshot was sent. */
   #installTicks = 0;
 
   constructor(next: number, inFlightMax: number) {
@@ -32,7 +35,7 @@ export class Follower {
     this.#inFlightMax = inFlightMax;
   }
 
-  /** It has lost what it had. */
+  /** The follower has lost its log. */
   onLost(next: number): void {
     this.state = 'probing';
     this.match = 0;
@@ -40,7 +43,7 @@ export class Follower {
     this.#inFlight = [];
   }
 
-  /** Whether entries may leave now; a heartbeat may always. */
+  /** Whether entries may be sent now. A heartbeat may always be sent. */
   get mayGetEntries(): boolean {
     if (this.state === 'installing') return false;
     return this.#inFlight.length < (this.state === 'probing' ? 1 : this.#inFlightMax);
@@ -71,8 +74,8 @@ export class Follower {
   }
 
   /**
-   * An append did not fit. `candidate` is the entry to try next. Answers to older appends, which
-   * may arrive late, change nothing.
+   * The follower rejected an append. `candidate` is the entry to try next. Answers to older
+   * appends, which may arrive late, change nothing.
    */
   onRefused(previousIndex: number, candidate: number): void {
     if (previousIndex <= this.match) return;
@@ -84,8 +87,8 @@ export class Follower {
   }
 
   /**
-   * A heartbeat is due. What a probe or a snapshot waits for may be lost: a probe is repeated each
-   * time, a snapshot after `installTicksMax`.
+   * A heartbeat is due. A probe or a snapshot may have been lost: a probe is repeated with each
+   * heartbeat, a snapshot after `installTicksMax`.
    */
   onHeartbeatDue(ticks: number, installTicksMax: number): void {
     if (this.state === 'probing') this.#inFlight = [];

@@ -1,9 +1,10 @@
 /**
- * What only a leader has: who holds how much of the log, and with it what is committed; which reads
- * wait for proof that it still leads; and whom it hands the leadership to.
+ * The state that only a leader has: the progress of each follower, from which the commit index
+ * follows; the reads that wait for a majority to confirm the leadership (ReadIndex); and a
+ * leadership transfer that is under way.
  *
- * Nothing is sent when something happens. `messages` is asked once for all that is due, so entries
- * proposed one by one leave together.
+ * Events send nothing by themselves. `messages` returns everything that is due in one call, so
+ * entries that were proposed one by one are sent together.
  */
 import { Follower } from './follower.ts';
 import type { RaftLog } from './log.ts';
@@ -15,7 +16,7 @@ export interface LeadershipOptions {
   readonly term: number;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
-  /** An append takes no further entry once it has so many bytes. */
+  /** An append gets no further entry once it has this many bytes. */
   readonly appendBytesMax: number;
   readonly inFlightMax: number;
 }
@@ -29,9 +30,9 @@ export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #log: RaftLog;
   readonly #followers = new Map<string, Follower>();
-  /** The first entry of this term; once it is committed, the leader knows what is. */
+  /** The first entry of this term. Once it is committed, the leader knows the commit index. */
   readonly #firstIndex: number;
-  /** What this node itself has on disk. */
+  /** The last index that this node has on its own disk. */
   #saved: number;
   /** Answers to appends of a round prove that this node led when the round began. */
   #round = 0;
@@ -58,7 +59,7 @@ export class Leadership {
     return this.#counted(id, 'match') >= index;
   }
 
-  /** Takes over the members that are now in force. */
+  /** Adds and removes followers to match the current members. */
   followMembers(): void {
     const ids = new Set(this.#log.members.map(({ id }) => id));
     ids.delete(this.#options.id);
@@ -114,7 +115,7 @@ export class Leadership {
     const reached = reachedByMajority(this.#log.members, (id) =>
       id === this.#options.id ? this.#saved : this.#counted(id, 'match'),
     );
-    // An entry of an older term may still be replaced, however many hold it.
+    // An entry of an older term may still be replaced, even if a majority has it.
     if (this.#log.termAt(reached) !== this.#options.term) return commit;
     return Math.max(commit, reached);
   }
@@ -124,13 +125,15 @@ export class Leadership {
     return follower === undefined || follower.isBehind ? 0 : follower[what];
   }
 
-  /** Members that lack data that the group may count on, or may lack it. */
+  /** Members that have lost, or may have lost, data that the group relies on. */
   get behind(): string[] {
     const mayLack = ({ isBehind, match }: Follower): boolean => isBehind || match === 0;
     return [...this.#followers].filter(([, follower]) => mayLack(follower)).map(([id]) => id);
   }
 
-  /** Whether a member has the whole log and waits for an entry that proves it. */
+  /**
+   * Whether a member that lost its data has the whole log again and needs a new entry to prove it.
+   */
   owesProof(commit: number): boolean {
     const { lastIndex } = this.#log;
     const waits = ({ isBehind, match }: Follower): boolean => isBehind && match === lastIndex;
@@ -139,7 +142,7 @@ export class Leadership {
 
   read(ticket: number): void {
     const last = this.#reads.at(-1);
-    // Reads of one turn share a round: it has not left yet.
+    // Reads of one turn share a round, as long as that round has not been sent.
     if (last === undefined || last.round <= this.#sentRound) this.#round++;
     this.#reads.push({ ticket, round: this.#round });
   }
@@ -159,7 +162,7 @@ export class Leadership {
     this.#transfer = { to: id, ticks: 0, isSent: false };
   }
 
-  /** All that is due to be sent now. */
+  /** All messages that are due now. */
   messages(commit: number): Message[] {
     const messages = [...this.#followers].flatMap(([id, follower]) =>
       this.#messagesTo(id, follower, commit),
@@ -200,7 +203,7 @@ export class Leadership {
     follower: Follower,
     { entries, commit }: Pick<Append, 'entries' | 'commit'>,
   ): Append {
-    // While a snapshot is on its way no entry is known to be there: index 0 fits every log.
+    // While a snapshot is on its way, no entry is known to match. Index 0 matches every log.
     const isKnown = this.#log.termAt(follower.next - 1) !== undefined;
     const previousIndex = follower.state === 'installing' || !isKnown ? 0 : follower.next - 1;
     const last = entries.at(-1);

@@ -1,13 +1,13 @@
 /**
  * The log of a node in memory: its newest snapshot and all entries after it. Indexes start at 1;
- * index 0, of term 0, stands before every log.
+ * every log begins after index 0, which has term 0.
  */
 import { assert } from '../runtime/mod.ts';
 import { decodeMembers } from './members.ts';
 import type { Entry, Member, Snapshot } from './message.ts';
 
 interface Membership {
-  /** Of the entry or snapshot that it stands in. */
+  /** The index of the entry or snapshot that contains these members. */
   readonly index: number;
   readonly members: readonly Member[];
 }
@@ -15,7 +15,7 @@ interface Membership {
 export class RaftLog {
   #snapshot: Snapshot;
   #entries: Entry[];
-  /** Oldest first. The first is that of the snapshot, the last is in force, committed or not. */
+  /** Oldest first, beginning with the snapshot's. The last one applies, even if not committed. */
   #memberships: Membership[] = [];
 
   constructor(snapshot: Snapshot, entries: readonly Entry[]) {
@@ -41,7 +41,7 @@ export class RaftLog {
     return this.#memberships.at(-1)?.members ?? [];
   }
 
-  /** Where the members that are in force were set. */
+  /** The index at which the current members were set. */
   get membersIndex(): number {
     return this.#memberships.at(-1)?.index ?? 0;
   }
@@ -52,7 +52,7 @@ export class RaftLog {
     return this.#entries[index - this.#snapshot.index - 1]?.term;
   }
 
-  /** Whether a log that ends so has all that this one may know to be committed. */
+  /** Whether a log with this last entry is at least as up to date as this log. */
   isCoveredBy({ lastIndex, lastTerm }: { lastIndex: number; lastTerm: number }): boolean {
     if (lastTerm !== this.lastTerm) return lastTerm > this.lastTerm;
     return lastIndex >= this.lastIndex;

@@ -1,18 +1,18 @@
 /**
- * A member that begins without data in a group that has some: its disk was lost. The group may count
- * on entries and votes that it no longer knows. So it is `isBehind` until it has them again: it votes
- * for nobody, and no entry is committed by its answer.
+ * Protects the group from a member that has lost its disk. The group may rely on entries and votes
+ * that this member has forgotten. So the member is marked `isBehind` until it has caught up: it
+ * grants no votes, and its answers do not count towards a commit.
  *
- * It has everything again once an entry is committed that its leader wrote after they met. The
- * majority that holds this entry knows of no newer leader, so no vote from before can elect one
- * that lacks what the node confirms from then on.
+ * The member has caught up once an entry is committed that the leader wrote after their first
+ * contact. The majority that stores this entry knows of no newer leader. So no forgotten vote can
+ * elect a leader that lacks the entries which the member confirms from then on.
  *
- * A group is new while a majority of its nodes are: if so many lose their disks at once, they begin
- * a new group.
+ * A group counts as new while a majority of its nodes have no data: if a majority lose their disks
+ * at once, they start a new group.
  */
 import type { Append, Install, Message, Vote } from './message.ts';
 
-/** Whether a message of a group that has just begun. */
+/** Whether the message comes from a group that has just been started. */
 function isOfNewGroup(message: Message): boolean {
   if (message.kind === 'vote') return message.lastIndex === 0;
   return message.kind === 'append' && message.previousIndex === 0 && message.commit === 0;
@@ -30,7 +30,7 @@ export class CatchingUp {
   #term = 0;
   #until = 0;
 
-  /** Returns the vote of a node that has caught up: in this term it belongs to the leader. */
+  /** Returns `vote`, or, once the node has caught up, a vote for the leader of this term. */
   follow(message: Append | Install, commit: number, vote: Vote): Vote {
     if (vote.isBehind !== true || message.kind === 'install') return vote;
     if (this.#term !== message.term) {

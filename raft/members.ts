@@ -1,4 +1,4 @@
-/** Who belongs to a group, and what a majority of the voters agrees on. */
+/** The members of a Raft group: voters, majorities, and which membership changes are safe. */
 import type { Member } from './message.ts';
 
 export function isVoter(members: readonly Member[], id: string): boolean {
@@ -25,8 +25,8 @@ export function isMajority(members: readonly Member[], agrees: (id: string) => b
 }
 
 /**
- * Why a group cannot change from `before` to `after` in one step. Two majorities always share a
- * voter only while at most one voter differs.
+ * Why a group cannot change from `before` to `after` in one step. The old and the new majority are
+ * sure to overlap only if at most one voter differs.
  */
 export function refusalOfChange(
   before: readonly Member[],

@@ -1,16 +1,17 @@
-/** What nodes of a Raft group tell each other, and what they store. */
+/** The types of Raft: the messages that nodes exchange, and the data that they store. */
 
 export interface Member {
   readonly id: string;
-  /** Where others reach it; Raft itself does not look at it. */
+  /** The network address of the member. Raft itself does not use it. */
   readonly address: string;
   /** Gets every entry, but neither votes nor counts for a quorum. */
   readonly isLearner?: boolean;
 }
 
 /**
- * `data` belongs to the user of the group. `members` changes the group, and `empty` is what a new
- * leader begins its term with: only an entry of its own term tells it what is committed.
+ * A `data` entry is for the state machine. A `members` entry changes the group. A new leader begins
+ * its term with an `empty` entry, because it learns the commit index only by committing an entry of
+ * its own term.
  */
 export type EntryKind = 'data' | 'empty' | 'members';
 
@@ -18,11 +19,11 @@ export interface Entry {
   readonly index: number;
   readonly term: number;
   readonly kind: EntryKind;
-  /** Kept and handed on by reference. */
+  /** Stored and passed on by reference, never copied. */
   readonly data: Buffer;
 }
 
-/** The state that all entries up to `index` have led to. */
+/** The state after all entries up to `index` were applied. */
 export interface Snapshot {
   readonly index: number;
   readonly term: number;
@@ -30,11 +31,11 @@ export interface Snapshot {
   readonly data: Buffer;
 }
 
-/** The newest term a node knows, and whom it voted for in it. */
+/** The newest term that a node knows, and its vote in that term. */
 export interface Vote {
   readonly term: number;
   readonly votedFor: string | undefined;
-  /** It lacks data that the group may count on: see `lost-data.ts`. */
+  /** The node has lost data that the group may rely on: see `lost-data.ts`. */
   readonly isBehind?: true;
 }
 
@@ -45,13 +46,13 @@ interface Envelope {
 }
 
 /**
- * Asks for a vote. A trial changes nothing anywhere: it finds out whether an election could be won,
+ * Asks for a vote. A pre-vote changes no state: it only finds out whether an election could be won,
  * so that a node that was cut off does not end the term of a healthy leader.
  */
 export interface VoteRequest extends Envelope {
   readonly kind: 'vote';
   readonly isTrial: boolean;
-  /** The leader itself asked for this election, so voters need not wait until it is silent. */
+  /** A leadership transfer: voters need not wait for the leader to time out. */
   readonly isTransfer: boolean;
   readonly lastIndex: number;
   readonly lastTerm: number;
@@ -63,7 +64,7 @@ export interface VoteAnswer extends Envelope {
   readonly isGranted: boolean;
 }
 
-/** Entries that follow the one at `previousIndex`; without entries a heartbeat. */
+/** Entries that follow the one at `previousIndex`. An append without entries is a heartbeat. */
 export interface Append extends Envelope {
   readonly kind: 'append';
   readonly previousIndex: number;
@@ -72,7 +73,7 @@ export interface Append extends Envelope {
   readonly commit: number;
   /** The last entry that the leader has. */
   readonly lastIndex: number;
-  /** Comes back in the answer, which proves that the leader led when it sent this. */
+  /** Echoed in the answer, which then proves that the sender was still the leader in this round. */
   readonly round: number;
 }
 
@@ -81,9 +82,9 @@ export interface AppendAnswer extends Envelope {
   readonly isAccepted: boolean;
   /** Its sender lacks data, so it does not count for a quorum. */
   readonly isBehind: boolean;
-  /** Accepted: all up to here is stored. Refused: the `previousIndex` that did not fit. */
+  /** If accepted, the last stored index. If rejected, the `previousIndex` that did not match. */
   readonly index: number;
-  /** Refused: the last entry that may still be the same in both logs. */
+  /** If rejected, the last entry that may still be the same in both logs. */
   readonly hintIndex: number;
   readonly hintTerm: number;
   readonly round: number;
@@ -95,7 +96,7 @@ export interface Install extends Envelope {
   readonly round: number;
 }
 
-/** Tells a follower that has everything to win an election now. */
+/** Leadership transfer (TimeoutNow): asks an up-to-date follower to start an election at once. */
 export interface TakeOver extends Envelope {
   readonly kind: 'take-over';
 }

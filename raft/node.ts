@@ -1,9 +1,9 @@
 /**
- * Runs a `Raft` on a `Runtime`: time drives its ticks, its entries go to disk and then to the
- * machine whose state the group shares.
+ * Runs a `Raft` on a `Runtime`: a timer drives its ticks, and its entries are written to disk and
+ * then applied to the state machine.
  *
- * There is one round of effects at a time. What arrives while the disk is busy is handled at once
- * and leaves with the next round, so the busier the disk, the larger the batches.
+ * One round of effects runs at a time. Input that arrives while the disk is busy is handled at
+ * once, and its effects wait for the next round. So the busier the disk, the larger the batches.
  */
 import { DiskError, type Runtime, sleep, type Timer } from '../runtime/mod.ts';
 import type { Member, Message } from './message.ts';
@@ -12,7 +12,7 @@ import { RaftStorage } from './storage.ts';
 
 /** The state that a group replicates. The same entries must give the same state on every node. */
 export interface Machine {
-  /** What it returns goes to whom proposed the entry, if that was here. */
+  /** The result is returned to the caller of `propose`, if the entry was proposed on this node. */
   apply(data: Buffer): unknown;
   save(): Buffer;
   load(data: Buffer): void;
@@ -22,19 +22,19 @@ export interface RaftNodeOptions {
   readonly id: string;
   /** The file it keeps its state in; its folder must exist. */
   readonly path: string;
-  /** Who begins the group. Without effect once there is a file. */
+  /** The initial members of the group. Ignored once the file exists. */
   readonly members: readonly Member[];
   readonly heartbeatMs: number;
-  /** Without a sign of the leader for so long, up to twice, a node tries to lead. */
+  /** The election timeout is chosen at random between this time and twice this time. */
   readonly electionMs: number;
   /** A snapshot is taken when the file has grown by more than this. */
   readonly fileGrowthMax?: number;
   readonly send: (message: Message) => void;
-  /** Another leader or term. */
+  /** Called when the leader or the term has changed. */
   readonly onChange?: () => void;
 }
 
-/** This node does not lead, does not any longer, or cannot take the change now. */
+/** This node is not the leader, has lost the leadership, or cannot accept the change now. */
 export class RaftRefusal extends Error {
   override readonly name = 'RaftRefusal';
   readonly refusal: Refusal;
@@ -65,7 +65,7 @@ export class RaftNode {
   readonly #raft: Raft;
   readonly #storage: RaftStorage;
   readonly #ticks: Timer;
-  /** Those who proposed an entry here, by its index. */
+  /** The callers that wait for a proposed entry, by the index of the entry. */
   readonly #proposals = new Map<number, Waiting>();
   readonly #reads = new Map<number, Waiting>();
   #ticket = 0;
@@ -101,7 +101,7 @@ export class RaftNode {
       this.#raft.tick();
       this.#schedule();
     });
-    // The only voter of a group need not wait for anybody.
+    // The only voter of a group need not wait for an election timeout.
     if (members.length === 1) this.#raft.campaign();
     this.#schedule();
   }
@@ -122,7 +122,7 @@ export class RaftNode {
     return this.#raft.members;
   }
 
-  /** Whether another member has all that is committed; false unless this node leads. */
+  /** Whether another member has all committed entries; false unless this node is the leader. */
   hasAll(id: string): boolean {
     return this.#raft.hasAll(id);
   }
@@ -147,20 +147,20 @@ export class RaftNode {
   }
 
   /**
-   * Resolves with what the machine made of it, once it is committed. Rejects with a `RaftRefusal`
-   * if this node does not lead; when it stopped leading meanwhile, the entry may still be committed
-   * later.
+   * Resolves with the result of the state machine once the entry is committed. Rejects with a
+   * `RaftRefusal` if this node is not the leader. If the node lost the leadership while waiting,
+   * the entry may still be committed later.
    */
   propose(data: Buffer): Promise<unknown> {
     return this.#waitFor(this.#raft.propose(data));
   }
 
-  /** Changes who belongs to the group; at most one voter may come or go. */
+  /** Changes the members of the group. At most one voter may be added or removed. */
   async changeMembers(members: readonly Member[]): Promise<void> {
     await this.#waitFor(this.#raft.changeMembers(members));
   }
 
-  /** Resolves when the machine has everything that any node had answered before the call. */
+  /** Resolves when the state machine has every change that any node confirmed before the call. */
   async readBarrier(): Promise<void> {
     const ticket = ++this.#ticket;
     const refusal = this.#raft.read(ticket);
@@ -168,7 +168,7 @@ export class RaftNode {
     await this.#wait(this.#reads, ticket);
   }
 
-  /** Hands the leadership over; resolves before it has happened, which it may never. */
+  /** Starts a leadership transfer and returns at once. The transfer may never complete. */
   transferTo(id: string): void {
     const refusal = this.#raft.transferTo(id);
     if (refusal !== undefined) throw new RaftRefusal(refusal);
@@ -191,14 +191,14 @@ export class RaftNode {
 
   #wait(table: Map<number, Waiting>, key: number): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers();
-    // Whoever waited for an entry that this one has replaced.
+    // An earlier caller may wait for an entry that this one has replaced.
     table.get(key)?.reject(new RaftRefusal('NotLeader'));
     table.set(key, { term: this.#raft.term, resolve, reject });
     this.#schedule();
     return promise;
   }
 
-  /** What one turn brings makes one round. */
+  /** All input of one turn is handled in one round. */
   #schedule(): void {
     if (this.#isScheduled || this.#isBusy || this.#isClosed) return;
     this.#isScheduled = true;
@@ -232,7 +232,7 @@ export class RaftNode {
     for (const message of messages) this.#options.send(message);
   }
 
-  /** Nothing leaves before it is durable, so a full disk only makes this node silent. */
+  /** Messages wait until the data is durable, so a full disk only makes this node silent. */
   async #save(effects: Effects): Promise<void> {
     const { vote, snapshot, entries } = effects;
     if (vote === undefined && snapshot === undefined && entries.length === 0) return;

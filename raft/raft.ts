@@ -1,10 +1,10 @@
 /**
- * One node of a Raft group as a pure state machine: messages and ticks go in, effects come out.
- * It knows no clock, network or disk; `RaftNode` drives it.
+ * One node of a Raft group as a pure state machine: messages and ticks go in, effects come out. It
+ * knows no clock, network or disk; `RaftNode` drives it.
  *
- * Raft as in Ongaro's thesis, with trial elections (§9.6), a leader that steps down when it hears
- * of no majority (§6.2), leadership transfer (§3.10), learners and changes of one member at a time
- * (§4.1), pipelining (§10.2), and reads that a majority confirms (§6.4).
+ * Raft as in Ongaro's thesis, with pre-vote (§9.6), a leader that steps down when no majority
+ * answers it (check quorum, §6.2), leadership transfer (§3.10), learners and changes of one member
+ * at a time (§4.1), pipelining (§10.2), and reads that a majority confirms (ReadIndex, §6.4).
  */
 import { assert } from '../runtime/mod.ts';
 import { Election } from './election.ts';
@@ -38,23 +38,23 @@ export interface Stored {
   readonly entries: readonly Entry[];
 }
 
-/** What is to be done, in the order of the fields. */
+/** The work for the driver, to be done in the order of the fields. */
 export interface Effects {
-  /** May leave at once: what a leader sends does not depend on its own disk. */
+  /** May be sent at once: the messages of a leader do not depend on its own disk. */
   readonly messagesNow: readonly Message[];
   readonly vote: Vote | undefined;
   /** Replaces all that is stored. */
   readonly snapshot: Snapshot | undefined;
   /** The first of them replaces whatever is stored from its index on. */
   readonly entries: readonly Entry[];
-  /** May leave only when all above is durable. */
+  /** May be sent only when the vote, the snapshot and the entries are durable. */
   readonly messages: readonly Message[];
   readonly committed: readonly Entry[];
   /** Tickets of reads that may be answered once `committed` is applied. */
   readonly reads: readonly number[];
 }
 
-/** Why a leader took no proposal, or that this node leads no group. */
+/** Why a proposal was refused. */
 export type Refusal = 'NotLeader' | 'HandingOver' | 'ChangeUnderWay' | { readonly invalid: string };
 
 export interface Proposed {
@@ -73,7 +73,7 @@ export class Raft {
   #election: Election | undefined;
   #leadership: Leadership | undefined;
   #commit: number;
-  /** Ticks since a leader, or a candidate that got the vote, was heard of. */
+  /** Ticks since the last message of a leader, or of a candidate that got this node's vote. */
   #quietTicks = 0;
   #patienceTicks = 0;
 
@@ -83,7 +83,7 @@ export class Raft {
   #takenCommit: number;
   #installed: Snapshot | undefined;
   #messages: Message[] = [];
-  /** Up to here all entries are durable, as `onSaved` told. */
+  /** The last durable index, as reported by `onSaved`. */
   #saved: number;
 
   constructor(options: RaftOptions, { vote, snapshot, entries }: Stored) {
@@ -141,7 +141,7 @@ export class Raft {
     return this.#log.slice(this.snapshotIndex + 1, this.#takenEntries);
   }
 
-  /** Whether another member has all that is committed; false unless this node leads. */
+  /** Whether another member has all committed entries; false unless this node is the leader. */
   hasAll(id: string): boolean {
     return this.#leadership?.hasAll(id, this.#commit) ?? false;
   }
@@ -159,7 +159,7 @@ export class Raft {
     }
   }
 
-  /** Begins an election without waiting for the leader to fall silent. */
+  /** Starts a pre-vote without waiting for the election timeout. */
   campaign(): void {
     if (this.#leadership === undefined && this.#mayLead()) {
       this.#campaign(new Election(true, false));
@@ -172,23 +172,25 @@ export class Raft {
     return this.#appendOwn('data', data);
   }
 
-  /** Makes `members` the group: at most one voter may come or go. */
+  /** Changes the members of the group. At most one voter may be added or removed. */
   changeMembers(members: readonly Member[]): Proposed | Refusal {
     if (this.#leadership === undefined) return 'NotLeader';
     if (this.#leadership.transferTarget !== undefined) return 'HandingOver';
-    // The change before must be committed, and so must an entry of this term (Ongaro, 2015).
+    // The previous change must be committed, and so must an entry of this term (Ongaro, 2015).
     const isSettled = this.#log.membersIndex <= this.#commit;
     if (!isSettled || this.#log.termAt(this.#commit) !== this.term) return 'ChangeUnderWay';
     const invalid = refusalOfChange(this.#log.members, members);
     if (invalid !== undefined) return { invalid };
-    // Without its vote there might be no majority to go on with.
+    // A voter that is behind cannot vote, so the new group might have no majority.
     if (this.#leadership.behind.some((id) => isVoter(members, id))) return 'ChangeUnderWay';
     const proposed = this.#appendOwn('members', encodeMembers(members));
     this.#leadership.followMembers();
     return proposed;
   }
 
-  /** `ticket` is among the effects' reads once all that was committed before is known to be. */
+  /**
+   * ReadIndex: `ticket` appears in `Effects.reads` once a majority has confirmed the leadership.
+   */
   read(ticket: number): Refusal | undefined {
     if (this.#leadership === undefined) return 'NotLeader';
     this.#leadership.read(ticket);
@@ -228,7 +230,7 @@ export class Raft {
     const reads = this.#advanceLeadership();
     const own = this.#leadership?.messages(this.#commit) ?? [];
     const vote = this.#vote === this.#takenVote ? undefined : this.#vote;
-    // The only voter of a group leads before its vote is on disk; nobody may hear of it so early.
+    // A single voter becomes leader before its vote is on disk. Its messages must wait for that.
     const messagesNow = vote === undefined ? own : [];
     if (vote !== undefined) this.#messages.push(...own);
     const entries = this.#log.slice(this.#takenEntries + 1, this.#log.lastIndex);
@@ -256,7 +258,7 @@ export class Raft {
     return snapshot;
   }
 
-  /** Moves the commit index of a leader, and ends the rule of one that was removed. */
+  /** Advances the commit index of a leader, and steps down once its own removal is committed. */
   #advanceLeadership(): readonly number[] {
     const leadership = this.#leadership;
     if (leadership === undefined) return [];
@@ -268,8 +270,8 @@ export class Raft {
   }
 
   /**
-   * A node that is no voter any more may still be needed to commit its own removal: it may hold the
-   * only copy of that entry.
+   * A node that was removed as a voter may still be needed to commit its own removal: it may hold
+   * the only copy of that entry.
    */
   #mayLead(): boolean {
     const { id } = this.#options;
@@ -284,7 +286,7 @@ export class Raft {
     return proposed;
   }
 
-  /** Answers whether there is more to do with the message. */
+  /** Returns whether the message needs further handling. */
   #meetNewerTerm(message: Message): boolean {
     if (message.kind === 'vote') {
       const hearsLeader =
@@ -296,12 +298,12 @@ export class Raft {
         return false;
       }
     }
-    // A granted trial carries the term that the candidate would have.
+    // A granted pre-vote carries the term that the candidate would have.
     if (message.kind === 'vote-answer' && message.isTrial && message.isGranted) {
       this.#onVoteAnswer(message);
       return false;
     }
-    // It does not tell whether the group has data.
+    // An answer to a vote request does not show whether the group has data.
     if (this.#isNew && message.kind === 'vote-answer') return false;
     this.#vote = voteIn(message, this.#vote, this.#isNew);
     this.#follow(undefined);
@@ -314,7 +316,7 @@ export class Raft {
     return isEmpty && isVoter(this.#log.members, this.#options.id);
   }
 
-  /** Whether the candidate has all that this node knows to be there. */
+  /** Whether this node may vote, and the candidate's log is at least as up to date as its own. */
   #mayVoteFor(request: VoteRequest): boolean {
     if (this.#vote.isBehind === true || (this.#isNew && request.lastIndex > 0)) return false;
     return this.#log.isCoveredBy(request);
@@ -432,7 +434,7 @@ export class Raft {
     const { previousIndex, previousTerm, entries } = message;
     const last = previousIndex + entries.length;
     if (previousIndex < this.#commit) {
-      // What is committed is the same everywhere; the leader goes on from there.
+      // Committed entries are the same on all nodes, so the leader can continue after them.
       this.#answerAppend(message, { isAccepted: true, index: this.#commit });
       return;
     }

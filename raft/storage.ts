@@ -1,15 +1,16 @@
 /**
- * What a node must never forget, in one file: a snapshot, then votes and entries as they came.
+ * The persistent state of a Raft node in one file: a snapshot, then votes and entries in the order
+ * in which they were saved.
  *
  *     i32 CRC of the rest | i32 bytes of data | i64 where its batch begins in the file
  *     u8 kind | i64 index | i64 term | data
  *
- * An entry replaces all entries from its index on; a vote the one before it. The file is written
- * anew when a snapshot is taken or arrives, so it stays about as large as the state itself.
+ * An entry replaces all entries from its index on; a vote replaces the previous vote. The file is
+ * rewritten when a snapshot is taken or arrives, so it stays about as large as the state itself.
  *
  * Only the last batch can be incomplete after a crash, because no batch is written before the one
- * before it is durable. A damaged record in front of a later batch is therefore damage, and the node
- * does not start: without that vote or entry it could break promises it has made.
+ * before it is durable. So a bad record that is followed by a later batch means corruption, and the
+ * node refuses to start: without that vote or entry it could break promises it has made.
  */
 import { crc32, readLong, writeLong } from '../protocol/mod.ts';
 import { type Disk, DiskError, type OpenFile, readBytes, replaceFile } from '../runtime/mod.ts';
@@ -42,7 +43,7 @@ export class RaftStorage {
   #file: OpenFile;
   #end: number;
 
-  /** `members` begin the group if there is no file yet. */
+  /** `members` are the initial members, used if there is no file yet. */
   static open(
     disk: Disk,
     path: string,
@@ -54,7 +55,7 @@ export class RaftStorage {
     }
     const { rows, end } = readRows(readBytes(disk, path), path);
     const file = disk.open(path, 'existing');
-    // What follows is of a batch that was never acknowledged.
+    // The bytes after `end` belong to a batch that was never acknowledged.
     file.resize(end);
     return { storage: new RaftStorage(disk, path, file, end), stored: replay(rows) };
   }

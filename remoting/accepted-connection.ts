@@ -1,12 +1,12 @@
 /**
- * The layer between the network and the channel: finds out what an accepted connection speaks.
+ * The layer between the network and the channel: detects the protocol of an accepted connection.
  *
- * It looks at the first bytes, reads a PROXY header and does the TLS handshake where there are
- * such, and hands the connection to the channel at the first frame, or to the HTTP/2 server at its
- * preface. After that no code of this file runs.
+ * It inspects the first bytes, reads a PROXY header and does the TLS handshake if the client sends
+ * them, and then passes the connection to the channel at the first frame, or to the HTTP/2 server
+ * at its preface. After that no code of this file runs.
  *
- * Bounds: it keeps at most one PROXY header. A client that has begun to send has `OPENING_MS_MAX`
- * to get to its first frame; one that sends nothing is closed like any idle connection.
+ * Bounds: it buffers at most one PROXY header. A client that has begun to send must reach its first
+ * frame within `OPENING_MS_MAX`; a client that sends nothing is closed like any idle connection.
  */
 import { decodeCommand, isResponse, MalformedFrame } from '../protocol/mod.ts';
 import type { Address, Clock, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
@@ -84,7 +84,7 @@ export class AcceptedConnection implements ConnectionEvents {
     else throw new MalformedFrame(`Expected frames of the remoting protocol, is ${opening}`);
   }
 
-  /** Keeps the bytes until more arrive. The time limit runs only while there are some. */
+  /** Buffers the bytes until more arrive. The time limit runs only while bytes are buffered. */
   #keep(bytes: Buffer): void {
     if (bytes.length === 0) {
       this.#endWaiting();
@@ -166,7 +166,7 @@ export class AcceptedConnection implements ConnectionEvents {
     this.#endWaiting();
     if (!this.#channel.closed) this.#parts.refuse(this.#channel, reason);
     this.#channel.destroy();
-    // During a handshake the end of the connection is told to its stream and not to the channel.
+    // During a handshake, the TLS stream gets the close event and the channel does not.
     this.#channel.events.onClose();
   }
 }

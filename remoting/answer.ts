@@ -1,10 +1,13 @@
-/** How an outcome becomes the answer to a command, now or long after its dispatch. */
+/** Turns the outcome of a request into its answer, which may be sent long after the dispatch. */
 import { ANSWER_FLAG, type Command, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
 import { DiskError, NetworkError } from '../runtime/mod.ts';
 import type { Channel } from './channel.ts';
 import { completed, type Outgoing } from './command-to-send.ts';
 
-/** In the serialization of the request: a client that asks in JSON may not read the binary form. */
+/**
+ * Uses the serialization of the request: a client that sends JSON may not understand the binary
+ * form.
+ */
 export function answer(
   command: Pick<Command, 'flag' | 'opaque' | 'serialization'>,
   outcome: Outgoing,

@@ -1,10 +1,10 @@
 /**
- * One remoting connection, seen from either end: cuts input into frames, gathers output, and
- * matches answers to the requests that were sent on it. Both sides may ask.
+ * One remoting connection, on the client or the server: cuts input into frames, buffers output, and
+ * matches answers to the requests that were sent on it. Both sides may send requests.
  *
- * Bounds: with more than `outputBytesMax` waiting, input is neither handled nor read until it has
- * drained; a peer that has not read `DEAF_FACTOR` times as much is disconnected. Only requests and
- * notices of this side can add up to that.
+ * Bounds: while more than `outputBytesMax` of output waits, input is neither handled nor read. A
+ * peer that leaves `DEAF_FACTOR` times as much unread is disconnected. Only this side's own
+ * requests and notices can add up to that much.
  */
 import {
   type Command,
@@ -35,7 +35,9 @@ const DEAF_FACTOR = 4;
 export interface ChannelLimits {
   readonly frameBytesMax: number;
   readonly outputBytesMax: number;
-  /** Cut the connection when a call timed out and not a byte has arrived since it left. */
+  /**
+   * Closes the connection when a call times out and no byte has arrived since the call was sent.
+   */
   readonly cutWhenSilent: boolean;
 }
 
@@ -51,7 +53,7 @@ export interface ChannelParts {
 }
 
 export abstract class Channel extends Outbox {
-  /** Called by the connection, and by nobody else. */
+  /** Only the connection may call these. */
   readonly events: ConnectionEvents = {
     onData: (bytes) => this.#onData(bytes),
     onDrain: () => this.#onDrain(),
@@ -98,7 +100,7 @@ export abstract class Channel extends Outbox {
     return this.connection.local;
   }
 
-  /** Nothing more can be sent: it has ended, or is ending. */
+  /** Whether the connection has ended or is ending, so that nothing more can be sent. */
   get closed(): boolean {
     return this.#ending;
   }
@@ -162,11 +164,11 @@ export abstract class Channel extends Outbox {
     else this.#closeListeners.push(run);
   }
 
-  /** Ends the connection after what was sent has left. */
+  /** Ends the connection after all pending output has been sent. */
   close(): void {
     if (this.#ending) return;
     this.#ending = true;
-    // At the end of the turn: only then is everything done that the answers promise.
+    // Wait for the end of the turn: only then is the work done that the answers confirm.
     this.mark();
   }
 
@@ -177,12 +179,12 @@ export abstract class Channel extends Outbox {
     this.connection.destroy();
   }
 
-  /** Writes to `connection` from now on, which is TLS over the one it had. */
+  /** Writes to `connection` from now on, which is TLS on top of the previous connection. */
   moveTo(connection: Connection): void {
     this.connection = connection;
   }
 
-  /** Gives idle memory back. */
+  /** Frees buffers that are not in use. */
   trim(): void {
     this.#cutter.trim();
     this.trimOutput();
@@ -235,7 +237,7 @@ export abstract class Channel extends Outbox {
     this.onEnd();
   }
 
-  /** Hands frames on; without `bytes`, those that were held back. */
+  /** Delivers frames. Without `bytes`, it delivers the frames that were held back. */
   #cut(bytes: Buffer | undefined): void {
     this.turn.schedule();
     try {

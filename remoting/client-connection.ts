@@ -1,10 +1,10 @@
-/** One server as a client sees it. */
+/** A client's connection to one server. */
 import { type Command, decodeCommand, isResponse } from '../protocol/mod.ts';
 import type { Connection } from '../runtime/mod.ts';
 import { Channel, type ChannelParts } from './channel.ts';
 import type { Turn } from './turn.ts';
 
-/** The client, as its connections see it. */
+/** The interface through which a connection calls its client. */
 export interface ClientConnectionOwner {
   /** If present, it gets all frames. Their bytes are valid during the call. */
   readonly onFrame?: ((buffer: Buffer, start: number, end: number) => void) | undefined;
@@ -32,7 +32,7 @@ export class ClientConnection extends Channel {
       this.#owner.onFrame(buffer, start, end);
       return;
     }
-    // A copy: whoever waits for the answer runs after the buffer is used again.
+    // A copy: the caller that waits for the answer runs after the buffer has been reused.
     const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
     if (isResponse(command)) this.settle(command);
     else this.#owner.onRequest(command, this);

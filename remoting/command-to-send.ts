@@ -1,6 +1,4 @@
-/**
- * A command as its sender states it: what the connection fills in (opaque, version) is left out.
- */
+/** An outgoing command, without the fields that the connection fills in (opaque, version). */
 import {
   type Command,
   JAVA,
@@ -23,8 +21,8 @@ export interface Outgoing {
 }
 
 /**
- * The whole command. Gantry calls itself JAVA, as the servers do that clients were tested with:
- * some decoders know a fixed list of names and fail on any other.
+ * Builds the whole command. Its language is JAVA, like that of the servers that clients were tested
+ * with: some decoders know a fixed list of languages and fail on any other.
  */
 export function completed(outgoing: Outgoing, opaque: number, flag: number): Command {
   return {

@@ -1,10 +1,10 @@
 /**
- * From a command to its handler and back: decodes the header by the request's row, calls the
- * handler, and sends what it returned or threw. Everything that is the same for every request is
- * here, and nothing else.
+ * Dispatches a command to its handler: decodes the header as the request's row describes it, calls
+ * the handler, and sends what the handler returned or threw. This file has exactly the steps that
+ * all requests share.
  *
- * Bound: a connection may have `OPEN_REQUESTS_MAX` requests waiting for asynchronous handlers; what
- * exceeds it is answered "system busy" at once, as RocketMQ does when its queues are full.
+ * Bound: a connection may have `OPEN_REQUESTS_MAX` requests waiting for asynchronous handlers.
+ * Further requests are answered "system busy" at once, as RocketMQ does when its queues are full.
  */
 import {
   type Command,
@@ -23,7 +23,7 @@ import type { ServerConnection } from './server-connection.ts';
 const OPEN_REQUESTS_MAX = 4096;
 
 export interface DispatchHooks {
-  /** After every request, with the code it was answered with, or would have been if not oneway. */
+  /** Called after every request with its response code, also for oneway requests. */
   readonly onDone?: (
     name: string,
     code: number,
@@ -36,8 +36,8 @@ export interface Dispatcher {
   /** Whether a handler is there for `code`. */
   knows(code: number): boolean;
   /**
-   * Sends the answer itself, now or later: `refusal` when there is one. `command` must not be a view
-   * of a borrowed buffer.
+   * Sends the answer, now or later. If `refusal` is given, it is the answer. `command` must not be
+   * a view of a borrowed buffer.
    */
   dispatch(command: Command, connection: ServerConnection, refusal?: Failure): void;
 }

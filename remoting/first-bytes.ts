@@ -1,5 +1,5 @@
 /**
- * What a new connection speaks, told by its first bytes, however they were cut.
+ * Detects the protocol of a new connection from its first bytes, which may arrive in pieces.
  *
  * A frame is shorter than 16 MiB, so its length word starts with a zero. The other protocols start
  * with a larger byte.
@@ -21,7 +21,7 @@ const starts: readonly (readonly [Opening, Buffer])[] = [
   ),
 ];
 
-/** Undefined: more bytes are needed, at most as many as the longest start has. */
+/** Undefined if more bytes are needed, at most as many as the longest signature has. */
 export function recogniseOpening(bytes: Buffer): Opening | undefined {
   const [first] = bytes;
   if (first === undefined) return undefined;

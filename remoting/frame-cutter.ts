@@ -1,12 +1,12 @@
 /**
  * Cuts a byte stream into frames.
  *
- * A frame that lies whole inside one read is handed on in place, as a span of the borrowed buffer;
+ * A frame that is complete within one read is delivered in place, as a span of the borrowed buffer;
  * only a frame cut by the end of a read is copied, into a side buffer, until its end arrives.
  *
  * Invariant: the side buffer is at most twice as large as the bytes that have arrived for it. A
- * length word alone allocates nothing, so a peer cannot make us use more memory than it has sent
- * bytes for.
+ * length word alone allocates nothing, so a peer cannot make us use much more memory than the bytes
+ * it has sent.
  */
 import { MalformedFrame } from '../protocol/mod.ts';
 
@@ -17,7 +17,9 @@ const PREFIX_BYTES = 8;
 const SIDE_BYTES_MIN = 1024;
 const NOTHING = Buffer.alloc(0);
 
-/** Takes the frame `buffer[start, end)`, valid during the call; false = hold back what follows. */
+/**
+ * Receives the frame `buffer[start, end)`, valid during the call. False holds back later frames.
+ */
 export type OnFrame = (buffer: Buffer, start: number, end: number) => boolean;
 
 export class FrameCutter {
@@ -35,7 +37,9 @@ export class FrameCutter {
     return this.#sideBytes;
   }
 
-  /** Hands on every frame that `bytes` completes. Throws `MalformedFrame`: the stream is lost. */
+  /**
+   * Delivers every frame that `bytes` completes. After a `MalformedFrame` the stream is unusable.
+   */
   push(bytes: Buffer, onFrame: OnFrame): void {
     if (this.#heldBack) {
       this.#keep(bytes, 0, bytes.length);
@@ -55,7 +59,7 @@ export class FrameCutter {
     if (position < bytes.length) this.#keep(bytes, position, bytes.length);
   }
 
-  /** Goes on after `onFrame` had said false. */
+  /** Continues after `onFrame` has returned false. */
   resume(onFrame: OnFrame): void {
     if (!this.#heldBack) return;
     this.#heldBack = false;
@@ -65,7 +69,7 @@ export class FrameCutter {
     this.push(waiting, onFrame);
   }
 
-  /** Gives the side buffer back to the heap when nothing is in it. */
+  /** Frees the side buffer if it is empty. */
   trim(): void {
     if (this.#sideBytes === 0) this.#side = NOTHING;
   }

@@ -1,10 +1,11 @@
 /**
- * Lets requests gather between two turns of the event loop. At moderate load nearly every request
- * has a turn of its own, and the wake-up and the write of the log cost more than the request.
+ * Batches requests by pausing between two turns of the event loop, so that more requests gather. At
+ * moderate load nearly every request has a turn of its own, and the wake-up and the write of the
+ * log cost more than the request.
  *
- * Clients that wait for each answer before they send again would only be slowed down. So the rate of
- * requests is compared with and without pauses, in total and for each busy client, and gathering
- * stops if one has fallen.
+ * Pauses would only slow down clients that wait for each answer before they send again. So the
+ * request rate is compared with and without pauses, in total and for each busy client, and
+ * gathering stops if one of these rates has fallen.
  */
 import type { Clock } from '../runtime/mod.ts';
 
@@ -67,7 +68,9 @@ export class Gathering {
     if (++client.count === BUSY_REQUESTS && this.#gatheringWindows === 0) this.#busy.push(client);
   }
 
-  /** Call this when the answers of a turn have left. It may block for the rest of the period. */
+  /**
+   * Call this when the answers of a turn have been sent. It may block for the rest of the period.
+   */
   endTurn(): void {
     const nowMs = this.#clock.monotonicMs();
     this.#turns++;

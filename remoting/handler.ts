@@ -1,9 +1,9 @@
 /**
- * A request handler: input is decoded, output is a value, refusal is a throw.
+ * The type of a request handler: it gets a decoded request, returns a value, and throws to refuse.
  *
- * It cannot see sockets, opaque ids or encodings; the dispatcher does all of that once. A table has
- * one row per request (`protocol/requests`), and `Handlers` one handler per row, so that leaving
- * one out does not compile.
+ * A handler cannot see sockets, opaque ids or encodings; the dispatcher deals with them. A table
+ * has one row per request (`protocol/requests`), and `Handlers` has one handler per row, so a
+ * missing handler is a compile error.
  */
 import type {
   Command,
@@ -17,7 +17,7 @@ import type { ServerConnection } from './server-connection.ts';
 export interface Request<T extends RequestTable, N extends RequestName<T>> {
   readonly name: N;
   readonly header: RequestHeader<T, N>;
-  /** The handler's own: it stays valid. */
+  /** A copy that belongs to the handler and stays valid. */
   readonly body: Buffer;
   readonly command: Command;
   readonly connection: ServerConnection;
@@ -37,7 +37,7 @@ export type Response<T extends RequestTable, N extends RequestName<T>> = Outcome
     ? { readonly header?: ResponseHeader<T, N> }
     : { readonly header: ResponseHeader<T, N> });
 
-/** The request is never answered, though its sender would take an answer. */
+/** Returned for a request that gets no answer, even if it is not oneway. */
 export const NO_ANSWER = Symbol('no answer');
 
 export type Answer<T extends RequestTable, N extends RequestName<T>> =

@@ -1,5 +1,5 @@
 /**
- * The name servers of a cluster. All of them know the same, so one is enough. Requests go to one
+ * A client for the name servers of a cluster. They all have the same data, so requests go to one
  * name server until it fails, then to the next. A call fails when all of them have failed.
  */
 import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
@@ -43,7 +43,7 @@ export class NameServerClient {
     }
   }
 
-  /** Tells every name server, as they do not tell each other. Rejects if one of them failed. */
+  /** Sends the request to every name server, because they share no data. Rejects if one fails. */
   async requestAll<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>[]> {
     const calls = this.#addresses.map((address) => this.#remoting.request(address, row, request));
     return Promise.all(calls);

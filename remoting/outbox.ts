@@ -1,13 +1,13 @@
 /**
- * What waits to be written to one connection.
+ * The output buffer of one connection.
  *
- * Answers are encoded straight into `output` at `outputEnd`; foreign buffers (the log's bytes in a
- * pull answer) are lent and leave in between, uncopied. `flush`, once a turn, hands all of it to
- * the connection in one write.
+ * Answers are encoded straight into `output` at `outputEnd`. Other buffers, such as the log's bytes
+ * in a pull answer, are lent and sent between the answers without a copy. Once per turn, `flush`
+ * passes all of it to the connection in one write.
  *
- * Invariant: `output[0, outputEnd)` belongs to this turn. A buffer the connection has not finished
- * with is never written to: it is put aside until it has left, and another one takes its place.
- * Nothing is allocated before the first answer, and `trim` gives everything back when it is quiet.
+ * Invariant: `output[0, outputEnd)` belongs to this turn. A buffer that the connection is still
+ * sending is never written to: it is put aside until it is sent, and another one takes its place.
+ * Nothing is allocated before the first answer, and `trim` frees all buffers of an idle connection.
  */
 import type { Connection } from '../runtime/mod.ts';
 import type { Flushable, Turn } from './turn.ts';
@@ -28,14 +28,12 @@ export abstract class Outbox implements Flushable {
   protected connection: Connection;
   protected readonly turn: Turn;
   #marked = false;
-  /**
-   * What leaves in this turn before `output[#segmentStart, outputEnd)`, once something was lent.
-   */
+  /** The buffers to send in this turn before `output[#segmentStart, outputEnd)`; set by `lend`. */
   #segments: Buffer[] | undefined;
   #segmentStart = 0;
   #lentBytes = 0;
   #unsentBytes = 0;
-  /** The output buffer of an earlier write that has not left yet. */
+  /** The output buffer of an earlier write that is still being sent. */
   #aside: Buffer | undefined;
   /** Used as `output` when that buffer has to be put aside. */
   #spare: Buffer = NOTHING;
@@ -51,10 +49,10 @@ export abstract class Outbox implements Flushable {
   /** Nothing can be written any more. */
   protected abstract readonly isDead: boolean;
   abstract readOn(): void;
-  /** Called whenever everything written has left. */
+  /** Called whenever all written bytes have been sent. */
   protected abstract emptied(): void;
 
-  /** Bytes encoded, lent or written that have not left. */
+  /** Bytes that were encoded, lent or written and are not sent yet. */
   get waitingBytes(): number {
     return this.outputEnd - this.#segmentStart + this.#lentBytes + this.#unsentBytes;
   }
@@ -67,8 +65,8 @@ export abstract class Outbox implements Flushable {
   }
 
   /**
-   * Queues foreign buffers after what is in `output`, uncopied. They must not change until
-   * `onLeft`, which is called exactly once: when they have left, or never will.
+   * Queues the caller's buffers after the content of `output`, without a copy. They must not change
+   * until `onLeft`, which is called exactly once: when they have been sent or dropped.
    */
   lend(buffers: readonly Buffer[], onLeft?: () => void): void {
     this.#segments ??= [];
@@ -110,14 +108,14 @@ export abstract class Outbox implements Flushable {
     this.#spare = NOTHING;
   }
 
-  /** Has `flush` called at the end of this turn. */
+  /** Schedules `flush` for the end of this turn. */
   protected mark(): void {
     if (this.#marked) return;
     this.#marked = true;
     this.turn.mark(this);
   }
 
-  /** Everything written has left. Called on the connection's drain. */
+  /** Called on the connection's drain, when all written bytes have been sent. */
   protected drained(): void {
     if (this.#aside !== undefined) {
       if (this.output.length === 0) this.output = this.#aside;
@@ -138,13 +136,13 @@ export abstract class Outbox implements Flushable {
     release(lenders);
   }
 
-  /** Gives the buffer back to the heap when nothing is in it. */
+  /** Frees the buffer if it is empty. */
   protected trimOutput(): void {
     this.#spare = NOTHING;
     if (this.outputEnd === 0 && this.#segments === undefined) this.output = NOTHING;
   }
 
-  /** So memory grows with the connections of one turn, and not with all of them. */
+  /** Sharing makes memory grow with the connections of one turn, not with all connections. */
   #shareOutput(): void {
     const { freeOutputs } = this.turn;
     if (freeOutputs.length < FREE_OUTPUTS_MAX) freeOutputs.push(this.output);
@@ -168,7 +166,10 @@ export abstract class Outbox implements Flushable {
     this.#segmentStart = this.outputEnd;
   }
 
-  /** Segments keep the old buffer; what is not in one yet moves to the start of the new. */
+  /**
+   * Segments keep the old buffer. Bytes that are in no segment yet move to the start of the new
+   * one.
+   */
   #grow(bytes: number): void {
     const kept = this.outputEnd - this.#segmentStart;
     const size = Math.max(OUTPUT_BYTES_MIN, 2 * this.output.length, kept + bytes);

@@ -1,5 +1,5 @@
 /**
- * Requests that left on one connection and wait for their answers, by opaque id.
+ * The requests that were sent on one connection and wait for their answers, by opaque id.
  *
  * Bounded: a call beyond `CALLS_MAX` is refused at once. Every call ends exactly once: answered,
  * timed out, aborted, or failed with its connection.
@@ -12,14 +12,14 @@ const CALLS_MAX = 16_384;
 interface PendingCall {
   readonly resolve: (answer: Command) => void;
   readonly reject: (error: Error) => void;
-  /** Stops the timer and the listening for an abort. */
+  /** Cancels the timer and removes the abort listener. */
   readonly disarm: () => void;
 }
 
 export interface CallLimits {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** The call has timed out: the connection may want to know. */
+  /** Notifies the connection that the call has timed out. */
   readonly onTimeout?: (() => void) | undefined;
 }
 

@@ -1,8 +1,8 @@
 /**
- * The header of the PROXY protocol, versions 1 and 2, with which a load balancer says for whom it
- * connects.
+ * Reads the header of the PROXY protocol, versions 1 and 2, in which a load balancer passes on the
+ * address of its client.
  *
- * Of version 2, what follows the addresses is skipped: no part of it changes what is served here.
+ * In version 2, the fields after the addresses are skipped, because none of them matters here.
  */
 import { Failure, formatIp, MalformedFrame, parseIp } from '../protocol/mod.ts';
 import type { Address } from '../runtime/mod.ts';
@@ -10,19 +10,19 @@ import { PROXY_V1, PROXY_V2 } from './first-bytes.ts';
 
 export interface ProxyHeader {
   readonly bytes: number;
-  /** Undefined: the sender connects for itself, or for nobody with an address. */
+  /** Undefined if the sender connects for itself, or for a client without an address. */
   readonly source: Address | undefined;
 }
 
-/** With its line end: two IPv6 addresses written in full fit. */
+/** Includes the line end, and has room for two IPv6 addresses written in full. */
 const V1_BYTES_MAX = 107;
-/** Its length word could say 64 KiB; addresses and a few facts about the connection fit in this. */
+/** The length field allows 64 KiB, but the addresses and a few extensions fit in this size. */
 const V2_BYTES_MAX = 4096;
 const V2_FIXED_BYTES = 16;
 /** Bytes of an address, by the family in the upper half of the fourteenth byte. */
 const ADDRESS_BYTES: Readonly<Record<number, number>> = { 1: 4, 2: 16 };
 
-/** Undefined: its end has not arrived. Throws `MalformedFrame` when it can never become one. */
+/** Undefined while the header is incomplete. Throws `MalformedFrame` if it cannot become valid. */
 export function readProxyHeader(bytes: Buffer): ProxyHeader | undefined {
   return bytes[0] === PROXY_V1[0] ? readText(bytes) : readBinary(bytes);
 }

@@ -1,4 +1,4 @@
-/** The peer answered with a code that its caller does not take for an outcome. */
+/** The error for an answer whose response code the caller does not accept. */
 import { type Command, type FailureName, findFailure, responseCodeName } from '../protocol/mod.ts';
 
 export class RemoteRefusal extends Error {

@@ -1,9 +1,9 @@
 /**
- * The client side of the remoting protocol: a connection per address, dialled when first used and
- * again after it broke, shared by all calls to the address.
+ * The client side of the remoting protocol. It has one connection per address, which all calls to
+ * that address share. The connection is dialled at the first call, and again after it broke.
  *
- * A call that times out without a byte having arrived since it left takes its connection with it:
- * the peer may be gone without a trace, and the next call finds out by dialling.
+ * If a call times out and no byte has arrived since it was sent, its connection is closed: the peer
+ * may have died without closing it, and the next call finds that out by dialling.
  */
 import type { Command, HeaderCodec } from '../protocol/mod.ts';
 import {
@@ -27,11 +27,11 @@ export interface RemotingClientOptions {
   readonly connectTimeoutMs?: number;
   /** For calls that give no `timeoutMs`. */
   readonly callTimeoutMs?: number;
-  /** Without input and output for so long, a connection is closed. */
+  /** A connection is closed after this time without input or output. */
   readonly idleMs?: number;
   /**
-   * What servers ask or tell. Answer with `connection.send`; requests with the oneway flag get no
-   * answer. Without it they are dropped.
+   * Receives requests from servers. Answer with `connection.send`, unless the request is oneway. If
+   * this is absent, the requests are dropped.
    */
   readonly onRequest?: (command: Command, connection: ClientConnection) => void;
   /** Gets every frame undecoded, for a caller that writes its requests itself. No call is answered. */
@@ -121,9 +121,7 @@ export class RemotingClient implements AsyncDisposable {
     return this.#connect(address, this.#options.connectTimeoutMs);
   }
 
-  /**
-   * A request by its row; rejects with a `RemoteRefusal` when the answer is none of the outcomes.
-   */
+  /** Sends a typed request. Rejects with a `RemoteRefusal` if the response code is not accepted. */
   async request<Q, A>(
     address: string | Address,
     row: TypedRow<Q, A>,
@@ -159,7 +157,7 @@ export class RemotingClient implements AsyncDisposable {
     this.#connections.get(shown(address))?.close();
   }
 
-  /** Closes every connection once what was sent has left. Calls that wait are rejected. */
+  /** Closes every connection once its output has been sent. Pending calls are rejected. */
   close(): Promise<void> {
     this.#closed = true;
     this.#sweeps.cancel();

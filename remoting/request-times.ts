@@ -25,13 +25,13 @@ export function timeRequests(
 
 export interface RequestKind {
   readonly isOneway?: boolean;
-  /** It was answered when something had happened, or when its time was up. */
+  /** The request was held until an event or its timeout, like a long poll. */
   readonly hasWaited?: boolean;
 }
 
 /**
- * The series of requests with this name and code. Servers whose dispatcher does not see the answers
- * of some requests time these themselves, and keep it.
+ * The series of requests with this name and code. A server keeps it to time the requests whose
+ * answers bypass the dispatcher.
  */
 export function requestSeries(
   shown: Meter<typeof requestMetrics>,

@@ -1,11 +1,11 @@
-/** One client as a server's handlers see it. */
+/** A server's connection to one client, as handlers see it. */
 
 import type { Connection, ListenAddress } from '../runtime/mod.ts';
 import { Channel, type ChannelParts } from './channel.ts';
 import { ClientRequests } from './gathering.ts';
 import type { Turn } from './turn.ts';
 
-/** The server, as its connections see it. */
+/** The interface through which a connection calls its server. */
 export interface ConnectionOwner {
   onFrame(connection: ServerConnection, buffer: Buffer, start: number, end: number): void;
   onMalformed(connection: ServerConnection, reason: string): void;
@@ -13,7 +13,7 @@ export interface ConnectionOwner {
 }
 
 export interface ServerConnectionParts extends ChannelParts {
-  /** The listener it came in by. */
+  /** The listener that accepted the connection. */
   readonly listener: ListenerOptions;
 }
 
@@ -24,7 +24,7 @@ export interface ListenerOptions {
 }
 
 export class ServerConnection extends Channel {
-  /** Requests of this client that are being worked on beyond the turn they came in. */
+  /** Requests of this client that are still open after the turn in which they arrived. */
   openRequests = 0;
   readonly recentRequests: ClientRequests = new ClientRequests();
 

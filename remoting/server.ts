@@ -2,8 +2,8 @@
  * The server side of the remoting protocol.
  *
  * Every frame is first offered to the fast handler of its code, which reads the header in place by
- * spans and may encode its answer straight into the connection's output; whatever is not taken is
- * decoded and dispatched. Answers leave at the end of the turn, after `beforeAnswers`.
+ * spans and may encode its answer straight into the connection's output; all other frames are
+ * decoded and dispatched. Answers are sent at the end of the turn, after `beforeAnswers`.
  *
  * Malformed frames are never answered: their connection is closed, since nothing after them can be
  * trusted. A connection with neither input nor output for `idleMs` is closed by a sweep over all of
@@ -42,25 +42,25 @@ import {
 import type { ServerTls } from './tls-server.ts';
 import { Turn } from './turn.ts';
 
-/** Sweeps in `idleMs`: a connection is closed up to one sweep late. */
+/** The number of sweeps per `idleMs`. A connection is closed up to one sweep late. */
 const SWEEPS = 8;
 /** How long a peer may take to read its last answers. */
 const CLOSE_MS_MAX = 3000;
-/** How long a client that shall go elsewhere may still wait for its answers. */
+/** How long a client of a closed listener may still wait for its answers. */
 const ANSWER_MS = 100;
 
 export interface ServerOptions {
   readonly address: Address;
-  /** Without input and output for so long, a connection is closed; 0: never. */
+  /** A connection is closed after this time without input or output; 0: never. */
   readonly idleMs?: number;
   readonly frameBytesMax?: number;
-  /** With more output waiting, nothing is read from a connection. */
+  /** While more output than this waits, nothing is read from a connection. */
   readonly outputBytesMax?: number;
   /** Further connections are closed at once. */
   readonly connectionsMax?: number;
   /** How long requests may wait for others, so that fewer turns handle them; by default 0. */
   readonly gatheringMs?: () => number;
-  /** Lets clients come by TLS; without it they are refused. */
+  /** Accepts TLS connections. If it is absent, they are refused. */
   readonly tls?: ServerTls | undefined;
 }
 
@@ -89,14 +89,14 @@ export interface ServerParts {
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
-  /** Runs once a turn, when the answers have left; what it writes leaves in the same turn. */
+  /** Runs once per turn, after the answers were sent. Its output is sent in the same turn. */
   readonly afterAnswers?: () => void;
   /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
   readonly http2?: Http2Acceptor;
   readonly onClosed?: (connection: ServerConnection) => void;
 }
 
-/** Counted since the start; read by whoever declares metrics. */
+/** Counters since the start, for metrics. */
 export interface ServerCounts {
   connections: number;
   connectionsAccepted: number;
@@ -182,7 +182,7 @@ export class RemotingServer implements AsyncDisposable {
     return listener.address;
   }
 
-  /** Serves a connection that somebody else has accepted, as if it had come by this listener. */
+  /** Serves a connection that was accepted elsewhere, as if `listener` had accepted it. */
   accept(connection: Connection, listener: ListenerOptions): ConnectionEvents {
     const parts = { clock: this.#runtime.clock, limits: this.#limits, listener };
     const client = new ServerConnection(connection, this.#turn, this.#owner, parts);
@@ -198,8 +198,9 @@ export class RemotingServer implements AsyncDisposable {
   }
 
   /**
-   * Closes a further listener, and the connections that came in by it: they shall go elsewhere. Those
-   * with open requests stay a moment longer, such as that of the client that asked for this.
+   * Closes an additional listener and its connections, so that their clients connect elsewhere.
+   * Connections with open requests stay a moment longer, such as the one that requested this
+   * change.
    */
   async stopListening(options: ListenerOptions): Promise<void> {
     const listener = this.#listeners.get(options);
@@ -218,7 +219,7 @@ export class RemotingServer implements AsyncDisposable {
     await Promise.all([...this.#listeners.values()].map((listener) => listener.close()));
   }
 
-  /** Where it listens first. */
+  /** The address of the first listener. */
   get address(): Address {
     const [listener] = this.#listeners.values();
     if (listener === undefined) throw new Error('Cannot tell the address: not listening yet');
@@ -229,14 +230,15 @@ export class RemotingServer implements AsyncDisposable {
     return this.#connections;
   }
 
-  /** There is something to do at the end of this turn, though no input has come. */
+  /** Runs the end-of-turn hooks in this turn, even if no input has arrived. */
   schedule(): void {
     this.#turn.schedule();
   }
 
   /**
-   * Stops accepting, then closes every connection once its answers have left. Resolves when all
-   * have ended; those whose peers do not take their answers are cut off after a while.
+   * Stops accepting, then closes every connection once its answers have been sent. Resolves when
+   * all connections have ended. Peers that do not read their answers are disconnected after a
+   * while.
    */
   async close(): Promise<void> {
     if (this.#closed) return;

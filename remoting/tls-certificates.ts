@@ -1,7 +1,7 @@
 /**
- * Certificates and keys in PEM files. A new connection has them read again when the last look was
- * `LOOK_MS` ago, and uses what is there. While new files do not fit together, as between the writes
- * of two of them, the old ones stay in use.
+ * Certificates and keys in PEM files. The files are read again for a new connection if the last
+ * read was at least `LOOK_MS` ago. While the new files do not match each other, for example between
+ * two writes, the old certificates stay in use.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
@@ -14,13 +14,13 @@ const LOOK_MS = 5_000;
 
 /** Paths of PEM files; those that are empty or absent are not used. */
 export interface PemFiles {
-  /** The certificate that is shown, and those between it and its authority. */
+  /** The own certificate, followed by its intermediate certificates. */
   readonly certificate?: string;
   readonly key?: string;
   readonly keyPassword?: string;
   /** Authorities whose certificates are trusted; those of the system when absent. */
   readonly trusted?: string;
-  /** Shows a certificate that is made in memory when it is first needed. */
+  /** Uses a self-signed certificate, which is made in memory when it is first needed. */
   readonly isSelfSigned?: boolean;
 }
 
@@ -32,7 +32,7 @@ export class Certificates {
   readonly #runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>;
   readonly #files: PemFiles;
   #nextLookMs: number;
-  /** What the files held when they were last looked at. */
+  /** The content of the files at the last read. */
   #texts: PemTexts;
   #context: SecureContext | undefined;
   #selfSigned: KeyPair | undefined;
@@ -99,7 +99,7 @@ export class Certificates {
   }
 }
 
-/** `files` names the texts, for what is said about them; one without a name is not used. */
+/** `files` names the texts in error messages. A text without a file name is not used. */
 export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair): SecureContext {
   checkTexts(texts, files);
   const { certificate, key, trusted } = texts;
@@ -109,7 +109,7 @@ export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair
     ...(files.certificate && { cert: certificate, key }),
     ...(keyPassword !== '' && { passphrase: keyPassword }),
     ...(files.trusted && { ca: trusted }),
-    // Without it, clients that show a certificate could not come again by a session ticket.
+    // Without it, clients with a certificate could not resume a session by ticket.
     sessionIdContext: 'gantry',
   });
 }

@@ -1,4 +1,4 @@
-/** The client's end of TLS: a connection that is dialled, then secured. */
+/** The client side of TLS: dials a connection, then does the handshake. */
 import type { SecureContext } from 'node:tls';
 import {
   type Address,
@@ -14,29 +14,29 @@ import { connectionOverTls } from './tls-connection.ts';
 import { tlsModule } from './tls-module.ts';
 
 export interface ClientTls {
-  /** Whom it trusts and what it shows; asked for at every connection. */
+  /** The trusted authorities and the client certificate; read for every connection. */
   readonly certificates: { readonly context: SecureContext };
   /** Whether the server's certificate must be trusted, and name the server. */
   readonly verifiesServer: boolean;
-  /** The name that it must have; the host that is dialled when absent. */
+  /** The name that the server's certificate must have; by default the dialled host. */
   readonly serverName?: string | undefined;
 }
 
-/** How a program says it, with texts in PEM form. */
+/** TLS settings as an application passes them, with texts in PEM form. */
 export interface TlsOptions {
   /** Authorities whose servers are trusted; those that Node trusts when absent. */
   readonly trusted?: string | undefined;
-  /** Shown to servers that ask for one. */
+  /** The client certificate, sent to servers that ask for one. */
   readonly certificate?: string | undefined;
   readonly key?: string | undefined;
   readonly keyPassword?: string | undefined;
   /** The name that servers' certificates have, where it is not the host that is dialled. */
   readonly serverName?: string | undefined;
-  /** False: any certificate will do, and whoever is in between can read and change everything. */
+  /** False: any certificate is accepted, so a man in the middle can read and change everything. */
   readonly verifiesServer?: boolean | undefined;
 }
 
-/** Throws a `TlsError` when a text is of no use. */
+/** Throws a `TlsError` if a certificate or key is unusable. */
 export function clientTls(options: TlsOptions): ClientTls {
   const { trusted = '', certificate = '', key = '', keyPassword = '' } = options;
   const texts = { trusted, certificate, key };
@@ -50,7 +50,7 @@ export function clientTls(options: TlsOptions): ClientTls {
   return { certificates: { context }, serverName, verifiesServer };
 }
 
-/** The same world, in which every connection that is dialled is one by TLS. */
+/** A copy of `runtime` that dials every connection with TLS. */
 export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
   const { network } = runtime;
   return {
@@ -82,7 +82,7 @@ async function dialTls(
     secureContext: tls.certificates.context,
     rejectUnauthorized: tls.verifiesServer,
     host,
-    // A name for the server to choose a certificate by; addresses are none.
+    // Server Name Indication (SNI). IP addresses are not allowed as names.
     ...(/[a-z]/i.test(host) && !host.includes(':') && { servername: host }),
   });
   const fail = (code: 'Other' | 'Reset' | 'TimedOut', reason: string, cause?: Error): void => {
@@ -116,7 +116,7 @@ function isReset(error: Error): boolean {
   return error instanceof NetworkError || ('code' in error && error.code === 'ECONNRESET');
 }
 
-/** Until the connection is handed on, only its end can come: a server does not speak first. */
+/** Until the connection is handed over, it can only close: a server never sends first. */
 function endNoticed(early: { hasEnded?: boolean }): ConnectionEvents {
   return {
     onData: () => undefined,

@@ -1,4 +1,6 @@
-/** A TLS socket whose handshake is done, as a connection with the addresses of what it lies over. */
+/**
+ * Wraps a TLS socket, after its handshake, as a connection with the addresses of the one below it.
+ */
 import type { TLSSocket } from 'node:tls';
 import {
   type Clock,

@@ -1,4 +1,4 @@
-/** What is wrong with a certificate, a key or a file of them: a condition to be mended by people. */
+/** The error for an unusable certificate, key or PEM file. A person has to correct it. */
 export class TlsError extends Error {
   override readonly name = 'TlsError';
 }

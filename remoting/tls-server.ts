@@ -1,4 +1,4 @@
-/** The server's end of TLS over an accepted connection. */
+/** The server side of TLS over an accepted connection. */
 import type { TLSSocket } from 'node:tls';
 import {
   type Clock,
@@ -24,13 +24,13 @@ export interface Handshake {
   readonly clock: Clock;
   /** Whether `h2` is chosen for a client that offers it by ALPN. */
   readonly offersHttp2: boolean;
-  /** Answers who is told what the secure connection brings. */
+  /** Returns the receiver of the secure connection's events. */
   readonly onSecure: (connection: Connection) => ConnectionEvents;
   /** At most once, and not after `onSecure`. */
   readonly onFailed: (reason: string) => void;
 }
 
-/** `bytes` are the first that came. */
+/** `bytes` are the bytes that have already been read from the connection. */
 export function serveTls(
   connection: Connection,
   bytes: Buffer,
@@ -81,8 +81,8 @@ function whatIsWrongWithClient(
 }
 
 /**
- * `TLSSocket` has the outcome of the verification, but tells it only to a `tls.Server`. Without this
- * undocumented way to it nobody is let in.
+ * `TLSSocket` has the result of the verification, but reports it only to a `tls.Server`. If this
+ * undocumented access stops working, every client is refused.
  */
 function verifyError(socket: TLSSocket): string | undefined {
   const handle: unknown = Reflect.get(socket, '_handle');

@@ -1,4 +1,4 @@
-/** TLS as the options of a server ask for it, by RocketMQ's names. */
+/** Builds the TLS settings of a server from its options, which have RocketMQ's names. */
 import type { Runtime } from '../runtime/mod.ts';
 import { Certificates } from './tls-certificates.ts';
 import type { ClientTls } from './tls-client.ts';
@@ -23,8 +23,8 @@ export interface TlsSettings {
 type Machine = Pick<Runtime, 'disk' | 'log' | 'clock'>;
 
 /**
- * Undefined when it is disabled. Without a certificate file it shows a self-signed certificate.
- * Throws a `TlsError` that says which file is wrong, and how.
+ * Undefined if TLS is disabled. Without a certificate file the server uses a self-signed
+ * certificate. Throws a `TlsError` that says which file is wrong, and how.
  */
 export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls | undefined {
   const mode = settings['tls.server.mode'];
@@ -43,7 +43,7 @@ export function serverTlsOf(machine: Machine, settings: TlsSettings): ServerTls 
   };
 }
 
-/** How it calls other servers; the same. */
+/** The TLS settings for calls to other servers. Returns and throws like `serverTlsOf`. */
 export function clientTlsOf(machine: Machine, settings: TlsSettings): ClientTls | undefined {
   if (!settings.useTLS) return undefined;
   return {

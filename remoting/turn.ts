@@ -1,16 +1,17 @@
 /**
- * The end of a turn of the event loop: where answers leave.
+ * The end of a turn of the event loop, when answers are sent.
  *
- * Whoever writes into an outbox marks it; once all input of the turn has been handled, the owner's
- * `beforeAnswers` runs (a broker writes its log there), then every marked outbox is written, then
- * `afterAnswers` runs (queues take in what came) and what that marked is written.
- * One write a connection instead of one an answer is the largest single gain of the send path.
+ * Code that writes into an outbox marks it. After all input of the turn has been handled, four
+ * steps follow: `beforeAnswers` runs (a broker writes its log there); every marked outbox is
+ * written; `afterAnswers` runs (a broker adds the new messages to their queues); the outboxes that
+ * it marked are written. One write per connection instead of one per answer is the largest single
+ * gain of the send path.
  */
 import type { Clock } from '../runtime/mod.ts';
 
 export interface Flushable {
   flush(): void;
-  /** Goes on with input that was held back because too much output was waiting. */
+  /** Resumes input that was held back because too much output was waiting. */
   readOn(): void;
 }
 
@@ -18,9 +19,9 @@ export interface Flushable {
 export interface TurnHooks {
   /** All input has been handled, nothing is written yet. */
   readonly beforeAnswers?: (() => void) | undefined;
-  /** Answers have left; what this marks leaves too. */
+  /** The answers have been sent. Outboxes that this hook marks are written in the same turn. */
   readonly afterAnswers?: (() => void) | undefined;
-  /** Everything has left. */
+  /** All output of the turn has been sent. */
   readonly afterTurn?: (() => void) | undefined;
 }
 
@@ -33,7 +34,9 @@ export class Turn {
   #marked: Flushable[] = [];
   #readingOn: Flushable[] = [];
   #scheduled = false;
-  /** A hook is running: what it marks leaves in this turn and needs no end of its own. */
+  /**
+   * A hook is running: outboxes that it marks are written in this turn, without scheduling another.
+   */
   #isEnding = false;
 
   constructor(clock: Clock, hooks: TurnHooks = {}) {
@@ -54,7 +57,7 @@ export class Turn {
     this.schedule();
   }
 
-  /** There is an end of this turn, whether or not something is to be written. */
+  /** Schedules the end of this turn, even if there is nothing to write. */
   schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;

@@ -1,4 +1,6 @@
-/** A bug in our own code, never a condition of the world: nothing may catch it and carry on. */
+/**
+ * Assertions. A failed one is a bug, never an external failure: no code may catch it and continue.
+ */
 export class AssertionError extends Error {
   override readonly name = 'AssertionError';
 }

@@ -1,4 +1,4 @@
-/** Time: what it is, and being called back when it has passed. */
+/** The interface to time: the current time and timers. */
 
 export interface Timer {
   /** Idempotent; a cancelled timer never runs again. */
@@ -8,7 +8,9 @@ export interface Timer {
 export interface Clock {
   /** Milliseconds since an arbitrary start; never steps back. For durations and deadlines. */
   monotonicMs(): number;
-  /** Milliseconds since the epoch, whole; may step. For what is stored or shown, never for waiting. */
+  /**
+   * Whole milliseconds since the epoch; may jump. For times to store or show, never for waiting.
+   */
   wallMs(): number;
   /** Runs once, `delayMs` from now. */
   after(delayMs: number, run: () => void): Timer;
@@ -45,7 +47,9 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
-/** Resolves at the end of this turn of the event loop: long work lets input in between its parts. */
+/**
+ * Resolves at the end of this turn of the event loop. Long tasks await it to let input be handled.
+ */
 export function endOfTurn(clock: Pick<Clock, 'endOfTurn'>): Promise<void> {
   return new Promise((resolve) => {
     clock.endOfTurn(resolve);

@@ -1,9 +1,9 @@
 /**
- * A connection as a duplex stream of Node, for what is written for streams: TLS, HTTP/2. It works
- * on any `Connection`, simulated ones too.
+ * Wraps any `Connection`, also a simulated one, as a duplex stream of Node, for code that needs
+ * streams: TLS and HTTP/2.
  *
- * Bounds: when a reader falls behind, the connection is paused; one write is under way at a time,
- * and `writableLength` tells the rest, as for a socket.
+ * Bounds: when a reader falls behind, the connection is paused. One write is under way at a time,
+ * and `writableLength` counts the waiting bytes, as for a socket.
  */
 import { Duplex } from 'node:stream';
 import type { Connection, ConnectionEvents } from './network.ts';
@@ -11,7 +11,7 @@ import type { Connection, ConnectionEvents } from './network.ts';
 type Done = (error?: Error | null) => void;
 
 export class ConnectionDuplex extends Duplex {
-  /** Whoever has the connection must have it call these. */
+  /** The owner of the connection must pass its events to these callbacks. */
   readonly events: ConnectionEvents = {
     onData: (bytes) => this.#onData(bytes),
     onDrain: () => this.#onLeft(null),
@@ -20,7 +20,7 @@ export class ConnectionDuplex extends Duplex {
 
   readonly #connection: Connection;
   #isPaused = false;
-  /** Called when the bytes of the current write have left. */
+  /** Called when the bytes of the current write have been sent. */
   #writing: Done | undefined;
   #hasEnded = false;
 

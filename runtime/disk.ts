@@ -1,12 +1,12 @@
 /**
- * Files, as a local file system gives them. Reads and writes are synchronous and positioned: a
- * batch written once a turn costs microseconds in the page cache, a hop to another thread costs
- * more. What may take long (sync, removal, a read of what is in no memory) is by callback or
+ * The interface to a local file system. Reads and writes are synchronous and positioned: writing
+ * one batch per turn to the page cache takes microseconds, less than passing it to another thread.
+ * Operations that may take long (sync, removal, reads of uncached data) use a callback or a
  * promise.
  *
- * Durability, which the simulated disk enforces: `write` survives the death of the process;
- * only `sync` survives the death of the machine, and a created, renamed or removed name only after
- * `syncFolder` of its folder.
+ * The simulated disk enforces these rules of durability: data survives a crash of the process after
+ * `write`, and a crash of the machine only after `sync`. A created, renamed or removed name
+ * survives a crash of the machine only after `syncFolder` of its folder.
  */
 
 export type ReadDone = (error?: DiskError, bytes?: number) => void;
@@ -22,14 +22,14 @@ export interface OpenFile {
   /** As `read`, off the caller's thread: for slow reads. The file may be closed meanwhile. */
   readLater(into: Buffer, position: number, done: ReadDone): void;
   /**
-   * As `readLater`, but past the page cache, which saves a copy and leaves other files in it. That
+   * As `readLater`, but bypasses the page cache, which saves a copy and evicts no other files. That
    * needs memory of `Disk.allocate`, a position at a multiple of 4 KiB and a file system that
    * supports it; otherwise this is `readLater`.
    */
   readDirect(into: Buffer, position: number, done: ReadDone): void;
   /** Calls back once everything written before the call survives a power cut. Never two at once. */
   sync(done: (error?: DiskError) => void): void;
-  /** As `sync`, holding up the caller: for starts, stops and metadata. */
+  /** As `sync`, but blocks the caller: for starts, stops and metadata. */
   syncNow(): void;
   /** Cuts the file, or grows it with zeros that take no space. */
   resize(bytes: number): void;
@@ -37,7 +37,7 @@ export interface OpenFile {
   close(): void;
 }
 
-/** As `df` counts: what is reserved for root is neither free nor used, and no part of the total. */
+/** As `df` counts: space reserved for root is neither free nor used, and not part of the total. */
 export interface DiskSpace {
   readonly totalBytes: number;
   readonly freeBytes: number;
@@ -55,7 +55,7 @@ export interface FolderLock {
 
 /** Paths are absolute. Every method that fails throws, or rejects with, a `DiskError`. */
 export interface Disk {
-  /** How much memory there is that may hold bytes of files. */
+  /** The size of the memory that the page cache may use. */
   readonly memoryBytes: number;
   /**
    * Opens for reading and writing; `create` makes it when it is missing (its folder must exist).
@@ -92,7 +92,7 @@ export type DiskErrorCode =
   | 'OtherDisk'
   | 'Other';
 
-/** The disk failed or refused: no bug, and for the caller to handle. */
+/** The disk failed or refused an operation. This is not a bug, and the caller has to handle it. */
 export class DiskError extends Error {
   override readonly name = 'DiskError';
   readonly code: DiskErrorCode;

@@ -1,6 +1,6 @@
 /**
- * Files that are replaced as a whole: written beside, synced, renamed. A crash leaves the old
- * version or the new one, never a part.
+ * Replaces files atomically: writes a temporary file, syncs it and renames it. A crash leaves the
+ * old version or the new one, never a mixture.
  */
 import type { Disk } from './disk.ts';
 import { makeDurableFolder } from './durable-folder.ts';
@@ -28,7 +28,7 @@ export function readText(disk: Disk, path: string): string {
   return readBytes(disk, path).toString();
 }
 
-/** None when the file is missing. */
+/** No bytes if the file is missing. */
 export function readBytes(disk: Disk, path: string): Buffer {
   if (!disk.exists(path)) return Buffer.alloc(0);
   const file = disk.open(path, 'read');

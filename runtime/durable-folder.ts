@@ -1,4 +1,4 @@
-/** Folders whose own names survive a power cut: what is put into one that does not is lost with it. */
+/** Creates folders durably. A folder that a power cut loses takes all its content with it. */
 import type { Disk } from './disk.ts';
 
 /** Makes `folder` and those above it, durable when it returns. */

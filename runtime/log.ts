@@ -1,6 +1,6 @@
 /**
- * What a node tells its operator: a constant sentence (greppable, countable), then facts.
- * `info` for state changes somebody cares about, nothing per message.
+ * The interface to the log. An entry is a constant sentence, which can be searched and counted,
+ * plus variable facts. Use `info` for important state changes, and log nothing per message.
  */
 export type Facts = Readonly<Record<string, unknown>>;
 

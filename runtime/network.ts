@@ -1,7 +1,7 @@
 /**
- * Reliable, ordered byte streams, as TCP gives them: they may be cut anywhere, stall or break,
- * never reorder. Input arrives by callback as a borrowed view; output is handed over a buffer at a
- * time, at best once a turn.
+ * The interface to the network: reliable, ordered byte streams like TCP. A stream may be split
+ * anywhere, stall or break, but is never reordered. Input arrives by callback as a borrowed view.
+ * Output is passed one buffer at a time, ideally once per turn.
  */
 
 export interface Address {
@@ -10,15 +10,15 @@ export interface Address {
   readonly port: number;
 }
 
-/** What the owner of a connection is told. No callback runs inside a call the owner makes. */
+/** The callbacks of a connection's owner. None of them runs inside a call that the owner makes. */
 export interface ConnectionEvents {
   /** `bytes` is borrowed: it is overwritten after this call returns. Copy what must stay. */
   onData(bytes: Buffer): void;
-  /** Everything written before has left, and its buffers belong to their owner again. */
+  /** All written bytes have been sent, and their buffers belong to their owner again. */
   onDrain(): void;
   /**
-   * The last callback: the peer ended, the connection broke or was closed here. Lent buffers belong
-   * to their owner again. After a close here it is the only one.
+   * The last callback: the peer closed the connection, it broke, or it was closed locally. Lent
+   * buffers belong to their owner again. After a local close, no other callback runs.
    */
   onClose(error?: Error): void;
 }
@@ -26,16 +26,16 @@ export interface ConnectionEvents {
 export interface Connection {
   readonly local: Address;
   readonly remote: Address;
-  /** Bytes written that have not left. */
+  /** Bytes that were written and are not sent yet. */
   readonly unsentBytes: number;
   /**
-   * Calls `events` from now on, in place of the earlier ones. A first owner can so find out what
-   * the connection speaks and give it to a second one, which is then called directly.
+   * Replaces the callbacks with `events`. This lets a first owner detect the protocol and pass the
+   * connection to a second owner, which is then called directly.
    */
   handTo(events: ConnectionEvents): void;
   /**
-   * Queues bytes after all earlier ones. True: they have left, the buffer may be reused at once.
-   * False: the buffer is lent until `onDrain`. After a close, does nothing and says true.
+   * Queues bytes after all earlier ones. True: they were sent, and the buffer may be reused at
+   * once. False: the buffer is lent until `onDrain`. After a close, does nothing and returns true.
    */
   write(bytes: Buffer): boolean;
   /** As `write` for several buffers in order, in one system call where there is one. */
@@ -43,9 +43,9 @@ export interface Connection {
   /** Stops and starts the delivery of input, to hold back a peer that sends faster than we work. */
   pause(): void;
   resume(): void;
-  /** Ends the stream after what was written has left, or after ten seconds. Idempotent. */
+  /** Ends the stream once all written bytes are sent, or after ten seconds. Idempotent. */
   close(): void;
-  /** Ends it now; what has not left is lost. Idempotent. */
+  /** Ends the stream now; unsent bytes are lost. Idempotent. */
   destroy(): void;
 }
 
@@ -59,8 +59,8 @@ export interface Listener {
 /** Where a server listens. */
 export interface ListenAddress extends Address {
   /**
-   * Whether others that say the same may listen there too; each connection goes to one of them. Only
-   * Linux can do that: elsewhere the address belongs to the first one.
+   * Whether other listeners with this flag may use the same address; each connection goes to one of
+   * them. Only Linux supports that: elsewhere the address belongs to the first listener.
    */
   readonly isShared?: boolean;
 }
@@ -84,7 +84,7 @@ export type NetworkErrorCode =
   | 'Reset'
   | 'Other';
 
-/** The network said no: a condition of the world, to be handled. */
+/** A network operation failed. This is not a bug, and the caller has to handle it. */
 export class NetworkError extends Error {
   override readonly name = 'NetworkError';
   readonly code: NetworkErrorCode;
@@ -112,7 +112,7 @@ export function parseAddress(text: string): Address | undefined {
   return match?.[3] === undefined || isWholeIpv6(host) ? { host, port } : undefined;
 }
 
-/** The parts of a list of addresses: `;` as RocketMQ has it, or what people put there too. */
+/** Splits a list of addresses at `;`, as RocketMQ does, and at other common separators. */
 export function splitAddresses(list: string): string[] {
   return list.split(/[;,\s]+/).filter((part) => part !== '');
 }

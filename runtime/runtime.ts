@@ -3,9 +3,9 @@
  *
  * A node reaches time, randomness, the network and the disk only through a `Runtime`. Production
  * passes `runtime/node`; tests pass `simulation`, which runs a whole cluster in one process from
- * one seed. The hot path decides its form: bytes arrive by callback as borrowed views, writes
- * leave once a turn, files take positioned writes, and nothing on that path makes a promise or an
- * object per message. Bottom layer: imports nothing.
+ * one seed. The interface is designed for the hot path: bytes arrive by callback as borrowed views,
+ * writes are sent once per turn, files take positioned writes, and nothing on that path makes a
+ * promise or an object per message. Bottom layer: imports nothing.
  */
 import type { Clock } from './clock.ts';
 import type { Disk } from './disk.ts';

@@ -1,6 +1,6 @@
 /**
- * A warning that a peer can cause as often as it likes: logged at most once in `PERIOD_MS`, with
- * how often it happened in between. What happened is counted elsewhere; this only tells people.
+ * A rate-limited warning, for events that a peer can cause at any rate. It is logged at most once
+ * per `PERIOD_MS`, with the number of events in between. Metrics count the events elsewhere.
  */
 import type { Facts } from './log.ts';
 import type { Runtime } from './runtime.ts';
@@ -18,7 +18,7 @@ export class SampledWarning {
     this.#sentence = sentence;
   }
 
-  /** `facts` are of the last of them. */
+  /** The log entry has the `facts` of the latest event. */
   raise(facts: Facts): void {
     this.#unlogged++;
     const nowMs = this.#runtime.clock.monotonicMs();

@@ -1,10 +1,11 @@
 /**
- * Work on all topics or queues would block the event loop, so it is a generator that pauses after each
- * slice. Requests are served in the pauses, and may change the state.
+ * Splits long work into slices. Work on all topics or queues would block the event loop, so it is
+ * written as a generator that pauses after each slice. Requests are served in the pauses, and may
+ * change the state.
  */
 import { type Clock, continueSoon, type Timer } from './clock.ts';
 
-/** Yields `pause` where it goes on in the next turn. */
+/** Yields `pause` wherever the work should continue in the next turn. */
 export type Slices = Generator<'pause', void>;
 
 /** For work of up to a few microseconds on each item. */
@@ -51,7 +52,7 @@ export function* visitInSlices<T>(
   }
 }
 
-/** For a stop, where no request waits. */
+/** Runs all slices without pauses: for a shutdown, when no request waits. */
 export function runAtOnce(slices: Slices): void {
   for (const _ of slices);
 }

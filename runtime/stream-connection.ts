@@ -1,21 +1,21 @@
 /**
  * A connection over a stream of Node: a TCP socket, or TLS over another connection.
  *
- * Nothing is made per write beyond what Node itself makes: whether the bytes have left is read from
- * `writableLength`, and only when they have not is a callback queued behind them.
+ * A write allocates nothing beyond what Node allocates. `writableLength` shows whether the bytes
+ * were sent, and a callback is queued behind them only if they were not.
  */
 import type { Duplex } from 'node:stream';
 import type { Timer } from './clock.ts';
 import type { Address, Connection, ConnectionEvents } from './network.ts';
 
-/** How long a closed connection may take to send what was written and to hear the peer end. */
+/** How long a closed connection may take to send its output and to see the peer's end of stream. */
 const LINGER_MS = 10_000;
 const NOTHING = Buffer.alloc(0);
 
 export interface StreamParts {
   readonly local: Address;
   readonly remote: Address;
-  /** What the owner is told when the stream fails. */
+  /** Translates an error of the stream into the error that the owner gets. */
   readonly explain: (error: Error) => Error;
   readonly after: (delayMs: number, run: () => void) => Timer;
 }
@@ -27,7 +27,7 @@ export class StreamConnection implements Connection {
   readonly #after: StreamParts['after'];
   #events: ConnectionEvents | undefined;
   #error: Error | undefined;
-  /** Closed here: the owner is told of nothing but the end. */
+  /** Closed locally: the owner gets only `onClose` from now on. */
   #closed = false;
   #drainAwaited = false;
   #linger: Timer | undefined;
@@ -44,7 +44,7 @@ export class StreamConnection implements Connection {
     stream.on('close', () => this.#onClose());
   }
 
-  /** Tells `events` from now on, and begins to read. */
+  /** Sets the callbacks and begins to read. */
   start(events: ConnectionEvents): void {
     this.#events = events;
     startReading(this.#stream);
@@ -89,8 +89,8 @@ export class StreamConnection implements Connection {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    // Read on, so as to hear the peer end: a close with input unread would reset the connection,
-    // and the peer could lose the answers it has not read.
+    // Keep reading until the peer ends: a close with unread input would reset the connection, and
+    // the peer could lose the answers it has not read.
     this.#stream.resume();
     this.#stream.end();
     this.#linger = this.#after(LINGER_MS, () => this.#stream.destroy());
@@ -101,7 +101,9 @@ export class StreamConnection implements Connection {
     this.#stream.destroy();
   }
 
-  /** Queues a callback behind all that was written. Says false: what `write` answers then. */
+  /**
+   * Queues a callback behind all written bytes. Returns false, the result of `write` in this case.
+   */
   #awaitDrain(): false {
     if (this.#drainAwaited) return false;
     this.#drainAwaited = true;
@@ -123,9 +125,7 @@ export class StreamConnection implements Connection {
   }
 }
 
-/**
- * Begins to deliver input. The read of nothing is what makes the handle of an idle socket start.
- */
+/** Begins to deliver input. The empty read starts the handle of an idle socket. */
 export function startReading(stream: Duplex): void {
   stream.resume();
   stream.read(0);

@@ -1,9 +1,9 @@
 /**
- * The lower limit for our send path: the least code that turns a send request into a record, a
- * queue entry, index entries and an answer, without dispatch, checks, long polling, recovery or any
- * other part of a broker. It only exists to be measured: the additional cost of the broker is the
- * cost of its features, and the difference between `prototype-runtime` and `prototype` is the cost
- * of the `Runtime` interface.
+ * A baseline for the cost of our send path: the least code that turns a send request into a record,
+ * a queue entry, index entries and an answer, without dispatch, checks, long polling, recovery or
+ * any other part of a broker. It only exists to be measured: the additional cost of the broker is
+ * the cost of its features, and the difference between `prototype-runtime` and `prototype` is the
+ * cost of the `Runtime` interface.
  *
  * Usage: node main.ts node|runtime host:port folder
  */

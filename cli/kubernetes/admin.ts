@@ -20,7 +20,7 @@ export async function admin(
   ]);
   const pod = requirePod(pods, kubectl.hint(`status ${name}`));
   const command = ['gantry', 'admin', ...withNameServers(words, nameServersOf(cluster))];
-  // With a terminal on one side only, the other would get the wrong line ends.
+  // If only one of input and output is a terminal, the other would get the wrong line ends.
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const flags = [...(isTerminal ? ['--tty'] : []), '--stdin', `--container=${containerOf(pod)}`];
   const args = ['exec', ...flags, pod.metadata.name, '--', ...command];

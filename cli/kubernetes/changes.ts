@@ -1,10 +1,10 @@
-/** What follows a change that the operator has to carry out: whether one runs that will. */
+/** Makes changes that the operator has to carry out, and warns if no operator is running. */
 import { CommandError } from '../command-error.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { LiveCluster } from './objects.ts';
 import { lifeText, OperatorLives } from './operator-life.ts';
 
-/** A remark for standard error when nobody may carry it out. */
+/** Prints a warning to standard error if no operator may be running to carry out the change. */
 export async function warnWithoutOperator(
   kubectl: Kubectl,
   { cluster }: Pick<LiveCluster, 'cluster'>,

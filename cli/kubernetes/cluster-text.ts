@@ -1,4 +1,7 @@
-/** Shows the status of a cluster to people: first whether it serves, then what needs them. Pure. */
+/**
+ * Formats the status of a cluster for people: first whether it serves, then what they have to do.
+ * Pure.
+ */
 import { table } from '../output.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { lifeText } from './operator-life.ts';

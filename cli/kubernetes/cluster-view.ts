@@ -1,4 +1,4 @@
-/** What `status` says about a cluster, from its objects; also its JSON. Pure. */
+/** Computes the data that `status` shows about a cluster, also as JSON, from its objects. Pure. */
 import {
   annotations,
   type Condition,
@@ -20,7 +20,7 @@ export interface ClusterView {
   readonly version: string | null;
   readonly phase: string | null;
   readonly paused: boolean;
-  /** Whether the rest is current. */
+  /** Whether an operator keeps the other fields current. */
   readonly operator: OperatorLife;
   /** What a person has to do. */
   readonly needsAction: string | null;

@@ -1,4 +1,4 @@
-/** Command lines, with a program called `kubectl` that notes how it was called. */
+/** Tests command lines with a fake `kubectl` that records its arguments. */
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';

@@ -11,7 +11,7 @@ export const KUBERNETES_DOC =
 
 const LINES_MAX = 1_000_000;
 
-/** `kubernetes` is the command or the program below which they are. */
+/** `kubernetes` is the parent command or program. */
 export function addKubernetes(kubernetes: Command): void {
   // Otherwise the options after `admin` would be read here.
   reachable(kubernetes).enablePositionalOptions();
@@ -29,7 +29,7 @@ function reachable(command: Command): Command {
     .option('--kubeconfig <file>', 'without it what kubectl finds');
 }
 
-/** A name of Kubernetes: nothing that `kubectl` could take for an option. */
+/** Accepts only a Kubernetes name, which `kubectl` cannot mistake for an option. */
 function objectName(text: string): string {
   if (/^[a-z0-9](?:[-.a-z0-9]*[a-z0-9])?$/.test(text)) return text;
   throw new InvalidArgumentError('Expected a name of small letters, digits and dashes.');

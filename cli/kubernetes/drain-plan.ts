@@ -1,6 +1,7 @@
 /**
- * Which broker group a set loses next, and how far that is. The number of groups is written where
- * its user wrote it: in the RocketMQCluster, or else on the BrokerSet, as an autoscaler does. Pure.
+ * Finds the broker group that a set loses next, and the progress of its removal. The number of
+ * groups is changed where the user wrote it: in the RocketMQCluster, or else on the BrokerSet, as
+ * an autoscaler does. Pure.
  */
 import { activeGroups, type GroupStatus } from '../../manifest/mod.ts';
 import { CommandError } from '../command-error.ts';
@@ -14,7 +15,7 @@ export interface SetState {
   readonly index: number;
   /** Groups that it is to have. */
   readonly groups: number;
-  /** Whether the RocketMQCluster says how many. */
+  /** Whether the RocketMQCluster sets the number of groups. */
   readonly isWritten: boolean;
   /** Groups that are being removed, the newest last. */
   readonly leaving: readonly GroupStatus[];
@@ -49,7 +50,7 @@ function leavingGroups({ spec, status }: BrokerSetObject, groups: number): Group
     .toSorted((one, other) => one.index - other.index);
 }
 
-/** The name of the group that goes when the set has one less. */
+/** The name of the group that is removed when the set is scaled down by one. */
 export function requireNewestGroup(live: LiveCluster, { set, groups }: SetState): string {
   const all = live.components.filter(isBrokerSet);
   const others = all.filter((one) => one !== set).reduce((sum, one) => sum + one.spec.groups, 0);
@@ -88,7 +89,7 @@ const STEPS: Readonly<Record<string, string>> = {
   Stopping: 'it is being removed',
 };
 
-/** Reasons of `DrainBlocked` that do not pass by themselves. */
+/** Reasons of `DrainBlocked` that do not go away by themselves. */
 const FOR_GOOD = ['LastGroup', 'Forbidden'];
 
 /** `cancel` is the command that ends it. */

@@ -1,4 +1,4 @@
-/** Turns what a failed `kubectl` said into a message with an exit code. Pure. */
+/** Turns the error output of `kubectl` into a message with an exit code. Pure. */
 import { CommandError } from '../command-error.ts';
 import type { ExitName } from '../exit-codes.ts';
 

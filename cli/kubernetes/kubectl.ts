@@ -1,6 +1,6 @@
 /**
- * The user's own `kubectl` as a child process, so that every context and every way to log in works
- * that works there. Arguments are passed as a list: no shell reads them.
+ * Runs the user's own `kubectl` as a child process, so that all its contexts and login methods
+ * work. Arguments are passed as a list, without a shell.
  */
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process';
 import { CommandError } from '../command-error.ts';
@@ -23,7 +23,7 @@ export interface Kubectl {
   hint(command: string): string;
 }
 
-/** After this time, what `kubectl` says is shown at once: it may ask the user to log in. */
+/** After this time, the messages of `kubectl` are shown at once: it may ask the user to log in. */
 const QUIET_MS = 2_000;
 
 export function findKubectl(options: KubectlOptions, program = 'kubectl'): Kubectl {

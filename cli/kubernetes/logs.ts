@@ -1,4 +1,4 @@
-/** `kubectl gantry logs`: the logs of a cluster's pods in one, also of pods that come later. */
+/** `kubectl gantry logs`: merges the logs of a cluster's pods, including pods that start later. */
 
 import type { ChildProcess } from 'node:child_process';
 import { createInterface } from 'node:readline';

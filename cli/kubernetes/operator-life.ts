@@ -1,6 +1,6 @@
 /**
- * Whether the operator that keeps a status current still runs. An object names the lease of its
- * operator, which renews it every two seconds.
+ * Checks whether the operator that maintains a status is still running. Each object names the lease
+ * of its operator, and the operator renews that lease every two seconds.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { annotations } from '../../manifest/mod.ts';
@@ -10,13 +10,13 @@ import type { KubeObject } from './objects.ts';
 
 export type OperatorLife =
   | { readonly state: 'Runs'; readonly lease: string }
-  /** Nobody has kept the status current since that time. */
+  /** No operator has updated the status since that time. */
   | { readonly state: 'Gone'; readonly lease: string; readonly since: string }
   | { readonly state: 'Unknown'; readonly lease: string | null; readonly why: string };
 
 /** An operator that has not renewed its lease for this time does not run. */
 const GONE_MS = 30_000;
-/** A lease that is renewed at all is renewed within this time. */
+/** A running operator renews its lease within this time. */
 const RENEWED_MS = 6_000;
 
 interface Lease {
@@ -89,7 +89,7 @@ function isName(text: string): boolean {
   return /^[a-z0-9][-.a-z0-9]*$/.test(text);
 }
 
-/** What to tell people of an operator that may not run; undefined when it does. */
+/** The message about an operator that may not be running; undefined if it is running. */
 export function lifeText(life: OperatorLife, nowMs: number): string | undefined {
   switch (life.state) {
     case 'Runs':

@@ -5,7 +5,7 @@ import { annotate, warnWithoutOperator } from './changes.ts';
 import type { Kubectl } from './kubectl.ts';
 import { requireCluster, typedName } from './objects.ts';
 
-/** Components have to be told too: the annotation of a cluster only stops changes of their specs. */
+/** Components are annotated too: the annotation of a cluster only stops changes of their specs. */
 export async function setPaused(kubectl: Kubectl, name: string, isPaused: boolean): Promise<void> {
   const live = await requireCluster(kubectl, name);
   const names = [live.cluster, ...live.components].map(typedName);

@@ -1,4 +1,4 @@
-/** Waits for work of the operator, and shows how far it is. */
+/** Waits for work of the operator, and shows its progress. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CommandError } from '../command-error.ts';
 import { Progress } from '../output.ts';
@@ -11,13 +11,13 @@ export interface WaitOptions {
 
 export interface Look {
   readonly isDone: boolean;
-  /** How far it is, in one or more lines. */
+  /** The progress, in one or more lines. */
   readonly text: string;
 }
 
 const PERIOD_MS = 2_000;
 
-/** Prints what `look` says whenever that changes. */
+/** Prints the progress from `look` whenever it changes. */
 export async function waitUntilDone(
   look: () => Promise<Look>,
   { timeout: timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions,
@@ -44,7 +44,7 @@ export async function waitUntilDone(
   }
 }
 
-/** An API server that is away for a moment does not end the wait. */
+/** A short outage of the API server does not end the wait. */
 async function patiently(look: () => Promise<Look>): Promise<Look> {
   try {
     return await look();

@@ -1,4 +1,4 @@
-/** The pods of a cluster, for commands that look into them. */
+/** Finds the pods of a cluster, for commands that inspect them. */
 import { labels, MANAGED_BY } from '../../manifest/mod.ts';
 import type { Kubectl } from './kubectl.ts';
 import { type KubeObject, listObjects } from './objects.ts';

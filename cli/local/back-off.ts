@@ -1,6 +1,7 @@
 /**
- * When to restart a process that ended, with the delays of a kubelet: immediately the first time,
- * then after 10 s, 20 s … up to five minutes. After a run of ten minutes the delays start again.
+ * The restart back-off, with the delays of a kubelet: a process that ended is restarted immediately
+ * the first time, then after 10 s, 20 s … up to five minutes. After a run of ten minutes the delays
+ * start again.
  */
 
 const FIRST_DELAY_MS = 10_000;

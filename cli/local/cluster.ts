@@ -173,7 +173,7 @@ function notesOnVersions(components: Components): string[] {
   });
 }
 
-/** These limits are reported, so that nobody believes they apply. */
+/** These limits are reported, so that the user does not assume that they apply. */
 function notesOn(objects: readonly Rendered[]): string[] {
   const sets = workloadsOf(objects);
   const has = (field: string): boolean =>

@@ -1,4 +1,4 @@
-/** Tests what we ask the system, such as who listens on a port, with a real process: this one. */
+/** Tests the queries to the system, such as which process listens on a port, on this process. */
 import { appendFileSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';

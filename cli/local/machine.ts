@@ -1,4 +1,4 @@
-/** What the process runner needs from the machine; tests replace it. */
+/** The interface through which the process runner uses the machine; tests replace it. */
 import type { Clock } from '../../runtime/mod.ts';
 import type { LocalProbe, LocalProcess } from './local-process.ts';
 import type { ProcessIdentity } from './process-identity.ts';

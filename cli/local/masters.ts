@@ -4,7 +4,7 @@ import type { ClusterStatus, PodLine } from './messages.ts';
 
 const MASTER_ID = 0;
 const LOOK_PERIOD_MS = 100;
-/** Electing another master takes less, unless too many brokers of the group are gone. */
+/** An election takes less time, unless too many brokers of the group are gone. */
 const LOOKS_MAX = 20;
 
 interface Processes {

@@ -29,11 +29,14 @@ export interface ClusterStatus {
 export interface PodLine {
   readonly name: string;
   readonly role: string;
-  /** Whether clients send to it, for a broker; null if it is none or if no name server says. */
+  /** Whether this broker is the master; null for other roles, or if no name server reports it. */
   readonly master: boolean | null;
   /** Its group as clients call it, for a broker that answers. */
   readonly group: string | null;
-  /** Whether the controllers may make it the master, for a broker; null if none of them says. */
+  /**
+   * Whether this broker is in the SyncStateSet; null for other roles, or if no controller reports
+   * it.
+   */
   readonly inSync: boolean | null;
   readonly pid: number | null;
   readonly address: string;

@@ -1,4 +1,6 @@
-/** Says which groups of a running cluster have no master, and whether too few controllers run. */
+/**
+ * Reports which groups of a running cluster have no master, and whether too few controllers run.
+ */
 import type { ClusterStatus } from './messages.ts';
 
 export function missingMasters({ supervisor, pods }: ClusterStatus): string[] {
@@ -6,7 +8,7 @@ export function missingMasters({ supervisor, pods }: ClusterStatus): string[] {
   const groups = new Set(pods.flatMap(({ group }) => group ?? []));
   const led = new Set(pods.filter(({ master }) => master).map(({ group }) => group));
   const controllers = pods.filter(({ role }) => role === 'controller');
-  // Those that run are not ready as long as they are too few.
+  // Running controllers are not ready while they have no majority.
   const running = controllers.filter(({ pid }) => pid !== null).length;
   const needed = Math.floor(controllers.length / 2) + 1;
   return [

@@ -1,4 +1,4 @@
-/** Finds out which process listens on an address of this machine, if the system tells us. */
+/** Finds out which process listens on an address of this machine, if the system shows that. */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { createServer } from 'node:net';

@@ -1,4 +1,4 @@
-/** Sends requests to the supervisor of a cluster, and starts the supervisor if there is none. */
+/** Sends requests to the supervisor of a cluster, and starts the supervisor if none is running. */
 import { spawn } from 'node:child_process';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';

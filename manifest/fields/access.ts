@@ -1,6 +1,4 @@
-/**
- * Fields for access and monitoring: authentication, network policy, what the monitoring stack gets.
- */
+/** Fields for access and monitoring: authentication, network policy and monitoring objects. */
 import Type from 'typebox';
 import { block } from '../schema/block.ts';
 import { oneOf } from '../schema/scalars.ts';

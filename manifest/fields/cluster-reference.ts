@@ -1,4 +1,4 @@
-/** A reference to a cluster. That of a topic or consumer group cannot change. */
+/** A reference to a cluster. The reference of a topic or consumer group cannot change. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import type { TransitionRule } from '../schema/rule.ts';
@@ -25,8 +25,7 @@ interface WithCluster {
 }
 
 /**
- * With another cluster it would be another topic or group, and nobody would manage the first any
- * more.
+ * In another cluster it would be a different topic or group, and the first would be left unmanaged.
  */
 export function clusterReferenceTransition<Spec extends WithCluster>(): TransitionRule<Spec> {
   return {

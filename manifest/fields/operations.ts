@@ -1,4 +1,4 @@
-/** How the operator may act on brokers: rolling updates, removal of groups, repairs. */
+/** Fields that control how the operator acts on brokers: rolling updates, drains and repairs. */
 import Type from 'typebox';
 import { block } from '../schema/block.ts';
 import { duration, integer, oneOf, quantity } from '../schema/scalars.ts';

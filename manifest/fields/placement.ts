@@ -1,4 +1,4 @@
-/** Where brokers run, and how clients outside of the cluster reach them. */
+/** Fields for where brokers run, and for how clients outside of the cluster reach them. */
 import Type from 'typebox';
 import { block } from '../schema/block.ts';
 import { oneOf, textMap } from '../schema/scalars.ts';

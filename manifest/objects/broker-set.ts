@@ -38,7 +38,7 @@ export interface BrokerContext {
   readonly controllers: readonly string[];
 }
 
-/** What differs between the groups of a set, and over time. */
+/** The values that differ between the groups of a set, and over time. */
 export interface GroupShape {
   readonly name: string;
   /** The content of the group's `broker.conf`. */

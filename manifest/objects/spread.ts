@@ -9,7 +9,7 @@ export type SpreadConstraint = Readonly<Record<string, unknown>>;
 
 type Spread = BrokerSetSpec['spread'];
 
-/** For name servers, controllers and proxies: where they cannot be apart, they still have to run. */
+/** For name servers, controllers and proxies, which must run even where they cannot be spread. */
 export const APART: Spread = { zone: 'Preferred', host: 'Preferred' };
 
 export interface Spreading {

@@ -134,7 +134,7 @@ export function statefulSet(role: Role, shape: SetShape): StatefulSet {
       replicas,
       serviceName,
       podManagementPolicy: 'Parallel',
-      // The operator replaces pods itself, because it knows which one can be missed.
+      // The operator replaces pods itself, because it knows which one may be down.
       updateStrategy: { type: 'OnDelete' },
       persistentVolumeClaimRetentionPolicy: shape.retention ?? role.spec.storage.retention,
       selector: { matchLabels: selectorOf(role.owner) },

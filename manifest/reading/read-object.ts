@@ -29,8 +29,8 @@ export interface Unusable {
 type Answer<Name extends KindName> = { readonly manifest: Manifests[Name] } | Unusable;
 
 /**
- * Results by object. Caches return the same object until it changes, and nobody may modify it; each
- * reconcile of a broker set also reads its name server.
+ * Results by object. Caches return the same object until it changes, and it must not be modified;
+ * each reconcile of a broker set also reads its name server.
  */
 const answers = new WeakMap<object, Answer<KindName>>();
 

@@ -48,7 +48,7 @@ export function inSyncReplicas({ durability, replicas }: BrokerSetSpec): number 
   return { Async: 1, Quorum: Math.floor(replicas / 2) + 1, All: replicas }[durability];
 }
 
-/** Without controllers a group has one broker, and nobody to wait for. */
+/** Without controllers a group has one broker, and no replicas to wait for. */
 function replicationOf(
   spec: BrokerSetSpec,
   controllers: readonly string[],

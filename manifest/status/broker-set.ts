@@ -18,7 +18,7 @@ import {
 /** Groups of a set, including retired ones. */
 const GROUPS_MAX = 128;
 const MEMBERS_MAX = 9;
-/** From this many evictions within an hour on, a person has to act. */
+/** At this many evictions within an hour, a person has to act. */
 export const EVICTIONS_MAX = 5;
 
 const member = block({

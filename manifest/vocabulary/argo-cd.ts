@@ -1,10 +1,10 @@
 /**
- * Annotations that tell Argo CD to leave an object alone that it finds in no manifest.
+ * Annotations that keep Argo CD from deleting an object that is in none of its manifests.
  *
- * Claims need them. Where Argo CD tracks objects by the label `app.kubernetes.io/instance`, it takes
- * a claim for a part of the application that has the name of the component, because Kubernetes
- * copies the selector of a StatefulSet to its claims, and no selector can change. Owner references
- * protect all other objects; a claim that is kept has none, and would be deleted with its messages.
+ * Claims need them. When Argo CD tracks objects by the label `app.kubernetes.io/instance`, it
+ * treats a claim as part of the application that has the component's name: Kubernetes copies the
+ * selector of a StatefulSet to its claims, and a selector cannot change. Owner references protect
+ * all other objects. A retained claim has none, and would be deleted with its messages.
  */
 export const leftByArgoCd: Readonly<Record<string, string>> = {
   'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',

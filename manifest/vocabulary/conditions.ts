@@ -6,10 +6,7 @@
 
 interface ConditionRow {
   readonly doc: string;
-  /**
-   * Whether servers are asked for its facts from time to time. Kubernetes reports all other facts
-   * at once.
-   */
+  /** Whether its facts come from polling servers. Kubernetes reports all other facts at once. */
   readonly isAsked: boolean;
   readonly reasons: Readonly<Record<string, string>>;
 }

@@ -1,7 +1,7 @@
 /**
- * How long to wait for the answer of a process. Waiting holds up other work, so a process that
- * did not answer last time gets a shorter time-out until it answers again. Every tenth time it gets
- * the full one, because it may only have become slow.
+ * Chooses how long to wait for the answer of a process. Waiting delays other work, so a process
+ * that did not answer last time gets a shorter timeout until it answers again. Every tenth call
+ * gets the full timeout, because the process may only have become slow.
  */
 
 const PATIENCE_MS = 2_000;

@@ -1,4 +1,6 @@
-/** The answers of a broker, and what is stored on it, in the terms of the reconcilers. Pure. */
+/**
+ * Converts the answers of a broker, and its stored data, into the types of the reconcilers. Pure.
+ */
 import type {
   CommittedOffset,
   GroupConfig,
@@ -16,7 +18,7 @@ import type {
   TopicSettings,
 } from './cluster-access.ts';
 
-/** Undefined when the broker does not say who it is. */
+/** Undefined if the broker does not report its identity. */
 export function brokerFactsOf(
   config: ReadonlyMap<string, string>,
   state: ReadonlyMap<string, string>,
@@ -62,7 +64,7 @@ function pendingOf(
   const count = (key: string): number => numberOf(state.get(key)) ?? 0;
   return {
     delayed,
-    // Those in the wheel, and those on their way to it. Notes about pops are for no consumer.
+    // Messages in the timer wheel and on their way to it. POP's own records are not for consumers.
     timed: count('timerCongestNum') + count('timerOffsetBehind') - count('popTimerNotes'),
     popped: numberOf(state.get('popUnackedMessages')),
     transactions: numberOf(state.get('openTransactions')),

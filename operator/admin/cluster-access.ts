@@ -1,9 +1,10 @@
 /**
- * What the reconcilers ask of running brokers and name servers, each by `host:port` of its pod.
+ * The interface through which reconcilers call running brokers and name servers, each by the
+ * `host:port` of its pod.
  *
  * Invariant: a missing answer (no connection, too late, aborted) is `undefined`, which means
- * unknown and never "bad"; no method throws because of it. A process that answers with a refusal
- * says so: `{ refused }`. Every call has a short time-out and ends with its signal.
+ * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
+ * Every call has a short timeout and is cancelled by its signal.
  */
 export interface ClusterAccess extends AsyncDisposable {
   /** The identity of a broker and how full its log is. */
@@ -19,7 +20,7 @@ export interface ClusterAccess extends AsyncDisposable {
   /** The master lets a replica that is in sync take its place; senders wait for a moment. */
   handOver(address: string, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
 
-  /** Who leads, as the controller at this address sees it. */
+  /** The current leader, as the controller at this address sees it. */
   controllerFacts(address: string, signal?: AbortSignal): Promise<ControllerFacts | undefined>;
   controllerConfig(address: string, signal?: AbortSignal): Promise<Settings | undefined>;
   updateControllerConfig(
@@ -58,7 +59,7 @@ export interface ClusterAccess extends AsyncDisposable {
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
 
-  /** The topics of users on a broker: without its own, without retries and dead letters. */
+  /** The user topics on a broker: no system, retry or dead-letter topics. */
   topics(address: string, signal?: AbortSignal): Promise<readonly TopicSettings[] | undefined>;
   findTopic(address: string, topic: string, signal?: AbortSignal): Promise<Found<TopicSettings>>;
   putTopic(

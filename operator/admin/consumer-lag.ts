@@ -1,6 +1,6 @@
 /**
- * Messages of a topic that consumer groups have not read yet. A group that has read one queue of
- * a topic reads all of them, so a queue where it has no offset is unread. Pure.
+ * Counts the messages of a topic that consumer groups have not read yet. A group that has read one
+ * queue of a topic reads all of them, so a queue where it has no offset is unread. Pure.
  */
 import type { QueueContents } from './cluster-access.ts';
 

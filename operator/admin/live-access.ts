@@ -116,7 +116,7 @@ class LiveAccess implements ClusterAccess {
     groups: readonly string[],
     signal?: AbortSignal,
   ): Promise<ReadonlyMap<string, ReplicaSet> | undefined> {
-    // Not `#look`: a controller that does not lead refuses, which is no silence.
+    // Not `#look`: a controller that is not the leader refuses, which must not count as a timeout.
     return ask(signal, async () =>
       replicaSetsOf(await this.#admin.replicas(controller, groups, { signal })),
     );

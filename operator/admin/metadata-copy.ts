@@ -1,9 +1,9 @@
 /**
- * Copies consumer groups and topics from one broker to another, before clients are routed to
- * the other.
+ * Copies consumer groups and topics from one broker to another, before clients are routed to the
+ * target.
  *
- * Invariant: what the other broker already has is not written again, so repeating a copy changes
- * nothing. The returned number is what the other broker says it has afterwards.
+ * Invariant: entries that the target already has are not written again, so repeating a copy changes
+ * nothing. The returned number is read back from the target after the copy.
  */
 import { type DirectAdmin, type GroupConfig, isOwnGroup } from '../../client/mod.ts';
 import { groupSettingsOf } from './answers.ts';

@@ -1,7 +1,6 @@
 /**
- * Carries out the actions of a plan. An action that fails is reported and does not stop the
- * others; what a broker or the API server refuses for good is returned as a refusal, for the
- * status.
+ * Carries out the actions of a broker set's plan. A failed action is reported and does not stop the
+ * others. A permanent refusal by a broker or the API server is returned, for the status.
  */
 import {
   annotations,
@@ -90,7 +89,7 @@ async function handOver(
   });
 }
 
-/** Returns whether the controllers have forgotten them. */
+/** Removes replicas from the controllers' state. Returns whether that succeeded. */
 async function forget(
   { group, ids }: Omit<ForgetBrokers, 'kind' | 'ids'> & Partial<Pick<ForgetBrokers, 'ids'>>,
   { observed: { leader }, context: { access, signal } }: Acting,

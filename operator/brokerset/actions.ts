@@ -1,6 +1,6 @@
 /**
- * The actions of a plan, as data: tests assert on them, `act.ts` carries them out. Each can be
- * repeated without harm, and the next observation shows whether it was done.
+ * The actions of a broker set's plan, as data: tests assert on them, `act.ts` carries them out.
+ * Each is idempotent, and the next observation shows whether it was done.
  */
 import type {
   DisruptiveUnitAction,

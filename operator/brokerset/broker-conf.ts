@@ -1,4 +1,4 @@
-/** The `broker.conf` of each group, which its broker starts with. Pure. */
+/** Computes the `broker.conf` of each broker group. Pure. */
 import { brokerProperties, type KeyTable, type Properties } from '../../manifest/mod.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
 import { isThere, type Observed, type ObservedGroup, waitsForLeader } from './observed.ts';
@@ -13,8 +13,8 @@ export interface Files {
 }
 
 /**
- * The file of every group that can have one. A group that belongs to somebody else has none, and no
- * new group has one before the name servers and controllers are known.
+ * The file of every group that can have one. A group whose objects have another owner gets none,
+ * and a new group gets none until the name servers and controllers are known.
  */
 export function filesOf(
   observed: Observed,
@@ -37,7 +37,7 @@ export function filesOf(
   return { properties, refused };
 }
 
-/** Those of the spec, or of the file while an object that the spec refers to does not exist. */
+/** The servers from the spec, or from the current file while a referenced object does not exist. */
 function serversOf(group: ObservedGroup, observed: Observed) {
   const { file } = group;
   const nameServers = observed.nameServers ?? file?.['namesrvAddr']?.split(';');
@@ -49,8 +49,8 @@ function serversOf(group: ObservedGroup, observed: Observed) {
 const MIN = 'minInSyncReplicas';
 
 /**
- * A master refuses messages while fewer replicas are in sync than it needs, so a group gets a higher
- * number only when it has reached it. A new group has nothing to interrupt.
+ * A master refuses messages while fewer replicas are in sync than its minimum, so the minimum is
+ * raised only after the group has reached it. A new group has no senders to interrupt.
  */
 function withReachedMin(wanted: Properties, group: ObservedGroup): Properties {
   const { file } = group;
@@ -60,10 +60,7 @@ function withReachedMin(wanted: Properties, group: ObservedGroup): Properties {
   return { ...wanted, [MIN]: String(before) };
 }
 
-/**
- * Groups of somebody else are not changed; groups that are neither wanted nor existing are not
- * created.
- */
+/** False for groups with another owner, and for groups that are neither wanted nor exist. */
 function isRendered(group: ObservedGroup): boolean {
   return group.foreign === undefined && (group.isWanted || isThere(group));
 }

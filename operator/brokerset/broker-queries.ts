@@ -72,7 +72,7 @@ function placesOf(
     .map(({ status }) => status?.podIP && formatAddress({ host: status.podIP, port }));
 }
 
-/** What the controllers know of groups; nothing if none leads or answers. */
+/** The controllers' state of the groups; nothing if they have no leader or do not answer. */
 export async function queryControllers(
   groups: readonly string[],
   queried: QueriedSet,

@@ -14,8 +14,8 @@ export interface MarkClaim {
 }
 
 /**
- * A claim without an owner, such as one that a person made of a backup, becomes ours when a pod of
- * ours is about to use it: only claims with our label are watched. A claim in use is not drained.
+ * A claim without an owner, such as one restored from a backup, is adopted when one of our pods is
+ * about to use it, because only claims with our label are watched. A claim in use is not drained.
  */
 export function claimMarks(
   observed: Observed,

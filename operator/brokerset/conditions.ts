@@ -100,7 +100,7 @@ function withoutServers(observed: Observed): StatedCondition<'Reconciling'> | un
   return missing === undefined ? undefined : underWay('ApplyingConfig', missing);
 }
 
-/** What the spec refers to and is not there. */
+/** The objects that the spec refers to and that do not exist. */
 function missingServers(observed: Observed): string[] {
   const { brokerSet, controllers, groups, nameServers } = observed;
   const { spec } = brokerSet;
@@ -199,7 +199,9 @@ function takesMessages(group: ObservedGroup, plan: Plan): boolean {
   return isOpen(group, plan) && isServing(group) && !lacksReplicas(group) && !isUnwritable(group);
 }
 
-/** Whether its master refuses messages, as with a full disk; those that it has are served. */
+/**
+ * Whether its master refuses new messages, as with a full disk. Stored messages are still served.
+ */
 function isUnwritable({ facts }: ObservedGroup): boolean {
   return facts?.isWritable === false;
 }
@@ -226,7 +228,7 @@ function whyNotReady(group: ObservedGroup, spec: BrokerSet['spec']): string {
   return `${name} has no master: ${why}`;
 }
 
-/** A store may also refuse messages for reasons that only its log tells. */
+/** A store may also refuse messages for reasons that appear only in its log. */
 function whyUnwritable(
   { claims: [claim], facts }: ObservedGroup,
   { diskWatermarks: { rejectAt } }: BrokerSet['spec'],

@@ -1,7 +1,8 @@
 /**
- * Notices that a group began again with an empty volume: its messages are gone, and its clients see
- * a healthy group. The status keeps the claims that have the group's messages. When none of them is
- * left, and the store has nothing from before, the status says so until a person has seen it. Pure.
+ * Detects that a group has restarted with an empty volume: its messages are gone, although its
+ * clients see a healthy group. The status lists the claims that hold the group's messages. When
+ * none of these claims is left and the store has no older messages, the status reports the loss
+ * until a person has acknowledged it. Pure.
  */
 import { annotations } from '../../manifest/mod.ts';
 import { timeText } from '../kube/mod.ts';

@@ -1,7 +1,7 @@
 /**
- * Pods that disappeared without being deleted by the operator: how many in a row before one
- * settled, and how many of them were evicted by their nodes. Kubernetes replaces each of them at
- * once; a person has to know when that happens again and again. Pure.
+ * Counts pods that disappeared without being deleted by the operator: how many in a row before one
+ * settled, and how many of them their nodes evicted. Kubernetes replaces each such pod at once, but
+ * a person has to know if it happens repeatedly. Pure.
  */
 import {
   EVICTIONS_MAX,
@@ -20,7 +20,7 @@ export interface Losses {
   readonly sinceMs: number;
   /** The newest evictions, of the last hour. */
   readonly evictionsMs: readonly number[];
-  /** What the node said. */
+  /** The node's eviction message. */
   readonly message: string | undefined;
 }
 
@@ -89,7 +89,7 @@ function lossesBefore(was: GroupStatus | undefined, nowMs: number): Losses | und
 
 interface Lost {
   readonly podUid: string;
-  /** Of the node that evicted it. */
+  /** The eviction message of its node. */
   readonly words: string | undefined;
 }
 
@@ -124,7 +124,7 @@ function isSettled({ brokers }: ObservedGroup, nowMs: number, settleMs: number):
     .every(({ pod }) => pod?.isReady === true && nowMs - pod.readinessSinceMs >= settleMs);
 }
 
-/** As the status has them. */
+/** The losses in the format of the status. */
 export function showLosses({
   podUid,
   attempts,

@@ -153,7 +153,7 @@ async function observeObjects(index: number, queried: QueriedSet) {
 
 /**
  * Wanted brokers by ordinal, then others whose pods still exist. Labels are not enough to find a
- * pod, because anybody may copy them: only the StatefulSet makes pods of these names.
+ * pod, because other pods may have the same labels: only the StatefulSet makes pods of these names.
  */
 function brokersOf(
   { name: group, isWanted, set, was }: Pick<GroupObjects, 'name' | 'isWanted' | 'set' | 'was'>,

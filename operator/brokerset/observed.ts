@@ -68,7 +68,7 @@ export interface OtherGroup {
 
 export interface Observed {
   readonly brokerSet: BrokerSet;
-  /** It is being deleted, and is gone when all its groups are. */
+  /** The set is being deleted. It disappears when all its groups are gone. */
   readonly isGoing: boolean;
   readonly nowMs: number;
   readonly version: string;
@@ -137,8 +137,8 @@ export function isThere({
 }
 
 /**
- * Whether it goes on without the controllers of the spec until one leads: with them, a broker takes
- * no messages before a controller has answered.
+ * Whether the group keeps running without the spec's controllers until they have a leader. A broker
+ * with controllers takes no messages before a controller has answered.
  */
 export function waitsForLeader(
   { file }: ObservedGroup,
@@ -148,12 +148,15 @@ export function waitsForLeader(
   return hasNone && leader === undefined && (controllers ?? []).length > 0;
 }
 
-/** Whether no name server has a route to it any more; all of them have answered. */
+/** Whether all name servers have answered and none has a route to the group. */
 export function isUnrouted({ routes: { asked, answered, leading } }: ObservedGroup): boolean {
   return asked > 0 && answered === asked && leading === 0;
 }
 
-/** Whether a name server that answers has no route to it. A new group also needs one that has. */
+/**
+ * Whether an answering name server lacks a route to the group. A new group also needs at least one
+ * name server with a route.
+ */
 export function isMissingRoutes(group: ObservedGroup): boolean {
   const { answered, leading } = group.routes;
   return leading < answered || (isNew(group) && leading === 0);

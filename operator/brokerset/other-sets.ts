@@ -1,6 +1,6 @@
 /**
- * Other broker sets of the same cluster: clients find the brokers of all of them through the same
- * name servers.
+ * Finds the other broker sets of the same cluster. Clients reach the brokers of all these sets
+ * through the same name servers.
  */
 import { isDeepStrictEqual } from 'node:util';
 import {

@@ -144,7 +144,7 @@ export function workloadOf({ brokerSet, groups, ...observed }: Observed): Worklo
   };
 }
 
-/** Without the brokers that join later. */
+/** Leaves out the brokers that join later. */
 function expectedBrokers(
   { name, brokers }: ObservedGroup,
   { pods }: ReplicaPlan,
@@ -170,7 +170,7 @@ function heldByScaling({ disruptive }: ScalingPlan, replicas: ReplicaPlan): Held
   return [{ gate, message: `group ${replicas.disruptive.group} loses a broker` }];
 }
 
-/** A master whose pod is to be replaced first lets another broker take its place. */
+/** A master hands over to another broker before its pod is replaced. */
 function afterHandOver(
   action: DisruptiveAction | undefined,
   brokers: readonly ObservedBroker[],

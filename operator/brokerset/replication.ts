@@ -17,8 +17,8 @@ export function withReplicas(
 }
 
 /**
- * A broker says itself that it is the master. One that is cut off may say so although another one
- * was elected, so the controllers have to agree, if they answer.
+ * Each broker reports whether it is the master. An isolated broker may still claim that after
+ * another one was elected, so the controllers have to agree, if they answer.
  */
 function findMaster(
   brokers: readonly ObservedBroker[],
@@ -31,7 +31,7 @@ function findMaster(
 
 const MASTER_ID = 0;
 
-/** A broker with a new volume has a new id, and its former one has the same address. */
+/** A broker with a new volume gets a new id, while its former id still has the same address. */
 function replicaOf(
   { name, pod }: ObservedBroker,
   known: ReplicaSet | undefined,

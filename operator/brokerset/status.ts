@@ -59,7 +59,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
   };
 }
 
-/** What the next reconcile has to know. */
+/** The notes that the next reconcile reads from the status. */
 function notesOf(
   group: ObservedGroup,
   plan: Plan,
@@ -87,7 +87,7 @@ function masterOf(master: ObservedBroker): NonNullable<GroupStatus['master']> {
   return { pod: master.name, ...(brokerId !== undefined && { brokerId }) };
 }
 
-/** With controllers, the id that a broker keeps; the others call every master 0. */
+/** With controllers, the broker's permanent id. Without them, every master has the id 0. */
 function idOf({ brokerId, replica }: ObservedBroker): number | undefined {
   return replica?.id ?? brokerId;
 }

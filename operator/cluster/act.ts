@@ -24,11 +24,11 @@ const finalizer = { resource: resources.rocketMQClusters, name: finalizers.teard
 export interface Told {
   /** `kind/name` of components that were just changed or are gone. */
   readonly changed: readonly string[];
-  /** What the API server refused for good. */
+  /** A permanent refusal of the API server. */
   readonly problem: Stalled | undefined;
 }
 
-/** Stops at the first action that the API server refuses for good. */
+/** Stops at the first action that the API server refuses permanently. */
 export async function act(
   cluster: KubeObject,
   actions: readonly ClusterAction[],

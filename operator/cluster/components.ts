@@ -1,4 +1,4 @@
-/** What a RocketMQCluster needs to know of its components, from the caches. Pure. */
+/** The facts that a RocketMQCluster needs about its components, from the caches. Pure. */
 import {
   type Child,
   type ConditionType,

@@ -25,7 +25,7 @@ export interface Observed {
   readonly hasFinalizer: boolean;
   /** Components that the cluster owns. */
   readonly children: readonly LiveChild[];
-  /** Names, as `kind/name`, of components that belong to somebody else. */
+  /** Names, as `kind/name`, of components that have another owner. */
   readonly foreign: readonly string[];
   /** Version of the operator, which applies when the spec names none. */
   readonly version: string;
@@ -225,7 +225,7 @@ function withRelease(child: Child, release: Release): Child {
   return { ...child, manifest: { ...child.manifest, spec } };
 }
 
-/** A new version brings the new templates along, so pods are not replaced twice. */
+/** A new version includes the new templates, so pods are not replaced twice. */
 function planRenewal({ renewed }: Observed, applies: readonly ClusterAction[]): ClusterAction[] {
   const isUpgrading = applies.some((one) => one.kind === 'Apply' && one.upgradeTo !== undefined);
   return renewed === undefined || isUpgrading ? [] : [{ kind: 'GiveTurn', child: renewed }];

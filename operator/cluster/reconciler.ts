@@ -81,10 +81,10 @@ async function reconcile(
   return wait === undefined ? outcomeOf(status) : { requeueAfterMs: TURN_MS };
 }
 
-/** When a cluster that waits looks again. */
+/** How soon a cluster that waits for its turn is reconciled again. */
 const TURN_MS = 5000;
 
-/** The version that the components may have now, and what a newer one waits for. */
+/** The version that the components may have now, and why a newer one has to wait. */
 function turnOf(
   object: LiveCluster,
   turns: TurnOptions,
@@ -141,8 +141,8 @@ function observe(
 }
 
 /**
- * Once the brokers of a cluster have controllers, they need them also when each group is to have one
- * broker again.
+ * Brokers that have had controllers keep needing them, even when their groups are scaled back to
+ * one broker.
  */
 function keepingControllers(cluster: RocketMQCluster): RocketMQCluster {
   const { spec } = cluster;
@@ -153,7 +153,7 @@ function nameOf({ kind, metadata }: LiveComponent): string {
   return `${kind}/${metadata.name}`;
 }
 
-/** As they are created. */
+/** Sorts in the order of creation. */
 function inOrder(left: LiveChild, right: LiveChild): number {
   const placeOf = (child: LiveChild): number =>
     COMPONENTS.findIndex(({ kind }) => kind === child.kind);

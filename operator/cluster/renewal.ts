@@ -1,7 +1,7 @@
 /**
- * The renewal of a cluster: its components get the pod templates of a new operator, one after
- * another. One whose templates are the same as before needs no turn, and says so by itself with its
- * first reconcile. Pure.
+ * Rolls out the pod templates of a new operator to the components of a cluster, one component at a
+ * time. A component whose templates have not changed needs no turn, and reports that at its first
+ * reconcile. Pure.
  */
 import { annotations } from '../../manifest/mod.ts';
 import { hasTurn, isOfFormerOperator } from '../workload/rendered-by.ts';
@@ -27,7 +27,7 @@ export function renewalOf(components: readonly LiveComponent[], operator: string
   return { next, isUnderWay: next !== undefined && ends.length > 0, endedMs: Math.max(0, ...ends) };
 }
 
-/** Whether it replaces no pods, so that nobody may wait for that. */
+/** Whether the component replaces no pods, so that others must not wait for it to do so. */
 function isAtRest({ metadata, status }: LiveComponent): boolean {
   const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
   return isPaused || status?.phase === 'Suspended' || metadata.deletionTimestamp !== undefined;

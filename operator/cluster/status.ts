@@ -90,8 +90,8 @@ function commonVersion(children: readonly LiveChild[]): string | undefined {
 }
 
 /**
- * The version of the cluster beside components that name another one. Without it the cluster would
- * seem to be behind for ever: it would hold up others, and go back whenever it has to wait.
+ * The cluster's version when some components name their own. Without it the cluster would look
+ * outdated for ever: it would delay other clusters, and go back whenever it has to wait.
  */
 function reachedVersion(
   { manifest, version, children }: Observed,

@@ -1,7 +1,8 @@
 /**
- * A new operator brings a new version. Clusters whose spec names none get it one after another, each
- * once the one before has been ready for a while: what is wrong with a version then hits one cluster.
- * Clusters that only get other pod templates (`renewal.ts`) stand in the same line. Pure.
+ * Decides in which order clusters are upgraded after an operator upgrade. Clusters whose spec names
+ * no version get the operator's version one after another, each after the previous one has been
+ * ready for a while. A faulty version then affects only one cluster. Clusters that only get new pod
+ * templates (`renewal.ts`) wait in the same queue. Pure.
  */
 import { annotations, type ClusterStatus, type ReasonOf } from '../../manifest/mod.ts';
 import { type KubeObject, timeText } from '../kube/mod.ts';
@@ -91,8 +92,8 @@ function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {
 }
 
 /**
- * Whether its spec leaves the version to the operator. Also one with an image of its own: the
- * version is a label of its pods, so a new one restarts them.
+ * Whether its spec leaves the version to the operator. That includes a cluster with its own image:
+ * the version is a label of its pods, so a new version restarts them.
  */
 function followsOperator(cluster: LiveCluster): boolean {
   return cluster.spec?.version === undefined && !isGoing(cluster);
@@ -102,7 +103,9 @@ function isGoing({ metadata }: LiveCluster): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
-/** Whether both belong to one operator; a cluster that no operator has seen yet may be anybody's. */
+/**
+ * Whether both belong to one operator. A cluster that no operator has seen yet may belong to any.
+ */
 function isOfSame(one: LiveCluster, other: LiveCluster): boolean {
   const [first, second] = [one, other].map(
     ({ metadata }) => metadata.annotations?.[annotations.operator.name],
@@ -115,7 +118,7 @@ function isBehind(cluster: LiveCluster, version: string): boolean {
   return followsOperator(cluster) && status?.version !== undefined && status.version !== version;
 }
 
-/** Also one that has the version and is not ready: the version may be the reason. */
+/** Includes a cluster that has the version but is not ready: the version may be the cause. */
 function isUpgrading({ status }: LiveCluster, version: string): boolean {
   if (status === undefined || isSuspended(status)) return false;
   return status.upgrade !== undefined || (status.version === version && !isReady(status));
@@ -134,7 +137,9 @@ function readySinceMs({ status }: LiveCluster): number {
   return ready === undefined ? 0 : Date.parse(ready.lastTransitionTime);
 }
 
-/** Whether it may keep its version for long: the others do not wait for a person to act. */
+/**
+ * Whether it may keep its version for long. Other clusters do not wait for a person to act on it.
+ */
 function isHeldUp({ metadata, status }: LiveCluster): boolean {
   const isPaused = metadata.annotations?.[annotations.paused.name] === 'true';
   return isPaused || status?.conditions?.some(({ type }) => type === 'Stalled') === true;

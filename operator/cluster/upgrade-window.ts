@@ -1,6 +1,7 @@
 /**
- * When clusters may get a new version: `Sat,Sun 02:00-06:00` in UTC. Without days, every day. A
- * window that ends past midnight belongs to the day on which it begins.
+ * The upgrade window, in which clusters may get a new version: `Sat,Sun 02:00-06:00` in UTC.
+ * Without days it applies to every day. A window that ends past midnight belongs to the day on
+ * which it begins.
  */
 
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'] as const;

@@ -1,5 +1,6 @@
 /**
- * The settings that a `ConsumerGroup` should have on every broker, and how a broker differs. Pure.
+ * The settings that a `ConsumerGroup` should have on every broker, and how a broker's settings
+ * differ. Pure.
  */
 import { type ConsumerGroup, consumerGroupName, parseDurationMs } from '../../manifest/mod.ts';
 import type { GroupSettings } from '../admin/mod.ts';
@@ -29,7 +30,7 @@ function pausesOf({
   };
 }
 
-/** Each for a person: `retry.maxTimes is 3, wanted 16`. */
+/** Describes each difference for a person: `retry.maxTimes is 3, wanted 16`. */
 export function differences(wanted: GroupSettings, is: GroupSettings): string[] {
   const fields = [
     ['consume.enabled', wanted.consumeEnabled, is.consumeEnabled],

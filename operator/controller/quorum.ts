@@ -1,9 +1,9 @@
 /**
- * How many controllers there are to be now. Pure.
+ * Plans the next step in scaling the quorum of controllers. Pure.
  *
- * One joins at a time: a new controller without state must never find a majority of others like it,
- * or they would begin a group of their own. The leader gives it a vote once it has everything.
- * Controllers leave the group before their pods are removed.
+ * One controller joins at a time: new controllers without state must never form a majority, or they
+ * would start a Raft group of their own. The leader gives a new controller a vote once it has
+ * caught up. Controllers leave the group before their pods are removed.
  */
 import { peerId } from '../../manifest/mod.ts';
 import type { SetFacts } from '../workload/stateful-set-facts.ts';

@@ -1,7 +1,7 @@
 /**
- * `Controller`: one StatefulSet whose pods agree by Raft. One is replaced while all others answer
- * and have a leader; the leader is the last. Brokers go on without them, only their roles are
- * frozen.
+ * `Controller`: one StatefulSet whose pods form a Raft group. A pod is replaced only while all
+ * others answer and have a leader, and the leader is replaced last. Without controllers brokers
+ * keep serving, but cannot change roles.
  */
 import {
   CONTROLLER_FILE,
@@ -151,7 +151,7 @@ function withMemberships({ manifest, servers }: Observed): ObservedController[] 
   }));
 }
 
-/** The one that the newest term names; a controller that is cut off may name an older one. */
+/** The leader of the newest term. An isolated controller may name an older leader. */
 function leaderOf(servers: readonly ObservedController[]): ObservedController | undefined {
   const [newest] = servers
     .flatMap(({ facts }) => (facts?.leader === undefined ? [] : [facts]))
@@ -192,7 +192,7 @@ function statusOf(facts: ServersFacts<Observed>): ControllerStatus {
   };
 }
 
-/** New controllers follow the leader without a vote until they have everything. */
+/** New controllers are learners, without a vote, until they have caught up. */
 function joiningNote(members: ControllerStatus['members'] = []): string | undefined {
   const joining = members.filter(({ voter }) => voter === false).map(({ pod }) => pod);
   return joining.length === 0 ? undefined : `without a vote yet: ${joining.join(', ')}`;

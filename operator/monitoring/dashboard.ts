@@ -1,6 +1,6 @@
 /**
- * Grafana dashboards from tables: a dashboard is rows of panels, a panel is a title, a unit and
- * what it draws. Positions and ids follow from the order.
+ * Builds Grafana dashboards from tables: a dashboard consists of rows of panels, and a panel has a
+ * title, a unit and queries. Positions and ids follow from the order.
  */
 
 /** Grafana's names of units. */

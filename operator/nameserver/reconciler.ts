@@ -1,6 +1,6 @@
 /**
- * `NameServer`: one StatefulSet whose pods are independent name servers. They hold nothing that
- * brokers do not register again, so one is replaced while another one answers.
+ * `NameServer`: one StatefulSet whose pods are independent name servers. Brokers register all their
+ * data again, so a pod may be replaced whenever another one answers.
  */
 import {
   type KeyTable,

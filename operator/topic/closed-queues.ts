@@ -1,6 +1,6 @@
 /**
- * When queues that are closed for writing may be removed: all messages are read, and every producer
- * has had time to notice. Pure.
+ * Decides when queues that are closed for writing may be removed: all messages are read, and every
+ * producer has had time to notice. Pure.
  */
 import { type Found, readersOf, type TopicContents, unreadBy } from '../admin/mod.ts';
 

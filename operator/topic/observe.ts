@@ -1,6 +1,6 @@
 /**
- * Observes what only topics need: the contents of queues that are to be removed, and the topic on
- * broker groups that are to lose it.
+ * Observes the facts that topics need and consumer groups do not: the contents of queues that are
+ * to be removed, and the topic on the broker groups from which it is to be removed.
  */
 import type { Topic, TopicStatus } from '../../manifest/mod.ts';
 import type { Found, TopicContents, TopicSettings } from '../admin/mod.ts';

@@ -1,4 +1,7 @@
-/** The settings that a `Topic` should have on every broker, and how a broker differs. Pure. */
+/**
+ * The settings that a `Topic` should have on every broker, and how a broker's settings differ.
+ * Pure.
+ */
 import { type Topic, topicName } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
 
@@ -15,7 +18,7 @@ const PERMISSIONS = { ReadWrite: 6, ReadOnly: 4, None: 0 } as const satisfies Re
 
 export function settingsOf(topic: Topic): TopicSettings {
   const { messageType, permission, queues, idempotent } = topic.spec;
-  // Without it, older brokers and RocketMQ's take the topic too.
+  // Left out when off, so that older brokers and RocketMQ's also accept the topic.
   const attributes = { ...topic.spec.attributes, ...(idempotent && { [IDEMPOTENT]: 'true' }) };
   return {
     topic: topicName(topic),
@@ -34,7 +37,7 @@ const ORDINARY: readonly (string | undefined)[] = [undefined, 'UNSPECIFIED', 'NO
 /** Fixed when a topic is created: brokers cannot change them, so unexpected ones stay. */
 const FIXED: readonly string[] = ['queue.type', 'cleanup.policy'];
 
-/** Each for a person: `read queues are 4, wanted 8`. */
+/** Describes each difference for a person: `read queues are 4, wanted 8`. */
 export function differences(wanted: TopicSettings, is: TopicSettings): string[] {
   const numbers = [
     ['read queues', wanted.readQueues, is.readQueues],

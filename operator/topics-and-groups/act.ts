@@ -20,7 +20,7 @@ export interface Acting<Settings> {
   readonly context: Context;
 }
 
-/** Refusals of brokers, each for a person. */
+/** Returns the refusals of brokers, each described for a person. */
 export async function act<Settings>(
   acting: Acting<Settings>,
   actions: readonly EntityAction<Settings>[],

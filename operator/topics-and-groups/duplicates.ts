@@ -1,4 +1,4 @@
-/** Finds objects for the same topic or group, and objects of the same cluster. Pure. */
+/** Finds objects that describe the same topic or group, and objects of the same cluster. Pure. */
 import type { GroupStatus } from '../../manifest/mod.ts';
 import {
   type Caches,

@@ -1,6 +1,6 @@
 /**
- * What differs between topics and consumer groups, which are called entities here: each has one
- * `EntityKind`, and everything else is shared.
+ * The differences between topics and consumer groups, which are both called entities here: each has
+ * one `EntityKind`, and all other code is shared.
  */
 import type { ClusterReference, FinalizerName, Metadata } from '../../manifest/mod.ts';
 import type { ChangeAnswer, ClusterAccess, Found } from '../admin/mod.ts';
@@ -28,7 +28,7 @@ export interface LiveEntity extends EntityObject {
   readonly status?: EntityStatus;
 }
 
-/** What a call to a broker or name server is about. */
+/** The target of a call to a broker or name server. */
 export interface Asked {
   readonly address: string;
   /** Name for clients. */
@@ -49,7 +49,7 @@ export interface EntityKind<Settings> {
     settings: Settings,
   ) => Promise<ChangeAnswer | undefined>;
   readonly remove: (access: ClusterAccess, asked: Asked) => Promise<ChangeAnswer | undefined>;
-  /** What is lost with it, for a person: `12 messages`. */
+  /** Describes the data that its deletion loses: `12 messages`. */
   readonly weigh?: (access: ClusterAccess, asked: Asked) => Promise<string | undefined>;
   /** Removes it from the routes of a name server. */
   readonly forget?: (access: ClusterAccess, asked: Asked, clusterName: string) => Promise<unknown>;

@@ -169,7 +169,7 @@ function conflictText(others: readonly Compared<unknown>[]): string {
   );
 }
 
-/** Nothing more is done until somebody acts. */
+/** Nothing more is done until a person acts. */
 export function stalled<Settings>(reason: StalledReason, message: string): EntityPlan<Settings> {
   return {
     actions: [],

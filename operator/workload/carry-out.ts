@@ -20,7 +20,7 @@ import { actAll, applyAll, type Stages, throwFailure, unsettledOf } from './stag
 /** What the actions have shown, for the status. */
 export interface Findings {
   readonly refusals: Refusals;
-  /** What the API server refused for good. */
+  /** Permanent refusals of the API server. */
   readonly problems: readonly ApiProblem[];
   /**
    * Changes that were just made or attempted, each described for a person; their effect has not
@@ -52,7 +52,7 @@ export interface Work<Action, Status> {
   readonly desired: readonly Desired[];
   readonly act: (action: Action) => Promise<Refusals>;
   readonly statusOf: (findings: Findings) => Status;
-  /** Reports what only this kind knows. */
+  /** Records the events that only this kind has. */
   readonly reportMore?: (status: Status) => void;
 }
 
@@ -97,7 +97,7 @@ export async function sayUnusable(
   await writeStatus(context, resourceOf(object), object, status);
 }
 
-/** The status of an object with an invalid spec; what runs keeps running unchanged. Pure. */
+/** The status of an object with an invalid spec. Its pods keep running unchanged. Pure. */
 export function unusableStatus(
   { metadata, status }: WorkloadObject<WithConditions>,
   unusable: Unusable,

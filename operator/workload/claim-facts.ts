@@ -1,5 +1,6 @@
 /**
- * What a plan needs to know of a claim: whose data it holds, its size and its requested size. Pure.
+ * The facts about a claim that plans need: whose data it holds, its size and its requested size.
+ * Pure.
  */
 import { annotations, findBytes, leftByArgoCd } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
@@ -43,7 +44,7 @@ export interface ClaimFacts {
   /** Whether its storage class does not exist; left out when that was not checked. */
   readonly isClassMissing?: boolean;
   readonly volumeAttributesClass: string | undefined;
-  /** Since when the volume has grown and its file system has not. */
+  /** Since when the file system has been waiting to grow to the size of its volume. */
   readonly fileSystemPendingSinceMs: number | undefined;
   /** Why it cannot grow. */
   readonly failure: string | undefined;
@@ -61,7 +62,7 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     uid: metadata.uid,
     owner: marks[annotations.owner.name],
     drainedAt: marks[annotations.drainedAt.name],
-    // With any values: a person may have chosen others.
+    // Any values count, because a person may have chosen others.
     isGuarded: Object.keys(leftByArgoCd).every((name) => marks[name] !== undefined),
     phase: phase === 'Bound' || phase === 'Lost' ? phase : 'Pending',
     volume: spec.volumeName,
@@ -77,7 +78,7 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
   };
 }
 
-/** Every claim of an API server has this time. */
+/** The API server sets this time on every claim. */
 function timeOf(text: string | undefined): number {
   return text === undefined ? 0 : Date.parse(text);
 }

@@ -92,8 +92,8 @@ function hasSettings({ name, pod }: ObservedUnit, { settingsHashes }: WorkloadFa
 }
 
 /**
- * Claims that belong to somebody else and have the names that a unit needs: the unit is not created
- * while they exist.
+ * Claims of another owner that have the names which a unit needs. The unit is not created while
+ * they exist.
  */
 function foreignClaims(units: readonly ObservedUnit[]): VolumeProblem[] {
   return units.flatMap(({ foreign }) =>
@@ -142,8 +142,8 @@ type Steps = 'repairing' | 'rolling' | 'starting' | 'applying' | 'expanding' | '
 
 /**
  * The steps that every kind of workload has, each undefined unless it is under way. A kind puts
- * them in order, and `Reconciling` names the first. It does so from the first status of a
- * generation on, because tools wait for it.
+ * them in order, and `Reconciling` names the first. That condition is set from the first status of
+ * a generation on, because tools wait for it.
  */
 export function stepsUnderWay({
   workload: { units },
@@ -237,8 +237,9 @@ function refusedKeys(refused: StallCauses['refused']): Stall | undefined {
 }
 
 /**
- * A generation is not done although no pod looks outdated: while a StatefulSet was just changed, or
- * Kubernetes has not processed its newest template, nobody knows whether its pods are outdated.
+ * A generation may be unfinished although no pod looks outdated: right after a StatefulSet has
+ * changed, and until Kubernetes has processed its newest template, it is unknown whether its pods
+ * are outdated.
  */
 export function unseenCondition(
   unsettled: readonly string[],

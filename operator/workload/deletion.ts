@@ -1,4 +1,4 @@
-/** What the deletion of an object depends on: its finalizers, and whether its namespace is deleted. */
+/** Finalizers of an object, and the check whether its namespace is being deleted. */
 import type { FinalizerName } from '../../manifest/mod.ts';
 import {
   type Context,
@@ -40,9 +40,9 @@ export function hasFinalizer({ metadata }: KubeObject, name: FinalizerName): boo
 }
 
 /**
- * Sets or removes the finalizer `name`, unless that is done already. A merge patch replaces the whole
- * list: with the version of the object that was read, a finalizer that somebody else added meanwhile
- * is a conflict, which is tried again, and is never lost.
+ * Sets or removes the finalizer `name`, unless that is done already. A merge patch replaces the
+ * whole list, so it includes the resource version that was read. If another controller has added a
+ * finalizer meanwhile, the patch conflicts and is retried, and that finalizer is not lost.
  */
 export async function setFinalizer(
   { client }: Pick<Context, 'client'>,

@@ -1,4 +1,4 @@
-/** Records events, among them one for each change between two statuses. */
+/** Records Kubernetes events, including one for each change between two statuses. */
 import {
   type Condition,
   type ConditionType,

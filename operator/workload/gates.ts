@@ -1,6 +1,6 @@
 /**
- * Gates: named conditions that a disruptive step waits for. The status names every gate that holds
- * and what it waits for, and a person may skip a gate by its name.
+ * Gates: named conditions that a disruptive step waits for. The status lists every gate that blocks
+ * the step and what the gate waits for. A person may skip a gate by its name.
  */
 import { annotations, type Gate, gates } from '../../manifest/mod.ts';
 

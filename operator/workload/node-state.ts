@@ -1,4 +1,4 @@
-/** Whether the node of a pod that does not serve still exists and can run it. */
+/** Finds out, for a pod that does not serve, whether its node still exists and can run it. */
 import { type Context, KubeError, type KubeObject, resources } from '../kube/mod.ts';
 import type { PodFacts } from './pod-facts.ts';
 

@@ -37,7 +37,7 @@ export function withTroubles<Unit extends Whereabouts>(
     const failure = failures.get(set.uid) ?? findCreationFailure(context, namespace, set);
     failures.set(set.uid, failure);
     if ((await failure) === undefined) return undefined;
-    // The event of a success comes late or never, and the cache may not have the new pod yet.
+    // A success event comes late or never, and the cache may not have the new pod yet.
     const pod = await context.client.find(resources.pods, { namespace, name });
     return pod === undefined ? failure : undefined;
   };
@@ -53,7 +53,7 @@ export function withTroubles<Unit extends Whereabouts>(
 
 const REPLACEMENT_MS = 5000;
 
-/** Until Kubernetes has tried to replace a pod, its last failure may be that of a former one. */
+/** Until Kubernetes has tried to replace a pod, the last failure may belong to an earlier pod. */
 function wasJustDeleted({ was }: Whereabouts, nowMs: number): boolean {
   return (
     was?.operation !== undefined && nowMs - Date.parse(was.operation.startedAt) < REPLACEMENT_MS

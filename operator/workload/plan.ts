@@ -51,7 +51,9 @@ export interface PlanRules
   > {
   /** Whose data the volume of a unit holds. */
   readonly dataOwnerOf: (unit: ObservedUnit) => string;
-  /** Whether clients are interrupted while a pod is replaced. The status announces that before. */
+  /**
+   * Whether clients are interrupted while a pod is replaced. The status announces that in advance.
+   */
   readonly isRisky: boolean;
   /** Further gates that keep pods from being replaced. */
   readonly held?: readonly HeldGate[];

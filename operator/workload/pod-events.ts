@@ -1,7 +1,6 @@
 /**
- * Facts about pods that only events have: why a pod cannot be created or does not start, and that a
- * node evicted one.
- * Kubernetes keeps events for an hour by default.
+ * Reads the facts about pods that exist only in events: why a pod cannot be created or does not
+ * start, and whether a node evicted it. Kubernetes keeps events for an hour by default.
  */
 import { EVICTIONS_MAX } from '../../manifest/mod.ts';
 import {
@@ -85,7 +84,7 @@ const START_WARNINGS: readonly string[] = [
 /** From this age on, a pod that is not ready is worth a request for its events. */
 const SLOW_START_MS = 5_000;
 
-/** Adds what its node warned about to the trouble of a pod that is slow to start. */
+/** Adds the warnings of its node to the trouble of a pod that is slow to start. */
 export async function withWarning(
   { client, clock }: Pick<Context, 'client' | 'clock'>,
   namespace: string,

@@ -1,4 +1,4 @@
-/** What a plan needs to know of a pod, and why it does not run. Pure. */
+/** The facts about a pod that plans need, including why it does not run. Pure. */
 import { annotations, labels, ROLE_LABEL } from '../../manifest/mod.ts';
 import type { KubeObject, OwnerReference } from '../kube/mod.ts';
 
@@ -149,7 +149,7 @@ function placeTrouble(status: PodStatus): Trouble | undefined {
  */
 export const WRONG_IDENTITY = 8;
 
-/** From this many restarts on, a container that ends is in a crash loop. */
+/** A container that exits after this many restarts is in a crash loop. */
 const RESTARTS_OF_A_LOOP = 3;
 
 function containerTrouble(container: ContainerStatus): Trouble | undefined {

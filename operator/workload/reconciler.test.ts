@@ -1,4 +1,4 @@
-/** Tests what every kind of workload has, with a kind that adds nothing of its own. */
+/** Tests the behaviour that all kinds of workload share, with a kind that adds nothing. */
 import { beforeEach, describe, expect, test } from 'vitest';
 import { type Condition, keyTable, type NameServer, readObject } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/kube-context.ts';

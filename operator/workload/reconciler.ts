@@ -51,7 +51,7 @@ export interface Look<Live, Manifest, Observed, Plan> {
 export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   readonly read: (object: Live) => { readonly manifest: Manifest } | Unusable;
   readonly observe: (object: Live, manifest: Manifest, context: Context) => Promise<Observed>;
-  /** What its pod templates take from other objects. */
+  /** The values that its pod templates take from other objects. */
   readonly referred?: (observed: Observed) => unknown;
   readonly plan: (observed: Observed, keys: KeyTable) => Plan;
   readonly objects: (look: Look<Live, Manifest, Observed, Plan>) => readonly Desired[];
@@ -130,7 +130,7 @@ export function withImage<T extends { readonly spec: ImageSpec }>(
 }
 
 const WORK_MS = 5000;
-/** Processes cannot be watched: what they know, such as a full disk, is learnt this late. */
+/** Processes cannot be watched, so their state, such as a full disk, is polled at this interval. */
 const LOOK_MS = 10_000;
 
 /** When to reconcile again: soon, while anything is under way or missing. */
@@ -146,8 +146,8 @@ export function outcomeOf({
 }
 
 /**
- * A change of a pod or claim reconciles the object that its labels name: pods belong to their
- * StatefulSet, and claims to nobody.
+ * A change of a pod or claim reconciles the object that its labels name. Owner references do not
+ * help: pods belong to their StatefulSet, and claims have no owner.
  */
 export function followUnits(component: Component): Follow[] {
   const keysOf: Follow['keysOf'] = ({ metadata: { namespace, labels: own } }) => {

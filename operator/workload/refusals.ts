@@ -1,4 +1,6 @@
-/** What the API server or a running process refused, in the words of the status. Pure. */
+/**
+ * Converts refusals of the API server or of a running process into reasons for the status. Pure.
+ */
 import type { StalledReason } from '../../manifest/mod.ts';
 import { ForeignObjectError, KubeError } from '../kube/mod.ts';
 import type { VolumeProblem } from './volumes/plan.ts';
@@ -43,7 +45,7 @@ export function makesPods(kind: string): boolean {
   return kind === 'StatefulSet' || kind === 'Deployment';
 }
 
-/** An unknown field, or a quantity that is none: server-side apply answers with status 500. */
+/** An unknown field or an invalid quantity: server-side apply answers these with status 500. */
 function isUntyped(message: string): boolean {
   return (
     message.includes('typed patch object') || message.includes('unable to convert unstructured')

@@ -1,7 +1,7 @@
 /**
- * Runs the stages of a reconcile; a failure in one does not stop the next, which may repair
- * something. What the API server refuses for good is a problem, for the status. What a retry may
- * solve is a failure, thrown after all stages.
+ * Runs the stages of a reconcile. A failure in one stage does not stop the next, which may repair
+ * something. A permanent refusal of the API server is a "problem" and goes into the status. An
+ * error that a retry may solve is a "failure" and is thrown after all stages.
  */
 import {
   applyChild,
@@ -106,7 +106,7 @@ export function unsettledOf({ failures }: Stages, { changed }: Applied): string[
   return [...changed.map((name) => `${name} was just changed`), ...failed];
 }
 
-/** The results of those that did not fail. */
+/** Returns the results of the actions that did not fail. */
 export async function actAll<Action extends { readonly kind: string }, Result>(
   { context, object, failures }: Stages,
   actions: readonly Action[],

@@ -1,4 +1,4 @@
-/** What a plan needs to know of a StatefulSet. Pure. */
+/** The facts about a StatefulSet that plans need. Pure. */
 import type { ClaimTemplate } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
 
@@ -22,8 +22,8 @@ export interface SetFacts {
   readonly uid: string;
   readonly replicas: number;
   /**
-   * The revision that its pods should have; undefined until Kubernetes has processed the newest
-   * template, since it is unknown before which pods are outdated.
+   * The revision that its pods should have. Undefined until Kubernetes has processed the newest
+   * template: before that, it is unknown which pods are outdated.
    */
   readonly updateRevision: string | undefined;
   /** Whether it was changed, and Kubernetes has not tried to create pods from the change yet. */

@@ -1,6 +1,6 @@
 /**
- * Actions on a unit of any kind: as data, for plans, and how they are carried out. A failure is
- * thrown; what is refused for good is returned, for the status.
+ * The actions on a unit of any kind: their types, which plans use, and the code that carries them
+ * out. A failure is thrown; a permanent refusal is returned, for the status.
  */
 import type { Context, KubeObject } from '../kube/mod.ts';
 import type { PodFacts } from './pod-facts.ts';

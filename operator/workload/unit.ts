@@ -20,8 +20,8 @@ export interface ObservedUnit {
   readonly pod: PodFacts | undefined;
   readonly claims: readonly ClaimFacts[];
   /**
-   * An object that belongs to somebody else and has a name that the unit needs: while it exists, no
-   * object of the unit is changed.
+   * An object of another owner that has a name which the unit needs. While it exists, no object of
+   * the unit is changed.
    */
   readonly foreign: Foreign | undefined;
   /** Why Kubernetes cannot create its pod or claims; looked up only while there is no pod. */
@@ -59,7 +59,9 @@ export interface UnitMemory {
   readonly pendingRecreate?: { readonly uid: string };
 }
 
-/** What a status with one phase and one operation for several units says about one of them. */
+/**
+ * Extracts one unit's part from a status that has one phase and one operation for several units.
+ */
 export function memoryOf(name: string, was: UnitMemory | undefined): UnitMemory | undefined {
   if (was === undefined) return undefined;
   const { phase, operation, pendingRecreate } = was;

@@ -8,7 +8,7 @@ export const WIRE = { varint: 0, fixed64: 1, delimited: 2, fixed32: 5 } as const
 
 const WORD = 2 ** 32;
 const VARINT_BYTES_MAX = 10;
-/** An element of two bytes becomes an object of hundreds, so the size alone is no bound. */
+/** A two-byte element becomes an object of hundreds of bytes, so a size limit is not enough. */
 const FIELDS_MAX = 200_000;
 
 export function malformed(problem: string): never {

@@ -10,7 +10,7 @@ export interface Kind<T> {
   readonly fallback: T;
   /** `read` and `write` handle one element of a list. */
   readonly isRepeated: boolean;
-  /** `last` is the value of this field in the message before. */
+  /** `last` is the value of this field in the previous message. */
   readonly read: (reader: WireReader, last: unknown) => unknown;
   readonly write: (writer: WireWriter, value: unknown) => void;
 }

@@ -95,7 +95,7 @@ export function statusOf(error: unknown): Status {
   return { code: CODE[nameOf(error)], message: (error as Error).message };
 }
 
-/** For work whose failure repairs itself, such as a heartbeat. A bug is thrown again. */
+/** For work that a later attempt repairs, such as a heartbeat. A bug is thrown again. */
 export function ignoreFailure(error: unknown): undefined {
   nameOf(error);
   return undefined;

@@ -18,7 +18,7 @@ import type { Written } from './protobuf.ts';
 
 export type MessageType = keyof typeof MESSAGE_TYPE;
 
-/** For all bodies of a response. Further ones are delivered compressed. */
+/** The limit for all bodies of a response together. Further bodies are delivered compressed. */
 export const INFLATED_BYTES_MAX = 64 * 1024 * 1024;
 const GZIP_FIRST_BYTE = 0x1f;
 

@@ -1,4 +1,4 @@
-/** The gRPC clients of this proxy, by their ids. A client is forgotten when it ends or falls silent. */
+/** The gRPC clients of this proxy, by id. A client is removed when it terminates or times out. */
 import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import { calls, respond } from '../api/calls.ts';

@@ -1,6 +1,8 @@
 /**
- * Keeps what was read from other servers. An old value is served while a new one loads, and also if
- * loading fails, so that clients keep working without name servers.
+ * Caches data that was read from other servers.
+ *
+ * An old value is served while a new one loads, and also if loading fails, so that clients keep
+ * working without name servers.
  *
  * Bound: `ENTRIES_MAX`; the entry that was loaded longest ago is dropped.
  */

@@ -1,4 +1,4 @@
-/** What the proxy knows about the cluster behind it: masters, topics and consumer groups. */
+/** The proxy's view of the cluster behind it: masters, topics and consumer groups. */
 
 import {
   type SubscriptionGroupConfig,

@@ -131,7 +131,9 @@ export class Masters {
     }
   }
 
-  /** Waits before the next attempt. False if there is no time for one, or nobody wants it. */
+  /**
+   * Waits before the next attempt. False if there is no time for one, or the call was cancelled.
+   */
   async pause(firstFailureMs: number, { call, deadlineMs }: Caller): Promise<boolean> {
     const endMs = Math.min(deadlineMs - RETRY_PAUSE_MS, firstFailureMs + RETRY_MS_MAX);
     if (this.#clock.monotonicMs() + RETRY_PAUSE_MS > endMs) return false;

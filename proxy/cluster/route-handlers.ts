@@ -1,4 +1,6 @@
-/** Tells gRPC clients the queues of a topic. Every queue has the address that the client dialled. */
+/**
+ * Handles the route requests of gRPC clients. Every queue has the address that the client dialled.
+ */
 import type { QueueData } from '../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
 import type { Handlers } from '../api/calls.ts';

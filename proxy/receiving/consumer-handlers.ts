@@ -1,4 +1,4 @@
-/** The calls of consumers: receive messages, and say what became of them. */
+/** Handles the calls of consumers: receive, acknowledge, change the invisible time, dead-letter. */
 import type { Handlers, Request } from '../api/calls.ts';
 import { groupName, topicName } from '../api/checks.ts';
 import { OK, overallStatus, StatusError, statusOf } from '../api/status.ts';

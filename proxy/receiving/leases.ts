@@ -1,9 +1,10 @@
 /**
- * Keeps messages invisible while push consumers work on them. Each renewal gives a message a new
- * receipt, but the client keeps the first one: a lease leads from that to the current one.
+ * Renews receipt handles, so that messages stay invisible while push consumers work on them. Each
+ * renewal gives a message a new receipt handle, but the client keeps the first one: a lease maps
+ * the first handle to the current one.
  *
- * The leases of a client that has gone silent are not released but run out, because the client may
- * have moved to another proxy and still work on the messages.
+ * The leases of a silent client are not released but left to expire, because the client may have
+ * moved to another proxy and may still work on the messages.
  */
 import type { Call } from '../../grpc/mod.ts';
 import { ORDERED_REVIVE_QUEUE } from '../../protocol/mod.ts';
@@ -15,7 +16,7 @@ import { type Receipt, visibleMs } from './receipt.ts';
 import type { Settlement } from './settlement.ts';
 
 const LEASES_MAX = 500_000;
-/** Requests at a time, for each broker. */
+/** The number of parallel requests to each broker. */
 const PARALLEL = 256;
 
 interface Lease {
@@ -71,7 +72,7 @@ export class Leases {
     this.#leases.set(keyOf(receipt), lease);
   }
 
-  /** Calls `settle` with the current receipt for a client's receipt. Success ends the lease. */
+  /** Calls `settle` with the current form of a client's receipt handle. Success ends the lease. */
   settle<T>(receipt: Receipt, settle: (current: Receipt) => Promise<T>): Promise<T> {
     const lease = this.size === 0 ? undefined : this.#leases.get(keyOf(receipt));
     if (lease?.firstPopMs === receipt.handle.popMs) return this.#end(lease, settle);

@@ -1,4 +1,4 @@
-/** Reads a broker's answer to a pop: the messages, each with its receipt. */
+/** Reads a broker's answer to a pop: the messages, each with its receipt handle. */
 import {
   type brokerRequests,
   type DecodedRecord,

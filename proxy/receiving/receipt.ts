@@ -1,8 +1,10 @@
-/** A receipt handle: the broker's handle of a popped message, a space, and its log offset. */
+/**
+ * The format of a receipt handle: the broker's POP handle, a space, and the message's log offset.
+ */
 import { Failure, formatPopHandle, type PopHandle, parsePopHandle } from '../../protocol/mod.ts';
 import { quoted, StatusError } from '../api/status.ts';
 
-/** One delivery of a message. */
+/** Identifies one delivery of a message. */
 export interface Receipt {
   readonly group: string;
   readonly topic: string;

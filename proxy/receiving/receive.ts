@@ -196,7 +196,10 @@ async function chooseBroker(
   return broker.brokerName;
 }
 
-/** In a FIFO group only the first one of each queue: the consumer may never have reached the others. */
+/**
+ * In a FIFO group, only the first message of each queue: the consumer may never have reached the
+ * others.
+ */
 function exhaustedOf(popped: readonly Popped[], group: SubscriptionGroupConfig): Popped[] {
   const exhausted = popped.filter(({ retries }) => retries > Math.max(0, group.retryMaxTimes));
   if (!group.consumeMessageOrderly) return exhausted;

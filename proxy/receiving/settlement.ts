@@ -1,7 +1,7 @@
 /**
- * Tells the broker what became of a delivery: it is acknowledged, stays invisible for another time,
- * or is a dead letter. Clients acknowledge each message in its own call, so the acknowledgements of
- * one turn are merged into one request per broker, group and topic.
+ * Reports the outcome of a delivery to the broker: an acknowledgement, a new invisible time, or a
+ * dead letter. Clients acknowledge each message in its own call, so the acknowledgements of one
+ * turn are merged into one request per broker, group and topic.
  */
 import { type BatchAck, batchAck, encodeAckBits } from '../../protocol/bodies/mod.ts';
 import {
@@ -52,7 +52,7 @@ export class Settlement {
     return batch.done;
   }
 
-  /** The message is delivered again `invisibleMs` from now. Returns its new receipt. */
+  /** The message is delivered again `invisibleMs` from now. Returns its new receipt handle. */
   async changeInvisibleTime(receipt: Receipt, invisibleMs: number): Promise<Receipt> {
     const { handle } = receipt;
     const { header } = await this.#cluster.request(

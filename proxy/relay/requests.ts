@@ -1,4 +1,7 @@
-/** Where each request of a remoting client goes. Without a row here, it goes to the broker that it names. */
+/**
+ * Routes each request of a remoting client. A request without a row here goes to the broker that it
+ * names.
+ */
 
 import {
   assignmentRequest,

@@ -128,7 +128,9 @@ export class SendConnections {
     }
   }
 
-  /** A broker that does not answer may be gone without a trace, so its connection is closed. */
+  /**
+   * A broker that does not answer may have died without closing its connection, so close it here.
+   */
   #expire(masters: Masters): void {
     this.#tick++;
     for (const waiting of this.#waiting) {

@@ -1,6 +1,7 @@
 /**
  * Chooses the queue for a message and sends it. If the broker is unavailable, the message goes to
- * another one; a message of a message group waits for the new master of its own.
+ * another one; a message with a message group (FIFO) waits for the new master of the same broker
+ * group.
  *
  * Bound: `grpcProducerThreadQueueCapacity` messages and `BYTES_MAX` at a time.
  */

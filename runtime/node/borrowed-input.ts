@@ -1,14 +1,15 @@
 /**
- * Reading all sockets into one buffer, without a stream chunk per read.
+ * Reads all sockets into one buffer, without allocating a stream chunk per read.
  *
  * `onread` is an option of sockets that dial; an accepted socket gets it by moving its handle into
- * a socket made for it. `_handle` is undocumented: it is touched in this file alone, and when it is
- * missing accepted sockets are read by 'data' events, which costs a fifth more CPU and nothing
- * else.
+ * a new socket. `_handle` is undocumented: only this file uses it. If it is missing, accepted
+ * sockets are read by 'data' events, which works the same but costs a fifth more CPU.
  */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
 
-/** Larger gains nothing; one is enough, because it is used up before the callback returns. */
+/**
+ * A larger buffer gains nothing. One is enough, because its data is consumed within the callback.
+ */
 const BUFFER_BYTES = 256 * 1024;
 const buffer = Buffer.allocUnsafeSlow(BUFFER_BYTES);
 

@@ -1,7 +1,7 @@
-/** Time as the machine has it. One `setImmediate` serves all callbacks of a turn. */
+/** The real clock. One `setImmediate` serves all end-of-turn callbacks of a turn. */
 import type { Clock, Timer } from '../clock.ts';
 
-/** What `setTimeout` can wait; it runs at once when asked for more. */
+/** The longest delay of `setTimeout`. With a longer one it runs at once. */
 const DELAY_MS_MAX = 2 ** 31 - 1;
 
 export function nodeClock(): Clock {
@@ -18,8 +18,8 @@ export function nodeClock(): Clock {
 }
 
 /**
- * `setImmediate` runs once after all ready sockets of a poll phase. What is added while the
- * callbacks run waits for the next turn, so that input is looked at in between.
+ * `setImmediate` runs once after all ready sockets of a poll phase. Callbacks that are added while
+ * others run wait for the next turn, so that input is handled in between.
  */
 class EndOfTurn {
   #waiting: (() => void)[] = [];

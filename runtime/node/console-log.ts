@@ -1,4 +1,7 @@
-/** Warnings and errors by `console`, where an application can redirect them; the rest is not shown. */
+/**
+ * A log that writes warnings and errors to `console`, where an application can redirect them. Other
+ * entries are dropped.
+ */
 import type { Facts, Log } from '../log.ts';
 
 export function consoleLog(common: Facts = {}): Log {

@@ -1,4 +1,4 @@
-/** What the system calls a disk failure, told as a `DiskError`. */
+/** Translates the system's file errors into `DiskError`. */
 import { DiskError, type DiskErrorCode } from '../disk.ts';
 
 const CODES: Readonly<Record<string, readonly [DiskErrorCode, string]>> = {

@@ -1,4 +1,4 @@
-/** Files by `node:fs`. */
+/** The real disk, on `node:fs`. */
 import {
   closeSync,
   type Dirent,
@@ -21,7 +21,7 @@ import { lockFolder } from './folder-lock.ts';
 import { openFile } from './open-file.ts';
 
 export const nodeDisk: Disk = {
-  // A container's limit counts what the kernel keeps of its files.
+  // The memory limit of a container includes its page cache.
   memoryBytes: Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY),
   open: openFile,
   allocate,

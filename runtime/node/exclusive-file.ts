@@ -1,20 +1,20 @@
 /**
- * Holds a file for one process, by a lock that the kernel releases when the process dies.
+ * Locks a file for one process, with a lock that the kernel releases when the process dies.
  *
- * Node has no call for such locks. Its SQLite takes one: an exclusive transaction on an empty
- * database holds a POSIX record lock. Node 20 has no SQLite, but `flock` can lock a file that we
- * have open, for as long as we do. The two kinds do not see each other, so whoever has one kind
- * looks for a holder of the other, where the system tells.
+ * Node has no call for such locks, but its SQLite takes one: an exclusive transaction on an empty
+ * database holds a POSIX record lock. Node 20 has no SQLite; there the program `flock` locks a file
+ * that we have open, until we close it. The two kinds of lock do not exclude each other, so a
+ * process that has one kind also checks for a holder of the other kind, if the system shows locks.
  */
 import { spawnSync } from 'node:child_process';
 import { closeSync, openSync } from 'node:fs';
 import type * as Sqlite from 'node:sqlite';
 import { findLockHolder, isFlocked } from './lock-holder.ts';
 
-/** Ends the hold; may be called again. */
+/** Releases the lock; may be called again. */
 export type Release = () => void;
 
-/** Undefined when another process, or another hold of this one, has the file. */
+/** Undefined if the file is already locked, by another process or by this one. */
 export function holdFile(path: string): Release | undefined {
   const byDatabase = holdByDatabase(path);
   const release = byDatabase ?? holdByFlock(path);
@@ -49,7 +49,7 @@ function holdByDatabase(path: string): Release | 'taken' | undefined {
 
 const FLOCK_TAKEN = 1;
 
-/** The lock belongs to our open file, which the program is only lent. */
+/** The lock belongs to our open file; `flock` only inherits the descriptor. */
 export function holdByFlock(path: string): Release | 'taken' {
   let file: number | undefined = openSync(path, 'a');
   const release = (): void => {

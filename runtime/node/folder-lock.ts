@@ -1,12 +1,12 @@
 /**
- * Keeps two processes out of one folder.
+ * Prevents two processes from using the same folder.
  *
- * The kernel holds the file `gantry.lock` for us (`exclusive-file.ts`). Unlike a pid file or a socket
- * this cannot go stale, and it holds across containers that share a volume. `gantry.lock.holder` says
- * who it is, for the error alone.
+ * The kernel locks the file `gantry.lock` (`exclusive-file.ts`). Unlike a pid file or a socket this
+ * cannot go stale, and it holds across containers that share a volume. `gantry.lock.holder` names
+ * the process, only for the error message.
  *
  * A Java broker locks byte 0 of the file `lock` instead. We cannot take that lock, but Linux shows
- * who holds it. A Java broker that starts while we hold the folder does not see us.
+ * which process holds it. A Java broker that starts while we hold the folder does not see us.
  */
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';

@@ -1,9 +1,9 @@
 /**
- * Writes log lines before it returns, so that the last lines before a crash are
- * there. A log that cannot be written (reader gone, disk full) never stops the node: the line is
- * dropped, and the next one that goes through says how many were.
+ * Writes log lines synchronously, so that the last lines before a crash are not lost. A log that
+ * cannot be written (reader gone, disk full) never stops the node: the line is dropped, and the
+ * next written line reports how many were dropped.
  */
-/** A pipe whose reader is slow may hold us up this long per line, and no longer. */
+/** Limits how long a pipe with a slow reader may block the process for each line. */
 const WAITS_MAX = 100;
 const pause = new Int32Array(new SharedArrayBuffer(4));
 
@@ -11,12 +11,12 @@ export class LineWriter {
   readonly #write: (bytes: Buffer, from: number) => number;
   #dropped = 0;
 
-  /** `write` takes what it can of `bytes` from `from` on and says how much, or throws. */
+  /** `write` writes a part of `bytes`, starting at `from`, and returns its length, or throws. */
   constructor(write: (bytes: Buffer, from: number) => number) {
     this.#write = write;
   }
 
-  /** `line` has its end. */
+  /** `line` includes its line end. */
   write(line: string): void {
     const notice =
       this.#dropped === 0

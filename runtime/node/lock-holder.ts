@@ -1,7 +1,7 @@
 /**
- * Who holds a lock on a file, as Linux tells in `/proc/locks`:
- * `1: POSIX  ADVISORY  WRITE 8511 fe:00:9978239 0 0` (pid, device and inode, first and last byte).
- * Other systems do not tell, nor does Linux about a process of another container.
+ * Finds the process that holds a lock on a file, from Linux's `/proc/locks`: `1: POSIX  ADVISORY
+ * WRITE 8511 fe:00:9978239 0 0` (pid, device and inode, first and last byte). Other systems have no
+ * such table, and Linux omits the processes of other containers.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 
@@ -42,8 +42,8 @@ function pidsLocking(inode: number): number[] {
 }
 
 /**
- * An inode number is one file's per file system only, and the device in the table is not always the
- * one `stat` tells (overlay, btrfs). The process having the file open settles it.
+ * An inode number is unique only within a file system, and the device in the table may differ from
+ * that of `stat` (overlay, btrfs). So check whether the process has the file open.
  */
 function hasOpen(pid: number, file: { dev: number; ino: number }): boolean {
   const folder = `/proc/${pid}/fd`;

@@ -1,4 +1,4 @@
-/** What the system calls a network failure, told as a `NetworkError`. */
+/** Translates the system's network errors into `NetworkError`. */
 import { NetworkError, type NetworkErrorCode } from '../network.ts';
 
 const CODES: Readonly<Record<string, readonly [NetworkErrorCode, string]>> = {

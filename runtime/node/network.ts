@@ -1,4 +1,4 @@
-/** TCP by `node:net`. */
+/** The real network: TCP on `node:net`. */
 import { createServer, type Server, Socket } from 'node:net';
 import type { Log } from '../log.ts';
 import {
@@ -50,9 +50,7 @@ function listen(
   });
 }
 
-/**
- * Too many open files, mostly: the peer that was not accepted tries again, the others are served.
- */
+/** The usual cause is too many open files. The refused peer tries again, and others are served. */
 function goOnAfterErrors(server: Server, log: Log): void {
   let quietUntilMs = -Infinity;
   server.on('error', (error) => {

@@ -57,7 +57,7 @@ class NodeFile implements OpenFile {
     try {
       let written = writevSync(this.#descriptor, buffers, position);
       let start = position;
-      // A full disk may take a part; the rest is written again, so that the call says why it cannot.
+      // A full disk may accept only a part. Writing the rest then fails with the real error.
       for (const bytes of buffers) {
         if (written < bytes.length) this.#writeFrom(bytes, written, start);
         start += bytes.length;
@@ -147,7 +147,7 @@ class NodeFile implements OpenFile {
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    // A descriptor closed under a running call could be another file's by the time it is used.
+    // If the descriptor were closed during a call, its number could be reused for another file.
     if (this.#running === 0) translated(`close ${this.path}`, () => closeSync(this.#descriptor));
   }
 
@@ -160,7 +160,9 @@ class NodeFile implements OpenFile {
     });
   }
 
-  /** Opens this very file again, whatever has its name by now. Undefined if that is not possible. */
+  /**
+   * Opens the same file again, even if it was renamed or replaced. Undefined if that is impossible.
+   */
   #openDirect(): number | undefined {
     if (!this.#mayReadDirect) return undefined;
     try {

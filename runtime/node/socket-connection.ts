@@ -21,7 +21,7 @@ function after(delayMs: number, run: () => void): Timer {
   return { cancel: () => clearTimeout(timeout) };
 }
 
-/** A listener of both families shows IPv4 as a part of IPv6. */
+/** A dual-stack listener reports IPv4 addresses in their IPv6-mapped form. */
 function plain(address = ''): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '');
 }

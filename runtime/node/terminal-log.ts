@@ -9,7 +9,7 @@ const LEVELS = {
 } as const;
 
 export interface TerminalLogOptions {
-  /** Takes a line with its end; must have written it when it returns. */
+  /** Gets a line with its line end, and must write it synchronously. */
   readonly write: (line: string) => void;
   readonly wallMs: () => number;
 }

@@ -1,4 +1,4 @@
-/** The events of a cluster's objects, also of those that are gone, a line each. Pure. */
+/** Formats the events of a cluster's objects, including deleted objects, one line each. Pure. */
 import type { KubeObject } from '../objects.ts';
 
 export interface EventObject extends KubeObject {
@@ -12,7 +12,7 @@ export interface EventObject extends KubeObject {
   readonly series?: { readonly count?: number; readonly lastObservedTime?: string };
 }
 
-/** `names` are those that the names of all other objects begin with; those of claims after `data-`. */
+/** `names` are the prefixes of all other object names. In a claim's name they follow `data-`. */
 export function eventsText(events: readonly EventObject[], names: readonly string[]): string {
   return events
     .filter(({ involvedObject: { name = '' } }) => {

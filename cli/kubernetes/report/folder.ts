@@ -13,7 +13,7 @@ export class ReportFolder {
   constructor(path: string) {
     this.path = path;
     try {
-      // Logs are not for everybody on this machine.
+      // Other users of this machine must not read the logs.
       mkdirSync(path, { recursive: true, mode: 0o700 });
       if (readdirSync(path).length === 0) return;
     } catch (cause) {

@@ -1,6 +1,7 @@
 /**
- * Leaves out of a report what may be secret: values under names that say so, environment variables,
- * and annotations in which tools keep whole manifests. Rather too much than too little. Pure.
+ * Removes possible secrets from a report: values whose names suggest a secret, environment
+ * variables, and annotations in which tools keep whole manifests. When in doubt, it removes the
+ * value. Pure.
  */
 
 export const LEFT_OUT = '(left out)';
@@ -63,7 +64,7 @@ function redactField(name: string, value: unknown): unknown {
   return redact(value);
 }
 
-/** An empty list of pull secrets tells something, and no secret. */
+/** An empty list of pull secrets is useful information and no secret. */
 function isHarmless(value: unknown): boolean {
   return typeof value === 'boolean' || (Array.isArray(value) && value.length === 0);
 }

@@ -1,6 +1,6 @@
 /**
- * `kubectl gantry report`: a folder with what a maintainer needs to find out what is wrong. It never
- * reads Secrets, and `redaction.ts` leaves out what else may be secret.
+ * `kubectl gantry report`: writes a folder with the data that a maintainer needs to diagnose a
+ * problem. It never reads Secrets, and `redaction.ts` removes other possible secrets.
  */
 import { annotations, labels, MANAGED_BY } from '../../../manifest/mod.ts';
 import { print } from '../../output.ts';

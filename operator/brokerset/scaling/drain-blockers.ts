@@ -18,7 +18,9 @@ export interface DrainBlock {
 
 export interface Block extends DrainBlock {
   readonly blockers: readonly string[];
-  /** Whether it passes once consumers have read everything and nothing new comes. */
+  /**
+   * Whether the block ends by itself once consumers have read everything and nothing new arrives.
+   */
   readonly isUnread: boolean;
 }
 

@@ -81,7 +81,7 @@ function stay(leaving: ObservedGroup, { blocked, access, ...facts }: Blocked): D
 
 /**
  * Waits until the group has been empty and closed for writing for `drain.settle`, so that clients
- * know.
+ * have time to notice.
  */
 function planSettle(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const { nowMs, spec } = facts;

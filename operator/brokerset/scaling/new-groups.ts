@@ -1,7 +1,4 @@
-/**
- * Whether clients may use a group, and the topics that a new group gets before clients may use it.
- * Pure.
- */
+/** Decides whether clients may use a group, and which topics a new group must get first. Pure. */
 import { type BrokerSetStatus, type WriteAccess, writeAccessOf } from '../../../manifest/mod.ts';
 import { isServing } from '../../workload/unit.ts';
 import type { CopyMetadata } from '../actions.ts';

@@ -1,16 +1,17 @@
 /**
  * Adds and removes broker groups.
  *
- * A new group beside others starts `Closed`: its broker permits neither reads nor writes, so name
- * servers have no route to it. It gets the consumer groups and then the topics of a serving group,
- * and is opened only then. Its file says whether it is closed or open, so a restart changes
- * nothing.
+ * A group that is added to existing ones starts `Closed`: its broker permits neither reads nor
+ * writes, so name servers have no route to it. It gets the consumer groups and then the topics of a
+ * serving group, and is opened only then. Its file says whether it is closed or open, so a restart
+ * changes nothing.
  *
  * A group that is to be removed is closed for writing first (`ReadOnly`, in the file and in the
  * process), once other groups have its topics. It is removed only when it is proven empty: every
- * consumer group of a topic has read all queues to their end, and for `drain.settle`. Its contents
- * are checked with each reconcile until its pod is stopped. After that its routes must be gone, its claims are marked and its objects
- * deleted. A missing answer proves nothing. One group at a time, the highest index first.
+ * consumer group of a topic has read all queues to their end, and that has been true for
+ * `drain.settle`. Its contents are checked with each reconcile until its pod is stopped. After that
+ * its routes must be gone, its claims are marked and its objects deleted. A missing answer proves
+ * nothing. One group at a time, the highest index first.
  *
  * `drain.step` in the status says how far the removal has come. It is set before a step that cannot
  * be observed from outside; if it is lost, the group is checked from the beginning.

@@ -1,13 +1,13 @@
 /**
  * Adds and removes brokers of a group. Pure.
  *
- * Brokers without messages may join only a group whose controllers know who has all of them;
- * otherwise one of them could become the master. So a broker that ran without controllers is first
- * restarted with them, and the others come when it is registered.
+ * Empty brokers may join a group only after its controllers know which broker has all messages;
+ * otherwise an empty one could become the master. So a broker that ran without controllers is first
+ * restarted with them, and the others are added once it has registered.
  *
- * Brokers leave one after another, the highest ordinal first, each while enough others are in sync.
- * A master hands over before. The controllers forget brokers that are gone, such as those whose
- * volume was lost: each of them would look like a replica that may come back.
+ * Brokers are removed one at a time, the highest ordinal first, and only while enough others are in
+ * sync. A master hands over first. Brokers that are gone, such as those whose volume was lost, are
+ * removed from the controllers' state, where they would look like replicas that may come back.
  */
 import { BROKER_PORT, type BrokerSetSpec } from '../../../manifest/mod.ts';
 import { formatAddress } from '../../../runtime/mod.ts';
@@ -41,8 +41,8 @@ export interface ReplicaPlan {
   readonly disruptive: HandOver | RemoveBroker | undefined;
   readonly forget: readonly ForgetBrokers[];
   /**
-   * New groups that the controllers know by name from former ones. They are not made before these are
-   * forgotten, because their brokers would wait for the former ones.
+   * New groups whose names the controllers still know from former groups. They are created only
+   * after that state is removed, because their brokers would wait for the former ones.
    */
   readonly notYet: ReadonlySet<string>;
   /** What each step waits for, for people. */
@@ -98,7 +98,7 @@ function isWithoutData(group: ObservedGroup): boolean {
   return isNew(group) && group.claims.length === 0;
 }
 
-/** No broker of it has run with these claims, if there are any: a person made them of a backup. */
+/** True if no broker has run with its claims. Any claims that exist were restored from a backup. */
 function isNew({ set, brokers, claims }: ObservedGroup): boolean {
   return (
     set === undefined &&
@@ -109,7 +109,7 @@ function isNew({ set, brokers, claims }: ObservedGroup): boolean {
 
 function grow(group: ObservedGroup, pods: number, replicas: number): GroupPlan {
   const isKnown = group.replicas?.replicas.some(({ isInSync }) => isInSync) === true;
-  // What controllers know of a group that is restored is about its former brokers.
+  // For a restored group, the controllers' state describes its former brokers.
   if (isKnown && !isNew(group)) return { group, pods: replicas };
   const waiting = `${group.name} gets more brokers once the controllers know its first one`;
   return { group, pods: Math.max(pods, 1), waiting };
@@ -145,9 +145,9 @@ export function handOverOf({ group, pod }: ObservedBroker, why: string): HandOve
 }
 
 /**
- * Only while all brokers of the group are there: one that is missing may come back with its id. A
- * new group may have the name of a former one, and perhaps its backup; it would wait for the brokers
- * of that one.
+ * The replicas to remove from the controllers' state. Only while all brokers of the group are
+ * present, because a missing one may come back with its id. A new group may have the name of a
+ * former one, and perhaps its backup; it would wait for the former brokers.
  */
 function leftBehind(group: ObservedGroup): ForgetBrokers | undefined {
   const { brokers, name, replicas } = group;

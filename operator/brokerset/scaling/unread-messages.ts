@@ -1,18 +1,18 @@
 /**
- * Messages on a broker group that consumers still need. Callers handle missing answers: unknown
- * is not empty. Pure.
+ * Counts the messages on a broker group that consumers still need. Callers handle missing answers:
+ * unknown does not mean empty. Pure.
  */
 import { type PendingMessages, readersOf, type TopicContents, unreadBy } from '../../admin/mod.ts';
 
 export interface Blocker {
   readonly messages: number;
-  /** What they are, after their number. */
+  /** The description that follows their number. */
   readonly what: string;
   readonly why: string;
 }
 
 export interface EmptinessOptions {
-  /** Messages that nobody subscribes to and dead letters: wait for retention, or ignore them. */
+  /** For messages without subscribers and for dead letters: wait for retention, or ignore them. */
   readonly unclaimed: 'Wait' | 'Ignore';
   /** Names of the cluster and the group: brokers have topics of these names, and so may users. */
   readonly namesakes: readonly string[];
@@ -105,7 +105,7 @@ function whyUnclaimedCount(
   }
 }
 
-/** Whether messages of a system topic are still to be delivered: half and popped ones. */
+/** Whether a system topic holds messages to be delivered later: half messages and popped ones. */
 function isAtWork(topic: string): boolean {
   return topic === 'RMQ_SYS_TRANS_HALF_TOPIC' || describesPops(topic);
 }

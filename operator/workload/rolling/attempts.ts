@@ -1,6 +1,6 @@
 /**
- * How often the pod of a unit was replaced without success, for the back-off. The status notes each
- * deletion with the UID of the deleted pod. Pure.
+ * Counts how often the pod of a unit was replaced without success, for the back-off. The status
+ * records each deletion with the UID of the deleted pod. Pure.
  */
 import type { PodFacts } from '../pod-facts.ts';
 import type { DeletePod, Replaced } from './plan.ts';

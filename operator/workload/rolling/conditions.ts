@@ -44,8 +44,8 @@ export function gateNames({ gates }: Pick<RollPlan, 'gates'>): { readonly gates?
 }
 
 /**
- * Undefined when there is nothing to roll. `down` says of each replaced pod that does not serve yet
- * why it does not.
+ * Undefined if no rolling update is needed. `down` has a reason for each replaced pod that does not
+ * serve yet.
  */
 export function rollingCondition(
   { outdated, busy, gates }: RollPlan,

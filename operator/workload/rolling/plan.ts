@@ -1,18 +1,18 @@
 /**
- * Replaces outdated pods one after another, by the same rules for every kind of unit (a broker
- * group, a name server).
+ * Plans a rolling update: replaces outdated pods one after another, by the same rules for every
+ * kind of unit (a broker group, a name server).
  *
  * Invariants:
  * - At most one pod is chosen at a time.
- * - A serving pod is chosen only while all other units but `unavailableMax - 1` serve and have
- *   settled.
- * - Of units that hold the same data, a serving one is replaced only while all others are in sync,
- *   and the leader is the last.
+ * - A serving pod is chosen only while all other units, except at most `unavailableMax - 1`, serve
+ *   and have settled.
+ * - Among units that hold the same data, a serving one is replaced only while all others are in
+ *   sync, and the leader is replaced last.
  * - An outdated pod that does not serve is chosen at once, so that reverting a spec repairs what it
  *   broke. Exceptions are a pod that was just replaced, which waits longer each time, and a pod on
  *   an unreachable node: it may still serve, and all pods deleted meanwhile would end together.
  * - Once an up-to-date pod has not started in time, no serving pod is replaced.
- * - What the next pod waits for is a named gate.
+ * - Everything that the next pod waits for is a named gate.
  */
 import type { Gate } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
@@ -54,8 +54,7 @@ export interface RollOptions {
   /** Gates held for other reasons: a pause, another operation on the same object. */
   readonly held: readonly HeldGate[];
   /**
-   * Which process must answer before a pod is deleted: that of the pod and of all others, or any
-   * other one.
+   * Which processes must answer before a pod is deleted: its own and all others, or any other one.
    */
   readonly mustAnswer: 'Itself' | 'Another';
   /** Whether the status has already announced the interruption. */
@@ -130,7 +129,9 @@ function isOutdated(unit: RollUnit): unit is PresentUnit {
   return pod.revision !== updateRevision || restart !== undefined;
 }
 
-/** Broken pods first, since they serve nobody. One that has to wait does not hold up the others. */
+/**
+ * Broken pods come first, because they do not serve. One that has to wait does not delay others.
+ */
 function findNext(outdated: readonly PresentUnit[], nowMs: number): PresentUnit | undefined {
   const broken = outdated.filter(({ pod }) => !pod.isReady);
   const free = broken.find((unit) => heldByItself(unit, nowMs).length === 0);
@@ -176,7 +177,9 @@ function heldByItself(unit: PresentUnit, nowMs: number): HeldGate[] {
   return [...kept, ...backOffGates(unit, nowMs), ...nodeGates(unit)];
 }
 
-/** Replacing a serving pod has to be announced before; replacing another one interrupts nobody. */
+/**
+ * Replacing a serving pod must be announced first. Replacing any other pod interrupts no client.
+ */
 function mayInterrupt({ pod }: PresentUnit, { isAnnounced }: RollOptions): boolean {
   return !pod.isReady || isAnnounced;
 }
@@ -216,7 +219,7 @@ function heldFor(
   ];
 }
 
-/** The others of its group take over what it does, so they must be able to. */
+/** The other members of its group must be able to take over its work. */
 function heldByMembers(
   next: RollUnit,
   units: readonly RollUnit[],

@@ -127,7 +127,7 @@ function serverNames(
   return [...new Set([...wanted, ...present])];
 }
 
-/** Within this time, the others have found a new server and told it everything. */
+/** Within this time, the other processes have found a new server and sent it all their state. */
 export const SETTLE_MS = 10_000;
 /** In a younger StatefulSet pods are starting for the first time. */
 const FIRST_START_MS = 60_000;

@@ -23,7 +23,7 @@ import { plainTemplates } from '../stateful-set-facts.ts';
 import type { UnitAction } from '../unit-actions.ts';
 import { type ObservedServers, SETTLE_MS } from './observe.ts';
 
-/** What the objects of the workload depend on besides its spec. */
+/** The inputs of the workload's objects besides its spec. */
 export interface ServersShape {
   readonly properties: Properties;
   readonly keys: KeyTable;

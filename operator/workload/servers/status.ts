@@ -37,7 +37,7 @@ interface StatusRules {
   /** What the servers are, for people: `name servers`. */
   readonly noun: string;
   readonly isRisky: boolean;
-  /** Why they do not serve although each of them answers. */
+  /** The reason why the servers do not serve although each of them answers. */
   readonly lacks?: string | undefined;
   /** Which servers run and are not full members of the group yet. */
   readonly joining?: string | undefined;
@@ -122,7 +122,7 @@ function phaseOf(
   return isReady ? 'Ready' : 'Degraded';
 }
 
-/** Whether it never had all the servers that it should have. */
+/** Whether the workload has never had all its servers. */
 function isFirst({ was }: ObservedServers<Manifest>): boolean {
   return isNew({ was });
 }

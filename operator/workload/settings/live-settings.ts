@@ -11,13 +11,15 @@ import { formatRoleFile, hashText, type KeyTable, type Properties } from '../../
 import type { Settings } from '../../admin/mod.ts';
 import type { PodFacts } from '../pod-facts.ts';
 
-/** The settings that differ in its process. */
+/** Sends a process the settings in which it differs. `kind` appears in events, so it must stay. */
 export interface TellSettings {
   readonly kind: 'TellSettings';
   readonly unit: string;
   readonly address: string;
   readonly changes: Settings;
-  /** Whether the process had all settings before, so that somebody has changed them since. */
+  /**
+   * Whether the process had all settings before, which means that they were changed from outside.
+   */
   readonly isRepair: boolean;
 }
 

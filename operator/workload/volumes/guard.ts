@@ -1,4 +1,4 @@
-/** Tells Argo CD never to delete the claims of a workload: see `leftByArgoCd`. */
+/** Annotates the claims of a workload so that Argo CD never deletes them: see `leftByArgoCd`. */
 import { leftByArgoCd } from '../../../manifest/mod.ts';
 import { type Context, type KubeObject, resources } from '../../kube/mod.ts';
 import type { ClaimFacts } from '../claim-facts.ts';

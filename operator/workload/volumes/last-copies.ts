@@ -1,7 +1,7 @@
 /**
- * Volumes that are being deleted while they hold the only copy of their data. Kubernetes deletes a
- * claim once its pod stops, and cannot keep a claim that somebody has deleted. So the operator keeps
- * the pod, and says how to save the data. Pure.
+ * Finds claims that are being deleted while they hold the only copy of their data. The deletion of
+ * a claim cannot be undone, but Kubernetes completes it only after the pod has stopped. So the
+ * operator keeps the pod running, and reports how to save the data. Pure.
  */
 import type { ObservedUnit } from '../unit.ts';
 

@@ -3,8 +3,8 @@
  *
  * The claims of a set grow first. Claim templates of a StatefulSet cannot be changed, so once all
  * its claims are large enough, the set is deleted without its pods and created again. The status
- * notes that before, so that an operator that finds no set knows why. Pods always keep running: a
- * volume that cannot grow is reported and left as it is.
+ * records this in advance, so that an operator that finds no set knows why. Pods always keep
+ * running: a volume that cannot grow is reported and left as it is.
  */
 import { isDeepStrictEqual } from 'node:util';
 import {
@@ -63,7 +63,7 @@ export interface VolumePlan {
 export interface VolumeOptions {
   readonly storage: StorageSpec;
   readonly nowMs: number;
-  /** Whether the storage class lets volumes grow; undefined where that cannot be told. */
+  /** Whether the storage class lets volumes grow; undefined if that is unknown. */
   readonly isExpandable: boolean | undefined;
 }
 

@@ -11,7 +11,7 @@ import { backlogEnd, closed, type Part, type Run, send } from './run.ts';
 const PENDING = { ratePerSecond: 30_000, seconds: 33.4, warmSeconds: 0, kind: 'late' } as const;
 const DELAY_MS = 1000;
 const POLL_MS = 20;
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 /** Measures the second of two loads: during the first, both brokers compile the code for this kind. */
 function storedTwice(
@@ -38,7 +38,7 @@ async function deliverOnce(run: Run, kind: Kind, delayMs: number) {
   const startedMs = performance.now();
   const load = await send(run, { ...closed(run, 16, 16), kind });
   while ((await stored()) < before + load.accepted) {
-    const isLate = performance.now() - startedMs > PATIENCE_MS;
+    const isLate = performance.now() - startedMs > TIMEOUT_MS;
     if (isLate) throw new Error(`Messages are missing: ${kind}`);
     await sleep(POLL_MS);
   }

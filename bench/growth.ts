@@ -153,10 +153,10 @@ export const growthParts = {
       const beside = open(run, 4, 5000);
       const alone = await send(run, beside);
       settleDisk();
-      forgetFiles(bench.storeFolder);
+      dropFromPageCache(bench.storeFolder);
       const backlogDirect = readLog(bench.storeFolder, ['iflag=direct']);
       const backlogDisk = readLog(bench.storeFolder, []);
-      forgetFiles(bench.storeFolder);
+      dropFromPageCache(bench.storeFolder);
       const reading = { perQueue: 1, from: 'oldest' } as const;
       const load = await consumeLoad(bench, { ...beside, ...UNTIL_DONE }, reading, folder);
       run.ran(load);
@@ -198,7 +198,7 @@ function logFiles(storeFolder: string): string[] {
 }
 
 /** Makes the kernel drop the log from its page cache, so that all reads come from the disk. */
-function forgetFiles(storeFolder: string): void {
+function dropFromPageCache(storeFolder: string): void {
   for (const path of logFiles(storeFolder)) dd(path, ['iflag=nocache', 'count=0']);
 }
 

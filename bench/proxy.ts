@@ -14,7 +14,7 @@ const CONSUMERS = { connections: 4, depth: 2 };
 const WARM_MESSAGES_MAX = 500_000;
 const BACKLOG_MIN = 2000;
 /** Limit of waits that take a moment, unless the machine is very busy. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export const proxyParts = {
   'grpc-idle': {
@@ -58,7 +58,7 @@ export const proxyParts = {
       const { brief, warmSeconds } = run.size;
       if (!brief) await receive(run, 'warm', warmSeconds * 1.5, WARM_MESSAGES_MAX / 2);
       const load = brief
-        ? await receive(run, 'brief', PATIENCE_MS / 1000, BACKLOG_MIN / 2)
+        ? await receive(run, 'brief', TIMEOUT_MS / 1000, BACKLOG_MIN / 2)
         : await receive(run, 'measured', timesOf(run).seconds, Infinity);
       return figuresOf('grpcReceive', load);
     },
@@ -71,10 +71,10 @@ export async function warmUpProxy(run: Run): Promise<void> {
   // On a slow machine, a cold JVM lets most of 256 simultaneous calls time out.
   const producers = run.size.brief ? { connections: 1, depth: 32 } : MANY_PRODUCERS;
   const shape = { ...producers, seconds, warmSeconds: 0, answersMax: WARM_MESSAGES_MAX };
-  const deadline = performance.now() + PATIENCE_MS;
+  const deadline = performance.now() + TIMEOUT_MS;
   for (let accepted = 0; accepted < BACKLOG_MIN; ) {
     if (performance.now() > deadline) {
-      throw new Error(`The proxy accepted only ${accepted} messages\n${run.bench.lastWords}`);
+      throw new Error(`The proxy accepted only ${accepted} messages\n${run.bench.stateAndOutput}`);
     }
     accepted += (await send(run, shape)).accepted;
   }
@@ -122,7 +122,7 @@ async function receive(
   run.ran({ sent: load.sent, answered: load.answered, accepted: 0 });
 
   const most = load.accepted + reportRefusals(load) * PULL_MESSAGES;
-  for (const deadline = performance.now() + PATIENCE_MS; ; await sleep(50)) {
+  for (const deadline = performance.now() + TIMEOUT_MS; ; await sleep(50)) {
     const consumed = await consumedCount(address, group);
     if (consumed < load.accepted && performance.now() < deadline) continue;
     if (load.accepted > 0 && consumed >= load.accepted && consumed <= most) return load;

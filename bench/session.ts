@@ -51,9 +51,9 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
       await (bench.proxy ? prepareProxy : prepareBroker)(run, warmsUp);
       loads.length = 0;
       const before = await settled(stored);
-      const others = await besides(bench, async () => {
+      const others = await otherCoresDuring(bench, async () => {
         const measured = await parts[part].run(run).catch((error: unknown) => {
-          throw new Error(`${String(error)}\n${bench.lastWords}`, { cause: error });
+          throw new Error(`${String(error)}\n${bench.stateAndOutput}`, { cause: error });
         });
         Object.assign(figures, measured);
       });
@@ -66,7 +66,7 @@ export async function runSession(plan: SessionPlan): Promise<SessionResult> {
         ...loads
           .filter((load) => load.sent !== load.answered)
           .map((load) => `${label(plan, part)}: sent ${load.sent}, answered ${load.answered}`),
-        ...(await lacking(stored, before + accepted, late)).map(
+        ...(await findMissingMessages(stored, before + accepted, late)).map(
           (text) => `${label(plan, part)}: ${text}`,
         ),
       );
@@ -96,7 +96,7 @@ async function prepareProxy(run: Run, warmsUp: boolean): Promise<void> {
 const label = (plan: SessionPlan, part: PartName): string => `${plan.side} ${part}`;
 
 /** Number of cores that other processes used while `body` ran, to recognize disturbed runs. */
-async function besides({ pid, proxy }: Bench, body: () => Promise<void>): Promise<number> {
+async function otherCoresDuring({ pid, proxy }: Bench, body: () => Promise<void>): Promise<number> {
   // Loads are children of this process, and their CPU time counts as its own once they have ended.
   const ours = new Set([pid, proxy?.pid ?? pid, process.pid]);
   const startedMs = performance.now();
@@ -120,7 +120,7 @@ async function settled(stored: () => Promise<number>): Promise<number> {
  * Consume queues are written a moment after the log. Waits for them, then reports missing messages.
  * There may be up to `late` messages more than expected.
  */
-async function lacking(
+async function findMissingMessages(
   stored: () => Promise<number>,
   expected: number,
   late: number,

@@ -37,7 +37,7 @@ export interface Bench extends AsyncDisposable {
   /** Time from the start of the process to its first accepted send. */
   readonly readyMs: number;
   /** Whether the process is still running, and the end of its output. */
-  readonly lastWords: string;
+  readonly stateAndOutput: string;
   /** Stops the broker cleanly and starts it again with its data. */
   restart(): Promise<void>;
 }
@@ -174,7 +174,7 @@ export async function startSide(
     get readyMs() {
       return running.readyMs;
     },
-    get lastWords() {
+    get stateAndOutput() {
       const broker = `The broker ${stateOf(running.broker.process)}`;
       return proxy ? `${broker}\nThe proxy ${stateOf(proxy)}` : broker;
     },

@@ -88,7 +88,7 @@ export async function runRole<T extends Options>(
     log.error('Ended, to be started again', { error });
     process.exit(exitCodes.Failed.code);
   });
-  sayWhenReady(role, runtime, {
+  logWhenReady(role, runtime, {
     role: schema.role,
     ...(management && { address: formatAddress(role.address) }),
     management: formatAddress((management ?? role).address),
@@ -141,17 +141,17 @@ function manage(role: RunningRole, config: RoleConfig) {
   });
 }
 
-const READY_LOOK_MS = 5;
+const READY_POLL_MS = 5;
 const CACHE_FLUSH_MS = 2_000;
 
-function sayWhenReady(
+function logWhenReady(
   role: RunningRole,
   { clock, log }: Runtime,
   facts: Readonly<Record<string, unknown>>,
 ): void {
-  const look = (): void => {
+  const poll = (): void => {
     if (!role.ready()) {
-      clock.after(READY_LOOK_MS, look);
+      clock.after(READY_POLL_MS, poll);
       return;
     }
     log.info('Ready', { ...facts, pid: process.pid, ms: Math.round(process.uptime() * 1000) });
@@ -161,7 +161,7 @@ function sayWhenReady(
       (nodeModule as Partial<typeof nodeModule>).flushCompileCache?.();
     });
   };
-  look();
+  poll();
 }
 
 function onSignals(stop: (signal: NodeJS.Signals) => Promise<void>, { log }: Runtime): void {

@@ -10,7 +10,7 @@ import type { Clock } from '../runtime/mod.ts';
  * slower.
  */
 const ENOUGH_BYTES = 6 * 1024 * 1024;
-const LOOK_MS = 500;
+const CHECK_MS = 500;
 
 /** A size that the user has chosen stays in effect. */
 export function limitYoungHeap(clock: Clock): void {
@@ -18,7 +18,7 @@ export function limitYoungHeap(clock: Clock): void {
   if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
   let mayGrow = true;
   // Checked repeatedly, because V8 shrinks the space of an idle process.
-  clock.every(LOOK_MS, () => {
+  clock.every(CHECK_MS, () => {
     const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8');
     const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
     if (young === undefined) return;

@@ -62,7 +62,7 @@ export function changeSettings<T extends Options>(
   logNotes(place.log, notes);
   if (changed.length === 0) return updated;
   const kept = changed.map((key) => [key, changes.get(key) ?? ''] as const);
-  const unkept = keep(place, new Map(kept));
+  const unkept = saveToFile(place, new Map(kept));
   Object.assign(config, next);
   place.log.info('Settings changed', { changed });
   if (unkept !== undefined) {
@@ -72,7 +72,7 @@ export function changeSettings<T extends Options>(
 }
 
 /** Returns why the file lacks the changes; undefined if it has them or there is no file. */
-function keep({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, string>) {
+function saveToFile({ disk, file }: SettingsPlace, changes: ReadonlyMap<string, string>) {
   if (file === undefined) return undefined;
   try {
     const before = decodeFile(readBytes(disk, file));

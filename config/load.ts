@@ -8,7 +8,13 @@
 import { ConfigError, type Problem } from './config-error.ts';
 import { readJsonSettings } from './json-settings.ts';
 import { findNearest } from './nearest.ts';
-import { type ConfigOf, type Host, isDerived, type Known, type Options } from './options.ts';
+import {
+  type ConfigOf,
+  type DefaultInputs,
+  type Host,
+  isDerived,
+  type Options,
+} from './options.ts';
 import { isKnown, ownMember, readSetting } from './read-setting.ts';
 import { type Note, Remarks } from './remarks.ts';
 import { environmentName, type Schema } from './schema.ts';
@@ -60,7 +66,7 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
   if (problems.length > 0) throw new ConfigError(schema.role, problems);
 
   return {
-    config: requireSound(schema, completed(schema, values, sources.host)),
+    config: requireConsistent(schema, withDefaults(schema, values, sources.host)),
     given: named,
     remarks: remarks.reasons,
     notes: [
@@ -78,7 +84,7 @@ function readFile<T extends Options>(schema: Schema<T>, file: SettingsFile): Fil
 }
 
 /** Options that are valid one by one may still contradict each other. */
-function requireSound<T extends Options>(schema: Schema<T>, config: ConfigOf<T>): ConfigOf<T> {
+function requireConsistent<T extends Options>(schema: Schema<T>, config: ConfigOf<T>): ConfigOf<T> {
   const wrong = [...(schema.check?.(config) ?? []), ...(schema.checkAtStart?.(config) ?? [])];
   if (wrong.length === 0) return config;
   const place = 'configuration';
@@ -136,7 +142,7 @@ function fromAssignments({ assignments = [] }: Sources, problems: Problem[]): Se
 }
 
 /** Fills in the defaults. A default that depends on another option is resolved after it. */
-function completed<T extends Options>(
+function withDefaults<T extends Options>(
   { options }: Schema<T>,
   values: Map<string, unknown>,
   host: Host,
@@ -150,7 +156,7 @@ function completed<T extends Options>(
     values.set(name, value);
     return value;
   };
-  const known: Known = {
+  const known: DefaultInputs = {
     host,
     text: (name) => String(resolve(name)),
     integer: (name) => Number(resolve(name)),

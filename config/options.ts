@@ -19,7 +19,7 @@ export interface Host {
 }
 
 /** The inputs of a derived default: the host and other options, resolved on request. */
-export interface Known {
+export interface DefaultInputs {
   readonly host: Host;
   text(option: string): string;
   integer(option: string): number;
@@ -28,7 +28,7 @@ export interface Known {
 /** A default that depends on something else; `says` describes it on the reference page. */
 export interface Derived<T> {
   readonly says: string;
-  of(known: Known): T;
+  of(known: DefaultInputs): T;
 }
 
 export type Reading<T> =

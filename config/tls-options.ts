@@ -2,10 +2,10 @@
  * TLS options for roles that speak remoting, with RocketMQ's names. RocketMQ reads most of them
  * from JVM properties (`-Dtls.server.mode=…`); here they are ordinary options.
  */
-import { type ConfigOf, flag, type Known, oneOf, secret, text } from './options.ts';
+import { type ConfigOf, type DefaultInputs, flag, oneOf, secret, text } from './options.ts';
 
 const pem = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
-const isServing = (known: Known): boolean => known.text('tls.server.certPath') !== '';
+const isServing = (known: DefaultInputs): boolean => known.text('tls.server.certPath') !== '';
 
 export const tlsOptions = {
   'tls.server.mode': oneOf(['disabled', 'permissive', 'enforcing'], {

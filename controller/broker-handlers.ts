@@ -2,8 +2,8 @@
 import { syncStateSet } from '../protocol/bodies/mod.ts';
 import { type controllerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
-import { masterOf, orThrow, upToDate } from './decisions.ts';
 import type { ControllerParts } from './parts.ts';
+import { awaitReadBarrier, masterFieldsOf, orThrow } from './state-access.ts';
 
 /** RocketMQ's default, for brokers that send no timeout of their own. */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
@@ -20,7 +20,7 @@ export function brokerHandlers(
   | 'CONTROLLER_GET_NEXT_BROKER_ID'
   | 'CONTROLLER_APPLY_BROKER_ID'
 > {
-  const { clock, decide, elections, groups, live } = parts;
+  const { clock, propose, elections, groups, live } = parts;
   return {
     BROKER_HEARTBEAT: ({ header, connection }) => {
       const { brokerName, brokerAddr: address, brokerId } = header;
@@ -37,14 +37,14 @@ export function brokerHandlers(
         priority: header.electionPriority ?? PRIORITY_LAST,
         timeoutMs: header.heartbeatTimeoutMills ?? HEARTBEAT_TIMEOUT_MS,
       };
-      live.heard(heartbeat, connection, clock.monotonicMs());
+      live.onHeartbeat(heartbeat, connection, clock.monotonicMs());
       return { remark: 'Heart beat success' };
     },
 
     CONTROLLER_REGISTER_BROKER: async ({ header }) => {
       const { brokerName = '', brokerId = 0, brokerAddress: address = '' } = header;
       const kind = 'register-broker';
-      let group = orThrow(await decide({ kind, brokerName, brokerId, address }));
+      let group = orThrow(await propose({ kind, brokerName, brokerId, address }));
       // Brokers register when they start.
       if (group.masterId === brokerId) {
         const asked = { brokerName, brokerId, hasRestarted: true, isDesignated: false };
@@ -53,13 +53,13 @@ export function brokerHandlers(
       const { clusterName } = group;
       const hasMaster = group.masterId === brokerId || live.isAlive(brokerName, group.masterId);
       return {
-        header: { clusterName, brokerName, ...(hasMaster && masterOf(group)) },
+        header: { clusterName, brokerName, ...(hasMaster && masterFieldsOf(group)) },
         body: syncStateSet.encode(group),
       };
     },
 
     CONTROLLER_GET_NEXT_BROKER_ID: async ({ header: { clusterName, brokerName = '' } }) => {
-      await upToDate(parts);
+      await awaitReadBarrier(parts);
       const nextBrokerId = groups.find(brokerName)?.nextBrokerId ?? FIRST_ID;
       return { header: { clusterName, brokerName, nextBrokerId } };
     },
@@ -68,7 +68,7 @@ export function brokerHandlers(
       const { clusterName = '', brokerName = '', registerCheckCode: checkCode = '' } = header;
       const brokerId = header.appliedBrokerId ?? 0;
       const kind = 'apply-broker-id';
-      orThrow(await decide({ kind, clusterName, brokerName, brokerId, checkCode }));
+      orThrow(await propose({ kind, clusterName, brokerName, brokerId, checkCode }));
       return { header: { clusterName, brokerName } };
     },
 
@@ -76,7 +76,7 @@ export function brokerHandlers(
       const { brokerName, isCleanLivingBroker: mayBeAlive = false } = header;
       const brokerIds = idsOf(header.brokerControllerIdsToClean);
       const alive = live.idsOf(brokerName);
-      orThrow(await decide({ kind: 'clean-brokers', brokerName, brokerIds, alive, mayBeAlive }));
+      orThrow(await propose({ kind: 'clean-brokers', brokerName, brokerIds, alive, mayBeAlive }));
       return {};
     },
   };

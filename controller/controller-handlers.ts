@@ -18,7 +18,7 @@ export function controllerHandlers(
   | 'GET_CONTROLLER_CONFIG'
   | 'CONTROLLER_RAFT_MESSAGE'
 > {
-  const { config, configFile: file, disk, log, node, peers } = parts;
+  const { config, configFile: file, disk, log, node, transport } = parts;
   const { controllerDLegerGroup: group, controllerDLegerSelfId: self } = config;
   return {
     CONTROLLER_GET_METADATA_INFO: () => ({
@@ -54,7 +54,7 @@ export function controllerHandlers(
         const found = `"${message.to}" of "${header.group}"`;
         throw new Failure('InvalidParameter', `Cannot take a message for ${found}: ${expected}`);
       }
-      peers.heard(message.from);
+      transport.onMessageFrom(message.from);
       node.step(message);
       return NO_ANSWER;
     },

@@ -12,7 +12,7 @@ export interface Heartbeat extends Candidate {
 }
 
 interface LiveBroker extends Heartbeat {
-  readonly heardMs: number;
+  readonly lastHeartbeatMs: number;
   /** The connection of the heartbeat. When it closes, the broker counts as dead at once. */
   readonly connection: object;
 }
@@ -20,27 +20,28 @@ interface LiveBroker extends Heartbeat {
 export class LiveBrokers {
   readonly #brokers = new Map<string, LiveBroker>();
   /** Brokers whose connection closed, until their next heartbeat. */
-  readonly #left = new Set<string>();
+  readonly #disconnected = new Set<string>();
 
   get size(): number {
     return this.#brokers.size;
   }
 
-  heard(heartbeat: Heartbeat, connection: object, nowMs: number): void {
+  onHeartbeat(heartbeat: Heartbeat, connection: object, nowMs: number): void {
     const key = keyOf(heartbeat.brokerName, heartbeat.brokerId);
-    this.#brokers.set(key, { ...heartbeat, connection, heardMs: nowMs });
-    this.#left.delete(key);
+    this.#brokers.set(key, { ...heartbeat, connection, lastHeartbeatMs: nowMs });
+    this.#disconnected.delete(key);
   }
 
   /** Removes the brokers whose heartbeat has timed out, and returns them. */
   expire(nowMs: number): readonly Heartbeat[] {
-    return this.#remove(({ heardMs, timeoutMs }) => nowMs - heardMs > timeoutMs);
+    return this.#remove(({ lastHeartbeatMs, timeoutMs }) => nowMs - lastHeartbeatMs > timeoutMs);
   }
 
   /** Removes the brokers that used `connection`, and returns them. */
-  disconnected(connection: object): readonly Heartbeat[] {
+  onDisconnected(connection: object): readonly Heartbeat[] {
     const gone = this.#remove((broker) => broker.connection === connection);
-    for (const { brokerId, brokerName } of gone) this.#left.add(keyOf(brokerName, brokerId));
+    for (const { brokerId, brokerName } of gone)
+      this.#disconnected.add(keyOf(brokerName, brokerId));
     return gone;
   }
 
@@ -57,8 +58,8 @@ export class LiveBrokers {
   }
 
   /** Whether its connection closed. That is surer than silence, which this controller may cause. */
-  hasLeft(brokerName: string, brokerId: number | undefined): boolean {
-    return this.#left.has(keyOf(brokerName, brokerId));
+  hasDisconnected(brokerName: string, brokerId: number | undefined): boolean {
+    return this.#disconnected.has(keyOf(brokerName, brokerId));
   }
 
   #remove(isGone: (broker: LiveBroker) => boolean): LiveBroker[] {

@@ -16,19 +16,19 @@ import {
   timeRequests,
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
+import { BrokerGroups, type Outcome } from './broker-groups.ts';
 import { brokerHandlers } from './broker-handlers.ts';
 import type { Command } from './commands.ts';
 import { type ControllerConfig, ownAddress, type Peer, peersOf } from './config.ts';
 import { controllerHandlers } from './controller-handlers.ts';
-import { translate } from './decisions.ts';
-import { Elections } from './elections.ts';
-import { BrokerGroups, type Outcome } from './groups.ts';
 import { LiveBrokers } from './live-brokers.ts';
+import { MasterElection } from './master-election.ts';
 import { masterHandlers } from './master-handlers.ts';
 import { type ControllerMeter, controllerMeter, observe } from './metrics.ts';
 import type { ControllerParts } from './parts.ts';
-import { Peers } from './peers.ts';
-import { Quorum } from './quorum.ts';
+import { RaftMembership } from './raft-membership.ts';
+import { RaftTransport } from './raft-transport.ts';
+import { throwNotLeader } from './state-access.ts';
 
 const CONNECT_TIMEOUT_MS = 500;
 const FILE = 'controller.state';
@@ -65,10 +65,10 @@ export async function startController(
     tls: clientTlsOf(runtime, config),
   });
   const parts = assemble(runtime, config, client, configFile);
-  const { elections, groups, node, quorum } = parts;
+  const { elections, groups, node, membership } = parts;
   const watch = runtime.clock.every(config.scanNotActiveBrokerInterval, () => {
-    elections.look();
-    quorum.look();
+    elections.scan();
+    membership.reconcile();
   });
   const close = async (): Promise<void> => {
     watch.cancel();
@@ -109,7 +109,7 @@ function assemble(
   const groups = new BrokerGroups();
   const live = new LiveBrokers();
   const wanted = (): Peer[] => peersOf(config.controllerDLegerPeers);
-  const peers = new Peers({
+  const transport = new RaftTransport({
     clock,
     client,
     group: config.controllerDLegerGroup,
@@ -126,14 +126,28 @@ function assemble(
     members: wanted(),
     heartbeatMs: config.heartbeatMs,
     electionMs: config.electionMs,
-    send: (message) => peers.send(message),
+    send: (message) => transport.send(message),
     onChange: () => log.info('Another leader', { leader: node.leader?.id, term: node.term }),
   });
-  const decide = async (command: Command): Promise<Outcome> =>
-    (await node.propose(Buffer.from(JSON.stringify(command))).catch(translate)) as Outcome;
+  const propose = async (command: Command): Promise<Outcome> =>
+    (await node.propose(Buffer.from(JSON.stringify(command))).catch(throwNotLeader)) as Outcome;
   const isLeader = (): boolean => node.isLeader;
-  const elections = new Elections({ clock, log, config, client, groups, live, isLeader, decide });
-  const quorum = new Quorum({ log, node, ownId: config.controllerDLegerSelfId, wanted });
+  const elections = new MasterElection({
+    clock,
+    log,
+    config,
+    client,
+    groups,
+    live,
+    isLeader,
+    propose,
+  });
+  const membership = new RaftMembership({
+    log,
+    node,
+    ownId: config.controllerDLegerSelfId,
+    wanted,
+  });
   return {
     clock,
     disk,
@@ -143,9 +157,9 @@ function assemble(
     live,
     elections,
     node,
-    peers,
-    quorum,
-    decide,
+    transport,
+    membership,
+    propose,
     configFile,
   };
 }
@@ -169,6 +183,6 @@ async function listen(
   return RemotingServer.listen(runtime, options, {
     dispatcher: dispatcher(runtime, controllerRequests, handlers, { onDone: timeRequests(meter) }),
     onClosed: (connection) =>
-      elections.gone(live.disconnected(connection), 'its connection is closed'),
+      elections.onBrokersLost(live.onDisconnected(connection), 'its connection is closed'),
   });
 }

@@ -8,9 +8,9 @@ import {
 import { type controllerRequests, Failure, responseCodes } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import type { BrokerGroup } from './commands.ts';
-import { masterOf, orThrow, upToDate } from './decisions.ts';
-import { addressOfMaster } from './elections.ts';
+import { addressOfMaster } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
+import { awaitReadBarrier, masterFieldsOf, orThrow } from './state-access.ts';
 
 export function masterHandlers(
   parts: ControllerParts,
@@ -21,7 +21,7 @@ export function masterHandlers(
   | 'CONTROLLER_GET_REPLICA_INFO'
   | 'CONTROLLER_GET_SYNC_STATE_DATA'
 > {
-  const { decide, elections, groups, live } = parts;
+  const { propose, elections, groups, live } = parts;
   return {
     CONTROLLER_ALTER_SYNC_STATE_SET: async ({ header, body }) => {
       const { brokerName = '', masterBrokerId: masterId = 0, masterEpoch = 0 } = header;
@@ -29,7 +29,7 @@ export function masterHandlers(
       const alive = live.idsOf(brokerName);
       const kind = 'alter-sync-state-set';
       const group = orThrow(
-        await decide({ kind, brokerName, masterId, masterEpoch, ...asked, alive }),
+        await propose({ kind, brokerName, masterId, masterEpoch, ...asked, alive }),
       );
       return {
         header: { newSyncStateSetEpoch: group.syncStateSetEpoch },
@@ -49,7 +49,7 @@ export function masterHandlers(
           code: responseCodes.CONTROLLER_MASTER_STILL_EXIST,
           remark: outcome.message,
         }),
-        header: masterOf(group),
+        header: masterFieldsOf(group),
         body: electMasterAnswer.encode({
           brokerMemberGroup: stays ? undefined : memberGroup(group),
           syncStateSet: group.syncStateSet,
@@ -58,19 +58,19 @@ export function masterHandlers(
     },
 
     CONTROLLER_GET_REPLICA_INFO: async ({ header: { brokerName = '' } }) => {
-      await upToDate(parts);
+      await awaitReadBarrier(parts);
       const group = groups.find(brokerName);
       if (group === undefined) {
         throw new Failure('BrokerMetadataNotFound', 'Broker metadata is not existed');
       }
-      const { syncStateSetEpoch: _, ...header } = masterOf(group);
+      const { syncStateSetEpoch: _, ...header } = masterFieldsOf(group);
       return { header, body: syncStateSet.encode(group) };
     },
 
     CONTROLLER_GET_SYNC_STATE_DATA: async ({ body }) => {
       const names = body.length === 0 ? [] : brokerNames.decode(body);
       if (names.length === 0) throw new Failure('InternalError', 'not set any response code');
-      await upToDate(parts);
+      await awaitReadBarrier(parts);
       const found = names.flatMap((name) => groups.find(name) ?? []);
       const replicasInfoTable = new Map(
         found.map((group) => [group.brokerName, replicasOf(group, live.isAlive.bind(live))]),

@@ -20,15 +20,15 @@ export function controllerMeter(registry: MetricsRegistry) {
 export type ControllerMeter = ReturnType<typeof controllerMeter>;
 
 /** Values that other objects already keep are read at each scrape. */
-export function observe(shown: ControllerMeter, parts: ControllerParts): void {
+export function observe(metrics: ControllerMeter, parts: ControllerParts): void {
   const { elections, groups, live, node } = parts;
-  const look = (value: () => number) => () => [{ labels: {}, value: value() }];
+  const collector = (value: () => number) => () => [{ labels: {}, value: value() }];
   const withoutMaster = (): number =>
     groups.all.filter(({ brokerName, masterId }) => !live.isAlive(brokerName, masterId)).length;
-  shown.gantry_controller_leader.observe(look(() => (node.isLeader ? 1 : 0)));
-  shown.gantry_controller_term.observe(look(() => node.term));
-  shown.gantry_controller_log_bytes.observe(look(() => node.fileBytes));
-  shown.gantry_controller_brokers.observe(look(() => live.size));
-  shown.gantry_controller_groups_without_master.observe(look(withoutMaster));
-  shown.gantry_controller_elections_total.observe(look(() => elections.held));
+  metrics.gantry_controller_leader.observe(collector(() => (node.isLeader ? 1 : 0)));
+  metrics.gantry_controller_term.observe(collector(() => node.term));
+  metrics.gantry_controller_log_bytes.observe(collector(() => node.fileBytes));
+  metrics.gantry_controller_brokers.observe(collector(() => live.size));
+  metrics.gantry_controller_groups_without_master.observe(collector(withoutMaster));
+  metrics.gantry_controller_elections_total.observe(collector(() => elections.electionCount));
 }

@@ -7,8 +7,8 @@ import {
   replace,
   SEARCH_MS_MAX,
 } from '../simulation/scenarios/planted-defects.ts';
+import { BrokerGroups } from './broker-groups.ts';
 import type { BrokerGroup, Command } from './commands.ts';
-import { BrokerGroups } from './groups.ts';
 
 const defects: readonly Defect[] = [
   {

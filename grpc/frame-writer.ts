@@ -15,7 +15,7 @@ const TABLE_SIZE_ZERO = Buffer.of(0x20);
 
 export class FrameWriter {
   /** HPACK requires that the next header block confirms a smaller table. */
-  owesTableSize = false;
+  mustSendTableSize = false;
 
   readonly #connection: Connection;
   readonly #clock: Clock;
@@ -55,8 +55,8 @@ export class FrameWriter {
   }
 
   writeHeaders(streamId: number, flags: number, block: Buffer): void {
-    const payload = this.owesTableSize ? Buffer.concat([TABLE_SIZE_ZERO, block]) : block;
-    this.owesTableSize = false;
+    const payload = this.mustSendTableSize ? Buffer.concat([TABLE_SIZE_ZERO, block]) : block;
+    this.mustSendTableSize = false;
     this.writeFrame(FRAME.HEADERS, flags | FLAG.END_HEADERS, streamId, payload);
   }
 

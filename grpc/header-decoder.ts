@@ -53,15 +53,15 @@ export class HeaderDecoder {
     this.#end = end;
     while (this.#at < end) {
       const first = block[this.#at] ?? 0;
-      if (first >= 0x80) this.#take(this.#table.require(this.#readInteger(block, 0x7f)));
+      if (first >= 0x80) this.#storeField(this.#table.require(this.#readInteger(block, 0x7f)));
       else if (first >= 0x40) this.#readLiteral(block, true);
       else if (first < 0x20) this.#readLiteral(block, false);
       else if (this.listBytes === 0) this.#table.resize(this.#readInteger(block, 0x1f));
-      else throw broken('a table size update only before the first field');
+      else throw compressionError('a table size update only before the first field');
     }
   }
 
-  #take(field: HeaderField): void {
+  #storeField(field: HeaderField): void {
     const { slot } = field;
     this.listBytes += sizeOf(field);
     if (slot === SLOT.FORBIDDEN) this.isMalformed = true;
@@ -85,7 +85,7 @@ export class HeaderDecoder {
     }
     this.#readValue(block, isIndexed);
     if (isIndexed) this.#table.add(field);
-    this.#take(field);
+    this.#storeField(field);
   }
 
   #readValue(block: Buffer, isIndexed: boolean): void {
@@ -108,11 +108,11 @@ export class HeaderDecoder {
   }
 
   #readString(block: Buffer): void {
-    if (this.#at === this.#end) throw broken('a string, but the block ends');
+    if (this.#at === this.#end) throw compressionError('a string, but the block ends');
     this.#isHuffman = (block[this.#at] ?? 0) >= 0x80;
     const bytes = this.#readInteger(block, 0x7f);
     if (bytes > this.#end - this.#at) {
-      throw broken(`a string of ${bytes} bytes, but the block ends`);
+      throw compressionError(`a string of ${bytes} bytes, but the block ends`);
     }
     this.#textStart = this.#at;
     this.#at += bytes;
@@ -135,10 +135,10 @@ export class HeaderDecoder {
       value += (byte & 0x7f) << shift;
       if (byte < 0x80) return value;
     }
-    throw broken('a complete integer of at most 5 bytes');
+    throw compressionError('a complete integer of at most 5 bytes');
   }
 }
 
-function broken(expected: string): ConnectionError {
+function compressionError(expected: string): ConnectionError {
   return new ConnectionError(ERROR.COMPRESSION, `Cannot decode headers: expected ${expected}`);
 }

@@ -147,7 +147,7 @@ export class Session implements ConnectionEvents, FrameSink {
     const settings = readSettings(frame);
     if (settings === undefined) return;
     const { sender, open } = this.#streams;
-    if (settings.hasSmallerTable) this.#writer.owesTableSize = true;
+    if (settings.hasSmallerTable) this.#writer.mustSendTableSize = true;
     if (settings.initialWindow !== undefined) {
       sender.changeInitialWindow(settings.initialWindow, open.values());
     }

@@ -21,7 +21,7 @@ export interface Observed<Label extends string> {
  * Returns the values of a scrape. A scrape can pause only between two items, so long work that
  * gives no value must yield `undefined` now and then.
  */
-type Look<Label extends string> = () => Iterable<Observed<Label> | undefined>;
+type Collector<Label extends string> = () => Iterable<Observed<Label> | undefined>;
 
 interface SeriesOf {
   counter: CounterSeries;
@@ -66,7 +66,7 @@ export class Instrument<Label extends string, Series> {
   readonly #series = new Map<string, { readonly labels: Labels<Label>; readonly series: Series }>();
   readonly #lookups: Map<string, Series>[] = [];
   #overflow: Series | undefined;
-  #observe: Look<Label> | undefined;
+  #observe: Collector<Label> | undefined;
 
   constructor(name: string, row: Row<Kind, Label>, create: () => Series, seriesMax: number) {
     this.name = name;
@@ -111,8 +111,8 @@ export class Instrument<Label extends string, Series> {
   }
 
   /** Reads the values at each scrape. For values that another object already keeps. */
-  observe(look: Look<Label>): void {
-    this.#observe = look;
+  observe(collect: Collector<Label>): void {
+    this.#observe = collect;
   }
 
   /** All series, for the scrape. */

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { noticed, noticeFields } from './member-notice.ts';
+import { noticeFields, recipientsOf } from './member-notice.ts';
 
 const group = {
   brokerName: 'a',
@@ -14,7 +14,7 @@ const group = {
 
 test('when a broker has gone, all that are left are told who is the least now', () => {
   const change = { group, offlineAddr: 'm:1' };
-  expect(noticed(change)).toEqual(['s2:1', 's1:1']);
+  expect(recipientsOf(change)).toEqual(['s2:1', 's1:1']);
   expect(noticeFields(change)).toEqual({
     brokerName: 'a',
     minBrokerId: '1',
@@ -25,8 +25,8 @@ test('when a broker has gone, all that are left are told who is the least now', 
 
 test('when a broker has come, it is told to the others, for it knows itself', () => {
   const change = { group, haServerAddr: 'ha:1' };
-  expect(noticed(change)).toEqual(['s2:1']);
+  expect(recipientsOf(change)).toEqual(['s2:1']);
   expect(noticeFields(change)).toMatchObject({ haBrokerAddr: 'ha:1', minBrokerId: '1' });
   const alone = { ...group, addresses: new Map([[0, 'm:1']]) };
-  expect(noticed({ group: alone, haServerAddr: 'ha:1' })).toEqual(['m:1']);
+  expect(recipientsOf({ group: alone, haServerAddr: 'ha:1' })).toEqual(['m:1']);
 });

@@ -6,7 +6,7 @@ import { type MinIdChange, minId } from './routes.ts';
 const { NOTIFY_MIN_BROKER_ID_CHANGE } = brokerRequests;
 
 /** A new broker is not told about itself. When a broker has left, all remaining ones are told. */
-export function noticed({ group, offlineAddr }: MinIdChange): string[] {
+export function recipientsOf({ group, offlineAddr }: MinIdChange): string[] {
   const everyone = offlineAddr !== undefined || group.addresses.size === 1;
   return [...group.addresses]
     .filter(([id]) => everyone || id !== minId(group))
@@ -28,7 +28,7 @@ export function noticeFields({ group, offlineAddr, haServerAddr }: MinIdChange) 
 export function notifyMembers(client: RemotingClient, change: MinIdChange): void {
   const { code } = NOTIFY_MIN_BROKER_ID_CHANGE;
   const fields = noticeFields(change);
-  for (const address of noticed(change)) {
+  for (const address of recipientsOf(change)) {
     client.notify(address, { code, fields }).catch(() => undefined);
   }
 }

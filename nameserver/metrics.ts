@@ -21,14 +21,16 @@ export type NameServerMeter = ReturnType<typeof nameServerMeter>;
 
 /** Values that other objects already keep are read at each scrape. */
 export function observe(
-  shown: NameServerMeter,
+  metrics: NameServerMeter,
   routes: Routes,
   { counts }: Pick<RemotingServer, 'counts'>,
 ): void {
-  const look = (value: () => number) => () => [{ labels: {}, value: value() }];
-  shown.gantry_nameserver_brokers.observe(look(() => routes.live.size));
-  shown.gantry_nameserver_topics.observe(look(() => routes.topics.size));
-  shown.gantry_remoting_connections.observe(look(() => counts.connections));
-  shown.gantry_remoting_connections_accepted_total.observe(look(() => counts.connectionsAccepted));
-  shown.gantry_remoting_malformed_total.observe(look(() => counts.malformedFrames));
+  const collector = (value: () => number) => () => [{ labels: {}, value: value() }];
+  metrics.gantry_nameserver_brokers.observe(collector(() => routes.live.size));
+  metrics.gantry_nameserver_topics.observe(collector(() => routes.topics.size));
+  metrics.gantry_remoting_connections.observe(collector(() => counts.connections));
+  metrics.gantry_remoting_connections_accepted_total.observe(
+    collector(() => counts.connectionsAccepted),
+  );
+  metrics.gantry_remoting_malformed_total.observe(collector(() => counts.malformedFrames));
 }

@@ -36,7 +36,7 @@ export function routeHandlers(
   const { routes, config } = parts;
   const units = (kind: UnitKind) => () => {
     requireEnabled(config.enableTopicList);
-    return listed(unitTopics(routes, kind));
+    return topicListAnswer(unitTopics(routes, kind));
   };
   return {
     GET_ROUTEINFO_BY_TOPIC: (request) => route(parts, request),
@@ -58,12 +58,12 @@ export function routeHandlers(
 
     GET_ALL_TOPIC_LIST_FROM_NAMESERVER: () => {
       requireEnabled(config.enableAllTopicList);
-      return listed([...routes.topics.keys()]);
+      return topicListAnswer([...routes.topics.keys()]);
     },
 
     GET_TOPICS_BY_CLUSTER: ({ header: { cluster } }) => {
       requireEnabled(config.enableTopicList);
-      return listed(topicsOfCluster(routes, cluster));
+      return topicListAnswer(topicsOfCluster(routes, cluster));
     },
 
     GET_SYSTEM_TOPIC_LIST_FROM_NS: () => ({
@@ -108,6 +108,6 @@ function requireEnabled(enabled: boolean): void {
   if (!enabled) throw new Failure('InternalError', 'disable');
 }
 
-function listed(names: readonly string[]): { readonly body: Buffer } {
+function topicListAnswer(names: readonly string[]): { readonly body: Buffer } {
   return { body: topicList.encode({ topicList: names }) };
 }

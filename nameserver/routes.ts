@@ -110,10 +110,10 @@ export class Routes {
     const hasAddress = known?.addresses.has(brokerId) === true;
     if (!hasAddress && registration.topics.size === 1) return { kind: 'refused' };
 
-    this.#leaveFormerName(registration);
+    this.#leaveFormerGroup(registration);
     const group = this.#join(registration);
     const idMin = minId(group);
-    this.#takeTopics(registration, group, takePlace(group, registration));
+    this.#registerTopics(registration, group, assignId(group, registration));
     this.live.put({
       cluster,
       brokerName,
@@ -213,7 +213,7 @@ export class Routes {
   }
 
   /** A renamed broker is removed from its old group, which would otherwise keep it for ever. */
-  #leaveFormerName(registration: BrokerRegistration): void {
+  #leaveFormerGroup(registration: BrokerRegistration): void {
     const former = this.live.find(registration.cluster, registration.brokerAddr)?.brokerName;
     if (former === undefined || former === registration.brokerName) return;
     this.unregister([{ ...registration, brokerName: former }]);
@@ -236,7 +236,7 @@ export class Routes {
   }
 
   /** Only a master registers topics, or the slave with the lowest id if the group has no master. */
-  #takeTopics(registration: BrokerRegistration, group: BrokerGroup, isFirst: boolean): void {
+  #registerTopics(registration: BrokerRegistration, group: BrokerGroup, isFirst: boolean): void {
     const { brokerName, brokerId } = registration;
     const isMaster = brokerId === MASTER_ID;
     if (!isMaster && !isPrimeSlave(registration, group)) return;
@@ -250,7 +250,7 @@ export class Routes {
       const perm = queues.perm & mask;
       this.#setQueues(topic, { brokerName, perm, readQueueNums, writeQueueNums, topicSysFlag });
     }
-    if (isNews) this.#takeMappings(registration.mappings);
+    if (isNews) this.#registerMappings(registration.mappings);
   }
 
   #isNewVersion({ cluster, brokerAddr, dataVersion }: BrokerRegistration): boolean {
@@ -258,7 +258,7 @@ export class Routes {
     return before === undefined || !isSameVersion(before, dataVersion);
   }
 
-  #takeMappings(mappings: readonly TopicQueueMappingInfo[]): void {
+  #registerMappings(mappings: readonly TopicQueueMappingInfo[]): void {
     for (const info of mappings) {
       // A mapping for a topic without queues would never be served, and never be removed.
       if (!this.topics.has(info.topic)) continue;
@@ -341,7 +341,7 @@ export function minId({ addresses }: BrokerGroup): number {
 }
 
 /** Registers a broker under its id; returns whether the id was free. */
-function takePlace({ addresses }: BrokerGroup, { brokerAddr, brokerId }: BrokerIdentity): boolean {
+function assignId({ addresses }: BrokerGroup, { brokerAddr, brokerId }: BrokerIdentity): boolean {
   for (const [id, address] of addresses) {
     // A slave that became master, or a master that became slave, gives up its old id.
     if (address === brokerAddr && id !== brokerId) addresses.delete(id);

@@ -16,7 +16,7 @@ const ERRORS_PER_SECOND = 10;
 const REASON_LENGTH_MAX = 500;
 
 /** Healthy clients get these codes all the time. */
-const USUAL: ReadonlySet<string> = new Set([
+const EXPECTED_CODES: ReadonlySet<string> = new Set([
   'OK',
   'CANCELLED',
   'MESSAGE_NOT_FOUND',
@@ -60,7 +60,7 @@ export class CallLog {
       client,
       ms: Math.round(nowMs - startMs),
     };
-    if (USUAL.has(code)) this.#runtime.log.info('Call served', facts);
+    if (EXPECTED_CODES.has(code)) this.#runtime.log.info('Call served', facts);
     else {
       this.#runtime.log.warn('Call failed', {
         ...facts,
@@ -71,7 +71,7 @@ export class CallLog {
 
   #isLogged(code: string, nowMs: number): boolean {
     if (this.#mode !== 'errors') return this.#mode === 'all';
-    if (USUAL.has(code)) return false;
+    if (EXPECTED_CODES.has(code)) return false;
     const second = Math.floor(nowMs / 1000);
     if (second !== this.#second) this.#errors = 0;
     this.#second = second;

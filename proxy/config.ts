@@ -4,11 +4,11 @@ import {
   bytes,
   type ConfigOf,
   checkTls,
+  type DefaultInputs,
   everyRole,
   flag,
   host,
   integer,
-  type Known,
   oneOf,
   port,
   proxyElsewhere,
@@ -30,7 +30,7 @@ function count(fallback: number, doc: string, min = 1) {
 }
 
 function sameAs(option: string) {
-  return { says: `\`${option}\``, of: (known: Known) => known.text(option) };
+  return { says: `\`${option}\``, of: (known: DefaultInputs) => known.text(option) };
 }
 
 const identity = {
@@ -188,7 +188,8 @@ const receiving = {
 function unlessTestMode(option: string) {
   return {
     says: `\`${option}\`, unless \`tlsTestModeEnable\``,
-    of: (known: Known) => (known.text('tlsTestModeEnable') === 'true' ? '' : known.text(option)),
+    of: (known: DefaultInputs) =>
+      known.text('tlsTestModeEnable') === 'true' ? '' : known.text(option),
   };
 }
 

@@ -15,7 +15,7 @@ import { routeHandlers } from './cluster/route-handlers.ts';
 import type { ProxyConfig } from './config.ts';
 import { type ClientLabels, type ProxyMeter, proxyMetrics } from './metrics.ts';
 import { consumerHandlers } from './receiving/consumer-handlers.ts';
-import { Leases } from './receiving/leases.ts';
+import { ReceiptHandleRenewal } from './receiving/receipt-handle-renewal.ts';
 import { Settlement } from './receiving/settlement.ts';
 import { Relay } from './relay/relay.ts';
 import { producerHandlers } from './sending/producer-handlers.ts';
@@ -37,7 +37,7 @@ type Parts = ReturnType<typeof makeParts>;
 const CONTACT_PAUSE_MS = 500;
 /** Long polls get this long to finish. If one is cut while it takes messages, they stay invisible. */
 const DRAIN_MS = 1000;
-const LOOK_MS = 10;
+const DRAIN_POLL_MS = 10;
 
 /** Resolves when the proxy listens; rejects with a `NetworkError` or a `TlsError`. */
 export async function startProxy(runtime: Runtime, config: ProxyConfig): Promise<RunningProxy> {
@@ -80,7 +80,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     settlement,
     clients: new Clients(clock, cluster, config.channelExpiredTimeout),
     sender: new Sender(clock, cluster, config),
-    leases: new Leases(clock, config, settlement),
+    leases: new ReceiptHandleRenewal(clock, config, settlement),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
   const handlers = {
@@ -134,7 +134,7 @@ async function drain(parts: Parts, server: RemotingServer): Promise<void> {
   const { clock, config, clients, grpc, relay, service } = parts;
   const waitWhile = async (isBusy: () => boolean, limitMs: number): Promise<void> => {
     const endMs = clock.monotonicMs() + limitMs;
-    while (isBusy() && clock.monotonicMs() < endMs) await sleep(clock, LOOK_MS);
+    while (isBusy() && clock.monotonicMs() < endMs) await sleep(clock, DRAIN_POLL_MS);
   };
   await server.stopAccepting();
   grpc.drain();

@@ -34,7 +34,7 @@ const install = fc
 const vote = fc
   .record({
     ...envelope,
-    isTrial: fc.boolean(),
+    isPreVote: fc.boolean(),
     isTransfer: fc.boolean(),
     lastIndex: number,
     lastTerm: number,
@@ -47,6 +47,23 @@ test('every message arrives as it was sent', () => {
       expect(decodeMessage(encodeMessage(message))).toEqual(message);
     }),
   );
+});
+
+test('a pre-vote is spelled isTrial on the wire, as nodes of every version expect', () => {
+  const between = { from: 'a', to: 'b', term: 3 };
+  const request = {
+    kind: 'vote',
+    ...between,
+    isTransfer: false,
+    lastIndex: 7,
+    lastTerm: 2,
+  } as const;
+  const answer = { kind: 'vote-answer', ...between, isGranted: false } as const;
+  for (const rest of [request, answer]) {
+    const bytes = encodeMessage({ ...rest, isPreVote: true });
+    expect(JSON.parse(bytes.toString('utf8', 4))).toEqual({ ...rest, isTrial: true });
+    expect(decodeMessage(bytes)).toEqual({ ...rest, isPreVote: true });
+  }
 });
 
 test('bytes that no node sends are refused, whatever they are', () => {

@@ -26,6 +26,10 @@ export function encodeMessage(message: Message): Buffer {
 }
 
 function headOf(message: Message): unknown {
+  if (message.kind === 'vote' || message.kind === 'vote-answer') {
+    const { isPreVote, ...rest } = message;
+    return { ...rest, isTrial: isPreVote };
+  }
   if (message.kind === 'install') {
     const { data: _, ...snapshot } = message.snapshot;
     return { ...message, snapshot };
@@ -106,6 +110,10 @@ function readHead(text: string): Head {
 export function decodeMessage(bytes: Buffer): Message {
   const dataStart = 4 + bytes.readInt32BE(0);
   const head = readHead(bytes.toString('utf8', 4, dataStart));
+  if (head.kind === 'vote' || head.kind === 'vote-answer') {
+    const { isTrial, ...rest } = head;
+    return { ...rest, isPreVote: isTrial } as unknown as Message;
+  }
   if (head.kind === 'install') {
     const snapshot = { ...head.snapshot, data: bytes.subarray(dataStart) };
     return { ...head, snapshot } as unknown as Message;

@@ -6,10 +6,16 @@
  * Events send nothing by themselves. `messages` returns everything that is due in one call, so
  * entries that were proposed one by one are sent together.
  */
-import { Follower } from './follower.ts';
+import { FollowerProgress } from './follower-progress.ts';
 import type { RaftLog } from './log.ts';
 import { isMajority, reachedByMajority } from './members.ts';
-import type { Append, AppendAnswer, Install, Message, TakeOver } from './message.ts';
+import type {
+  AppendAnswer,
+  AppendEntries,
+  InstallSnapshot,
+  Message,
+  TimeoutNow,
+} from './message.ts';
 
 export interface LeadershipOptions {
   readonly id: string;
@@ -29,7 +35,7 @@ interface WaitingRead {
 export class Leadership {
   readonly #options: LeadershipOptions;
   readonly #log: RaftLog;
-  readonly #followers = new Map<string, Follower>();
+  readonly #followers = new Map<string, FollowerProgress>();
   /** The first entry of this term. Once it is committed, the leader knows the commit index. */
   readonly #firstIndex: number;
   /** The last index that this node has on its own disk. */
@@ -47,7 +53,7 @@ export class Leadership {
     this.#saved = saved;
     this.#options = options;
     this.#firstIndex = log.lastIndex + 1;
-    this.followMembers();
+    this.updateFollowers();
   }
 
   get transferTarget(): string | undefined {
@@ -55,18 +61,21 @@ export class Leadership {
   }
 
   /** Whether another member holds the log up to `index`, and counts for a quorum. */
-  hasAll(id: string, index: number): boolean {
-    return this.#counted(id, 'match') >= index;
+  isCaughtUp(id: string, index: number): boolean {
+    return this.#quorumValue(id, 'match') >= index;
   }
 
   /** Adds and removes followers to match the current members. */
-  followMembers(): void {
+  updateFollowers(): void {
     const ids = new Set(this.#log.members.map(({ id }) => id));
     ids.delete(this.#options.id);
     for (const id of this.#followers.keys()) if (!ids.has(id)) this.#followers.delete(id);
     for (const id of ids) {
       if (this.#followers.has(id)) continue;
-      this.#followers.set(id, new Follower(this.#log.lastIndex + 1, this.#options.inFlightMax));
+      this.#followers.set(
+        id,
+        new FollowerProgress(this.#log.lastIndex + 1, this.#options.inFlightMax),
+      );
     }
   }
 
@@ -88,7 +97,7 @@ export class Leadership {
   }
 
   /** Whether a majority answered since the last call. */
-  countActive(): boolean {
+  checkQuorum(): boolean {
     const isActive = (id: string): boolean =>
       id === this.#options.id || this.#followers.get(id)?.isActive === true;
     const enough = isMajority(this.#log.members, isActive);
@@ -100,43 +109,44 @@ export class Leadership {
     const follower = this.#followers.get(answer.from);
     if (follower === undefined) return;
     follower.isActive = true;
-    if (answer.isBehind && !follower.isBehind) follower.onLost(this.#log.lastIndex + 1);
+    if (answer.isBehind && !follower.isBehind) follower.onDataLost(this.#log.lastIndex + 1);
     follower.isBehind = answer.isBehind;
     follower.round = Math.max(follower.round, answer.round);
     if (answer.isAccepted) follower.onAccepted(answer.index);
     else {
       const shared = this.#log.lastUpTo(answer.hintIndex, answer.hintTerm);
-      follower.onRefused(answer.index, shared.index + 1);
+      follower.onRejected(answer.index, shared.index + 1);
     }
   }
 
   /** The last entry that is committed, given that all up to `commit` are. */
   committed(commit: number): number {
     const reached = reachedByMajority(this.#log.members, (id) =>
-      id === this.#options.id ? this.#saved : this.#counted(id, 'match'),
+      id === this.#options.id ? this.#saved : this.#quorumValue(id, 'match'),
     );
     // An entry of an older term may still be replaced, even if a majority has it.
     if (this.#log.termAt(reached) !== this.#options.term) return commit;
     return Math.max(commit, reached);
   }
 
-  #counted(id: string, what: 'match' | 'round'): number {
+  #quorumValue(id: string, what: 'match' | 'round'): number {
     const follower = this.#followers.get(id);
     return follower === undefined || follower.isBehind ? 0 : follower[what];
   }
 
   /** Members that have lost, or may have lost, data that the group relies on. */
   get behind(): string[] {
-    const mayLack = ({ isBehind, match }: Follower): boolean => isBehind || match === 0;
+    const mayLack = ({ isBehind, match }: FollowerProgress): boolean => isBehind || match === 0;
     return [...this.#followers].filter(([, follower]) => mayLack(follower)).map(([id]) => id);
   }
 
   /**
    * Whether a member that lost its data has the whole log again and needs a new entry to prove it.
    */
-  owesProof(commit: number): boolean {
+  needsCatchUpEntry(commit: number): boolean {
     const { lastIndex } = this.#log;
-    const waits = ({ isBehind, match }: Follower): boolean => isBehind && match === lastIndex;
+    const waits = ({ isBehind, match }: FollowerProgress): boolean =>
+      isBehind && match === lastIndex;
     return commit === lastIndex && [...this.#followers.values()].some(waits);
   }
 
@@ -151,7 +161,7 @@ export class Leadership {
   takeReads(commit: number): number[] {
     if (this.#reads.length === 0 || commit < this.#firstIndex) return [];
     const confirmed = reachedByMajority(this.#log.members, (id) =>
-      id === this.#options.id ? this.#round : this.#counted(id, 'round'),
+      id === this.#options.id ? this.#round : this.#quorumValue(id, 'round'),
     );
     const ready = this.#reads.filter(({ round }) => round <= confirmed);
     this.#reads = this.#reads.filter(({ round }) => round > confirmed);
@@ -173,13 +183,13 @@ export class Leadership {
     if (transfer !== undefined && !transfer.isSent) {
       if (this.#followers.get(transfer.to)?.match === this.#log.lastIndex) {
         transfer.isSent = true;
-        messages.push({ kind: 'take-over', ...this.#envelope(transfer.to) } satisfies TakeOver);
+        messages.push({ kind: 'take-over', ...this.#envelope(transfer.to) } satisfies TimeoutNow);
       }
     }
     return messages;
   }
 
-  #messagesTo(to: string, follower: Follower, commit: number): Message[] {
+  #messagesTo(to: string, follower: FollowerProgress, commit: number): Message[] {
     const messages: Message[] = [];
     while (follower.mayGetEntries && follower.next <= this.#log.lastIndex) {
       if (this.#log.termAt(follower.next - 1) === undefined) {
@@ -190,9 +200,9 @@ export class Leadership {
       const entries = this.#log.slice(follower.next, this.#log.lastIndex, appendBytesMax);
       messages.push(this.#append(to, follower, { entries, commit }));
     }
-    const isNews =
-      this.#isHeartbeatDue || this.#round > this.#sentRound || commit > follower.toldCommit;
-    if (messages.length === 0 && isNews) {
+    const isDue =
+      this.#isHeartbeatDue || this.#round > this.#sentRound || commit > follower.sentCommit;
+    if (messages.length === 0 && isDue) {
       messages.push(this.#append(to, follower, { entries: [], commit }));
     }
     return messages;
@@ -200,15 +210,15 @@ export class Leadership {
 
   #append(
     to: string,
-    follower: Follower,
-    { entries, commit }: Pick<Append, 'entries' | 'commit'>,
-  ): Append {
+    follower: FollowerProgress,
+    { entries, commit }: Pick<AppendEntries, 'entries' | 'commit'>,
+  ): AppendEntries {
     // While a snapshot is on its way, no entry is known to match. Index 0 matches every log.
     const isKnown = this.#log.termAt(follower.next - 1) !== undefined;
     const previousIndex = follower.state === 'installing' || !isKnown ? 0 : follower.next - 1;
     const last = entries.at(-1);
     if (last !== undefined) follower.onSent(last.index);
-    follower.toldCommit = commit;
+    follower.sentCommit = commit;
     return {
       kind: 'append',
       ...this.#envelope(to),
@@ -221,7 +231,7 @@ export class Leadership {
     };
   }
 
-  #install(to: string, follower: Follower): Install {
+  #install(to: string, follower: FollowerProgress): InstallSnapshot {
     const { snapshot } = this.#log;
     follower.onInstall(snapshot.index);
     return { kind: 'install', ...this.#envelope(to), snapshot, round: this.#round };

@@ -76,7 +76,7 @@ export class RaftLog {
   }
 
   /** Removes all entries from `index` on. */
-  cutFrom(index: number): void {
+  truncateFrom(index: number): void {
     assert(index > this.#snapshot.index, 'a cut behind the snapshot');
     this.#entries.length = Math.max(0, index - this.#snapshot.index - 1);
     this.#memberships = this.#memberships.filter(

@@ -10,7 +10,7 @@
  * A group counts as new while a majority of its nodes have no data: if a majority lose their disks
  * at once, they start a new group.
  */
-import type { Append, Install, Message, Vote } from './message.ts';
+import type { AppendEntries, InstallSnapshot, Message, Vote } from './message.ts';
 
 /** Whether the message comes from a group that has just been started. */
 function isOfNewGroup(message: Message): boolean {
@@ -31,7 +31,7 @@ export class CatchingUp {
   #until = 0;
 
   /** Returns `vote`, or, once the node has caught up, a vote for the leader of this term. */
-  follow(message: Append | Install, commit: number, vote: Vote): Vote {
+  follow(message: AppendEntries | InstallSnapshot, commit: number, vote: Vote): Vote {
     if (vote.isBehind !== true || message.kind === 'install') return vote;
     if (this.#term !== message.term) {
       this.#term = message.term;

@@ -51,7 +51,7 @@ interface Envelope {
  */
 export interface VoteRequest extends Envelope {
   readonly kind: 'vote';
-  readonly isTrial: boolean;
+  readonly isPreVote: boolean;
   /** A leadership transfer: voters need not wait for the leader to time out. */
   readonly isTransfer: boolean;
   readonly lastIndex: number;
@@ -60,12 +60,12 @@ export interface VoteRequest extends Envelope {
 
 export interface VoteAnswer extends Envelope {
   readonly kind: 'vote-answer';
-  readonly isTrial: boolean;
+  readonly isPreVote: boolean;
   readonly isGranted: boolean;
 }
 
 /** Entries that follow the one at `previousIndex`. An append without entries is a heartbeat. */
-export interface Append extends Envelope {
+export interface AppendEntries extends Envelope {
   readonly kind: 'append';
   readonly previousIndex: number;
   readonly previousTerm: number;
@@ -90,15 +90,21 @@ export interface AppendAnswer extends Envelope {
   readonly round: number;
 }
 
-export interface Install extends Envelope {
+export interface InstallSnapshot extends Envelope {
   readonly kind: 'install';
   readonly snapshot: Snapshot;
   readonly round: number;
 }
 
 /** Leadership transfer (TimeoutNow): asks an up-to-date follower to start an election at once. */
-export interface TakeOver extends Envelope {
+export interface TimeoutNow extends Envelope {
   readonly kind: 'take-over';
 }
 
-export type Message = VoteRequest | VoteAnswer | Append | AppendAnswer | Install | TakeOver;
+export type Message =
+  | VoteRequest
+  | VoteAnswer
+  | AppendEntries
+  | AppendAnswer
+  | InstallSnapshot
+  | TimeoutNow;

@@ -11,7 +11,7 @@ import { type Effects, type Proposed, Raft, type Refusal } from './raft.ts';
 import { RaftStorage } from './storage.ts';
 
 /** The state that a group replicates. The same entries must give the same state on every node. */
-export interface Machine {
+export interface StateMachine {
   /** The result is returned to the caller of `propose`, if the entry was proposed on this node. */
   apply(data: Buffer): unknown;
   save(): Buffer;
@@ -47,7 +47,7 @@ export class RaftRefusal extends Error {
   }
 }
 
-interface Waiting {
+interface Waiter {
   readonly term: number;
   readonly resolve: (result: unknown) => void;
   readonly reject: (error: RaftRefusal) => void;
@@ -61,27 +61,27 @@ const DISK_RETRY_MS = 1000;
 export class RaftNode {
   readonly #runtime: Runtime;
   readonly #options: RaftNodeOptions;
-  readonly #machine: Machine;
+  readonly #stateMachine: StateMachine;
   readonly #raft: Raft;
   readonly #storage: RaftStorage;
   readonly #ticks: Timer;
   /** The callers that wait for a proposed entry, by the index of the entry. */
-  readonly #proposals = new Map<number, Waiting>();
-  readonly #reads = new Map<number, Waiting>();
+  readonly #proposals = new Map<number, Waiter>();
+  readonly #reads = new Map<number, Waiter>();
   #ticket = 0;
   #fileBytesAtSnapshot: number;
   #isScheduled = false;
   #isBusy = false;
   #isClosed = false;
-  #seen = '';
+  #lastTermAndLeader = '';
 
   /** Throws a `DiskError` if its file cannot be read. */
-  constructor(runtime: Runtime, machine: Machine, options: RaftNodeOptions) {
+  constructor(runtime: Runtime, machine: StateMachine, options: RaftNodeOptions) {
     const { disk, random, clock } = runtime;
     const { id, path, members, heartbeatMs, electionMs } = options;
     const { storage, stored } = RaftStorage.open(disk, path, members);
     this.#runtime = runtime;
-    this.#machine = machine;
+    this.#stateMachine = machine;
     this.#options = options;
     this.#storage = storage;
     this.#fileBytesAtSnapshot = storage.bytes;
@@ -123,8 +123,8 @@ export class RaftNode {
   }
 
   /** Whether another member has all committed entries; false unless this node is the leader. */
-  hasAll(id: string): boolean {
-    return this.#raft.hasAll(id);
+  isCaughtUp(id: string): boolean {
+    return this.#raft.isCaughtUp(id);
   }
 
   get lastIndex(): number {
@@ -189,7 +189,7 @@ export class RaftNode {
     return this.#wait(this.#proposals, proposed.index);
   }
 
-  #wait(table: Map<number, Waiting>, key: number): Promise<unknown> {
+  #wait(table: Map<number, Waiter>, key: number): Promise<unknown> {
     const { promise, resolve, reject } = Promise.withResolvers();
     // An earlier caller may wait for an entry that this one has replaced.
     table.get(key)?.reject(new RaftRefusal('NotLeader'));
@@ -210,7 +210,7 @@ export class RaftNode {
 
   async #run(): Promise<void> {
     this.#isBusy = true;
-    for (let effects = this.#take(); effects !== undefined; effects = this.#take()) {
+    for (let effects = this.#takeEffects(); effects !== undefined; effects = this.#takeEffects()) {
       this.#send(effects.messagesNow);
       await this.#save(effects);
       if (this.#isClosed) break;
@@ -222,9 +222,9 @@ export class RaftNode {
     if (this.#isClosed) this.#storage.close();
   }
 
-  #take(): Effects | undefined {
+  #takeEffects(): Effects | undefined {
     if (this.#isClosed) return undefined;
-    this.#noticeChange();
+    this.#checkLeaderChange();
     return this.#raft.takeEffects();
   }
 
@@ -253,9 +253,9 @@ export class RaftNode {
   }
 
   #apply({ snapshot, committed, reads }: Effects): void {
-    if (snapshot !== undefined) this.#machine.load(snapshot.data);
+    if (snapshot !== undefined) this.#stateMachine.load(snapshot.data);
     for (const { index, term, kind, data } of committed) {
-      const result = kind === 'data' ? this.#machine.apply(data) : undefined;
+      const result = kind === 'data' ? this.#stateMachine.apply(data) : undefined;
       const waiting = this.#proposals.get(index);
       this.#proposals.delete(index);
       if (waiting?.term === term) waiting.resolve(result);
@@ -272,7 +272,7 @@ export class RaftNode {
     if (this.#storage.bytes - this.#fileBytesAtSnapshot < fileGrowthMax) return;
     const { appliedIndex, snapshotIndex } = this.#raft;
     if (appliedIndex <= snapshotIndex) return;
-    const snapshot = this.#raft.compact(appliedIndex, this.#machine.save());
+    const snapshot = this.#raft.compact(appliedIndex, this.#stateMachine.save());
     try {
       this.#storage.rewrite(this.#raft.vote, snapshot, this.#raft.entriesAfterSnapshot);
     } catch (error) {
@@ -282,10 +282,10 @@ export class RaftNode {
     this.#fileBytesAtSnapshot = this.#storage.bytes;
   }
 
-  #noticeChange(): void {
+  #checkLeaderChange(): void {
     const now = `${this.#raft.term} ${this.#raft.leader ?? ''}`;
-    if (now === this.#seen) return;
-    this.#seen = now;
+    if (now === this.#lastTermAndLeader) return;
+    this.#lastTermAndLeader = now;
     if (!this.#raft.isLeader) this.#rejectAll('NotLeader');
     this.#options.onChange?.();
   }

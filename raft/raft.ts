@@ -7,17 +7,17 @@
  * at a time (§4.1), pipelining (§10.2), and reads that a majority confirms (ReadIndex, §6.4).
  */
 import { assert } from '../runtime/mod.ts';
-import { Election } from './election.ts';
+import { Election } from './leader-election-and-pre-vote.ts';
 import { Leadership, type LeadershipOptions } from './leadership.ts';
 import { RaftLog } from './log.ts';
 import { CatchingUp, voteIn } from './lost-data.ts';
 import { encodeMembers, isVoter, refusalOfChange, votersOf } from './members.ts';
 import type {
-  Append,
   AppendAnswer,
+  AppendEntries,
   Entry,
   EntryKind,
-  Install,
+  InstallSnapshot,
   Member,
   Message,
   Snapshot,
@@ -32,7 +32,7 @@ export interface RaftOptions extends Omit<LeadershipOptions, 'term'> {
 }
 
 /** What a node had on disk when it started. */
-export interface Stored {
+export interface PersistentState {
   readonly vote: Vote;
   readonly snapshot: Snapshot;
   readonly entries: readonly Entry[];
@@ -62,7 +62,7 @@ export interface Proposed {
   readonly term: number;
 }
 
-const NOTHING = Buffer.alloc(0);
+const NO_DATA = Buffer.alloc(0);
 
 export class Raft {
   readonly #options: RaftOptions;
@@ -74,8 +74,8 @@ export class Raft {
   #leadership: Leadership | undefined;
   #commit: number;
   /** Ticks since the last message of a leader, or of a candidate that got this node's vote. */
-  #quietTicks = 0;
-  #patienceTicks = 0;
+  #electionElapsedTicks = 0;
+  #electionTimeoutTicks = 0;
 
   // What `takeEffects` has handed out.
   #takenVote: Vote;
@@ -86,7 +86,7 @@ export class Raft {
   /** The last durable index, as reported by `onSaved`. */
   #saved: number;
 
-  constructor(options: RaftOptions, { vote, snapshot, entries }: Stored) {
+  constructor(options: RaftOptions, { vote, snapshot, entries }: PersistentState) {
     this.#options = options;
     this.#log = new RaftLog(snapshot, entries);
     this.#vote = vote;
@@ -95,7 +95,7 @@ export class Raft {
     this.#takenCommit = snapshot.index;
     this.#takenEntries = this.#log.lastIndex;
     this.#saved = this.#log.lastIndex;
-    this.#follow(undefined);
+    this.#becomeFollower(undefined);
   }
 
   get term(): number {
@@ -142,27 +142,27 @@ export class Raft {
   }
 
   /** Whether another member has all committed entries; false unless this node is the leader. */
-  hasAll(id: string): boolean {
-    return this.#leadership?.hasAll(id, this.#commit) ?? false;
+  isCaughtUp(id: string): boolean {
+    return this.#leadership?.isCaughtUp(id, this.#commit) ?? false;
   }
 
   tick(): void {
-    this.#quietTicks++;
+    this.#electionElapsedTicks++;
     if (this.#leadership !== undefined) {
       this.#leadership.tick();
-      if (this.#leadership.owesProof(this.#commit)) this.#appendOwn('empty', NOTHING);
-      if (this.#quietTicks < this.#options.electionTicks) return;
-      this.#quietTicks = 0;
-      if (!this.#leadership.countActive()) this.#follow(undefined);
-    } else if (this.#quietTicks >= this.#patienceTicks && this.#mayLead()) {
-      this.#campaign(new Election(true, false));
+      if (this.#leadership.needsCatchUpEntry(this.#commit)) this.#appendOwn('empty', NO_DATA);
+      if (this.#electionElapsedTicks < this.#options.electionTicks) return;
+      this.#electionElapsedTicks = 0;
+      if (!this.#leadership.checkQuorum()) this.#becomeFollower(undefined);
+    } else if (this.#electionElapsedTicks >= this.#electionTimeoutTicks && this.#mayCampaign()) {
+      this.#campaign(Election.preVote());
     }
   }
 
   /** Starts a pre-vote without waiting for the election timeout. */
   campaign(): void {
-    if (this.#leadership === undefined && this.#mayLead()) {
-      this.#campaign(new Election(true, false));
+    if (this.#leadership === undefined && this.#mayCampaign()) {
+      this.#campaign(Election.preVote());
     }
   }
 
@@ -184,7 +184,7 @@ export class Raft {
     // A voter that is behind cannot vote, so the new group might have no majority.
     if (this.#leadership.behind.some((id) => isVoter(members, id))) return 'ChangeUnderWay';
     const proposed = this.#appendOwn('members', encodeMembers(members));
-    this.#leadership.followMembers();
+    this.#leadership.updateFollowers();
     return proposed;
   }
 
@@ -206,7 +206,7 @@ export class Raft {
   }
 
   step(message: Message): void {
-    if (message.term > this.term && !this.#meetNewerTerm(message)) return;
+    if (message.term > this.term && !this.#onNewerTerm(message)) return;
     if (message.term < this.term) {
       this.#answerOlderTerm(message);
       return;
@@ -214,8 +214,8 @@ export class Raft {
     if (message.kind === 'vote') this.#onVoteRequest(message);
     else if (message.kind === 'vote-answer') this.#onVoteAnswer(message);
     else if (message.kind === 'append-answer') this.#leadership?.onAnswer(message);
-    else if (message.kind === 'take-over') this.#takeOver();
-    else this.#onLeader(message);
+    else if (message.kind === 'take-over') this.#onTimeoutNow();
+    else this.#onLeaderMessage(message);
   }
 
   /** All entries up to `index`, as they were handed out, are durable. */
@@ -265,7 +265,7 @@ export class Raft {
     this.#commit = leadership.committed(this.#commit);
     const reads = leadership.takeReads(this.#commit);
     const isRemoved = !isVoter(this.#log.members, this.#options.id);
-    if (isRemoved && this.#log.membersIndex <= this.#commit) this.#follow(undefined);
+    if (isRemoved && this.#log.membersIndex <= this.#commit) this.#becomeFollower(undefined);
     return reads;
   }
 
@@ -273,7 +273,7 @@ export class Raft {
    * A node that was removed as a voter may still be needed to commit its own removal: it may hold
    * the only copy of that entry.
    */
-  #mayLead(): boolean {
+  #mayCampaign(): boolean {
     const { id } = this.#options;
     if (this.#vote.isBehind === true) return false;
     if (isVoter(this.#log.members, id)) return true;
@@ -287,26 +287,26 @@ export class Raft {
   }
 
   /** Returns whether the message needs further handling. */
-  #meetNewerTerm(message: Message): boolean {
+  #onNewerTerm(message: Message): boolean {
     if (message.kind === 'vote') {
-      const hearsLeader =
-        this.#leader !== undefined && this.#quietTicks < this.#options.electionTicks;
-      if (hearsLeader && !message.isTransfer) return false;
-      if (message.isTrial) {
+      const hasLiveLeader =
+        this.#leader !== undefined && this.#electionElapsedTicks < this.#options.electionTicks;
+      if (hasLiveLeader && !message.isTransfer) return false;
+      if (message.isPreVote) {
         const isGranted = this.#mayVoteFor(message);
         this.#answerVote(message, isGranted, isGranted ? message.term : this.term);
         return false;
       }
     }
     // A granted pre-vote carries the term that the candidate would have.
-    if (message.kind === 'vote-answer' && message.isTrial && message.isGranted) {
+    if (message.kind === 'vote-answer' && message.isPreVote && message.isGranted) {
       this.#onVoteAnswer(message);
       return false;
     }
     // An answer to a vote request does not show whether the group has data.
     if (this.#isNew && message.kind === 'vote-answer') return false;
     this.#vote = voteIn(message, this.#vote, this.#isNew);
-    this.#follow(undefined);
+    this.#becomeFollower(undefined);
     return true;
   }
 
@@ -335,49 +335,49 @@ export class Raft {
     const { votedFor } = this.#vote;
     const isFree = votedFor === undefined ? this.#leader === undefined : votedFor === request.from;
     const isGranted = isFree && this.#mayVoteFor(request);
-    if (isGranted && !request.isTrial) {
+    if (isGranted && !request.isPreVote) {
       if (votedFor === undefined) this.#vote = { term: this.term, votedFor: request.from };
-      this.#quietTicks = 0;
+      this.#electionElapsedTicks = 0;
     }
     this.#answerVote(request, isGranted, this.term);
   }
 
   #answerVote(request: VoteRequest, isGranted: boolean, term: number): void {
-    const { from: to, isTrial } = request;
+    const { from: to, isPreVote } = request;
     this.#messages.push({
       kind: 'vote-answer',
       from: this.#options.id,
       to,
       term,
-      isTrial,
+      isPreVote,
       isGranted,
     });
   }
 
-  #onVoteAnswer({ from, isTrial, isGranted }: VoteAnswer): void {
+  #onVoteAnswer({ from, isPreVote, isGranted }: VoteAnswer): void {
     const election = this.#election;
-    if (election === undefined || election.isTrial !== isTrial) return;
+    if (election === undefined || election.isPreVote !== isPreVote) return;
     election.add(from, isGranted);
     this.#countVotes(election);
   }
 
   #campaign(election: Election): void {
-    this.#follow(undefined);
+    this.#becomeFollower(undefined);
     this.#election = election;
     const { id } = this.#options;
     const term = this.term + 1;
-    if (!election.isTrial) this.#vote = { term, votedFor: id };
+    if (!election.isPreVote) this.#vote = { term, votedFor: id };
     election.add(id, true);
     for (const to of votersOf(this.#log.members)) {
       if (to === id) continue;
-      const { isTrial, isTransfer } = election;
+      const { isPreVote, isTransfer } = election;
       const { lastIndex, lastTerm } = this.#log;
       this.#messages.push({
         kind: 'vote',
         from: id,
         to,
         term,
-        isTrial,
+        isPreVote,
         isTransfer,
         lastIndex,
         lastTerm,
@@ -386,51 +386,51 @@ export class Raft {
     this.#countVotes(election);
   }
 
-  #takeOver(): void {
-    if (this.#leadership !== undefined || !this.#mayLead()) return;
-    this.#campaign(new Election(false, true));
+  #onTimeoutNow(): void {
+    if (this.#leadership !== undefined || !this.#mayCampaign()) return;
+    this.#campaign(Election.forTransfer());
   }
 
   #countVotes(election: Election): void {
     const { members } = this.#log;
     if (election.isWon(members)) {
-      if (election.isTrial) this.#campaign(new Election(false, election.isTransfer));
-      else this.#lead();
+      if (election.isPreVote) this.#campaign(Election.afterPreVote());
+      else this.#becomeLeader();
     } else if (election.isLost(members)) {
       this.#election = undefined;
     }
   }
 
-  #lead(): void {
+  #becomeLeader(): void {
     this.#election = undefined;
     this.#leader = this.#options.id;
-    this.#quietTicks = 0;
+    this.#electionElapsedTicks = 0;
     this.#leadership = new Leadership(this.#log, this.#saved, {
       ...this.#options,
       term: this.term,
     });
-    this.#appendOwn('empty', NOTHING);
+    this.#appendOwn('empty', NO_DATA);
   }
 
-  #follow(leader: string | undefined): void {
+  #becomeFollower(leader: string | undefined): void {
     const { electionTicks, random } = this.#options;
     this.#leader = leader;
     this.#election = undefined;
     this.#leadership = undefined;
-    this.#quietTicks = 0;
-    this.#patienceTicks = electionTicks + random(electionTicks);
+    this.#electionElapsedTicks = 0;
+    this.#electionTimeoutTicks = electionTicks + random(electionTicks);
   }
 
-  #onLeader(message: Append | Install): void {
+  #onLeaderMessage(message: AppendEntries | InstallSnapshot): void {
     assert(this.#leadership === undefined, 'one leader a term');
-    if (this.#leader !== message.from) this.#follow(message.from);
-    this.#quietTicks = 0;
+    if (this.#leader !== message.from) this.#becomeFollower(message.from);
+    this.#electionElapsedTicks = 0;
     if (message.kind === 'append') this.#onAppend(message);
     else this.#onInstall(message);
     this.#vote = this.#catchingUp.follow(message, this.#commit, this.#vote);
   }
 
-  #onAppend(message: Append): void {
+  #onAppend(message: AppendEntries): void {
     const { previousIndex, previousTerm, entries } = message;
     const last = previousIndex + entries.length;
     if (previousIndex < this.#commit) {
@@ -451,13 +451,13 @@ export class Raft {
   #replaceFrom(entries: readonly Entry[]): void {
     const first = entries[0]?.index ?? 0;
     assert(first > this.#commit, 'no change to what is committed');
-    if (first <= this.#log.lastIndex) this.#log.cutFrom(first);
+    if (first <= this.#log.lastIndex) this.#log.truncateFrom(first);
     this.#takenEntries = Math.min(this.#takenEntries, first - 1);
     this.#saved = Math.min(this.#saved, first - 1);
     this.#log.append(entries);
   }
 
-  #onInstall(message: Install): void {
+  #onInstall(message: InstallSnapshot): void {
     const { snapshot } = message;
     if (snapshot.index > this.#commit) {
       if (this.#log.termAt(snapshot.index) === snapshot.term) {
@@ -475,7 +475,7 @@ export class Raft {
   }
 
   #answerAppend(
-    { from: to, round, ...message }: Append | Install,
+    { from: to, round, ...message }: AppendEntries | InstallSnapshot,
     { isAccepted, index }: Pick<AppendAnswer, 'isAccepted' | 'index'>,
   ): void {
     const limit = message.kind === 'append' ? message.previousTerm : 0;

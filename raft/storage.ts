@@ -16,7 +16,7 @@ import { crc32, readLong, writeLong } from '../protocol/mod.ts';
 import { type Disk, DiskError, type OpenFile, readBytes, replaceFile } from '../runtime/mod.ts';
 import { decodeMembers, encodeMembers } from './members.ts';
 import type { Entry, EntryKind, Member, Snapshot, Vote } from './message.ts';
-import type { Effects, Stored } from './raft.ts';
+import type { Effects, PersistentState } from './raft.ts';
 
 const HEADER_BYTES = 33;
 const kinds = [
@@ -48,10 +48,10 @@ export class RaftStorage {
     disk: Disk,
     path: string,
     members: readonly Member[],
-  ): { readonly storage: RaftStorage; readonly stored: Stored } {
+  ): { readonly storage: RaftStorage; readonly stored: PersistentState } {
     const first = { index: 0, term: 0, members, data: Buffer.alloc(0) };
     if (!disk.exists(path)) {
-      replaceFile(disk, path, whole({ term: 0, votedFor: undefined }, first, []));
+      replaceFile(disk, path, encodeFile({ term: 0, votedFor: undefined }, first, []));
     }
     const { rows, end } = readRows(readBytes(disk, path), path);
     const file = disk.open(path, 'existing');
@@ -91,7 +91,7 @@ export class RaftStorage {
 
   /** Replaces the file. Durable when it returns; throws a `DiskError`, and the old file remains. */
   rewrite(vote: Vote, snapshot: Snapshot, entries: readonly Entry[]): void {
-    const content = whole(vote, snapshot, entries);
+    const content = encodeFile(vote, snapshot, entries);
     replaceFile(this.#disk, this.#path, content);
     this.#file.close();
     this.#file = this.#disk.open(this.#path, 'existing');
@@ -103,7 +103,11 @@ export class RaftStorage {
   }
 }
 
-function whole(vote: Vote, { members, ...snapshot }: Snapshot, entries: readonly Entry[]): Buffer {
+function encodeFile(
+  vote: Vote,
+  { members, ...snapshot }: Snapshot,
+  entries: readonly Entry[],
+): Buffer {
   const { index, term } = snapshot;
   const rows: Row[] = [
     { kind: 'members', index, term, data: encodeMembers(members) },
@@ -122,7 +126,7 @@ function rowOfEntry({ kind, ...entry }: Entry): Row {
   return { kind: `entry ${kind}`, ...entry };
 }
 
-function replay(rows: readonly Row[]): Stored {
+function replay(rows: readonly Row[]): PersistentState {
   let vote: Vote = { term: 0, votedFor: undefined };
   let members: readonly Member[] = [];
   let snapshot: Snapshot = { index: 0, term: 0, members, data: Buffer.alloc(0) };

@@ -8,14 +8,14 @@ import {
   sleep,
 } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
-import { completed } from './command-to-send.ts';
+import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import { RemotingServer } from './server.ts';
 
 const PORT = 9876;
 const { GET_KV_CONFIG } = nameServerRequests;
 const request = encodeCommand(
-  completed({ code: GET_KV_CONFIG.code, fields: { namespace: 'n', key: 'k' } }, 7, 0),
+  toCommand({ code: GET_KV_CONFIG.code, fields: { namespace: 'n', key: 'k' } }, 7, 0),
 );
 
 /** Answers with who it takes the client for. */

@@ -11,7 +11,7 @@
 import { decodeCommand, isResponse, MalformedFrame } from '../protocol/mod.ts';
 import type { Address, Clock, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
 import { answer } from './answer.ts';
-import { recogniseOpening } from './first-bytes.ts';
+import { detectProtocol } from './first-bytes.ts';
 import { FrameCutter } from './frame-cutter.ts';
 import { readProxyHeader } from './proxy-header.ts';
 import type { ServerConnection } from './server-connection.ts';
@@ -40,7 +40,7 @@ export class AcceptedConnection implements ConnectionEvents {
   readonly #channel: ServerConnection;
   readonly #parts: AcceptedParts;
   #connection: Connection;
-  #kept: Buffer = NOTHING;
+  #buffered: Buffer = NOTHING;
   #deadline: Timer | undefined;
   #isProxied = false;
   #isSecure = false;
@@ -53,10 +53,10 @@ export class AcceptedConnection implements ConnectionEvents {
 
   onData(bytes: Buffer): void {
     if (this.#channel.closed) return;
-    const all = this.#kept.length === 0 ? bytes : Buffer.concat([this.#kept, bytes]);
-    this.#kept = NOTHING;
+    const all = this.#buffered.length === 0 ? bytes : Buffer.concat([this.#buffered, bytes]);
+    this.#buffered = NOTHING;
     try {
-      this.#look(all);
+      this.#detectProtocol(all);
     } catch (error) {
       if (!(error instanceof MalformedFrame)) throw error;
       this.#fail(error.message);
@@ -72,10 +72,10 @@ export class AcceptedConnection implements ConnectionEvents {
     this.#channel.events.onClose(error);
   }
 
-  #look(bytes: Buffer): void {
+  #detectProtocol(bytes: Buffer): void {
     const { http2 } = this.#parts;
-    const opening = recogniseOpening(bytes);
-    if (opening === undefined) this.#keep(bytes);
+    const opening = detectProtocol(bytes);
+    if (opening === undefined) this.#buffer(bytes);
     else if (opening === 'frames') this.#beginFrames(bytes);
     else if (opening === 'HTTP/2' && http2 !== undefined) this.#beginHttp2(bytes, http2);
     else if (opening === 'PROXY protocol' && !this.#isProxied && !this.#isSecure) {
@@ -85,12 +85,12 @@ export class AcceptedConnection implements ConnectionEvents {
   }
 
   /** Buffers the bytes until more arrive. The time limit runs only while bytes are buffered. */
-  #keep(bytes: Buffer): void {
+  #buffer(bytes: Buffer): void {
     if (bytes.length === 0) {
       this.#endWaiting();
       return;
     }
-    this.#kept = Buffer.from(bytes);
+    this.#buffered = Buffer.from(bytes);
     this.#deadline ??= this.#parts.clock.after(OPENING_MS_MAX, () => {
       this.#fail(`Expected to know what it speaks within ${OPENING_MS_MAX} ms`);
     });
@@ -99,12 +99,12 @@ export class AcceptedConnection implements ConnectionEvents {
   #takeProxyHeader(bytes: Buffer): void {
     const header = readProxyHeader(bytes);
     if (header === undefined) {
-      this.#keep(bytes);
+      this.#buffer(bytes);
       return;
     }
     this.#isProxied = true;
     if (header.source !== undefined) this.#channel.remote = header.source;
-    this.#look(bytes.subarray(header.bytes));
+    this.#detectProtocol(bytes.subarray(header.bytes));
   }
 
   #beginTls(bytes: Buffer): void {

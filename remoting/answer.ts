@@ -2,7 +2,7 @@
 import { ANSWER_FLAG, type Command, Failure, isOneway, responseCodes } from '../protocol/mod.ts';
 import { DiskError, NetworkError } from '../runtime/mod.ts';
 import type { Channel } from './channel.ts';
-import { completed, type Outgoing } from './command-to-send.ts';
+import { type Outgoing, toCommand } from './command-to-send.ts';
 
 /**
  * Uses the serialization of the request: a client that sends JSON may not understand the binary
@@ -15,7 +15,7 @@ export function answer(
 ): void {
   if (isOneway(command)) return;
   const { serialization, opaque } = command;
-  connection.send(completed({ ...outcome, serialization }, opaque, ANSWER_FLAG));
+  connection.send(toCommand({ ...outcome, serialization }, opaque, ANSWER_FLAG));
 }
 
 /**

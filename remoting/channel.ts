@@ -3,7 +3,7 @@
  * matches answers to the requests that were sent on it. Both sides may send requests.
  *
  * Bounds: while more than `outputBytesMax` of output waits, input is neither handled nor read. A
- * peer that leaves `DEAF_FACTOR` times as much unread is disconnected. Only this side's own
+ * peer that leaves `DISCONNECT_FACTOR` times as much unread is disconnected. Only this side's own
  * requests and notices can add up to that much.
  */
 import {
@@ -22,7 +22,7 @@ import {
   formatAddress,
   NetworkError,
 } from '../runtime/mod.ts';
-import { completed, type Outgoing } from './command-to-send.ts';
+import { type Outgoing, toCommand } from './command-to-send.ts';
 import { FRAME_BYTES_MAX, FrameCutter } from './frame-cutter.ts';
 import { Outbox } from './outbox.ts';
 import { PendingCalls } from './pending-calls.ts';
@@ -30,7 +30,7 @@ import type { Turn } from './turn.ts';
 
 /** A frame at least this large is lent to the connection instead of copied into the output. */
 const LENT_FRAME_BYTES = 65_536;
-const DEAF_FACTOR = 4;
+const DISCONNECT_FACTOR = 4;
 
 export interface ChannelLimits {
   readonly frameBytesMax: number;
@@ -117,7 +117,7 @@ export abstract class Channel extends Outbox {
   /** Queues a command; dropped when the connection is closed. */
   send(command: Command): void {
     if (this.#ending) return;
-    if (this.waitingBytes > DEAF_FACTOR * this.#limits.outputBytesMax) {
+    if (this.waitingBytes > DISCONNECT_FACTOR * this.#limits.outputBytesMax) {
       this.destroy();
       return;
     }
@@ -144,13 +144,13 @@ export abstract class Channel extends Outbox {
       if (this.#limits.cutWhenSilent && this.#reads === readsBefore) this.destroy();
     };
     const answer = this.#calls.wait(opaque, what, { timeoutMs, signal, onTimeout });
-    if (signal?.aborted !== true) this.send(completed(request, opaque, 0));
+    if (signal?.aborted !== true) this.send(toCommand(request, opaque, 0));
     return answer;
   }
 
   /** Sends a request that gets no answer. */
   notify(request: Outgoing): void {
-    this.send(completed(request, this.#calls.nextOpaque(), ONEWAY_FLAG));
+    this.send(toCommand(request, this.#calls.nextOpaque(), ONEWAY_FLAG));
   }
 
   /** An answer to one of our calls. */

@@ -24,7 +24,7 @@ export interface Outgoing {
  * Builds the whole command. Its language is JAVA, like that of the servers that clients were tested
  * with: some decoders know a fixed list of languages and fail on any other.
  */
-export function completed(outgoing: Outgoing, opaque: number, flag: number): Command {
+export function toCommand(outgoing: Outgoing, opaque: number, flag: number): Command {
   return {
     code: outgoing.code,
     language: outgoing.language ?? JAVA,

@@ -22,19 +22,19 @@ const starts: readonly (readonly [Opening, Buffer])[] = [
 ];
 
 /** Undefined if more bytes are needed, at most as many as the longest signature has. */
-export function recogniseOpening(bytes: Buffer): Opening | undefined {
+export function detectProtocol(bytes: Buffer): Opening | undefined {
   const [first] = bytes;
   if (first === undefined) return undefined;
   if (first <= FRAME_FIRST_BYTE_MAX) return 'frames';
   if (first === TLS_HANDSHAKE) return 'TLS';
-  const possible = starts.filter(([, start]) => isAlike(bytes, start));
+  const possible = starts.filter(([, start]) => hasSamePrefix(bytes, start));
   const whole = possible.find(([, start]) => bytes.length >= start.length);
   if (whole !== undefined) return whole[0];
   return possible.length > 0 ? undefined : 'something else';
 }
 
 /** Compares as many bytes as both have. */
-function isAlike(bytes: Buffer, start: Buffer): boolean {
+function hasSamePrefix(bytes: Buffer, start: Buffer): boolean {
   const length = Math.min(bytes.length, start.length);
   return bytes.compare(start, 0, length, 0, length) === 0;
 }

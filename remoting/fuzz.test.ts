@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeCommand, nameServerRequests } from '../protocol/mod.ts';
 import type { Connection, ConnectionEvents, Runtime } from '../runtime/mod.ts';
-import { completed } from './command-to-send.ts';
+import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import { RemotingServer } from './server.ts';
 
@@ -80,11 +80,11 @@ class World {
 }
 
 const valid = [
-  completed({ code: 105, fields: { topic: 'T' } }, 1, 0),
-  completed({ code: 105, fields: { topic: 'T' }, serialization: 'ROCKETMQ' }, 2, 0),
-  completed({ code: 101, fields: { namespace: 'n', key: 'k' }, body: Buffer.alloc(40, 'b') }, 3, 0),
-  completed({ code: 310, fields: { a: 'g', b: 'T', e: '0', i: 'A\u0001b\u0002' } }, 4, 2),
-  completed({ code: 0, remark: 'an answer', serialization: 'ROCKETMQ' }, 5, 1),
+  toCommand({ code: 105, fields: { topic: 'T' } }, 1, 0),
+  toCommand({ code: 105, fields: { topic: 'T' }, serialization: 'ROCKETMQ' }, 2, 0),
+  toCommand({ code: 101, fields: { namespace: 'n', key: 'k' }, body: Buffer.alloc(40, 'b') }, 3, 0),
+  toCommand({ code: 310, fields: { a: 'g', b: 'T', e: '0', i: 'A\u0001b\u0002' } }, 4, 2),
+  toCommand({ code: 0, remark: 'an answer', serialization: 'ROCKETMQ' }, 5, 1),
 ].map(encodeCommand);
 
 const anyMutation = fc.record({

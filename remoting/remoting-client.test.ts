@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type Command, Failure, nameServerRequests } from '../protocol/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation, simulated } from '../simulation/mod.ts';
-import { completed } from './command-to-send.ts';
+import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import type { Handlers } from './handler.ts';
 import { RemoteRefusal } from './remote-refusal.ts';
@@ -202,7 +202,7 @@ describe('RemotingClient', () => {
       await using client = new RemotingClient(runtime, {
         onRequest: (command, connection) => {
           pushed.push(command);
-          connection.send(completed({ code: 0, remark: 'done' }, command.opaque, 1));
+          connection.send(toCommand({ code: 0, remark: 'done' }, command.opaque, 1));
         },
       });
       await client.request(ADDRESS, GET_KV_CONFIG, { header });

@@ -173,11 +173,11 @@ export class RemotingClient implements AsyncDisposable {
     const key = shown(address);
     const connection = this.#connections.get(key);
     if (connection?.closed === false) return Promise.resolve(connection);
-    return this.#inTime(this.#dialling.get(key) ?? this.#beginDial(key), key, timeoutMs);
+    return this.#withTimeout(this.#dialling.get(key) ?? this.#beginDial(key), key, timeoutMs);
   }
 
   /** Calls share an attempt to connect, and each waits for it as long as its own timeout says. */
-  async #inTime(
+  async #withTimeout(
     dialling: Promise<ClientConnection>,
     key: string,
     timeoutMs: number,

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { encodeCommand, nameServerRequests } from '../protocol/mod.ts';
 import { sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
-import { completed } from './command-to-send.ts';
+import { toCommand } from './command-to-send.ts';
 import { ADDRESS, listen, moment, Peer } from './fixtures/peer.ts';
 import type { ServerConnection } from './server-connection.ts';
 
@@ -44,7 +44,7 @@ describe('RemotingServer and its connections', () => {
       });
       const peer = await Peer.connect(runtime);
       peer.connection?.pause();
-      const frame = encodeCommand(completed({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0));
+      const frame = encodeCommand(toCommand({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0));
       peer.write(Buffer.concat(Array.from({ length: 200 }, () => frame)));
       await sleep(runtime.clock, 2000);
       const before = handled;
@@ -89,7 +89,7 @@ describe('RemotingServer and its connections', () => {
         { code: 40, flag: 2 },
       ]);
       const opaque = peer.received[0]?.opaque ?? 0;
-      peer.write(encodeCommand(completed({ code: 0, remark: 'fine' }, opaque, 1)));
+      peer.write(encodeCommand(toCommand({ code: 0, remark: 'fine' }, opaque, 1)));
       await expect(answered).resolves.toMatchObject({ remark: 'fine' });
       await expect(unanswered).rejects.toMatchObject({ code: 'TimedOut' });
     }));
@@ -144,7 +144,7 @@ describe('RemotingServer and its connections', () => {
         },
       });
       const peer = await Peer.connect(runtime);
-      const frame = encodeCommand(completed({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0));
+      const frame = encodeCommand(toCommand({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0));
       peer.write(Buffer.concat(Array.from({ length: 4100 }, () => frame)));
       await sleep(runtime.clock, 2000);
       expect(peer.received.map(({ code }) => code)).toEqual([2, 2, 2, 2]);
@@ -178,7 +178,7 @@ describe('RemotingServer and its connections', () => {
           [
             GET_KV_CONFIG.code,
             (scan, _buffer, connection) => {
-              connection.send(completed({ code: 0 }, scan.opaque, 1));
+              connection.send(toCommand({ code: 0 }, scan.opaque, 1));
               connection.close();
               written.push(connection.waitingBytes, commits);
               return true;

@@ -8,7 +8,7 @@ import {
 } from '../protocol/mod.ts';
 import { AssertionError, DiskError, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
-import { completed } from './command-to-send.ts';
+import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import { listen, moment, Peer } from './fixtures/peer.ts';
 import { NO_ANSWER } from './handler.ts';
@@ -25,7 +25,7 @@ describe('RemotingServer', () => {
       const peer = await Peer.connect(runtime);
       const fields = { namespace: 'n', key: 'k' };
       for (const serialization of ['JSON', 'ROCKETMQ'] as const) {
-        const request = completed({ code: GET_KV_CONFIG.code, fields, serialization }, -5, 0);
+        const request = toCommand({ code: GET_KV_CONFIG.code, fields, serialization }, -5, 0);
         peer.write(encodeCommand(request));
       }
       await moment(runtime);
@@ -101,7 +101,7 @@ describe('RemotingServer', () => {
         },
       });
       const connection = { serves: () => true, openRequests: 0 } as unknown as ServerConnection;
-      const command = completed({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0);
+      const command = toCommand({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0);
       expect(() => table.dispatch(command, connection)).toThrow(bug);
       await moment(runtime);
     }),
@@ -117,7 +117,7 @@ describe('RemotingServer', () => {
             (scan, _buffer, connection) => {
               offered++;
               if (scan.opaque !== 1) return false;
-              connection.send(completed({ code: 0, remark: 'fast' }, scan.opaque, 1));
+              connection.send(toCommand({ code: 0, remark: 'fast' }, scan.opaque, 1));
               return true;
             },
           ],
@@ -147,7 +147,7 @@ describe('RemotingServer', () => {
             GET_KV_CONFIG.code,
             (scan, _buffer, connection) => {
               served.push('fast');
-              connection.send(completed({ code: 0 }, scan.opaque, 1));
+              connection.send(toCommand({ code: 0 }, scan.opaque, 1));
               return true;
             },
           ],
@@ -192,7 +192,7 @@ describe('RemotingServer', () => {
         },
       });
       const peer = await Peer.connect(runtime);
-      const frame = encodeCommand(completed({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0));
+      const frame = encodeCommand(toCommand({ code: GET_BROKER_CLUSTER_INFO.code }, 1, 0));
       peer.write(Buffer.concat(Array.from({ length: 20 }, () => frame)));
       await moment(runtime);
       expect(handled).toBe(20);

@@ -1,6 +1,6 @@
 /**
  * Certificates and keys in PEM files. The files are read again for a new connection if the last
- * read was at least `LOOK_MS` ago. While the new files do not match each other, for example between
+ * read was at least `RELOAD_MS` ago. While the new files do not match each other, for example between
  * two writes, the old certificates stay in use.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
@@ -10,7 +10,7 @@ import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
 import { makeSelfSigned } from './tls-self-signed.ts';
 
-const LOOK_MS = 5_000;
+const RELOAD_MS = 5_000;
 
 /** Paths of PEM files; those that are empty or absent are not used. */
 export interface PemFiles {
@@ -31,7 +31,7 @@ type KeyPair = ReturnType<typeof makeSelfSigned>;
 export class Certificates {
   readonly #runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>;
   readonly #files: PemFiles;
-  #nextLookMs: number;
+  #nextReloadMs: number;
   /** The content of the files at the last read. */
   #texts: PemTexts;
   #context: SecureContext | undefined;
@@ -44,15 +44,15 @@ export class Certificates {
     this.#texts = this.#read();
     if (files.isSelfSigned === true) checkTexts(this.#texts, files);
     else this.#context = this.#makeContext();
-    this.#nextLookMs = runtime.clock.monotonicMs() + LOOK_MS;
+    this.#nextReloadMs = runtime.clock.monotonicMs() + RELOAD_MS;
   }
 
   get context(): SecureContext {
     this.#context ??= this.#makeContext();
     const nowMs = this.#runtime.clock.monotonicMs();
-    if (nowMs >= this.#nextLookMs) {
-      this.#nextLookMs = nowMs + LOOK_MS;
-      this.#lookAgain();
+    if (nowMs >= this.#nextReloadMs) {
+      this.#nextReloadMs = nowMs + RELOAD_MS;
+      this.#reload();
     }
     return this.#context;
   }
@@ -64,7 +64,7 @@ export class Certificates {
     return contextOf(this.#texts, this.#files, this.#selfSigned);
   }
 
-  #lookAgain(): void {
+  #reload(): void {
     const { log } = this.#runtime;
     try {
       const texts = this.#read();

@@ -72,7 +72,7 @@ async function dialTls(
   const action = `connect to ${formatAddress(address)} by TLS`;
   const startMs = clock.monotonicMs();
   const early: { hasEnded?: boolean } = {};
-  const plain = await network.dial(address, endNoticed(early), timeoutMs);
+  const plain = await network.dial(address, earlyCloseEvents(early), timeoutMs);
   const duplex = new ConnectionDuplex(plain);
   plain.handTo(duplex.events);
   const outcome = Promise.withResolvers<Connection>();
@@ -117,7 +117,7 @@ function isReset(error: Error): boolean {
 }
 
 /** Until the connection is handed over, it can only close: a server never sends first. */
-function endNoticed(early: { hasEnded?: boolean }): ConnectionEvents {
+function earlyCloseEvents(early: { hasEnded?: boolean }): ConnectionEvents {
   return {
     onData: () => undefined,
     onDrain: () => undefined,

@@ -57,7 +57,7 @@ export function serveTls(
   socket.on('close', () => fail('the client ended the connection'));
   socket.on('secure', () => {
     if (isOver) return;
-    const wrong = whatIsWrongWithClient(socket, tls);
+    const wrong = findClientProblem(socket, tls);
     if (wrong !== undefined) {
       fail(wrong);
       return;
@@ -69,7 +69,7 @@ export function serveTls(
   duplex.events.onData(bytes);
 }
 
-function whatIsWrongWithClient(
+function findClientProblem(
   socket: TLSSocket,
   { clientCertificate, verifiesClients }: ServerTls,
 ): string | undefined {

@@ -14,7 +14,7 @@ export class ConnectionDuplex extends Duplex {
   /** The owner of the connection must pass its events to these callbacks. */
   readonly events: ConnectionEvents = {
     onData: (bytes) => this.#onData(bytes),
-    onDrain: () => this.#onLeft(null),
+    onDrain: () => this.#onSent(null),
     onClose: (error) => this.#onClose(error),
   };
 
@@ -57,7 +57,7 @@ export class ConnectionDuplex extends Duplex {
    */
   override _destroy(error: Error | null, done: Done): void {
     if (error !== null || !this.#hasEnded) this.#connection.destroy();
-    this.#onLeft(error);
+    this.#onSent(error);
     done(error);
   }
 
@@ -67,7 +67,7 @@ export class ConnectionDuplex extends Duplex {
     this.#connection.pause();
   }
 
-  #onLeft(error: Error | null): void {
+  #onSent(error: Error | null): void {
     const done = this.#writing;
     this.#writing = undefined;
     done?.(error);
@@ -77,6 +77,6 @@ export class ConnectionDuplex extends Duplex {
     this.#hasEnded = true;
     if (error === undefined) this.push(null);
     else this.destroy(error);
-    this.#onLeft(error ?? null);
+    this.#onSent(error ?? null);
   }
 }

@@ -107,11 +107,11 @@ export class StreamConnection implements Connection {
   #awaitDrain(): false {
     if (this.#drainAwaited) return false;
     this.#drainAwaited = true;
-    this.#stream.write(NOTHING, this.#onLeft);
+    this.#stream.write(NOTHING, this.#onSent);
     return false;
   }
 
-  readonly #onLeft = (error?: Error | null): void => {
+  readonly #onSent = (error?: Error | null): void => {
     this.#drainAwaited = false;
     if (error || this.#closed) return;
     if (this.#stream.writableLength > 0) this.#awaitDrain();

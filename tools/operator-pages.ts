@@ -18,7 +18,7 @@ export function kindPages(): Source[] {
 
 function kindPage(kind: KindName): string {
   const { plural, shortName, doc, columns, scale } = definitions[kind];
-  const { schema, status, rules, transitions, later } = kinds[kind];
+  const { schema, status, rules, transitions, unimplemented } = kinds[kind];
   const { spec } = propertiesOf(schema);
   return page(kind, [
     `${doc} \`kubectl get ${plural}\`, or \`${shortName}\`; all kinds: \`kubectl get rocketmq\`.`,
@@ -32,7 +32,9 @@ function kindPage(kind: KindName): string {
     ...(transitions.length === 0
       ? []
       : ['', '## What cannot change', '', ...ruleTable(transitions)]),
-    ...(later.length === 0 ? [] : ['', '## Refused for now', '', ...laterTable(later)]),
+    ...(unimplemented.length === 0
+      ? []
+      : ['', '## Refused for now', '', ...unimplementedTable(unimplemented)]),
     '',
     '## Status',
     '',
@@ -141,7 +143,7 @@ function ruleTable(rules: readonly Told[]): readonly string[] {
 }
 
 /** Fields that are not implemented yet and are refused with the reason. */
-function laterTable(rows: (typeof kinds)[KindName]['later']): readonly string[] {
+function unimplementedTable(rows: (typeof kinds)[KindName]['unimplemented']): readonly string[] {
   return table(
     ['Field', 'By', 'Works', 'Why'],
     rows.map(({ path, reason, works, onlyIn }) => [

@@ -28,7 +28,7 @@ export interface Outside {
 const READ_BYTES = 1 << 18;
 
 /** The handle below a socket. It is undocumented, so the product uses it only in `runtime/node`. */
-interface HandleHolder {
+interface SocketWithHandle {
   _handle: unknown;
 }
 
@@ -36,7 +36,7 @@ export const directly: Outside = {
   listen(host, port, accept) {
     const buffer = Buffer.allocUnsafeSlow(READ_BYTES);
     createServer({ noDelay: true, pauseOnConnect: true }, (accepted) => {
-      const holder = accepted as unknown as HandleHolder;
+      const withHandle = accepted as unknown as SocketWithHandle;
       const onread = {
         buffer,
         callback: (bytes: number) => {
@@ -44,8 +44,8 @@ export const directly: Outside = {
           return true;
         },
       };
-      const socket = new Socket({ handle: holder._handle, onread } as object);
-      holder._handle = null;
+      const socket = new Socket({ handle: withHandle._handle, onread } as object);
+      withHandle._handle = null;
       const take = accept({
         write(bytes) {
           socket.write(bytes);

@@ -18,8 +18,8 @@ afterEach(() => {
 function localCluster(cluster: string, nameServer: string, running = true): void {
   const folder = new StateFolder(state, cluster);
   folder.make();
-  folder.keepDesired({ cluster, networks: {}, nameServers: [nameServer], processes: [] });
-  if (running) folder.keepRunning({ supervisor: { pid: 1, started: '1' }, pods: {} });
+  folder.saveDesired({ cluster, networks: {}, nameServers: [nameServer], processes: [] });
+  if (running) folder.saveRunning({ supervisor: { pid: 1, started: '1' }, pods: {} });
 }
 
 const environment = { NAMESRV_ADDR: '127.0.0.2:1;127.0.0.3:2' };

@@ -11,7 +11,7 @@ import { requireAddresses } from '../local/listen-addresses.ts';
 import { lastLines } from '../local/log-file.ts';
 import type { ClusterStatus } from '../local/messages.ts';
 import { howEnded, type PodStatus } from '../local/pod-process.ts';
-import { isFree } from '../local/port-holder.ts';
+import { isFree } from '../local/port-owner.ts';
 import type { StateFolder } from '../local/state-folder.ts';
 import {
   checkVersion,
@@ -71,8 +71,8 @@ async function bringUp(
   await requireAddresses(desired.processes, folder);
 
   folder.make();
-  folder.keepDesired(desired);
-  folder.keepManifest(manifest);
+  folder.saveDesired(desired);
+  folder.saveManifest(manifest);
   const waiting = new Set(desired.processes.map(({ pod }) => pod));
   const showWaiting = (): void => {
     progress.wait(`Waiting for ${[...waiting].join(', ')}`);

@@ -2,16 +2,16 @@
 import { CommandError } from '../command-error.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { LiveCluster } from './objects.ts';
-import { lifeText, OperatorLives } from './operator-life.ts';
+import { livenessText, OperatorLeases } from './operator-liveness.ts';
 
 /** Prints a warning to standard error if no operator may be running to carry out the change. */
 export async function warnWithoutOperator(
   kubectl: Kubectl,
   { cluster }: Pick<LiveCluster, 'cluster'>,
 ): Promise<void> {
-  const life = await new OperatorLives(kubectl).of(cluster);
-  if (life.state !== 'Gone') return;
-  const text = lifeText(life, Date.now()) ?? '';
+  const liveness = await new OperatorLeases(kubectl).of(cluster);
+  if (liveness.state !== 'Gone') return;
+  const text = livenessText(liveness, Date.now()) ?? '';
   process.stderr.write(`Nothing happens before an operator runs again: ${text}\n`);
 }
 

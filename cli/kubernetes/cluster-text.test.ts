@@ -3,12 +3,12 @@ import { clusterText } from './cluster-text.ts';
 import { clusterView } from './cluster-view.ts';
 import { condition, live, main, orders } from './fixtures/orders.ts';
 import type { LiveCluster } from './objects.ts';
-import type { OperatorLife } from './operator-life.ts';
+import type { OperatorLiveness } from './operator-liveness.ts';
 
-const runs: OperatorLife = { state: 'Runs', lease: 'mq/gantry-operator' };
+const runs: OperatorLiveness = { state: 'Runs', lease: 'mq/gantry-operator' };
 const NOW = Date.parse('2026-01-01T12:00:00Z');
 
-const shown = (cluster: LiveCluster, operator: OperatorLife = runs): string =>
+const shown = (cluster: LiveCluster, operator: OperatorLiveness = runs): string =>
   clusterText(clusterView(cluster, operator), NOW);
 
 test('a cluster that is well takes a line and two tables', () => {
@@ -91,7 +91,11 @@ Under way:
 });
 
 test('an old status says so before all else', () => {
-  const gone: OperatorLife = { state: 'Gone', lease: 'mq/op', since: '2026-01-01T10:00:00.000Z' };
+  const gone: OperatorLiveness = {
+    state: 'Gone',
+    lease: 'mq/op',
+    since: '2026-01-01T10:00:00.000Z',
+  };
   expect(shown(live, gone)).toMatch(
     /^THIS STATUS IS OLD: nobody has kept it current since 2026-01-01T10:00:00.000Z \(2 hours ago\): the operator "mq\/op" does not run\n/,
   );
@@ -99,7 +103,7 @@ test('an old status says so before all else', () => {
 
 test('a cluster that no operator has seen does not serve, and says why', () => {
   const { status: _status, ...unseen } = orders;
-  const unknown: OperatorLife = { state: 'Unknown', lease: null, why: 'nobody marked it' };
+  const unknown: OperatorLiveness = { state: 'Unknown', lease: null, why: 'nobody marked it' };
   expect(shown({ cluster: unseen, components: [] }, unknown)).toBe(
     `Of this status: its age is unknown: nobody marked it
 mq/orders DOES NOT SERVE: 0 of 2 broker groups take messages

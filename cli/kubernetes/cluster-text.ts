@@ -4,7 +4,7 @@
  */
 import { table } from '../output.ts';
 import type { ClusterView } from './cluster-view.ts';
-import { lifeText } from './operator-life.ts';
+import { livenessText } from './operator-liveness.ts';
 
 const SERVES: Readonly<Record<ClusterView['serves'], string>> = {
   Yes: 'serves',
@@ -38,7 +38,7 @@ function headline(view: ClusterView): string {
 }
 
 function warnings({ operator, paused }: ClusterView, nowMs: number): string[] {
-  const life = lifeText(operator, nowMs);
+  const life = livenessText(operator, nowMs);
   const mark = operator.state === 'Gone' ? 'THIS STATUS IS OLD' : 'Of this status';
   return [
     ...(life === undefined ? [] : [`${mark}: ${life}`]),

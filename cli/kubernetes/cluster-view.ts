@@ -8,7 +8,7 @@ import {
   gates,
 } from '../../manifest/mod.ts';
 import type { BrokerSetObject, ComponentObject, LiveCluster } from './objects.ts';
-import type { OperatorLife } from './operator-life.ts';
+import type { OperatorLiveness } from './operator-liveness.ts';
 
 export interface ClusterView {
   readonly namespace: string;
@@ -21,7 +21,7 @@ export interface ClusterView {
   readonly phase: string | null;
   readonly paused: boolean;
   /** Whether an operator keeps the other fields current. */
-  readonly operator: OperatorLife;
+  readonly operator: OperatorLiveness;
   /** What a person has to do. */
   readonly needsAction: string | null;
   /** Why it is not ready. */
@@ -62,7 +62,7 @@ interface GroupView {
 
 export function clusterView(
   { cluster, components }: LiveCluster,
-  operator: OperatorLife,
+  operator: OperatorLiveness,
 ): ClusterView {
   const { metadata, status = {} } = cluster;
   const sets = components.filter(isBrokerSet);

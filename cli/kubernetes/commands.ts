@@ -14,15 +14,15 @@ const LINES_MAX = 1_000_000;
 /** `kubernetes` is the parent command or program. */
 export function addKubernetes(kubernetes: Command): void {
   // Otherwise the options after `admin` would be read here.
-  reachable(kubernetes).enablePositionalOptions();
+  withKubectlOptions(kubernetes).enablePositionalOptions();
   addStatus(kubernetes);
   addChanges(kubernetes);
   addDrain(kubernetes);
-  addLooking(kubernetes);
+  addInspection(kubernetes);
 }
 
 /** Adds the options that select a Kubernetes and a namespace; they may also precede the command. */
-function reachable(command: Command): Command {
+function withKubectlOptions(command: Command): Command {
   return command
     .option('-n, --namespace <namespace>', 'of the cluster; without it that of the context')
     .option('--context <context>', 'of the kubeconfig; without it the current one')
@@ -36,7 +36,11 @@ function objectName(text: string): string {
 }
 
 function ofCluster(command: Command): Command {
-  return reachable(command).argument('<cluster>', 'name of the RocketMQCluster', objectName);
+  return withKubectlOptions(command).argument(
+    '<cluster>',
+    'name of the RocketMQCluster',
+    objectName,
+  );
 }
 
 function waiting(command: Command): Command {
@@ -52,7 +56,7 @@ async function kubectlFor(command: Command): Promise<Kubectl> {
 }
 
 function addStatus(kubernetes: Command): void {
-  reachable(kubernetes.command('status'))
+  withKubectlOptions(kubernetes.command('status'))
     .description('show whether clusters serve, what needs a person, and what is under way')
     .argument('[cluster]', 'name of the RocketMQCluster; all when left out', objectName)
     .option('-A, --all-namespaces', 'of all namespaces')
@@ -100,7 +104,7 @@ function addDrain(kubernetes: Command): void {
     });
 }
 
-function addLooking(kubernetes: Command): void {
+function addInspection(kubernetes: Command): void {
   ofCluster(kubernetes.command('logs'))
     .description('show the logs of all pods in one')
     .argument('[part]', 'a component, a role, a broker group or a pod; all when left out')

@@ -7,7 +7,7 @@ import { activeGroups, type GroupStatus } from '../../manifest/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { findCondition, isBrokerSet } from './cluster-view.ts';
 import { type BrokerSetObject, type LiveCluster, typedName } from './objects.ts';
-import type { Look } from './waiting.ts';
+import type { WorkProgress } from './waiting.ts';
 
 export interface SetState {
   readonly set: BrokerSetObject;
@@ -90,14 +90,14 @@ const STEPS: Readonly<Record<string, string>> = {
 };
 
 /** Reasons of `DrainBlocked` that do not go away by themselves. */
-const FOR_GOOD = ['LastGroup', 'Forbidden'];
+const PERMANENT_REASONS = ['LastGroup', 'Forbidden'];
 
 /** `cancel` is the command that ends it. */
-export function drainProgress(live: LiveCluster, name: string, cancel: string): Look {
+export function drainProgress(live: LiveCluster, name: string, cancel: string): WorkProgress {
   const { set, leaving } = requireSet(live, name);
   if (leaving.length === 0) return { isDone: true, text: 'The group is removed' };
   const blocked = findCondition(set.status?.conditions, 'DrainBlocked');
-  if (blocked?.status === 'True' && FOR_GOOD.includes(blocked.reason)) {
+  if (blocked?.status === 'True' && PERMANENT_REASONS.includes(blocked.reason)) {
     const message = `It cannot be drained: ${blocked.message}. \`${cancel}\` gives the group back`;
     throw new CommandError('NotReady', message);
   }

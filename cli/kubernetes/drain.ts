@@ -27,7 +27,7 @@ export async function drain(
   const live = await requireCluster(kubectl, cluster);
   const state = requireSet(live, set);
   if (options.cancel === true) {
-    await giveBack(kubectl, live, state);
+    await cancelDrain(kubectl, live, state);
     return;
   }
   const [leaving] = state.leaving;
@@ -61,7 +61,7 @@ async function removeNewest(kubectl: Kubectl, { live, state, options }: Removal)
   if (state.isWritten) print(reminder(live, state, groups));
 }
 
-async function giveBack(kubectl: Kubectl, live: LiveCluster, state: SetState): Promise<void> {
+async function cancelDrain(kubectl: Kubectl, live: LiveCluster, state: SetState): Promise<void> {
   const { leaving, set } = state;
   if (leaving.length === 0) {
     throw new CommandError('NotFound', `No group of ${set.metadata.name} is being removed`);

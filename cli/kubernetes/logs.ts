@@ -17,7 +17,7 @@ export interface LogsOptions {
   readonly lines: number;
 }
 
-const LOOK_PERIOD_MS = 3_000;
+const POLL_MS = 3_000;
 
 export async function logs(kubectl: Kubectl, choice: Choice, options: LogsOptions): Promise<void> {
   await requireCluster(kubectl, choice.cluster);
@@ -111,7 +111,7 @@ async function follow(kubectl: Kubectl, { lines, ...choice }: Following): Promis
         print(`${pod.metadata.name} | ${line}`);
       });
     }
-    await sleep(LOOK_PERIOD_MS);
+    await sleep(POLL_MS);
   }
 }
 

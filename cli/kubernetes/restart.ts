@@ -11,7 +11,7 @@ import {
   requireCluster,
   typedName,
 } from './objects.ts';
-import { type Look, type WaitOptions, waitUntilDone } from './waiting.ts';
+import { type WaitOptions, type WorkProgress, waitUntilDone } from './waiting.ts';
 import { containerOf, podsOf } from './workloads.ts';
 
 const RESTARTED_AT = annotations.restartedAt.name;
@@ -26,10 +26,10 @@ export async function restart(kubectl: Kubectl, name: string, options: WaitOptio
     : 'one after another';
   print(`The pods of ${name} are restarted, ${when}`);
   await warnWithoutOperator(kubectl, live);
-  if (options.wait === true) await waitUntilDone(() => lookAt(kubectl, name), options);
+  if (options.wait === true) await waitUntilDone(() => fetchProgress(kubectl, name), options);
 }
 
-async function lookAt(kubectl: Kubectl, name: string): Promise<Look> {
+async function fetchProgress(kubectl: Kubectl, name: string): Promise<WorkProgress> {
   const live = await requireCluster(kubectl, name);
   const kinds = `statefulsets,pods${live.cluster.spec.proxy === undefined ? '' : ',deployments'}`;
   const workloads = await listObjects<KubeObject>(kubectl, [kinds, podsOf(name)]);
@@ -50,7 +50,7 @@ interface Workload extends KubeObject {
 export function restartProgress(
   { cluster, components }: LiveCluster,
   labelled: readonly Workload[],
-): Look {
+): WorkProgress {
   // A Proxy that only refers to the cluster has its label too, but is not restarted with it.
   const ownProxy = components.find(({ kind }) => kind === 'Proxy')?.metadata.name;
   const workloads = labelled.filter(

@@ -4,7 +4,7 @@ import { clusterText } from './cluster-text.ts';
 import { clusterView } from './cluster-view.ts';
 import type { Kubectl } from './kubectl.ts';
 import { listClusters, NO_CLUSTER, requireCluster } from './objects.ts';
-import { OperatorLives } from './operator-life.ts';
+import { OperatorLeases } from './operator-liveness.ts';
 
 export interface StatusOptions {
   readonly output: OutputForm;
@@ -21,9 +21,9 @@ export async function status(
     name === undefined
       ? await listClusters(kubectl, everywhere)
       : [await requireCluster(kubectl, name)];
-  const lives = new OperatorLives(kubectl);
+  const leases = new OperatorLeases(kubectl);
   const views = await Promise.all(
-    clusters.map(async (live) => clusterView(live, await lives.of(live.cluster))),
+    clusters.map(async (live) => clusterView(live, await leases.of(live.cluster))),
   );
   if (options.output === 'json') printJson(views);
   else if (views.length === 0) print(NO_CLUSTER);

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { printedBy } from '../../test/fakes/output.ts';
 import { CommandError } from '../command-error.ts';
-import { type Look, waitUntilDone } from './waiting.ts';
+import { type WorkProgress, waitUntilDone } from './waiting.ts';
 
 /** Looks that find these, one after another. */
-function looks(...found: readonly (Look | Error)[]): () => Promise<Look> {
+function looks(...found: readonly (WorkProgress | Error)[]): () => Promise<WorkProgress> {
   const left = [...found];
   return () => {
     const next = (left.length > 1 ? left.shift() : left[0]) ?? new Error('Nothing is left');
@@ -12,8 +12,8 @@ function looks(...found: readonly (Look | Error)[]): () => Promise<Look> {
   };
 }
 
-const busy: Look = { isDone: false, text: '1 of 2' };
-const done: Look = { isDone: true, text: '2 of 2' };
+const busy: WorkProgress = { isDone: false, text: '1 of 2' };
+const done: WorkProgress = { isDone: true, text: '2 of 2' };
 
 test('news are printed once, until it is done', async () => {
   const { errors } = await printedBy(() => waitUntilDone(looks(busy, busy, done), {}, 0));

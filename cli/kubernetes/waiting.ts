@@ -9,7 +9,7 @@ export interface WaitOptions {
   readonly timeout?: number | undefined;
 }
 
-export interface Look {
+export interface WorkProgress {
   readonly isDone: boolean;
   /** The progress, in one or more lines. */
   readonly text: string;
@@ -17,9 +17,9 @@ export interface Look {
 
 const PERIOD_MS = 2_000;
 
-/** Prints the progress from `look` whenever it changes. */
+/** Prints the progress from `poll` whenever it changes. */
 export async function waitUntilDone(
-  look: () => Promise<Look>,
+  poll: () => Promise<WorkProgress>,
   { timeout: timeoutMs = Number.POSITIVE_INFINITY }: WaitOptions,
   periodMs = PERIOD_MS,
 ): Promise<void> {
@@ -28,7 +28,7 @@ export async function waitUntilDone(
   let shown: string | undefined;
   try {
     for (;;) {
-      const { isDone, text } = await patiently(look);
+      const { isDone, text } = await pollTolerantly(poll);
       if (text !== shown) progress.line(text);
       shown = text;
       if (isDone) return;
@@ -45,9 +45,9 @@ export async function waitUntilDone(
 }
 
 /** A short outage of the API server does not end the wait. */
-async function patiently(look: () => Promise<Look>): Promise<Look> {
+async function pollTolerantly(poll: () => Promise<WorkProgress>): Promise<WorkProgress> {
   try {
-    return await look();
+    return await poll();
   } catch (error) {
     if (!(error instanceof CommandError) || error.exit !== 'Unreachable') throw error;
     return { isDone: false, text: `${error.message}\nTrying again` };

@@ -25,8 +25,8 @@ const wanted = (text: string, name?: string, nameServer?: Address): Promise<Prep
 async function started(text: string, name?: string, nameServer?: Address): Promise<Prepared> {
   const prepared = await wanted(text, name, nameServer);
   prepared.folder.make();
-  prepared.folder.keepDesired(prepared.desired);
-  prepared.folder.keepManifest(text);
+  prepared.folder.saveDesired(prepared.desired);
+  prepared.folder.saveManifest(text);
   return prepared;
 }
 

@@ -21,7 +21,7 @@ import { EARLIER_VERSIONS, ownVersion } from '../version.ts';
 import { localProcesses } from './local-process.ts';
 import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
 import { type Pod, podsOf, workloadsOf } from './pods.ts';
-import { canBind } from './port-holder.ts';
+import { canBind } from './port-owner.ts';
 import { exposeProxy } from './proxy-address.ts';
 import { keyChecks, refusedFiles, remarksOn } from './role-files.ts';
 import { type Desired, StateFolder } from './state-folder.ts';

@@ -3,7 +3,7 @@ import { type Clock, sleep } from '../../runtime/mod.ts';
 import { isRunning, signal } from './process-identity.ts';
 import type { StateFolder } from './state-folder.ts';
 
-const LOOK_PERIOD_MS = 20;
+const POLL_MS = 20;
 
 /** Stops the processes, kills them after their grace period, and returns how many there were. */
 export async function endLeftovers(folder: StateFolder, clock: Clock): Promise<number> {
@@ -14,10 +14,10 @@ export async function endLeftovers(folder: StateFolder, clock: Clock): Promise<n
       const forceMs = clock.monotonicMs() + process.graceMs;
       while (isRunning(process)) {
         if (clock.monotonicMs() >= forceMs) signal(process, 'SIGKILL');
-        await sleep(clock, LOOK_PERIOD_MS);
+        await sleep(clock, POLL_MS);
       }
     }),
   );
-  folder.forgetRunning();
+  folder.removeRunning();
   return running.length;
 }

@@ -46,8 +46,8 @@ const refusal = (...processes: readonly LocalProcess[]) => requireAddresses(proc
 function run(process: LocalProcess): void {
   const own = findProcess(globalThis.process.pid);
   if (own === undefined) throw new Error('Cannot find this process');
-  folder.keepRunning({ supervisor: own, pods: { 'shop-0': { ...own, graceMs: 0 } } });
-  folder.keepDesired({ cluster: 'shop', networks: {}, nameServers: [], processes: [process] });
+  folder.saveRunning({ supervisor: own, pods: { 'shop-0': { ...own, graceMs: 0 } } });
+  folder.saveDesired({ cluster: 'shop', networks: {}, nameServers: [], processes: [process] });
 }
 
 test('a new pod is refused a port that is taken, and told of a free one', async () => {

@@ -6,7 +6,7 @@ import { environmentName, parseProperties } from '../../config/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
 import type { LocalProcess } from './local-process.ts';
-import { requireFree } from './port-holder.ts';
+import { requireFree } from './port-owner.ts';
 import { isRunning } from './process-identity.ts';
 import type { StateFolder } from './state-folder.ts';
 

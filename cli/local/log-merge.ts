@@ -1,6 +1,6 @@
 /** Merges the log lines of several pods by time. */
 
-export interface SaidLine {
+export interface PodLogLine {
   readonly pod: string;
   readonly line: string;
 }
@@ -17,7 +17,7 @@ const TIME = /"time":"([^"]+)"/;
  * Sorts the lines by time. The lines of one pod keep their order even if its clock went back. A
  * line without a time, such as one of a stack trace, stays after the line before it.
  */
-export function merged(logs: readonly PodLog[]): SaidLine[] {
+export function merged(logs: readonly PodLog[]): PodLogLine[] {
   const timed = logs.flatMap(({ pod, lines }) => {
     let latestMs = Number.NEGATIVE_INFINITY;
     return lines.map((line) => {

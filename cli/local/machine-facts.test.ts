@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { LogTail, lastLines } from './log-file.ts';
-import { canBind, requireFree } from './port-holder.ts';
+import { canBind, requireFree } from './port-owner.ts';
 import { findProcess, isRunning, signal } from './process-identity.ts';
 
 describe('a process', () => {

@@ -13,7 +13,7 @@ import { findProcess } from './process-identity.ts';
 import { StateFolder } from './state-folder.ts';
 import { Supervisor } from './supervisor.ts';
 
-const LOOK_PERIOD_MS = 1_000;
+const POLL_MS = 1_000;
 
 export async function supervise(root: string, cluster: string): Promise<void> {
   const { clock, disk, log } = nodeRuntime({ log: 'json' });
@@ -38,7 +38,7 @@ export async function supervise(root: string, cluster: string): Promise<void> {
   const control = await serveControl(folder, supervisor, () => void end());
   const end = async (): Promise<void> => {
     await control.close();
-    folder.forgetRunning();
+    folder.removeRunning();
     lock.release();
     log.info('All pods have ended');
     process.exit(exitCodes.Done.code);
@@ -54,7 +54,7 @@ export async function supervise(root: string, cluster: string): Promise<void> {
     supervisor.killAll();
     process.exit(exitCodes.NotFound.code);
   };
-  clock.every(LOOK_PERIOD_MS, endIfLost);
+  clock.every(POLL_MS, endIfLost);
   process.on('uncaughtException', (error) => {
     // The likely cause is a deleted folder that the periodic check has not noticed yet.
     endIfLost();

@@ -3,9 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { ClusterStatus, PodLine } from './messages.ts';
 
 const MASTER_ID = 0;
-const LOOK_PERIOD_MS = 100;
+const POLL_MS = 100;
 /** An election takes less time, unless too many brokers of the group are gone. */
-const LOOKS_MAX = 20;
+const POLLS_MAX = 20;
 
 interface Processes {
   readonly nameServers: readonly string[];
@@ -32,8 +32,8 @@ export async function withMasters(
   const processes = { nameServers: addressesOf('nameserver'), brokers: addressesOf('broker') };
   if (processes.nameServers.length === 0 || processes.brokers.length === 0) return status;
   let found = await findMasters(processes);
-  for (let looks = 1; looks < LOOKS_MAX && found?.isComplete === false; looks++) {
-    await pause(LOOK_PERIOD_MS);
+  for (let polls = 1; polls < POLLS_MAX && found?.isComplete === false; polls++) {
+    await pause(POLL_MS);
     found = await findMasters(processes);
   }
   if (found === undefined) return status;

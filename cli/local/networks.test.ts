@@ -6,9 +6,9 @@ import {
   expose,
   firstLocalPort,
   loopbackPrefix,
+  type NetworkOptions,
   type Networks,
   placesOf,
-  type Surroundings,
 } from './networks.ts';
 import type { Pod } from './pods.ts';
 
@@ -30,7 +30,7 @@ const service = {
   metadata: { name: 'b-master' },
   spec: { ports: [{ name: 'master', port: GROUP_PORT }] },
 } as unknown as Rendered;
-const place = (some: readonly Pod[], surroundings: Surroundings): Networks =>
+const place = (some: readonly Pod[], surroundings: NetworkOptions): Networks =>
   allocate(placesOf(some, [service]), surroundings);
 const prefix = fc.constantFrom(undefined, '127.70.1');
 

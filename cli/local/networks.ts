@@ -26,7 +26,7 @@ export interface Place {
   readonly ports: readonly number[];
 }
 
-export interface Surroundings {
+export interface NetworkOptions {
   /** `127.x.y` if each pod can have its own address. */
   readonly prefix?: string | undefined;
   /** If there is no prefix, free ports are searched from here on. */
@@ -52,7 +52,7 @@ export function firstLocalPort(folder: string): number {
 
 export function allocate(
   places: readonly Place[],
-  { prefix, firstPort, before }: Surroundings,
+  { prefix, firstPort, before }: NetworkOptions,
 ): Networks {
   const networks = new Map<string, PodNetwork>();
   for (const { name } of places) {

@@ -145,7 +145,7 @@ describe('processes whose supervisor was killed', () => {
     await expect
       .poll(() => ['a', 'b'].map((pod) => readFileSync(folder.log(pod), 'utf8')))
       .toEqual(['up\n', 'up\n']);
-    folder.keepRunning({
+    folder.saveRunning({
       supervisor: { pid: 1, started: 'long ago' },
       pods: {
         a: { ...polite.child.identity, graceMs: 10_000 },

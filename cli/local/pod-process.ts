@@ -33,7 +33,7 @@ export function howEnded({ lastExit }: Pick<PodStatus, 'lastExit'>): string {
 
 /** A kubelet probes once a second at most; a user who waits for a cluster wants to know sooner. */
 const STARTUP_PERIOD_MS = 20;
-const STARTUP_LOOKS_SOON = 500;
+const FAST_STARTUP_PROBES = 500;
 
 export class PodProcess {
   readonly #machine: Machine;
@@ -86,13 +86,13 @@ export class PodProcess {
   stop(): Promise<void> {
     this.#restart?.cancel();
     if (this.#child === undefined) {
-      this.#become('stopped');
+      this.#setState('stopped');
       return Promise.resolve();
     }
     const ended = new Promise<void>((resolve) => this.#stopped.push(resolve));
     if (this.#state !== 'stopping') {
       const child = this.#child;
-      this.#become('stopping');
+      this.#setState('stopping');
       this.#forced = this.#machine.clock.after(this.#spec.graceMs, () => {
         child.kill('SIGKILL');
       });
@@ -122,9 +122,9 @@ export class PodProcess {
       this.#ended(exit);
     });
     this.#logBefore = this.#child.logBefore;
-    this.#become('starting');
+    this.#setState('starting');
     this.#watch(this.#spec.probes.startup, 0, () => {
-      this.#become('ready');
+      this.#setState('ready');
       this.#watchReadiness();
       this.#watchLiveness();
     });
@@ -135,13 +135,13 @@ export class PodProcess {
     this.#lastExit = exit;
     this.#forced?.cancel();
     if (this.#state === 'stopping') {
-      this.#become('stopped');
+      this.#setState('stopped');
       for (const resolve of this.#stopped.splice(0)) resolve();
       return;
     }
     const ranMs = this.#machine.clock.monotonicMs() - this.#startedMs;
     this.#backOff = afterExit(this.#backOff, ranMs);
-    this.#become('waiting');
+    this.#setState('waiting');
     this.#restart = this.#machine.clock.after(this.#backOff.delayMs, () => {
       this.#restarts++;
       this.#launch();
@@ -149,15 +149,15 @@ export class PodProcess {
   }
 
   /** Probes until the probe succeeds; kills the process if that takes too long. */
-  #watch(probe: LocalProbe, looks: number, succeeded: () => void): void {
+  #watch(probe: LocalProbe, probeCount: number, succeeded: () => void): void {
     // The first probes are frequent and their failures do not count; then the spec applies.
-    const soon = looks < STARTUP_LOOKS_SOON;
+    const soon = probeCount < FAST_STARTUP_PROBES;
     this.#after(soon ? STARTUP_PERIOD_MS : probe.periodMs, async (isCurrent) => {
       const fine = await this.#machine.probe(probe);
       if (!isCurrent()) return;
       if (fine) succeeded();
-      else if (looks - STARTUP_LOOKS_SOON >= probe.failureThreshold) this.kill();
-      else this.#watch(probe, looks + 1, succeeded);
+      else if (probeCount - FAST_STARTUP_PROBES >= probe.failureThreshold) this.kill();
+      else this.#watch(probe, probeCount + 1, succeeded);
     });
   }
 
@@ -168,8 +168,8 @@ export class PodProcess {
       if (!isCurrent()) return;
       const inRow = fine ? 0 : failures + 1;
       if (this.#state === 'ready' || this.#state === 'unready') {
-        if (fine) this.#become('ready');
-        else if (inRow >= readiness.failureThreshold) this.#become('unready');
+        if (fine) this.#setState('ready');
+        else if (inRow >= readiness.failureThreshold) this.#setState('unready');
       }
       this.#watchReadiness(inRow);
     });
@@ -196,7 +196,7 @@ export class PodProcess {
     });
   }
 
-  #become(state: PodState): void {
+  #setState(state: PodState): void {
     if (state === this.#state) return;
     this.#state = state;
     this.#onChange(this.status());

@@ -1,7 +1,7 @@
 /** Finds which brokers have not registered with a restarted name server, and when they will. */
 import { setTimeout as pause } from 'node:timers/promises';
 
-const LOOK_PERIOD_MS = 100;
+const POLL_MS = 100;
 /** Brokers check every second whether their name servers are still there. */
 export const REGISTER_WAIT_MS = 5000;
 
@@ -16,11 +16,11 @@ export interface Awaited {
 
 /** Returns the brokers that did not register in time. */
 export async function unregistered({ brokers, known, wait = pause }: Awaited): Promise<string[]> {
-  for (let waitedMs = 0; ; waitedMs += LOOK_PERIOD_MS) {
+  for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const there = await known();
     const missing = brokers.filter((address) => !there.includes(address));
     if (missing.length === 0 || waitedMs >= REGISTER_WAIT_MS) return missing;
-    await wait(LOOK_PERIOD_MS);
+    await wait(POLL_MS);
   }
 }
 

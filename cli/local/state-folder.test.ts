@@ -13,7 +13,7 @@ beforeEach(() => {
   keep('grow', 'grow-main-0-0', 'shared-0');
   keep('still', 'still-main-0-0');
   for (const cluster of ['shop', 'grow']) {
-    new StateFolder(root, cluster).keepRunning({ supervisor: { pid: 1, started: '' }, pods: {} });
+    new StateFolder(root, cluster).saveRunning({ supervisor: { pid: 1, started: '' }, pods: {} });
   }
 });
 
@@ -25,7 +25,7 @@ function keep(cluster: string, ...pods: string[]): void {
   const folder = new StateFolder(root, cluster);
   folder.make();
   const processes = pods.map((pod) => ({ pod }) as LocalProcess);
-  folder.keepDesired({ cluster, networks: {}, nameServers: [], processes });
+  folder.saveDesired({ cluster, networks: {}, nameServers: [], processes });
 }
 
 test('a pod that only one cluster has tells which cluster is meant', () => {

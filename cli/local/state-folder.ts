@@ -91,7 +91,7 @@ export class StateFolder {
     return readText(join(this.path, 'manifest.yaml'));
   }
 
-  keepManifest(text: string): void {
+  saveManifest(text: string): void {
     replace(join(this.path, 'manifest.yaml'), text);
   }
 
@@ -99,7 +99,7 @@ export class StateFolder {
     return readJson(join(this.path, 'desired.json')) as Desired | undefined;
   }
 
-  keepDesired(desired: Desired): void {
+  saveDesired(desired: Desired): void {
     replace(join(this.path, 'desired.json'), `${JSON.stringify(desired, undefined, 2)}\n`);
   }
 
@@ -107,11 +107,11 @@ export class StateFolder {
     return readJson(join(this.path, 'running.json')) as Running | undefined;
   }
 
-  keepRunning(running: Running): void {
+  saveRunning(running: Running): void {
     replace(join(this.path, 'running.json'), `${JSON.stringify(running)}\n`);
   }
 
-  forgetRunning(): void {
+  removeRunning(): void {
     rmSync(join(this.path, 'running.json'), { force: true });
     rmSync(this.socket, { force: true });
   }

@@ -12,7 +12,7 @@ import type { PodStatus } from './pod-process.ts';
 import { isRunning, type ProcessIdentity } from './process-identity.ts';
 import type { StateFolder } from './state-folder.ts';
 
-const LOOK_PERIOD_MS = 5;
+const POLL_MS = 5;
 /** Ending the processes of a killed supervisor takes up to the grace period of the pods. */
 const START_TIMEOUT_MS = 180_000;
 
@@ -47,7 +47,7 @@ async function startSupervisor(folder: StateFolder): Promise<SupervisorClient> {
       const said = readFileSync(folder.supervisorLog, 'utf8').trim();
       throw new CommandError('Failed', `The supervisor of ${folder.cluster} ended: ${said}`);
     }
-    await pause(LOOK_PERIOD_MS);
+    await pause(POLL_MS);
   }
   throw new CommandError('NotReady', `The supervisor of ${folder.cluster} does not answer`);
 }
@@ -116,5 +116,5 @@ export function checkVersion({ version, cluster }: ClusterStatus): void {
 
 /** Waits until the supervisor's process has ended and its folder is unlocked. */
 export async function waitUntilGone(identity: ProcessIdentity | undefined): Promise<void> {
-  while (identity !== undefined && isRunning(identity)) await pause(LOOK_PERIOD_MS);
+  while (identity !== undefined && isRunning(identity)) await pause(POLL_MS);
 }

@@ -35,7 +35,7 @@ export class Supervisor {
     this.#options = options;
     const { cluster } = options.folder;
     this.#desired = { cluster, networks: {}, nameServers: [], processes: [] };
-    this.#remember();
+    this.#saveRunning();
   }
 
   /** Calls `watcher` at every change of a pod, until the returned function is called. */
@@ -51,7 +51,7 @@ export class Supervisor {
    * configuration.
    */
   apply(desired: Desired): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       this.#desired = desired;
       const present = [...this.#pods.values()].map(({ spec }) => spec);
       const plan = planPods(desired.processes, present);
@@ -71,13 +71,13 @@ export class Supervisor {
   }
 
   stop(name: string): Promise<void> {
-    return this.#inTurn(() => this.#requirePod(name).stop());
+    return this.#enqueue(() => this.#requirePod(name).stop());
   }
 
   /** Resolves when the pod is ready; rejects if it ends instead. */
   async start(name: string, signal?: AbortSignal): Promise<void> {
     // Find the pod only now: an earlier change in the queue may have removed it.
-    const pod = await this.#inTurn(() => {
+    const pod = await this.#enqueue(() => {
       const found = this.#requirePod(name);
       found.start();
       return Promise.resolve(found);
@@ -107,7 +107,7 @@ export class Supervisor {
    * Name servers stop last, because brokers sign off there.
    */
   down(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueue(async () => {
       const all = [...this.#pods.values()].map(({ spec }) => spec);
       for (const role of ['proxy', 'controller', 'broker', 'nameserver']) {
         await this.#remove(all.filter((spec) => spec.role === role).map(({ pod }) => pod));
@@ -125,7 +125,7 @@ export class Supervisor {
 
   #add(process: LocalProcess): void {
     const pod = new PodProcess(process, this.#options.machine, (status) => {
-      this.#remember();
+      this.#saveRunning();
       for (const watch of this.#watchers) watch(status);
     });
     this.#pods.set(process.pod, pod);
@@ -164,7 +164,7 @@ export class Supervisor {
     const pods = names.flatMap((name) => this.#pods.get(name) ?? []);
     await Promise.all(pods.map((pod) => pod.stop()));
     for (const name of names) this.#pods.delete(name);
-    this.#remember();
+    this.#saveRunning();
   }
 
   #waitUntilSettled(pod: PodProcess, signal?: AbortSignal): Promise<void> {
@@ -186,7 +186,7 @@ export class Supervisor {
     });
   }
 
-  #remember(): void {
+  #saveRunning(): void {
     const { folder, identity } = this.#options;
     const pods = [...this.#pods.values()].flatMap((pod) => {
       const { process } = pod.status();
@@ -194,7 +194,7 @@ export class Supervisor {
         ? []
         : [[pod.spec.pod, { ...process, graceMs: pod.spec.graceMs }]];
     });
-    folder.keepRunning({ supervisor: identity, pods: Object.fromEntries(pods) });
+    folder.saveRunning({ supervisor: identity, pods: Object.fromEntries(pods) });
   }
 
   #hint(command: string): string {
@@ -209,7 +209,7 @@ export class Supervisor {
     throw new CommandError('NotFound', `There is no pod "${name}": there is ${known}`);
   }
 
-  #inTurn<T>(change: () => Promise<T>): Promise<T> {
+  #enqueue<T>(change: () => Promise<T>): Promise<T> {
     const done = this.#last.then(change);
     this.#last = done.then(
       () => undefined,

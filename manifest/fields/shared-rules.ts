@@ -1,6 +1,6 @@
 /** Rules that several kinds share. */
 import { requireBytes } from '../schema/quantity.ts';
-import type { Later, TransitionRule } from '../schema/rule.ts';
+import type { TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import type { StorageSpec } from './storage.ts';
 
 interface WithStorage {
@@ -60,7 +60,7 @@ function atLeast(floor: string): string {
 }
 
 /** Features that neither name servers nor brokers have yet. */
-export const laterInEveryRole: readonly Later[] = [
+export const unimplementedInEveryRole: readonly UnimplementedField[] = [
   {
     path: 'spec.tls',
     reason: 'encryption comes with the security of all listeners',

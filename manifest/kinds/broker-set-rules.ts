@@ -1,8 +1,18 @@
 /** Rules for a `BrokerSet` across its fields, and its fields that are not implemented yet. */
 import { isDeepStrictEqual } from 'node:util';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
-import { laterInEveryRole, storageTransitions, unchangedName } from '../fields/shared-rules.ts';
-import type { Later, LocalTransition, Named, Rule, TransitionRule } from '../schema/rule.ts';
+import {
+  storageTransitions,
+  unchangedName,
+  unimplementedInEveryRole,
+} from '../fields/shared-rules.ts';
+import type {
+  LocalTransition,
+  Named,
+  Rule,
+  TransitionRule,
+  UnimplementedField,
+} from '../schema/rule.ts';
 import { type BrokerSetSpec, clusterName, groupPrefix } from './broker-set.ts';
 
 /** The name of a pod with the hash of its revision must fit into a label. */
@@ -177,7 +187,7 @@ export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[
   },
 ];
 
-export const brokerSetLater: readonly Later[] = [
+export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   {
     path: 'spec.uncleanElection',
     reason: 'electing a broker that lacks messages comes later',
@@ -197,7 +207,7 @@ export const brokerSetLater: readonly Later[] = [
   },
   { path: 'spec.drain.timeout', reason: 'emptying a group comes later', remedy: 'leave it out' },
   ...['settle', 'orderedTopics', 'noSubscriberTopics'].map(
-    (field): Later => ({
+    (field): UnimplementedField => ({
       path: `spec.drain.${field}`,
       reason: 'only the operator can remove a group',
       remedy: 'leave it out',
@@ -215,7 +225,7 @@ export const brokerSetLater: readonly Later[] = [
     remedy: 'leave it out',
   },
   ...['maxUnavailableGroups', 'settle', 'progressDeadline'].map(
-    (field): Later => ({
+    (field): UnimplementedField => ({
       path: `spec.update.${field}`,
       reason: 'only the operator makes rolling updates',
       remedy: 'leave it out',
@@ -223,7 +233,7 @@ export const brokerSetLater: readonly Later[] = [
     }),
   ),
   ...['replaceLostVolumes', 'after'].map(
-    (field): Later => ({
+    (field): UnimplementedField => ({
       path: `spec.recovery.${field}`,
       reason: 'replacing a volume comes later',
       remedy: 'leave it out',
@@ -246,7 +256,7 @@ export const brokerSetLater: readonly Later[] = [
     reason: 'network policies come later',
     remedy: 'leave it out',
   },
-  ...laterInEveryRole,
+  ...unimplementedInEveryRole,
 ];
 
 type WithControllers = { readonly spec: Pick<BrokerSetSpec, 'controllers'> };

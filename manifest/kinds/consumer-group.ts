@@ -10,7 +10,7 @@ import {
 } from '../fields/remoting-names.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
-import type { Later, Named, Rule, TransitionRule } from '../schema/rule.ts';
+import type { Named, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { duration, integer, oneOf } from '../schema/scalars.ts';
 
 /** A duration that is short enough to be sent as a whole number of milliseconds. */
@@ -117,4 +117,4 @@ export const consumerGroupTransitions: readonly TransitionRule<ConsumerGroupSpec
   clusterReferenceTransition<ConsumerGroupSpec>(),
 ];
 
-export const consumerGroupLater: readonly Later[] = [];
+export const consumerGroupUnimplemented: readonly UnimplementedField[] = [];

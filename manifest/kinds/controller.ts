@@ -12,11 +12,11 @@ import {
   type ReservedKeys,
   reservedRule,
 } from '../fields/role-config.ts';
-import { laterInEveryRole, storageTransitions } from '../fields/shared-rules.ts';
+import { storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
 import { tlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
-import type { Later, LocalTransition, Rule, TransitionRule } from '../schema/rule.ts';
+import type { LocalTransition, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { duration, oneOf } from '../schema/scalars.ts';
 
 export const controllerSpec = block({
@@ -79,7 +79,7 @@ export const controllerLocalTransitions: readonly LocalTransition<ControllerSpec
   },
 ];
 
-export const controllerLater: readonly Later[] = [
+export const controllerUnimplemented: readonly UnimplementedField[] = [
   {
     path: 'spec.heartbeatTimeout',
     reason: 'brokers tell their controllers how long to wait',
@@ -90,5 +90,5 @@ export const controllerLater: readonly Later[] = [
     reason: 'sets of time-outs come later',
     remedy: 'use `electionTimeout`',
   },
-  ...laterInEveryRole,
+  ...unimplementedInEveryRole,
 ];

@@ -6,14 +6,14 @@
 import type { Static, TSchema } from 'typebox';
 import { check, withDefaults } from '../schema/check.ts';
 import type { Problem } from '../schema/problem.ts';
-import { broken, brokenTransitions, notYet } from '../schema/refusals.ts';
+import { brokenRules, brokenTransitions, unimplementedFields } from '../schema/refusals.ts';
 import type {
-  Later,
   LocalTransition,
   Named,
   Rule,
   Runner,
   TransitionRule,
+  UnimplementedField,
 } from '../schema/rule.ts';
 import { brokerSetStatus } from '../status/broker-set.ts';
 import { controllerStatus, proxyStatus } from '../status/controller-and-proxy.ts';
@@ -22,34 +22,40 @@ import { clusterStatus } from '../status/rocketmq-cluster.ts';
 import { consumerGroupStatus, topicStatus } from '../status/topic-and-consumer-group.ts';
 import { type BrokerSet, brokerSetManifest } from './broker-set.ts';
 import {
-  brokerSetLater,
   brokerSetLocalTransitions,
   brokerSetRules,
   brokerSetTransitions,
+  brokerSetUnimplemented,
 } from './broker-set-rules.ts';
 import {
-  consumerGroupLater,
   consumerGroupManifest,
   consumerGroupRules,
   consumerGroupTransitions,
+  consumerGroupUnimplemented,
 } from './consumer-group.ts';
 import {
   type Controller,
-  controllerLater,
   controllerLocalTransitions,
   controllerManifest,
   controllerRules,
   controllerTransitions,
+  controllerUnimplemented,
 } from './controller.ts';
 import {
   type NameServer,
-  nameServerLater,
   nameServerManifest,
   nameServerRules,
   nameServerTransitions,
+  nameServerUnimplemented,
 } from './name-server.ts';
-import { type Proxy, proxyLater, proxyManifest, proxyRules, proxyTransitions } from './proxy.ts';
-import { clusterLater, clusterManifest, clusterRules } from './rocketmq-cluster.ts';
+import {
+  type Proxy,
+  proxyManifest,
+  proxyRules,
+  proxyTransitions,
+  proxyUnimplemented,
+} from './proxy.ts';
+import { clusterManifest, clusterRules, clusterUnimplemented } from './rocketmq-cluster.ts';
 import { topicManifest, topicRules, topicTransitions } from './topic.ts';
 
 export interface Kind<Manifest> {
@@ -58,7 +64,7 @@ export interface Kind<Manifest> {
   readonly status: TSchema;
   readonly rules: readonly StatedRule[];
   readonly transitions: readonly StatedRule[];
-  readonly later: readonly Later[];
+  readonly unimplemented: readonly UnimplementedField[];
   /** Adds defaults and checks the schema. */
   readonly read: (written: unknown) => Read<Manifest>;
   /** Broken rules, and fields that are not implemented yet. */
@@ -82,7 +88,7 @@ interface Parts<Schema, Spec> {
   readonly rules: readonly Rule<Spec>[];
   readonly transitions: readonly TransitionRule<Spec>[];
   readonly localTransitions?: readonly LocalTransition<Spec>[];
-  readonly later: readonly Later[];
+  readonly unimplemented: readonly UnimplementedField[];
 }
 
 function kind<Schema extends TSchema & { static?: Named<unknown> }, Spec>({
@@ -91,7 +97,7 @@ function kind<Schema extends TSchema & { static?: Named<unknown> }, Spec>({
   rules,
   transitions,
   localTransitions = [],
-  later,
+  unimplemented,
 }: Parts<Schema, Spec>): Kind<Static<Schema> & Named<Spec>> {
   type Manifest = Static<Schema> & Named<Spec>;
   return {
@@ -99,15 +105,15 @@ function kind<Schema extends TSchema & { static?: Named<unknown> }, Spec>({
     status,
     rules,
     transitions,
-    later,
+    unimplemented,
     read: (written) => {
       const manifest = withDefaults(schema, written);
       const problems = check(schema, manifest);
       return problems.length > 0 ? { problems } : { manifest: manifest as Manifest };
     },
     refusals: (manifest, runner) => [
-      ...broken(rules, manifest),
-      ...notYet(later, manifest, { schema, runner }),
+      ...brokenRules(rules, manifest),
+      ...unimplementedFields(unimplemented, manifest, { schema, runner }),
     ],
     forbidden: (now, before, runner) => {
       const local = runner === 'gantry up' ? localTransitions : [];
@@ -122,14 +128,14 @@ export const kinds = {
     status: clusterStatus,
     rules: clusterRules,
     transitions: [],
-    later: clusterLater,
+    unimplemented: clusterUnimplemented,
   }),
   NameServer: kind({
     schema: nameServerManifest,
     status: nameServerStatus,
     rules: nameServerRules,
     transitions: nameServerTransitions,
-    later: nameServerLater,
+    unimplemented: nameServerUnimplemented,
   }),
   Controller: kind({
     schema: controllerManifest,
@@ -137,7 +143,7 @@ export const kinds = {
     rules: controllerRules,
     transitions: controllerTransitions,
     localTransitions: controllerLocalTransitions,
-    later: controllerLater,
+    unimplemented: controllerUnimplemented,
   }),
   BrokerSet: kind({
     schema: brokerSetManifest,
@@ -145,28 +151,28 @@ export const kinds = {
     rules: brokerSetRules,
     transitions: brokerSetTransitions,
     localTransitions: brokerSetLocalTransitions,
-    later: brokerSetLater,
+    unimplemented: brokerSetUnimplemented,
   }),
   Proxy: kind({
     schema: proxyManifest,
     status: proxyStatus,
     rules: proxyRules,
     transitions: proxyTransitions,
-    later: proxyLater,
+    unimplemented: proxyUnimplemented,
   }),
   Topic: kind({
     schema: topicManifest,
     status: topicStatus,
     rules: topicRules,
     transitions: topicTransitions,
-    later: [],
+    unimplemented: [],
   }),
   ConsumerGroup: kind({
     schema: consumerGroupManifest,
     status: consumerGroupStatus,
     rules: consumerGroupRules,
     transitions: consumerGroupTransitions,
-    later: consumerGroupLater,
+    unimplemented: consumerGroupUnimplemented,
   }),
 };
 

@@ -14,11 +14,11 @@ import {
   reservedRule,
 } from '../fields/role-config.ts';
 import { serviceBlock } from '../fields/service.ts';
-import { laterInEveryRole, storageTransitions } from '../fields/shared-rules.ts';
+import { storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
 import { tlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
-import type { Later, Rule, TransitionRule } from '../schema/rule.ts';
+import type { Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { integer } from '../schema/scalars.ts';
 
 export const nameServerSpec = block({
@@ -60,4 +60,4 @@ export const nameServerRules: readonly Rule<NameServerSpec>[] = [
 export const nameServerTransitions: readonly TransitionRule<NameServerSpec>[] =
   storageTransitions<NameServerSpec>();
 
-export const nameServerLater: readonly Later[] = laterInEveryRole;
+export const nameServerUnimplemented: readonly UnimplementedField[] = unimplementedInEveryRole;

@@ -16,7 +16,7 @@ import {
 import { serviceBlock } from '../fields/service.ts';
 import { tlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
-import type { Later, Named, Rule, TransitionRule } from '../schema/rule.ts';
+import type { Named, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { integer } from '../schema/scalars.ts';
 import { labels } from '../vocabulary/labels.ts';
 
@@ -199,7 +199,7 @@ const NO_CERT_MANAGER = {
   remedy: 'create one, and name its Secret with `type: Secret` and `secretName`',
 };
 
-export const proxyLater: readonly Later[] = [
+export const proxyUnimplemented: readonly UnimplementedField[] = [
   { path: 'spec.auth', reason: 'authentication comes later', remedy: 'leave it out' },
   {
     path: 'spec.controllers',
@@ -220,7 +220,7 @@ export const proxyLater: readonly Later[] = [
     onlyIn: 'operator',
   },
   ...['grpc.port', 'grpc.advertised', 'remoting.port', 'remoting.advertised'].map(
-    (field): Later => ({
+    (field): UnimplementedField => ({
       path: `spec.listeners.${field}`,
       reason: 'only Kubernetes has Services',
       remedy: 'leave it out, and choose the address with --proxy',

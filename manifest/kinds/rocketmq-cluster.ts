@@ -9,7 +9,7 @@ import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { tlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
-import type { Later, Rule } from '../schema/rule.ts';
+import type { Rule, UnimplementedField } from '../schema/rule.ts';
 import { dnsLabel, listMap, oneOf } from '../schema/scalars.ts';
 import { brokerSetSpec } from './broker-set.ts';
 import { controllerSpec } from './controller.ts';
@@ -87,7 +87,7 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
   },
 ];
 
-export const clusterLater: readonly Later[] = [
+export const clusterUnimplemented: readonly UnimplementedField[] = [
   {
     path: 'spec.monitoring',
     reason: 'only the operator creates monitoring objects; metrics are served already',

@@ -104,7 +104,7 @@ function podSpec(role: PodRole): PodSpec {
     ...(spec.imagePullSecrets.length > 0 && {
       imagePullSecrets: spec.imagePullSecrets.map((name) => ({ name })),
     }),
-    ...given({
+    ...withoutEmpty({
       nodeSelector: pod.nodeSelector,
       priorityClassName: pod.priorityClassName,
       runtimeClassName: pod.runtimeClassName,
@@ -205,14 +205,14 @@ export function claimTemplates({ owner, spec: { storage } }: Role): ClaimTemplat
       spec: {
         accessModes,
         resources: { requests: { storage: size } },
-        ...given({ storageClassName, volumeAttributesClassName }),
+        ...withoutEmpty({ storageClassName, volumeAttributesClassName }),
       },
     },
   ];
 }
 
 /** Fields that are neither undefined nor empty. */
-function given(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
+function withoutEmpty(fields: Readonly<Record<string, unknown>>): Record<string, unknown> {
   const entries = Object.entries(fields).filter(([, value]) => {
     if (Array.isArray(value)) return value.length > 0;
     return value !== undefined && Object.keys(value as object).length > 0;

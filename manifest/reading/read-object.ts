@@ -101,12 +101,12 @@ function written(raw: unknown): unknown {
 
 function unusable(problems: readonly Problem[]): Unusable {
   // Invalid fields are reported first, unimplemented ones only when there are no others.
-  const wrong = problems.filter(({ isLater }) => isLater !== true);
-  const told = wrong.length > 0 ? wrong : problems;
+  const wrong = problems.filter(({ isUnimplemented }) => isUnimplemented !== true);
+  const reported = wrong.length > 0 ? wrong : problems;
   return {
     reason: wrong.length > 0 ? 'InvalidSpec' : 'NotImplemented',
     // A problem in an inherited field is reported once.
-    message: [...new Set(told.map(({ path, message }) => `${path}: ${message}`))].join('\n'),
+    message: [...new Set(reported.map(({ path, message }) => `${path}: ${message}`))].join('\n'),
     problems,
   };
 }

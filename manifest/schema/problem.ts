@@ -6,5 +6,5 @@ export interface Problem {
   /** Whether the key is wrong, rather than its value. */
   readonly atKey?: boolean;
   /** Whether the field is valid and only not implemented yet. */
-  readonly isLater?: boolean;
+  readonly isUnimplemented?: boolean;
 }

@@ -6,9 +6,16 @@ import { isDeepStrictEqual } from 'node:util';
 import type { TSchema } from 'typebox';
 import { formatPath, withDefaults } from './check.ts';
 import type { Problem } from './problem.ts';
-import type { Later, LocalTransition, Named, Rule, Runner, TransitionRule } from './rule.ts';
+import type {
+  LocalTransition,
+  Named,
+  Rule,
+  Runner,
+  TransitionRule,
+  UnimplementedField,
+} from './rule.ts';
 
-export function broken<Spec>(rules: readonly Rule<Spec>[], manifest: Named<Spec>): Problem[] {
+export function brokenRules<Spec>(rules: readonly Rule<Spec>[], manifest: Named<Spec>): Problem[] {
   return rules
     .filter((rule) => !rule.holds(manifest))
     .map(({ path, message }) => ({
@@ -34,8 +41,8 @@ export function brokenTransitions<Spec>(
  * The fields of `manifest` (with defaults) that `runner` has not implemented yet. Each problem is
  * at the innermost field that differs from its default, so that an error shows the line to change.
  */
-export function notYet(
-  rows: readonly Later[],
+export function unimplementedFields(
+  rows: readonly UnimplementedField[],
   manifest: unknown,
   { schema, runner }: { readonly schema: TSchema; readonly runner: Runner },
 ): Problem[] {
@@ -50,7 +57,7 @@ export function notYet(
       return differences(value, usual, steps).map((place) => ({
         path: formatPath(place),
         message: `${show(at(manifest, place))} is not ${POSSIBLE[onlyIn ?? 'nowhere']}: ${reason}; ${remedy}`,
-        isLater: true,
+        isUnimplemented: true,
       }));
     });
 }

@@ -18,7 +18,7 @@ export interface Named<Spec> {
  * The error message. The API server adds the value and needs a fixed text: `stated`, if `message`
  * depends on the manifest.
  */
-type Said<Parameters extends unknown[]> =
+type RuleMessage<Parameters extends unknown[]> =
   | { readonly message: string; readonly stated?: never }
   | { readonly message: (...manifests: Parameters) => string; readonly stated: string };
 
@@ -30,13 +30,13 @@ interface Checked {
 }
 
 export type Rule<Spec> = Checked &
-  Said<[manifest: Named<Spec>]> & {
+  RuleMessage<[manifest: Named<Spec>]> & {
     readonly holds: (manifest: Named<Spec>) => boolean;
   };
 
 /** A rule about changes of an existing object. */
 export type TransitionRule<Spec> = Checked &
-  Said<[now: Named<Spec>, before: Named<Spec>]> & {
+  RuleMessage<[now: Named<Spec>, before: Named<Spec>]> & {
     readonly holds: (now: Named<Spec>, before: Named<Spec>) => boolean;
   };
 
@@ -54,7 +54,7 @@ export type Runner = 'operator' | 'gantry up';
  * A field that is not implemented yet. Any value but its default is refused with the reason, so
  * that no setting is silently ignored.
  */
-export interface Later {
+export interface UnimplementedField {
   /** Its path, such as `spec.replicas`; a block stands for all of its fields. */
   readonly path: string;
   readonly reason: string;

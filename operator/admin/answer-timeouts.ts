@@ -4,27 +4,27 @@
  * gets the full timeout, because the process may only have become slow.
  */
 
-const PATIENCE_MS = 2_000;
-const PATIENCE_WITH_SILENT_MS = 500;
+const TIMEOUT_MS = 2_000;
+const SHORT_TIMEOUT_MS = 500;
 /** A silent process gets the full time-out once in so many calls. */
 const FULL_EVERY = 10;
 /** Beyond this, the process that has been silent the longest gets the full time-out again. */
 const SILENT_MAX = 1_000;
 
-export class Patience {
+export class AnswerTimeouts {
   /** Calls in a row that each process did not answer. */
   readonly #silences = new Map<string, number>();
 
-  ofMs(address: string): number {
+  timeoutMsFor(address: string): number {
     const silences = this.#silences.get(address) ?? 0;
-    return silences % FULL_EVERY === 0 ? PATIENCE_MS : PATIENCE_WITH_SILENT_MS;
+    return silences % FULL_EVERY === 0 ? TIMEOUT_MS : SHORT_TIMEOUT_MS;
   }
 
-  answered(address: string): void {
+  onAnswer(address: string): void {
     this.#silences.delete(address);
   }
 
-  wasSilent(address: string): void {
+  onTimeout(address: string): void {
     this.#silences.set(address, (this.#silences.get(address) ?? 0) + 1);
     if (this.#silences.size <= SILENT_MAX) return;
     for (const first of this.#silences.keys()) {

@@ -14,7 +14,7 @@ import {
   topicKind,
 } from '../../client/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
-import { Patience } from './answer-timeouts.ts';
+import { AnswerTimeouts } from './answer-timeouts.ts';
 import {
   brokerFactsOf,
   type CommittedOffsets,
@@ -44,7 +44,7 @@ import type {
   TopicSettings,
 } from './cluster-access.ts';
 import { copyGroups, copyTopics } from './metadata-copy.ts';
-import { topicWish } from './topic-request.ts';
+import { topicRequest } from './topic-request.ts';
 
 const CONNECTIONS_MAX = 256;
 const CALLS_AT_ONCE = 8;
@@ -61,21 +61,21 @@ interface Limits {
 
 class LiveAccess implements ClusterAccess {
   readonly #admin: DirectAdmin;
-  readonly #patience = new Patience();
+  readonly #timeouts = new AnswerTimeouts();
 
   constructor(runtime: Runtime) {
     this.#admin = DirectAdmin.start(runtime, { ...TIMEOUTS, connectionsMax: CONNECTIONS_MAX });
   }
 
   brokerFacts(address: string, signal?: AbortSignal): Promise<BrokerFacts | undefined> {
-    return this.#look(address, signal, async (limits) => {
+    return this.#poll(address, signal, async (limits) => {
       const config = await this.#admin.brokerConfig(address, limits);
       return brokerFactsOf(config, await this.#admin.runtimeInfo(address, limits));
     });
   }
 
   brokerConfig(address: string, signal?: AbortSignal): Promise<Settings | undefined> {
-    return this.#look(address, signal, async (limits) =>
+    return this.#poll(address, signal, async (limits) =>
       Object.fromEntries(await this.#admin.brokerConfig(address, limits)),
     );
   }
@@ -94,11 +94,11 @@ class LiveAccess implements ClusterAccess {
   }
 
   controllerFacts(address: string, signal?: AbortSignal): Promise<ControllerFacts | undefined> {
-    return this.#look(address, signal, (limits) => this.#admin.controllerState(address, limits));
+    return this.#poll(address, signal, (limits) => this.#admin.controllerState(address, limits));
   }
 
   controllerConfig(address: string, signal?: AbortSignal): Promise<Settings | undefined> {
-    return this.#look(address, signal, async (limits) =>
+    return this.#poll(address, signal, async (limits) =>
       Object.fromEntries(await this.#admin.controllerConfig(address, limits)),
     );
   }
@@ -116,7 +116,7 @@ class LiveAccess implements ClusterAccess {
     groups: readonly string[],
     signal?: AbortSignal,
   ): Promise<ReadonlyMap<string, ReplicaSet> | undefined> {
-    // Not `#look`: a controller that is not the leader refuses, which must not count as a timeout.
+    // Not `#poll`: a controller that is not the leader refuses, which must not count as a timeout.
     return ask(signal, async () =>
       replicaSetsOf(await this.#admin.replicas(controller, groups, { signal })),
     );
@@ -134,7 +134,7 @@ class LiveAccess implements ClusterAccess {
     nameServer: string,
     signal?: AbortSignal,
   ): Promise<readonly RoutedBroker[] | undefined> {
-    return this.#look(nameServer, signal, async (limits) => {
+    return this.#poll(nameServer, signal, async (limits) => {
       const { brokers } = await this.#admin.clusterInfo(nameServer, limits);
       return Array.from(brokers.values(), ({ brokerName, cluster, addresses }) => {
         return { brokerName, clusterName: cluster, addresses };
@@ -143,7 +143,7 @@ class LiveAccess implements ClusterAccess {
   }
 
   nameServerConfig(nameServer: string, signal?: AbortSignal): Promise<Settings | undefined> {
-    return this.#look(nameServer, signal, async (limits) =>
+    return this.#poll(nameServer, signal, async (limits) =>
       Object.fromEntries(await this.#admin.nameServerConfig(nameServer, limits)),
     );
   }
@@ -184,7 +184,7 @@ class LiveAccess implements ClusterAccess {
   ): Promise<ChangeAnswer | undefined> {
     return change(signal, async () => {
       const before = await this.#admin.findTopic(address, topic.topic, { signal });
-      await this.#admin.putTopic(address, topicWish(topic, before), { signal });
+      await this.#admin.putTopic(address, topicRequest(topic, before), { signal });
     });
   }
 
@@ -283,15 +283,15 @@ class LiveAccess implements ClusterAccess {
   }
 
   /** For calls that are made with every reconcile. */
-  async #look<T>(
+  async #poll<T>(
     address: string,
     signal: Signal,
     question: (limits: Limits) => Promise<T>,
   ): Promise<T | undefined> {
-    const timeoutMs = this.#patience.ofMs(address);
+    const timeoutMs = this.#timeouts.timeoutMsFor(address);
     const answer = await ask(signal, () => question({ signal, timeoutMs }));
-    if (answer !== undefined) this.#patience.answered(address);
-    else if (signal?.aborted !== true) this.#patience.wasSilent(address);
+    if (answer !== undefined) this.#timeouts.onAnswer(address);
+    else if (signal?.aborted !== true) this.#timeouts.onTimeout(address);
     return answer;
   }
 

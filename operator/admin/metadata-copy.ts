@@ -8,7 +8,7 @@
 import { type DirectAdmin, type GroupConfig, isOwnGroup } from '../../client/mod.ts';
 import { groupSettingsOf } from './answers.ts';
 import type { TopicSettings } from './cluster-access.ts';
-import { topicWish } from './topic-request.ts';
+import { topicRequest } from './topic-request.ts';
 
 type Signal = AbortSignal | undefined;
 
@@ -39,7 +39,7 @@ export async function copyTopics(
   );
   for (const topic of wanted) {
     const before = present.get(topic.topic);
-    const wish = topicWish(topic, before);
+    const wish = topicRequest(topic, before);
     const isSame =
       before?.readQueues === topic.readQueues &&
       before.writeQueues === topic.writeQueues &&

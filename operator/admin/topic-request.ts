@@ -10,7 +10,7 @@ const FIXED = ['queue.type', 'cleanup.policy'];
 /**
  * Attributes that differ are set, superfluous ones are removed, and unchanged ones are left out.
  */
-export function topicWish(topic: TopicSettings, before: TopicDetails | undefined): TopicWish {
+export function topicRequest(topic: TopicSettings, before: TopicDetails | undefined): TopicWish {
   const current = before?.attributes ?? new Map<string, string>();
   const set = Object.entries(topic.attributes).filter(([name, value]) => {
     return current.get(name) !== value;

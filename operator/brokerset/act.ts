@@ -16,7 +16,7 @@ import { formatAddress } from '../../runtime/mod.ts';
 import type { Settings } from '../admin/mod.ts';
 import { applyChild, resources, sweep, timeText } from '../kube/mod.ts';
 import { report } from '../workload/events.ts';
-import type { Look } from '../workload/reconciler.ts';
+import type { ReconcilePass } from '../workload/reconciler.ts';
 import { NO_REFUSALS, type Refusals } from '../workload/refusals.ts';
 import { actOnUnit } from '../workload/unit-actions.ts';
 import { type Action, type CopyMetadata, isOfSet, type SetAction } from './actions.ts';
@@ -25,7 +25,7 @@ import type { LiveBrokerSet } from './other-sets.ts';
 import type { Plan } from './plan.ts';
 import type { ForgetBrokers, HandOver } from './scaling/replicas.ts';
 
-type Acting = Look<LiveBrokerSet, BrokerSet, Observed, Plan>;
+type Acting = ReconcilePass<LiveBrokerSet, BrokerSet, Observed, Plan>;
 
 export async function act(action: Action, acting: Acting): Promise<Refusals> {
   if (isOfSet(action)) {

@@ -1,7 +1,7 @@
 /** Computes the `broker.conf` of each broker group. Pure. */
 import { brokerProperties, type KeyTable, type Properties } from '../../manifest/mod.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
-import { isThere, type Observed, type ObservedGroup, waitsForLeader } from './observed.ts';
+import { hasObjects, type Observed, type ObservedGroup, waitsForLeader } from './observed.ts';
 import { inSyncOf } from './replication.ts';
 import type { ScalingPlan } from './scaling/plan.ts';
 
@@ -62,5 +62,5 @@ function withReachedMin(wanted: Properties, group: ObservedGroup): Properties {
 
 /** False for groups with another owner, and for groups that are neither wanted nor exist. */
 function isRendered(group: ObservedGroup): boolean {
-  return group.foreign === undefined && (group.isWanted || isThere(group));
+  return group.foreign === undefined && (group.isWanted || hasObjects(group));
 }

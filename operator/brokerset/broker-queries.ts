@@ -58,7 +58,7 @@ interface Servers {
  * `host:port` of each server that the spec refers to, by the IP addresses of its pods; undefined for
  * a pod without one.
  */
-function placesOf(
+function addressesOf(
   { component, port, reference: { ref, addresses = [] } }: Servers,
   { brokerSet: { metadata: own }, context: { caches } }: QueriedSet,
 ): readonly (string | undefined)[] {
@@ -84,7 +84,7 @@ export async function queryControllers(
   const { controllers: reference } = brokerSet.spec;
   if (reference === undefined || groups.length === 0) return NO_LEADER;
   const component = 'controller';
-  const places = placesOf({ component, reference, port: CONTROLLER_PORT }, queried);
+  const places = addressesOf({ component, reference, port: CONTROLLER_PORT }, queried);
   const answers = await Promise.all(
     places.map(async (leader) => {
       if (leader === undefined) return undefined;
@@ -104,7 +104,7 @@ export function queryNameServers(queried: QueriedSet): Promise<Answers> {
   const { brokerSet, context } = queried;
   const { nameServers: reference } = brokerSet.spec;
   const component = 'nameserver';
-  const places = placesOf({ component, reference, port: NAME_SERVER_PORT }, queried);
+  const places = addressesOf({ component, reference, port: NAME_SERVER_PORT }, queried);
   return Promise.all(
     places.map(async (place) =>
       place === undefined ? undefined : context.access.routedBrokers(place, context.signal),

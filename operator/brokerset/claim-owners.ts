@@ -33,7 +33,7 @@ export function claimMarks(
     });
     const isInUse = group.set !== undefined;
     return group.claims
-      .filter((claim) => !claim.isGoing)
+      .filter((claim) => !claim.isDeleting)
       .filter((claim) => claim.owner === undefined || (isInUse && claim.drainedAt !== undefined))
       .filter((claim) => claim.owner === undefined || claim.owner === owner)
       .map(({ name, uid }) => ({ kind: 'MarkClaim', claim: name, uid, owner, labels }) as const);

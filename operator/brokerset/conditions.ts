@@ -162,9 +162,9 @@ function drainCondition({ plan: { scaling } }: StatusFacts): StatedCondition {
 /** Whether all groups take messages, and why not. */
 function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): StatedCondition {
   const type = 'Ready';
-  const { brokerSet, groups, isGoing } = observed;
+  const { brokerSet, groups, isDeleting } = observed;
   const wanted = groups.filter(({ isWanted }) => isWanted);
-  if (isGoing) {
+  if (isDeleting) {
     const { blocked, waiting } = plan.scaling;
     const message = blocked?.message ?? waiting.join('; ');
     return { type, status: 'False', reason: 'Deleting', message };

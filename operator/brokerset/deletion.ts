@@ -41,7 +41,8 @@ export async function mayDeleteAtOnce(
 ): Promise<boolean> {
   const { metadata } = object;
   if (metadata.annotations?.[annotations.deleteWithoutDrain.name] === 'true') return true;
-  if (metadata.finalizers?.some((one) => OF_COLLECTOR.includes(one)) === true) return true;
+  if (metadata.finalizers?.some((one) => GARBAGE_COLLECTOR_FINALIZERS.includes(one)) === true)
+    return true;
   if (!hasCluster(object, brokerSet, context)) return true;
   // The ConfigMap of a group is deleted last: without a ConfigMap, either nothing was created or
   // everything is deleted.
@@ -50,7 +51,7 @@ export async function mayDeleteAtOnce(
 }
 
 /** Finalizers of the garbage collector, for foreground deletion and `--cascade=orphan`. */
-const OF_COLLECTOR: readonly string[] = ['foregroundDeletion', 'orphan'];
+const GARBAGE_COLLECTOR_FINALIZERS: readonly string[] = ['foregroundDeletion', 'orphan'];
 
 /** The set scaled to zero groups; claims are treated as `whenDeleted` says. */
 export function withoutGroups(brokerSet: BrokerSet): BrokerSet {

@@ -24,7 +24,7 @@ import {
 import { findEviction } from '../workload/pod-events.ts';
 import { type LivePod, podFacts } from '../workload/pod-facts.ts';
 import { type LiveStatefulSet, setFacts } from '../workload/stateful-set-facts.ts';
-import { type Foreign, memoryOf } from '../workload/unit.ts';
+import { type Foreign, lastStatusOf } from '../workload/unit.ts';
 import { foreignClaim } from '../workload/volumes/plan.ts';
 import {
   findControllers,
@@ -38,7 +38,7 @@ import {
 } from './broker-queries.ts';
 import { brokerDataOwner } from './claim-owners.ts';
 import { type LostPodFacts, lostPodUid } from './lost-pods.ts';
-import { type GroupObjects, groupOf, isThere, type Observed } from './observed.ts';
+import { type GroupObjects, groupOf, hasObjects, type Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 
@@ -50,7 +50,7 @@ export async function observe(
   const queried = { object, brokerSet, context };
   const indexes = indexesOf(queried);
   const objects = await Promise.all(indexes.map((index) => observeObjects(index, queried)));
-  const found = objects.filter((group) => group.isWanted || isThere(group));
+  const found = objects.filter((group) => group.isWanted || hasObjects(group));
   const silent = await withTroubles(
     found.flatMap(({ brokers }) => brokers),
     brokerSet.metadata.namespace,
@@ -74,7 +74,7 @@ export async function observe(
   const groups = await queryContents(running, queried);
   return {
     brokerSet,
-    isGoing: object.metadata.deletionTimestamp !== undefined,
+    isDeleting: object.metadata.deletionTimestamp !== undefined,
     groups,
     otherGroups: await queryOtherGroups(groups, queried),
     nowMs: context.clock.wallMs(),
@@ -187,7 +187,7 @@ function brokersOf(
         brokerId: undefined,
         replica: undefined,
         facts: undefined,
-        was: memoryOf(name, was),
+        was: lastStatusOf(name, was),
       };
     });
 }

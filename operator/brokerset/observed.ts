@@ -69,7 +69,7 @@ export interface OtherGroup {
 export interface Observed {
   readonly brokerSet: BrokerSet;
   /** The set is being deleted. It disappears when all its groups are gone. */
-  readonly isGoing: boolean;
+  readonly isDeleting: boolean;
   readonly nowMs: number;
   readonly version: string;
   /** Whether serving pods stay although their templates have changed: see `rendered-by.ts`. */
@@ -126,7 +126,7 @@ export function groupOf(
 }
 
 /** Whether it has any object in Kubernetes besides claims. */
-export function isThere({
+export function hasObjects({
   set,
   brokers,
   file,

@@ -154,7 +154,7 @@ describe('what is planned', () => {
   });
 
   test('a pod on a lost node is deleted by force, unless the spec forbids it', () => {
-    const pod = examplePod('it-0', { isReady: false, isGoing: true });
+    const pod = examplePod('it-0', { isReady: false, isDeleting: true });
     const group = exampleGroup(0, { pod, node: 'Gone' });
     const plan = planOf(exampleObserved([group]), keys);
     expect(plan.disruptive).toMatchObject({ kind: 'ForceDeletePod', pod: 'it-0-0' });
@@ -170,7 +170,7 @@ describe('what is planned', () => {
   test('a pod of a foreign group is not deleted by force', () => {
     const foreign = { reason: 'ForeignObject', message: 'not ours' } as const;
     const lost = {
-      pod: examplePod('it-0', { isReady: false, isGoing: true }),
+      pod: examplePod('it-0', { isReady: false, isDeleting: true }),
       node: 'Gone',
     } as const;
     const groups = [exampleGroup(0, { ...lost, foreign }), exampleGroup(1)];
@@ -248,7 +248,7 @@ function groupOf(row: Row, index: number): ObservedGroup {
   });
   const pod = examplePod(name, {
     isReady: row.pod === 'ready',
-    isGoing: row.pod === 'going',
+    isDeleting: row.pod === 'going',
     revision: row.revision,
     readinessSinceMs: NOW_MS - row.ageMs,
   });

@@ -94,23 +94,23 @@ async function reconcile(
 ): Promise<Outcome> {
   // Its objects are deleted after it by the garbage collector; claims follow their retention
   // policy.
-  const isGoing = object.metadata.deletionTimestamp !== undefined;
-  if (isGoing && !isHeldForDrain(object)) return {};
+  const isDeleting = object.metadata.deletionTimestamp !== undefined;
+  if (isDeleting && !isHeldForDrain(object)) return {};
   const read = readObject('BrokerSet', object);
   const written = 'manifest' in read ? read.manifest : undefined;
-  if (isGoing && (await mayDeleteAtOnce(object, written, context))) {
+  if (isDeleting && (await mayDeleteAtOnce(object, written, context))) {
     await releaseFromDrain(object, context);
     return {};
   }
-  if (!isGoing && written !== undefined) await holdForDrain(object, written, context);
+  if (!isDeleting && written !== undefined) await holdForDrain(object, written, context);
   return reconcileWorkload(kind, object, context, options);
 }
 
 const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, BrokerSetStatus> = {
   read: (object) => {
     const read = readObject('BrokerSet', object);
-    const isGoing = object.metadata.deletionTimestamp !== undefined;
-    return isGoing && 'manifest' in read ? { manifest: withoutGroups(read.manifest) } : read;
+    const isDeleting = object.metadata.deletionTimestamp !== undefined;
+    return isDeleting && 'manifest' in read ? { manifest: withoutGroups(read.manifest) } : read;
   },
   observe,
   referred: ({ nameServers, controllers }) => ({ nameServers, controllers }),

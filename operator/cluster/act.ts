@@ -21,7 +21,7 @@ import { type ClusterAction, childName, type Stalled, shownChild } from './plan.
 
 const finalizer = { resource: resources.rocketMQClusters, name: finalizers.teardown.name };
 
-export interface Told {
+export interface ActionResults {
   /** `kind/name` of components that were just changed or are gone. */
   readonly changed: readonly string[];
   /** A permanent refusal of the API server. */
@@ -33,7 +33,7 @@ export async function act(
   cluster: KubeObject,
   actions: readonly ClusterAction[],
   context: Context,
-): Promise<Told> {
+): Promise<ActionResults> {
   const changed: string[] = [];
   for (const action of actions) {
     context.signal.throwIfAborted();

@@ -45,7 +45,7 @@ export interface LiveChild {
   readonly kind: Child['kind'];
   readonly name: string;
   readonly uid: string;
-  readonly isGoing: boolean;
+  readonly isDeleting: boolean;
   readonly release: Release;
   /** Ready with its current spec. */
   readonly isReady: boolean;
@@ -71,17 +71,17 @@ export interface LiveChild {
 export function liveChild(component: LiveComponent): LiveChild {
   const { kind, metadata, spec, status = {} } = component;
   const { groups = 0, readyGroups = 0, addresses = [] } = status;
-  const isGoing = metadata.deletionTimestamp !== undefined;
-  const said = whatItSays(component);
-  const isSettled = said.isReady && !isGoing && said.work === undefined;
+  const isDeleting = metadata.deletionTimestamp !== undefined;
+  const said = reportedState(component);
+  const isSettled = said.isReady && !isDeleting && said.work === undefined;
   return {
     kind,
     name: metadata.name,
     uid: metadata.uid,
-    isGoing,
+    isDeleting,
     release: { version: spec.version, image: spec.image },
     ...said,
-    isReady: said.isReady && !isGoing,
+    isReady: said.isReady && !isDeleting,
     isSettled: isSettled && !isOfOtherVersion(component),
     phase: status.phase,
     version: status.version,
@@ -98,15 +98,15 @@ function isOfOtherVersion({ spec, status = {} }: LiveComponent): boolean {
   return version !== undefined && spec.version !== undefined && version !== spec.version;
 }
 
-type WhatItSays = Pick<
+type ReportedState = Pick<
   LiveChild,
   'isReady' | 'reason' | 'message' | 'stalled' | 'problems' | 'work'
 >;
 
 /** Conditions of an older generation do not count. */
-function whatItSays({ metadata, status = {} }: LiveComponent): WhatItSays {
+function reportedState({ metadata, status = {} }: LiveComponent): ReportedState {
   if (status.observedGeneration !== metadata.generation) {
-    return notLooked('it has not processed its newest spec');
+    return notYetObserved('it has not processed its newest spec');
   }
   const { conditions = [] } = status;
   const ready = conditions.find(({ type }) => type === 'Ready');
@@ -159,7 +159,7 @@ function messageOf(conditions: readonly Condition[], ready: Condition | undefine
 }
 
 /** The state of a component that has not processed its newest spec. */
-export function notLooked(message: string): WhatItSays {
+export function notYetObserved(message: string): ReportedState {
   const work = { reason: 'Applying', message } as const;
   return { isReady: false, reason: 'NotReady', message, stalled: undefined, problems: [], work };
 }

@@ -72,7 +72,7 @@ export async function applyMonitoring(
     return conditionOf(plan, problems, failures);
   } catch (error) {
     if (!(error instanceof KubeError)) throw error;
-    return said('Unknown', 'Unknown', error.message);
+    return monitoringCondition('Unknown', 'Unknown', error.message);
   }
 }
 
@@ -81,18 +81,19 @@ function conditionOf(
   problems: readonly { readonly message: string }[],
   failures: readonly Error[],
 ): MonitoringCondition {
-  if (problems.length > 0) return said('False', 'Refused', sentences(problems));
-  if (failures.length > 0) return said('Unknown', 'Unknown', sentences(failures));
+  if (problems.length > 0) return monitoringCondition('False', 'Refused', sentences(problems));
+  if (failures.length > 0) return monitoringCondition('Unknown', 'Unknown', sentences(failures));
   if (missing.length > 0) {
     const each = missing.map(
       ({ field, kind }) =>
         `${field} is Enabled, but Kubernetes does not know the kind ${kind}: install the Prometheus operator, or say Auto`,
     );
-    return said('False', 'KindMissing', each.join('\n'));
+    return monitoringCondition('False', 'KindMissing', each.join('\n'));
   }
-  if (wanted.length === 0) return said('True', 'NothingWanted', 'nothing is asked for');
+  if (wanted.length === 0)
+    return monitoringCondition('True', 'NothingWanted', 'nothing is asked for');
   const names = wanted.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
-  return said('True', 'Applied', names.join(', '));
+  return monitoringCondition('True', 'Applied', names.join(', '));
 }
 
 function sentences(all: readonly { readonly message: string }[]): string {
@@ -100,9 +101,13 @@ function sentences(all: readonly { readonly message: string }[]): string {
 }
 
 /** For a reconcile that did not check monitoring. */
-export const NOT_LOOKED: MonitoringCondition = said('Unknown', 'Unknown', 'it was not checked yet');
+export const NOT_CHECKED: MonitoringCondition = monitoringCondition(
+  'Unknown',
+  'Unknown',
+  'it was not checked yet',
+);
 
-function said(
+function monitoringCondition(
   status: MonitoringCondition['status'],
   reason: ReasonOf<'MonitoringApplied'>,
   message: string,

@@ -29,7 +29,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   kind,
   name,
   uid: `uid-${kind}-${name}`,
-  isGoing: false,
+  isDeleting: false,
   release: { version: '1.0.0', image: undefined },
   isReady: true,
   phase: 'Ready' as const,
@@ -201,7 +201,7 @@ describe('a set that was removed from the spec', () => {
 
   test('is removed while another one is ready', () => {
     expect(actions({ manifest })).toContain('Remove BrokerSet/orders-main');
-    const going = main({ isGoing: true, isReady: false });
+    const going = main({ isDeleting: true, isReady: false });
     expect(actions({ manifest, children: [servers(), going, more()] })).toHaveLength(2);
   });
 
@@ -233,7 +233,7 @@ describe('a set that was removed from the spec', () => {
   });
 
   test('is created again only after it is gone', () => {
-    const going = main({ isGoing: true, isReady: false });
+    const going = main({ isDeleting: true, isReady: false });
     expect(actions({ children: [servers(), going, more()] })).toEqual([
       'Apply NameServer/orders 1.0.0',
       'Apply BrokerSet/orders-more 1.0.0',
@@ -251,12 +251,12 @@ describe('a cluster that is deleted', () => {
       'SkipDrain BrokerSet/orders-more',
       'Remove BrokerSet/orders-more',
     ]);
-    const draining = main({ isGoing: true });
+    const draining = main({ isDeleting: true });
     expect(gone([servers(), draining])).toEqual(['SkipDrain BrokerSet/orders-main']);
     const annotations = { 'gantrymq.io/delete-without-drain': 'true' };
-    expect(gone([servers(), main({ isGoing: true, annotations })])).toEqual([]);
+    expect(gone([servers(), main({ isDeleting: true, annotations })])).toEqual([]);
     expect(gone([servers()])).toEqual(['Remove NameServer/orders']);
-    expect(gone([servers({ isGoing: true })])).toEqual([]);
+    expect(gone([servers({ isDeleting: true })])).toEqual([]);
     expect(gone([])).toEqual(['DropFinalizer']);
   });
 

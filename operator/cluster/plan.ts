@@ -88,7 +88,7 @@ export function planCluster(observed: Observed): ClusterPlan {
     actions: [
       ...(hasFinalizer ? [] : [{ kind: 'AddFinalizer' } as const]),
       ...applies,
-      ...(waiting.length === 0 ? planRenewal(observed, applies) : []),
+      ...(waiting.length === 0 ? planTemplateRollout(observed, applies) : []),
       ...removal.actions,
       ...planProxyRemoval(manifest, observed.children),
     ],
@@ -188,7 +188,7 @@ function planChild(child: Child, now: LiveChild | undefined, isFree: boolean): S
     return { ...(isFree ? { apply } : {}), isWaiting: !isFree, isSettled: false };
   }
   // Created again once it is gone.
-  if (now.isGoing) return { isWaiting: true, isSettled: false };
+  if (now.isDeleting) return { isWaiting: true, isSettled: false };
   const release = releaseOf(child);
   if (isSameRelease(release, now.release)) {
     const apply = { kind: 'Apply', child, isNew: false, upgradeTo: undefined } as const;
@@ -226,7 +226,10 @@ function withRelease(child: Child, release: Release): Child {
 }
 
 /** A new version includes the new templates, so pods are not replaced twice. */
-function planRenewal({ renewed }: Observed, applies: readonly ClusterAction[]): ClusterAction[] {
+function planTemplateRollout(
+  { renewed }: Observed,
+  applies: readonly ClusterAction[],
+): ClusterAction[] {
   const isUpgrading = applies.some((one) => one.kind === 'Apply' && one.upgradeTo !== undefined);
   return renewed === undefined || isUpgrading ? [] : [{ kind: 'GiveTurn', child: renewed }];
 }
@@ -235,7 +238,7 @@ function planRenewal({ renewed }: Observed, applies: readonly ClusterAction[]): 
 function planProxyRemoval({ spec }: RocketMQCluster, live: readonly LiveChild[]): ClusterAction[] {
   if (spec.proxy !== undefined) return [];
   return live
-    .filter(({ kind, isGoing }) => kind === 'Proxy' && !isGoing)
+    .filter(({ kind, isDeleting }) => kind === 'Proxy' && !isDeleting)
     .map((child) => ({ kind: 'Remove', child }));
 }
 
@@ -251,7 +254,7 @@ function planRemovals(
   live: readonly LiveChild[],
 ): Removals {
   const names = new Set(wanted.map(childName));
-  const superfluous = live.filter((child) => !child.isGoing && !names.has(shownChild(child)));
+  const superfluous = live.filter((child) => !child.isDeleting && !names.has(shownChild(child)));
   const actions = superfluous.map((child) => ({ kind: 'Remove', child }) as const);
   const done = { actions, kept: [], stalled: undefined };
   const isLast = brokerSets.every(({ groups }) => groups === 0);
@@ -288,7 +291,7 @@ function removalWithoutDrain(child: LiveChild): ClusterAction[] {
   const skips = child.kind === 'BrokerSet' && !drainIsSkipped(child);
   return [
     ...(skips ? [{ kind: 'SkipDrain', child } as const] : []),
-    ...(child.isGoing ? [] : [{ kind: 'Remove', child } as const]),
+    ...(child.isDeleting ? [] : [{ kind: 'Remove', child } as const]),
   ];
 }
 

@@ -16,21 +16,21 @@ import {
 } from '../kube/mod.ts';
 import { hasFinalizer } from '../workload/deletion.ts';
 import { outcomeOf } from '../workload/reconciler.ts';
-import { act, type Told } from './act.ts';
+import { type ActionResults, act } from './act.ts';
 import {
   isOrphan,
   isOwn,
   type LiveChild,
   type LiveComponent,
   liveChild,
-  notLooked,
+  notYetObserved,
 } from './components.ts';
 import { applyMonitoring } from './monitoring.ts';
 import { childName, type Observed, planCluster, shownChild, wantedChildren } from './plan.ts';
-import { type Renewal, renewalOf } from './renewal.ts';
 import { ServedKinds } from './served-kinds.ts';
 import { clusterStatus } from './status.ts';
-import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './turns.ts';
+import { type TemplateRollout, templateRolloutOf } from './template-rollout.ts';
+import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './upgrade-order.ts';
 
 /** In the order in which they are created. */
 const COMPONENTS = [
@@ -59,17 +59,17 @@ async function reconcile(
   const { wait, version, renewed } = turnOf(object, turns, context);
   const observed = { ...observe(object, read, { ...context, version }), renewed };
   const plan = planCluster(observed);
-  const told = await act(object, plan.actions, context);
+  const results = await act(object, plan.actions, context);
   // The object is gone with its last finalizer.
   if (plan.actions.some(({ kind }) => kind === 'DropFinalizer')) return {};
   const { manifest, isPaused, isDeleting } = observed;
   const isMonitored = manifest !== undefined && !isPaused && !isDeleting;
   const { metadata } = object;
   const status = clusterStatus({
-    observed: { ...observed, children: observed.children.map((one) => afterTold(one, told)) },
+    observed: { ...observed, children: observed.children.map((one) => afterActions(one, results)) },
     plan,
     wait,
-    unusable: 'manifest' in read ? told.problem : { reason: read.reason, message: read.message },
+    unusable: 'manifest' in read ? results.problem : { reason: read.reason, message: read.message },
     monitoring: isMonitored ? await applyMonitoring(object, manifest, served, context) : undefined,
     before: object.status ?? {},
     key: { name: metadata.name, namespace: metadata.namespace ?? '' },
@@ -78,11 +78,11 @@ async function reconcile(
   });
   await writeStatus(context, resources.rocketMQClusters, object, status);
   reportUpgrade(object, status, context);
-  return wait === undefined ? outcomeOf(status) : { requeueAfterMs: TURN_MS };
+  return wait === undefined ? outcomeOf(status) : { requeueAfterMs: WAITING_REQUEUE_MS };
 }
 
 /** How soon a cluster that waits for its turn is reconciled again. */
-const TURN_MS = 5000;
+const WAITING_REQUEUE_MS = 5000;
 
 /** The version that the components may have now, and why a newer one has to wait. */
 function turnOf(
@@ -91,8 +91,8 @@ function turnOf(
   { caches, clock, version: newest }: Context,
 ): Pick<Observed, 'version' | 'renewed'> & { readonly wait: Wait | undefined } {
   const all = caches.of<LiveCluster>(resources.rocketMQClusters).all();
-  const renewal = ({ metadata: { uid } }: LiveCluster): Renewal =>
-    renewalOf(
+  const renewal = ({ metadata: { uid } }: LiveCluster): TemplateRollout =>
+    templateRolloutOf(
       COMPONENTS.flatMap((resource) => caches.of<LiveComponent>(resource).ownedBy(uid)),
       newest,
     );
@@ -104,9 +104,9 @@ function turnOf(
 }
 
 /** The status of a component whose spec was just changed does not count any more. */
-function afterTold(child: LiveChild, { changed }: Told): LiveChild {
+function afterActions(child: LiveChild, { changed }: ActionResults): LiveChild {
   if (!changed.includes(shownChild(child))) return child;
-  return { ...child, ...notLooked('it was just changed'), isSettled: false };
+  return { ...child, ...notYetObserved('it was just changed'), isSettled: false };
 }
 
 function observe(

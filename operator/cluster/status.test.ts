@@ -17,7 +17,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   kind,
   name,
   uid: name,
-  isGoing: false,
+  isDeleting: false,
   release: { version: '1.0.0', image: undefined },
   isReady: true,
   phase: 'Ready',
@@ -184,7 +184,7 @@ test('every status fits its schema, so that the API server takes it', () => {
   const statuses = [
     statusOf({}),
     statusOf({ children: [] }),
-    statusOf({ children: [servers({ isReady: false, isGoing: true })] }),
+    statusOf({ children: [servers({ isReady: false, isDeleting: true })] }),
     statusOf({ isDeleting: true, children: [] }),
     statusOf({ manifest: undefined }, { unusable }),
     statusOf({ foreign: ['NameServer/orders'] }),

@@ -10,7 +10,7 @@ import {
 } from '../../manifest/mod.ts';
 import { stampConditions } from '../kube/mod.ts';
 import type { LiveChild, Release } from './components.ts';
-import { type MonitoringCondition, NOT_LOOKED } from './monitoring.ts';
+import { type MonitoringCondition, NOT_CHECKED } from './monitoring.ts';
 import {
   type ClusterPlan,
   childName,
@@ -19,7 +19,7 @@ import {
   shownChild,
   wantedChildren,
 } from './plan.ts';
-import type { Wait } from './turns.ts';
+import type { Wait } from './upgrade-order.ts';
 
 export interface StatusFacts {
   readonly observed: Observed;
@@ -44,7 +44,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const absent = absentChildren(observed);
   const missing = absent.map(childName);
   const upgrade = upgradeOf(facts);
-  const sets = children.filter(({ kind, isGoing }) => kind === 'BrokerSet' && !isGoing);
+  const sets = children.filter(({ kind, isDeleting }) => kind === 'BrokerSet' && !isDeleting);
   const conditions = conditionsOf(facts, { missing, upgrade });
   const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
   // Left out when empty: the API server drops empty lists, and the status would be written again.
@@ -76,9 +76,9 @@ function absentComponent(child: Child) {
 }
 
 function componentOf(child: LiveChild) {
-  const { kind, name, isReady, isGoing, reason, message } = child;
+  const { kind, name, isReady, isDeleting, reason, message } = child;
   if (isReady) return { kind, name, ready: true };
-  const why = isGoing ? 'Deleting' : reason;
+  const why = isDeleting ? 'Deleting' : reason;
   return { kind, name, ready: false, reason: why, message: message.slice(0, MESSAGE_MAX) };
 }
 
@@ -138,12 +138,12 @@ function upgradeStep(
   return unsettled === undefined ? held : shownChild(unsettled);
 }
 
-interface Standing {
+interface PhaseFacts {
   readonly missing: readonly string[];
   readonly upgrade: ClusterStatus['upgrade'];
 }
 
-function phaseOf(facts: StatusFacts, { missing, upgrade }: Standing): Phase {
+function phaseOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): Phase {
   const { observed, before } = facts;
   const { children, isDeleting } = observed;
   if (isDeleting) return 'Deleting';
@@ -151,7 +151,7 @@ function phaseOf(facts: StatusFacts, { missing, upgrade }: Standing): Phase {
   if (children.length === 0) return 'Pending';
   if (missing.length > 0) return 'Creating';
   if (upgrade !== undefined) return 'Updating';
-  if (children.some(({ isGoing }) => isGoing)) return 'Draining';
+  if (children.some(({ isDeleting }) => isDeleting)) return 'Draining';
   return phaseOfChildren(children, before.phase);
 }
 
@@ -181,7 +181,7 @@ function stalledBy({ plan, unusable, observed }: StatusFacts): ClusterPlan['stal
   };
 }
 
-function conditionsOf(facts: StatusFacts, standing: Standing): StatedCondition[] {
+function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition[] {
   const { observed } = facts;
   const stalled = stalledBy(facts);
   const reconciling = reconcilingOf(facts, { ...standing, stalled });
@@ -223,17 +223,17 @@ function monitoringOf({ monitoring, before }: StatusFacts): MonitoringCondition 
       return { type, status, reason, message };
     }
   }
-  return NOT_LOOKED;
+  return NOT_CHECKED;
 }
 
-function readyOf(facts: StatusFacts, { missing, upgrade }: Standing): StatedCondition {
+function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCondition {
   const { observed } = facts;
   const ready = (
     reason: 'Stalled' | 'Deleting' | 'ComponentsNotReady' | 'Creating',
     message: string,
   ) => ({ type: 'Ready', status: 'False', reason, message }) as const;
   if (observed.isDeleting) return ready('Deleting', 'its components are being removed');
-  const unready = observed.children.filter(({ isReady, isGoing }) => !isReady && !isGoing);
+  const unready = observed.children.filter(({ isReady, isDeleting }) => !isReady && !isDeleting);
   const own = facts.unusable ?? facts.plan.stalled;
   if (own !== undefined) return ready('Stalled', own.message);
   if (unready.length > 0) {
@@ -250,9 +250,9 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: Standing): StatedCond
 
 function reconcilingOf(
   { observed, plan }: StatusFacts,
-  { missing, upgrade, stalled }: Standing & { readonly stalled: ClusterPlan['stalled'] },
+  { missing, upgrade, stalled }: PhaseFacts & { readonly stalled: ClusterPlan['stalled'] },
 ): StatedCondition | undefined {
-  const going = observed.children.filter(({ isGoing }) => isGoing);
+  const going = observed.children.filter(({ isDeleting }) => isDeleting);
   const reconciling = (reason: ReasonOf<'Reconciling'>, message: string): StatedCondition => {
     return { type: 'Reconciling', status: 'True', reason, message };
   };

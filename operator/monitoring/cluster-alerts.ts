@@ -5,23 +5,23 @@
 import { proxyAlerts } from './proxies.ts';
 import type { AlertRule } from './rule.ts';
 
-/** `picked` selects the series, as from `seriesOf`. */
-export function clusterAlerts(picked: string): AlertRule[] {
+/** `selector` selects the series, as from `seriesOf`. */
+export function clusterAlerts(selector: string): AlertRule[] {
   return [
-    ...serviceAlerts(picked),
-    ...processAlerts(picked),
-    ...diskAlerts(picked),
-    ...trafficAlerts(picked),
-    ...proxyAlerts(picked),
+    ...serviceAlerts(selector),
+    ...processAlerts(selector),
+    ...diskAlerts(selector),
+    ...trafficAlerts(selector),
+    ...proxyAlerts(selector),
   ];
 }
 
 /** Whether it serves. */
-const serviceAlerts = (picked: string): AlertRule[] => [
+const serviceAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryBrokerDown',
     severity: 'critical',
-    expr: `up{${picked}, component="broker"} == 0`,
+    expr: `up{${selector}, component="broker"} == 0`,
     for: '2m',
     summary: 'Broker {{ $labels.pod }} does not answer.',
     description:
@@ -32,7 +32,7 @@ const serviceAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryNameServerDown',
     severity: 'warning',
-    expr: `up{${picked}, component="nameserver"} == 0`,
+    expr: `up{${selector}, component="nameserver"} == 0`,
     for: '5m',
     summary: 'Name server {{ $labels.pod }} does not answer.',
     description: 'Clients use the others; with none left, new clients find no broker.',
@@ -42,7 +42,7 @@ const serviceAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryNoNameServer',
     severity: 'critical',
-    expr: `sum by (namespace, gantry_cluster) (up{${picked}, component="nameserver"}) == 0`,
+    expr: `sum by (namespace, gantry_cluster) (up{${selector}, component="nameserver"}) == 0`,
     for: '1m',
     summary: 'No name server of {{ $labels.gantry_cluster }} answers.',
     description: 'Clients that are connected go on with what they know; new ones find no broker.',
@@ -52,7 +52,7 @@ const serviceAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryBrokerExpired',
     severity: 'warning',
-    expr: `sum by (namespace, gantry_cluster) (increase(gantry_nameserver_brokers_expired_total{${picked}}[10m])) > 0`,
+    expr: `sum by (namespace, gantry_cluster) (increase(gantry_nameserver_brokers_expired_total{${selector}}[10m])) > 0`,
     for: '0m',
     summary: 'A broker of {{ $labels.gantry_cluster }} went silent.',
     description:
@@ -63,7 +63,7 @@ const serviceAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryBrokerReadOnly',
     severity: 'warning',
-    expr: `rocketmq_broker_permission{${picked}} < 6`,
+    expr: `rocketmq_broker_permission{${selector}} < 6`,
     for: '15m',
     summary: 'Broker {{ $labels.pod }} takes no messages or gives none.',
     description:
@@ -73,11 +73,11 @@ const serviceAlerts = (picked: string): AlertRule[] => [
   },
 ];
 
-const processAlerts = (picked: string): AlertRule[] => [
+const processAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryEventLoopBlocked',
     severity: 'warning',
-    expr: `nodejs_eventloop_lag_p99_seconds{${picked}, component=~"broker|nameserver|proxy"} > 0.5`,
+    expr: `nodejs_eventloop_lag_p99_seconds{${selector}, component=~"broker|nameserver|proxy"} > 0.5`,
     for: '10m',
     summary: '{{ $labels.pod }} stalls for {{ $value | humanizeDuration }}.',
     description: 'It lacks processor or memory: raise the requests and limits of `pod.resources`.',
@@ -87,7 +87,7 @@ const processAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryConnectionsNearLimit',
     severity: 'warning',
-    expr: `process_open_fds{${picked}, component=~"broker|nameserver|proxy"} / process_max_fds{${picked}} > 0.8`,
+    expr: `process_open_fds{${selector}, component=~"broker|nameserver|proxy"} / process_max_fds{${selector}} > 0.8`,
     for: '10m',
     summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors.',
     description: 'Without a free one it accepts no connection and opens no file.',
@@ -97,7 +97,7 @@ const processAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryMalformedInput',
     severity: 'warning',
-    expr: `sum by (namespace, gantry_cluster, pod) (rate(gantry_remoting_malformed_total{${picked}}[10m])) > 0.1`,
+    expr: `sum by (namespace, gantry_cluster, pod) (rate(gantry_remoting_malformed_total{${selector}}[10m])) > 0.1`,
     for: '10m',
     summary: 'Something that does not speak the protocol connects to {{ $labels.pod }}.',
     description:
@@ -107,11 +107,11 @@ const processAlerts = (picked: string): AlertRule[] => [
   },
 ];
 
-const diskAlerts = (picked: string): AlertRule[] => [
+const diskAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryDiskFilling',
     severity: 'warning',
-    expr: `gantry:disk_used:ratio{${picked}} > 0.8`,
+    expr: `gantry:disk_used:ratio{${selector}} > 0.8`,
     for: '10m',
     summary: 'The disk of {{ $labels.pod }} is {{ $value | humanizePercentage }} full.',
     description:
@@ -122,7 +122,7 @@ const diskAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryDiskAlmostFull',
     severity: 'critical',
-    expr: `gantry:disk_used:ratio{${picked}} > 0.88`,
+    expr: `gantry:disk_used:ratio{${selector}} > 0.88`,
     for: '2m',
     summary: 'The disk of {{ $labels.pod }} is {{ $value | humanizePercentage }} full.',
     description:
@@ -133,7 +133,7 @@ const diskAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryDiskFull',
     severity: 'critical',
-    expr: `gantry:disk_used:ratio{${picked}} > 0.9`,
+    expr: `gantry:disk_used:ratio{${selector}} > 0.9`,
     for: '0m',
     summary:
       '{{ $labels.pod }} refuses messages: its disk is {{ $value | humanizePercentage }} full.',
@@ -144,7 +144,7 @@ const diskAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryCleaningFails',
     severity: 'warning',
-    expr: `sum by (namespace, gantry_cluster, pod) (increase(gantry_store_clean_failures_total{${picked}}[15m])) > 0`,
+    expr: `sum by (namespace, gantry_cluster, pod) (increase(gantry_store_clean_failures_total{${selector}}[15m])) > 0`,
     for: '5m',
     summary: '{{ $labels.pod }} cannot remove messages that have expired.',
     description:
@@ -155,7 +155,7 @@ const diskAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryFlushBehind',
     severity: 'warning',
-    expr: `rocketmq_storage_flush_behind_bytes{${picked}} > 256 * 1024 * 1024`,
+    expr: `rocketmq_storage_flush_behind_bytes{${selector}} > 256 * 1024 * 1024`,
     for: '5m',
     summary: '{{ $value | humanize1024 }}B of {{ $labels.pod }} are not on its disk.',
     description: 'A power cut would lose them: the disk is slower than the producers.',
@@ -164,11 +164,11 @@ const diskAlerts = (picked: string): AlertRule[] => [
   },
 ];
 
-const trafficAlerts = (picked: string): AlertRule[] => [
+const trafficAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryConsumerLag',
     severity: 'warning',
-    expr: `gantry:consumer_lag_milliseconds:max{${picked}} > 10 * 60 * 1000`,
+    expr: `gantry:consumer_lag_milliseconds:max{${selector}} > 10 * 60 * 1000`,
     for: '10m',
     summary: '{{ $labels.consumer_group }} is behind on {{ $labels.topic }}.',
     description:
@@ -179,7 +179,7 @@ const trafficAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryDeadLetters',
     severity: 'warning',
-    expr: `${deadLetters(picked)} > (${deadLetters(picked, ' offset 10m')} or 0 * ${deadLetters(picked)})`,
+    expr: `${deadLetters(selector)} > (${deadLetters(selector, ' offset 10m')} or 0 * ${deadLetters(selector)})`,
     for: '0m',
     summary: '{{ $labels.consumer_group }} gave up messages of {{ $labels.topic }}.',
     description: 'They failed all retries and are now among the dead letters of the group.',
@@ -189,7 +189,7 @@ const trafficAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantrySlowRequests',
     severity: 'warning',
-    expr: `gantry:rpc_latency_milliseconds:p99_5m{${picked}} > 1000`,
+    expr: `gantry:rpc_latency_milliseconds:p99_5m{${selector}} > 1000`,
     for: '10m',
     summary: '1 % of the requests to {{ $labels.pod }} take more than a second.',
     description: 'Look at its processor, the delay of its event loop and its disk.',
@@ -199,7 +199,7 @@ const trafficAlerts = (picked: string): AlertRule[] => [
 ];
 
 /** `increase` would miss the first messages, because their series begins with them. */
-function deadLetters(picked: string, when = ''): string {
-  const series = `rocketmq_send_to_dlq_messages_total{${picked}}${when}`;
+function deadLetters(selector: string, when = ''): string {
+  const series = `rocketmq_send_to_dlq_messages_total{${selector}}${when}`;
   return `sum by (namespace, gantry_cluster, consumer_group, topic) (${series})`;
 }

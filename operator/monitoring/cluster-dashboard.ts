@@ -6,7 +6,7 @@ import { createHash } from 'node:crypto';
 import type { Dashboard } from './dashboard.ts';
 import { proxyRow } from './proxies.ts';
 import { incoming } from './recording-rules.ts';
-import { seriesOf, type Watched } from './target-labels.ts';
+import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 
 const anyComponent = 'component=~"broker|nameserver"';
 
@@ -33,7 +33,7 @@ export const clusterDashboard: Dashboard = {
 const UID_CHARACTERS_MAX = 40;
 
 /** The dashboard of one cluster; several may be in the same Grafana. */
-export function dashboardOf(cluster: Watched): Dashboard {
+export function dashboardOf(cluster: MonitoredCluster): Dashboard {
   const { namespace, name } = cluster;
   const digest = createHash('sha256').update(`${namespace}/${name}`).digest('hex');
   return {
@@ -47,19 +47,19 @@ export function dashboardOf(cluster: Watched): Dashboard {
 
 type Row = Dashboard['rows'][number];
 
-/** `picked` selects the series. */
-function rowsOf(picked: string): Row[] {
+/** `selector` selects the series. */
+function rowsOf(selector: string): Row[] {
   return [
-    overview(picked),
-    traffic(picked),
-    consumers(picked),
-    proxyRow(picked),
-    disk(picked),
-    processes(picked),
+    overview(selector),
+    traffic(selector),
+    consumers(selector),
+    proxyRow(selector),
+    disk(selector),
+    processes(selector),
   ];
 }
 
-function overview(picked: string): Row {
+function overview(selector: string): Row {
   return {
     title: 'Overview',
     panels: [
@@ -68,48 +68,50 @@ function overview(picked: string): Row {
         kind: 'number',
         unit: 'short',
         columns: 4,
-        queries: [{ expr: `sum(up{component="broker", ${picked}})`, legend: 'brokers' }],
+        queries: [{ expr: `sum(up{component="broker", ${selector}})`, legend: 'brokers' }],
       },
       {
         title: 'Name servers up',
         kind: 'number',
         unit: 'short',
         columns: 4,
-        queries: [{ expr: `sum(up{component="nameserver", ${picked}})`, legend: 'name servers' }],
+        queries: [{ expr: `sum(up{component="nameserver", ${selector}})`, legend: 'name servers' }],
       },
       {
         title: 'Messages in',
         kind: 'number',
         unit: 'msg/s',
         columns: 4,
-        queries: [{ expr: `sum(gantry:messages_in:rate5m{${picked}})`, legend: 'in' }],
+        queries: [{ expr: `sum(gantry:messages_in:rate5m{${selector}})`, legend: 'in' }],
       },
       {
         title: 'Messages out',
         kind: 'number',
         unit: 'msg/s',
         columns: 4,
-        queries: [{ expr: `sum(gantry:messages_out:rate5m{${picked}})`, legend: 'out' }],
+        queries: [{ expr: `sum(gantry:messages_out:rate5m{${selector}})`, legend: 'out' }],
       },
       {
         title: 'Lag',
         kind: 'number',
         unit: 'short',
         columns: 4,
-        queries: [{ expr: `sum(gantry:consumer_lag_messages:sum{${picked}})`, legend: 'messages' }],
+        queries: [
+          { expr: `sum(gantry:consumer_lag_messages:sum{${selector}})`, legend: 'messages' },
+        ],
       },
       {
         title: 'Fullest disk',
         kind: 'number',
         unit: 'percentunit',
         columns: 4,
-        queries: [{ expr: `max(gantry:disk_used:ratio{${picked}})`, legend: 'used' }],
+        queries: [{ expr: `max(gantry:disk_used:ratio{${selector}})`, legend: 'used' }],
       },
     ],
   };
 }
 
-function traffic(picked: string): Row {
+function traffic(selector: string): Row {
   return {
     title: 'Traffic',
     panels: [
@@ -119,8 +121,8 @@ function traffic(picked: string): Row {
         unit: 'msg/s',
         columns: 12,
         queries: [
-          { expr: `gantry:messages_in:rate5m{${picked}}`, legend: '{{gantry_cluster}} in' },
-          { expr: `gantry:messages_out:rate5m{${picked}}`, legend: '{{gantry_cluster}} out' },
+          { expr: `gantry:messages_in:rate5m{${selector}}`, legend: '{{gantry_cluster}} in' },
+          { expr: `gantry:messages_out:rate5m{${selector}}`, legend: '{{gantry_cluster}} out' },
         ],
       },
       {
@@ -129,8 +131,8 @@ function traffic(picked: string): Row {
         unit: 'Bps',
         columns: 12,
         queries: [
-          { expr: `gantry:bytes_in:rate5m{${picked}}`, legend: '{{gantry_cluster}} in' },
-          { expr: `gantry:bytes_out:rate5m{${picked}}`, legend: '{{gantry_cluster}} out' },
+          { expr: `gantry:bytes_in:rate5m{${selector}}`, legend: '{{gantry_cluster}} in' },
+          { expr: `gantry:bytes_out:rate5m{${selector}}`, legend: '{{gantry_cluster}} out' },
         ],
       },
       {
@@ -140,7 +142,7 @@ function traffic(picked: string): Row {
         columns: 12,
         queries: [
           {
-            expr: `topk(10, sum by (topic) (${incoming(picked)}))`,
+            expr: `topk(10, sum by (topic) (${incoming(selector)}))`,
             legend: '{{topic}}',
           },
         ],
@@ -152,7 +154,7 @@ function traffic(picked: string): Row {
         columns: 12,
         queries: [
           {
-            expr: `sum by (pod) (${incoming(picked)})`,
+            expr: `sum by (pod) (${incoming(selector)})`,
             legend: '{{pod}}',
           },
         ],
@@ -163,10 +165,13 @@ function traffic(picked: string): Row {
         unit: 'short',
         columns: 12,
         queries: [
-          { expr: `sum(rocketmq_half_messages{${picked}})`, legend: 'open' },
-          { expr: `sum(rate(rocketmq_commit_messages_total{${picked}}[5m]))`, legend: 'commits/s' },
+          { expr: `sum(rocketmq_half_messages{${selector}})`, legend: 'open' },
           {
-            expr: `sum(rate(rocketmq_rollback_messages_total{${picked}}[5m]))`,
+            expr: `sum(rate(rocketmq_commit_messages_total{${selector}}[5m]))`,
+            legend: 'commits/s',
+          },
+          {
+            expr: `sum(rate(rocketmq_rollback_messages_total{${selector}}[5m]))`,
             legend: 'rollbacks/s',
           },
         ],
@@ -175,7 +180,7 @@ function traffic(picked: string): Row {
   };
 }
 
-function consumers(picked: string): Row {
+function consumers(selector: string): Row {
   return {
     title: 'Consumers',
     panels: [
@@ -187,7 +192,7 @@ function consumers(picked: string): Row {
         description: 'Messages that are not committed, of groups with a connected member.',
         queries: [
           {
-            expr: `topk(10, gantry:consumer_lag_messages:sum{${picked}})`,
+            expr: `topk(10, gantry:consumer_lag_messages:sum{${selector}})`,
             legend: '{{consumer_group}} {{topic}}',
           },
         ],
@@ -199,7 +204,7 @@ function consumers(picked: string): Row {
         columns: 12,
         queries: [
           {
-            expr: `topk(10, gantry:consumer_lag_milliseconds:max{${picked}})`,
+            expr: `topk(10, gantry:consumer_lag_milliseconds:max{${selector}})`,
             legend: '{{consumer_group}} {{topic}}',
           },
         ],
@@ -210,9 +215,9 @@ function consumers(picked: string): Row {
         unit: 'short',
         columns: 12,
         queries: [
-          { expr: `sum(rocketmq_producer_connections{${picked}})`, legend: 'producers' },
-          { expr: `sum(rocketmq_consumer_connections{${picked}})`, legend: 'consumers' },
-          { expr: `sum(gantry_remoting_connections{${picked}})`, legend: 'all' },
+          { expr: `sum(rocketmq_producer_connections{${selector}})`, legend: 'producers' },
+          { expr: `sum(rocketmq_consumer_connections{${selector}})`, legend: 'consumers' },
+          { expr: `sum(gantry_remoting_connections{${selector}})`, legend: 'all' },
         ],
       },
       {
@@ -222,7 +227,7 @@ function consumers(picked: string): Row {
         columns: 12,
         queries: [
           {
-            expr: `sum by (pod, processor) (rocketmq_processor_watermark{${picked}})`,
+            expr: `sum by (pod, processor) (rocketmq_processor_watermark{${selector}})`,
             legend: '{{pod}} {{processor}}',
           },
         ],
@@ -231,7 +236,7 @@ function consumers(picked: string): Row {
   };
 }
 
-function disk(picked: string): Row {
+function disk(selector: string): Row {
   return {
     title: 'Disk',
     panels: [
@@ -240,7 +245,7 @@ function disk(picked: string): Row {
         kind: 'lines',
         unit: 'percentunit',
         columns: 8,
-        queries: [{ expr: `gantry:disk_used:ratio{${picked}}`, legend: '{{pod}}' }],
+        queries: [{ expr: `gantry:disk_used:ratio{${selector}}`, legend: '{{pod}}' }],
       },
       {
         title: 'Not on the disk yet',
@@ -248,7 +253,7 @@ function disk(picked: string): Row {
         unit: 'bytes',
         columns: 8,
         description: 'What a power cut would cost a broker by itself.',
-        queries: [{ expr: `rocketmq_storage_flush_behind_bytes{${picked}}`, legend: '{{pod}}' }],
+        queries: [{ expr: `rocketmq_storage_flush_behind_bytes{${selector}}`, legend: '{{pod}}' }],
       },
       {
         title: 'Oldest message',
@@ -257,7 +262,7 @@ function disk(picked: string): Row {
         columns: 8,
         queries: [
           {
-            expr: `rocketmq_storage_message_reserve_time_milliseconds{${picked}}`,
+            expr: `rocketmq_storage_message_reserve_time_milliseconds{${selector}}`,
             legend: '{{pod}}',
           },
         ],
@@ -266,7 +271,7 @@ function disk(picked: string): Row {
   };
 }
 
-function processes(picked: string): Row {
+function processes(selector: string): Row {
   return {
     title: 'Processes',
     panels: [
@@ -275,28 +280,30 @@ function processes(picked: string): Row {
         kind: 'lines',
         unit: 'ms',
         columns: 6,
-        queries: [{ expr: `gantry:rpc_latency_milliseconds:p99_5m{${picked}}`, legend: '{{pod}}' }],
+        queries: [
+          { expr: `gantry:rpc_latency_milliseconds:p99_5m{${selector}}`, legend: '{{pod}}' },
+        ],
       },
       {
         title: 'Processor',
         kind: 'lines',
         unit: 'short',
         columns: 6,
-        queries: [{ expr: `rate(process_cpu_seconds_total{${picked}}[5m])`, legend: '{{pod}}' }],
+        queries: [{ expr: `rate(process_cpu_seconds_total{${selector}}[5m])`, legend: '{{pod}}' }],
       },
       {
         title: 'Memory',
         kind: 'lines',
         unit: 'bytes',
         columns: 6,
-        queries: [{ expr: `process_resident_memory_bytes{${picked}}`, legend: '{{pod}}' }],
+        queries: [{ expr: `process_resident_memory_bytes{${selector}}`, legend: '{{pod}}' }],
       },
       {
         title: 'Event loop delay, p99',
         kind: 'lines',
         unit: 's',
         columns: 6,
-        queries: [{ expr: `nodejs_eventloop_lag_p99_seconds{${picked}}`, legend: '{{pod}}' }],
+        queries: [{ expr: `nodejs_eventloop_lag_p99_seconds{${selector}}`, legend: '{{pod}}' }],
       },
     ],
   };

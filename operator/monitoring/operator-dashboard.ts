@@ -1,7 +1,7 @@
 /** The dashboard of the operator: its queues, failures and calls to the API server. */
 import type { Dashboard } from './dashboard.ts';
 
-const picked = 'namespace=~"$namespace"';
+const selector = 'namespace=~"$namespace"';
 
 export const operatorDashboard: Dashboard = {
   uid: 'gantry-operator',
@@ -23,7 +23,7 @@ export const operatorDashboard: Dashboard = {
           kind: 'number',
           unit: 'short',
           columns: 6,
-          queries: [{ expr: `sum(up{component="operator", ${picked}})`, legend: 'operators' }],
+          queries: [{ expr: `sum(up{component="operator", ${selector}})`, legend: 'operators' }],
         },
         {
           title: 'Leading',
@@ -31,7 +31,7 @@ export const operatorDashboard: Dashboard = {
           unit: 'short',
           columns: 6,
           description: 'One, at any time.',
-          queries: [{ expr: `sum(gantry_operator_leading{${picked}})`, legend: 'leaders' }],
+          queries: [{ expr: `sum(gantry_operator_leading{${selector}})`, legend: 'leaders' }],
         },
         {
           title: 'Clusters',
@@ -40,7 +40,7 @@ export const operatorDashboard: Dashboard = {
           columns: 6,
           queries: [
             {
-              expr: `max(gantry_operator_cached_objects{resource="rocketmqclusters", ${picked}})`,
+              expr: `max(gantry_operator_cached_objects{resource="rocketmqclusters", ${selector}})`,
               legend: 'clusters',
             },
           ],
@@ -52,7 +52,7 @@ export const operatorDashboard: Dashboard = {
           columns: 6,
           queries: [
             {
-              expr: `max(gantry_operator_cached_objects{resource="brokersets", ${picked}})`,
+              expr: `max(gantry_operator_cached_objects{resource="brokersets", ${selector}})`,
               legend: 'broker sets',
             },
           ],
@@ -69,7 +69,7 @@ export const operatorDashboard: Dashboard = {
           columns: 12,
           queries: [
             {
-              expr: `sum by (name, result) (rate(gantry_operator_reconciles_total{${picked}}[5m]))`,
+              expr: `sum by (name, result) (rate(gantry_operator_reconciles_total{${selector}}[5m]))`,
               legend: '{{name}} {{result}}',
             },
           ],
@@ -81,7 +81,7 @@ export const operatorDashboard: Dashboard = {
           columns: 12,
           queries: [
             {
-              expr: `histogram_quantile(0.99, sum by (name, le) (rate(workqueue_work_duration_seconds_bucket{component="operator", ${picked}}[5m])))`,
+              expr: `histogram_quantile(0.99, sum by (name, le) (rate(workqueue_work_duration_seconds_bucket{component="operator", ${selector}}[5m])))`,
               legend: '{{name}}',
             },
           ],
@@ -93,7 +93,7 @@ export const operatorDashboard: Dashboard = {
           columns: 12,
           queries: [
             {
-              expr: `sum by (name) (workqueue_depth{component="operator", ${picked}})`,
+              expr: `sum by (name) (workqueue_depth{component="operator", ${selector}})`,
               legend: '{{name}}',
             },
           ],
@@ -105,7 +105,7 @@ export const operatorDashboard: Dashboard = {
           columns: 12,
           queries: [
             {
-              expr: `sum by (name) (rate(workqueue_retries_total{component="operator", ${picked}}[5m]))`,
+              expr: `sum by (name) (rate(workqueue_retries_total{component="operator", ${selector}}[5m]))`,
               legend: '{{name}}',
             },
           ],
@@ -124,7 +124,7 @@ export const operatorDashboard: Dashboard = {
             'Clusters that are as declared cause no writes; the lease is renewed every two seconds.',
           queries: [
             {
-              expr: `sum by (method, code) (rate(gantry_operator_api_request_duration_seconds_count{${picked}}[5m]))`,
+              expr: `sum by (method, code) (rate(gantry_operator_api_request_duration_seconds_count{${selector}}[5m]))`,
               legend: '{{method}} {{code}}',
             },
           ],
@@ -136,7 +136,7 @@ export const operatorDashboard: Dashboard = {
           columns: 8,
           queries: [
             {
-              expr: `histogram_quantile(0.99, sum by (method, le) (rate(gantry_operator_api_request_duration_seconds_bucket{${picked}}[5m])))`,
+              expr: `histogram_quantile(0.99, sum by (method, le) (rate(gantry_operator_api_request_duration_seconds_bucket{${selector}}[5m])))`,
               legend: '{{method}}',
             },
           ],
@@ -148,7 +148,7 @@ export const operatorDashboard: Dashboard = {
           columns: 8,
           queries: [
             {
-              expr: `sum by (resource, cause) (rate(gantry_operator_watch_restarts_total{${picked}}[5m]))`,
+              expr: `sum by (resource, cause) (rate(gantry_operator_watch_restarts_total{${selector}}[5m]))`,
               legend: '{{resource}} {{cause}}',
             },
           ],
@@ -165,7 +165,7 @@ export const operatorDashboard: Dashboard = {
           columns: 8,
           queries: [
             {
-              expr: `rate(process_cpu_seconds_total{component="operator", ${picked}}[5m])`,
+              expr: `rate(process_cpu_seconds_total{component="operator", ${selector}}[5m])`,
               legend: '{{pod}}',
             },
           ],
@@ -177,7 +177,7 @@ export const operatorDashboard: Dashboard = {
           columns: 8,
           queries: [
             {
-              expr: `process_resident_memory_bytes{component="operator", ${picked}}`,
+              expr: `process_resident_memory_bytes{component="operator", ${selector}}`,
               legend: '{{pod}}',
             },
           ],
@@ -189,7 +189,7 @@ export const operatorDashboard: Dashboard = {
           columns: 8,
           queries: [
             {
-              expr: `nodejs_eventloop_lag_p99_seconds{component="operator", ${picked}}`,
+              expr: `nodejs_eventloop_lag_p99_seconds{component="operator", ${selector}}`,
               legend: '{{pod}}',
             },
           ],

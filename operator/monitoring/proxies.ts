@@ -1,4 +1,4 @@
-/** The alerts and the dashboard row about proxies. `picked` selects the series of a cluster. */
+/** The alerts and the dashboard row about proxies. `selector` selects the series of a cluster. */
 import type { Dashboard, Panel } from './dashboard.ts';
 import type { AlertRule } from './rule.ts';
 
@@ -13,11 +13,11 @@ const SHORT_CALLS = 'method!~"ReceiveMessage|Telemetry|.*PULL_MESSAGE|POP_MESSAG
 
 const POD = 'namespace, gantry_cluster, pod';
 
-export const proxyAlerts = (picked: string): AlertRule[] => [
+export const proxyAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryProxyDown',
     severity: 'warning',
-    expr: `up{${picked}, component="proxy"} == 0`,
+    expr: `up{${selector}, component="proxy"} == 0`,
     for: '5m',
     summary: 'Proxy {{ $labels.pod }} does not answer.',
     description: 'Its clients use the other proxies, if there are any.',
@@ -27,7 +27,7 @@ export const proxyAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryNoProxy',
     severity: 'critical',
-    expr: `sum by (namespace, gantry_cluster) (up{${picked}, component="proxy"}) == 0`,
+    expr: `sum by (namespace, gantry_cluster) (up{${selector}, component="proxy"}) == 0`,
     for: '1m',
     summary: 'No proxy of {{ $labels.gantry_cluster }} answers.',
     description: 'gRPC clients and clients outside of Kubernetes can neither send nor receive.',
@@ -37,7 +37,7 @@ export const proxyAlerts = (picked: string): AlertRule[] => [
   {
     alert: 'GantryProxyErrors',
     severity: 'warning',
-    expr: `${callRate(POD, picked, SERVER_ERRORS)} / ${callRate(POD, picked)} > 0.05`,
+    expr: `${callRate(POD, selector, SERVER_ERRORS)} / ${callRate(POD, selector)} > 0.05`,
     for: '10m',
     summary: '{{ $value | humanizePercentage }} of the calls to {{ $labels.pod }} fail.',
     description: 'They end with an internal error or a timeout. Mistakes of clients do not count.',
@@ -46,14 +46,14 @@ export const proxyAlerts = (picked: string): AlertRule[] => [
   },
 ];
 
-export function proxyRow(picked: string): Dashboard['rows'][number] {
+export function proxyRow(selector: string): Dashboard['rows'][number] {
   const sumBy = (labels: string, metric: string): string =>
-    `sum by (${labels}) (${metric}{${picked}})`;
-  const buckets = `sum by (method, le) (rate(gantry_proxy_call_seconds_bucket{${picked}, ${SHORT_CALLS}}[5m]))`;
+    `sum by (${labels}) (${metric}{${selector}})`;
+  const buckets = `sum by (method, le) (rate(gantry_proxy_call_seconds_bucket{${selector}, ${SHORT_CALLS}}[5m]))`;
   return {
     title: 'Proxies',
     panels: [
-      lines('Proxies up', 'short', `sum(rocketmq_proxy_up{${picked}})`, 'proxies'),
+      lines('Proxies up', 'short', `sum(rocketmq_proxy_up{${selector}})`, 'proxies'),
       lines(
         'Clients by language and version',
         'short',
@@ -72,8 +72,13 @@ export function proxyRow(picked: string): Dashboard['rows'][number] {
         sumBy('pod, protocol', 'gantry_proxy_connections'),
         '{{pod}} {{protocol}}',
       ),
-      lines('Calls', 'ops', callRate('method', picked), '{{method}}'),
-      lines('Failed calls', 'ops', callRate('method, code', picked, ERRORS), '{{method}} {{code}}'),
+      lines('Calls', 'ops', callRate('method', selector), '{{method}}'),
+      lines(
+        'Failed calls',
+        'ops',
+        callRate('method, code', selector, ERRORS),
+        '{{method}} {{code}}',
+      ),
       lines('Call latency, p99', 's', `histogram_quantile(0.99, ${buckets})`, '{{method}}'),
       lines(
         'Messages being renewed',

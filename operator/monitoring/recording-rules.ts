@@ -7,18 +7,18 @@ const byCluster = 'sum by (namespace, gantry_cluster)';
  * The rate of each series of messages that come into topics of users. A transaction is counted there
  * only by its commit.
  */
-export function incoming(picked: string): string {
-  const sent = `rate(rocketmq_messages_in_total{${picked}, is_system="false"}[5m])`;
-  return `${sent} or rate(rocketmq_commit_messages_total{${picked}}[5m])`;
+export function incoming(selector: string): string {
+  const sent = `rate(rocketmq_messages_in_total{${selector}, is_system="false"}[5m])`;
+  return `${sent} or rate(rocketmq_commit_messages_total{${selector}}[5m])`;
 }
 
-/** `picked` selects the series, as from `seriesOf`. */
-export function recordingRules(picked: string): RecordingRule[] {
-  const users = `{${picked}, is_system="false"}`;
+/** `selector` selects the series, as from `seriesOf`. */
+export function recordingRules(selector: string): RecordingRule[] {
+  const users = `{${selector}, is_system="false"}`;
   return [
     {
       record: 'gantry:messages_in:rate5m',
-      expr: `${byCluster} (${incoming(picked)})`,
+      expr: `${byCluster} (${incoming(selector)})`,
     },
     {
       record: 'gantry:messages_out:rate5m',
@@ -42,11 +42,11 @@ export function recordingRules(picked: string): RecordingRule[] {
     },
     {
       record: 'gantry:rpc_latency_milliseconds:p99_5m',
-      expr: `histogram_quantile(0.99, sum by (namespace, gantry_cluster, component, pod, le) (rate(rocketmq_rpc_latency_milliseconds_bucket{${picked}, is_long_polling="false"}[5m])))`,
+      expr: `histogram_quantile(0.99, sum by (namespace, gantry_cluster, component, pod, le) (rate(rocketmq_rpc_latency_milliseconds_bucket{${selector}, is_long_polling="false"}[5m])))`,
     },
     {
       record: 'gantry:disk_used:ratio',
-      expr: `max by (namespace, gantry_cluster, component, pod) (1 - gantry_disk_free_bytes{${picked}} / gantry_disk_total_bytes{${picked}})`,
+      expr: `max by (namespace, gantry_cluster, component, pod) (1 - gantry_disk_free_bytes{${selector}} / gantry_disk_total_bytes{${selector}})`,
     },
   ];
 }

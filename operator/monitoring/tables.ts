@@ -6,14 +6,14 @@ import { operatorAlerts } from './operator-alerts.ts';
 import { operatorDashboard } from './operator-dashboard.ts';
 import { recordingRules } from './recording-rules.ts';
 import type { RuleGroup } from './rule.ts';
-import { seriesOf, type Watched } from './target-labels.ts';
+import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 
 /** Names of groups need to be unique only within a rule file, and each cluster has its own. */
-export function clusterRules(cluster: Watched): RuleGroup[] {
-  const picked = seriesOf(cluster);
+export function clusterRules(cluster: MonitoredCluster): RuleGroup[] {
+  const selector = seriesOf(cluster);
   return [
-    { name: 'gantry-recorded', rules: recordingRules(picked) },
-    { name: 'gantry-cluster', rules: clusterAlerts(picked) },
+    { name: 'gantry-recorded', rules: recordingRules(selector) },
+    { name: 'gantry-cluster', rules: clusterAlerts(selector) },
   ];
 }
 

@@ -19,7 +19,7 @@ export function relabelings(): object[] {
 }
 
 /** A `RocketMQCluster`. */
-export interface Watched {
+export interface MonitoredCluster {
   readonly namespace: string;
   readonly name: string;
 }
@@ -28,6 +28,6 @@ export interface Watched {
  * Selects the series of one cluster. Every selector in its rules has it, because one Prometheus may
  * evaluate the rules of several clusters.
  */
-export function seriesOf({ namespace, name }: Watched): string {
+export function seriesOf({ namespace, name }: MonitoredCluster): string {
   return `namespace="${namespace}", gantry_cluster="${name}"`;
 }

@@ -14,7 +14,7 @@ import {
   resources,
   sweep,
 } from '../kube/mod.ts';
-import { carryOut, sayUnusable } from '../workload/carry-out.ts';
+import { carryOut, reportInvalidSpec } from '../workload/carry-out.ts';
 import { followUnits, outcomeOf, type WorkloadOptions, withImage } from '../workload/reconciler.ts';
 import { NO_REFUSALS } from '../workload/refusals.ts';
 import { keepsPods, renderedNote, renderingOf } from '../workload/rendered-by.ts';
@@ -64,7 +64,7 @@ async function reconcile(
 ): Promise<Outcome> {
   const read = readObject('Proxy', object);
   if (!('manifest' in read)) {
-    await sayUnusable(object, context, read);
+    await reportInvalidSpec(object, context, read);
     return {};
   }
   const observed = await observe(

@@ -55,9 +55,9 @@ export function leavingPlaces(
   { cluster }: Pick<Seen<TopicSettings>, 'cluster'>,
 ): readonly GroupPlace[] {
   if (brokerSets.length === 0) return [];
-  const told = listedGroups(object);
+  const listed = listedGroups(object);
   return cluster.groups.filter(
-    ({ set, group }) => told.includes(group) && !brokerSets.includes(set),
+    ({ set, group }) => listed.includes(group) && !brokerSets.includes(set),
   );
 }
 

@@ -21,7 +21,7 @@ type WithShrink = Omit<TopicPlan, 'leaving'>;
 
 const SOON_MS = 1_000;
 /** How often to check the progress of consumers. */
-const READ_LOOK_MS = 10_000;
+const CONSUMER_POLL_MS = 10_000;
 
 export function planTopic(
   observed: Observed<TopicSettings>,
@@ -32,12 +32,12 @@ export function planTopic(
   if (plan.phase === 'Failed' || plan.phase === 'Deleting' || status.length === 0) {
     return { ...plan, leaving };
   }
-  const lookMs = actions.length > 0 ? SOON_MS : READ_LOOK_MS;
+  const pollMs = actions.length > 0 ? SOON_MS : CONSUMER_POLL_MS;
   return {
     ...plan,
     ...(plan.isSynced && leavingState(leaving)),
     actions: [...plan.actions, ...actions],
-    requeueAfterMs: Math.min(lookMs, plan.requeueAfterMs ?? lookMs),
+    requeueAfterMs: Math.min(pollMs, plan.requeueAfterMs ?? pollMs),
     leaving,
   };
 }
@@ -87,7 +87,7 @@ function planShrinking(observed: Observed<TopicSettings>, shrink: Shrink): WithS
       { type: 'Reconciling', status: 'True', reason: 'QueueShrink', message },
     ],
     isSynced: false,
-    requeueAfterMs: READ_LOOK_MS,
+    requeueAfterMs: CONSUMER_POLL_MS,
     shrink: status,
     extra: [extra],
   };

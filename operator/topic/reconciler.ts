@@ -31,7 +31,7 @@ const kind: EntityKind<TopicSettings> = {
   remove: (access, { address, name, signal }) => access.removeTopic(address, name, signal),
   forget: (access, { address, name, signal }, clusterName) =>
     access.forgetTopic(address, { topic: name, clusterName }, signal),
-  weigh: async (access, { address, name, signal }) => {
+  describeLoss: async (access, { address, name, signal }) => {
     const found = await access.findTopicContents(address, name, signal);
     if (typeof found !== 'object') return undefined;
     const sizes = found.queues.map(({ offsetMin, offsetMax }) => offsetMax - offsetMin);

@@ -60,7 +60,7 @@ async function actOne<Settings>(
       if (action.isAdoption) report(acting, 'Adopted', `Manages the ${kind.noun} "${name}" now`);
       return undefined;
     case 'Put':
-      return tell(acting, action);
+      return putOnBroker(acting, action);
     case 'Remove':
       return remove(acting, action);
     case 'Forget':
@@ -69,13 +69,13 @@ async function actOne<Settings>(
   }
 }
 
-async function tell<Settings>(
+async function putOnBroker<Settings>(
   acting: Acting<Settings>,
   action: EntityAction<Settings> & { readonly kind: 'Put' },
 ): Promise<ChangeAnswer | undefined> {
   const { kind, name, context } = acting;
   const { group, address, settings, differences, why } = action;
-  if (!(await isMeant(acting, action))) return undefined;
+  if (!(await isExpectedBroker(acting, action))) return undefined;
   const asked = { address, name, signal: context.signal };
   const answer = await kind.put(context.access, asked, settings);
   if (answer !== 'done') return answer;
@@ -93,9 +93,9 @@ async function remove<Settings>(
   { group, address }: EntityAction<Settings> & { readonly kind: 'Remove' },
 ): Promise<ChangeAnswer | undefined> {
   const { kind, name, context } = acting;
-  if (!(await isMeant(acting, { group, address }))) return undefined;
+  if (!(await isExpectedBroker(acting, { group, address }))) return undefined;
   const asked = { address, name, signal: context.signal };
-  const weight = await kind.weigh?.(context.access, asked);
+  const weight = await kind.describeLoss?.(context.access, asked);
   const load = weight === undefined ? '' : ` with ${weight}`;
   report(acting, 'Deleting', `Removes ${kind.noun} "${name}"${load} from ${group}`);
   return kind.remove(context.access, asked);
@@ -115,7 +115,7 @@ async function forget<Settings>({ kind, name, cluster, context }: Acting<Setting
 
 type Place = Pick<Acting<unknown>, 'cluster' | 'context'>;
 
-async function isMeant(
+async function isExpectedBroker(
   { cluster, context }: Place,
   { group, address }: { readonly group: string; readonly address: string },
 ): Promise<boolean> {

@@ -30,14 +30,14 @@ function clusterKeyOf({ metadata, spec }: EntityObject): Key {
   return { namespace: spec.clusterRef.namespace ?? metadata.namespace, name: spec.clusterRef.name };
 }
 
-function nameAmongClients({ metadata, spec }: EntityObject): string {
+function nameForClients({ metadata, spec }: EntityObject): string {
   return spec.topicName ?? spec.groupName ?? metadata.name;
 }
 
 /** Whether both objects describe the same topic or group. */
 function isSame(one: EntityObject, other: EntityObject): boolean {
   return (
-    nameAmongClients(one) === nameAmongClients(other) &&
+    nameForClients(one) === nameForClients(other) &&
     keyText(clusterKeyOf(one)) === keyText(clusterKeyOf(other))
   );
 }

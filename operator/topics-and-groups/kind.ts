@@ -29,7 +29,7 @@ export interface LiveEntity extends EntityObject {
 }
 
 /** The target of a call to a broker or name server. */
-export interface Asked {
+export interface CallTarget {
   readonly address: string;
   /** Name for clients. */
   readonly name: string;
@@ -42,17 +42,21 @@ export interface EntityKind<Settings> {
   readonly finalizer: FinalizerName;
   /** The status field with the name of the managed topic or group. */
   readonly claimField: 'topicName' | 'groupName';
-  readonly find: (access: ClusterAccess, asked: Asked) => Promise<Found<Settings>>;
+  readonly find: (access: ClusterAccess, asked: CallTarget) => Promise<Found<Settings>>;
   readonly put: (
     access: ClusterAccess,
-    asked: Asked,
+    asked: CallTarget,
     settings: Settings,
   ) => Promise<ChangeAnswer | undefined>;
-  readonly remove: (access: ClusterAccess, asked: Asked) => Promise<ChangeAnswer | undefined>;
+  readonly remove: (access: ClusterAccess, asked: CallTarget) => Promise<ChangeAnswer | undefined>;
   /** Describes the data that its deletion loses: `12 messages`. */
-  readonly weigh?: (access: ClusterAccess, asked: Asked) => Promise<string | undefined>;
+  readonly describeLoss?: (access: ClusterAccess, asked: CallTarget) => Promise<string | undefined>;
   /** Removes it from the routes of a name server. */
-  readonly forget?: (access: ClusterAccess, asked: Asked, clusterName: string) => Promise<unknown>;
+  readonly forget?: (
+    access: ClusterAccess,
+    asked: CallTarget,
+    clusterName: string,
+  ) => Promise<unknown>;
 }
 
 export function isClaimed<Settings>(

@@ -53,12 +53,13 @@ export async function observeEntity<Settings>(
     const nothing = { wantsFinalizer: false, missingSets: [], brokers: [] };
     return { cluster, observed: { ...facts, ...nothing, unusable } };
   }
-  const isGoing = deletedForMs !== undefined;
+  const isDeleting = deletedForMs !== undefined;
   const places = cluster.groups.filter(
     ({ set, isServing }) =>
-      (isServing || isGoing) && (wanted.brokerSets.length === 0 || wanted.brokerSets.includes(set)),
+      (isServing || isDeleting) &&
+      (wanted.brokerSets.length === 0 || wanted.brokerSets.includes(set)),
   );
-  const left = isGoing ? (wanted.left?.(cluster) ?? []) : [];
+  const left = isDeleting ? (wanted.left?.(cluster) ?? []) : [];
   const asksBrokers = facts.isManaged && facts.olderDuplicate === undefined;
   return {
     cluster,

@@ -15,7 +15,7 @@ import { condition, type EntityAction, type EntityPlan, SOON_MS } from './action
 import { type BrokerView, type Observed, silentBrokers } from './observe.ts';
 import { planRemoval } from './removal.ts';
 
-export interface Wishes<Settings> {
+export interface DesiredSettings<Settings> {
   readonly settingsFor: (broker: BrokerView<Settings>) => Settings;
   /** How `is` differs from `wanted`, each for a person: `read queues are 4, wanted 8`. */
   readonly differences: (wanted: Settings, is: Settings) => readonly string[];
@@ -27,7 +27,7 @@ const RETRY_MS = 10_000;
 
 export function planEntity<Settings>(
   observed: Observed<Settings>,
-  wishes: Wishes<Settings>,
+  wishes: DesiredSettings<Settings>,
 ): EntityPlan<Settings> {
   if (observed.deletedForMs !== undefined) return planRemoval(observed, observed.deletedForMs);
   const refused = refusalOf(observed);
@@ -60,7 +60,7 @@ function refusalOf({ unusable, olderDuplicate, cluster }: Observed<unknown>) {
 
 function planSync<Settings>(
   observed: Observed<Settings>,
-  wishes: Wishes<Settings>,
+  wishes: DesiredSettings<Settings>,
 ): EntityPlan<Settings> {
   const { brokers, cluster, missingSets } = observed;
   if (brokers.length === 0) {
@@ -100,7 +100,7 @@ interface Compared<Settings> {
 /** Empty for a broker that did not answer. */
 function compare<Settings>(
   broker: BrokerView<Settings>,
-  { settingsFor, differences }: Wishes<Settings>,
+  { settingsFor, differences }: DesiredSettings<Settings>,
 ): Compared<Settings>[] {
   const { group, address, found } = broker;
   if (address === undefined || found === undefined) return [];

@@ -2,7 +2,7 @@ import { beforeEach, expect, test } from 'vitest';
 import { API_VERSION } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/kube-context.ts';
 import { KubeError, type KubeObject, resources, stampConditions } from '../kube/mod.ts';
-import { actionsOf, carryOut, type Findings, sayUnusable } from './carry-out.ts';
+import { actionsOf, carryOut, type Findings, reportInvalidSpec } from './carry-out.ts';
 import { hasFinalizer, setFinalizer } from './deletion.ts';
 import { NO_REFUSALS } from './refusals.ts';
 
@@ -76,7 +76,11 @@ test('the disruptive action comes last', () => {
 });
 
 test('an unusable spec is reported', async () => {
-  await sayUnusable(object, kube.context, { reason: 'InvalidSpec', message: 'no', problems: [] });
+  await reportInvalidSpec(object, kube.context, {
+    reason: 'InvalidSpec',
+    message: 'no',
+    problems: [],
+  });
   expect(kube.find<typeof object>(resources.brokerSets, 'it')?.status).toMatchObject({
     phase: 'Failed',
     conditions: [{ type: 'Ready' }, { type: 'Stalled', reason: 'InvalidSpec', message: 'no' }],

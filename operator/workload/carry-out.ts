@@ -88,7 +88,7 @@ export function actionsOf<Action>({
 }
 
 /** Writes into the status why nothing is done for an object with an invalid spec. */
-export async function sayUnusable(
+export async function reportInvalidSpec(
   object: WorkloadObject<WithConditions>,
   context: Context,
   unusable: Unusable,

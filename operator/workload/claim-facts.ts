@@ -51,7 +51,7 @@ export interface ClaimFacts {
   /** UIDs of its owners: it is deleted with them. */
   readonly owners: readonly string[];
   readonly createdAtMs: number;
-  readonly isGoing: boolean;
+  readonly isDeleting: boolean;
 }
 
 export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFacts {
@@ -74,7 +74,7 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     failure: failureOf(status),
     owners: ownerReferences.map(({ uid }) => uid),
     createdAtMs: timeOf(metadata.creationTimestamp),
-    isGoing: metadata.deletionTimestamp !== undefined,
+    isDeleting: metadata.deletionTimestamp !== undefined,
   };
 }
 

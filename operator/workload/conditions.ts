@@ -109,7 +109,7 @@ function beingDeleted(
   { lastCopies }: WorkloadFacts['plan'],
 ): VolumeProblem[] {
   return units.flatMap(({ name, claims, pod }) => {
-    const claim = claims.find(({ isGoing }) => isGoing);
+    const claim = claims.find(({ isDeleting }) => isDeleting);
     if (claim === undefined || pod === undefined) return [];
     const copied = `claim ${claim.name} is being deleted: pod ${pod.name} gets an empty volume with its next start, and copies the data of the others`;
     return [{ reason: 'BeingDeleted', message: lastCopies.get(name) ?? copied } as const];
@@ -192,13 +192,16 @@ function expanding({ volumes }: WorkloadFacts['plan']): StatedCondition<'Reconci
     const names = [...volumes.recreate.keys()].join(', ');
     return underWay('ExpandingVolumes', `StatefulSets are recreated: ${names}`);
   }
-  const growing = volumes.problems.filter(({ reason }) => IN_TIME.includes(reason));
+  const growing = volumes.problems.filter(({ reason }) => TRANSIENT_PROBLEMS.includes(reason));
   if (growing.length === 0) return undefined;
   return underWay('ExpandingVolumes', growing.map(({ message }) => message).join('; '));
 }
 
 /** Problems of claims that solve themselves in time. */
-const IN_TIME: readonly VolumeProblem['reason'][] = ['Expanding', 'FileSystemResizePending'];
+const TRANSIENT_PROBLEMS: readonly VolumeProblem['reason'][] = [
+  'Expanding',
+  'FileSystemResizePending',
+];
 
 function configuring(
   units: readonly ObservedUnit[],

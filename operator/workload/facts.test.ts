@@ -31,7 +31,7 @@ describe('a pod', () => {
     const deletionTimestamp = '2026-01-01T00:02:00Z';
     expect(podFacts(pod({ conditions }, { deletionTimestamp }))).toMatchObject({
       isReady: false,
-      isGoing: true,
+      isDeleting: true,
       goneByMs: Date.parse(deletionTimestamp),
     });
   });
@@ -134,7 +134,7 @@ describe('a StatefulSet', () => {
     expect(plainTemplates(set)).toEqual([
       { metadata: { name: 'data' }, spec: { accessModes: ['RWO'] } },
     ]);
-    expect(plainTemplates({ ...set, isGoing: true })).toBeUndefined();
+    expect(plainTemplates({ ...set, isDeleting: true })).toBeUndefined();
   });
 });
 

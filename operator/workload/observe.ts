@@ -20,17 +20,17 @@ import { findExpandable, withClass } from './storage-class.ts';
 import type { ObservedUnit } from './unit.ts';
 
 type Troubles = Pick<ObservedUnit, 'creationFailure' | 'node'>;
-type Whereabouts = Pick<ObservedUnit, 'name' | 'set' | 'pod' | 'was'>;
+type UnitObjects = Pick<ObservedUnit, 'name' | 'set' | 'pod' | 'was'>;
 
 /** Adds to each unit why it has no pod, or the state of the node that runs its pod. */
-export function withTroubles<Unit extends Whereabouts>(
+export function withTroubles<Unit extends UnitObjects>(
   units: readonly Unit[],
   namespace: string,
   context: Context,
 ): Promise<(Unit & Troubles)[]> {
   // Several units may belong to one StatefulSet, whose events are read once.
   const failures = new Map<string, Promise<string | undefined>>();
-  const failureOf = async (unit: Whereabouts): Promise<string | undefined> => {
+  const failureOf = async (unit: UnitObjects): Promise<string | undefined> => {
     const { name, set } = unit;
     if (set === undefined || set.replicas === 0) return undefined;
     if (set.hasUntriedChange || wasJustDeleted(unit, context.clock.wallMs())) return undefined;
@@ -54,7 +54,7 @@ export function withTroubles<Unit extends Whereabouts>(
 const REPLACEMENT_MS = 5000;
 
 /** Until Kubernetes has tried to replace a pod, the last failure may belong to an earlier pod. */
-function wasJustDeleted({ was }: Whereabouts, nowMs: number): boolean {
+function wasJustDeleted({ was }: UnitObjects, nowMs: number): boolean {
   return (
     was?.operation !== undefined && nowMs - Date.parse(was.operation.startedAt) < REPLACEMENT_MS
   );

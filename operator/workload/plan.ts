@@ -230,8 +230,8 @@ export function quietActions(
   settingsPlans: ReadonlyMap<string, SettingsPlan>,
 ): QuietUnitAction[] {
   if (isPaused) return [];
-  const told = [...settingsPlans.values()].flatMap(({ actions }) => actions);
-  return [...guard, ...(change === undefined ? [] : [change]), ...told];
+  const settingsActions = [...settingsPlans.values()].flatMap(({ actions }) => actions);
+  return [...guard, ...(change === undefined ? [] : [change]), ...settingsActions];
 }
 
 export function hashesOf(

@@ -90,10 +90,10 @@ export async function withWarning(
   namespace: string,
   pod: PodFacts,
 ): Promise<PodFacts> {
-  const { trouble, isReady, isGoing, readinessSinceMs } = pod;
+  const { trouble, isReady, isDeleting, readinessSinceMs } = pod;
   const isExplained = trouble !== undefined && trouble.reason !== 'ImagePull';
   const isSlow = clock.wallMs() - readinessSinceMs >= SLOW_START_MS;
-  if (isReady || isGoing || isExplained || !isSlow) return pod;
+  if (isReady || isDeleting || isExplained || !isSlow) return pod;
   const events = await listEvents({ client }, namespace, ['uid', pod.uid]);
   const warnings = events
     .filter(({ reason = '' }) => START_WARNINGS.includes(reason))

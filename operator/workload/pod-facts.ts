@@ -62,7 +62,7 @@ export interface PodFacts {
   readonly isCutOff: boolean;
   readonly ip: string | undefined;
   readonly node: string | undefined;
-  readonly isGoing: boolean;
+  readonly isDeleting: boolean;
   /** The end of its termination grace period, once it is being deleted. */
   readonly goneByMs: number | undefined;
   readonly trouble: Trouble | undefined;
@@ -86,7 +86,7 @@ export function podFacts({ metadata, spec = {}, status = {} }: LivePod): PodFact
     isCutOff: isCutOff(status),
     ip: status.podIP,
     node: spec.nodeName,
-    isGoing: deletionTimestamp !== undefined,
+    isDeleting: deletionTimestamp !== undefined,
     goneByMs: deletionTimestamp === undefined ? undefined : Date.parse(deletionTimestamp),
     trouble: troubleOf(status),
     configApplied: marks[annotations.configApplied.name],

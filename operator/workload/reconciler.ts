@@ -18,11 +18,11 @@ import {
   type Outcome,
   resources,
 } from '../kube/mod.ts';
-import { actionsOf, carryOut, type Findings, sayUnusable } from './carry-out.ts';
+import { actionsOf, carryOut, type Findings, reportInvalidSpec } from './carry-out.ts';
 import type { Workload, WorkloadPlan } from './plan.ts';
 import type { Refusals } from './refusals.ts';
 import { keepsPods, type RenderedBy, renderedNote, renderingOf } from './rendered-by.ts';
-import { unlessTold } from './rolling/plan.ts';
+import { ignoreStuckAfterChange } from './rolling/plan.ts';
 
 /** Interval while steps follow each other, such as a pod that settles. */
 export const BUSY_MS = 2000;
@@ -39,7 +39,7 @@ interface LiveWorkload<Status> extends KubeObject {
 }
 
 /** Everything that belongs to one reconcile. */
-export interface Look<Live, Manifest, Observed, Plan> {
+export interface ReconcilePass<Live, Manifest, Observed, Plan> {
   readonly object: Live;
   readonly manifest: Manifest;
   readonly observed: Observed;
@@ -54,13 +54,19 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   /** The values that its pod templates take from other objects. */
   readonly referred?: (observed: Observed) => unknown;
   readonly plan: (observed: Observed, keys: KeyTable) => Plan;
-  readonly objects: (look: Look<Live, Manifest, Observed, Plan>) => readonly Desired[];
-  readonly act: (action: Action, look: Look<Live, Manifest, Observed, Plan>) => Promise<Refusals>;
+  readonly objects: (pass: ReconcilePass<Live, Manifest, Observed, Plan>) => readonly Desired[];
+  readonly act: (
+    action: Action,
+    pass: ReconcilePass<Live, Manifest, Observed, Plan>,
+  ) => Promise<Refusals>;
   readonly statusOf: (
     facts: Findings & { readonly observed: Observed; readonly plan: Plan },
   ) => Status;
   /** Records events that only this kind has. */
-  readonly reportMore?: (look: Look<Live, Manifest, Observed, Plan>, status: Status) => void;
+  readonly reportMore?: (
+    pass: ReconcilePass<Live, Manifest, Observed, Plan>,
+    status: Status,
+  ) => void;
   /** When to reconcile again because of steps that only this kind has. */
   readonly requeueAfterMs?: (plan: Plan) => number | undefined;
 }
@@ -80,7 +86,7 @@ export async function reconcileWorkload<
 ): Promise<Outcome> {
   const read = kind.read(object);
   if (!('manifest' in read)) {
-    await sayUnusable(object, context, read);
+    await reportInvalidSpec(object, context, read);
     return {};
   }
   const manifest = withImage(read.manifest, images, context.version);
@@ -88,11 +94,11 @@ export async function reconcileWorkload<
   const rendering = renderingOf(object, context.version, kind.referred?.(seen));
   const observed = { ...seen, keepsPods: keepsPods(object, rendering) };
   const plan = kind.plan(observed, keys);
-  const look = { object, manifest, observed, plan, keys, context };
+  const pass = { object, manifest, observed, plan, keys, context };
   const status = await carryOut<Action, Status>(object, context, {
     plan,
-    desired: kind.objects(look),
-    act: (action) => kind.act(action, look),
+    desired: kind.objects(pass),
+    act: (action) => kind.act(action, pass),
     statusOf: (findings) => {
       const { unsettled, problems } = findings;
       const renderedBy =
@@ -100,16 +106,16 @@ export async function reconcileWorkload<
           ? renderedNote(object, rendering, context.clock.wallMs())
           : object.status?.renderedBy;
       return {
-        ...kind.statusOf({ observed, plan: unlessTold(plan, unsettled), ...findings }),
+        ...kind.statusOf({ observed, plan: ignoreStuckAfterChange(plan, unsettled), ...findings }),
         ...(renderedBy !== undefined && { renderedBy }),
       };
     },
-    reportMore: (after) => kind.reportMore?.(look, after),
+    reportMore: (after) => kind.reportMore?.(pass, after),
   });
   if (isBusy(plan)) return { requeueAfterMs: BUSY_MS };
   const requeueAfterMs = kind.requeueAfterMs?.(plan);
   if (requeueAfterMs !== undefined) return { requeueAfterMs };
-  return { requeueAfterMs: LOOK_MS, ...outcomeOf(status) };
+  return { requeueAfterMs: POLL_MS, ...outcomeOf(status) };
 }
 
 function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {
@@ -131,7 +137,7 @@ export function withImage<T extends { readonly spec: ImageSpec }>(
 
 const WORK_MS = 5000;
 /** Processes cannot be watched, so their state, such as a full disk, is polled at this interval. */
-const LOOK_MS = 10_000;
+const POLL_MS = 10_000;
 
 /** When to reconcile again: soon, while anything is under way or missing. */
 export function outcomeOf({

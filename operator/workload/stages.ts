@@ -44,8 +44,8 @@ export async function applyAll(
   const others = desired.filter((one) => !isWorkload(one));
   const parts = await inParallel(APPLIES_AT_ONCE, others, apply);
   const missing = others.filter((one, at) => isFile(one) && !isDone(parts[at]));
-  const tellable = desired.filter((one) => isWorkload(one) && !mountsAny(one, missing));
-  const workloads = await inParallel(APPLIES_AT_ONCE, tellable, apply);
+  const applicable = desired.filter((one) => isWorkload(one) && !mountsAny(one, missing));
+  const workloads = await inParallel(APPLIES_AT_ONCE, applicable, apply);
   const outcomes = [...parts, ...workloads];
   failures.push(...outcomes.flatMap(({ failure }) => failure ?? []));
   return {
@@ -67,7 +67,7 @@ async function applyOne(context: Context, object: KubeObject, one: Desired): Pro
     return { changed: hasChanged ? `${one.kind} ${one.metadata.name}` : undefined };
   } catch (error) {
     const problem = findApiProblem(error, one.kind);
-    const isFailure = problem === undefined || isOfFormer(object, error);
+    const isFailure = problem === undefined || isOfFormerOwner(object, error);
     return isFailure ? { failure: asError(error) } : { problem };
   }
 }
@@ -133,7 +133,7 @@ export function throwFailure({ failures: [failure] }: Stages): void {
 }
 
 /** The object belongs to a deleted owner of the same name, and is being deleted too. */
-function isOfFormer({ kind, metadata }: KubeObject, error: unknown): boolean {
+function isOfFormerOwner({ kind, metadata }: KubeObject, error: unknown): boolean {
   if (!(error instanceof ForeignObjectError)) return false;
   const { controller } = error;
   return controller?.kind === kind && controller.name === metadata.name;

@@ -30,7 +30,7 @@ export interface SetFacts {
   readonly hasUntriedChange: boolean;
   readonly claimTemplates: readonly ClaimTemplate[];
   readonly createdAtMs: number;
-  readonly isGoing: boolean;
+  readonly isDeleting: boolean;
 }
 
 export function setFacts({ metadata, spec, status }: LiveStatefulSet): SetFacts {
@@ -43,7 +43,7 @@ export function setFacts({ metadata, spec, status }: LiveStatefulSet): SetFacts 
     hasUntriedChange: !isSeen && (metadata.generation ?? 0) > 1,
     claimTemplates: spec.volumeClaimTemplates ?? [],
     createdAtMs: Date.parse(metadata.creationTimestamp),
-    isGoing: metadata.deletionTimestamp !== undefined,
+    isDeleting: metadata.deletionTimestamp !== undefined,
   };
 }
 
@@ -53,7 +53,7 @@ export function setFacts({ metadata, spec, status }: LiveStatefulSet): SetFacts 
  * StatefulSet is a new one.
  */
 export function plainTemplates(set: SetFacts | undefined): ClaimTemplate[] | undefined {
-  if (set === undefined || set.isGoing) return undefined;
+  if (set === undefined || set.isDeleting) return undefined;
   return set.claimTemplates.map(({ metadata: { name, labels, annotations }, spec }) => {
     const { volumeMode: _added, ...plainSpec } = spec;
     return {

@@ -46,7 +46,7 @@ export function commonStatus(
   { component, manifest: { metadata, spec }, version }: StatusSubject,
 ): CommonStatus {
   const { units, nowMs } = workload;
-  const present = units.filter(({ pod }) => pod !== undefined && !pod.isGoing);
+  const present = units.filter(({ pod }) => pod !== undefined && !pod.isDeleting);
   const pods = present.flatMap(({ pod }) => pod ?? []);
   const updated = present.filter(({ set, pod }) => pod?.revision === set?.updateRevision);
   const running = commonVersion(pods);

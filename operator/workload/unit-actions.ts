@@ -8,10 +8,10 @@ import { NO_REFUSALS, type Refusals } from './refusals.ts';
 import { deletePod, forceDeletePod } from './rolling/delete-pod.ts';
 import type { ForceDeletePod } from './rolling/lost-pod.ts';
 import type { DeletePod } from './rolling/plan.ts';
-import { markPod, type Tellable, tellSettings } from './settings/act.ts';
+import { type ConfigurableProcess, markPod, sendSettings } from './settings/act.ts';
 import type { MarkPod, TellSettings } from './settings/live-settings.ts';
 import type { ObservedUnit } from './unit.ts';
-import { changeClaim, remakeSet } from './volumes/act.ts';
+import { changeClaim, recreateSet } from './volumes/act.ts';
 import { type GuardClaim, guardClaim } from './volumes/guard.ts';
 import type { ChangeClaim, OrphanStatefulSet } from './volumes/plan.ts';
 
@@ -26,7 +26,7 @@ export interface UnitActing {
   readonly object: KubeObject;
   readonly context: Context;
   /** Reads and changes the settings of the process at an address. */
-  readonly processAt: (address: string) => Tellable;
+  readonly processAt: (address: string) => ConfigurableProcess;
   readonly units: readonly Pick<ObservedUnit, 'setName' | 'pod'>[];
 }
 
@@ -40,7 +40,7 @@ export async function actOnUnit(action: UnitAction, acting: UnitActing): Promise
       return NO_REFUSALS;
     case 'TellSettings': {
       const process = acting.processAt(action.address);
-      return { ...NO_REFUSALS, settings: await tellSettings(context, object, action, process) };
+      return { ...NO_REFUSALS, settings: await sendSettings(context, object, action, process) };
     }
     case 'MarkPod':
       await markPod(context, object, action);
@@ -52,7 +52,7 @@ export async function actOnUnit(action: UnitAction, acting: UnitActing): Promise
       await forceDeletePod(context, object, action);
       return NO_REFUSALS;
     case 'OrphanStatefulSet':
-      await remakeSet(context, object, { ...action, pods: podsOf(action.set, acting) });
+      await recreateSet(context, object, { ...action, pods: podsOf(action.set, acting) });
       return NO_REFUSALS;
   }
 }

@@ -31,7 +31,7 @@ export interface ObservedUnit {
   readonly answers: boolean | undefined;
   /** The current settings of its process. */
   readonly settings: Settings | undefined;
-  readonly was: UnitMemory | undefined;
+  readonly was: LastUnitStatus | undefined;
   /** Its place among units that hold the same data; absent if no other unit can replace it. */
   readonly membership?: Membership;
 }
@@ -51,7 +51,7 @@ export interface Foreign {
 }
 
 /** What the last status says about it. */
-export interface UnitMemory {
+export interface LastUnitStatus {
   readonly phase?: Phase;
   /** The last deletion of its pod by the operator. */
   readonly operation?: NonNullable<NameServerStatus['operation']>;
@@ -62,7 +62,10 @@ export interface UnitMemory {
 /**
  * Extracts one unit's part from a status that has one phase and one operation for several units.
  */
-export function memoryOf(name: string, was: UnitMemory | undefined): UnitMemory | undefined {
+export function lastStatusOf(
+  name: string,
+  was: LastUnitStatus | undefined,
+): LastUnitStatus | undefined {
   if (was === undefined) return undefined;
   const { phase, operation, pendingRecreate } = was;
   return {
@@ -77,7 +80,7 @@ export function isRunning<Unit extends Pick<ObservedUnit, 'pod'>>(
   unit: Unit,
 ): unit is Unit & { readonly pod: PodFacts & { readonly ip: string } } {
   const { pod } = unit;
-  return pod !== undefined && !pod.isGoing && pod.ip !== undefined;
+  return pod !== undefined && !pod.isDeleting && pod.ip !== undefined;
 }
 
 /** Whether its pod is ready and its process answers. */
@@ -99,7 +102,7 @@ export function whyNotServing(unit: ObservedUnit): string {
     const [claim] = claims;
     return `${name} has no pod yet${claim === undefined ? '' : ` (claim ${claim.phase})`}`;
   }
-  if (pod.isGoing) return `pod ${pod.name} is stopping`;
+  if (pod.isDeleting) return `pod ${pod.name} is stopping`;
   if (pod.isReady) return `pod ${pod.name} does not answer the operator`;
   return whyNotReady(pod);
 }

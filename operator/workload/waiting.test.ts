@@ -17,7 +17,7 @@ const set: SetFacts = {
   hasUntriedChange: false,
   claimTemplates: [],
   createdAtMs: 0,
-  isGoing: false,
+  isDeleting: false,
 };
 
 const forbidden = (message: string): KubeError =>

@@ -21,7 +21,7 @@ export class Clients {
     this.#cluster = cluster;
     this.#timer = clock.every(silenceMsMax / SWEEPS, () => {
       for (const client of this.all) {
-        if (clock.monotonicMs() - client.seenMs > silenceMsMax) this.#dismiss(client);
+        if (clock.monotonicMs() - client.seenMs > silenceMsMax) this.#endSession(client);
       }
     });
   }
@@ -63,7 +63,7 @@ export class Clients {
   close(): void {
     this.#isClosed = true;
     this.#timer.cancel();
-    for (const client of this.all) this.#dismiss(client);
+    for (const client of this.all) this.#endSession(client);
   }
 
   #findChecker(topic: string): Call | undefined {
@@ -74,7 +74,7 @@ export class Clients {
   }
 
   /** A client that is still there opens a new stream and sends its settings again. */
-  #dismiss(client: Client): void {
+  #endSession(client: Client): void {
     client.telemetry?.end(
       GRPC_STATUS.UNAVAILABLE,
       'The proxy has ended the session: connect again',

@@ -2,7 +2,7 @@
 import type { Handlers, Request } from '../api/calls.ts';
 import { groupName, topicName } from '../api/checks.ts';
 import { OK, overallStatus, StatusError, statusOf } from '../api/status.ts';
-import { formatReceipt, parseReceipt, type Receipt } from './receipt.ts';
+import { formatReceiptHandle, parseReceiptHandle, type ReceiptHandle } from './receipt-handle.ts';
 import { type ConsumerParts, receive, requireInvisibleTime } from './receive.ts';
 
 type Names =
@@ -16,10 +16,10 @@ const ENTRIES_MAX = 4096;
 
 export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
   const { config, leases, settlement } = parts;
-  const ack = (current: Receipt) => settlement.ack(current);
+  const ack = (current: ReceiptHandle) => settlement.ack(current);
   const ackEntry = async (group: string, topic: string, { messageId, receiptHandle }: AckEntry) => {
     try {
-      await leases.settle(parseReceipt(group, topic, receiptHandle), ack);
+      await leases.settle(parseReceiptHandle(group, topic, receiptHandle), ack);
       return { messageId, receiptHandle, status: OK };
     } catch (error) {
       return { messageId, receiptHandle, status: statusOf(error) };
@@ -48,10 +48,10 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
     async ChangeInvisibleDuration(request) {
       try {
         const invisibleMs = requireInvisibleTime(config, request.invisibleDuration);
-        const changed = await leases.settle(receiptIn(request), (current) =>
+        const changed = await leases.settle(receiptHandleIn(request), (current) =>
           settlement.changeInvisibleTime(current, invisibleMs),
         );
-        return { status: OK, receiptHandle: formatReceipt(changed) };
+        return { status: OK, receiptHandle: formatReceiptHandle(changed) };
       } catch (error) {
         // Clients take the handle of the response even after a failure.
         return { status: statusOf(error), receiptHandle: request.receiptHandle };
@@ -59,16 +59,16 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
     },
 
     async ForwardMessageToDeadLetterQueue(request) {
-      await leases.settle(receiptIn(request), (current) => settlement.deadLetter(current));
+      await leases.settle(receiptHandleIn(request), (current) => settlement.deadLetter(current));
       return { status: OK };
     },
   };
 }
 
-function receiptIn({
+function receiptHandleIn({
   group,
   topic,
   receiptHandle,
-}: Request<'ForwardMessageToDeadLetterQueue'>): Receipt {
-  return parseReceipt(groupName(group), topicName(topic), receiptHandle);
+}: Request<'ForwardMessageToDeadLetterQueue'>): ReceiptHandle {
+  return parseReceiptHandle(groupName(group), topicName(topic), receiptHandle);
 }

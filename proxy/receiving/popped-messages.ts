@@ -10,12 +10,12 @@ import {
   type ResponseHeader,
   retryFlagOf,
 } from '../../protocol/mod.ts';
-import { findHandle, type Receipt } from './receipt.ts';
+import { findPopHandle, type ReceiptHandle } from './receipt-handle.ts';
 
 export interface Popped {
   readonly record: DecodedRecord;
   readonly properties: Properties;
-  readonly receipt: Receipt;
+  readonly receipt: ReceiptHandle;
   /** How often the message was delivered before. */
   readonly retries: number;
 }
@@ -40,7 +40,7 @@ export function readPopped(
     const retry = retryFlagOf(record.hasTopic(topic) ? topic : record.topic);
     const startOffset = starts.get(`${retry} ${queueId}`) ?? offset;
     // A message from the retry topic brings its handle. Others may carry the handle of an earlier pop.
-    const brought = findHandle(properties.get(PROPERTY.POP_CHECK_POINT));
+    const brought = findPopHandle(properties.get(PROPERTY.POP_CHECK_POINT));
     const handle: PopHandle =
       brought?.popMs === popMs
         ? brought

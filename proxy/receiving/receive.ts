@@ -15,9 +15,9 @@ import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { ANY_QUEUE, isReadable, notReadable } from '../cluster/route-handlers.ts';
 import type { ProxyConfig } from '../config.ts';
-import type { Leases } from './leases.ts';
 import { type Popped, readPopped } from './popped-messages.ts';
-import { formatReceipt } from './receipt.ts';
+import { formatReceiptHandle } from './receipt-handle.ts';
+import type { ReceiptHandleRenewal } from './receipt-handle-renewal.ts';
 import type { Settlement } from './settlement.ts';
 
 export interface ConsumerParts {
@@ -27,7 +27,7 @@ export interface ConsumerParts {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly settlement: Settlement;
-  readonly leases: Leases;
+  readonly leases: ReceiptHandleRenewal;
 }
 
 /** A checked request. */
@@ -240,7 +240,7 @@ function deliver(
     const delivery = {
       topic,
       attempt: retries + 1,
-      receiptHandle: formatReceipt(receipt),
+      receiptHandle: formatReceiptHandle(receipt),
       roomBytes,
     };
     const message = toApiMessage(record, properties, delivery);

@@ -12,7 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { Receipt } from './receipt.ts';
+import type { ReceiptHandle } from './receipt-handle.ts';
 
 /** With a filter, the offsets of one pop can be far apart, and their bit set large. */
 const BITS_MAX = 4096;
@@ -20,7 +20,7 @@ const BATCH_MAX = 1024;
 const DEAD_LETTER_LEVEL = -1;
 
 interface Batch {
-  readonly first: Receipt;
+  readonly first: ReceiptHandle;
   readonly handles: PopHandle[];
   readonly done: Promise<unknown>;
 }
@@ -38,7 +38,7 @@ export class Settlement {
     this.#mergesAcks = mergesAcks;
   }
 
-  ack(receipt: Receipt): Promise<unknown> {
+  ack(receipt: ReceiptHandle): Promise<unknown> {
     const { handle } = receipt;
     const bit = handle.offset - handle.startOffset;
     if (!this.#mergesAcks || bit < 0 || bit >= BITS_MAX) {
@@ -53,7 +53,7 @@ export class Settlement {
   }
 
   /** The message is delivered again `invisibleMs` from now. Returns its new receipt handle. */
-  async changeInvisibleTime(receipt: Receipt, invisibleMs: number): Promise<Receipt> {
+  async changeInvisibleTime(receipt: ReceiptHandle, invisibleMs: number): Promise<ReceiptHandle> {
     const { handle } = receipt;
     const { header } = await this.#cluster.request(
       handle.brokerName,
@@ -75,7 +75,7 @@ export class Settlement {
     };
   }
 
-  async deadLetter(receipt: Receipt): Promise<void> {
+  async deadLetter(receipt: ReceiptHandle): Promise<void> {
     const { group, handle, logOffset } = receipt;
     await this.#cluster.request(handle.brokerName, brokerRequests.CONSUMER_SEND_MSG_BACK, {
       what: 'move the message to the dead letters',
@@ -90,7 +90,7 @@ export class Settlement {
     await this.ack(receipt);
   }
 
-  #begin(first: Receipt): Batch {
+  #begin(first: ReceiptHandle): Batch {
     const { brokerName } = first.handle;
     const handles: PopHandle[] = [];
     const done = endOfTurn(this.#clock).then(() => {
@@ -105,7 +105,7 @@ export class Settlement {
   }
 }
 
-function fits({ first, handles }: Batch, { topic, handle }: Receipt): boolean {
+function fits({ first, handles }: Batch, { topic, handle }: ReceiptHandle): boolean {
   return (
     first.topic === topic &&
     first.handle.brokerName === handle.brokerName &&
@@ -113,7 +113,7 @@ function fits({ first, handles }: Batch, { topic, handle }: Receipt): boolean {
   );
 }
 
-function headerOf({ group, topic, handle }: Receipt) {
+function headerOf({ group, topic, handle }: ReceiptHandle) {
   return {
     consumerGroup: group,
     topic: realTopicOf(topic, group, handle.retry),
@@ -123,7 +123,10 @@ function headerOf({ group, topic, handle }: Receipt) {
   };
 }
 
-function mergeByPop({ group, topic }: Receipt, handles: readonly PopHandle[]): BatchAck['acks'] {
+function mergeByPop(
+  { group, topic }: ReceiptHandle,
+  handles: readonly PopHandle[],
+): BatchAck['acks'] {
   const pops: { readonly first: PopHandle; readonly offsets: number[] }[] = [];
   for (const handle of handles) {
     const pop = pops.findLast(({ first }) => isSamePop(first, handle));

@@ -29,7 +29,7 @@ export interface SendResult {
 const BYTES_MAX = 128 * 1024 * 1024;
 
 /** After these answers a new route may have another queue. */
-const OLD_ROUTE: ReadonlySet<number> = new Set([
+const STALE_ROUTE_CODES: ReadonlySet<number> = new Set([
   responseCodes.NO_PERMISSION,
   responseCodes.TOPIC_NOT_EXIST,
   responseCodes.INVALID_PARAMETER,
@@ -83,8 +83,8 @@ export class Sender {
         return resultOf(message, queue, await this.#connections.send(connection, message, queue));
       } catch (error) {
         this.#noteFailure(queue, error);
-        const isOldRoute = queue === undefined || meansOldRoute(error);
-        const mayRetry = isOldRoute ? failedMs === undefined : mayRepeat(message, error);
+        const isStaleRoute = queue === undefined || isStaleRouteError(error);
+        const mayRetry = isStaleRoute ? failedMs === undefined : isRetryable(message, error);
         failedMs ??= this.#clock.monotonicMs();
         if (mayRetry && (await masters.pause(failedMs, caller))) continue;
         return { status: statusOf(error), messageId: message.id };
@@ -121,12 +121,12 @@ export class Sender {
   }
 }
 
-function meansOldRoute(error: unknown): boolean {
-  return error instanceof RemoteRefusal && OLD_ROUTE.has(error.code);
+function isStaleRouteError(error: unknown): boolean {
+  return error instanceof RemoteRefusal && STALE_ROUTE_CODES.has(error.code);
 }
 
 /** After a broken connection the message may have been stored, and a transaction must not be stored twice. */
-function mayRepeat({ type }: OutgoingMessage, error: unknown): boolean {
+function isRetryable({ type }: OutgoingMessage, error: unknown): boolean {
   const mayBeStored = error instanceof NetworkError && error.code !== 'Refused';
   return isUnavailable(error) && !(mayBeStored && type === 'TRANSACTION');
 }

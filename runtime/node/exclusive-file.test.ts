@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { holdByFlock, holdFile } from './exclusive-file.ts';
+import { lockFile, lockWithFlock } from './exclusive-file.ts';
 
 function anyFile(): string {
   const folder = mkdtempSync(join(tmpdir(), 'gantry-exclusive-'));
@@ -14,8 +14,8 @@ function anyFile(): string {
 
 /** Systems other than Linux have no program `flock`, and need Node 22. */
 const holds = Object.entries({
-  'as this Node can': holdFile,
-  ...(process.platform === 'linux' && { 'as Node 20 can': holdByFlock }),
+  'as this Node can': lockFile,
+  ...(process.platform === 'linux' && { 'as Node 20 can': lockWithFlock }),
 });
 
 test.each(holds)('a file is held once, %s, until it is released', (_way, hold) => {
@@ -34,5 +34,5 @@ test('a file that a process holds in the other way is taken', async () => {
   onTestFinished(() => void holder.stdin.end());
   holder.stdin.write('held');
   await once(holder.stdout, 'data');
-  expect(holdFile(file)).toBeUndefined();
+  expect(lockFile(file)).toBeUndefined();
 });

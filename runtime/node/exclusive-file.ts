@@ -15,9 +15,9 @@ import { findLockHolder, isFlocked } from './lock-holder.ts';
 export type Release = () => void;
 
 /** Undefined if the file is already locked, by another process or by this one. */
-export function holdFile(path: string): Release | undefined {
-  const byDatabase = holdByDatabase(path);
-  const release = byDatabase ?? holdByFlock(path);
+export function lockFile(path: string): Release | undefined {
+  const byDatabase = lockWithSqlite(path);
+  const release = byDatabase ?? lockWithFlock(path);
   if (release === 'taken') return undefined;
   const isTaken = byDatabase === undefined ? findLockHolder(path) !== undefined : isFlocked(path);
   if (!isTaken) return release;
@@ -28,7 +28,7 @@ export function holdFile(path: string): Release | undefined {
 const SQLITE_BUSY = 5;
 
 /** Undefined where Node has no SQLite. */
-function holdByDatabase(path: string): Release | 'taken' | undefined {
+function lockWithSqlite(path: string): Release | 'taken' | undefined {
   const sqlite = process.getBuiltinModule('node:sqlite') as typeof Sqlite | undefined;
   if (sqlite === undefined) return undefined;
   const database = new sqlite.DatabaseSync(path, { timeout: 0 });
@@ -50,7 +50,7 @@ function holdByDatabase(path: string): Release | 'taken' | undefined {
 const FLOCK_TAKEN = 1;
 
 /** The lock belongs to our open file; `flock` only inherits the descriptor. */
-export function holdByFlock(path: string): Release | 'taken' {
+export function lockWithFlock(path: string): Release | 'taken' {
   let file: number | undefined = openSync(path, 'a');
   const release = (): void => {
     if (file !== undefined) closeSync(file);

@@ -13,7 +13,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { DiskError, type FolderLock } from '../disk.ts';
 import { translated } from './disk-errors.ts';
-import { holdFile } from './exclusive-file.ts';
+import { lockFile } from './exclusive-file.ts';
 import { findLockHolder } from './lock-holder.ts';
 
 const OURS = 'gantry.lock';
@@ -36,7 +36,7 @@ function lockNow(folder: string): FolderLock {
       `Cannot lock ${folder}: process ${javaPid}, a RocketMQ broker, uses it. Stop it first`,
     );
   }
-  const release = translated(`lock ${folder}`, () => holdFile(join(folder, OURS)));
+  const release = translated(`lock ${folder}`, () => lockFile(join(folder, OURS)));
   if (release === undefined) {
     const holder = holderOf(folder);
     const message = `Cannot lock ${folder}: ${holder} uses it. Stop it first, or use another folder`;

@@ -44,14 +44,14 @@ function listen(
     const reusePort = isShared === true && process.platform === 'linux';
     server.listen({ host, port, reusePort, backlog: BACKLOG }, () => {
       server.off('error', refuse);
-      goOnAfterErrors(server, log);
+      logAcceptErrors(server, log);
       resolve(listenerOf(server, host));
     });
   });
 }
 
 /** The usual cause is too many open files. The refused peer tries again, and others are served. */
-function goOnAfterErrors(server: Server, log: Log): void {
+function logAcceptErrors(server: Server, log: Log): void {
   let quietUntilMs = -Infinity;
   server.on('error', (error) => {
     if (performance.now() < quietUntilMs) return;

@@ -6,9 +6,9 @@ import { StreamConnection } from '../stream-connection.ts';
 import { networkError } from './network-errors.ts';
 
 export function socketConnection(socket: Socket): StreamConnection {
-  const remote = { host: plain(socket.remoteAddress), port: socket.remotePort ?? 0 };
+  const remote = { host: withoutIpv6Mapping(socket.remoteAddress), port: socket.remotePort ?? 0 };
   return new StreamConnection(socket, {
-    local: { host: plain(socket.localAddress), port: socket.localPort ?? 0 },
+    local: { host: withoutIpv6Mapping(socket.localAddress), port: socket.localPort ?? 0 },
     remote,
     explain: (error) => networkError(`go on talking to ${formatAddress(remote)}`, error),
     after,
@@ -22,6 +22,6 @@ function after(delayMs: number, run: () => void): Timer {
 }
 
 /** A dual-stack listener reports IPv4 addresses in their IPv6-mapped form. */
-function plain(address = ''): string {
+function withoutIpv6Mapping(address = ''): string {
   return address.replace(/^::ffff:(?=\d+\.)/i, '');
 }

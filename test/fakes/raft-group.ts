@@ -8,9 +8,9 @@ import {
   type Entry,
   type Member,
   type Message,
+  type PersistentState,
   Raft,
   type Snapshot,
-  type Stored,
 } from '../../raft/mod.ts';
 import type { Prng } from '../../simulation/core/prng.ts';
 
@@ -20,7 +20,7 @@ export type Defect = 'forgets its vote' | 'answers before it saves' | 'reads wit
 interface Node {
   readonly id: string;
   raft: Raft;
-  disk: Stored;
+  disk: PersistentState;
   /** Taken from the node, but not yet done. */
   effects: Effects | undefined;
   /** What it has applied since its snapshot, and the state before. */
@@ -60,7 +60,7 @@ export class RaftGroup {
   /** `members` are empty for a node that joins a group. */
   add(id: string, members: readonly Member[] = []): void {
     const snapshot: Snapshot = { index: 0, term: 0, members, data: NOTHING };
-    const disk: Stored = { vote: { term: 0, votedFor: undefined }, snapshot, entries: [] };
+    const disk: PersistentState = { vote: { term: 0, votedFor: undefined }, snapshot, entries: [] };
     this.nodes.set(id, { id, raft: this.#boot(id, disk), disk, effects: undefined, applied: [] });
   }
 
@@ -146,7 +146,7 @@ export class RaftGroup {
     }
   }
 
-  #boot(id: string, stored: Stored): Raft {
+  #boot(id: string, stored: PersistentState): Raft {
     return new Raft(
       {
         id,
@@ -299,7 +299,7 @@ function member(id: string, isLearner = false): Member {
   return { id, address: `${id}:1`, ...(isLearner && { isLearner }) };
 }
 
-function saved(disk: Stored, { vote, snapshot, entries }: Effects): Stored {
+function saved(disk: PersistentState, { vote, snapshot, entries }: Effects): PersistentState {
   const first = entries[0]?.index ?? Number.POSITIVE_INFINITY;
   const kept = snapshot === undefined ? disk.entries.filter(({ index }) => index < first) : [];
   return {

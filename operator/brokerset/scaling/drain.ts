@@ -32,7 +32,7 @@ export const NOT_DRAINING: Draining = { note: undefined, waiting: [] };
 
 export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const access = leavingAccess(leaving);
-  if (isPastJudging(leaving, access)) return planStop(leaving, facts);
+  if (isPastChecking(leaving, access)) return planStop(leaving, facts);
   // Clients never had a route to it, so it is empty and does not have to be queried.
   if (access === 'Closed') return stopNext(leaving, facts);
   const blocked = findBlock(leaving, facts);
@@ -51,7 +51,7 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
  * While the broker runs and answers, its contents are checked with each reconcile, even when it is
  * about to be stopped.
  */
-function isPastJudging(leaving: ObservedGroup, access: WriteAccess): boolean {
+function isPastChecking(leaving: ObservedGroup, access: WriteAccess): boolean {
   if (!isToStop(leaving)) return false;
   const isRunning = leaving.set !== undefined && leaving.set.replicas > 0;
   return access === 'Closed' || !isRunning || leaving.answers !== true;
@@ -122,7 +122,9 @@ function planStop(leaving: ObservedGroup, facts: ScalingFacts): Draining {
     return { ...base, waiting: [`routes to ${name} have to be gone: ${why}`] };
   }
   const kept = facts.spec.storage.retention.whenScaled === 'Retain' ? claims : [];
-  const unmarked = kept.filter(({ drainedAt, isGoing }) => drainedAt === undefined && !isGoing);
+  const unmarked = kept.filter(
+    ({ drainedAt, isDeleting }) => drainedAt === undefined && !isDeleting,
+  );
   if (unmarked.length > 0) {
     const mark = { kind: 'MarkDrained', group: name, claims: unmarked } as const;
     return { ...base, mark, waiting: [`claims of ${name} are kept`] };

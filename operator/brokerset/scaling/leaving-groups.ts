@@ -1,6 +1,6 @@
 /** The facts that scaling is planned from, and which group is removed next. Pure. */
 import type { BrokerSetSpec } from '../../../manifest/mod.ts';
-import { isThere, type ObservedGroup, type OtherGroup } from '../observed.ts';
+import { hasObjects, type ObservedGroup, type OtherGroup } from '../observed.ts';
 
 type Spec = Pick<BrokerSetSpec, 'drain' | 'storage' | 'suspend'>;
 
@@ -19,5 +19,5 @@ export function findLeavingGroup(groups: readonly ObservedGroup[]): ObservedGrou
 }
 
 export function isLeaving(group: ObservedGroup): boolean {
-  return !group.isWanted && isThere(group) && group.foreign === undefined;
+  return !group.isWanted && hasObjects(group) && group.foreign === undefined;
 }

@@ -55,12 +55,12 @@ export function planReplicas(groups: readonly ObservedGroup[], spec: Spec): Repl
   const wanted = groups.filter(({ isWanted, foreign }) => isWanted && foreign === undefined);
   const plans = spec.suspend ? [] : wanted.map((group) => planGroup(group, spec.replicas));
   const notYet = plans
-    .filter(({ group }) => isNew(group) && leftBehind(group) !== undefined)
+    .filter(({ group }) => isNew(group) && staleReplicas(group) !== undefined)
     .map(({ group }) => group.name);
   return {
     pods: new Map(plans.map(({ group, pods }) => [group.name, pods])),
     disruptive: plans.find(({ step }) => step !== undefined)?.step,
-    forget: plans.flatMap(({ group }) => leftBehind(group) ?? []),
+    forget: plans.flatMap(({ group }) => staleReplicas(group) ?? []),
     notYet: new Set(notYet),
     waiting: [
       ...notYet.map((name) => `${name} starts once the controllers have forgotten its namesake`),
@@ -71,7 +71,7 @@ export function planReplicas(groups: readonly ObservedGroup[], spec: Spec): Repl
 }
 
 function whyThere({ isWanted, pod }: ObservedBroker): string | undefined {
-  return isWanted || pod?.isGoing !== true ? undefined : `pod ${pod.name} is stopping`;
+  return isWanted || pod?.isDeleting !== true ? undefined : `pod ${pod.name} is stopping`;
 }
 
 interface GroupPlan {
@@ -149,7 +149,7 @@ export function handOverOf({ group, pod }: ObservedBroker, why: string): HandOve
  * present, because a missing one may come back with its id. A new group may have the name of a
  * former one, and perhaps its backup; it would wait for the former brokers.
  */
-function leftBehind(group: ObservedGroup): ForgetBrokers | undefined {
+function staleReplicas(group: ObservedGroup): ForgetBrokers | undefined {
   const { brokers, name, replicas } = group;
   const known = replicas?.replicas ?? [];
   const isComplete = brokers.every(({ replica }) => replica?.isAlive === true);

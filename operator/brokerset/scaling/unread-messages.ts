@@ -97,7 +97,7 @@ function whyUnclaimedCount(
     case 'retry':
       return 'they are to be delivered again';
     case 'system':
-      return isAtWork(topic) ? 'the broker still has to process them' : undefined;
+      return hasUndelivered(topic) ? 'the broker still has to process them' : undefined;
     case 'deadLetter':
       return unclaimed === 'Wait' ? 'they are dead letters; retention deletes them' : undefined;
     case 'user':
@@ -106,7 +106,7 @@ function whyUnclaimedCount(
 }
 
 /** Whether a system topic holds messages to be delivered later: half messages and popped ones. */
-function isAtWork(topic: string): boolean {
+function hasUndelivered(topic: string): boolean {
   return topic === 'RMQ_SYS_TRANS_HALF_TOPIC' || describesPops(topic);
 }
 

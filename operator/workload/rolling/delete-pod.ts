@@ -29,7 +29,7 @@ export async function forceDeletePod(
   report(context, owner, { reason: 'PodForceDeleted', action: kind, message });
 }
 
-export interface PodToGo {
+export interface PodToDelete {
   readonly key: Key;
   readonly uid: string;
   /**
@@ -45,12 +45,12 @@ export interface PodToGo {
  */
 export async function removePod(
   { client }: Pick<Context, 'client'>,
-  { key, uid, isReady }: PodToGo,
+  { key, uid, isReady }: PodToDelete,
 ): Promise<boolean> {
   const live = await client.find<LivePod>(resources.pods, key);
   if (live?.metadata.uid !== uid) return false;
   const facts = podFacts(live);
-  if (facts.isGoing || facts.isReady !== isReady) return false;
+  if (facts.isDeleting || facts.isReady !== isReady) return false;
   await client.remove(resources.pods, key, { uid });
   return true;
 }

@@ -4,7 +4,7 @@ import { examplePod, NOW_MS } from '../fixtures/facts.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import type { Membership } from '../unit.ts';
 import { attemptOf, replacedBefore } from './attempts.ts';
-import { planRoll, type RollOptions, type RollUnit, unlessTold } from './plan.ts';
+import { ignoreStuckAfterChange, planRoll, type RollOptions, type RollUnit } from './plan.ts';
 
 const SETTLE_MS = 30_000;
 const DEADLINE_MS = 600_000;
@@ -67,7 +67,7 @@ describe('which pod is replaced', () => {
   });
 
   test('none that is being deleted already', () => {
-    expect(planRoll([unit('a', { ...old, isGoing: true })], options).action).toBeUndefined();
+    expect(planRoll([unit('a', { ...old, isDeleting: true })], options).action).toBeUndefined();
   });
 });
 
@@ -171,8 +171,10 @@ describe('what holds the replacement', () => {
     const unseen = { ...unit('a', stuck), updateRevision: undefined };
     expect(planRoll([unseen], options).stuck).toBeUndefined();
     const plan = { roll: planRoll([unit('a', stuck)], options) };
-    expect(unlessTold(plan, []).roll.stuck).toMatchObject({ reason: 'ProgressDeadline' });
-    expect(unlessTold(plan, ['it was just changed']).roll.stuck).toBeUndefined();
+    expect(ignoreStuckAfterChange(plan, []).roll.stuck).toMatchObject({
+      reason: 'ProgressDeadline',
+    });
+    expect(ignoreStuckAfterChange(plan, ['it was just changed']).roll.stuck).toBeUndefined();
   });
 
   test('no gate that a person has skipped by name', () => {
@@ -188,7 +190,7 @@ describe('what holds the replacement', () => {
 const anyUnit = fc.record({
   present: fc.boolean(),
   isReady: fc.boolean(),
-  isGoing: fc.boolean(),
+  isDeleting: fc.boolean(),
   revision: fc.constantFrom('old', 'middle', 'new'),
   ageMs: fc.constantFrom(0, 10_000, SETTLE_MS, DEADLINE_MS, 10 * DEADLINE_MS),
   updateRevision: fc.constantFrom('new', 'new', 'new', undefined),
@@ -198,9 +200,9 @@ const anyUnit = fc.record({
 
 const anyUnits = fc.array(anyUnit, { maxLength: 6 }).map((rows) =>
   rows.map((row, index): RollUnit => {
-    const { present, isGoing, revision, ageMs, updateRevision, answers, node } = row;
-    const isReady = row.isReady && !isGoing;
-    const facts = { isReady, isGoing, revision, readinessSinceMs: NOW_MS - ageMs };
+    const { present, isDeleting, revision, ageMs, updateRevision, answers, node } = row;
+    const isReady = row.isReady && !isDeleting;
+    const facts = { isReady, isDeleting, revision, readinessSinceMs: NOW_MS - ageMs };
     const { pod: made } = unit(`g${index}`, facts);
     return { name: `g${index}`, pod: present ? made : undefined, updateRevision, answers, node };
   }),
@@ -234,7 +236,7 @@ describe('whatever is observed', () => {
         const { action } = planRoll(units, { ...options, ...more });
         fc.pre(action !== undefined);
         const target = units.find(({ name }) => name === action.unit);
-        expect(target?.pod).toMatchObject({ uid: action.uid, isGoing: false });
+        expect(target?.pod).toMatchObject({ uid: action.uid, isDeleting: false });
         expect(target?.pod?.revision).not.toBe(target?.updateRevision);
       }),
     );
@@ -281,7 +283,7 @@ describe('whatever is observed', () => {
             one !== undefined &&
             node !== 'Unreachable' &&
             !one.isReady &&
-            !one.isGoing &&
+            !one.isDeleting &&
             updateRevision !== undefined &&
             one.revision !== updateRevision,
         );

@@ -114,7 +114,7 @@ export function planRoll(units: readonly RollUnit[], options: RollOptions): Roll
 }
 
 /** Ignores a stuck pod while a change was just made, which may repair it. */
-export function unlessTold<Plan extends { readonly roll: RollPlan }>(
+export function ignoreStuckAfterChange<Plan extends { readonly roll: RollPlan }>(
   plan: Plan,
   unsettled: readonly string[],
 ): Plan {
@@ -125,7 +125,7 @@ type PresentUnit = RollUnit & { readonly pod: PodFacts };
 
 function isOutdated(unit: RollUnit): unit is PresentUnit {
   const { pod, updateRevision, restart } = unit;
-  if (pod === undefined || pod.isGoing || updateRevision === undefined) return false;
+  if (pod === undefined || pod.isDeleting || updateRevision === undefined) return false;
   return pod.revision !== updateRevision || restart !== undefined;
 }
 
@@ -191,7 +191,7 @@ function deletionOf({ name, pod, restart }: PresentUnit): DeletePod {
   return { kind: 'DeletePod', unit: name, pod: pod.name, uid: pod.uid, reason, message };
 }
 
-interface Judgement extends RollOptions {
+interface GateInputs extends RollOptions {
   readonly stuck: Stuck | undefined;
 }
 
@@ -199,7 +199,7 @@ interface Judgement extends RollOptions {
 function heldFor(
   next: PresentUnit,
   units: readonly RollUnit[],
-  { stuck, held, ...options }: Judgement,
+  { stuck, held, ...options }: GateInputs,
 ): HeldGate[] {
   const unseen = units.filter(({ updateRevision }) => updateRevision === undefined);
   const expectations: HeldGate[] = unseen.map(({ name }) => ({
@@ -326,6 +326,6 @@ export function findStuckPod(
  */
 function isComingUp(unit: RollUnit): boolean {
   const { pod, updateRevision } = unit;
-  if (pod === undefined || pod.isReady || pod.isGoing) return false;
+  if (pod === undefined || pod.isReady || pod.isDeleting) return false;
   return updateRevision !== undefined && !isOutdated(unit);
 }

@@ -20,7 +20,7 @@ import {
 import { type Evictions, listEvictions } from '../pod-events.ts';
 import { type LivePod, type PodFacts, podFacts } from '../pod-facts.ts';
 import { type LiveStatefulSet, type SetFacts, setFacts } from '../stateful-set-facts.ts';
-import { isRunning, memoryOf, type ObservedUnit } from '../unit.ts';
+import { isRunning, lastStatusOf, type ObservedUnit } from '../unit.ts';
 
 /** The status fields that are read again with the next reconcile. */
 export type ServersStatus = Pick<
@@ -92,7 +92,7 @@ export async function observeServers<Manifest extends ServersManifest, Answer ex
         pod: pod && podFacts(pod),
         claims: await claimsOf({ ...key, name }, context, spec),
         foreign: undefined,
-        was: memoryOf(name, object.status),
+        was: lastStatusOf(name, object.status),
       };
     }),
   );

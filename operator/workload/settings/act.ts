@@ -11,17 +11,17 @@ import { report } from '../events.ts';
 import type { MarkPod, TellSettings } from './live-settings.ts';
 
 /** A process whose settings can be changed and read. */
-export interface Tellable {
+export interface ConfigurableProcess {
   readonly update: (changes: Settings) => Promise<'done' | Refused | undefined>;
   readonly show: () => Promise<Settings | undefined>;
 }
 
 /** The refused keys, each with the reason. */
-export async function tellSettings(
+export async function sendSettings(
   context: Pick<Context, 'events'>,
   owner: KubeObject,
   { kind: action, unit, changes, isRepair }: TellSettings,
-  process: Tellable,
+  process: ConfigurableProcess,
 ): Promise<ReadonlyMap<string, string>> {
   const refused = await update(process, changes);
   const shown = await process.show();
@@ -39,7 +39,10 @@ export async function tellSettings(
   return refused;
 }
 
-async function update(process: Tellable, changes: Settings): Promise<ReadonlyMap<string, string>> {
+async function update(
+  process: ConfigurableProcess,
+  changes: Settings,
+): Promise<ReadonlyMap<string, string>> {
   const refused = new Map<string, string>();
   const answer = await process.update(changes);
   if (answer === undefined || answer === 'done') return refused;

@@ -62,7 +62,7 @@ export function planUnitSettings(
   const hash = hashSettings(properties, options);
   const changes = wanted.filter(([key, value]) => key in shown && shown[key] !== value);
   const isRepair = pod.configApplied === hash;
-  const tell: TellSettings[] =
+  const updates: TellSettings[] =
     changes.length === 0
       ? []
       : [
@@ -77,7 +77,7 @@ export function planUnitSettings(
   const configApplied = changes.length === 0 ? hash : pod.configApplied;
   const isMarked = role === pod.roleLabel && configApplied === pod.configApplied;
   const mark = { kind: 'MarkPod', pod: pod.name, uid: pod.uid, role, configApplied } as const;
-  return { actions: [...tell, ...(isMarked ? [] : [mark])], hash };
+  return { actions: [...updates, ...(isMarked ? [] : [mark])], hash };
 }
 
 /** The hash of a process that has all live settings of `properties`. */

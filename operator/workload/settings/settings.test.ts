@@ -6,7 +6,7 @@ import { KubeContext } from '../../../test/fakes/kube-context.ts';
 import type { Settings } from '../../admin/mod.ts';
 import { type KubeObject, resources } from '../../kube/mod.ts';
 import { examplePod } from '../fixtures/facts.ts';
-import { markPod, tellSettings } from './act.ts';
+import { markPod, sendSettings } from './act.ts';
 import { configCondition } from './condition.ts';
 import { hashSettings, planUnitSettings } from './live-settings.ts';
 import { checkProperties } from './refused-settings.ts';
@@ -104,14 +104,14 @@ describe('sending settings to a process', () => {
   } as const;
 
   test('is reported when the process confirms them', async () => {
-    expect(await tellSettings(kube.context, owner, told, process())).toEqual(new Map());
+    expect(await sendSettings(kube.context, owner, told, process())).toEqual(new Map());
     expect(kube.events).toEqual(['ConfigApplied: it-0 was told hours=5, traceOn=false']);
-    await tellSettings(kube.context, owner, { ...told, isRepair: true }, process());
+    await sendSettings(kube.context, owner, { ...told, isRepair: true }, process());
     expect(kube.events[1]).toContain('ConfigRepaired');
   });
 
   test('still applies the others when one value is refused', async () => {
-    const refused = await tellSettings(kube.context, owner, told, process('hours'));
+    const refused = await sendSettings(kube.context, owner, told, process('hours'));
     expect(refused).toEqual(new Map([['hours', 'no']]));
     expect(shown).toEqual({ hours: '72', traceOn: 'false' });
     expect(kube.events).toEqual([
@@ -125,7 +125,7 @@ describe('sending settings to a process', () => {
       show: () => Promise.resolve(undefined),
       update: () => Promise.resolve(undefined),
     };
-    expect(await tellSettings(kube.context, owner, told, silent)).toEqual(new Map());
+    expect(await sendSettings(kube.context, owner, told, silent)).toEqual(new Map());
     expect(kube.events).toEqual([]);
   });
 

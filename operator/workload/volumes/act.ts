@@ -40,7 +40,7 @@ function reasonOf(message: string): VolumeProblem['reason'] {
   return message.includes('can be resized') ? 'NotExpandable' : 'ExpansionFailed';
 }
 
-export async function remakeSet(
+export async function recreateSet(
   context: Pick<Context, 'client' | 'events'>,
   owner: KubeObject,
   { kind, set: name, uid, pods }: OrphanStatefulSet & { readonly pods: readonly PodFacts[] },
@@ -51,7 +51,7 @@ export async function remakeSet(
   report(context, owner, { reason: 'StatefulSetRecreated', action: kind, message });
 }
 
-export interface SetToGo {
+export interface SetToDelete {
   readonly key: Key;
   readonly uid: string;
   readonly pods: readonly PodFacts[];
@@ -64,7 +64,7 @@ export interface SetToGo {
 export async function orphanStatefulSet(
   { client }: Pick<Context, 'client'>,
   owner: KubeObject,
-  { key, uid, pods }: SetToGo,
+  { key, uid, pods }: SetToDelete,
 ): Promise<void> {
   const {
     controller: _controller,
@@ -72,7 +72,7 @@ export async function orphanStatefulSet(
     ...plain
   } = controllerReference(owner);
   for (const pod of pods) {
-    if (pod.isGoing || pod.owners.some((one) => one.uid === plain.uid)) continue;
+    if (pod.isDeleting || pod.owners.some((one) => one.uid === plain.uid)) continue;
     const ownerReferences: OwnerReference[] = [...pod.owners, plain];
     const place = { ...key, name: pod.name };
     await client.patch(resources.pods, place, { metadata: { ownerReferences } }, { uid: pod.uid });

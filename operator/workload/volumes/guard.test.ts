@@ -22,7 +22,7 @@ test('claims of ours that Argo CD could delete are guarded, others left alone', 
   const claims = [
     of('ours'),
     of('guarded', { isGuarded: true }),
-    of('going', { isGoing: true }),
+    of('going', { isDeleting: true }),
     of('foreign', { owner: 'BrokerSet/mq/other/it-0/it' }),
   ];
   const owner = { claims, dataOwner: 'BrokerSet/mq/it/it-0/it' };

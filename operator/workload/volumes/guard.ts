@@ -18,7 +18,9 @@ interface Claims {
 export function claimsToGuard(owners: readonly Claims[]): GuardClaim[] {
   return owners.flatMap(({ claims, dataOwner }) =>
     claims
-      .filter(({ isGoing, isGuarded, owner }) => !isGoing && !isGuarded && owner === dataOwner)
+      .filter(
+        ({ isDeleting, isGuarded, owner }) => !isDeleting && !isGuarded && owner === dataOwner,
+      )
       .map(({ name, uid }) => ({ kind: 'GuardClaim', claim: name, uid })),
   );
 }

@@ -2,10 +2,10 @@ import { expect, test } from 'vitest';
 import { exampleClaim, examplePod } from '../fixtures/facts.ts';
 import { lastCopies } from './last-copies.ts';
 
-const unit = (name: string, isGoing: boolean, isInSync?: boolean) => ({
+const unit = (name: string, isDeleting: boolean, isInSync?: boolean) => ({
   name,
   pod: examplePod(name),
-  claims: [exampleClaim(name, { isGoing })],
+  claims: [exampleClaim(name, { isDeleting })],
   membership: { group: 'it-0', isInSync, isLeader: false },
 });
 

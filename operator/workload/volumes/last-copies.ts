@@ -5,14 +5,14 @@
  */
 import type { ObservedUnit } from '../unit.ts';
 
-type Holder = Pick<ObservedUnit, 'name' | 'pod' | 'claims' | 'membership'>;
+type UnitWithClaims = Pick<ObservedUnit, 'name' | 'pod' | 'claims' | 'membership'>;
 
 /** Why the pod of a unit must not stop, by the name of the unit. */
-export function lastCopies(units: readonly Holder[]): ReadonlyMap<string, string> {
+export function lastCopies(units: readonly UnitWithClaims[]): ReadonlyMap<string, string> {
   return new Map(
     units.flatMap((unit) => {
       const { name, pod, claims } = unit;
-      const going = claims.find(({ isGoing }) => isGoing);
+      const going = claims.find(({ isDeleting }) => isDeleting);
       if (going === undefined || pod === undefined || hasCopy(unit, units)) return [];
       const { name: claim, volume = 'of the claim' } = going;
       const message = `claim ${claim} is being deleted: its data is lost when pod ${pod.name} stops, unless volume ${volume} has the reclaim policy Retain`;
@@ -21,13 +21,13 @@ export function lastCopies(units: readonly Holder[]): ReadonlyMap<string, string
   );
 }
 
-function hasCopy(unit: Holder, units: readonly Holder[]): boolean {
+function hasCopy(unit: UnitWithClaims, units: readonly UnitWithClaims[]): boolean {
   const group = unit.membership?.group;
   return units.some(
     ({ claims, membership }) =>
       group !== undefined &&
       membership?.group === group &&
       membership.isInSync === true &&
-      !claims.some(({ isGoing }) => isGoing),
+      !claims.some(({ isDeleting }) => isDeleting),
   );
 }

@@ -75,7 +75,7 @@ export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptio
   const none = { guard: [], change: undefined, recreate: new Map(), restart: new Set<string>() };
   if (storage.ephemeral !== undefined) return { ...none, problems: [], floorBytes: undefined };
 
-  const claims = owners.flatMap((owner) => owner.claims.filter(({ isGoing }) => !isGoing));
+  const claims = owners.flatMap((owner) => owner.claims.filter(({ isDeleting }) => !isDeleting));
   const wanted = claims.filter((claim) => changeOf(claim, storage) !== undefined);
   const isBlocked = isExpandable === false && wanted.some((claim) => isTooSmall(claim, storage));
   const growing = owners.find((owner) => owner.claims.some(isGrowing));
@@ -84,14 +84,14 @@ export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptio
     ? undefined
     : owners
         .filter((owner) => growing === undefined || growing === owner)
-        .flatMap((owner) => owner.claims.filter(({ isGoing }) => !isGoing))
+        .flatMap((owner) => owner.claims.filter(({ isDeleting }) => !isDeleting))
         .find((claim) => changeOf(claim, storage) !== undefined);
   return {
     guard: claimsToGuard(owners),
     change: next && changeOf(next, storage),
     recreate: new Map(
       owners.flatMap(({ name, set, claims: own }) =>
-        set !== undefined && !set.isGoing && mustRecreate(set, own, storage)
+        set !== undefined && !set.isDeleting && mustRecreate(set, own, storage)
           ? [[name, set.uid] as const]
           : [],
       ),

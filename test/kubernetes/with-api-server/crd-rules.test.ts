@@ -163,7 +163,7 @@ const kindOf = (kind: KindName): Kind<Named> => kinds[kind] as unknown as Kind<N
 const mistakesIn = (kind: KindName, manifest: Named) =>
   kindOf(kind)
     .refusals(manifest, 'operator')
-    .filter(({ isLater }) => isLater !== true);
+    .filter(({ isUnimplemented }) => isUnimplemented !== true);
 
 function read(kind: KindName, value: unknown): Named {
   const answer = kindOf(kind).read(value);

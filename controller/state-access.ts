@@ -1,19 +1,19 @@
 /** Helpers with which request handlers read and change the replicated state. */
 import { Failure } from '../protocol/mod.ts';
 import { RaftRefusal } from '../raft/mod.ts';
+import type { Outcome } from './broker-groups.ts';
 import type { BrokerGroup } from './commands.ts';
-import { addressOfMaster } from './elections.ts';
-import type { Outcome } from './groups.ts';
+import { addressOfMaster } from './master-election.ts';
 import type { ControllerParts } from './parts.ts';
 
 /**
  * Waits until this controller has applied every committed change. Throws if it is not the leader.
  */
-export async function upToDate({ node }: ControllerParts): Promise<void> {
-  await node.readBarrier().catch(translate);
+export async function awaitReadBarrier({ node }: ControllerParts): Promise<void> {
+  await node.readBarrier().catch(throwNotLeader);
 }
 
-export function translate(error: unknown): never {
+export function throwNotLeader(error: unknown): never {
   if (!(error instanceof RaftRefusal)) throw error;
   throw new Failure('NotControllerLeader', 'The controller is not in leader state', {
     cause: error,
@@ -26,7 +26,7 @@ export function orThrow(outcome: Outcome): BrokerGroup {
 }
 
 /** The header fields about the master. */
-export function masterOf(group: BrokerGroup) {
+export function masterFieldsOf(group: BrokerGroup) {
   return {
     masterBrokerId: group.masterId,
     masterAddress: addressOfMaster(group),

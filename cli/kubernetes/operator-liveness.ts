@@ -8,7 +8,7 @@ import { CommandError } from '../command-error.ts';
 import type { Kubectl } from './kubectl.ts';
 import type { KubeObject } from './objects.ts';
 
-export type OperatorLife =
+export type OperatorLiveness =
   | { readonly state: 'Runs'; readonly lease: string }
   /** No operator has updated the status since that time. */
   | { readonly state: 'Gone'; readonly lease: string; readonly since: string }
@@ -31,10 +31,10 @@ interface Clock {
 const CLOCK: Clock = { now: Date.now, sleep };
 
 /** Reads the lease of each operator once. */
-export class OperatorLives {
+export class OperatorLeases {
   readonly #kubectl: Kubectl;
   readonly #clock: Clock;
-  readonly #known = new Map<string, Promise<OperatorLife>>();
+  readonly #known = new Map<string, Promise<OperatorLiveness>>();
 
   constructor(kubectl: Kubectl, clock = CLOCK) {
     this.#kubectl = kubectl;
@@ -42,18 +42,18 @@ export class OperatorLives {
   }
 
   /** Whether the operator of `object` runs. */
-  of({ metadata }: KubeObject): Promise<OperatorLife> {
+  of({ metadata }: KubeObject): Promise<OperatorLiveness> {
     const lease = metadata.annotations?.[annotations.operator.name];
     if (lease === undefined) {
       const why = 'no operator with a lease has marked the object as its own';
       return Promise.resolve({ state: 'Unknown', lease: null, why });
     }
-    const life = this.#known.get(lease) ?? this.#look(lease);
-    this.#known.set(lease, life);
-    return life;
+    const liveness = this.#known.get(lease) ?? this.#check(lease);
+    this.#known.set(lease, liveness);
+    return liveness;
   }
 
-  async #look(lease: string): Promise<OperatorLife> {
+  async #check(lease: string): Promise<OperatorLiveness> {
     const renewed = await this.#findRenewal(lease);
     if (typeof renewed !== 'string') return { state: 'Unknown', lease, why: renewed.why };
     const ageMs = this.#clock.now() - Date.parse(renewed);
@@ -90,16 +90,16 @@ function isName(text: string): boolean {
 }
 
 /** The message about an operator that may not be running; undefined if it is running. */
-export function lifeText(life: OperatorLife, nowMs: number): string | undefined {
-  switch (life.state) {
+export function livenessText(liveness: OperatorLiveness, nowMs: number): string | undefined {
+  switch (liveness.state) {
     case 'Runs':
       return undefined;
     case 'Gone':
-      return `nobody has kept it current since ${life.since} (${durationText(nowMs - Date.parse(life.since))} ago): the operator "${life.lease}" does not run`;
+      return `nobody has kept it current since ${liveness.since} (${durationText(nowMs - Date.parse(liveness.since))} ago): the operator "${liveness.lease}" does not run`;
     case 'Unknown':
-      return life.lease === null
-        ? `its age is unknown: ${life.why}`
-        : `its age is unknown: ${life.why} ("${life.lease}")`;
+      return liveness.lease === null
+        ? `its age is unknown: ${liveness.why}`
+        : `its age is unknown: ${liveness.why} ("${liveness.lease}")`;
   }
 }
 

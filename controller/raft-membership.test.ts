@@ -3,13 +3,16 @@ import { controllerRequests } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
-import { nextMembers } from './quorum.ts';
+import { nextMembers } from './raft-membership.ts';
 
 const member = (id: string) => ({ id, address: `${id}:9878` });
 const [a, b, c] = [member('a'), member('b'), member('c')];
 
 describe('the next step to the wanted controllers', () => {
-  const knows = (...ids: string[]) => ({ ownId: 'a', hasAll: (id: string) => ids.includes(id) });
+  const knows = (...ids: string[]) => ({
+    ownId: 'a',
+    isCaughtUp: (id: string) => ids.includes(id),
+  });
 
   test('adds a new one without a vote, which it gets when it has everything', () => {
     const learner = { ...b, isLearner: true };

@@ -7,9 +7,9 @@ import { syncStateSet as syncStateSetBody } from '../protocol/bodies/mod.ts';
 import { brokerRequests } from '../protocol/mod.ts';
 import type { RemotingClient } from '../remoting/mod.ts';
 import type { Clock, Log } from '../runtime/mod.ts';
+import type { BrokerGroups, Outcome } from './broker-groups.ts';
 import type { BrokerGroup, Command, ElectMaster } from './commands.ts';
 import type { ControllerConfig } from './config.ts';
-import type { BrokerGroups, Outcome } from './groups.ts';
 import type { Heartbeat, LiveBrokers } from './live-brokers.ts';
 
 /** A new leader may not have received heartbeats from all brokers yet. */
@@ -17,7 +17,7 @@ const GRACE_MS = 3000;
 
 const { NOTIFY_BROKER_ROLE_CHANGED: notice } = brokerRequests;
 
-export interface ElectionsParts {
+export interface MasterElectionParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly config: ControllerConfig;
@@ -26,37 +26,37 @@ export interface ElectionsParts {
   readonly live: LiveBrokers;
   readonly isLeader: () => boolean;
   /** Proposes a command to Raft. Rejects if this controller is not the leader. */
-  readonly decide: (command: Command) => Promise<Outcome>;
+  readonly propose: (command: Command) => Promise<Outcome>;
 }
 
-export class Elections {
-  readonly #parts: ElectionsParts;
+export class MasterElection {
+  readonly #parts: MasterElectionParts;
   /** Groups whose election has begun. */
   readonly #underWay = new Set<string>();
   /** When this controller became the leader; undefined while it is not the leader. */
-  #leadsSinceMs: number | undefined;
-  held = 0;
+  #leaderSinceMs: number | undefined;
+  electionCount = 0;
 
-  constructor(parts: ElectionsParts) {
+  constructor(parts: MasterElectionParts) {
     this.#parts = parts;
   }
 
   /** Expires silent brokers, and starts an election for each group without a live master. */
-  look(): void {
+  scan(): void {
     const { clock, groups, isLeader, live } = this.#parts;
     const nowMs = clock.monotonicMs();
-    this.gone(live.expire(nowMs), 'it is silent');
-    this.#leadsSinceMs = isLeader() ? (this.#leadsSinceMs ?? nowMs) : undefined;
-    if (this.#leadsSinceMs === undefined) return;
-    const isNew = nowMs - this.#leadsSinceMs < GRACE_MS;
+    this.onBrokersLost(live.expire(nowMs), 'it is silent');
+    this.#leaderSinceMs = isLeader() ? (this.#leaderSinceMs ?? nowMs) : undefined;
+    if (this.#leaderSinceMs === undefined) return;
+    const isNew = nowMs - this.#leaderSinceMs < GRACE_MS;
     for (const group of groups.all) {
-      const isSure = !isNew || live.hasLeft(group.brokerName, group.masterId);
+      const isSure = !isNew || live.hasDisconnected(group.brokerName, group.masterId);
       if (isSure && this.#needsMaster(group)) this.#replaceMaster(group);
     }
   }
 
   /** Brokers have died, or have lost their connection to this controller. */
-  gone(brokers: readonly Heartbeat[], reason: string): void {
+  onBrokersLost(brokers: readonly Heartbeat[], reason: string): void {
     const { groups, isLeader, log } = this.#parts;
     for (const { brokerName, brokerId, address } of brokers) {
       log.warn('Lost a broker', { brokerName, brokerId, address, reason });
@@ -69,8 +69,8 @@ export class Elections {
   async elect(
     asked: Pick<ElectMaster, 'brokerId' | 'brokerName' | 'hasRestarted' | 'isDesignated'>,
   ): Promise<Outcome> {
-    const { config, decide, live } = this.#parts;
-    const outcome = await decide({
+    const { config, propose, live } = this.#parts;
+    const outcome = await propose({
       kind: 'elect-master',
       ...asked,
       candidates: live.of(asked.brokerName).map(({ brokerId, epoch, maxOffset, priority }) => {
@@ -102,7 +102,7 @@ export class Elections {
   #onElected(group: BrokerGroup): void {
     const { client, config, live, log } = this.#parts;
     const { brokerName, masterEpoch, masterId, syncStateSet, syncStateSetEpoch } = group;
-    this.held++;
+    this.electionCount++;
     log.info('Elected a master', { brokerName, masterId, masterEpoch });
     if (!config.notifyBrokerRoleChanged) return;
     const fields = notice.request.encode({

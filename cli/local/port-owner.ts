@@ -35,13 +35,13 @@ export async function requireFree(address: Address, remedy: string, owner?: numb
     const message = `Cannot listen on ${where}: ${REASONS[code] ?? code}; ${remedy}`;
     throw new CommandError('PortInUse', message);
   }
-  const { pid, what, remedy: end } = findPortHolder(address) ?? { what: 'another process' };
+  const { pid, what, remedy: end } = findPortOwner(address) ?? { what: 'another process' };
   if (pid !== undefined && pid === owner) return;
   const message = `Cannot listen on ${where}: ${what} does already; ${end ?? 'stop it'}, or ${remedy}`;
   throw new CommandError('PortInUse', message);
 }
 
-interface Holder {
+interface PortOwner {
   readonly pid?: number;
   /** `process 4711 (java -cp …)`, or the pod and its local cluster. */
   readonly what: string;
@@ -64,7 +64,7 @@ function listenError(address: Address): Promise<string | undefined> {
 }
 
 /** Undefined if no process listens there, or if we may not know which one. */
-function findPortHolder(address: Address): Holder | undefined {
+function findPortOwner(address: Address): PortOwner | undefined {
   try {
     return process.platform === 'linux' ? fromProc(address) : fromLsof(address);
   } catch {
@@ -74,7 +74,7 @@ function findPortHolder(address: Address): Holder | undefined {
 
 const LISTENING = '0A';
 
-function fromProc(address: Address): Holder | undefined {
+function fromProc(address: Address): PortOwner | undefined {
   const inodes = ['/proc/net/tcp', '/proc/net/tcp6'].flatMap((path) =>
     readFileSync(path, 'utf8')
       .split('\n')
@@ -101,7 +101,7 @@ function fromProc(address: Address): Holder | undefined {
  * Finds out whether the process is a pod of a local cluster, of this state folder or another. Such
  * a process has a file of the cluster's folder in its command line.
  */
-function findOwnPod(words: readonly string[], pid: string): Holder | undefined {
+function findOwnPod(words: readonly string[], pid: string): PortOwner | undefined {
   for (const word of words) {
     const [, state, name, pod] = /^(.+)\/([^/]+)\/pods\/([^/]+)\//.exec(word) ?? [];
     if (state === undefined || name === undefined) continue;
@@ -137,7 +137,7 @@ function hasOpen(pid: string, wanted: ReadonlySet<string>): boolean {
   }
 }
 
-function fromLsof({ port }: Address): Holder | undefined {
+function fromLsof({ port }: Address): PortOwner | undefined {
   const options = ['-nP', `-iTCP:${port}`, '-sTCP:LISTEN', '-Fpc'];
   const answer = execFileSync('lsof', options, { encoding: 'utf8' });
   const pid = /^p(\d+)$/m.exec(answer)?.[1];

@@ -7,7 +7,7 @@ import { annotations } from '../../manifest/mod.ts';
 import { hasTurn, isOfFormerOperator } from '../workload/rendered-by.ts';
 import { type LiveComponent, liveChild } from './components.ts';
 
-export interface Renewal {
+export interface TemplateRollout {
   /** The component that gets the turn next; none while another one has it. */
   readonly next?: LiveComponent | undefined;
   readonly isUnderWay: boolean;
@@ -16,7 +16,10 @@ export interface Renewal {
 }
 
 /** `components` are in the order of upgrades. One that is not ready gets no turn until it is. */
-export function renewalOf(components: readonly LiveComponent[], operator: string): Renewal {
+export function templateRolloutOf(
+  components: readonly LiveComponent[],
+  operator: string,
+): TemplateRollout {
   const left = components.filter((one) => isOfFormerOperator(one, operator) && !isAtRest(one));
   if (left.some((one) => hasTurn(one, operator))) return { isUnderWay: true, endedMs: 0 };
   const next = left.find((one) => liveChild(one).isReady);

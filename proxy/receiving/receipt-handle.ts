@@ -5,7 +5,7 @@ import { Failure, formatPopHandle, type PopHandle, parsePopHandle } from '../../
 import { quoted, StatusError } from '../api/status.ts';
 
 /** Identifies one delivery of a message. */
-export interface Receipt {
+export interface ReceiptHandle {
   readonly group: string;
   readonly topic: string;
   readonly handle: PopHandle;
@@ -14,13 +14,13 @@ export interface Receipt {
 
 const HANDLE_LENGTH_MAX = 512;
 
-export function formatReceipt({ handle, logOffset }: Receipt): string {
+export function formatReceiptHandle({ handle, logOffset }: ReceiptHandle): string {
   return `${formatPopHandle(handle)} ${logOffset}`;
 }
 
-export function parseReceipt(group: string, topic: string, text: string): Receipt {
+export function parseReceiptHandle(group: string, topic: string, text: string): ReceiptHandle {
   const split = text.lastIndexOf(' ');
-  const handle = findHandle(text.slice(0, split));
+  const handle = findPopHandle(text.slice(0, split));
   const logOffset = Number.parseInt(text.slice(split + 1), 10);
   if (handle !== undefined && Number.isSafeInteger(logOffset)) {
     return { group, topic, handle, logOffset };
@@ -31,7 +31,7 @@ export function parseReceipt(group: string, topic: string, text: string): Receip
   );
 }
 
-export function findHandle(text: string | undefined): PopHandle | undefined {
+export function findPopHandle(text: string | undefined): PopHandle | undefined {
   if (text === undefined || text.length > HANDLE_LENGTH_MAX) return undefined;
   try {
     return parsePopHandle(text);
@@ -42,6 +42,6 @@ export function findHandle(text: string | undefined): PopHandle | undefined {
 }
 
 /** The time at which the message is delivered again. */
-export function visibleMs({ handle }: Receipt): number {
+export function visibleMs({ handle }: ReceiptHandle): number {
   return handle.popMs + handle.invisibleMs;
 }

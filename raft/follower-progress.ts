@@ -10,14 +10,14 @@
  */
 export type FollowerState = 'probing' | 'streaming' | 'installing';
 
-export class Follower {
+export class FollowerProgress {
   state: FollowerState = 'probing';
   /** The last index that the follower is known to have stored. */
   match = 0;
   /** The first entry to send next. */
   next: number;
   /** The newest commit index that was sent to the follower. */
-  toldCommit = 0;
+  sentCommit = 0;
   /** The newest round it answered. */
   round = 0;
   /** Whether the follower has lost data that the group may rely on. */
@@ -36,7 +36,7 @@ export class Follower {
   }
 
   /** The follower has lost its log. */
-  onLost(next: number): void {
+  onDataLost(next: number): void {
     this.state = 'probing';
     this.match = 0;
     this.next = next;
@@ -77,7 +77,7 @@ export class Follower {
    * The follower rejected an append. `candidate` is the entry to try next. Answers to older
    * appends, which may arrive late, change nothing.
    */
-  onRefused(previousIndex: number, candidate: number): void {
+  onRejected(previousIndex: number, candidate: number): void {
     if (previousIndex <= this.match) return;
     if (this.state === 'probing' && previousIndex !== this.next - 1) return;
     if (this.state === 'installing') return;

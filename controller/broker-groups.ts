@@ -14,7 +14,8 @@ import type {
   RegisterBroker,
   Replica,
 } from './commands.ts';
-import { chooseMaster } from './election.ts';
+import { chooseMaster } from './master-choice.ts';
+import { findSyncStateSetRefusal } from './sync-state-set.ts';
 
 /** The id that the first broker of a group gets. */
 const FIRST_ID = 1;
@@ -69,7 +70,7 @@ export class BrokerGroups {
   #alterSyncStateSet(command: AlterSyncStateSet): Outcome {
     const group = this.#groups.get(command.brokerName);
     if (group === undefined) return refused('AlterSyncStateSetFailed', UNKNOWN_GROUP);
-    const refusal = refusalOfSet(group, command);
+    const refusal = findSyncStateSetRefusal(group, command);
     if (refusal !== undefined) return refusal;
     const { syncStateSet } = command;
     return this.#put({ ...group, syncStateSet, syncStateSetEpoch: group.syncStateSetEpoch + 1 });
@@ -166,40 +167,4 @@ function newGroup(clusterName: string, brokerName: string): BrokerGroup {
     syncStateSet: [],
     syncStateSetEpoch: 0,
   };
-}
-
-/** In the order in which RocketMQ checks, so that a sender gets the same code. */
-function refusalOfSet(group: BrokerGroup, command: AlterSyncStateSet): Failure | undefined {
-  const { syncStateSet: next, masterId, masterEpoch, syncStateSetEpoch, alive } = command;
-  const shown = next.join(', ');
-  const isSame =
-    next.length === group.syncStateSet.length &&
-    next.every((id) => group.syncStateSet.includes(id));
-  const checks: readonly (readonly [isWrong: boolean, name: FailureName, message: string])[] = [
-    [isSame, 'AlterSyncStateSetFailed', `The replicas in sync are ${shown} already`],
-    [
-      group.masterId === undefined || group.masterId !== masterId,
-      'InvalidMaster',
-      `The master is ${group.masterId ?? 'not elected'}, not ${masterId}`,
-    ],
-    [
-      group.masterEpoch !== masterEpoch,
-      'FencedMasterEpoch',
-      `The master epoch is ${group.masterEpoch}, not ${masterEpoch}`,
-    ],
-    [
-      group.syncStateSetEpoch !== syncStateSetEpoch,
-      'FencedSyncStateSetEpoch',
-      `The epoch of the set is ${group.syncStateSetEpoch}, not ${syncStateSetEpoch}`,
-    ],
-    [
-      next.some((id) => !group.replicas.has(id)),
-      'InvalidReplicas',
-      `Not all of ${shown} are replicas of "${group.brokerName}"`,
-    ],
-    [next.some((id) => !alive.includes(id)), 'BrokerNotAlive', `Not all of ${shown} are alive`],
-    [!next.includes(masterId), 'AlterSyncStateSetFailed', `The master is missing from ${shown}`],
-  ];
-  const wrong = checks.find(([isWrong]) => isWrong);
-  return wrong && refused(wrong[1], wrong[2]);
 }

@@ -9,26 +9,29 @@ import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
 import type { Log } from '../runtime/mod.ts';
 import type { Peer } from './config.ts';
 
-export interface QuorumParts {
+export interface RaftMembershipParts {
   readonly log: Log;
-  readonly node: Pick<RaftNode, 'changeMembers' | 'hasAll' | 'isLeader' | 'members'>;
+  readonly node: Pick<RaftNode, 'changeMembers' | 'isCaughtUp' | 'isLeader' | 'members'>;
   readonly ownId: string;
   readonly wanted: () => readonly Peer[];
 }
 
-export class Quorum {
-  readonly #parts: QuorumParts;
+export class RaftMembership {
+  readonly #parts: RaftMembershipParts;
   #isChanging = false;
 
-  constructor(parts: QuorumParts) {
+  constructor(parts: RaftMembershipParts) {
     this.#parts = parts;
   }
 
   /** Call it regularly. */
-  look(): void {
+  reconcile(): void {
     const { node, ownId, wanted } = this.#parts;
     if (!node.isLeader || this.#isChanging) return;
-    const next = nextMembers(node.members, wanted(), { ownId, hasAll: (id) => node.hasAll(id) });
+    const next = nextMembers(node.members, wanted(), {
+      ownId,
+      isCaughtUp: (id) => node.isCaughtUp(id),
+    });
     if (next === undefined) return;
     this.#isChanging = true;
     void this.#change(next).finally(() => {
@@ -48,21 +51,21 @@ export class Quorum {
   }
 }
 
-interface Knowledge {
+interface LeaderView {
   readonly ownId: string;
-  readonly hasAll: (id: string) => boolean;
+  readonly isCaughtUp: (id: string) => boolean;
 }
 
 /** The members after the next step towards `wanted`; undefined if no step is possible now. */
 export function nextMembers(
   members: readonly Member[],
   wanted: readonly Peer[],
-  { ownId, hasAll }: Knowledge,
+  { ownId, isCaughtUp }: LeaderView,
 ): readonly Member[] | undefined {
   const isWanted = ({ id }: Member): boolean => wanted.some((peer) => peer.id === id);
   const learner = members.find((member) => member.isLearner === true && isWanted(member));
   if (learner !== undefined) {
-    if (!hasAll(learner.id)) return undefined;
+    if (!isCaughtUp(learner.id)) return undefined;
     const { id, address } = learner;
     return members.map((member) => (member === learner ? { id, address } : member));
   }

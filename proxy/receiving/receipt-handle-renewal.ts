@@ -12,12 +12,12 @@ import type { Clock, Timer } from '../../runtime/mod.ts';
 import { ignoreFailure, StatusError } from '../api/status.ts';
 import type { Client } from '../clients/client.ts';
 import type { ProxyConfig } from '../config.ts';
-import { type Receipt, visibleMs } from './receipt.ts';
+import { type ReceiptHandle, visibleMs } from './receipt-handle.ts';
 import type { Settlement } from './settlement.ts';
 
 const LEASES_MAX = 500_000;
 /** The number of parallel requests to each broker. */
-const PARALLEL = 256;
+const PARALLEL_REQUESTS_MAX = 256;
 
 interface Lease {
   readonly client: Client;
@@ -27,12 +27,12 @@ interface Lease {
    * message may never have arrived, and must not be renewed.
    */
   stream: Call | undefined;
-  current: Receipt;
+  current: ReceiptHandle;
   /** A request about the message is under way. Never rejects. */
   busy: Promise<unknown> | undefined;
 }
 
-export class Leases {
+export class ReceiptHandleRenewal {
   readonly #clock: Clock;
   readonly #config: ProxyConfig;
   readonly #settlement: Settlement;
@@ -61,7 +61,7 @@ export class Leases {
     );
   }
 
-  add(client: Client, receipt: Receipt): void {
+  add(client: Client, receipt: ReceiptHandle): void {
     const lease = {
       client,
       firstPopMs: receipt.handle.popMs,
@@ -73,7 +73,7 @@ export class Leases {
   }
 
   /** Calls `settle` with the current form of a client's receipt handle. Success ends the lease. */
-  settle<T>(receipt: Receipt, settle: (current: Receipt) => Promise<T>): Promise<T> {
+  settle<T>(receipt: ReceiptHandle, settle: (current: ReceiptHandle) => Promise<T>): Promise<T> {
     const lease = this.size === 0 ? undefined : this.#leases.get(keyOf(receipt));
     if (lease?.firstPopMs === receipt.handle.popMs) return this.#end(lease, settle);
     return settle(this.#requireUnexpired(receipt));
@@ -81,7 +81,7 @@ export class Leases {
 
   /** The client has shut down: others get its messages soon. */
   async releaseAll(client: Client): Promise<void> {
-    const release = (current: Receipt) =>
+    const release = (current: ReceiptHandle) =>
       this.#settlement.changeInvisibleTime(current, this.#config.invisibleTimeMillisWhenClear);
     const own = [...this.#leases.values()].filter((lease) => lease.client === client);
     await this.#forEach(own, (lease) => this.#end(lease, release));
@@ -92,15 +92,15 @@ export class Leases {
     this.#leases.clear();
   }
 
-  async #end<T>(lease: Lease, settle: (current: Receipt) => Promise<T>): Promise<T> {
+  async #end<T>(lease: Lease, settle: (current: ReceiptHandle) => Promise<T>): Promise<T> {
     while (lease.busy !== undefined) await lease.busy;
-    return this.#occupy(lease, settle(this.#requireUnexpired(lease.current)), () => {
+    return this.#trackRequest(lease, settle(this.#requireUnexpired(lease.current)), () => {
       const key = keyOf(lease.current);
       if (this.#leases.get(key) === lease) this.#leases.delete(key);
     });
   }
 
-  #occupy<T>(lease: Lease, request: Promise<T>, onSuccess: (result: T) => void): Promise<T> {
+  #trackRequest<T>(lease: Lease, request: Promise<T>, onSuccess: (result: T) => void): Promise<T> {
     lease.busy = request.then(onSuccess, ignoreFailure).then(() => {
       lease.busy = undefined;
     });
@@ -108,7 +108,7 @@ export class Leases {
   }
 
   /** An ordered message keeps its handle when another proxy renews it, so its broker decides. */
-  #requireUnexpired(receipt: Receipt): Receipt {
+  #requireUnexpired(receipt: ReceiptHandle): ReceiptHandle {
     const lateMs = this.#clock.wallMs() - visibleMs(receipt);
     if (lateMs < 0 || receipt.handle.reviveQueueId === ORDERED_REVIVE_QUEUE) return receipt;
     throw new StatusError(
@@ -144,7 +144,7 @@ export class Leases {
       this.#requireUnexpired(lease.current),
       this.#config.defaultInvisibleTimeMills,
     );
-    await this.#occupy(lease, request, (renewed) => {
+    await this.#trackRequest(lease, request, (renewed) => {
       lease.current = renewed;
       lease.stream = undefined;
     });
@@ -155,9 +155,9 @@ export class Leases {
     leases: readonly Lease[],
     work: (lease: Lease) => Promise<unknown>,
   ): Promise<void> {
-    for (let start = 0; start < leases.length; start += PARALLEL) {
+    for (let start = 0; start < leases.length; start += PARALLEL_REQUESTS_MAX) {
       const free = leases
-        .slice(start, start + PARALLEL)
+        .slice(start, start + PARALLEL_REQUESTS_MAX)
         .filter((lease) => this.#leases.get(keyOf(lease.current)) === lease);
       await Promise.all(free.map((lease) => work(lease).catch(ignoreFailure)));
     }
@@ -168,6 +168,6 @@ function isHeld({ client, stream }: Lease): boolean {
   return client.isAlive && (stream === undefined || stream === client.telemetry);
 }
 
-function keyOf({ group, handle, logOffset }: Receipt): string {
+function keyOf({ group, handle, logOffset }: ReceiptHandle): string {
   return `${logOffset} ${handle.brokerName} ${group}`;
 }

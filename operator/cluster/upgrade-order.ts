@@ -2,11 +2,11 @@
  * Decides in which order clusters are upgraded after an operator upgrade. Clusters whose spec names
  * no version get the operator's version one after another, each after the previous one has been
  * ready for a while. A faulty version then affects only one cluster. Clusters that only get new pod
- * templates (`renewal.ts`) wait in the same queue. Pure.
+ * templates (`template-rollout.ts`) wait in the same queue. Pure.
  */
 import { annotations, type ClusterStatus, type ReasonOf } from '../../manifest/mod.ts';
 import { type KubeObject, timeText } from '../kube/mod.ts';
-import type { Renewal } from './renewal.ts';
+import type { TemplateRollout } from './template-rollout.ts';
 import { isOpen } from './upgrade-window.ts';
 
 export interface LiveCluster extends KubeObject {
@@ -31,7 +31,7 @@ export interface Wait {
 interface Now extends TurnOptions {
   readonly version: string;
   readonly nowMs: number;
-  readonly renewalOf: (cluster: LiveCluster) => Renewal;
+  readonly renewalOf: (cluster: LiveCluster) => TemplateRollout;
 }
 
 /** Why `own` keeps its version and pods for now; undefined if it may get those of the operator. */
@@ -58,7 +58,7 @@ export function waitForTurn(
     };
   }
   const others = all.filter(
-    (one) => one.metadata.uid !== own.metadata.uid && !isGoing(one) && isOfSame(one, own),
+    (one) => one.metadata.uid !== own.metadata.uid && !isDeleting(one) && hasSameOperator(one, own),
   );
   const wait = waitForOthers(own, others, now);
   return wait && { ...wait, message: `${available}: ${wait.message}` };
@@ -96,17 +96,17 @@ function isDue(cluster: LiveCluster, { version, renewalOf }: Now): boolean {
  * the version is a label of its pods, so a new version restarts them.
  */
 function followsOperator(cluster: LiveCluster): boolean {
-  return cluster.spec?.version === undefined && !isGoing(cluster);
+  return cluster.spec?.version === undefined && !isDeleting(cluster);
 }
 
-function isGoing({ metadata }: LiveCluster): boolean {
+function isDeleting({ metadata }: LiveCluster): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
 /**
  * Whether both belong to one operator. A cluster that no operator has seen yet may belong to any.
  */
-function isOfSame(one: LiveCluster, other: LiveCluster): boolean {
+function hasSameOperator(one: LiveCluster, other: LiveCluster): boolean {
   const [first, second] = [one, other].map(
     ({ metadata }) => metadata.annotations?.[annotations.operator.name],
   );

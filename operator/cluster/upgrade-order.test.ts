@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type LiveCluster, waitForTurn } from './turns.ts';
+import { type LiveCluster, waitForTurn } from './upgrade-order.ts';
 
 const NOW_MS = Date.parse('2026-01-01T12:00:00Z');
 const LONG_AGO = '2026-01-01T10:00:00Z';

@@ -16,7 +16,7 @@ const { CONTROLLER_RAFT_MESSAGE: row } = controllerRequests;
  */
 const SILENT_MS_MAX = 2000;
 
-export interface PeersParts {
+export interface RaftTransportParts {
   readonly clock: Clock;
   readonly client: Pick<RemotingClient, 'disconnect' | 'notify'>;
   readonly group: string;
@@ -24,17 +24,17 @@ export interface PeersParts {
   readonly members: () => readonly Member[];
 }
 
-export class Peers {
-  readonly #parts: PeersParts;
+export class RaftTransport {
+  readonly #parts: RaftTransportParts;
   /** By peer: the time of its last message, or when its connection was last dropped. */
-  readonly #heardMs = new Map<string, number>();
+  readonly #lastContactMs = new Map<string, number>();
 
-  constructor(parts: PeersParts) {
+  constructor(parts: RaftTransportParts) {
     this.#parts = parts;
   }
 
-  heard(id: string): void {
-    this.#heardMs.set(id, this.#parts.clock.monotonicMs());
+  onMessageFrom(id: string): void {
+    this.#lastContactMs.set(id, this.#parts.clock.monotonicMs());
   }
 
   /** Lost messages are not sent again here: Raft repeats what it needs. */
@@ -43,9 +43,10 @@ export class Peers {
     const address = members().find(({ id }) => id === message.to)?.address;
     if (address === undefined) return;
     const nowMs = clock.monotonicMs();
-    const heardMs = this.#heardMs.get(message.to) ?? nowMs;
-    if (nowMs - heardMs > SILENT_MS_MAX) client.disconnect(address);
-    if (nowMs - heardMs > SILENT_MS_MAX || !this.#heardMs.has(message.to)) this.heard(message.to);
+    const lastContactMs = this.#lastContactMs.get(message.to) ?? nowMs;
+    if (nowMs - lastContactMs > SILENT_MS_MAX) client.disconnect(address);
+    if (nowMs - lastContactMs > SILENT_MS_MAX || !this.#lastContactMs.has(message.to))
+      this.onMessageFrom(message.to);
     const fields = row.request.encode({ group });
     const body = encodeMessage(message);
     client.notify(address, { code: row.code, fields, body }).catch(() => undefined);

@@ -12,12 +12,27 @@ import { isMajority } from './members.ts';
 import type { Member } from './message.ts';
 
 export class Election {
-  readonly isTrial: boolean;
+  readonly isPreVote: boolean;
   readonly isTransfer: boolean;
   readonly #votes = new Map<string, boolean>();
 
-  constructor(isTrial: boolean, isTransfer: boolean) {
-    this.isTrial = isTrial;
+  /** The first step of a node whose election timeout has passed. */
+  static preVote(): Election {
+    return new Election(true, false);
+  }
+
+  /** The real election, after a pre-vote was won. */
+  static afterPreVote(): Election {
+    return new Election(false, false);
+  }
+
+  /** The election that the leader has asked for. */
+  static forTransfer(): Election {
+    return new Election(false, true);
+  }
+
+  private constructor(isPreVote: boolean, isTransfer: boolean) {
+    this.isPreVote = isPreVote;
     this.isTransfer = isTransfer;
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { LiveComponent } from './components.ts';
-import { renewalOf } from './renewal.ts';
-import { type LiveCluster, waitForTurn } from './turns.ts';
+import { templateRolloutOf } from './template-rollout.ts';
+import { type LiveCluster, waitForTurn } from './upgrade-order.ts';
 
 const [OLD, NEW] = ['1.0.0', '1.1.0'];
 const SINCE = '2026-01-01T12:00:00Z';
@@ -23,9 +23,9 @@ const rolling = component(OLD, TURN);
 const renewed = component(NEW, TURN);
 
 test('components get the turn one after another', () => {
-  expect(renewalOf([due, component(OLD)], NEW).next).toBe(due);
-  expect(renewalOf([rolling, due], NEW).next).toBeUndefined();
-  expect(renewalOf([renewed, due], NEW).next).toBe(due);
+  expect(templateRolloutOf([due, component(OLD)], NEW).next).toBe(due);
+  expect(templateRolloutOf([rolling, due], NEW).next).toBeUndefined();
+  expect(templateRolloutOf([renewed, due], NEW).next).toBe(due);
 });
 
 describe('a cluster with a version of its own and other pod templates', () => {
@@ -39,7 +39,7 @@ describe('a cluster with a version of its own and other pod templates', () => {
       pauseMs: 60_000,
       isSupervised: false,
       window: '',
-      renewalOf: (one) => renewalOf(one === first ? ofFirst : own, NEW),
+      renewalOf: (one) => templateRolloutOf(one === first ? ofFirst : own, NEW),
       ...options,
     });
 

@@ -97,7 +97,7 @@ export const brokerMetrics = {
     storage,
   ),
   rocketmq_timer_enqueue_latency_milliseconds: gauge(
-    'How long the oldest of these messages is stored.',
+    'Age of the oldest message that is not yet on the timer wheel.',
     storage,
   ),
   rocketmq_timer_dequeue_lag: gauge('Messages that wait for their delivery time.', storage),

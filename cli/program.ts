@@ -145,7 +145,7 @@ function addPods(gantry: Command): void {
     .command('logs')
     .description('show what the pods of a local cluster said')
     .argument('[pod]', 'one of them; all when left out')
-    .option('-f, --follow', 'go on with what they say')
+    .option('-f, --follow', 'keep printing new lines')
     .option('-l, --lines <count>', 'how many of the last lines, of all pods together', '100')
     .addOption(nameOption())
     .addOption(stateOption())

@@ -10,7 +10,7 @@ export const everyRole = {
       says: '`::`, which is every address; `0.0.0.0` on a machine without IPv6',
       of: (known) => known.host.anyAddress ?? '0.0.0.0',
     },
-    doc: 'The address to listen on. `0.0.0.0` is every address of IPv4 alone.',
+    doc: 'The address to listen on. `0.0.0.0` means all IPv4 addresses.',
   }),
   managementAddress: host({
     fallback: { says: '`bindAddress`', of: (known) => known.text('bindAddress') },

@@ -26,8 +26,8 @@ export function toMarkdown({ role, options, elsewhere }: Schema<Options>): strin
   return [
     `# Options of the ${role}`,
     '',
-    'Set in the file (`-c`), in the environment, or as `key=value` on the command line; the later of',
-    `them holds. In the environment \`listenPort\` is \`${environmentName(role, 'listenPort')}\`.`,
+    'Set options in the file (`-c`), in the environment, or as `key=value` on the command line. Each',
+    `overrides the ones before it. In the environment, \`listenPort\` is \`${environmentName(role, 'listenPort')}\`.`,
     'A *live* option may also be changed while the process runs.',
     '',
     '| Option | Type | Default | Change | Meaning |',
@@ -63,10 +63,10 @@ export function toJsonSchema({ options }: Schema<Options>): object {
 }
 
 const REST = [
-  'Every other key that the servers of RocketMQ have had in versions 3 to 5 is accepted too and named',
-  'in the log: here is nothing that it describes. A key that they never had stops the start.',
+  'All other keys of RocketMQ 3 to 5 are accepted too, and named in the log: they configure things',
+  'that Gantry does not have. A key that RocketMQ never had stops the start.',
   '',
-  'A number out of bounds is taken as the nearest bound, and said so in the log, except for ports.',
+  'A number out of bounds is replaced by the nearest bound, with a log message. Ports are an exception.',
 ];
 
 function showFallback(option: Option<unknown>): string {

@@ -13,11 +13,11 @@ export const tlsOptions = {
       says: '`permissive` with a certificate, else `disabled`',
       of: (known) => (isServing(known) ? 'permissive' : 'disabled'),
     },
-    doc: 'Whether clients come by TLS: none, those that want to, or all. It is the same port for both.',
+    doc: 'Whether clients cannot, may or must use TLS. TLS and plain connections share a port. The replication port of a broker never uses TLS.',
   }),
   'tls.server.certPath': text({
     ...pem,
-    doc: 'PEM file of the certificate, followed by those between it and its authority. New files hold for new connections within five seconds.',
+    doc: 'PEM file of the certificate, followed by intermediate certificates. New connections use changed files within five seconds.',
   }),
   'tls.server.keyPath': text({ ...pem, doc: 'PEM file of the key to `tls.server.certPath`.' }),
   'tls.server.keyPassword': secret({ fallback: '', doc: 'Password of the key, if it has one.' }),
@@ -27,7 +27,7 @@ export const tlsOptions = {
   }),
   'tls.server.authClient': flag({
     fallback: false,
-    doc: 'Whether certificates of clients must come from an authority in `tls.server.trustCertPath`. Without it any will do.',
+    doc: 'Whether certificates of clients must come from an authority in `tls.server.trustCertPath`. If not, any certificate is accepted.',
   }),
   'tls.server.trustCertPath': text({
     ...pem,
@@ -35,11 +35,11 @@ export const tlsOptions = {
   }),
   useTLS: flag({
     fallback: false,
-    doc: 'Whether this server calls others, such as name servers, by TLS.',
+    doc: 'Whether this server calls others, such as name servers, by TLS. A broker always calls controllers and its master without TLS.',
   }),
   'tls.client.authServer': flag({
     fallback: false,
-    doc: 'Whether servers that are called must show a certificate that is trusted and names their host. Without it any will do.',
+    doc: 'Whether servers that are called must show a certificate that is trusted and names their host. If not, any certificate is accepted.',
   }),
   'tls.client.trustCertPath': text({
     ...pem,

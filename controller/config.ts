@@ -59,13 +59,13 @@ const electing = {
     fallback: 50,
     min: 10,
     max: 10_000,
-    doc: 'Milliseconds between two signs of life of the leading controller. An option of Gantry.',
+    doc: 'Milliseconds between two heartbeats of the leading controller. An option of Gantry.',
   }),
   electionMs: integer({
     fallback: 500,
     min: 50,
     max: 60_000,
-    doc: 'Milliseconds without the leading controller after which another one takes over, at most twice as many. An option of Gantry.',
+    doc: 'Milliseconds without the leading controller before another one takes over. The actual wait is up to twice as long. An option of Gantry.',
   }),
   /** RocketMQ scans every 5 seconds, which accounts for most of its failover time. */
   scanNotActiveBrokerInterval: integer({
@@ -73,7 +73,7 @@ const electing = {
     fallback: 100,
     min: 10,
     max: HOUR_MS,
-    doc: 'Milliseconds between two looks for silent brokers and for groups without a master.',
+    doc: 'Milliseconds between two checks for silent brokers and for groups without a master.',
   }),
   enableElectUncleanMaster: flag({
     fallback: false,

@@ -1,6 +1,6 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 2d49e3d9820c7eb4
+# chart 23e193f52eebea9f
 # text e6fb82ee801fd0be
 ---
 apiVersion: v1

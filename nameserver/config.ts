@@ -48,7 +48,7 @@ const liveness = {
     fallback: 5000,
     min: 10,
     max: DAY_MS,
-    doc: 'Milliseconds between two looks for brokers that have gone silent.',
+    doc: 'Milliseconds between two checks for brokers that have gone silent.',
   }),
   unRegisterBrokerQueueCapacity: integer({
     fallback: 3000,

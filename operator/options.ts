@@ -14,7 +14,7 @@ const operatorOptions = {
     fallback: '',
     pattern: new RegExp(`^(?:${NAMESPACE}(?:,${NAMESPACE})*)?$`),
     expected: 'namespaces separated by commas',
-    doc: 'The namespaces to act in, for which Roles do; empty: all, which takes a ClusterRole.',
+    doc: 'The namespaces to manage, which needs a Role in each; empty: all, which needs a ClusterRole.',
   }),
   selector: text({
     fallback: '',
@@ -29,13 +29,13 @@ const operatorOptions = {
   }),
   leaderElection: flag({
     fallback: true,
-    doc: 'Act only while holding the lease. Off only where there is certainly no second operator.',
+    doc: 'Act only while holding the lease. Turn it off only if there is certainly no second operator.',
   }),
   leaseName: text({
     fallback: 'gantry-operator',
     pattern: /^[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?$/,
     expected: 'a name of small letters, digits and dashes',
-    doc: 'The lease; another one for each operator with a selector of its own.',
+    doc: 'Name of the lease. Operators with different selectors need different leases.',
   }),
   leaseNamespace: text({
     fallback: '',

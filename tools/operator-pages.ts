@@ -176,7 +176,7 @@ export function operatorPage(): string {
       '',
       `### ${type}`,
       '',
-      isAsked ? `${doc} Servers are asked for it.` : doc,
+      isAsked ? `${doc} The operator asks the servers for this.` : doc,
       '',
       ...table(
         ['Reason', 'Meaning'],

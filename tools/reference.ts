@@ -40,7 +40,7 @@ export function requestsPage(ofBroker: StateOf): string {
   return page('Requests', [
     'Every request of the remoting protocol: its code, who may be asked, and the fields of its header',
     'both ways. A field with `?` may be left out; `name=key` is called `key` on the wire. *Here* says',
-    'what this version makes of it: yes, or no: answered as a code that nobody knows.',
+    'whether this version serves it. If not, it is answered like an unknown code.',
     ...tables.flatMap(([heading, requests, stateOf]) => [
       '',
       `## ${heading}`,
@@ -120,7 +120,7 @@ function metricsTable(rows: Rows): readonly string[] {
 
 export function commandsPage(program: Command): string {
   return page('Commands', [
-    'Every command says the same of itself with `--help`.',
+    'Each command prints the same text with `--help`.',
     '',
     ...commandLines(program).slice(0, -1),
   ]);

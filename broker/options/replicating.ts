@@ -49,7 +49,7 @@ export const replicating = {
   }),
   slaveReadEnable: flag({
     fallback: false,
-    doc: 'Whether consumers can read from a slave. The master then sends those there that are far behind, by `accessMessageInMemoryMaxRatio`.',
+    doc: 'Whether consumers can read from a slave. The master then redirects consumers that are far behind (see `accessMessageInMemoryMaxRatio`).',
   }),
   haMaxTimeSlaveNotCatchup: integer({
     java: 'long',
@@ -115,6 +115,6 @@ export const electing = {
     java: 'long',
     fallback: 1000,
     ...milliseconds,
-    doc: 'Milliseconds between two questions to the controllers who the master is. They also tell it themselves; a lost notice costs at most this time, 5,000 in RocketMQ.',
+    doc: 'Milliseconds between two requests to the controllers for the current master. They also send notifications; this is the longest delay if one is lost. RocketMQ waits 5,000.',
   }),
 };

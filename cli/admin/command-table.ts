@@ -184,7 +184,7 @@ function addConnection(command: Command): void {
     .option('--state <folder>', 'where local clusters keep their state and data', DEFAULT_STATE)
     .option(
       '--tls <file>',
-      'connect by TLS, to servers that the authorities in this PEM file vouch for',
+      'connect by TLS, and trust the certificate authorities in this PEM file',
     )
     .addOption(
       new Option('-o, --output <form>', 'how to print it')

@@ -108,7 +108,7 @@ function addInspection(kubernetes: Command): void {
   ofCluster(kubernetes.command('logs'))
     .description('show the logs of all pods in one')
     .argument('[part]', 'a component, a role, a broker group or a pod; all when left out')
-    .option('-f, --follow', 'go on with what they say, also new pods')
+    .option('-f, --follow', 'keep printing new lines, also new pods')
     .option(
       '-l, --lines <count>',
       'how many of the last lines; with --follow of each pod',

@@ -27,7 +27,7 @@ export const annotations = {
   unmanagedConfig: {
     name: 'gantrymq.io/unmanaged-config',
     by: 'person',
-    doc: 'Keys of the configuration, separated by commas, that are not set again when changed.',
+    doc: 'Configuration keys, separated by commas, that the operator does not restore when somebody changes them.',
   },
   deleteWithoutDrain: {
     name: 'gantrymq.io/delete-without-drain',
@@ -42,7 +42,7 @@ export const annotations = {
   upgradeTo: {
     name: 'gantrymq.io/upgrade-to',
     by: 'person',
-    doc: 'On a RocketMQCluster: the version of the operator that it may get now, or whose pod templates if it names its own. Only with the operator option `supervisedUpgrades`.',
+    doc: 'On a RocketMQCluster: approves the upgrade to this version of the operator. A cluster with its own `version` gets only the pod templates. Only with the operator option `supervisedUpgrades`.',
   },
   adopt: {
     name: 'gantrymq.io/adopt',
@@ -77,7 +77,7 @@ export const annotations = {
   restartHash: {
     name: 'gantrymq.io/restart-hash',
     by: 'operator',
-    doc: 'Hash of what takes a restart to change, on the pod template.',
+    doc: 'On a pod template: hash of the settings whose change needs a restart.',
   },
   templateHash: {
     name: 'gantrymq.io/template-hash',

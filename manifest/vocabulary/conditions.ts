@@ -19,7 +19,7 @@ export const conditionTypes = {
       AllReady: 'Everything is there and answers.',
       Creating: 'It is being made for the first time.',
       NotReady: 'A pod is not there or does not serve; the message names it.',
-      NotRouted: 'A broker group serves, and a name server does not know it yet.',
+      NotRouted: 'A broker group serves, but a name server does not know it yet.',
       ComponentsNotReady: 'A component of the cluster is not ready; the message names it.',
       Suspended: 'It is stopped because the spec says so.',
       Stalled: 'Nothing more happens until somebody acts: see the condition `Stalled`.',
@@ -79,7 +79,7 @@ export const conditionTypes = {
     },
   },
   NeedsAction: {
-    doc: 'Of a RocketMQCluster: whether a person has to do something, though it may serve meanwhile.',
+    doc: 'Of a RocketMQCluster: whether a person has to act. The cluster may be serving meanwhile.',
     isAsked: true,
     reasons: {
       ComponentProblem: 'A component has a problem that it cannot solve; the message names each.',
@@ -93,7 +93,8 @@ export const conditionTypes = {
       WaitsForTurn: 'Another cluster gets the version first; the message names it.',
       WaitsForWindow:
         'Upgrades begin only at the times that the operator option `upgradeWindow` names.',
-      WaitsForPause: 'Another cluster has just got it.',
+      WaitsForPause:
+        'Another cluster has just been upgraded; see the operator option `upgradePause`.',
       Supervised: 'A person has to start it; the message says how.',
     },
   },
@@ -142,8 +143,9 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       Applied: 'They are; the message names them.',
-      NothingWanted: 'None is asked for, or with `Auto` only kinds that Kubernetes does not know.',
-      KindMissing: 'One is `Enabled` whose kind Kubernetes does not know; the message names it.',
+      NothingWanted:
+        'None is asked for, or the setting is `Auto` and their CRDs are not installed.',
+      KindMissing: 'An object is `Enabled`, but its CRD is not installed; the message names it.',
       Refused: 'The API server refuses one; the message says why.',
       Unknown: 'Nobody has looked yet, or the API server did not answer.',
     },

@@ -37,7 +37,7 @@ export const eventReasons = {
   MetadataCopied: { type: 'Normal', doc: 'A new group got the topics and groups of the others.' },
   ConfigApplied: { type: 'Normal', doc: 'Running processes took a new configuration.' },
   ConfigRefused: { type: 'Warning', doc: 'A process refused a value.' },
-  ConfigRepaired: { type: 'Normal', doc: 'A value that somebody had changed was set again.' },
+  ConfigRepaired: { type: 'Normal', doc: 'A value that somebody had changed was restored.' },
   VolumeExpanding: { type: 'Normal', doc: 'A larger size was requested for a claim.' },
   VolumeExpansionFailed: { type: 'Warning', doc: 'A claim cannot grow.' },
   VolumeBeingDeleted: {
@@ -54,7 +54,7 @@ export const eventReasons = {
   Upgraded: { type: 'Normal', doc: 'Every component has the new version.' },
   Synced: { type: 'Normal', doc: 'A topic or group was written to brokers.' },
   Adopted: { type: 'Normal', doc: 'A topic or group that existed is managed from now on.' },
-  DriftRepaired: { type: 'Normal', doc: 'A setting that somebody had changed was set again.' },
+  DriftRepaired: { type: 'Normal', doc: 'A setting that somebody had changed was restored.' },
   QueueShrinkStarted: { type: 'Normal', doc: 'Queues are closed for writing, to be removed.' },
   QueueShrinkFinished: { type: 'Normal', doc: 'The queues that were closed are gone.' },
   LeavingSet: {

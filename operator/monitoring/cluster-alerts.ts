@@ -27,7 +27,7 @@ const serviceAlerts = (selector: string): AlertRule[] => [
     description:
       'Its group serves nobody, unless it has another replica. Look at `kubectl describe pod` and the log of the pod.',
     action:
-      '`kubectl describe pod` says whether the pod could not be placed, cannot mount its volume, or ends again and again; `kubectl logs --previous` has the last words of the process. The operator starts lost pods again by itself.',
+      '`kubectl describe pod` says whether the pod could not be placed, cannot mount its volume, or ends again and again; `kubectl logs --previous` has the last output of the process. The operator starts lost pods again by itself.',
   },
   {
     alert: 'GantryNameServerDown',
@@ -128,7 +128,7 @@ const diskAlerts = (selector: string): AlertRule[] => [
     description:
       'The broker deletes its oldest messages and that is not enough: at 90 % it refuses new ones. Raise `storage.size` now.',
     action:
-      'Raise `storage.size` now. If the volume cannot grow, lower `retentionHours`: the broker removes what is older at its next look, every ten seconds.',
+      'Raise `storage.size` now. If the volume cannot grow, lower `retentionHours`: the broker removes older messages at its next check, within ten seconds.',
   },
   {
     alert: 'GantryDiskFull',
@@ -184,7 +184,7 @@ const trafficAlerts = (selector: string): AlertRule[] => [
     summary: '{{ $labels.consumer_group }} gave up messages of {{ $labels.topic }}.',
     description: 'They failed all retries and are now among the dead letters of the group.',
     action:
-      'The log of the consumers says why they failed. Once that is mended, read the messages from the topic `%DLQ%` and the name of the group, and send them again; retention deletes them otherwise.',
+      'The log of the consumers says why they failed. Once that is fixed, send the messages again with `gantry admin dead-letter send GROUP --all`. Otherwise retention deletes them.',
   },
   {
     alert: 'GantrySlowRequests',

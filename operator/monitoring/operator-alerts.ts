@@ -39,7 +39,7 @@ export const operatorAlerts: readonly AlertRule[] = [
     description:
       'Each is retried with growing delays. The events of the objects and the log of the operator say why.',
     action:
-      '`kubectl get events` and the log of the operator name the object and the error. Errors of the API server pass with it; any other that stays is a bug: `kubectl gantry report` collects what a maintainer needs.',
+      '`kubectl get events` and the log of the operator name the object and the error. Errors of the API server end when it recovers. Any other lasting error is a bug: `kubectl gantry report` collects what a maintainer needs.',
   },
   {
     alert: 'GantryReconcileStuck',

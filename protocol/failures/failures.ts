@@ -97,7 +97,7 @@ export const failures = {
   SubscriptionNotFound: {
     remoting: 24,
     retriable: true,
-    doc: 'No heartbeat has told this broker of the subscription.',
+    doc: 'This broker has received no heartbeat with the subscription.',
   },
   SubscriptionNotLatest: {
     remoting: 25,
@@ -172,7 +172,7 @@ export const failures = {
   IllegalOperation: {
     remoting: 604,
     retriable: false,
-    doc: 'It cannot be done any more: the transaction is too old, the handle does not fit.',
+    doc: 'The operation is not possible: the transaction is too old, or the handle does not match.',
   },
   GoAway: {
     remoting: 1500,
@@ -227,7 +227,7 @@ export const failures = {
   InvalidBrokerCleaning: {
     remoting: 2009,
     retriable: false,
-    doc: 'Brokers that are alive, or unknown, cannot be cleaned away.',
+    doc: 'Brokers that are alive or unknown cannot be removed from the metadata.',
   },
   BrokerNotRegistered: {
     remoting: 2010,
@@ -257,7 +257,7 @@ export const failures = {
   BrokerLiveInfoNotFound: {
     remoting: 2016,
     retriable: true,
-    doc: 'The controller has nothing on how the broker is.',
+    doc: 'The controller has no liveness information about the broker.',
   },
 } as const satisfies Readonly<Record<string, FailureRow>>;
 

@@ -57,7 +57,10 @@ export const consumeCommand = command({
   doc: 'print the messages of a topic, and those that come, until Ctrl-C',
   options: {
     topic: needed(word('-t, --topic <topic>', 'what to consume')),
-    group: word('-g, --group <group>', 'as a member of this group; without it nothing is consumed'),
+    group: word(
+      '-g, --group <group>',
+      'as a member of this group; without it no offset is committed',
+    ),
     from: option(
       '--from <place>',
       'first, last or a time, local unless it has a zone; first when left out; a group that is at another place is refused: `group reset` moves it',

@@ -27,12 +27,12 @@ function settings(queues: string) {
     perm: choice('--perm <perm>', 'what is allowed', ['r', 'w', 'rw']),
     order: flag(
       '--order',
-      'its queues stay when a broker is gone, for the sake of order',
+      'keep its queues in routes while a broker is down, to preserve order',
       'they do not',
     ),
     idempotent: flag(
       '--idempotent',
-      'a message that is sent again, for want of an answer, is stored once',
+      'store a message once, even if its producer repeats the send',
       'it is stored again',
     ),
     attribute: option(

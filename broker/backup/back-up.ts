@@ -13,7 +13,7 @@
  * fails, because its files may not match.
  */
 import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
-import { BackupError } from './backup-error.ts';
+import { StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, tarHeader } from './tar.ts';
 
 const CHUNK_BYTES = 256 * 1024;
@@ -23,7 +23,7 @@ const ZEROS = Buffer.alloc(CHUNK_BYTES);
 const READS_MAX = 100;
 
 /**
- * Each part is valid until the next one is taken. Throws `BackupError` or `DiskError`; the archive is
+ * Each part is valid until the next one is taken. Throws `StoreError` or `DiskError`; the archive is
  * then incomplete, and `restore` refuses it.
  */
 export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
@@ -35,7 +35,8 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
   }
   yield* log(disk, folder);
   if (historyOf(disk, folder) !== history) {
-    throw new BackupError(
+    throw new StoreError(
+      'Backup',
       `Cannot copy ${folder}: its broker got another master meanwhile. Run the command again`,
     );
   }
@@ -47,13 +48,15 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
 
 function requireStore(disk: Disk, folder: string): void {
   if (!disk.exists(`${folder}/gantry.json`)) {
-    throw new BackupError(
+    throw new StoreError(
+      'Backup',
       `Cannot copy ${folder}: it is no store of a broker. Name its storePathRootDir`,
     );
   }
   const hasMessages = disk.exists(`${folder}/gantry-extents`);
   if (hasMessages && !disk.exists(`${folder}/commitlog`)) {
-    throw new BackupError(
+    throw new StoreError(
+      'Backup',
       `Cannot copy ${folder}: its log is elsewhere (storePathCommitLog). Copy both folders while the broker is stopped`,
     );
   }
@@ -81,7 +84,10 @@ function readUnchanged(disk: Disk, path: string): Buffer {
     if (again.equals(bytes)) return bytes;
     bytes = again;
   }
-  throw new BackupError(`Cannot copy ${path}: it changes all the time. Run the command again`);
+  throw new StoreError(
+    'Backup',
+    `Cannot copy ${path}: it changes all the time. Run the command again`,
+  );
 }
 
 function readIfThere(disk: Disk, path: string): Buffer {

@@ -3,21 +3,22 @@
  * there and on disk, so a broker never starts on a part of a backup.
  */
 import { type Disk, makeDurableFolder, type OpenFile } from '../../runtime/mod.ts';
-import { BackupError } from './backup-error.ts';
+import { StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, readTarHeader } from './tar.ts';
 
 /** Whatever else an archive holds, it is no backup, or not for this place. */
 const NAME = /^(?:\.\/)?((?:config\/|commitlog\/)?\w[\w.-]*)$/;
 const END = Buffer.alloc(BLOCK_BYTES);
 
-/** Throws `BackupError` or `DiskError`, and there is no store then. */
+/** Throws `StoreError` or `DiskError`, and there is no store then. */
 export async function restore(
   disk: Disk,
   folder: string,
   archive: AsyncIterable<Buffer>,
 ): Promise<void> {
   if (disk.list(folder).length > 0) {
-    throw new BackupError(
+    throw new StoreError(
+      'Backup',
       `Cannot restore into ${folder}: it is not empty. Name a new folder, or remove this one first`,
     );
   }
@@ -43,14 +44,16 @@ async function unpack(disk: Disk, folder: string, input: Input): Promise<void> {
     const header = readTarHeader(block);
     const name = NAME.exec(header?.name ?? '')?.[1];
     if (header === undefined || name === undefined) {
-      throw new BackupError(
+      throw new StoreError(
+        'Backup',
         'Cannot restore this archive: it was not made by `gantry backup`, or it is damaged',
       );
     }
     await unpackFile(disk, `${folder}/${name}`, { input, bytes: header.bytes });
     hasStore ||= name === 'gantry.json';
   }
-  if (!hasStore) throw new BackupError('Cannot restore this archive: there is no store in it');
+  if (!hasStore)
+    throw new StoreError('Backup', 'Cannot restore this archive: there is no store in it');
   for (const { kind, name } of disk.list(folder)) {
     if (kind === 'folder') disk.syncFolder(`${folder}/${name}`);
   }
@@ -103,7 +106,8 @@ class Input {
     while (this.#left.length === 0) {
       const next = await this.#chunks.next();
       if (next.done === true) {
-        throw new BackupError(
+        throw new StoreError(
+          'Backup',
           'Cannot restore this archive: it is incomplete. Use another one, or copy it again',
         );
       }

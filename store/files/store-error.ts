@@ -1,5 +1,6 @@
 /**
- * The reason why a store cannot be opened. The message says what was found and what is expected.
+ * The reason why a store cannot be opened, backed up or restored. The message says what was found
+ * and what is expected.
  */
 import { DiskError } from '../../runtime/mod.ts';
 
@@ -10,7 +11,8 @@ export type StoreErrorCode =
   | 'WrongIdentity'
   | 'Unreadable'
   | 'WrongFileSize'
-  | 'BadOption';
+  | 'BadOption'
+  | 'Backup';
 
 export class StoreError extends Error {
   override readonly name = 'StoreError';

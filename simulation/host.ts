@@ -14,7 +14,7 @@ import { ROOT, type VolumeSizes } from './disk/volumes.ts';
 import { SimulatedNetwork } from './network/network.ts';
 import type { Machine, SharedNetwork } from './network/shared-network.ts';
 
-/** What a process does from its start on; it has started when its promise resolves. */
+/** The program of a process. The process has started when the promise resolves. */
 export type Main = (runtime: Runtime) => void | Promise<void>;
 
 export interface HostOptions {
@@ -24,8 +24,8 @@ export interface HostOptions {
   readonly mounts?: VolumeSizes;
   readonly wallClock?: Partial<WallClock>;
   /**
-   * Which errors a process may end with, to be started again a little later: those that make its
-   * start fail, and those thrown by what it does then. Any other fails the simulation.
+   * The errors, at its start or later, after which a process is restarted. Any other error fails
+   * the simulation.
    */
   readonly mayDieOf?: (error: unknown, when: 'start' | 'later') => boolean;
 }
@@ -55,7 +55,7 @@ export class Host {
   readonly #machine: Machine;
   #main: Main | undefined;
   #process: Process | undefined;
-  #lives = 0;
+  #startCount = 0;
 
   constructor(world: World, name: string, options: HostOptions = {}) {
     this.name = name;
@@ -74,9 +74,9 @@ export class Host {
     return this.#disk.faults;
   }
 
-  /** How many processes it has had. */
+  /** Number of processes started on it. */
   get lives(): number {
-    return this.#lives;
+    return this.#startCount;
   }
 
   get isRunning(): boolean {
@@ -129,7 +129,7 @@ export class Host {
     this.#end(false);
   }
 
-  /** The power goes: of what was not synced, some is there after `restart`. */
+  /** A power cut: only some unsynced data survives until `restart`. */
   crash(): void {
     this.#end(true);
   }
@@ -142,7 +142,7 @@ export class Host {
 
   #boot(): { runtime: Runtime; process: Process } {
     const { scheduler, network, history } = this.#world;
-    const life = ++this.#lives;
+    const life = ++this.#startCount;
     const prng = this.#prng.stream(`life ${life}`);
     const process = new Process(life, scheduler, prng);
     const machine = this.#machine;

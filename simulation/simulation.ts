@@ -32,7 +32,7 @@ export class Simulation {
   readonly #root: Prng;
   readonly #failures: unknown[] = [];
   readonly #eventsATurn: number;
-  #look: () => void = () => undefined;
+  #check: () => void = () => undefined;
 
   constructor(seed: number, options: SimulationOptions = {}) {
     this.seed = seed;
@@ -60,9 +60,9 @@ export class Simulation {
     return new Host(world, name, options);
   }
 
-  /** Calls `look` after every event, for rules that hold at every moment. */
-  watch(look: () => void): void {
-    this.#look = look;
+  /** Calls `check` after every event, for rules that hold at every moment. */
+  watch(check: () => void): void {
+    this.#check = check;
   }
 
   /** Does `run` at a point of simulated time, outside all hosts: for faults. */
@@ -70,12 +70,12 @@ export class Simulation {
     this.#scheduler.after(delayMs * 1000, run);
   }
 
-  /** Lets simulated time pass. Throws what broke on a host. */
+  /** Lets simulated time pass. Rethrows errors of the hosts. */
   async run(durationMs: number, until: () => boolean = () => false): Promise<void> {
     const endUs = this.#scheduler.nowUs + Math.ceil(durationMs * 1000);
     await repeat(this.#eventsATurn, () => {
       if (this.#failures.length > 0) throw this.#failures.shift();
-      this.#look();
+      this.#check();
       if (until()) return false;
       const event = this.#scheduler.take(endUs);
       if (event === undefined) {
@@ -88,7 +88,7 @@ export class Simulation {
     });
   }
 
-  /** Lets simulated time pass until `promise` settles, and answers as it does. */
+  /** Lets simulated time pass until `promise` settles, and returns its result. */
   async settle<T>(promise: Promise<T>, limitMs = SETTLE_MS_MAX): Promise<T> {
     const outcome = { isSettled: false };
     const settled = (): void => {
@@ -128,10 +128,7 @@ function repeat(stepsATurn: number, step: () => boolean): Promise<void> {
   });
 }
 
-/**
- * Runs `body` on a simulated host, for a test of one component: time passes while it waits, and
- * passes at once.
- */
+/** Runs `body` on a simulated host, for a test of one component: its waits take no real time. */
 export function simulated<T>(
   seed: number,
   body: (runtime: Runtime, simulation: Simulation) => Promise<T>,

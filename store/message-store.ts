@@ -20,7 +20,7 @@ import { RawLog } from './raw-log.ts';
 import { truncate } from './recovery/truncation.ts';
 import type { StoreDisks } from './retention/disk-guard.ts';
 import { Housekeeping } from './retention/housekeeping.ts';
-import type { LogUser } from './retention/retention.ts';
+import type { RetentionHold } from './retention/retention.ts';
 import type { StoreOptions } from './store-options.ts';
 import { StoredMessages } from './stored-messages.ts';
 
@@ -167,7 +167,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   beginAt(offset: number): void {
     const { dispatch, log } = this.parts;
     log.beginAt(offset);
-    dispatch.goBackTo(offset, -1);
+    dispatch.rewindTo(offset, -1);
     this.#confirmedEnd = offset;
   }
 
@@ -266,17 +266,17 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     };
   }
 
-  /** Keeps old messages that this user needs, while the disk allows. */
-  keepFor(user: LogUser): void {
+  /** Keeps expired messages that `user` needs, as long as the disk has space. */
+  keepFor(user: RetentionHold): void {
     this.#housekeeping.addUser(user);
   }
 
-  /** Checks the disk and removes expired files. `isAsked`: requested by an administrator. */
-  clean(isAsked = false): void {
-    this.#housekeeping.clean(isAsked);
+  /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
+  clean(isRequested = false): void {
+    this.#housekeeping.clean(isRequested);
   }
 
-  /** Closes a store that will not be served. For the next start, `wasOurs` is false. */
+  /** Closes a store that the broker refuses to serve. For the next start, `wasOurs` is false. */
   async decline(): Promise<void> {
     this.#isDeclined = true;
     await this.close();
@@ -301,7 +301,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       // Confirm everything first, so that the next start has nothing to scan.
       log.syncNow();
       this.confirm();
-      const isFinished = this.#isDeclined || this.#writeBehind.isWorthFinishing;
+      const isFinished = this.#isDeclined || this.#writeBehind.shouldFinish;
       if (isFinished) this.#writeBehind.finishNow();
       if (this.#isDeclined) checkpoint.clearPoint();
       this.confirm();

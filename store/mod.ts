@@ -24,5 +24,5 @@ export { QueueQuery, QueueRead, type ReadLimits, type ReadStatus } from './readi
 export type { Boundary } from './reading/time-search.ts';
 export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export { type DiskLevels } from './retention/disk-guard.ts';
-export type { LogUser } from './retention/retention.ts';
+export type { RetentionHold } from './retention/retention.ts';
 export { defaultStoreOptions, type StoreOptions } from './store-options.ts';

@@ -8,7 +8,7 @@ import { RecordCopier } from './appending/record-copier.ts';
 import { RecordWriter } from './appending/record-writer.ts';
 import { Checkpoint } from './checkpoint/checkpoint.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
-import { DispatchNotes } from './dispatch/dispatch-requests.ts';
+import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
 import { Discarded } from './files/file-remover.ts';
 import { OpenFiles } from './files/open-files.ts';
@@ -20,7 +20,7 @@ import { IndexGap } from './index/index-gap.ts';
 import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
 import { CommitLog } from './log/commit-log.ts';
 import { recordBefore } from './log/log-scan.ts';
-import { CutParts } from './log/truncation-archive.ts';
+import { TruncationArchive } from './log/truncation-archive.ts';
 import { Observers } from './observers.ts';
 import { Extents } from './queues/extents.ts';
 import { QueueMemory } from './queues/queue-memory.ts';
@@ -32,7 +32,7 @@ import { requireSupported } from './recovery/unsupported-parts.ts';
 import { IndexBuild } from './repair/index-build.ts';
 import { Repairs } from './repair/repairs.ts';
 import { DiskGuard } from './retention/disk-guard.ts';
-import { requireSound, type StoreOptions } from './store-options.ts';
+import { requireValidOptions, type StoreOptions } from './store-options.ts';
 
 export type StoreRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
 
@@ -43,7 +43,7 @@ export interface StoreParts {
   readonly lock: FolderLock;
   readonly files: OpenFiles;
   readonly discarded: readonly Discarded[];
-  readonly cutParts: CutParts;
+  readonly truncationArchive: TruncationArchive;
   readonly unsyncedFolders: Set<string>;
   readonly checkpoint: Checkpoint;
   readonly extents: Extents;
@@ -70,7 +70,7 @@ export interface StoreParts {
 }
 
 export async function openParts(runtime: StoreRuntime, options: StoreOptions): Promise<StoreParts> {
-  requireSound(options);
+  requireValidOptions(options);
   const { folder } = options;
   makeDurableFolder(runtime.disk, folder);
   const lock = await lockFolder(runtime, folder);
@@ -107,7 +107,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   const found = openFiles(runtime, options);
   const { wasCrash, segments, checkpoint, extents, files } = found;
   const derived = openDerived(runtime, options, found);
-  const { dispatch, notes, queues, observers } = derived;
+  const { dispatch, requests, queues, observers } = derived;
 
   const damaged: Parameters<DamageListener>[] = [];
   queues.onDamage = (...damage) => damaged.push(damage);
@@ -121,15 +121,15 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
   if (dispatch.lastRecord < 0) dispatch.lastRecord = lastRecordOf(found, dispatch.end);
-  // So wrong settings are reported now and not at the first message.
+  // Reports wrong settings at the start, not at the first message.
   queues.openFirst();
   const writer = new RecordWriter(options.storeHost, options.bodyBytesMax);
-  const appender = new Appender({ clock, log, dispatch, notes, writer }, lastTimestamp);
+  const appender = new Appender({ clock, log, dispatch, requests, writer }, lastTimestamp);
   if (queues.removeMisplaced() && checkpoint.point !== undefined) {
     checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
   }
   const dispatchEnd = (): number => dispatch.end;
-  const repair = new Repairs({ clock, logger, log, notes, observers, dispatchEnd, extents });
+  const repair = new Repairs({ clock, logger, log, requests, observers, dispatchEnd, extents });
   queues.onDamage = (...damage) => repair.complete(...damage);
   for (const damage of damaged) repair.complete(...damage);
   queues.openMissing();
@@ -182,7 +182,7 @@ function lastRecordOf(
   return known ?? recordBefore(segments, end);
 }
 
-/** The files of the log, and the records about their state at the last use. */
+/** Opens the files of the log, and the files that describe their last state. */
 function openFiles(runtime: StoreRuntime, options: StoreOptions) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
@@ -222,7 +222,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     wasCrash,
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     discarded: [discarded, discardedBatches, segments.discarded],
-    cutParts: new CutParts(disk, folder),
+    truncationArchive: new TruncationArchive(disk, folder),
     indexGap: new IndexGap(disk, folder, discarded),
     deps,
     folders,
@@ -252,11 +252,11 @@ function openDerived(
     memory,
     new QueueTable(dispatch.queues, dispatch.pending),
   );
-  const notes = new DispatchNotes(dispatch, {
+  const requests = new DispatchRequests(dispatch, {
     isIndexed: index !== undefined,
     delayLevelsMs: options.delayLevelsMs,
   });
-  return { memory, index, observers, dispatch, queues, notes };
+  return { memory, index, observers, dispatch, queues, requests };
 }
 
 function openIndex(
@@ -296,6 +296,6 @@ function openLog(
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
   const log = new CommitLog(segments, files, recovered.end, options);
-  if (mode === 'afterCrash' || recovered.isRebuilt) log.mend(recovered.start);
+  if (mode === 'afterCrash' || recovered.isRebuilt) log.repairEnd(recovered.start);
   return log;
 }

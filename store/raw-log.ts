@@ -3,7 +3,7 @@
 import { LogScan } from './log/log-scan.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
-import { LentBytes } from './log/zero-copy.ts';
+import { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 
 export class RawLog {
@@ -19,8 +19,8 @@ export class RawLog {
    * The bytes of the log from `offset` on, unchanged: `bytes` of them, or fewer at the end of the
    * written log. Give them back once they are sent.
    */
-  lend(offset: number, bytes: number): LentBytes {
-    const lent = new LentBytes();
+  lend(offset: number, bytes: number): ZeroCopyBytes {
+    const lent = new ZeroCopyBytes();
     this.#parts.log.lend(offset, bytes, lent);
     return lent;
   }
@@ -62,7 +62,7 @@ export class RawLog {
 
   /** Copies the log from `offset` on to a durable file and returns its path. Throws `DiskError`. */
   saveTail(offset: number): string {
-    const { cutParts, log, runtime } = this.#parts;
-    return cutParts.save(log, offset, runtime.clock.wallMs());
+    const { truncationArchive, log, runtime } = this.#parts;
+    return truncationArchive.save(log, offset, runtime.clock.wallMs());
   }
 }

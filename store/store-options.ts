@@ -110,7 +110,7 @@ const TAIL_BYTES_MIN = 16 * 1024 * 1024;
 /** The smallest log file that can hold a useful record. */
 const COMMIT_LOG_FILE_BYTES_MIN = 4096;
 
-export function requireSound(options: StoreOptions): void {
+export function requireValidOptions(options: StoreOptions): void {
   const { batchQueueFileBytes, commitLogFileBytes, consumeQueueFileBytes } = options;
   const { openFilesMax, storeHost, tailBytes } = options;
   const wrong = [

@@ -1,11 +1,11 @@
 /**
- * What a store holds, for those who read it: topics, queues, messages, and searches by key and time.
- * `MessageStore` adds the writing.
+ * The read side of a store: topics, queues, messages, and searches by key and time. `MessageStore`
+ * adds the write side.
  */
 
 import type { QueueOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
-import type { LentBytes } from './log/zero-copy.ts';
+import type { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
@@ -37,7 +37,7 @@ export class StoredMessages {
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log);
     this.#readAhead = new ReadAhead(log.segments, files, () => options.readsAhead);
-    this.#scan = new SharedScan(parts.runtime.clock, log.stream);
+    this.#scan = new SharedScan(parts.runtime.clock, log.prefetcher);
   }
 
   // Topics and queues
@@ -76,7 +76,7 @@ export class StoredMessages {
     this.#reader.read(query, { min: log.minOffset, max: log.writtenEnd }, result);
     const { queue } = query;
     if (result.status === 'OFFSET_FOUND_NULL' && queue !== undefined) {
-      this.parts.repair.ask(queue, result.nextOffset);
+      this.parts.repair.request(queue, result.nextOffset);
     }
   }
 
@@ -84,13 +84,13 @@ export class StoredMessages {
   isSound(queue: ConsumeQueue, offset: number): boolean {
     const { repair } = this.parts;
     const isSound = repair.isSound(queue, offset);
-    if (!isSound) repair.ask(queue, offset);
+    if (!isSound) repair.request(queue, offset);
     return isSound;
   }
 
   /** Starts the repair of the queue's entries from `first` to `end`, which do not match the log. */
   repair(queue: ConsumeQueue, first: number, end: number): void {
-    this.parts.repair.ask(queue, first, end);
+    this.parts.repair.request(queue, first, end);
   }
 
   /**
@@ -98,13 +98,13 @@ export class StoredMessages {
    * in the background, or other consumers must catch up first; `done` is called afterwards.
    */
   readAhead(read: QueueRead, done: () => void): boolean {
-    const { stream, tailStart } = this.parts.log;
+    const { prefetcher, tailStart } = this.parts.log;
     const start = read.starts[0] as number;
     const end = (read.starts[read.spans - 1] as number) + (read.lengths[read.spans - 1] as number);
     if (start >= tailStart) return false;
-    if (read.isFarBehind) stream.noteColdRead(start);
+    if (read.isFarBehind) prefetcher.noteColdRead(start);
     if (this.#scan.delays(start, end, done)) return true;
-    const isOnDisk = read.isFarBehind && !stream.hasPassed(start, end);
+    const isOnDisk = read.isFarBehind && !prefetcher.hasPassed(start, end);
     return isOnDisk && this.#readAhead.begin(read, done);
   }
 
@@ -112,7 +112,7 @@ export class StoredMessages {
    * The bytes of the spans of `read`; give them back once they are sent. Undefined if the log has
    * other data there: the queue must then be repaired.
    */
-  lend(read: QueueRead): LentBytes | undefined {
+  lend(read: QueueRead): ZeroCopyBytes | undefined {
     return this.#spans.lend(read);
   }
 
@@ -141,8 +141,8 @@ export class StoredMessages {
   }
 
   /**
-   * Bytes of the log whose messages `keys` does not find yet, because a lost index is being built
-   * anew.
+   * Bytes of the log whose messages `keys` does not find yet, because a lost index is being
+   * rebuilt.
    */
   get missingFromIndex(): number {
     return this.parts.indexBuild?.missingBytes ?? 0;

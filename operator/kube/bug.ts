@@ -1,12 +1,12 @@
 /**
- * Tells bugs from other errors. Failures of the environment are errors of our own (`KubeError`,
- * `NetworkError`, …) or a plain `Error` of Node. Errors that the language throws, such as a
- * `TypeError`, are bugs. So input is checked where it arrives, and refused with an error of our
- * own.
+ * Distinguishes bugs from other errors. Failures of the environment are errors of our own
+ * (`KubeError`, `NetworkError`, …) or a plain `Error` of Node. Errors that the language throws,
+ * such as a `TypeError`, are bugs. So input is checked where it arrives, and refused with an error
+ * of our own.
  */
 import { AssertionError } from '../../runtime/mod.ts';
 
-const OF_THE_LANGUAGE = [
+const BUILT_IN_ERRORS = [
   TypeError,
   RangeError,
   ReferenceError,
@@ -16,7 +16,7 @@ const OF_THE_LANGUAGE = [
 ] as const;
 
 export function isBug(error: unknown): boolean {
-  return error instanceof AssertionError || OF_THE_LANGUAGE.some((kind) => error instanceof kind);
+  return error instanceof AssertionError || BUILT_IN_ERRORS.some((kind) => error instanceof kind);
 }
 
 /** Ignores a failure of the environment, and rethrows a bug, which ends the process. */

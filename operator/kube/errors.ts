@@ -1,7 +1,7 @@
 /** Errors of calls to the API server. */
 import type { OwnerReference } from './objects/object.ts';
 
-/** The advice when the installed CRDs are older than the operator. */
+/** The remedy when the installed CRDs are older than the operator. */
 export const APPLY_CRDS =
   'apply the CRDs of its version, with `kubectl apply --server-side -f deploy/crds.yaml` or `helm upgrade` of the chart gantry-operator';
 
@@ -12,7 +12,7 @@ export interface KubeErrorFacts {
   readonly reason: string;
   /** The delay that it asked for. */
   readonly retryAfterMs?: number | undefined;
-  /** Its answer in words; left out when there is none. */
+  /** The message of the API server; absent if it did not answer. */
   readonly said?: string | undefined;
 }
 

@@ -8,8 +8,8 @@ const BYTES_MAX = 64;
 /** Stores `bytes` as if the same number of bytes had come before. */
 function taken(bytes: Buffer, free: Uint8Array): ByteTemplate {
   const seen = new ByteTemplate(BYTES_MAX);
-  seen.isWorth(bytes.length);
-  expect(seen.isWorth(bytes.length)).toBe(true);
+  seen.shouldStore(bytes.length);
+  expect(seen.shouldStore(bytes.length)).toBe(true);
   seen.take(viewOf(bytes), 0, bytes.length, free);
   return seen;
 }
@@ -36,7 +36,7 @@ test('bytes are known that are the same, but for plain ones where any may stand'
           return now === byte || (free[index] === 1 && isPlain(now));
         });
         const end = padding + bytes.length;
-        expect(seen.knows(viewOf(other), padding, end)).toBe(isSame);
+        expect(seen.matches(viewOf(other), padding, end)).toBe(isSame);
       },
     ),
     { numRuns: 2000 },
@@ -53,18 +53,18 @@ test('plain are all bytes of ASCII text but quotes, backslashes, spaces and cont
 describe('it is worth taking in', () => {
   test('what is as long as what came before, and neither too short nor too long', () => {
     const seen = new ByteTemplate(BYTES_MAX);
-    const worths = [10, 10, 12, 12, 3, 3, 65, 65].map((bytes) => seen.isWorth(bytes));
+    const worths = [10, 10, 12, 12, 3, 3, 65, 65].map((bytes) => seen.shouldStore(bytes));
     expect(worths).toEqual([false, true, false, true, false, false, false, false]);
   });
 
   test('nothing for a while, after what never came again', () => {
     const bytes = Buffer.from('abcdefgh');
     const seen = taken(bytes, new Uint8Array(8));
-    const worths = Array.from({ length: 20 }, () => seen.isWorth(8));
+    const worths = Array.from({ length: 20 }, () => seen.shouldStore(8));
     expect(worths).toEqual([...Array<boolean>(16).fill(false), ...Array<boolean>(4).fill(true)]);
     seen.take(viewOf(bytes), 0, 8, new Uint8Array(8));
-    expect(seen.knows(viewOf(bytes), 0, 8)).toBe(true);
-    expect(seen.isWorth(8)).toBe(true);
+    expect(seen.matches(viewOf(bytes), 0, 8)).toBe(true);
+    expect(seen.shouldStore(8)).toBe(true);
   });
 });
 
@@ -72,6 +72,6 @@ test('what was forgotten is not known', () => {
   const bytes = Buffer.from('abcd');
   const seen = taken(bytes, new Uint8Array(4));
   seen.forget();
-  expect(seen.knows(viewOf(bytes), 0, 4)).toBe(false);
-  expect(seen.knows(viewOf(bytes), 0, 0)).toBe(false);
+  expect(seen.matches(viewOf(bytes), 0, 4)).toBe(false);
+  expect(seen.matches(viewOf(bytes), 0, 0)).toBe(false);
 });

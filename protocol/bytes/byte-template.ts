@@ -3,15 +3,15 @@
  * client differ only in letters and digits of a few values, so positions found in the remembered
  * bytes are valid for the new ones too.
  *
- * Storing bytes costs as much as reading them. So they are stored only if their number equals the
- * last one, and not for a while after stored bytes were never recognized.
+ * Storing bytes costs as much as reading them. So a template is stored only after two inputs of the
+ * same length in a row. If a template was never matched, storing pauses for a while.
  */
 
 const WORD_BYTES = 4;
 const PAIR_BYTES = 8;
 /** Replaces bytes that need no check. */
 const FILLER = 0x4141_4141;
-/** How many times nothing is stored after stored bytes were useless. */
+/** Number of inputs to skip after a template was never matched. */
 const PAUSE = 16;
 
 export class ByteTemplate {
@@ -34,7 +34,7 @@ export class ByteTemplate {
   }
 
   /** Whether [start, end) has the stored bytes, and plain bytes where any plain byte is allowed. */
-  knows(view: DataView, start: number, end: number): boolean {
+  matches(view: DataView, start: number, end: number): boolean {
     const length = this.#length;
     if (end - start !== length || length === 0) return false;
     const pairs = this.#pairs;
@@ -61,7 +61,7 @@ export class ByteTemplate {
   }
 
   /** Whether to store `bytes` bytes that were not recognized and have now been read in full. */
-  isWorth(bytes: number): boolean {
+  shouldStore(bytes: number): boolean {
     this.forget();
     const isAlike = bytes === this.#lastLength;
     this.#lastLength = bytes;

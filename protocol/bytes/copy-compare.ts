@@ -46,7 +46,7 @@ export function areSame(
   return done === bytes;
 }
 
-/** Names in filters come from clients, so only so many short ones are kept. */
+/** Names in filters come from clients, so the cache is limited in number and length. */
 const NAMES_MAX = 1024;
 const NAME_BYTES_MAX = 255;
 const encodedNames = new Map<string, DataView>();

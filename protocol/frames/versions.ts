@@ -1,6 +1,9 @@
 /** The names of RocketMQ's versions: clients and servers send numbers. */
 
-/** The snapshot of 4.0.0. From here on, each minor version has ten patches of two numbers each. */
+/**
+ * The snapshot of 4.0.0. From here on, each minor version has ten patch versions, and each of these
+ * has two numbers.
+ */
 const FIRST = 212;
 /** What follows 5.9.9. */
 const END = 612;

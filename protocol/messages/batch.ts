@@ -64,8 +64,8 @@ function requireFit(fits: boolean, index: number, problem: string): asserts fits
 }
 
 /**
- * The messages of a record: those of the batch that it holds, or the one that it is. All but the
- * content and the queue offset is the same for all.
+ * The messages of a record: those of the batch that it holds, or the one that it is. They differ
+ * only in content and queue offset.
  */
 export function messagesIn(record: DecodedRecord): DecodedRecord[] {
   if ((record.sysFlag & WHOLE_BATCH) !== WHOLE_BATCH) return [record];

@@ -1,13 +1,13 @@
 /**
- * With this text a producer takes back a message: `v1 TOPIC BROKER TIME UNIQUE_KEY` in the alphabet
- * of Base64 for URLs, with padding.
+ * The handle with which a producer recalls a message: `v1 TOPIC BROKER TIME UNIQUE_KEY` in URL-safe
+ * Base64, with padding.
  */
 import { Failure } from '../failures/failures.ts';
 
 export interface RecallHandle {
   readonly topic: string;
   readonly brokerName: string;
-  /** Belongs to the slot that the message waits in. */
+  /** A time in the timer slot where the message waits. */
   readonly timeMs: number;
   readonly uniqueKey: string;
 }

@@ -1,7 +1,7 @@
 /**
- * The handle of a popped message, by which a consumer acknowledges it: eight fields separated by
- * spaces. RocketMQ calls it `extraInfo` in requests and `POP_CK` in properties. A proxy adds a ninth
- * field, which brokers ignore.
+ * The receipt handle of a popped message, with which a consumer acknowledges it: eight fields
+ * separated by spaces. RocketMQ calls it `extraInfo` in requests and `POP_CK` in properties. A
+ * proxy adds a ninth field, which brokers ignore.
  */
 import { Failure } from '../failures/failures.ts';
 import { isRetryTopic, popRetryTopic, popRetryTopicV1 } from './topic-names.ts';

@@ -22,7 +22,7 @@ const BACKSLASH = 0x5c;
 const ZERO = 0x30;
 
 export class EscapedScanCache {
-  readonly #seen = new ByteTemplate(SOURCE_BYTES_MAX);
+  readonly #template = new ByteTemplate(SOURCE_BYTES_MAX);
   readonly #free = new Uint8Array(SOURCE_BYTES_MAX);
   /** Pairs of positions, in the source and in the target, of whole words and of single bytes. */
   readonly #words = new Int32Array(2 * SOURCE_BYTES_MAX);
@@ -48,7 +48,7 @@ export class EscapedScanCache {
     end: number,
     reserved: PropertyNames | undefined,
   ): boolean {
-    if (!this.#seen.knows(source, start, end) || reserved !== this.#reserved) return false;
+    if (!this.#template.matches(source, start, end) || reserved !== this.#reserved) return false;
     const words = this.#words;
     const wordsEnd = this.#wordsEnd;
     for (let pair = 0; pair < wordsEnd; pair += 2) {
@@ -71,7 +71,7 @@ export class EscapedScanCache {
    * `facts`. Remembers them if that pays off.
    */
   // oxlint-disable-next-line eslint/max-params -- as above
-  consider(
+  remember(
     facts: ScannedProperties,
     at: number,
     source: DataView,
@@ -79,11 +79,11 @@ export class EscapedScanCache {
     end: number,
     reserved: PropertyNames | undefined,
   ): void {
-    if (!this.#seen.isWorth(end - start)) return;
+    if (!this.#template.shouldStore(end - start)) return;
     this.#wordsEnd = this.#bytesEnd = this.#separatorsEnd = 0;
     this.#free.fill(0, 0, end - start);
     this.#plan(source, start, end);
-    this.#seen.take(source, start, end, this.#free);
+    this.#template.take(source, start, end, this.#free);
     this.#reserved = reserved;
     this.at = at;
     this.facts.take(facts, 0);
@@ -108,7 +108,8 @@ export class EscapedScanCache {
         continue;
       }
       const runEnd = backslashFrom(source, from, end);
-      const isFree = isValue && !isJudged(source, nameStart, backslashFrom(source, nameStart, end));
+      const isFree =
+        isValue && !isEvaluated(source, nameStart, backslashFrom(source, nameStart, end));
       if (isFree) this.#freeRun(source, start, from, runEnd);
       this.#planRun(from - start, to, runEnd - from);
       to += runEnd - from;
@@ -147,13 +148,13 @@ function backslashFrom(source: DataView, start: number, end: number): number {
 }
 
 /** Properties whose values the store evaluates. */
-const judged = [PROPERTY.WAIT, PROPERTY.DELAY, PROPERTY.IDEMPOTENT].map((name) => {
+const evaluated = [PROPERTY.WAIT, PROPERTY.DELAY, PROPERTY.IDEMPOTENT].map((name) => {
   return Buffer.from(name);
 });
 
-/** Whether the name in [start, end) is in `judged`. */
-function isJudged(source: DataView, start: number, end: number): boolean {
-  return judged.some(
+/** Whether the name in [start, end) is in `evaluated`. */
+function isEvaluated(source: DataView, start: number, end: number): boolean {
+  return evaluated.some(
     (name) =>
       name.length === end - start &&
       name.every((byte, index) => source.getUint8(start + index) === byte),
@@ -162,7 +163,7 @@ function isJudged(source: DataView, start: number, end: number): boolean {
 
 /** Like `EscapedScanCache`, for properties without escapes, which need no copy. */
 export class PlainScanCache {
-  readonly #seen = new ByteTemplate(SOURCE_BYTES_MAX);
+  readonly #template = new ByteTemplate(SOURCE_BYTES_MAX);
   readonly #facts = new ScannedProperties();
   #reserved: PropertyNames | undefined;
   #start = 0;
@@ -176,33 +177,33 @@ export class PlainScanCache {
     end: number,
     reserved: PropertyNames | undefined,
   ): boolean {
-    if (reserved !== this.#reserved || !this.#seen.knows(view, start, end)) return false;
+    if (reserved !== this.#reserved || !this.#template.matches(view, start, end)) return false;
     facts.take(this.#facts, start - this.#start);
     return true;
   }
 
   /** Called after [start, end) was parsed, with the result `facts`. Remembers it if that pays off. */
   // oxlint-disable-next-line eslint/max-params -- as above
-  consider(
+  remember(
     facts: ScannedProperties,
     view: DataView,
     start: number,
     end: number,
     reserved: PropertyNames | undefined,
   ): void {
-    if (!this.#seen.isWorth(end - start)) return;
+    if (!this.#template.shouldStore(end - start)) return;
     const free = new Uint8Array(end - start);
     for (let item = start; item < end; ) {
       const nameEnd = findNameEnd(view, item, end);
       const valueEnd = findValueEnd(view, nameEnd, end);
-      if (!isJudged(view, item, nameEnd)) {
+      if (!isEvaluated(view, item, nameEnd)) {
         for (let at = nameEnd + 1; at < valueEnd; at++) {
           free[at - start] = isPlain(view.getUint8(at)) ? 1 : 0;
         }
       }
       item = valueEnd + 1;
     }
-    this.#seen.take(view, start, end, free);
+    this.#template.take(view, start, end, free);
     this.#facts.take(facts, 0);
     this.#reserved = reserved;
     this.#start = start;

@@ -18,22 +18,22 @@ const anyText = fc
   .map(([items, end]) => items.map((item) => item.join('')).join('\u0002') + end);
 
 test('the walk finds the same properties as the decoder', () => {
-  const walk = new PropertyScan();
+  const scan = new PropertyScan();
   fc.assert(
     fc.property(anyText, fc.nat({ max: 9 }), (text, padding) => {
       const buffer = Buffer.from(`${'x'.repeat(padding)}${text}yy`);
       const end = buffer.length - 2;
-      walk.run(buffer, padding, end);
+      scan.run(buffer, padding, end);
       const expected = parseProperties(text);
       const found = (start: number, to: number): string | undefined =>
         to > start ? buffer.toString('utf8', start, to) : undefined;
       expect({
-        tags: found(walk.tagsStart, walk.tagsEnd),
-        keys: found(walk.keysStart, walk.keysEnd),
-        unique: found(walk.uniqueKeyStart, walk.uniqueKeyEnd),
-        waits: walk.waits,
-        isSharded: walk.isSharded,
-        level: walk.delayLevel,
+        tags: found(scan.tagsStart, scan.tagsEnd),
+        keys: found(scan.keysStart, scan.keysEnd),
+        unique: found(scan.uniqueKeyStart, scan.uniqueKeyEnd),
+        waits: scan.waits,
+        isSharded: scan.isSharded,
+        level: scan.delayLevel,
       }).toEqual({
         tags: expected.get('TAGS'),
         keys: expected.get('KEYS'),
@@ -47,7 +47,7 @@ test('the walk finds the same properties as the decoder', () => {
 });
 
 test('copying from JSON gives the same result as unescaping and then walking, or returns -1', () => {
-  const [both, walk] = [new PropertyScan(), new PropertyScan()];
+  const [both, scan] = [new PropertyScan(), new PropertyScan()];
   const reserved = new PropertyNames(['DELAY', 'a']);
   const escaped = fc
     .tuple(anyText, fc.constantFrom('', '"', '\u00fc', '\n', '\ud83d\ude00'))
@@ -68,17 +68,17 @@ test('copying from JSON gives the same result as unescaping and then walking, or
         reserved,
       );
       expect(copiedEnd < 0).toBe(/\\(?!u000[12])/.test(json));
-      walk.run(expected, 3, expectedEnd, reserved);
+      scan.run(expected, 3, expectedEnd, reserved);
       if (copiedEnd < 0) copyUnescaped(target, 3, source, padding, end);
       if (copiedEnd < 0) both.run(target, 3, expectedEnd, reserved);
       expect(target).toEqual(expected);
-      expect(facts(both)).toEqual(facts(walk));
+      expect(facts(both)).toEqual(facts(scan));
     }),
   );
 });
 
 test('properties that resemble the last ones are copied and found correctly at any position', () => {
-  const [both, walk] = [new PropertyScan(), new PropertyScan()];
+  const [both, scan] = [new PropertyScan(), new PropertyScan()];
   const reserved = new PropertyNames(['DELAY', 'a']);
   const letters = fc.array(fc.tuple(fc.nat(), fc.constantFrom('x', 'T', '7', ' ', 'é')), {
     maxLength: 5,
@@ -101,18 +101,18 @@ test('properties that resemble the last ones are copied and found correctly at a
         const expectedEnd = copyUnescaped(expected, at, source, 0, source.length);
         const copiedTo = { buffer: target, view: viewOf(target) };
         const end = both.copyUnescaped(copiedTo, at, source, 0, source.length, reserved);
-        walk.run(expected, at, expectedEnd, reserved);
+        scan.run(expected, at, expectedEnd, reserved);
         expect(end).toBe(expectedEnd);
         expect(target).toEqual(expected);
-        expect(facts(both)).toEqual(facts(walk));
+        expect(facts(both)).toEqual(facts(scan));
       }
     }),
   );
 });
 
-function facts(walk: PropertyScan): unknown {
-  const { tagsStart, tagsEnd, keysStart, keysEnd, uniqueKeyStart, uniqueKeyEnd } = walk;
-  const { delayLevel, isSharded, waits, isReserved } = walk;
+function facts(scan: PropertyScan): unknown {
+  const { tagsStart, tagsEnd, keysStart, keysEnd, uniqueKeyStart, uniqueKeyEnd } = scan;
+  const { delayLevel, isSharded, waits, isReserved } = scan;
   const spans = [
     [tagsStart, tagsEnd],
     [keysStart, keysEnd],
@@ -122,11 +122,11 @@ function facts(walk: PropertyScan): unknown {
 }
 
 test('a reserved name is found among any other properties', () => {
-  const walk = new PropertyScan();
+  const scan = new PropertyScan();
   const reserved = new PropertyNames(['POP_CK', 'DELAY']);
   const isReserved = (text: string): boolean => {
-    walk.run(Buffer.from(text), 0, Buffer.byteLength(text), reserved);
-    return walk.isReserved;
+    scan.run(Buffer.from(text), 0, Buffer.byteLength(text), reserved);
+    return scan.isReserved;
   };
   expect(isReserved('a\u0001b\u0002POP_CK\u0001x\u0002c\u0001d')).toBe(true);
   expect(isReserved('POP_CL\u0001x\u0002POP\u0001_CK')).toBe(false);
@@ -145,23 +145,23 @@ test('properties that differ from the last ones in any one byte are read as by a
     '__IDEMPOTENT=true',
   ];
   const usual = Buffer.from(items.join('\u0002').replaceAll('=', '\u0001'));
-  const read = (walk: PropertyScan, bytes: Buffer, start: number) => {
-    walk.run(bytes, start, bytes.length, reserved);
+  const read = (scan: PropertyScan, bytes: Buffer, start: number) => {
+    scan.run(bytes, start, bytes.length, reserved);
     const spans = [
-      [walk.tagsStart, walk.tagsEnd],
-      [walk.keysStart, walk.keysEnd],
-      [walk.uniqueKeyStart, walk.uniqueKeyEnd],
+      [scan.tagsStart, scan.tagsEnd],
+      [scan.keysStart, scan.keysEnd],
+      [scan.uniqueKeyStart, scan.uniqueKeyEnd],
     ] as const;
     const texts = spans.map(([from, to]) => bytes.toString('utf8', from, to));
-    return [...texts, walk.waits, walk.delayLevel, walk.isIdempotent, walk.isReserved];
+    return [...texts, scan.waits, scan.delayLevel, scan.isIdempotent, scan.isReserved];
   };
   for (let at = 0; at < usual.length; at++) {
     for (const byte of 'X7 \u0001\u0002') {
-      const walk = new PropertyScan();
-      for (let times = 0; times < 3; times++) read(walk, usual, 0);
+      const scan = new PropertyScan();
+      for (let times = 0; times < 3; times++) read(scan, usual, 0);
       const other = Buffer.concat([Buffer.alloc(5), usual]);
       other.write(byte, 5 + at);
-      expect(read(walk, other, 5)).toEqual(read(new PropertyScan(), other, 5));
+      expect(read(scan, other, 5)).toEqual(read(new PropertyScan(), other, 5));
     }
   }
 });

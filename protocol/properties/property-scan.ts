@@ -23,7 +23,7 @@ const U = 0x75;
 /** Number of bytes copied at once if they contain no escape. */
 const WORD_BYTES = 4;
 
-const PLAIN_MEMOS = 32;
+const PLAIN_CACHES = 32;
 
 const TAGS = Buffer.from(PROPERTY.TAGS);
 const KEYS = Buffer.from(PROPERTY.KEYS);
@@ -36,24 +36,24 @@ const TRUE = Buffer.from('true');
 
 export class PropertyScan extends ScannedProperties {
   readonly #views = new ViewCache();
-  readonly #walkedViews = new ViewCache();
-  readonly #memo = new EscapedScanCache();
+  readonly #scannedViews = new ViewCache();
+  readonly #cache = new EscapedScanCache();
   /** By length, because messages and the broker's copies of them come in turn. */
-  readonly #plainMemos = Array<PlainScanCache | undefined>(PLAIN_MEMOS).fill(undefined);
+  readonly #plainCaches = Array<PlainScanCache | undefined>(PLAIN_CACHES).fill(undefined);
 
   /** Parses [start, end) of `buffer`; records whether it contains one of the `reserved` names. */
   run(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
-    const view = this.#walkedViews.of(buffer);
-    const memo = (this.#plainMemos[(end - start) % PLAIN_MEMOS] ??= new PlainScanCache());
-    if (memo.match(this, view, start, end, reserved)) return;
+    const view = this.#scannedViews.of(buffer);
+    const cache = (this.#plainCaches[(end - start) % PLAIN_CACHES] ??= new PlainScanCache());
+    if (cache.match(this, view, start, end, reserved)) return;
     this.reset();
-    this.goOn(buffer, start, end, reserved);
-    memo.consider(this, view, start, end, reserved);
+    this.scanMore(buffer, start, end, reserved);
+    cache.remember(this, view, start, end, reserved);
   }
 
   /** Like `run`, for further properties of the same record. */
-  goOn(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
-    const view = this.#walkedViews.of(buffer);
+  scanMore(buffer: Buffer, start: number, end: number, reserved?: PropertyNames): void {
+    const view = this.#scannedViews.of(buffer);
     let item = start;
     while (item < end) {
       const nameEnd = findNameEnd(view, item, end);
@@ -78,13 +78,13 @@ export class PropertyScan extends ScannedProperties {
     reserved?: PropertyNames,
   ): number {
     const words = this.#views.of(source);
-    const memo = this.#memo;
-    if (memo.copy(target, at, words, start, end, reserved)) {
-      this.take(memo.facts, at - memo.at);
-      return at + memo.targetBytes;
+    const cache = this.#cache;
+    if (cache.copy(target, at, words, start, end, reserved)) {
+      this.take(cache.facts, at - cache.at);
+      return at + cache.targetBytes;
     }
     const copiedEnd = this.#copyEach(target, at, source, start, end, reserved);
-    if (copiedEnd >= 0) memo.consider(this, at, words, start, end, reserved);
+    if (copiedEnd >= 0) cache.remember(this, at, words, start, end, reserved);
     return copiedEnd;
   }
 
@@ -146,7 +146,7 @@ export class PropertyScan extends ScannedProperties {
     const value = nameEnd + 1;
     switch (nameEnd - start) {
       case 4:
-        this.#noteFour(buffer, start, valueEnd);
+        this.#noteFourLetterName(buffer, start, valueEnd);
         break;
       case 5:
         if (hasBytesAt(DELAY, buffer, start)) this.delayLevel = levelIn(buffer, value, valueEnd);
@@ -169,7 +169,7 @@ export class PropertyScan extends ScannedProperties {
     }
   }
 
-  #noteFour(buffer: Buffer, start: number, valueEnd: number): void {
+  #noteFourLetterName(buffer: Buffer, start: number, valueEnd: number): void {
     const value = start + 5;
     if (hasBytesAt(TAGS, buffer, start)) {
       this.tagsStart = value;

@@ -23,7 +23,7 @@ export interface ReadHeader extends ScannedFields {
 }
 
 export class HeaderCache {
-  readonly #seen = new ByteTemplate(HEADER_BYTES_MAX);
+  readonly #template = new ByteTemplate(HEADER_BYTES_MAX);
   readonly #free = new Uint8Array(HEADER_BYTES_MAX);
   /** Position of the remembered header in its buffer. */
   start = 0;
@@ -33,19 +33,19 @@ export class HeaderCache {
   #opaqueEnd = 0;
 
   /** Whether the header at [start, end) differs from the remembered one only in bytes of values. */
-  knows(view: DataView, start: number, end: number): boolean {
-    return this.#seen.knows(view, start, end) && this.#readOpaque(view, start);
+  matches(view: DataView, start: number, end: number): boolean {
+    return this.#template.matches(view, start, end) && this.#readOpaque(view, start);
   }
 
   /** Forgets the remembered header, because another one replaces the positions found in it. */
   forget(): void {
-    this.#seen.forget();
+    this.#template.forget();
   }
 
   /** Offers the header at [start, end), which was not recognized and has now been read in full. */
-  consider(header: ReadHeader, view: DataView, start: number, end: number): void {
+  remember(header: ReadHeader, view: DataView, start: number, end: number): void {
     const { opaqueStart, opaqueEnd } = header;
-    if (!this.#seen.isWorth(end - start) || opaqueStart === opaqueEnd) return;
+    if (!this.#template.shouldStore(end - start) || opaqueStart === opaqueEnd) return;
     this.#free.fill(0, 0, end - start);
     for (let index = 0; index < header.fieldCount; index++) {
       const from = header.valueStarts[index] as number;
@@ -53,7 +53,7 @@ export class HeaderCache {
       this.#freeText(view, start, from, header.valueEnds[index] as number);
     }
     this.#free.fill(1, opaqueStart - start, opaqueEnd - start);
-    this.#seen.take(view, start, end, this.#free);
+    this.#template.take(view, start, end, this.#free);
     this.start = start;
     this.#opaqueStart = opaqueStart - start;
     this.#opaqueEnd = opaqueEnd - start;

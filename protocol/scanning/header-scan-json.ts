@@ -1,8 +1,8 @@
 /**
- * The JSON part of `HeaderScan`. Functions return positions; -1 means "not mine", and the complete
- * decoder then reads the frame again. The scan accepts a subset of what `JSON.parse` accepts: whole
- * numbers without leading zeros, strings with valid escapes, no nesting except `extFields`, valid
- * UTF-8.
+ * The JSON part of `HeaderScan`. Functions return positions; -1 means that the scan does not
+ * support the input, and the complete decoder then reads the frame again. The scan accepts a subset
+ * of what `JSON.parse` accepts: whole numbers without leading zeros, strings with valid escapes, no
+ * nesting except `extFields`, valid UTF-8.
  *
  * Positions never go back, so a single check at the end detects reads beyond the header. Loops
  * still stop at the end of the header.
@@ -28,7 +28,7 @@ const CLOSE = 0x7d;
 /** Whole numbers with up to this many digits are exact and print as they were written. */
 const DIGITS_MAX = 15;
 
-const NOT_MINE = -1;
+const UNSUPPORTED = -1;
 
 /** The results of reading a header: its fields and its numbers. */
 interface JsonHeader extends ScannedFields {
@@ -98,14 +98,14 @@ const BEFORE_VERSION = Buffer.from(',"serializeTypeCurrentRPC":"JSON","version":
  */
 function javaRestEnd(scan: JsonHeader, b: Buffer, p: number, end: number): number {
   const opaqueAt = matchEnd(b, p, BEFORE_OPAQUE);
-  if (opaqueAt < 0) return NOT_MINE;
+  if (opaqueAt < 0) return UNSUPPORTED;
   const opaqueEnd = numberEnd(b, opaqueAt, end);
-  if (opaqueEnd < 0 || !isInt32(numberValue)) return NOT_MINE;
+  if (opaqueEnd < 0 || !isInt32(numberValue)) return UNSUPPORTED;
   const opaque = numberValue;
   const versionAt = matchEnd(b, opaqueEnd, BEFORE_VERSION);
-  if (versionAt < 0) return NOT_MINE;
+  if (versionAt < 0) return UNSUPPORTED;
   const versionEnd = numberEnd(b, versionAt, end);
-  if (versionEnd < 0 || !isInt32(numberValue) || b[versionEnd] !== CLOSE) return NOT_MINE;
+  if (versionEnd < 0 || !isInt32(numberValue) || b[versionEnd] !== CLOSE) return UNSUPPORTED;
   scan.flag = 0;
   scan.language = JAVA;
   setOpaque(scan, opaque, opaqueAt, opaqueEnd);
@@ -116,7 +116,7 @@ function javaRestEnd(scan: JsonHeader, b: Buffer, p: number, end: number): numbe
 function matchEnd(b: Buffer, start: number, pattern: Buffer): number {
   const length = pattern.length;
   for (let index = 0; index < length; index++) {
-    if (b[start + index] !== pattern[index]) return NOT_MINE;
+    if (b[start + index] !== pattern[index]) return UNSUPPORTED;
   }
   return start + length;
 }
@@ -192,19 +192,19 @@ function int32(b: Buffer, p: number): number {
 /** The end of the value at `p` of a header member. */
 // oxlint-disable-next-line eslint/max-params -- positions are passed on, not kept
 function memberEnd(scan: JsonHeader, b: Buffer, member: number, p: number, end: number): number {
-  if (member === EXT_FIELDS) return b[p] === OPEN ? fieldsEnd(scan, b, p, end) : NOT_MINE;
+  if (member === EXT_FIELDS) return b[p] === OPEN ? fieldsEnd(scan, b, p, end) : UNSUPPORTED;
   if (b[p] === QUOTE) {
     const valueEnd = stringEnd(b, p + 1, end);
-    if (valueEnd < 0) return NOT_MINE;
+    if (valueEnd < 0) return UNSUPPORTED;
     if (member === LANGUAGE) {
-      if (stringFacts !== 0) return NOT_MINE;
+      if (stringFacts !== 0) return UNSUPPORTED;
       scan.language = languageAt(b, p + 1, valueEnd);
     }
-    return member === OTHER || member === LANGUAGE ? valueEnd + 1 : NOT_MINE;
+    return member === OTHER || member === LANGUAGE ? valueEnd + 1 : UNSUPPORTED;
   }
   const after = numberEnd(b, p, end);
   if (after < 0 || member === OTHER) return after;
-  return setNumber(scan, member, p, after) ? after : NOT_MINE;
+  return setNumber(scan, member, p, after) ? after : UNSUPPORTED;
 }
 
 /** Stores `numberValue`, which was read from [start, end), in the member. */
@@ -247,7 +247,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
   if (b[p] === CLOSE) return p + 1;
   for (let index = 0; index < SCANNED_FIELDS_MAX; index++) {
     if (b[p] !== QUOTE) p = skipSpace(b, p, end);
-    if (b[p] !== QUOTE) return NOT_MINE;
+    if (b[p] !== QUOTE) return UNSUPPORTED;
     let byte = b[p + 1] as number;
     const keyStart = ++p;
     if (b[p + 1] === QUOTE && b[p + 2] === COLON && isPlain(byte)) {
@@ -258,14 +258,14 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
       p += 3;
     } else {
       while (p < end && isPlain((byte = b[p] as number))) p++;
-      // Any other byte also ends the loop. A frame with such a key is not mine.
+      // Any other byte also ends the loop. The scan does not support such a key.
       if (byte !== QUOTE) p = keyEndAt(b, keyStart - 1, end);
-      if (p < 0) return NOT_MINE;
+      if (p < 0) return UNSUPPORTED;
       keyStarts[index] = keyStart;
       keyEnds[index] = p;
       if (p - keyStart === 1) letters[(b[keyStart] as number) & 127] = base + index;
       if (b[++p] !== COLON) p = skipSpace(b, p, end);
-      if (b[p++] !== COLON) return NOT_MINE;
+      if (b[p++] !== COLON) return UNSUPPORTED;
     }
     if (b[p] !== QUOTE) p = skipSpace(b, p, end);
     if (b[p] === QUOTE) {
@@ -273,7 +273,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
       let escapes: 0 | 1 = 0;
       for (;;) {
         while (p < end && isPlain((byte = b[p] as number))) p++;
-        if (p >= end) return NOT_MINE;
+        if (p >= end) return UNSUPPORTED;
         if (byte === QUOTE) break;
         if (byte === BACKSLASH) {
           escapes = 1;
@@ -283,14 +283,14 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
           }
         }
         p = specialEnd(b, p, end);
-        if (p < 0) return NOT_MINE;
+        if (p < 0) return UNSUPPORTED;
       }
       valueEnds[index] = p++;
       escaped[index] = escapes;
     } else {
       valueStarts[index] = p;
       p = numberEnd(b, p, end);
-      if (p < 0) return NOT_MINE;
+      if (p < 0) return UNSUPPORTED;
       valueEnds[index] = p;
       escaped[index] = 0;
     }
@@ -298,9 +298,9 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
     byte = b[p++] as number;
     if (byte === COMMA) continue;
     scan.fieldCount = index + 1;
-    return byte === CLOSE ? p : NOT_MINE;
+    return byte === CLOSE ? p : UNSUPPORTED;
   }
-  return NOT_MINE;
+  return UNSUPPORTED;
 }
 
 /** Whether the escape at `p` is a separator between properties, of which every message has many. */
@@ -316,9 +316,9 @@ function isSeparatorAt(b: Buffer, p: number): boolean {
 
 /** The closing quote of the key whose opening quote is at `p`. */
 function keyEndAt(b: Buffer, p: number, end: number): number {
-  if (p >= end || b[p] !== QUOTE) return NOT_MINE;
+  if (p >= end || b[p] !== QUOTE) return UNSUPPORTED;
   const keyEnd = stringEnd(b, p + 1, end);
-  return (stringFacts & ESCAPED) === 0 ? keyEnd : NOT_MINE;
+  return (stringFacts & ESCAPED) === 0 ? keyEnd : UNSUPPORTED;
 }
 
 /** The closing quote of the string that starts at `start`; sets `stringFacts`. */
@@ -331,7 +331,7 @@ function stringEnd(b: Buffer, start: number, end: number): number {
     else if (byte === QUOTE) return p;
     else p = specialEnd(b, p, end);
   }
-  return NOT_MINE;
+  return UNSUPPORTED;
 }
 
 /** The end of the byte or escape at `p`, which is not a plain byte. */
@@ -345,21 +345,21 @@ function specialEnd(b: Buffer, p: number, end: number): number {
     headerHasMore = 1;
     return p + 1;
   }
-  return byte >= 0x20 ? p + 1 : NOT_MINE;
+  return byte >= 0x20 ? p + 1 : UNSUPPORTED;
 }
 
 /** The end of an escape; `p` is the position after its backslash. */
 function escapeEnd(b: Buffer, p: number, end: number): number {
-  if (p >= end) return NOT_MINE;
+  if (p >= end) return UNSUPPORTED;
   const kind = b[p] as number;
-  if (kind !== U) return isShortEscape(kind) ? p + 1 : NOT_MINE;
-  if (p + 5 > end) return NOT_MINE;
+  if (kind !== U) return isShortEscape(kind) ? p + 1 : UNSUPPORTED;
+  if (p + 5 > end) return UNSUPPORTED;
   const digits =
     (HEX_VALUES[b[p + 1] as number] as number) |
     (HEX_VALUES[b[p + 2] as number] as number) |
     (HEX_VALUES[b[p + 3] as number] as number) |
     (HEX_VALUES[b[p + 4] as number] as number);
-  return digits < 16 ? p + 5 : NOT_MINE;
+  return digits < 16 ? p + 5 : UNSUPPORTED;
 }
 
 /** The end of the whole number at `start`; sets `numberValue`. */
@@ -373,9 +373,9 @@ function numberEnd(b: Buffer, start: number, end: number): number {
     value = value * 10 + digit;
   }
   const digits = p - first;
-  if (digits === 0 || digits > DIGITS_MAX) return NOT_MINE;
+  if (digits === 0 || digits > DIGITS_MAX) return UNSUPPORTED;
   // 007 is not valid JSON, and -0 would be printed as 0.
-  if (b[first] === ZERO && (digits > 1 || first !== start)) return NOT_MINE;
+  if (b[first] === ZERO && (digits > 1 || first !== start)) return UNSUPPORTED;
   numberValue = first === start ? value : -value;
   // The next byte must end the number: the caller accepts only a comma or a brace.
   return p;

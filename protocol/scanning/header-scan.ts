@@ -33,7 +33,7 @@ export class HeaderScan extends ScannedFields {
   /** Position of the digits of a JSON header's `opaque`; only for `HeaderCache`. */
   opaqueStart = 0;
   opaqueEnd = 0;
-  readonly #memo = new HeaderCache();
+  readonly #cache = new HeaderCache();
   readonly #views = new ViewCache();
 
   /** Reads the frame at [frameStart, frameEnd), including its length. */
@@ -49,25 +49,25 @@ export class HeaderScan extends ScannedFields {
     this.bodyEnd = frameEnd;
     const type = word >>> 24;
     if (type === 0) return this.#scanJson(buffer, headerStart, headerEnd);
-    this.#memo.forget();
+    this.#cache.forget();
     this.clear();
     this.serialization = 'ROCKETMQ';
     return type === 1 && this.#scanBinary(buffer, headerStart, headerEnd);
   }
 
   #scanJson(b: Buffer, start: number, end: number): boolean {
-    const memo = this.#memo;
+    const cache = this.#cache;
     const view = this.#views.of(b);
-    if (memo.knows(view, start, end)) {
-      this.opaque = memo.opaque;
-      this.origin = start - memo.start;
+    if (cache.matches(view, start, end)) {
+      this.opaque = cache.opaque;
+      this.origin = start - cache.start;
       return true;
     }
-    memo.forget();
+    cache.forget();
     this.clear();
     this.serialization = 'JSON';
     if (!scanJsonHeader(this, b, start, end)) return false;
-    memo.consider(this, view, start, end);
+    cache.remember(this, view, start, end);
     return true;
   }
 

@@ -10,7 +10,7 @@ const LETTERS = 128;
 
 export class ScannedFields {
   fieldCount = 0;
-  /** Shift of all spans: 0, or more if the header was recognized by an earlier one. */
+  /** Shift of all spans. Not 0 only if the header matched a cached one. */
   origin = 0;
   /** Stays the same while headers have the same keys in the same order. */
   layout = 0;

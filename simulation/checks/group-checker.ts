@@ -1,28 +1,28 @@
-/** Checks the rules of a broker group after every event of a simulation. */
+/** Checks the invariants of a broker group after every event of a simulation. */
 import { createHash } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
 import type { BrokerGroup, Controller } from '../../controller/mod.ts';
 import type { Host } from '../host.ts';
 import { type BrokerState, brokerRules, controllerRules } from './group-invariants.ts';
 
-/** A host and the server on it, from when that has started to its end. */
-class Seat<T> {
+/** A host and its server, while that server runs. */
+class Member<T> {
   readonly host: Host;
   #server: T | undefined;
-  #life = 0;
+  #startNumber = 0;
 
   constructor(host: Host) {
     this.host = host;
   }
 
   get server(): T | undefined {
-    const isSame = this.host.isRunning && this.host.lives === this.#life;
+    const isSame = this.host.isRunning && this.host.lives === this.#startNumber;
     return isSame ? this.#server : undefined;
   }
 
   readonly take = (server: T): void => {
     this.#server = server;
-    this.#life = this.host.lives;
+    this.#startNumber = this.host.lives;
   };
 }
 
@@ -40,10 +40,10 @@ const none: ReadonlyMap<number, number> = new Map();
 const rulesOfBrokers = Object.entries(brokerRules);
 const rulesOfControllers = Object.entries(controllerRules);
 
-export class GroupWatch {
+export class GroupChecker {
   readonly #groupName: string;
-  readonly #brokers: Seat<Broker>[] = [];
-  readonly #controllers: Seat<Controller>[] = [];
+  readonly #brokers: Member<Broker>[] = [];
+  readonly #controllers: Member<Controller>[] = [];
   /** Broken rules, each with the server that broke it first. */
   readonly #broken = new Map<string, string>();
   #brokerStates: readonly (BrokerState | undefined)[] = [];
@@ -66,7 +66,7 @@ export class GroupWatch {
     return [...this.#broken].map(([rule, server]) => `${server} breaks a rule: ${rule}`);
   }
 
-  /** How often the group was in states that no log tells of. */
+  /** How often the group reached states that no log line shows. */
   get states(): ReadonlyMap<string, number> {
     const groups = [...this.#byEpochs.values()];
     const withSet = (size: number): number =>
@@ -81,21 +81,21 @@ export class GroupWatch {
     ]);
   }
 
-  /** Returns what must be called with each broker that has started there. */
+  /** Returns a callback for each broker that starts on `host`. */
   broker(host: Host): (broker: Broker) => void {
-    const seat = new Seat<Broker>(host);
+    const seat = new Member<Broker>(host);
     this.#brokers.push(seat);
     return seat.take;
   }
 
-  /** Returns what must be called with each controller that has started there. */
+  /** Returns a callback for each controller that starts on `host`. */
   controller(host: Host): (controller: Controller) => void {
-    const seat = new Seat<Controller>(host);
+    const seat = new Member<Controller>(host);
     this.#controllers.push(seat);
     return seat.take;
   }
 
-  look(): void {
+  check(): void {
     for (const { host, server } of this.#controllers) {
       const group = server?.groups.find(this.#groupName);
       if (group === undefined) this.#known.delete(host);
@@ -150,8 +150,8 @@ function isNewer(group: BrokerGroup, than: BrokerGroup | undefined): boolean {
   );
 }
 
-/** `last` is what it was a moment ago; returned as it is if nothing has changed. */
-function stateOf({ host, server }: Seat<Broker>, last?: BrokerState): BrokerState | undefined {
+/** `last` is the previous state; it is returned if nothing has changed. */
+function stateOf({ host, server }: Member<Broker>, last?: BrokerState): BrokerState | undefined {
   if (server === undefined) {
     return last?.process === undefined ? last : { ...last, ...withoutProcess };
   }
@@ -181,7 +181,7 @@ function knownBy(server: Broker) {
   };
 }
 
-/** What follows the last record of a file has no meaning, and may differ. */
+/** Bytes after the last record of a file have no meaning and may differ. */
 function logOf({ replication, store: { rawLog } }: Broker): string {
   const hash = createHash('sha1').update(JSON.stringify(replication.epochs.all));
   for (const file of rawLog.fileStarts) {

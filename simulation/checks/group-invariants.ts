@@ -1,11 +1,11 @@
 /**
- * What must hold at every moment in a broker group with controllers, whatever happens to it. The
- * rules look at what the servers themselves know, so they notice a danger before a client does.
+ * The invariants of a broker group with controllers; they hold at every moment, under any fault.
+ * They check the servers' own state, so they find a danger before a client sees it.
  */
 import { commonEnd, type Epoch } from '../../broker/mod.ts';
 import type { BrokerGroup } from '../../controller/mod.ts';
 
-/** What a broker knows. Of one that is down: what it knew last, without a role. */
+/** A broker's state. While it is down: its last state, without a role. */
 export interface BrokerState {
   readonly name: string;
   /** Undefined while it is down. */
@@ -15,13 +15,13 @@ export interface BrokerState {
   readonly isMaster: boolean;
   readonly epochs: readonly Epoch[];
   readonly writtenEnd: number;
-  /** Consumers may see everything before it. */
+  /** The confirm offset: consumers may see the log up to here. */
   readonly confirmedEnd: number;
-  /** Senders of everything before it were told that it is safe. */
+  /** All messages before this offset were acknowledged as safe. */
   readonly toldEnd: number;
-  /** Up to where replicas say that they have the log, by their ids. */
+  /** The log offset that each replica has reported, by its id. */
   readonly reported: ReadonlyMap<number, number>;
-  /** The most that it ever had. */
+  /** The highest `writtenEnd` so far. */
   readonly writtenEndMax: number;
   /** The same process a moment ago. */
   readonly before: Pick<BrokerState, 'confirmedEnd' | 'epochs'> | undefined;
@@ -87,7 +87,7 @@ function lacks({ brokers, group }: Moment, broker: BrokerState, end: number): bo
   });
 }
 
-/** A state of the group that a controller has reached, and the one that it had before. */
+/** A controller's new state of the group, and its previous one. */
 export interface Step {
   readonly group: BrokerGroup;
   readonly before: BrokerGroup | undefined;
@@ -111,7 +111,7 @@ export const controllerRules: Readonly<Record<string, (step: Step) => boolean>> 
     masterId === undefined || syncStateSet.includes(masterId),
 
   'a new master was in sync': ({ before, group: { masterId, syncStateSetEpoch } }) => {
-    // Several changes may come at once; then the set between them is not known.
+    // Several changes may come at once; then the SyncStateSet between them is unknown.
     const isNext = before !== undefined && before.syncStateSetEpoch + 1 === syncStateSetEpoch;
     const isNew = masterId !== undefined && masterId !== before?.masterId;
     return !isNext || !isNew || before.masterEpoch === 0 || before.syncStateSet.includes(masterId);

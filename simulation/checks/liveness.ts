@@ -8,13 +8,13 @@ import type { Simulation } from '../simulation.ts';
 export interface Demand {
   /** What must become true, for instance "broker-a takes messages". */
   readonly what: string;
-  /** Asked again until it is true; a failure counts as no. */
+  /** Polled until it is true; a failure counts as false. */
   readonly isMet: () => boolean | Promise<boolean>;
 }
 
-const LOOK_MS = 100;
+const CHECK_MS = 100;
 
-/** Lets time pass until all demands are met, or `limitMs` is over; says which were not. */
+/** Runs the simulation until all demands are met or `limitMs` is over; returns the unmet ones. */
 export async function unmetDemands(
   simulation: Simulation,
   demands: readonly Demand[],
@@ -24,7 +24,7 @@ export async function unmetDemands(
   let open = [...demands];
   const reasons = new Map<Demand, string>();
   while (open.length > 0 && simulation.nowMs < endMs) {
-    await simulation.run(LOOK_MS);
+    await simulation.run(CHECK_MS);
     const answers = open.map(async (demand) => {
       try {
         return await demand.isMet();

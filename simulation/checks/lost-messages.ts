@@ -7,25 +7,25 @@ export interface Placed {
   readonly queueId: number;
   readonly queueOffset: number;
   readonly body: string;
-  /** Of a stored one: how long after its making the broker stored it. */
+  /** For a stored message: the time from its creation until the broker stored it. */
   readonly ageMs?: number;
 }
 
-/** What clients were told, and what is there in the end. */
-export interface Accounts {
-  /** All that can be read, in the order it was read. */
+/** The messages that clients know of, and those stored at the end of the run. */
+export interface MessageRecords {
+  /** All readable messages, in the order of reading. */
   readonly stored: readonly Placed[];
-  /** What the broker said it has. */
+  /** What the broker acknowledged. */
   readonly acknowledged: readonly Placed[];
   /** What consumers received. */
   readonly seen: readonly Placed[];
 }
 
 /** The promises that were not kept, each as a sentence. */
-export function brokenPromises({ stored, acknowledged, seen }: Accounts): string[] {
+export function brokenPromises({ stored, acknowledged, seen }: MessageRecords): string[] {
   const bodies = new Map(stored.map((message) => [placeOf(message), message.body]));
-  const missing = (told: readonly Placed[], what: string): string[] =>
-    told
+  const missing = (expected: readonly Placed[], what: string): string[] =>
+    expected
       .filter((message) => bodies.get(placeOf(message)) !== message.body)
       .map((message) => {
         const is = shown(bodies.get(placeOf(message)));
@@ -50,7 +50,7 @@ function placeOf({ queueId, queueOffset }: Placed): string {
   return `${queueId}@${queueOffset}`;
 }
 
-/** The first words; the rest is filling. */
+/** The first words of the body; the rest is padding. */
 function shown(body: string | undefined): string {
   return body === undefined ? 'nothing' : `"${body.slice(0, 20).trimEnd()}"`;
 }

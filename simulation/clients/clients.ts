@@ -1,6 +1,6 @@
 /**
- * A producer and a consumer for simulations, over the wire as any client, and what they were told:
- * what was acknowledged must be there, and what was seen must not change.
+ * A producer and a consumer for simulations, which use the wire protocol like any client. They
+ * record acknowledged messages, which must not be lost, and received ones, which must not change.
  */
 import { brokerRequests, decodeRecords, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, RemotingClient } from '../../remoting/mod.ts';
@@ -12,7 +12,7 @@ export const TOPIC = 'orders';
 export const READERS = 'readers';
 const PULL_MESSAGES = 32;
 const FOUND = 0;
-/** Answers of a pull that say: nothing there, try again, or go where the header says. */
+/** Pull answers without messages: nothing found, retry, or offset moved. */
 const EMPTY = [19, 20, 21];
 
 export interface SendsOptions {
@@ -27,7 +27,7 @@ export interface SendsOptions {
   readonly pauseMs?: number;
 }
 
-/** Sends for ever, several at a time; tells `acknowledged` what the broker has taken. */
+/** Sends for ever, several at a time; reports each acknowledged message to `acknowledged`. */
 export function send(
   runtime: Runtime,
   { broker, queues, senders, bodyBytesMax, pauseMs = 5, name = 'message' }: SendsOptions,
@@ -48,7 +48,7 @@ export function send(
         acknowledged({ ...place, body });
         await sleep(clock, random.below(60));
       } catch {
-        // It may be stored or not: nothing was promised.
+        // The send failed: the message may or may not be stored.
         await sleep(clock, pauseMs + random.below(20));
       }
     }
@@ -96,7 +96,7 @@ interface FollowOptions {
   readonly pauseMs?: number;
 }
 
-/** Follows one queue for ever, waiting at its end; tells `seen` of every message. */
+/** Follows one queue for ever, waiting at its end; reports each message to `seen`. */
 export async function follow(
   runtime: Runtime,
   { broker, queueId, pauseMs = 20 }: FollowOptions,
@@ -119,7 +119,7 @@ export async function follow(
   }
 }
 
-/** All that a queue holds from its first message to its last, by pulls. */
+/** Pulls all messages of a queue. */
 export async function readAll(
   runtime: Runtime,
   broker: string,
@@ -137,7 +137,7 @@ export async function readAll(
       offset = next;
     }
   } catch (error) {
-    // A broker that has lost the topic itself has nothing in it.
+    // If the broker has lost the topic, the queue counts as empty.
     const isUnknown =
       error instanceof RemoteRefusal && error.code === responseCodes.TOPIC_NOT_EXIST;
     if (!isUnknown) throw error;

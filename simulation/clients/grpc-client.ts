@@ -1,6 +1,6 @@
 /**
- * The least of a gRPC client that works with our proxy, for simulated time, in which real clients do
- * not run. It ignores response headers and the server's windows.
+ * A minimal gRPC client for our proxy, because real clients cannot run in simulated time. It
+ * ignores response headers and the server's windows.
  */
 import {
   type CallName,

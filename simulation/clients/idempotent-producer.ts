@@ -1,6 +1,6 @@
 /**
- * A producer that does not give up: it sends each message again, to this broker and that one, until
- * one of them acknowledges it. It asks them to store it once.
+ * An idempotent producer that never gives up: it retries each message on any of the brokers until
+ * one acknowledges it.
  */
 import { RemotingClient } from '../../remoting/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -14,18 +14,18 @@ export interface Load {
   readonly senders: number;
 }
 
-export class RepeatingClient {
+export class IdempotentProducer {
   readonly acknowledged: Placed[] = [];
   /** Messages that were sent more than once before they were acknowledged. */
   repeats = 0;
-  /** Set to let the messages under way be the last ones. */
+  /** Set it to stop sending new messages; those in flight are still retried. */
   isOver = false;
-  readonly #asksForOnce: boolean;
+  readonly #isIdempotent: boolean;
   #count = 0;
   #underWay = 0;
 
   constructor({ asksForOnce = true } = {}) {
-    this.#asksForOnce = asksForOnce;
+    this.#isIdempotent = asksForOnce;
   }
 
   /** Whether every message that was sent is acknowledged. */
@@ -34,7 +34,7 @@ export class RepeatingClient {
   }
 
   start(runtime: Runtime, load: Load): void {
-    // Shorter than many troubles, so that answers come too late.
+    // Shorter than many faults, so that some answers come too late.
     const client = new RemotingClient(runtime, { callTimeoutMs: 150, connectTimeoutMs: 100 });
     for (let sender = 0; sender < load.senders; sender++) void this.#send(runtime, client, load);
   }
@@ -64,7 +64,7 @@ export class RepeatingClient {
     client: RemotingClient,
     { load, body }: { readonly load: Load; readonly body: string },
   ): Promise<Omit<Placed, 'body'>> {
-    const asking = this.#asksForOnce ? '__IDEMPOTENT\u0001true\u0002' : '';
+    const asking = this.#isIdempotent ? '__IDEMPOTENT\u0001true\u0002' : '';
     const properties = `UNIQ_KEY\u0001${body}\u0002${asking}`;
     for (let tries = 1; ; tries++) {
       const broker = load.brokers[random.below(load.brokers.length)] ?? '';

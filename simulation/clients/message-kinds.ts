@@ -1,8 +1,8 @@
 /**
- * Clients that send messages of every kind, and the account of what must become of each: plain ones
- * are there, delayed ones are delivered and not before their time, a transaction ends as its
- * producer has decided, and what a consumer hands back is delivered to its group again. A
- * recalled message never arrives, an idempotent one once, and a filter passes only what matches.
+ * Clients that send messages of every kind and check the outcome of each. Plain messages are
+ * stored. Delayed ones are delivered, and never early. A transaction ends as its producer decided.
+ * A message that a consumer sends back is delivered to its group again. A recalled message never
+ * arrives, an idempotent one once, and a filter passes only what matches.
  *
  * They run on any `Runtime`: against simulated brokers, and against real processes.
  */
@@ -16,7 +16,7 @@ import { pull, READERS, readAll, TOPIC } from './clients.ts';
 import { BATCH_TOPIC, createSpecialTopics, STATIC_TOPIC } from './special-topics.ts';
 
 const LEVELS_MS = [1000, 3000];
-/** What brokers need so that short runs are long enough, and reach all features. */
+/** Broker settings with short waits, so that a short run reaches all features. */
 export const SHORT_WAITS = [
   'messageDelayLevel=1s 3s',
   'transactionTimeOut=500',
@@ -26,7 +26,7 @@ export const SHORT_WAITS = [
   'enablePropertyFilter=true',
   'applyGroupRetryPolicy=true',
 ];
-/** Time until every message has become what it must, once all is well. */
+/** Time for all messages to reach their outcome after the last fault. */
 export const OUTCOME_MS = 10_000;
 const PRODUCERS = 'producers';
 const PREPARED = 4;
@@ -34,7 +34,7 @@ const PREPARED = 4;
 const COMMIT = 8;
 const ROLLBACK = 12;
 const CHECK = 39;
-const BEAT_MS = 1000;
+const HEARTBEAT_MS = 1000;
 const QUEUES = 2;
 /** How far the clocks of two processes may differ. */
 const SKEW_MS = 5;
@@ -90,7 +90,7 @@ export interface Load {
 }
 
 export class MessageKinds {
-  /** Nothing new is sent from now on. Questions about transactions are still answered. */
+  /** Set it to stop sending. Transaction checks are still answered. */
   isOver = false;
   #asked = 0;
   #count = 0;
@@ -99,7 +99,7 @@ export class MessageKinds {
   readonly #unfiltered: string[] = [];
   /** Acknowledged messages, by their bodies. */
   readonly #acknowledged = new Map<string, Message>();
-  /** The bodies of those whose return the broker has acknowledged. */
+  /** Bodies of the messages whose send-back the broker has acknowledged. */
   readonly #returned = new Set<string>();
 
   start(runtime: Runtime, load: Load): void {
@@ -108,7 +108,7 @@ export class MessageKinds {
       connectTimeoutMs: 200,
       onRequest: (command) => this.#answer(client, load.broker, command),
     });
-    void this.#beat(runtime, client, load.broker);
+    void this.#heartbeat(runtime, client, load.broker);
     void this.#prepare(runtime, client, load.broker);
     for (let sender = 0; sender < load.senders; sender++) void this.#send(runtime, client, load);
     for (let queueId = 0; queueId < QUEUES; queueId++) {
@@ -116,7 +116,7 @@ export class MessageKinds {
     }
   }
 
-  /** Reads all that the broker has and compares it with what it has promised. */
+  /** Reads all messages and compares them with what the broker acknowledged. */
   async compare(runtime: Runtime, broker: string): Promise<KindsOutcome> {
     const queues: Placed[][] = [];
     for (let queueId = 0; queueId < QUEUES; queueId++) {
@@ -179,7 +179,7 @@ export class MessageKinds {
   }
 
   /** The broker asks only clients that send heartbeats. */
-  async #beat({ clock }: Runtime, client: RemotingClient, broker: string): Promise<never> {
+  async #heartbeat({ clock }: Runtime, client: RemotingClient, broker: string): Promise<never> {
     const body = heartbeatData.encode({
       ...heartbeatData.fallback(),
       clientID: `producer of ${broker}`,
@@ -188,7 +188,7 @@ export class MessageKinds {
     for (;;) {
       const beat = { code: brokerRequests.HEART_BEAT.code, body };
       await client.call(broker, beat).catch(() => undefined);
-      await sleep(clock, BEAT_MS);
+      await sleep(clock, HEARTBEAT_MS);
     }
   }
 
@@ -205,7 +205,7 @@ export class MessageKinds {
           bornTimestamp: clock.wallMs(),
         });
         this.#acknowledged.set(body, message);
-        // A third of the producers forget to tell how their transaction ended.
+        // A third of the producers do not report the end of their transaction.
         if (place !== undefined && random.below(3) > 0) {
           this.#end(client, load.broker, {
             ...place,
@@ -215,7 +215,7 @@ export class MessageKinds {
         }
         await sleep(clock, random.below(load.pauseMs));
       } catch {
-        // It may be stored or not: nothing was promised.
+        // The send failed: the message may or may not be stored.
         await sleep(clock, 5 + random.below(20 + load.pauseMs));
       }
     }
@@ -234,7 +234,7 @@ export class MessageKinds {
     });
   }
 
-  /** Without an answer, as clients do it. */
+  /** A oneway request, as real clients send it. */
   #end(client: RemotingClient, broker: string, end: End): void {
     const { code, request } = brokerRequests.END_TRANSACTION;
     const fields = request.encode({ producerGroup: PRODUCERS, msgId: '', ...end });
@@ -284,7 +284,7 @@ export class MessageKinds {
   }
 }
 
-/** What is there more than once. */
+/** The duplicates. */
 function repeatedIn(bodies: readonly string[]): string[] {
   const seen = new Set<string>();
   return [...new Set(bodies.filter((body) => seen.has(body) || !seen.add(body)))];

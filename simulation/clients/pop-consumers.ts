@@ -1,6 +1,6 @@
 /**
  * Producers and two POP groups, a plain and an ordered one, that acknowledge, forget and hand back
- * messages at random. They note every promise that a broker breaks.
+ * messages at random. They record every violated guarantee.
  */
 import { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
@@ -106,7 +106,7 @@ class Group {
 
 export class PopConsumers {
   readonly groups: readonly Group[] = [new Group(false), new Group(true)];
-  /** The bodies of the messages that producers were told are stored. */
+  /** Bodies of the acknowledged messages. */
   readonly sent: string[] = [];
 
   get broken(): string[] {

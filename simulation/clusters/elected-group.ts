@@ -3,11 +3,11 @@ import { clusterInfo } from '../../protocol/bodies/mod.ts';
 import { controllerRequests, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { GroupWatch } from '../checks/group-checker.ts';
+import { GroupChecker } from '../checks/group-checker.ts';
 import type { Demand } from '../checks/liveness.ts';
 import type { Placed } from '../checks/lost-messages.ts';
 import { follow, readAll, send } from '../clients/clients.ts';
-import type { RepeatingClient } from '../clients/idempotent-producer.ts';
+import type { IdempotentProducer } from '../clients/idempotent-producer.ts';
 import { isExpected } from '../faults/expected-exits.ts';
 import type { Host } from '../host.ts';
 import { Simulation } from '../simulation.ts';
@@ -33,7 +33,7 @@ type StartClients = (runtime: Runtime, broker: string) => void;
 
 export class ElectedGroup {
   readonly simulation: Simulation;
-  readonly watch = new GroupWatch(GROUP);
+  readonly watch = new GroupChecker(GROUP);
   readonly controllers: readonly Host[];
   readonly brokers: readonly Host[];
   readonly clients: readonly Host[];
@@ -51,7 +51,7 @@ export class ElectedGroup {
     startClients: StartClients = (runtime, broker) => this.#startClients(runtime, broker),
   ) {
     this.simulation = new Simulation(seed, { eventsATurn: 64 });
-    this.simulation.watch(() => this.watch.look());
+    this.simulation.watch(() => this.watch.check());
     const hosts = (names: readonly string[]): Host[] =>
       names.map((name) => this.simulation.host(name, { mayDieOf: isExpected }));
     const [names] = hosts(['names']);
@@ -73,7 +73,7 @@ export class ElectedGroup {
     });
   }
 
-  /** Clients that know nothing of the master: whoever takes messages has to keep them. */
+  /** These clients do not know the master: any broker that accepts a message must keep it. */
   #startClients(runtime: Runtime, broker: string): void {
     const load = { broker, queues: QUEUES, senders: 2, bodyBytesMax: 2000, pauseMs: 150 };
     send(runtime, load, (message) => this.acknowledged.push(message));
@@ -84,14 +84,14 @@ export class ElectedGroup {
   }
 
   /** One more client, which may send to any broker. */
-  startRepeating(client: RepeatingClient): void {
+  startRepeating(client: IdempotentProducer): void {
     const brokers = this.brokers.map(({ name }) => `${name}:10911`);
     this.simulation.host('repeating client').start((runtime) => {
       client.start(runtime, { brokers, queues: QUEUES, senders: 3 });
     });
   }
 
-  /** What becomes true soon after all troubles, once clients send no more. */
+  /** What must become true soon after the last fault, once clients stop sending. */
   agreement(): Demand[] {
     const asker = this.simulation.host('asker').boot();
     return [

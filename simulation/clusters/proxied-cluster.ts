@@ -1,4 +1,4 @@
-/** A simulated name server, brokers and two proxies, with short forms of what clients do. */
+/** A simulated name server, brokers and two proxies, with shortcuts for the calls of clients. */
 import { Admin, Consumer, type ConsumerOptions, Producer } from '../../client/mod.ts';
 import {
   type SubscriptionGroupConfig,

@@ -41,7 +41,7 @@ export function nameServerProgram(host: Host, settings: readonly string[] = []):
     assignments: settings,
   });
   return async (runtime) => {
-    // As an installation does; the files in it are the name server's own.
+    // An installation creates the folder; the name server creates the files in it.
     makeDurableFolder(runtime.disk, `${HOME}/namesrv`);
     await startNameServer(runtime, config);
   };

@@ -1,6 +1,6 @@
 /**
- * The clocks of a host. The monotonic one runs true; the wall clock may be off, run fast or slow,
- * and step.
+ * The clocks of a host. The monotonic clock is exact; the wall clock may have an offset, drift or
+ * jump.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
 import type { Process } from './process.ts';

@@ -4,7 +4,7 @@
  */
 import { webcrypto } from 'node:crypto';
 
-/** Kept for the simulator itself, whatever is set later. */
+/** The real function, for the simulator itself; the global one may be replaced. */
 export const nextLoopTurn = setImmediate;
 
 const ambient: readonly (readonly [object, string])[] = [

@@ -4,7 +4,7 @@
  */
 import type { Facts, Log } from '../../runtime/mod.ts';
 
-/** What a failure report shows. */
+/** Number of lines in a failure report. */
 const LINES_MAX = 200;
 
 export class History {
@@ -41,7 +41,7 @@ export class History {
   }
 }
 
-/** A log that adds to the history; `prefix` tells time and host. */
+/** A log that adds to the history; `prefix` gives the time and the host. */
 export function historyLog(history: History, prefix: () => string, facts: Facts = {}): Log {
   const add = (level: string, sentence: string, more?: Facts): void => {
     history.sentences.set(sentence, (history.sentences.get(sentence) ?? 0) + 1);

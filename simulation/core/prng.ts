@@ -1,8 +1,8 @@
 /**
  * Randomness by 32-bit integer arithmetic (sfc32), so that a seed means the same on every machine.
  *
- * Streams are independent by name: a draw more in one does not shift the others, and a new stream
- * does not change what a seed did before.
+ * Streams are independent by name: an extra draw in one does not affect the others, and adding a
+ * stream does not change the existing ones.
  */
 import { assert } from '../../runtime/mod.ts';
 

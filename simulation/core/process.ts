@@ -13,7 +13,7 @@ export class Process {
   readonly #ends: (() => void)[] = [];
   #alive = true;
   #pausedUntilUs = 0;
-  /** What becomes of the process when its code throws. */
+  /** Called when code of the process throws. */
   onThrow: (error: unknown) => void = (error) => {
     throw error;
   };
@@ -45,7 +45,7 @@ export class Process {
     return this.#pausedUntilUs > this.#scheduler.nowUs;
   }
 
-  /** Runs in this process, later while it is paused, never once it is dead. */
+  /** Schedules code of this process. A pause delays it; the end of the process cancels it. */
   after(delayUs: number, run: () => void): Scheduled {
     const event = { current: this.#scheduler.after(delayUs, () => step()) };
     const step = (): void => {
@@ -57,12 +57,12 @@ export class Process {
     return { cancel: () => event.current.cancel() };
   }
 
-  /** Nothing of it runs for a while; then it goes on with a state that may be out of date. */
+  /** Pauses the process. Afterwards its state may be out of date. */
   pause(durationUs: number): void {
     this.#pausedUntilUs = Math.max(this.#pausedUntilUs, this.nowUs + durationUs);
   }
 
-  /** What the system does when the process dies, for instance release its locks. */
+  /** Registers a clean-up for the end of the process, such as releasing its locks. */
   onEnd(run: () => void): void {
     this.#ends.push(run);
   }

@@ -59,7 +59,7 @@ export class Scheduler {
     }
   }
 
-  /** Lets time pass to `atUs` when nothing more happens until then. */
+  /** Advances time to `atUs`; no event may be due before that. */
   skipTo(atUs: number): void {
     this.#nowUs = Math.max(this.#nowUs, atUs);
   }

@@ -94,7 +94,9 @@ export class SimulatedDisk implements Disk {
     if (!this.#stored.faults.syncsNothing) node.sync();
   }
 
-  /** What is there when it begins is durable by its end, or before; what comes meanwhile may be. */
+  /**
+   * Names that exist at the start are durable by the end. Names added meanwhile may be durable too.
+   */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void {
     const { faults, prng } = this.#stored;
     if (!this.exists(folder)) throw notFound(`sync ${folder}`);

@@ -1,7 +1,6 @@
 /**
- * What is on the disk of a host. It outlives processes: what was written is there after a process
- * died, what was synced is there after the power went. Faults are set from outside and drawn from
- * the seed.
+ * The content of a host's disk. Written data survives the end of a process; synced data survives a
+ * power cut. Faults are set from outside and drawn from the seed.
  */
 import { DiskError, type DiskSpace } from '../../runtime/mod.ts';
 import type { Prng } from '../core/prng.ts';
@@ -12,23 +11,23 @@ import { ROOT, type Volume, type VolumeSizes, Volumes } from './volumes.ts';
 
 /** What is wrong with a disk; may be changed while it is in use. */
 export interface DiskFaults {
-  /** Nothing that takes space can be written; what has its space can be written again. */
+  /** No new space can be allocated; existing pages can still be overwritten. */
   full: boolean;
-  /** How long a sync takes: between these. */
+  /** Shortest and longest duration of a sync. */
   syncUsMin: number;
   syncUsMax: number;
-  /** How long a read takes that is not for the caller to wait for: between these. */
+  /** Shortest and longest duration of an asynchronous read. */
   readUsMin: number;
   readUsMax: number;
-  /** A sync says it is done and is not: for showing that a checker notices. */
+  /** Syncs report success but do nothing. Used to show that a check can fail. */
   syncsNothing: boolean;
   /** Every sync fails, and what it covered is not durable. */
   syncFails: boolean;
-  /** What a power cut leaves of what was not synced; drawn anew each time when absent. */
+  /** How much unsynced data survives a power cut; if absent, random each time. */
   survival: Survival | undefined;
 }
 
-/** What one process leaves, the next one on the same host finds. */
+/** Shared by the successive processes of a host. */
 export class StoredDisk {
   readonly faults: DiskFaults;
   readonly prng: Prng;
@@ -86,7 +85,7 @@ export class StoredDisk {
     return this.faults.full ? 0 : Math.max(0, totalBytes - usedPages * PAGE_BYTES);
   }
 
-  /** Mounted at every start: no power cut takes the folder. */
+  /** A mount point exists at every start, also after a power cut. */
   #mount(folder: string): void {
     this.makeFolder(folder);
     for (let path = folder; path !== ''; path = path.slice(0, path.lastIndexOf('/'))) {

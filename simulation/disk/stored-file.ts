@@ -1,14 +1,14 @@
 /**
  * The content of a simulated file, twice: what processes see (`cached`) and what a power cut leaves
- * (`durable`). A sync makes durable what was written before it began. At a power cut, of what was
- * not synced each sector survives or not.
+ * (`durable`). A sync makes durable what was written before it began. At a power cut, each unsynced
+ * sector may survive or be lost.
  *
  * Both are sparse: pages that were never written read as zeros and take no space.
  */
 import type { Prng } from '../core/prng.ts';
 
 export const PAGE_BYTES = 4096;
-/** What a disk writes whole or not at all. */
+/** The size that a disk writes atomically. */
 const SECTOR_BYTES = 512;
 
 type Pages = Map<number, Buffer>;
@@ -18,10 +18,10 @@ interface Span {
   to: number;
 }
 
-/** What a sync that began will have made durable when it ends. */
+/** The data that a running sync makes durable. */
 export interface Snapshot {
   readonly bytes: number;
-  /** Pages from here on were cut off before what was written since. */
+  /** The file was truncated to this size before the writes in `parts`. */
   readonly cutAtBytes: number;
   readonly parts: readonly {
     readonly page: number;
@@ -30,7 +30,7 @@ export interface Snapshot {
   }[];
 }
 
-/** What of the unsynced writes a power cut leaves: nothing, all, or a part of the sectors. */
+/** How many unsynced sectors survive a power cut: none, all or some. */
 export type Survival = 'none' | 'all' | 'some';
 
 export class StoredFile {
@@ -130,25 +130,25 @@ export class StoredFile {
     return snapshot;
   }
 
-  /** Makes durable what `snapshot` holds, and what syncs began before it that nobody saw end. */
+  /** Makes `snapshot` durable, and also the snapshots of earlier syncs that never ended. */
   endSync(snapshot: Snapshot): void {
-    // Gone when the power went first.
+    // A power cut has dropped the snapshot.
     if (!this.#syncing.has(snapshot)) return;
     for (const earlier of this.#syncing) {
       this.#syncing.delete(earlier);
       this.#cutDurable(earlier.cutAtBytes);
-      for (const { page, from, bytes } of earlier.parts) this.#harden(page, from, bytes);
+      for (const { page, from, bytes } of earlier.parts) this.#makeDurable(page, from, bytes);
       this.#durableBytes = earlier.bytes;
       if (earlier === snapshot) return;
     }
   }
 
-  /** The disk refused: the system takes the pages for clean all the same, and never writes them. */
+  /** A failed sync: the kernel still marks the pages as clean, and never writes them. */
   failSync(snapshot: Snapshot): void {
     this.#syncing.delete(snapshot);
   }
 
-  /** The power went: what was not synced survives as `survival` and the seed say. */
+  /** A power cut: `survival` and the seed decide which unsynced data survives. */
   crash(prng: Prng, survival: Survival): void {
     const survives = (): boolean =>
       survival === 'all' || (survival === 'some' && prng.chance(1, 2));
@@ -162,7 +162,7 @@ export class StoredFile {
       for (const { page, from, bytes } of parts) {
         for (const [start, end] of sectors(from, bytes.length)) {
           if (!survives()) continue;
-          this.#harden(page, start, bytes.subarray(start - from, end - from));
+          this.#makeDurable(page, start, bytes.subarray(start - from, end - from));
           reached = Math.max(reached, Math.min(page * PAGE_BYTES + end, dirty.bytes));
         }
       }
@@ -176,7 +176,7 @@ export class StoredFile {
     this.#cached = new Map([...this.#durable].map(([index, page]) => [index, Buffer.from(page)]));
   }
 
-  #harden(index: number, from: number, bytes: Buffer): void {
+  #makeDurable(index: number, from: number, bytes: Buffer): void {
     let page = this.#durable.get(index);
     if (page === undefined) {
       page = Buffer.alloc(PAGE_BYTES);

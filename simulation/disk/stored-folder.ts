@@ -1,14 +1,14 @@
 /**
  * The names in a simulated folder, twice: as processes see them and as a power cut leaves them. A
- * change of names is durable once its folder is synced; of the changes since, a power cut leaves
- * the first few.
+ * change of names is durable once its folder is synced; a power cut keeps only the first few of the
+ * later changes.
  */
 import type { Prng } from '../core/prng.ts';
 import type { StoredFile, Survival } from './stored-file.ts';
 
 export type StoredNode = StoredFile | StoredFolder;
 
-/** One step that happens whole or not at all: a rename is two parts. */
+/** An atomic change; a rename has two parts. */
 interface Change {
   readonly parts: readonly {
     readonly folder: StoredFolder;
@@ -42,7 +42,7 @@ export class StoredFolder {
     this.#note({ parts: [{ folder: this, name, node: undefined }], isDurable: false });
   }
 
-  /** Takes the place of what is called `newName` in `to`. */
+  /** Replaces the entry `newName` in `to`, if there is one. */
   rename(name: string, to: StoredFolder, newName: string): void {
     const node = this.#entries.get(name);
     if (node === undefined) return;
@@ -62,7 +62,7 @@ export class StoredFolder {
   }
 
   sync(): void {
-    for (const change of this.#changes) harden(change);
+    for (const change of this.#changes) makeDurable(change);
     this.#changes = [];
   }
 
@@ -72,11 +72,11 @@ export class StoredFolder {
     else this.#durable.set(name, node);
   }
 
-  /** The power went, here and in all below. */
+  /** Applies a power cut to this folder and everything in it. */
   crash(prng: Prng, survival: Survival): void {
     const count = this.#changes.length;
     const kept = survival === 'some' ? prng.below(count + 1) : survival === 'all' ? count : 0;
-    for (const change of this.#changes.slice(0, kept)) harden(change);
+    for (const change of this.#changes.slice(0, kept)) makeDurable(change);
     this.#changes = [];
     this.#entries = new Map(this.#durable);
     for (const node of this.#durable.values()) node.crash(prng, survival);
@@ -88,7 +88,7 @@ export class StoredFolder {
   }
 }
 
-function harden(change: Change): void {
+function makeDurable(change: Change): void {
   if (change.isDurable) return;
   change.isDurable = true;
   for (const { folder, name, node } of change.parts) folder.settle(name, node);

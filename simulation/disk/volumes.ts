@@ -1,4 +1,4 @@
-/** The room on the disks of a machine: one is at the root, others may be mounted on folders. */
+/** The space on the disks of a machine: one is at the root, others may be mounted on folders. */
 import type { StoredNode } from './stored-folder.ts';
 
 export const ROOT = '/';
@@ -34,7 +34,7 @@ export class Volumes {
       const nested = this.#volumes.filter(
         ({ folder }) => folder !== volume.folder && isWithin(folder, volume.folder),
       );
-      // Those come first: what they have is counted already.
+      // Nested volumes come first, so their pages are already counted.
       const elsewhere = nested.reduce((sum, { usedPages }) => sum + usedPages, 0);
       volume.usedPages = (find(volume.folder)?.pages ?? 0) - elsewhere;
     }

@@ -1,6 +1,6 @@
 /**
- * How a process may end by itself: it cannot start for want of space, or a sync failed, after which
- * nobody knows what the disk holds. Whatever else it ends with is a bug.
+ * A process may exit by itself for two reasons: the disk is too full to start, or a sync failed, so
+ * that the content of the disk is unknown. Any other exit is a bug.
  */
 import { AssertionError, DiskError } from '../../runtime/mod.ts';
 

@@ -1,6 +1,6 @@
 /**
- * Lets things go wrong during a simulation, as its seed draws them. The seed first draws which kinds
- * of trouble exist at all: runs without most kinds dig deeper into the rest.
+ * Injects random faults into a simulation. The seed first chooses which kinds of fault occur at
+ * all, because a run with few kinds tests those more deeply.
  */
 
 import type { Prng } from '../core/prng.ts';
@@ -9,15 +9,15 @@ import type { Simulation } from '../simulation.ts';
 import { faults, type Target, type Trouble } from './faults.ts';
 
 interface Kinds {
-  /** Always among the kinds that exist. */
+  /** Kinds that occur in every seed. */
   readonly always: readonly Trouble[];
-  /** Each exists in half of the seeds. */
+  /** Kinds that occur in half of the seeds. */
   readonly sometimes: readonly Trouble[];
   readonly durationMs: number;
 }
 
-/** Lets `durationMs` pass, something going wrong with the host every second or so; says what did. */
-export async function trouble(target: Target & Kinds): Promise<Trouble[]> {
+/** Runs for `durationMs` with a fault on the host about every second; returns the faults. */
+export async function injectFaults(target: Target & Kinds): Promise<Trouble[]> {
   const { simulation, durationMs } = target;
   const prng = simulation.prng.stream('trouble');
   const kinds = drawKinds(target, prng);
@@ -38,26 +38,25 @@ export async function trouble(target: Target & Kinds): Promise<Trouble[]> {
 
 export interface EveryHost extends Kinds {
   readonly simulation: Simulation;
-  /** Each has its own troubles, at the same time as the others. */
+  /** Each gets its own faults, at the same time as the others. */
   readonly hosts: readonly Host[];
-  /** Machines without troubles of their own, which may be cut off from those hosts. */
+  /** Machines without faults of their own, which may be cut off from those hosts. */
   readonly clients: readonly string[];
 }
 
-export interface Strike {
+export interface InjectedFault {
   readonly host: string;
   readonly kind: Trouble;
 }
 
 /**
- * Lets `durationMs` pass while any of the hosts is in trouble, or several at once, and partitions
- * cut any two of them off from each other. Afterwards all is well: what was broken is whole, and
- * what was down has been started.
+ * Runs for `durationMs` with faults on any of the hosts, also on several at once, and partitions
+ * between any two. Afterwards all faults have ended and all hosts have been started.
  */
-export async function troubleEverywhere(options: EveryHost): Promise<Strike[]> {
+export async function injectFaultsEverywhere(options: EveryHost): Promise<InjectedFault[]> {
   const { simulation, hosts, clients, durationMs } = options;
   const kinds = drawKinds(options, simulation.prng.stream('trouble'));
-  const strikes: Strike[] = [];
+  const strikes: InjectedFault[] = [];
   const ends = new Set<() => void>();
   let isOver = false;
   for (const host of hosts) {

@@ -1,4 +1,4 @@
-/** What can go wrong with a host, one row each: how it begins, how long it lasts, how it ends. */
+/** The faults of a host, one row each: how it begins, how long it lasts, how it ends. */
 
 import type { Prng } from '../core/prng.ts';
 import type { Host } from '../host.ts';
@@ -20,14 +20,14 @@ export type Trouble =
 export interface Target {
   readonly simulation: Simulation;
   readonly host: Host;
-  /** Who loses touch with the host in a partition. */
+  /** The hosts that a partition separates from this one. */
   readonly peers: readonly string[];
 }
 
 interface Fault {
-  /** Between these; absent: it needs no end. */
+  /** Shortest and longest duration; absent if the fault needs no end. */
   readonly lastsMs?: readonly [number, number];
-  /** Returns what ends it. */
+  /** Returns a function that ends the fault. */
   readonly begin: (target: Target, prng: Prng) => (() => void) | undefined;
 }
 
@@ -92,7 +92,7 @@ export const faults: Readonly<Record<Trouble, Fault>> = {
     begin: ({ simulation, host, peers }, prng) =>
       simulation.network.partition(prng.pick(peers), host.name, prng.chance(1, 3)),
   },
-  /** From all others; perhaps it still hears them, or they hear it. */
+  /** Cuts the host off from all others, possibly in one direction only. */
   isolation: {
     lastsMs: [300, 4_000],
     begin({ simulation: { network }, host: { name }, peers }, prng) {
@@ -126,7 +126,7 @@ export const faults: Readonly<Record<Trouble, Fault>> = {
   },
 };
 
-/** Unless its supervisor was faster. */
+/** Starts the host, unless it was already restarted. */
 function start(host: Host): void {
   if (!host.isRunning) host.restart();
 }

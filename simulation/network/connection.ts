@@ -1,6 +1,6 @@
 /**
- * A simulated connection: two ends, a pipe each way. What the ends are told and when follows the
- * contract in `runtime/network.ts`; how ends die follows what kernels do.
+ * A simulated connection: two ends, a pipe each way. Its events follow the contract in
+ * `runtime/network.ts`; it closes and resets as a kernel does.
  */
 import {
   type Address,
@@ -70,11 +70,11 @@ export class SimulatedConnection implements Connection {
   readonly #input: Pipe;
   #events: ConnectionEvents | undefined;
   #isPaused = false;
-  /** Closed here: the owner is told of nothing but the end. */
+  /** Closed at this end: the owner gets only the close event. */
   #isClosed = false;
   #hasPeerEnded = false;
   #isOver = false;
-  #isToldOfEnd = false;
+  #isEndReported = false;
   #error: Error | undefined;
   #linger: Scheduled | undefined;
 
@@ -90,12 +90,12 @@ export class SimulatedConnection implements Connection {
     this.receiver = this.#makeReceiver();
   }
 
-  /** Tells `events` from now on. */
+  /** Reports to `events` from now on. */
   start(events: ConnectionEvents): void {
     this.#events = events;
     this.#input.resume();
     // It may have broken before its owner knew of it.
-    if (this.#isOver) this.#tellOfEnd();
+    if (this.#isOver) this.#reportEnd();
   }
 
   handTo(events: ConnectionEvents): void {
@@ -142,7 +142,7 @@ export class SimulatedConnection implements Connection {
     this.#finish(undefined);
   }
 
-  /** Both ends learn that it broke; what was on its way is lost in part. */
+  /** Resets both ends; some bytes in flight are lost. */
   reset(): void {
     this.#output.abandon(true);
     this.#input.abandon(true);
@@ -156,7 +156,7 @@ export class SimulatedConnection implements Connection {
     else this.#output.abandon(this.#input.unreadBytes > 0 || this.#network.prng.chance(1, 2));
   }
 
-  /** From the output pipe: lent buffers are their owner's again. */
+  /** Called by the output pipe: the owner may reuse its lent buffers. */
   left(): void {
     this.process.after(0, () => {
       if (this.#isOver) return;
@@ -166,7 +166,7 @@ export class SimulatedConnection implements Connection {
     });
   }
 
-  /** From the output pipe: the far end is gone. */
+  /** Called by the output pipe: the far end is gone. */
   refused(): void {
     this.process.after(this.#network.delayUs(), () => this.#finish(this.#broken()));
   }
@@ -190,7 +190,7 @@ export class SimulatedConnection implements Connection {
     return this.#isOver || !process.alive ? 'gone' : 'there';
   }
 
-  /** The peer ended: so do we, once what was written has left. */
+  /** The peer closed: close this end too, after its output is sent. */
   #onEnd(): void {
     this.#hasPeerEnded = true;
     this.#output.end();
@@ -208,13 +208,13 @@ export class SimulatedConnection implements Connection {
     this.#error = error;
     this.#linger?.cancel();
     this.#network.remove(this);
-    this.#tellOfEnd();
+    this.#reportEnd();
   }
 
-  #tellOfEnd(): void {
+  #reportEnd(): void {
     this.process.after(0, () => {
-      if (this.#isToldOfEnd || this.#events === undefined) return;
-      this.#isToldOfEnd = true;
+      if (this.#isEndReported || this.#events === undefined) return;
+      this.#isEndReported = true;
       this.#events.onClose(this.#error);
     });
   }

@@ -69,7 +69,7 @@ interface Caller {
   reject(error: NetworkError): void;
 }
 
-/** One attempt to connect, sent again while nothing comes back. */
+/** One attempt to connect; it is retransmitted until there is an answer. */
 class Dial {
   readonly #network: SharedNetwork;
   readonly #place: Place;
@@ -94,7 +94,7 @@ class Dial {
     process.after(caller.timeoutMs * 1000, () => {
       this.#fail(caller, 'TimedOut', `no answer within ${caller.timeoutMs} ms`);
     });
-    this.#knock(caller, to);
+    this.#attempt(caller, to);
   }
 
   #fail(caller: Caller, code: NetworkError['code'], reason: string): void {
@@ -104,14 +104,14 @@ class Dial {
     caller.reject(new NetworkError(code, message));
   }
 
-  #knock(caller: Caller, to: Machine): void {
+  #attempt(caller: Caller, to: Machine): void {
     const network = this.#network;
     const { machine: from, process } = this.#place;
     network.scheduler.after(network.delayUs(), () => {
       if (this.#isOver || !process.alive) return;
       if (!network.reaches(from, to) || !network.reaches(to, from)) {
         network.scheduler.after(network.prng.between(RETRY_US / 2, RETRY_US), () => {
-          if (!this.#isOver && process.alive) this.#knock(caller, to);
+          if (!this.#isOver && process.alive) this.#attempt(caller, to);
         });
         return;
       }
@@ -122,11 +122,11 @@ class Dial {
         );
         return;
       }
-      this.#meet(caller, bound, to);
+      this.#establish(caller, bound, to);
     });
   }
 
-  #meet(caller: Caller, bound: Bound, to: Machine): void {
+  #establish(caller: Caller, bound: Bound, to: Machine): void {
     const network = this.#network;
     const near = {
       ...this.#place,

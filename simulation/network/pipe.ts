@@ -1,7 +1,7 @@
 /**
  * One direction of a simulated connection. Bytes keep their order; where they are cut and when they
- * arrive is drawn from the seed. What fits the window has left its sender; the rest is lent, and
- * must not change before it has left.
+ * arrive is drawn from the seed. Bytes that fit into the window are copied at once. The rest stays
+ * in the sender's buffer, which must not change until it is sent.
  */
 import { assert } from '../../runtime/mod.ts';
 import type { Scheduled } from '../core/scheduler.ts';
@@ -10,7 +10,7 @@ import type { SharedNetwork } from './shared-network.ts';
 /** Bytes that the kernels and the network between them take before a sender must wait. */
 const WINDOW_BYTES = 128 * 1024;
 const DELIVERY_BYTES_MAX = 64 * 1024;
-/** What does not get through is sent again after about this long. */
+/** Lost bytes are sent again after about this long. */
 const RESEND_US = 100_000;
 /**
  * Delivered buffers are filled with this afterwards, so that code which keeps one fails its test.
@@ -39,7 +39,7 @@ export interface Receiver {
 }
 
 export interface Sender {
-  /** All lent buffers are their owner's again. */
+  /** The sender may reuse all lent buffers. */
   left(): void;
   /** The far end takes nothing more. */
   refused(): void;
@@ -93,14 +93,14 @@ export class Pipe {
     return false;
   }
 
-  /** No more will be written. What is lent still leaves. */
+  /** No more will be written. Lent bytes are still sent. */
   end(): void {
     if (this.#tail !== 'open') return;
     this.#tail = 'end';
     this.#deliverAt(this.#arrivalUs());
   }
 
-  /** What has not left is lost; what has left arrives, or a part of it when `broken`. */
+  /** Drops unsent bytes. Sent bytes still arrive; if `broken`, only a part of them. */
   abandon(broken: boolean): void {
     this.#lent = [];
     this.#lentBytes = 0;
@@ -113,7 +113,7 @@ export class Pipe {
     this.#deliverAt(this.#arrivalUs());
   }
 
-  /** Nothing more comes through, and nobody is told. */
+  /** Drops all further bytes silently. */
   vanish(): void {
     this.#isOver = true;
     this.#lent = [];

@@ -1,7 +1,4 @@
-/**
- * What connects the simulated hosts, shared by all of them: who listens where, which connections
- * there are, how long bytes travel and between whom they do not get through.
- */
+/** The network that all simulated hosts share: listeners, connections, delays and partitions. */
 import type { Connection, ConnectionEvents } from '../../runtime/mod.ts';
 import type { Prng } from '../core/prng.ts';
 import type { Process } from '../core/process.ts';
@@ -9,12 +6,12 @@ import type { Scheduler } from '../core/scheduler.ts';
 
 /** How bad the network is; a seed draws it, a test may change it while it is in use. */
 export interface NetworkFaults {
-  /** How long bytes travel: between these. */
+  /** Shortest and longest delay of bytes. */
   delayUsMin: number;
   delayUsMax: number;
-  /** Of 100 writes, how many are kept by the sender for a while though there was room. */
+  /** Percentage of writes that stay with the sender for a while, although the window has room. */
   lendPercent: number;
-  /** Of 100 deliveries, how many bring a few bytes only. */
+  /** Percentage of deliveries that bring only a few bytes. */
   cutPercent: number;
 }
 
@@ -30,7 +27,7 @@ export interface Bound {
   readonly accept: (connection: Connection) => ConnectionEvents;
 }
 
-/** Where a process is: what the network must know of it. */
+/** A process and its machine. */
 export interface Place {
   readonly machine: Machine;
   readonly process: Process;
@@ -39,7 +36,7 @@ export interface Place {
 const PORT_MIN = 32_768;
 const ANY_ADDRESS = /^(?:0\.0\.0\.0|::|127\..*|localhost|::1)$/;
 
-/** A connection as far as the network can break it. */
+/** The methods with which the network breaks a connection. */
 export interface Breakable {
   readonly process: Process;
   /** Both ends learn that it broke. */
@@ -55,7 +52,7 @@ export class SharedNetwork {
   readonly #machines: Machine[] = [];
   readonly #bound = new Map<string, Bound>();
   readonly #connections = new Set<Breakable>();
-  /** `from>to` of machines between which nothing gets through, and how many cuts say so. */
+  /** Number of active partitions for each direction `from>to`. */
   readonly #cuts = new Map<string, number>();
   #nextPort = PORT_MIN;
 
@@ -76,8 +73,8 @@ export class SharedNetwork {
   }
 
   /**
-   * Nothing gets from `from` to `to`, nor back unless `oneWay`, until `heal` or the answer is
-   * called.
+   * Blocks traffic from `from` to `to`, and back unless `oneWay`. `heal` or the returned function
+   * ends the partition.
    */
   partition(from: string, to: string, oneWay = false): () => void {
     const ways = oneWay ? [`${from}>${to}`] : [`${from}>${to}`, `${to}>${from}`];
@@ -136,7 +133,7 @@ export class SharedNetwork {
     this.#connections.delete(connection);
   }
 
-  /** The process at `place` died: its machine, if it is up, ends what the process had open. */
+  /** The process at `place` died: if its machine is up, it closes the sockets of the process. */
   end(process: Process, machineDied: boolean): void {
     for (const connection of this.#connections) {
       if (connection.process === process) connection.die(machineDied);

@@ -1,7 +1,7 @@
 /**
- * Two name servers, two brokers, and clients of all of them, while any of the four servers is in
- * trouble or several are. What brokers acknowledged must be readable in the end; and once all is
- * well again, every server must serve within `PROGRESS_MS_MAX`.
+ * Two name servers, two brokers, and clients of all of them, with faults on one or several of the
+ * four servers. What brokers acknowledged must be readable in the end; and after the last fault,
+ * every server must serve within `PROGRESS_MS_MAX`.
  */
 import { clusterInfo } from '../../protocol/bodies/mod.ts';
 import { nameServerRequests } from '../../protocol/mod.ts';
@@ -12,7 +12,7 @@ import { follow, readAll, send } from '../clients/clients.ts';
 import { brokerProgram, nameServerProgram } from '../clusters/servers.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { type Strike, troubleEverywhere } from '../faults/fault-injector.ts';
+import { type InjectedFault, injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import type { Host } from '../host.ts';
 import { Simulation } from '../simulation.ts';
@@ -31,7 +31,7 @@ export interface ClusterPlan {
   readonly seed: number;
   readonly always: readonly Trouble[];
   readonly sometimes: readonly Trouble[];
-  /** A host that is not started again: a test that the checker notices. */
+  /** A host that is not restarted. Used to show that the check can fail. */
   readonly staysDown?: string;
 }
 
@@ -39,13 +39,13 @@ export interface ClusterOutcome {
   /** Broken promises and demands that were not met, each as a sentence. */
   readonly broken: readonly string[];
   readonly acknowledged: number;
-  readonly strikes: readonly Strike[];
+  readonly strikes: readonly InjectedFault[];
   readonly fingerprint: string;
   /** The end of the history, for a report. */
   readonly lines: readonly string[];
 }
 
-/** What the clients of one broker were told. */
+/** The messages that the clients of one broker know of. */
 interface Ledger {
   readonly broker: string;
   readonly acknowledged: Placed[];
@@ -58,7 +58,7 @@ export async function clusterInTrouble(plan: ClusterPlan): Promise<ClusterOutcom
   const servers = startServers(simulation);
   const ledgers = BROKERS.map((broker) => ({ broker, acknowledged: [], seen: [] }));
   const clients = startClients(simulation, ledgers);
-  const strikes = await troubleEverywhere({
+  const strikes = await injectFaultsEverywhere({
     simulation,
     hosts: servers,
     clients: clients.map(({ name }) => name),

@@ -1,18 +1,18 @@
 /**
- * A group of three brokers whose master is elected by three controllers, all in trouble. What any
- * master acknowledged must be in the log of the master in the end, and what consumers saw must still
- * be there. At every moment the rules of `group-invariants.ts` hold.
+ * A group of three brokers whose master is elected by three controllers, with faults on all of
+ * them. What any master acknowledged must be in the log of the master in the end, and what
+ * consumers saw must still be there. At every moment the rules of `group-invariants.ts` hold.
  */
 
 import { unmetDemands } from '../checks/liveness.ts';
 import { brokenPromises } from '../checks/lost-messages.ts';
-import type { RepeatingClient } from '../clients/idempotent-producer.ts';
+import type { IdempotentProducer } from '../clients/idempotent-producer.ts';
 import { ElectedGroup } from '../clusters/elected-group.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
-import { troubleEverywhere } from '../faults/fault-injector.ts';
+import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 
-/** Time to recover from all troubles. */
+/** Time to recover after the last fault. */
 const LIMIT_MS = 20_000;
 const sometimes: readonly Trouble[] = [
   'kill',
@@ -33,19 +33,19 @@ export interface Outcome {
   readonly lines: readonly string[];
 }
 
-/** Lets the group live through one seed. `more` are settings of the brokers. */
+/** Runs the group with one seed. `more` are settings of the brokers. */
 export async function live(
   seed: number,
   more: readonly string[] = [],
-  repeating?: RepeatingClient,
+  repeating?: IdempotentProducer,
 ): Promise<Outcome> {
   using _ = forbidGlobals();
   const group = new ElectedGroup(seed, more);
   if (repeating !== undefined) group.startRepeating(repeating);
   const { acknowledged, brokers, clients, controllers, seen, simulation, watch } = group;
-  // Some groups get into trouble before their first election.
+  // Some groups get faults before their first election.
   await simulation.run(simulation.prng.pick([100, 1_000, 3_000]));
-  await troubleEverywhere({
+  await injectFaultsEverywhere({
     simulation,
     hosts: [...controllers, ...brokers],
     clients: ['names'],

@@ -8,7 +8,7 @@ import { readAll, send } from '../clients/clients.ts';
 import { brokerProgram, nameServerProgram } from '../clusters/servers.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { troubleEverywhere } from '../faults/fault-injector.ts';
+import { injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import type { Host } from '../host.ts';
 import { replay, slices } from '../seeds.ts';
@@ -53,7 +53,7 @@ async function failOver(seed: number, copies: number): Promise<Group> {
   const acknowledged: Placed[] = [];
   const producer = produce(simulation, 'master', acknowledged);
   await simulation.run(12_000);
-  await troubleEverywhere({
+  await injectFaultsEverywhere({
     simulation,
     hosts: [master, slave],
     clients: ['names'],

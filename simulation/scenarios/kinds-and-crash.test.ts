@@ -32,12 +32,15 @@ const all = [...kinds, 'handed back', 'asked'];
 test.each([
   ['kill', 'ASYNC_FLUSH'],
   ['power cut', 'SYNC_FLUSH'],
-] as const)('after each %s every message becomes what was promised', async (trouble, flush) => {
-  const { complaints, reached } = await search((seed) => crash(seed, flush, trouble), 8);
-  expect(complaints).toEqual([]);
-  expect(all.filter((what) => (reached.get(what) ?? 0) < 20)).toEqual([]);
-  expect(reached.get('repeated commits')).toBe(0);
-});
+] as const)(
+  'after each %s every message becomes what was promised',
+  async (injectFaults, flush) => {
+    const { complaints, reached } = await search((seed) => crash(seed, flush, injectFaults), 8);
+    expect(complaints).toEqual([]);
+    expect(all.filter((what) => (reached.get(what) ?? 0) < 20)).toEqual([]);
+    expect(reached.get('repeated commits')).toBe(0);
+  },
+);
 
 test('a new master finishes what the former ones began', async () => {
   const { complaints, reached } = await search(failover, 8);

@@ -1,4 +1,4 @@
-/** Messages of every kind on a broker, or a group of them, in trouble. */
+/** Messages of every kind on a broker or a broker group with faults. */
 
 import { unmetDemands } from '../checks/liveness.ts';
 import {
@@ -10,7 +10,7 @@ import {
 import { ElectedGroup } from '../clusters/elected-group.ts';
 import { brokerProgram, SMALL_FILES } from '../clusters/servers.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { trouble, troubleEverywhere } from '../faults/fault-injector.ts';
+import { injectFaults, injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { Simulation } from '../simulation.ts';
 
@@ -44,7 +44,7 @@ export async function crash(
   const messages = new MessageKinds();
   const clients = simulation.host('clients');
   clients.start((runtime) => messages.start(runtime, { broker: BROKER, ...LOAD }));
-  await trouble({
+  await injectFaults({
     simulation,
     host: broker,
     peers: ['clients'],
@@ -61,7 +61,7 @@ export async function crash(
   return { ...outcome, stuck: [], lines: simulation.history.lines };
 }
 
-/** Three brokers; whoever is elected has to finish what others began. */
+/** Three brokers; a new master must finish the work of the earlier ones. */
 export async function failover(seed: number): Promise<Outcome> {
   const messages = new MessageKinds();
   const group = new ElectedGroup(seed, SHORT_WAITS, (runtime, broker) =>
@@ -69,7 +69,7 @@ export async function failover(seed: number): Promise<Outcome> {
   );
   const { brokers, clients, simulation } = group;
   await simulation.run(3000);
-  await troubleEverywhere({
+  await injectFaultsEverywhere({
     simulation,
     hosts: brokers,
     clients: ['names'],

@@ -5,7 +5,7 @@ import { PopConsumers } from '../clients/pop-consumers.ts';
 import { ElectedGroup } from '../clusters/elected-group.ts';
 import { brokerProgram, SMALL_FILES } from '../clusters/servers.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { trouble, troubleEverywhere } from '../faults/fault-injector.ts';
+import { injectFaults, injectFaultsEverywhere } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { replay, seeds } from '../seeds.ts';
 import { Simulation } from '../simulation.ts';
@@ -26,7 +26,7 @@ function crashes(kind: Trouble, flush: string): Life {
     const host = simulation.host('broker', { mayDieOf: isExpected });
     host.start(brokerProgram(host, [`flushDiskType=${flush}`, ...SMALL_FILES, ...settings]));
     simulation.host('clients').start((runtime) => consumers.start(runtime, 'broker:10911'));
-    await trouble({
+    await injectFaults({
       simulation,
       host,
       peers: ['clients'],
@@ -44,7 +44,7 @@ const failovers: Life = async (seed, consumers) => {
     consumers.start(runtime, broker),
   );
   await simulation.run(3000);
-  await troubleEverywhere({
+  await injectFaultsEverywhere({
     simulation,
     hosts: brokers,
     clients: ['names'],

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { RepeatingClient } from '../clients/idempotent-producer.ts';
+import { IdempotentProducer } from '../clients/idempotent-producer.ts';
 import { replay, seeds, slices } from '../seeds.ts';
 import { live } from './elected-master.ts';
 import { repeatsAndCrash } from './repeats-and-crash.ts';
@@ -9,11 +9,11 @@ test.each([
   ['power cut', 'SYNC_FLUSH'],
 ] as const)(
   'after each %s, a message that was sent again and again is there once',
-  async (trouble, flush) => {
+  async (injectFaults, flush) => {
     const complaints: string[] = [];
     let repeats = 0;
     for (const seed of seeds(25)) {
-      const outcome = await repeatsAndCrash(seed, flush, trouble);
+      const outcome = await repeatsAndCrash(seed, flush, injectFaults);
       repeats += outcome.repeats;
       expect(outcome.acknowledged, replay(seed)).toBeGreaterThan(0);
       if (outcome.broken.length === 0) continue;
@@ -28,7 +28,7 @@ test.each([
 test('the checker can tell: where nobody asks for once, messages are there several times', async () => {
   const broken: string[] = [];
   for (const seed of [1, 2, 3]) {
-    const client = new RepeatingClient({ asksForOnce: false });
+    const client = new IdempotentProducer({ asksForOnce: false });
     broken.push(...(await repeatsAndCrash(seed, 'ASYNC_FLUSH', 'kill', client)).broken);
   }
   expect(broken.join('\n')).toMatch(/acknowledged, is there \d times/);
@@ -40,7 +40,7 @@ test.each(slices(30, 10))(
     const complaints: string[] = [];
     let repeats = 0;
     for (const seed of slice) {
-      const client = new RepeatingClient();
+      const client = new IdempotentProducer();
       const { broken, lines } = await live(seed, [], client);
       repeats += client.repeats;
       if (broken.length === 0) continue;

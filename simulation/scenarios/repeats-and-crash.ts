@@ -1,13 +1,16 @@
-/** Messages that are sent again and again, to one broker in trouble: in the end each is there once. */
+/**
+ * Idempotent messages are sent repeatedly to one broker with faults. In the end each is stored
+ * once.
+ */
 
 import { unmetDemands } from '../checks/liveness.ts';
 import { brokenPromises } from '../checks/lost-messages.ts';
 import { readAll } from '../clients/clients.ts';
-import { RepeatingClient } from '../clients/idempotent-producer.ts';
+import { IdempotentProducer } from '../clients/idempotent-producer.ts';
 import { brokerProgram, SMALL_FILES } from '../clusters/servers.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { trouble } from '../faults/fault-injector.ts';
+import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { Simulation } from '../simulation.ts';
 
@@ -26,7 +29,7 @@ export async function repeatsAndCrash(
   seed: number,
   flush: 'SYNC_FLUSH' | 'ASYNC_FLUSH',
   kind: Trouble,
-  client: RepeatingClient = new RepeatingClient(),
+  client: IdempotentProducer = new IdempotentProducer(),
 ): Promise<RepeatsOutcome> {
   using _ = forbidGlobals();
   const simulation = new Simulation(seed);
@@ -37,7 +40,7 @@ export async function repeatsAndCrash(
   producer.start((runtime) => {
     client.start(runtime, { brokers: [BROKER], queues: QUEUES, senders: 4 });
   });
-  await trouble({
+  await injectFaults({
     simulation,
     host: broker,
     peers: ['producer'],

@@ -1,6 +1,6 @@
 /**
- * A producer and consumers against one broker in trouble: what was acknowledged must be readable in
- * the end, at the place that was told, and what consumers saw must not have changed.
+ * A producer and consumers against one broker with faults. In the end each acknowledged message
+ * must be readable at the offset in its answer, and received messages must not have changed.
  */
 
 import { brokenPromises, type Placed } from '../checks/lost-messages.ts';
@@ -9,7 +9,7 @@ import { brokerProgram } from '../clusters/servers.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { Prng } from '../core/prng.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { trouble } from '../faults/fault-injector.ts';
+import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import type { NetworkFaults } from '../network/shared-network.ts';
 import { Simulation } from '../simulation.ts';
@@ -62,7 +62,7 @@ export async function sendAndCrash(plan: Plan): Promise<Outcome> {
     }
   });
 
-  const happened = await trouble({
+  const happened = await injectFaults({
     simulation,
     host: broker,
     peers: ['producer', 'consumer'],

@@ -1,8 +1,8 @@
 /**
- * A store on a machine in trouble, without a broker around it: appends as fast as turns go, and at
- * each start everything that was confirmed is looked for, in its queue and by its key. Half of the
- * queues hold batches. In some seeds the index is gone at some starts; its messages are looked for
- * when it is whole again.
+ * A store without a broker, on a machine with faults. It appends in every turn. At each start,
+ * every confirmed message must be found in its queue and by its key. Half of the queues hold
+ * batches. In some seeds the index is gone at some starts; keys are then checked once it is
+ * rebuilt.
  */
 import {
   decodeRecord,
@@ -25,7 +25,7 @@ import { brokenPromises, type Placed } from '../checks/lost-messages.ts';
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { Prng } from '../core/prng.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { trouble } from '../faults/fault-injector.ts';
+import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { Simulation } from '../simulation.ts';
 
@@ -62,7 +62,7 @@ export interface StoreOutcome {
   readonly lines: readonly string[];
 }
 
-/** What clients were told, kept while processes end and start. */
+/** The confirmed messages and counters, kept across restarts. */
 interface Ledger {
   readonly confirmed: Placed[];
   readonly broken: string[];
@@ -93,7 +93,7 @@ export async function storeAndCrash(plan: StorePlan): Promise<StoreOutcome> {
   };
   const options = drawOptions(swarm, plan);
   host.start((runtime) => work(runtime, options, load, ledger));
-  const happened = await trouble({
+  const happened = await injectFaults({
     simulation,
     host,
     peers: [],
@@ -190,7 +190,7 @@ async function work(
   }
 }
 
-/** Queues are numbered through: first those of one topic, then those of the other. */
+/** Queues are numbered consecutively: first those of one topic, then those of the other. */
 function placeOf(queueId: number, queues: number): { topic: string; queueId: number } {
   return queueId < queues
     ? { topic: TOPIC, queueId }
@@ -267,7 +267,7 @@ function readAll(store: MessageStore, queues: number): Placed[] {
   return stored;
 }
 
-/** The index is made from the log: what is in one is found by the other. */
+/** Every message in the log must be found in the index. */
 function lostKey(store: MessageStore, queues: number, { body, queueId }: Placed): string[] {
   const key = keyOf(body);
   const offsets = store.keys.find({

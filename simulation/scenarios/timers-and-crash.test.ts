@@ -7,11 +7,11 @@ test.each([
   ['power cut', 'SYNC_FLUSH'],
 ] as const)(
   'after each %s every timed message is delivered, none early and none that was taken back',
-  async (trouble, flush) => {
+  async (injectFaults, flush) => {
     const complaints: string[] = [];
     const sum = { acknowledged: 0, recalled: 0 };
     for (const seed of seeds(6)) {
-      const outcome = await timersAndCrash(seed, flush, trouble);
+      const outcome = await timersAndCrash(seed, flush, injectFaults);
       const broken = [
         ...outcome.lost.map((body) => `lost: ${body}`),
         ...outcome.early.map((body) => `early: ${body}`),

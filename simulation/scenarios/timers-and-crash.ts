@@ -1,6 +1,7 @@
 /**
- * Messages with a delivery time on a machine that fails: each that was acknowledged must be delivered
- * in the end, maybe more than once, and none before its time. One that was taken back must not come.
+ * Messages with a delivery time on a machine that fails: each that was acknowledged must be
+ * delivered in the end, maybe more than once, and none before its time. A recalled message must not
+ * be delivered.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
@@ -9,7 +10,7 @@ import type { Placed } from '../checks/lost-messages.ts';
 import { readAll } from '../clients/clients.ts';
 import { brokerProgram, SMALL_FILES } from '../clusters/servers.ts';
 import { isExpected } from '../faults/expected-exits.ts';
-import { trouble } from '../faults/fault-injector.ts';
+import { injectFaults } from '../faults/fault-injector.ts';
 import type { Trouble } from '../faults/faults.ts';
 import { Simulation } from '../simulation.ts';
 
@@ -23,7 +24,7 @@ export interface TimerOutcome {
   /** Acknowledged and never delivered. */
   readonly lost: readonly string[];
   readonly early: readonly string[];
-  /** Delivered although it was taken back. */
+  /** Delivered although it was recalled. */
   readonly unwanted: readonly string[];
   readonly duplicates: number;
   readonly lines: readonly string[];
@@ -48,7 +49,7 @@ export async function timersAndCrash(
   const producer = simulation.host('producer');
   const ledger = new Ledger();
   producer.start((runtime) => ledger.produce(runtime));
-  await trouble({
+  await injectFaults({
     simulation,
     host: broker,
     peers: ['producer'],
@@ -67,7 +68,7 @@ export async function timersAndCrash(
 class Ledger {
   #count = 0;
   readonly #acknowledged = new Set<string>();
-  /** Whoever asked to take back a message, and got no answer, must expect both. */
+  /** Messages whose recall was requested. Without an answer, they may or may not be delivered. */
   readonly #asked = new Set<string>();
   readonly #recalled = new Set<string>();
 
@@ -82,7 +83,7 @@ class Ledger {
       acknowledged: this.#acknowledged.size,
       recalled: this.#recalled.size,
       lost: [...this.#acknowledged].filter((body) => !seen.has(body) && !this.#asked.has(body)),
-      // Messages claim to be made when they are due.
+      // A message carries its due time as its creation time.
       early: stored.filter(({ ageMs = 0 }) => ageMs < 0).map(({ body }) => body),
       unwanted: [...this.#recalled].filter((body) => seen.has(body)),
       duplicates: stored.length - seen.size,
@@ -104,7 +105,7 @@ class Ledger {
           this.#recalled.add(body);
         }
       } catch {
-        // It may be stored or not: nothing was promised.
+        // The send failed: the message may or may not be stored.
         await sleep(clock, 5 + random.below(20));
       }
     }

@@ -4,11 +4,15 @@
  */
 import { assert, type Clock } from '../../runtime/mod.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
-import { type DispatchNotes, type Found, Placed } from '../dispatch/dispatch-requests.ts';
+import {
+  type DispatchRequests,
+  RecordPosition,
+  type RecordProperties,
+} from '../dispatch/dispatch-requests.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { Chunk } from '../log/log-tail.ts';
 import { logOffset, queueOffset } from '../log/offsets.ts';
-import { hasQueuePlace } from '../log/record-layout.ts';
+import { hasQueueOffset } from '../log/record-layout.ts';
 import { batchProperties } from '../queues/batch-record.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Append, Appended, AppendStatus } from './append.ts';
@@ -18,7 +22,7 @@ export interface AppenderParts {
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly log: CommitLog;
   readonly dispatch: Dispatch;
-  readonly notes: DispatchNotes;
+  readonly requests: DispatchRequests;
   readonly writer: RecordWriter;
 }
 
@@ -26,22 +30,22 @@ export class Appender {
   readonly #clock: Pick<Clock, 'wallMs'>;
   readonly #log: CommitLog;
   readonly #dispatch: Dispatch;
-  readonly #notes: DispatchNotes;
+  readonly #requests: DispatchRequests;
   readonly #writer: RecordWriter;
-  readonly #placed = new Placed();
-  readonly #found: Found;
+  readonly #position = new RecordPosition();
+  readonly #properties: RecordProperties;
   /** Store time of this turn's messages; 0 before the first one. */
   #turnMs = 0;
   /** Store time never goes back, even if the clock does. */
   #lastMs: number;
 
-  constructor({ clock, log, dispatch, notes, writer }: AppenderParts, lastTimestamp: number) {
+  constructor({ clock, log, dispatch, requests, writer }: AppenderParts, lastTimestamp: number) {
     this.#clock = clock;
     this.#log = log;
     this.#dispatch = dispatch;
-    this.#notes = notes;
+    this.#requests = requests;
     this.#writer = writer;
-    this.#found = { buffer: Buffer.alloc(0), walk: writer.walk };
+    this.#properties = { buffer: Buffer.alloc(0), scan: writer.scan };
     this.#lastMs = lastTimestamp;
   }
 
@@ -85,7 +89,7 @@ export class Appender {
     if (status === 'stored') this.#place(input, topic, chunk, output);
   }
 
-  /** The record of a batch says which offsets of the queue it takes. */
+  /** A batch is one record; its properties say which queue offsets it occupies. */
   #appendBatch(input: Append, topic: StoredTopic, output: Appended): void {
     assert(topic.hasBatches, `${topic.name} to take batches`);
     const { pending } = this.#dispatch;
@@ -127,8 +131,8 @@ export class Appender {
   #place(input: Append, topic: StoredTopic, chunk: Chunk, output: Appended): void {
     const queue = topic.queue(input.queueId);
     const writer = this.#writer;
-    const { walk, size, sysFlag } = writer;
-    const place = hasQueuePlace(sysFlag) ? queue.nextOffset++ : 0;
+    const { scan, size, sysFlag } = writer;
+    const place = hasQueueOffset(sysFlag) ? queue.nextOffset++ : 0;
     // Delays are measured exactly: the time at the start of a long turn would be too early.
     const isExact = topic.isDelayTopic || topic.isTimerTopic || input.isCopy;
     if (this.#turnMs === 0 || isExact) this.#turnMs = this.#now();
@@ -139,19 +143,19 @@ export class Appender {
     output.queueOffset = queueOffset(place);
     output.storeTimestamp = this.#turnMs;
     output.uniqueKey = chunk.buffer;
-    output.uniqueKeyStart = walk.uniqueKeyStart;
-    output.uniqueKeyEnd = walk.uniqueKeyEnd;
-    output.waits = walk.waits;
-    output.isIdempotent = walk.isIdempotent;
-    output.isSharded = walk.isSharded;
+    output.uniqueKeyStart = scan.uniqueKeyStart;
+    output.uniqueKeyEnd = scan.uniqueKeyEnd;
+    output.waits = scan.waits;
+    output.isIdempotent = scan.isIdempotent;
+    output.isSharded = scan.isSharded;
 
-    const placed = this.#placed;
-    placed.sysFlag = sysFlag;
-    placed.logEnd = output.logEnd;
-    placed.size = size;
-    placed.storeTimestamp = this.#turnMs;
-    this.#found.buffer = chunk.buffer;
-    this.#notes.add(queue.reference, topic, placed, this.#found);
+    const position = this.#position;
+    position.sysFlag = sysFlag;
+    position.logEnd = output.logEnd;
+    position.size = size;
+    position.storeTimestamp = this.#turnMs;
+    this.#properties.buffer = chunk.buffer;
+    this.#requests.add(queue.reference, topic, position, this.#properties);
     this.#log.take(chunk, size);
   }
 

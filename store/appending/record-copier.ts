@@ -1,7 +1,7 @@
 /**
  * Appends the records of another broker's log without changes, as a replica receives them. Each
- * record is checked and copied at once. Queues and index can wait until the replica has reported
- * what it has, because senders wait for that: `register` then adds the records to them.
+ * record is checked and copied at once. Senders wait until the replica reports its offset, so that
+ * comes first. Afterwards `register` adds the records to queues and index.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import type { Replay } from '../dispatch/replay.ts';
@@ -18,12 +18,12 @@ export interface RecordCopierParts {
   readonly onRegistered: (newestMs: number) => void;
 }
 
-/** Records to keep before they are registered. */
+/** At most this many copied records wait to be registered. */
 const COPIED_MAX = 1024;
 
 export class RecordCopier {
   readonly #parts: RecordCopierParts;
-  /** The first `#count` are copied and not registered. All are used again. */
+  /** The first `#count` records are copied but not yet registered. The objects are reused. */
   readonly #copied: ScannedRecord[] = [];
   #count = 0;
 

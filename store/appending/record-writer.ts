@@ -38,7 +38,7 @@ const HOST_BYTES_6 = 20;
 const FIXED_BYTES_MAX = RECORD.bornHost + 2 * HOST_BYTES_6 + BEFORE_BODY_BYTES + 32;
 
 export class RecordWriter {
-  readonly walk = new PropertyScan();
+  readonly scan = new PropertyScan();
   readonly #host: Buffer;
   readonly #hostFlag: number;
   /** May be changed at any time. */
@@ -145,19 +145,19 @@ export class RecordWriter {
   #writeProperties(input: Append, chunk: Chunk, at: number): AppendStatus {
     const { buffer, view } = chunk;
     const start = at + 2;
-    const { walk } = this;
+    const { scan } = this;
     let end = this.#copyProperties(input, chunk, start);
     const extra = input.extraProperties;
     if (extra.length > 0) {
-      end = closed(buffer, start, end);
+      end = terminate(buffer, start, end);
       buffer.set(extra, end);
-      if (input.extraIsWalked) walk.goOn(buffer, end, end + extra.length, input.reserved);
+      if (input.extraIsWalked) scan.scanMore(buffer, end, end + extra.length, input.reserved);
       end += extra.length;
     }
-    if (walk.isReserved) return 'reserved';
-    const isUnnamed = walk.uniqueKeyEnd === walk.uniqueKeyStart;
-    if (isUnnamed && input.missingUniqueKeyEnd > input.missingUniqueKeyStart) {
-      end = this.#addUniqueKey(input, buffer, closed(buffer, start, end));
+    if (scan.isReserved) return 'reserved';
+    const lacksUniqueKey = scan.uniqueKeyEnd === scan.uniqueKeyStart;
+    if (lacksUniqueKey && input.missingUniqueKeyEnd > input.missingUniqueKeyStart) {
+      end = this.#addUniqueKey(input, buffer, terminate(buffer, start, end));
     }
     if (end - start > PROPERTIES_BYTES_MAX) return 'propertiesTooLarge';
     view.setInt16(at, end - start);
@@ -169,16 +169,16 @@ export class RecordWriter {
   #copyProperties(input: Append, chunk: Chunk, at: number): number {
     const { buffer } = chunk;
     const { properties, propertiesStart, propertiesEnd, reserved } = input;
-    const { walk } = this;
+    const { scan } = this;
     let end = at + propertiesEnd - propertiesStart;
     if (input.arePropertiesEscaped) {
-      end = walk.copyUnescaped(chunk, at, properties, propertiesStart, propertiesEnd, reserved);
+      end = scan.copyUnescaped(chunk, at, properties, propertiesStart, propertiesEnd, reserved);
       if (end >= 0) return end;
       end = copyUnescaped(buffer, at, properties, propertiesStart, propertiesEnd);
     } else {
       copy(properties, propertiesStart, propertiesEnd, buffer, at);
     }
-    walk.run(buffer, at, end, reserved);
+    scan.run(buffer, at, end, reserved);
     return end;
   }
 
@@ -194,14 +194,14 @@ export class RecordWriter {
       value,
     );
     buffer[value + bytes] = PROPERTY_SEPARATOR;
-    this.walk.uniqueKeyStart = value;
-    this.walk.uniqueKeyEnd = value + bytes;
+    this.scan.uniqueKeyStart = value;
+    this.scan.uniqueKeyEnd = value + bytes;
     return value + bytes + 1;
   }
 }
 
 /** Adds the last 0x02 if it is missing; returns where the next property can begin. */
-function closed(buffer: Buffer, start: number, end: number): number {
+function terminate(buffer: Buffer, start: number, end: number): number {
   if (end === start || buffer[end - 1] === PROPERTY_SEPARATOR) return end;
   buffer[end] = PROPERTY_SEPARATOR;
   return end + 1;

@@ -1,7 +1,7 @@
 /**
- * The state that a round of `WriteBehind` makes durable. It is recorded before anything is written,
- * and named in the checkpoint when everything is synced. The log before the mark is never scanned
- * again.
+ * The state that a round of `WriteBehind` makes durable. The snapshot is taken before anything is
+ * written, and saved in the checkpoint when everything is synced. Recovery never scans the log
+ * before it again.
  */
 
 import type { Dispatch } from '../dispatch/dispatch.ts';
@@ -11,13 +11,13 @@ import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { Checkpoint } from './checkpoint.ts';
 
-export interface RoundMark {
+export interface CheckpointSnapshot {
   readonly logOffset: number;
   readonly timeMs: number;
   readonly index: IndexMark | undefined;
 }
 
-export interface MarkParts {
+export interface SnapshotParts {
   readonly checkpoint: Checkpoint;
   readonly dispatch: Dispatch;
   readonly queues: Queues;
@@ -27,7 +27,13 @@ export interface MarkParts {
 }
 
 /** Records the current state of dispatch. */
-export function takeMark({ checkpoint, dispatch, extents, index, log }: MarkParts): RoundMark {
+export function takeSnapshot({
+  checkpoint,
+  dispatch,
+  extents,
+  index,
+  log,
+}: SnapshotParts): CheckpointSnapshot {
   index?.writeEntries();
   extents.take({
     start: log.minOffset,
@@ -42,10 +48,10 @@ export function takeMark({ checkpoint, dispatch, extents, index, log }: MarkPart
   };
 }
 
-/** Puts the mark into the checkpoint, which the caller must sync. */
-export function setMark(
-  { checkpoint, queues }: MarkParts,
-  { logOffset, timeMs, index }: RoundMark,
+/** Puts the snapshot into the checkpoint, which the caller must sync. */
+export function saveSnapshot(
+  { checkpoint, queues }: SnapshotParts,
+  { logOffset, timeMs, index }: CheckpointSnapshot,
 ): void {
   checkpoint.set(
     {

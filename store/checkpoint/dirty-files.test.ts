@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { TouchedFiles, type TouchedParts } from './dirty-files.ts';
+import { DirtyFiles, type DirtyFilesParts } from './dirty-files.ts';
 
 test('a sync ends however many of its files and folders were removed meanwhile', () => {
   const paths = Array.from({ length: 80_000 }, (_, index) => `queues/${index}`);
@@ -9,6 +9,6 @@ test('a sync ends however many of its files and folders were removed meanwhile',
     unsyncedFolders: new Set(paths),
   };
   const ended = { done: vi.fn<() => void>(), failed: vi.fn<() => void>() };
-  new TouchedFiles(parts as unknown as TouchedParts).syncLater(ended);
+  new DirtyFiles(parts as unknown as DirtyFilesParts).syncLater(ended);
   expect(ended.done).toHaveBeenCalledOnce();
 });

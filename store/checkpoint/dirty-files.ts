@@ -12,7 +12,7 @@ import type { OpenFiles } from '../files/open-files.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { QueueMemory } from '../queues/queue-memory.ts';
 
-export interface TouchedParts {
+export interface DirtyFilesParts {
   readonly files: OpenFiles;
   readonly memory: QueueMemory;
   readonly index: MessageIndex | undefined;
@@ -26,14 +26,14 @@ interface Ended {
   readonly failed: (error: unknown) => void;
 }
 
-export class TouchedFiles {
-  readonly #parts: TouchedParts;
+export class DirtyFiles {
+  readonly #parts: DirtyFilesParts;
   /** The files of the running sync. */
   #syncing: string[] = [];
   #syncingFolders: string[] = [];
   #isStopped = false;
 
-  constructor(parts: TouchedParts) {
+  constructor(parts: DirtyFilesParts) {
     this.#parts = parts;
   }
 

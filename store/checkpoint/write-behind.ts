@@ -1,26 +1,33 @@
 /**
- * Writes the in-memory entries of queues and index: a little at a time. From time to time it makes
+ * Writes the in-memory entries of queues and index, a little at a time. From time to time it makes
  * everything durable and updates the checkpoint.
  *
- * A pass writes the queues that had new entries when it began. A round: record the state of dispatch
- * (`checkpoint-snapshot.ts`); make a pass and write the index; wait until the log is flushed up to there; sync
- * every changed file and folder (`dirty-files.ts`); only then write the mark to the checkpoint.
+ * A pass writes the queues that had new entries when it began. A round makes a checkpoint. It takes
+ * a snapshot of dispatch (`checkpoint-snapshot.ts`), makes a pass, writes the index, waits until
+ * the log is flushed up to the snapshot, and syncs every changed file and folder
+ * (`dirty-files.ts`). Only then does it save the snapshot in the checkpoint.
  *
- * Neither waits for changes that come after its beginning: under load it would never end.
+ * Passes and rounds ignore changes made after their start; otherwise they would never end under
+ * load.
  */
 
 import { type Clock, DiskError, type Timer } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
-import { type MarkParts, type RoundMark, setMark, takeMark } from './checkpoint-snapshot.ts';
-import { TouchedFiles, type TouchedParts } from './dirty-files.ts';
+import {
+  type CheckpointSnapshot,
+  type SnapshotParts,
+  saveSnapshot,
+  takeSnapshot,
+} from './checkpoint-snapshot.ts';
+import { DirtyFiles, type DirtyFilesParts } from './dirty-files.ts';
 
 /** How long entries are only in memory. */
 const WRITE_DELAY_MS = 200;
 /**
- * The time from one pass or round to the next grows with its queues. So each write has many entries,
- * and the syncs of a round, at 0.2 ms of CPU a file, take about a tenth of a core.
+ * The pause between two passes or rounds grows with the number of changed queues. So each write has
+ * many entries, and the syncs of a round, at 0.2 ms of CPU a file, take about a tenth of a core.
  */
 const PAUSE_MS_PER_QUEUE = 2;
 /** Delay between two slices of the same task. */
@@ -33,15 +40,18 @@ const SLICE_INDEX_BYTES = 128 * 1024;
 /** After this much new log a round starts, even if the interval has not passed. */
 const ROUND_BYTES = 256 * 1024 * 1024;
 /**
- * With many changed queues the limit is higher, this much for each: a start reads so much of the log
- * in the time that a round needs to sync one file.
+ * With many changed queues, the limit is this many bytes for each queue. Recovery reads that much
+ * of the log in the time that a round needs to sync one file.
  */
 const ROUND_BYTES_PER_QUEUE = 64 * 1024;
-/** A disk syncs so many files in some seconds; a start reads so much of the log in that time. */
+/**
+ * Limits for a stop. Syncing this many files takes some seconds, and so does recovering this many
+ * bytes of the log.
+ */
 const LAST_FILES_MAX = 4096;
 const RECOVERED_BYTES_MAX = 1024 * 1024 * 1024;
 
-export interface WriteBehindParts extends MarkParts, TouchedParts {
+export interface WriteBehindParts extends SnapshotParts, DirtyFilesParts {
   readonly clock: Clock;
   readonly log: CommitLog;
   readonly onFailure: (error: DiskError) => void;
@@ -50,9 +60,9 @@ export interface WriteBehindParts extends MarkParts, TouchedParts {
 export class WriteBehind {
   readonly #parts: WriteBehindParts;
   readonly #intervalMs: number;
-  readonly #touched: TouchedFiles;
+  readonly #dirtyFiles: DirtyFiles;
   #timer: Timer | undefined;
-  #round: RoundMark | undefined;
+  #round: CheckpointSnapshot | undefined;
   #roundEndMs: number;
   /** The queues that the current pass still has to write. */
   #pass: ConsumeQueue[] = [];
@@ -65,7 +75,7 @@ export class WriteBehind {
   constructor(parts: WriteBehindParts, intervalMs: number) {
     this.#parts = parts;
     this.#intervalMs = intervalMs;
-    this.#touched = new TouchedFiles(parts);
+    this.#dirtyFiles = new DirtyFiles(parts);
     this.#roundEndMs = parts.clock.monotonicMs();
     this.#durable = parts.checkpoint.point?.logOffset ?? -1;
   }
@@ -90,18 +100,18 @@ export class WriteBehind {
   /** Stops writing. */
   stop(): void {
     this.#isStopped = true;
-    this.#touched.stop();
+    this.#dirtyFiles.stop();
     this.#timer?.cancel();
     this.#timer = undefined;
   }
 
   /**
    * Whether a stop should call `finishNow`. With tens of thousands of changed queues that takes
-   * minutes, and the next start recovers them from the log in a second.
+   * minutes, whereas the next start recovers them from the log in a second.
    */
-  get isWorthFinishing(): boolean {
+  get shouldFinish(): boolean {
     const { dispatch } = this.#parts;
-    const files = this.#touched.count + this.#pass.length + dispatch.dirty.length;
+    const files = this.#dirtyFiles.count + this.#pass.length + dispatch.dirty.length;
     const hasCheckpoint = this.#durable >= 0;
     const isShort = dispatch.end - this.#durable <= RECOVERED_BYTES_MAX;
     return files <= LAST_FILES_MAX || !hasCheckpoint || !isShort;
@@ -113,12 +123,12 @@ export class WriteBehind {
     this.#beginPass();
     while (this.#pass.length > 0) this.#writeSlice();
     while (index?.writeSome(Number.POSITIVE_INFINITY) === false);
-    const mark = takeMark(this.#parts);
+    const mark = takeSnapshot(this.#parts);
     if (mark.index !== undefined) index?.writeHeader(mark.index);
     log.syncNow();
     this.#writeExtents();
-    this.#touched.syncNow();
-    this.#name({ ...mark, logOffset: dispatch.end });
+    this.#dirtyFiles.syncNow();
+    this.#save({ ...mark, logOffset: dispatch.end });
     syncOrEnd(() => checkpoint.syncNow());
   }
 
@@ -158,7 +168,7 @@ export class WriteBehind {
     const beginsRound = isFree && this.#isRoundDue;
     if (beginsRound || (isFree && clock.monotonicMs() >= this.#nextPassMs)) this.#beginPass();
     this.#writeSlice();
-    if (beginsRound) this.#round = takeMark(this.#parts);
+    if (beginsRound) this.#round = takeSnapshot(this.#parts);
     if (beginsRound || this.#pass.length > 0) {
       this.#arm(SLICE_DELAY_MS);
       return;
@@ -192,7 +202,7 @@ export class WriteBehind {
     }
   }
 
-  #continueRound(mark: RoundMark): void {
+  #continueRound(mark: CheckpointSnapshot): void {
     const { extents, index, log } = this.#parts;
     const isRecorded = extents.recordSome(SLICE_EXTENTS);
     if (index?.isMarkWritten === false) index.writeSome(SLICE_INDEX_BYTES);
@@ -201,15 +211,15 @@ export class WriteBehind {
     else this.#arm(SLICE_DELAY_MS);
   }
 
-  #syncRound(mark: RoundMark): void {
+  #syncRound(mark: CheckpointSnapshot): void {
     const { index } = this.#parts;
     this.#isSyncing = true;
     if (mark.index !== undefined) index?.writeHeader(mark.index);
     this.#writeExtents();
-    this.#touched.syncLater({
+    this.#dirtyFiles.syncLater({
       done: () => {
         if (this.#round === mark) {
-          this.#name(mark);
+          this.#save(mark);
           this.#syncCheckpoint(mark);
         } else {
           this.#isSyncing = false;
@@ -233,7 +243,7 @@ export class WriteBehind {
     }
   }
 
-  #syncCheckpoint(mark: RoundMark): void {
+  #syncCheckpoint(mark: CheckpointSnapshot): void {
     const { checkpoint, clock, dispatch } = this.#parts;
     checkpoint.sync(() => {
       this.#isSyncing = false;
@@ -243,8 +253,8 @@ export class WriteBehind {
     });
   }
 
-  #name(mark: RoundMark): void {
-    setMark(this.#parts, mark);
+  #save(mark: CheckpointSnapshot): void {
+    saveSnapshot(this.#parts, mark);
     this.#durable = mark.logOffset;
   }
 }

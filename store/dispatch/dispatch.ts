@@ -69,20 +69,20 @@ export class Dispatch {
 
   /** Forgets all pending messages. */
   clear(): void {
-    while (this.pending.popBehind(-1) !== undefined);
+    while (this.pending.popAfter(-1) !== undefined);
   }
 
   /** Forgets the pending messages that end after `offset` and takes back their queue offsets. */
   takeBack(offset: number): void {
     for (;;) {
-      const reference = this.pending.popBehind(offset);
+      const reference = this.pending.popAfter(offset);
       if (reference === undefined) return;
       if (reference !== NO_QUEUE) (this.queues[reference] as ConsumeQueue).nextOffset--;
     }
   }
 
   /** Called after queues and index were cut: they hold the messages that end at or before `end`. */
-  goBackTo(end: number, lastRecord: number): void {
+  rewindTo(end: number, lastRecord: number): void {
     this.end = end;
     this.lastRecord = lastRecord;
   }

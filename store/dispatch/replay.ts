@@ -7,7 +7,7 @@
 import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
-import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
+import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
@@ -15,21 +15,25 @@ import { NO_QUEUE } from '../queues/pending-ring.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Dispatch } from './dispatch.ts';
-import { type DispatchNotes, type Found, Placed } from './dispatch-requests.ts';
+import {
+  type DispatchRequests,
+  RecordPosition,
+  type RecordProperties,
+} from './dispatch-requests.ts';
 
 export interface ReplayParts {
   readonly log: Log;
   readonly queues: Queues;
   readonly dispatch: Dispatch;
-  readonly notes: DispatchNotes;
+  readonly requests: DispatchRequests;
   readonly extents: Extents;
 }
 
 export class Replay {
   readonly #parts: ReplayParts;
   #queuesEnd: number;
-  readonly #placed = new Placed();
-  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyScan() };
+  readonly #position = new RecordPosition();
+  readonly #properties: RecordProperties = { buffer: Buffer.alloc(0), scan: new PropertyScan() };
   /** The topic of the last record; the next one often has the same. */
   #topic: StoredTopic | undefined;
   /** Store time of the newest message; 0 if there was none. */
@@ -42,7 +46,7 @@ export class Replay {
   }
 
   /** The log was cut: queues no longer have anything from `offset` on. */
-  goBackTo(offset: number): void {
+  rewindTo(offset: number): void {
     this.#queuesEnd = Math.min(this.#queuesEnd, offset);
   }
 
@@ -52,7 +56,7 @@ export class Replay {
     this.lastTimestamp = Math.max(this.lastTimestamp, record.storeTimestamp);
     let reference = NO_QUEUE;
     const messages = topic.hasBatches ? countMessages(record) : Number(!isBatch(record.sysFlag));
-    const isQueued = messages > 0 && hasQueuePlace(record.sysFlag);
+    const isQueued = messages > 0 && hasQueueOffset(record.sysFlag);
     if (isQueued && record.logOffset >= this.#queuesEnd) {
       const queue = topic.queue(record.queueId);
       if (queue.nextOffset === record.queueOffset || this.#fit(queue, record)) {
@@ -60,14 +64,14 @@ export class Replay {
         reference = queue.reference;
       } else if (!topic.hasBatches) return;
     }
-    const placed = this.#placed;
-    placed.sysFlag = record.sysFlag;
-    placed.logEnd = record.end;
-    placed.size = record.size;
-    placed.storeTimestamp = record.storeTimestamp;
-    this.#found.buffer = record.buffer;
-    this.#found.walk.run(record.buffer, record.propertiesStart, record.propertiesEnd);
-    this.#parts.notes.add(reference, topic, placed, this.#found);
+    const position = this.#position;
+    position.sysFlag = record.sysFlag;
+    position.logEnd = record.end;
+    position.size = record.size;
+    position.storeTimestamp = record.storeTimestamp;
+    this.#properties.buffer = record.buffer;
+    this.#properties.scan.run(record.buffer, record.propertiesStart, record.propertiesEnd);
+    this.#parts.requests.add(reference, topic, position, this.#properties);
     if (messages > 1 && reference !== NO_QUEUE) {
       this.#parts.dispatch.pending.repeat(messages - 1);
     }

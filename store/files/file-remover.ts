@@ -3,9 +3,9 @@
  * name may be created before the removal is done. Files left by a crash are removed at the next
  * start.
  *
- * A file can only be moved within its disk, and each of RocketMQ's folders may be on a disk of its
- * own. So there is one folder next to them and, for such disks, a hidden one inside, which RocketMQ
- * ignores.
+ * A file can only be moved within its disk, and each of RocketMQ's folders may be on its own disk.
+ * So files move to a folder next to RocketMQ's folders or, if that is on another disk, to a hidden
+ * subfolder, which RocketMQ ignores.
  */
 import { type Disk, DiskError, type Log } from '../../runtime/mod.ts';
 
@@ -50,7 +50,7 @@ export class Discarded {
   }
 
   /** Like `discard`, for names that are never used again: the file may stay for a while. */
-  discardForGood(path: string): void {
+  discardUnique(path: string): void {
     const [beside = ''] = this.#places;
     if (!this.#move(path, beside)) this.#remove(path);
   }
@@ -77,7 +77,7 @@ export class Discarded {
     return true;
   }
 
-  /** The folder that a disk is mounted in may belong to someone else. */
+  /** Returns false without permission: the parent of a mount point may belong to another user. */
   #hasFolder(folder: string): boolean {
     try {
       this.#disk.makeFolder(folder);

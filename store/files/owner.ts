@@ -27,8 +27,8 @@ export function ownerOf(disk: Disk, folder: string): StoreOwner | undefined {
 }
 
 /**
- * Lets `owner` have the store if it belongs to another broker of the cluster `from`, such as one
- * whose backup was restored under another name.
+ * Removes the recorded owner if it is another broker of the cluster `from`, so that `owner` can
+ * take the store. Used when a backup is restored under another name.
  */
 export async function releaseStore(
   disk: Disk,

@@ -1,6 +1,6 @@
 /**
- * The small files in a store's root folder: the version of its format, and the sign that a broker
- * is running.
+ * The small files in a store's root folder: the version of its format, and the marker of a running
+ * broker. Also the names of its subfolders.
  *
  *     gantry.json   {"formatVersion":1}   ours; RocketMQ ignores it
  *     abort                               exists while a broker runs; found at a start, it means a crash
@@ -91,7 +91,7 @@ export async function removeAbort(disk: Disk, folder: string): Promise<void> {
   disk.syncFolder(folder);
 }
 
-/** The folders of those parts of a store that grow with its messages. */
+/** The folders that grow with the messages. */
 export interface StoreFolders {
   readonly log: string;
   readonly queues: string;

@@ -95,7 +95,7 @@ test.each([
       const lost = Buffer.alloc(hasEntries ? 0 : ahead.length * 20);
       parts.files.open(PATH).write(lost, 40 + 5 * 4 + next * 20);
       again.load(header);
-      again.mendSlots();
+      again.repairSlots();
       for (let hash = 0; hash <= 12; hash++) {
         const expected = [...trusted.keys()].filter((index) => trusted[index] === hash).reverse();
         expect(hitsOf(again, hash)).toEqual(expected.map((index) => index + 1));

@@ -119,7 +119,7 @@ export class IndexFile {
   }
 
   /** Whether the file is full and `next` continues where it ends. */
-  isSoundBefore(next: IndexFile): boolean {
+  isValidBefore(next: IndexFile): boolean {
     return (
       this.#next === this.#size.entries &&
       this.#beginOffset <= this.#endOffset &&
@@ -311,7 +311,7 @@ export class IndexFile {
    * After a crash, slots may refer to entries that no longer exist. Follows the chain of each such
    * slot back to the newest existing entry. If a chain is broken, rebuilds all slots.
    */
-  mendSlots(): void {
+  repairSlots(): void {
     const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     const view = viewOf(block);
     for (let first = 0; first < this.#size.slots; first += BLOCK_BYTES / SLOT_BYTES) {
@@ -424,7 +424,7 @@ export class IndexFile {
  */
 function wrongSlot(view: DataView, index: number, count: number, next: number): number {
   let at = index;
-  // A negative number is a large one without its sign.
+  // Read as unsigned, a negative number is too large as well.
   while (at < count && view.getInt32(at * SLOT_BYTES) >>> 0 < next) at++;
   return at;
 }

@@ -56,10 +56,10 @@ export class IndexFolder {
   }
 
   /**
-   * Creates a file behind the one named `before`. RocketMQ names the files by local time. Names must
-   * ascend even if the clock goes back.
+   * Creates the file that follows the one named `before`. RocketMQ names the files by local time.
+   * Names must ascend even if the clock goes back.
    */
-  createBehind(before: string | undefined, endTime: number, endOffset: number): IndexFile {
+  createAfter(before: string | undefined, endTime: number, endOffset: number): IndexFile {
     const byClock = BigInt(nameFor(this.#deps.clock.wallMs()));
     const byOrder = before === undefined ? 0n : BigInt(before) + 1n;
     return this.create(byClock > byOrder ? byClock : byOrder, endTime, endOffset);
@@ -85,7 +85,7 @@ export class IndexFolder {
   discard(file: IndexFile): void {
     this.unsynced.delete(file.path);
     this.#deps.files.close(file.path);
-    this.#deps.discarded.discardForGood(file.path);
+    this.#deps.discarded.discardUnique(file.path);
     this.#deps.unsyncedFolders.add(this.#folder);
   }
 }

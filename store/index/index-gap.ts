@@ -31,7 +31,7 @@ export class IndexGap {
 
   set end(end: number | undefined) {
     if (end === this.#end) return;
-    if (end === undefined) this.#discarded.discardForGood(this.#path);
+    if (end === undefined) this.#discarded.discardUnique(this.#path);
     else writeText(this.#disk, this.#path, `{"missingBefore":${end}}\n`);
     this.#end = end;
   }

@@ -42,7 +42,10 @@ export class IndexSlots {
   readonly #view: DataView;
   readonly #pages: Uint8Array;
   #changedPages = 0;
-  /** `writeSome` goes round the pages: the next one, and how many are left to visit since `mark`. */
+  /**
+   * `writeSome` cycles through the pages. These are the next page and the number of pages left to
+   * visit since `mark`.
+   */
   #nextPage = 0;
   #markedPages = 0;
   /** The full file whose unwritten pages are still in this memory. */

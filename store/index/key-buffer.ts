@@ -4,14 +4,14 @@
  * Number of keys to collect. It is exceeded only while writes to the disk fail, and then appends
  * stop too.
  */
-export const GATHERED_MAX = 512;
+export const BUFFERED_KEYS_MAX = 512;
 
-export class GatheredKeys {
+export class KeyBuffer {
   count = 0;
-  hashes: Int32Array = new Int32Array(GATHERED_MAX);
+  hashes: Int32Array = new Int32Array(BUFFERED_KEYS_MAX);
   /** Log offsets of the messages that have the keys. */
-  offsets: Float64Array = new Float64Array(GATHERED_MAX);
-  times: Float64Array = new Float64Array(GATHERED_MAX);
+  offsets: Float64Array = new Float64Array(BUFFERED_KEYS_MAX);
+  times: Float64Array = new Float64Array(BUFFERED_KEYS_MAX);
 
   add(hash: number, offset: number, time: number): void {
     if (this.count === this.hashes.length) this.#grow();

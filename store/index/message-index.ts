@@ -7,11 +7,11 @@ import { javaHash, readLong } from '../../protocol/mod.ts';
 import { assert, DiskError, type Log } from '../../runtime/mod.ts';
 import type { IndexFile, IndexQuery, IndexSize } from './index-file.ts';
 import { IndexFolder, type IndexFolderDeps } from './index-folder.ts';
-import { GATHERED_MAX, GatheredKeys } from './key-buffer.ts';
+import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 
 /** A query reads at most this many entries: a popular key could have millions. */
 const READS_MAX = 20_000;
-/** Number of names for files of `addBefore`: those just below the name of the file behind them. */
+/** Files of `addBefore` are numbered from this far below the name of the file that follows them. */
 const FILES_BEFORE = 1_000_000n;
 
 export interface KeyQuery {
@@ -48,11 +48,11 @@ export class MessageIndex {
   /** Oldest first; all but the last are full. */
   #files: IndexFile[] = [];
   /** Full files that are not yet completely written. */
-  readonly #settling: IndexFile[] = [];
+  readonly #unwritten: IndexFile[] = [];
   /** Log offset of the newest entry. Keys of older messages are not added again. */
   #endOffset = -1;
-  readonly #gathered = new GatheredKeys();
-  readonly #toldDamage = new Set<string>();
+  readonly #buffered = new KeyBuffer();
+  readonly #loggedDamage = new Set<string>();
 
   constructor(deps: MessageIndexDeps, folder: string, size: IndexSize) {
     this.#deps = deps;
@@ -78,18 +78,18 @@ export class MessageIndex {
     if (newest === undefined || mark === undefined) return newest === mark;
     const isSound = this.#files.every((file, place) => {
       const next = this.#files[place + 1];
-      return next === undefined || file.isSoundBefore(next);
+      return next === undefined || file.isValidBefore(next);
     });
     return isSound && newest.name === mark.name && newest.copyHeader().equals(mark.header);
   }
 
   get endOffset(): number {
-    this.#settle();
+    this.#flushKeys();
     return this.#files.at(-1)?.endOffset ?? 0;
   }
 
   get endTime(): number {
-    this.#settle();
+    this.#flushKeys();
     return this.#files.at(-1)?.endTime ?? 0;
   }
 
@@ -134,7 +134,7 @@ export class MessageIndex {
       return false;
     }
     newest.load(mark.header);
-    newest.mendSlots();
+    newest.repairSlots();
     this.#noteEnd();
     return true;
   }
@@ -144,7 +144,7 @@ export class MessageIndex {
    * caller fills it.
    */
   addBefore(logOffset: number): IndexFile {
-    this.#settle();
+    this.#flushKeys();
     if (this.isEmpty) {
       this.#addFile(undefined, logOffset);
       this.#noteEnd();
@@ -173,8 +173,8 @@ export class MessageIndex {
 
   /** Removes the whole index. */
   clear(): void {
-    this.#gathered.drop(this.#gathered.count);
-    this.#settling.length = 0;
+    this.#buffered.drop(this.#buffered.count);
+    this.#unwritten.length = 0;
     for (const file of this.#files) this.#folder.discard(file);
     this.#files = [];
     for (const file of this.#folder.list('afterCrash')) this.#folder.discard(file);
@@ -182,13 +182,13 @@ export class MessageIndex {
   }
 
   /**
-   * Adds a key, given as `keyHash`, of the message at `logOffset`. Keys are gathered first: slots
+   * Adds a key, given as `keyHash`, of the message at `logOffset`. Keys are buffered first: slots
    * are spread over the whole file, and reading many in a row lets the processor fetch them in
    * parallel.
    */
   add(hash: number, logOffset: number, timestamp: number): void {
-    if (this.#gathered.count >= GATHERED_MAX) this.#settle();
-    this.#gathered.add(hash, logOffset, timestamp);
+    if (this.#buffered.count >= BUFFERED_KEYS_MAX) this.#flushKeys();
+    this.#buffered.add(hash, logOffset, timestamp);
   }
 
   /**
@@ -201,7 +201,7 @@ export class MessageIndex {
 
   /** The same for a `keyHash`. */
   findHash(query: IndexQuery): number[] {
-    this.#settle();
+    this.#flushKeys();
     const { beginMs, endMs, hitsMax } = query;
     const hits: number[] = [];
     let readsMax = READS_MAX;
@@ -210,16 +210,16 @@ export class MessageIndex {
       if (hits.length >= hitsMax || readsMax <= 0) break;
       if (!file.isEmpty && file.beginTime <= endMs && file.endTime >= beginMs) {
         readsMax -= file.collect(query, hits, readsMax);
-        if (file.isDamaged) this.#tellDamage(file);
+        if (file.isDamaged) this.#logDamage(file);
       }
       if (!file.isEmpty && file.beginTime < beginMs) break;
     }
     return hits.length === 0 ? hits : [...new Set(hits)].sort((a, b) => a - b);
   }
 
-  #tellDamage({ path }: IndexFile): void {
-    if (this.#toldDamage.has(path)) return;
-    this.#toldDamage.add(path);
+  #logDamage({ path }: IndexFile): void {
+    if (this.#loggedDamage.has(path)) return;
+    this.#loggedDamage.add(path);
     const facts = {
       file: path,
       remedy: 'stop the broker, remove the file, start the broker: the file is rebuilt',
@@ -229,13 +229,13 @@ export class MessageIndex {
 
   /** Writes a part of the data that is not yet in the files; returns true when nothing is left. */
   writeSome(bytesMax: number): boolean {
-    this.#settle();
-    for (let file = this.#settling[0]; file !== undefined; file = this.#settling[0]) {
+    this.#flushKeys();
+    for (let file = this.#unwritten[0]; file !== undefined; file = this.#unwritten[0]) {
       this.unsynced.add(file.path);
       if (!file.writeSome(bytesMax)) return false;
       file.writeHeader();
       file.release();
-      this.#settling.shift();
+      this.#unwritten.shift();
     }
     const newest = this.#files.at(-1);
     if (newest === undefined || newest.isWritten) return true;
@@ -244,7 +244,7 @@ export class MessageIndex {
   }
 
   writeEntries(): void {
-    this.#settle();
+    this.#flushKeys();
     const file = this.#files.at(-1);
     if (file === undefined || file.isWritten) return;
     this.unsynced.add(file.path);
@@ -253,14 +253,14 @@ export class MessageIndex {
 
   /** The current state, for `loadAt`. Valid once `isMarkWritten` and the files are synced. */
   mark(): IndexMark | undefined {
-    this.#settle();
+    this.#flushKeys();
     const file = this.#files.at(-1);
     file?.mark();
     return file && { name: file.name, header: file.copyHeader() };
   }
 
   get isMarkWritten(): boolean {
-    return this.#settling.length === 0 && this.#files.at(-1)?.isMarkWritten !== false;
+    return this.#unwritten.length === 0 && this.#files.at(-1)?.isMarkWritten !== false;
   }
 
   /**
@@ -276,7 +276,7 @@ export class MessageIndex {
   }
 
   /** Drops all entries after `mark`, a result of `markBefore`. */
-  goBackTo(mark: IndexMark | undefined): void {
+  rewindTo(mark: IndexMark | undefined): void {
     if (mark === undefined) {
       this.clear();
       return;
@@ -307,24 +307,24 @@ export class MessageIndex {
   }
 
   /**
-   * Adds the gathered keys to the files. Keys that could not be added because of a disk error are
+   * Adds the buffered keys to the files. Keys that could not be added because of a disk error are
    * kept.
    */
-  #settle(): void {
-    const { count } = this.#gathered;
+  #flushKeys(): void {
+    const { count } = this.#buffered;
     let done = 0;
     try {
-      this.#files.at(-1)?.prefetch(this.#gathered.hashes, count);
+      this.#files.at(-1)?.prefetch(this.#buffered.hashes, count);
       for (; done < count; done++) this.#put(done);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#deps.onFailure(error);
     }
-    this.#gathered.drop(done);
+    this.#buffered.drop(done);
   }
 
   #put(place: number): void {
-    const { hashes, offsets, times } = this.#gathered;
+    const { hashes, offsets, times } = this.#buffered;
     const logOffset = offsets[place] as number;
     if (logOffset < this.#endOffset) return;
     let file = this.#files.at(-1);
@@ -336,11 +336,11 @@ export class MessageIndex {
   /** `endOffset`: keys of messages before it are not added. */
   #addFile(full: IndexFile | undefined, endOffset = full?.endOffset ?? 0): IndexFile {
     full?.writeEntries();
-    const file = this.#folder.createBehind(full?.name, full?.endTime ?? 0, endOffset);
+    const file = this.#folder.createAfter(full?.name, full?.endTime ?? 0, endOffset);
     this.#files.push(file);
     if (full === undefined) return file;
-    if (this.#settling.length === 0) file.takeMemoryOf(full);
-    this.#settling.push(full);
+    if (this.#unwritten.length === 0) file.takeMemoryOf(full);
+    this.#unwritten.push(full);
     return file;
   }
 

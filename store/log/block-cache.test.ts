@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Segments } from '../files/segments.ts';
-import { BLOCK_BYTES, LogBlocks } from './block-cache.ts';
+import { BLOCK_BYTES, BlockCache } from './block-cache.ts';
 
 /** A log with this number of blocks, each filled with its number. Records which were read. */
 function logOf(blocks: number) {
@@ -13,7 +13,7 @@ function logOf(blocks: number) {
   };
   return {
     reads,
-    blocks: new LogBlocks({ read } as unknown as Segments),
+    blocks: new BlockCache({ read } as unknown as Segments),
     end: blocks * BLOCK_BYTES,
   };
 }

@@ -19,7 +19,7 @@ const BLOCKS_MAX = 64;
 /** Number of replaced blocks to remember. */
 const REMEMBERED = 256;
 /** Reading a whole block takes as long as this many single reads. */
-const READS_WORTH = 8;
+const READS_TO_LOAD = 8;
 /** Number of blocks, not yet loaded, whose reads are counted; a power of two. */
 const COUNTED = 64;
 
@@ -41,7 +41,7 @@ export class LogBlock {
   }
 }
 
-export class LogBlocks {
+export class BlockCache {
   readonly #segments: Segments;
   readonly #onSequence: ((offset: number) => void) | undefined;
   readonly #blocks: LogBlock[] = [];
@@ -93,7 +93,7 @@ export class LogBlocks {
   #find(number: number, end: number): LogBlock | undefined {
     const known = this.#known(number);
     if (known !== undefined) return known;
-    if ((number + 1) * BLOCK_BYTES > end || !this.#isWorth(number)) return undefined;
+    if ((number + 1) * BLOCK_BYTES > end || !this.#shouldLoad(number)) return undefined;
     return this.#load(number);
   }
 
@@ -106,9 +106,9 @@ export class LogBlocks {
   }
 
   /** Counts a read of a block that is not loaded; returns whether loading it pays off. */
-  #isWorth(number: number): boolean {
+  #shouldLoad(number: number): boolean {
     const before = this.#known(number - 1);
-    if (before !== undefined && before.reads >= READS_WORTH) {
+    if (before !== undefined && before.reads >= READS_TO_LOAD) {
       this.#onSequence?.(number * BLOCK_BYTES);
       return true;
     }
@@ -119,7 +119,7 @@ export class LogBlocks {
     }
     const count = (this.#counts[slot] as number) + 1;
     this.#counts[slot] = count;
-    return count >= READS_WORTH;
+    return count >= READS_TO_LOAD;
   }
 
   /** Undefined if the log does not have the whole block. */

@@ -14,12 +14,12 @@ import { assert, DiskError } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
-import { LogBlocks } from './block-cache.ts';
-import { LogStream, type MemoryLimit } from './log-prefetcher.ts';
+import { BlockCache } from './block-cache.ts';
+import { LogPrefetcher, type MemoryLimit } from './log-prefetcher.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
-import { NextFile } from './preallocation.ts';
-import { type LentBytes, ReadBuffers } from './zero-copy.ts';
+import { Preallocation } from './preallocation.ts';
+import { ReadBuffers, type ZeroCopyBytes } from './zero-copy.ts';
 
 /** Size of a blank record's header. This many zeros end every scan. */
 const MARK_BYTES = 8;
@@ -32,11 +32,11 @@ export type LogMemory = Readonly<Pick<Chunk, 'buffer' | 'view' | 'start' | 'end'
 
 export class CommitLog {
   readonly segments: Segments;
-  readonly stream: LogStream;
+  readonly prefetcher: LogPrefetcher;
   readonly #files: OpenFiles;
   readonly #tail: LogTail;
   readonly #buffers = new ReadBuffers();
-  readonly #blocks: LogBlocks;
+  readonly #blocks: BlockCache;
   #appendedEnd: number;
   #writtenEnd: number;
   #flushedEnd: number;
@@ -47,7 +47,7 @@ export class CommitLog {
   #isStopped = false;
   /** Between the end of the log and this offset, files may contain old data. */
   #staleEnd: number;
-  readonly #nextFile: NextFile;
+  readonly #nextFile: Preallocation;
   /** Once the log is written up to this offset, check whether to create the next file. */
   #nextFileFrom = 0;
   /** Start offsets of the files written since their last sync, ascending. */
@@ -62,10 +62,10 @@ export class CommitLog {
   ) {
     this.segments = segments;
     this.#files = files;
-    this.#blocks = new LogBlocks(segments, (offset) => this.stream.offer(offset));
+    this.#blocks = new BlockCache(segments, (offset) => this.prefetcher.offer(offset));
     const limit = (): number => Math.min(this.tailStart, this.#writtenEnd);
-    this.stream = new LogStream({ segments, disk: files.disk, limit, readLimits });
-    this.#nextFile = new NextFile(segments, files.disk);
+    this.prefetcher = new LogPrefetcher({ segments, disk: files.disk, limit, readLimits });
+    this.#nextFile = new Preallocation(segments, files.disk);
     this.#tail = new LogTail(tailBytes, end, segments.fileBytes);
     this.#tail.unwrittenFrom = end;
     this.#appendedEnd = end;
@@ -175,20 +175,20 @@ export class CommitLog {
     assert(this.stagedBytes === 0, 'nothing staged when the log is cut');
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
     this.#blocks.clear();
-    this.stream.clear();
+    this.prefetcher.clear();
     this.#cut(offset);
     this.#writtenEnd = offset;
     this.#tail.unwrittenFrom = offset;
     this.#flushedEnd = Math.min(this.#flushedEnd, offset);
     this.#syncingEnd = Math.min(this.#syncingEnd, offset);
-    this.mend(offset);
+    this.repairEnd(offset);
   }
 
   /**
    * Called after a crash or a cut. Removes the files after the end, writes the end mark, and syncs
    * all files from `unsyncedFrom` on. The rest of the last file counts as old data.
    */
-  mend(unsyncedFrom: number): void {
+  repairEnd(unsyncedFrom: number): void {
     const end = this.#writtenEnd;
     // Keep a file that begins exactly at the end: after a power failure its name could reappear.
     this.segments.removeFrom(Math.max(end, this.segments.start) + 1);
@@ -235,7 +235,7 @@ export class CommitLog {
   /** Ignores the result of a running sync. */
   stop(): void {
     this.#isStopped = true;
-    this.stream.clear();
+    this.prefetcher.clear();
     this.#nextFile.forget();
   }
 
@@ -313,14 +313,14 @@ export class CommitLog {
   /** Frees memory that readers have not used since the last call. */
   trim(): void {
     this.#blocks.trim();
-    this.stream.trim();
+    this.prefetcher.trim();
   }
 
   /**
    * Adds [offset, offset + bytes) to `lent`: bytes in the tail without a copy, bytes in files with
    * one read.
    */
-  lend(offset: number, bytes: number, lent: LentBytes): void {
+  lend(offset: number, bytes: number, lent: ZeroCopyBytes): void {
     const end = Math.min(offset + bytes, this.#writtenEnd);
     let at = offset;
     while (at < end) {
@@ -339,7 +339,7 @@ export class CommitLog {
   }
 
   #findLoaded(offset: number): LogMemory | undefined {
-    return this.stream.at(offset) ?? this.#blocks.at(offset, this.#writtenEnd);
+    return this.prefetcher.at(offset) ?? this.#blocks.at(offset, this.#writtenEnd);
   }
 
   /** Whether an end mark at `end` lies in the same file as the bytes before it. */

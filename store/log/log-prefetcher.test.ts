@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { DiskError, type OpenFile } from '../../runtime/mod.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
 import type { Segments } from '../files/segments.ts';
-import { LogStream, STREAM_PART_BYTES as PART, PARTS_BEHIND } from './log-prefetcher.ts';
+import { LogPrefetcher, PREFETCH_PART_BYTES as PART, PARTS_BEHIND } from './log-prefetcher.ts';
 
 /** A log whose parts begin with their number, on a disk whose reads end on request. */
 class Log {
@@ -10,7 +10,7 @@ class Log {
   /** Those that were loaded past the page cache. */
   readonly direct: number[] = [];
   readonly running: ((error?: DiskError, bytes?: number) => void)[] = [];
-  readonly stream: LogStream;
+  readonly prefetcher: LogPrefetcher;
   limit = 200 * PART;
 
   constructor(memoryBytes = 200 * PART) {
@@ -28,7 +28,7 @@ class Log {
       has: (position: number) => position >= 0,
       fileAt: () => ({ readLater, readDirect }),
     };
-    this.stream = new LogStream({
+    this.prefetcher = new LogPrefetcher({
       segments: segments as unknown as Segments,
       disk: { allocate: (bytes) => Buffer.allocUnsafeSlow(bytes) },
       limit: () => this.limit,
@@ -42,8 +42,9 @@ class Log {
 
   /** Reads a part in eight blocks; returns what the stream had of it. */
   read(part: number): number | undefined {
-    const found = this.stream.at(part * PART)?.buffer[0];
-    for (let block = 0; block < 8 && found === undefined; block++) this.stream.offer(part * PART);
+    const found = this.prefetcher.at(part * PART)?.buffer[0];
+    for (let block = 0; block < 8 && found === undefined; block++)
+      this.prefetcher.offer(part * PART);
     return found;
   }
 }
@@ -58,13 +59,15 @@ test('a reader and one behind it find each part loaded, by one read at a time', 
     expect(log.read(Math.max(1, part - 2))).toBe(Math.max(1, part - 2));
   }
   expect(new Set(log.loaded).size).toBe(log.loaded.length);
-  const passed = [10, 90, 110].map((part) => log.stream.hasPassed(part * PART, (part + 1) * PART));
+  const passed = [10, 90, 110].map((part) =>
+    log.prefetcher.hasPassed(part * PART, (part + 1) * PART),
+  );
   expect(passed).toEqual([false, true, false]);
 });
 
 function readUpTo(log: Log, first: number, end: number): void {
   for (let part = first; part < end; part++) {
-    log.stream.noteColdRead(part * PART);
+    log.prefetcher.noteColdRead(part * PART);
     log.read(part);
     log.endReads();
   }
@@ -81,7 +84,9 @@ test('what was read past the page cache counts as at hand only while a part has 
   const log = new Log(10 * PART);
   readUpTo(log, 0, 51);
   for (let part = 40; part <= 51; part++) {
-    expect(log.stream.hasPassed(part * PART, (part + 1) * PART)).toBe(part >= 50 - PARTS_BEHIND);
+    expect(log.prefetcher.hasPassed(part * PART, (part + 1) * PART)).toBe(
+      part >= 50 - PARTS_BEHIND,
+    );
   }
 });
 
@@ -89,7 +94,7 @@ test.each([0, 300])('a reader at part %i makes the stream use the page cache for
   const log = new Log(10 * PART);
   log.limit = 1000 * PART;
   readUpTo(log, 0, 51);
-  log.stream.noteColdRead(at * PART);
+  log.prefetcher.noteColdRead(at * PART);
   log.direct.length = 0;
   readUpTo(log, 51, 170);
   expect(log.direct).toEqual([]);
@@ -100,21 +105,21 @@ test.each([0, 300])('a reader at part %i makes the stream use the page cache for
 test('a part is not served while it loads, nor after an error or a short read', () => {
   const log = new Log();
   log.read(0);
-  expect(log.stream.at(PART)).toBeUndefined();
+  expect(log.prefetcher.at(PART)).toBeUndefined();
   log.running.shift()?.(new DiskError('Other', 'Cannot read log: input/output error'));
   log.running.shift()?.(undefined, PART - 1);
   log.endReads();
-  const found = [1, 2, 3].map((part) => log.stream.at(part * PART)?.buffer[0]);
+  const found = [1, 2, 3].map((part) => log.prefetcher.at(part * PART)?.buffer[0]);
   expect(found).toEqual([undefined, undefined, 3]);
 });
 
 test('what was being loaded when the log was cut is never served', () => {
   const log = new Log();
   log.read(0);
-  log.stream.clear();
+  log.prefetcher.clear();
   log.endReads();
-  expect([log.stream.at(PART), log.loaded]).toEqual([undefined, [1]]);
-  expect(log.stream.hasPassed(PART, PART + 1)).toBe(false);
+  expect([log.prefetcher.at(PART), log.loaded]).toEqual([undefined, [1]]);
+  expect(log.prefetcher.hasPassed(PART, PART + 1)).toBe(false);
 });
 
 test('bytes that may still change are not loaded', () => {
@@ -131,7 +136,7 @@ test('the stream moves to another reader only when it is not used', () => {
   for (let block = 0; block < 50; block++) {
     log.endReads();
     log.read(1);
-    log.stream.offer(100 * PART);
+    log.prefetcher.offer(100 * PART);
   }
   expect(log.loaded).toEqual([1, 2, 3, 4]);
   log.read(100);

@@ -2,27 +2,27 @@
  * Loads the log in large parts on another thread, ahead of consumers that read it from old to new.
  * The copy from the page cache is a third of the work of such a pull, and a read from disk far more.
  *
- * There is one stream, which follows the leading reader. It moves to other readers when
- * nobody uses it. Like a block, a part holds only bytes that no write can change any more.
+ * The prefetcher follows the leading reader. When nobody uses its parts, it moves to another
+ * reader. Like a block, a part holds only bytes that no write can change any more.
  *
- * A backlog that is larger than the memory is read past the page cache. That is several times as
- * fast, and leaves the newest messages in it. But while others read elsewhere in the backlog, the
- * stream shares the cache with them, or the disk would have to deliver everything twice.
+ * A backlog that is larger than the memory is read with direct I/O. That is several times as fast,
+ * and keeps the newest messages in the page cache. But while other consumers read elsewhere in the
+ * backlog, the page cache is used; otherwise the disk would deliver everything twice.
  */
 import { viewOf } from '../../protocol/mod.ts';
 import { type Disk, DiskError, type ReadDone } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
 
-export const STREAM_PART_BYTES = 2 * 1024 * 1024;
+export const PREFETCH_PART_BYTES = 2 * 1024 * 1024;
 const PARTS_AHEAD = 3;
 /** Parts before the leader's, for readers that are a little behind. */
 export const PARTS_BEHIND = 2;
 const PARTS = PARTS_BEHIND + 1 + PARTS_AHEAD;
 /** The page cache is assumed to keep this much of what was loaded last. */
 const CACHED_BYTES = 64 * 1024 * 1024;
-/** The stream moves after this many offers without a read in between. */
+/** The prefetcher moves after this many calls of `offer` with no read in between. */
 const OFFERS_TO_MOVE = 8;
-/** By default, `memoryBytes` times this is the machine's memory. */
+/** The machine's memory divided by the default of `memoryBytes`. */
 const ALL_MEMORY_FACTOR = 2.5;
 /** After a cold read elsewhere in the log, this many parts are loaded through the page cache. */
 const SHARED_PARTS = 128;
@@ -32,7 +32,7 @@ export interface MemoryLimit {
   readonly memoryBytes: number;
 }
 
-export interface StreamParts {
+export interface PrefetcherParts {
   readonly segments: Segments;
   readonly disk: Pick<Disk, 'allocate'>;
   /** The end of what may be loaded. */
@@ -46,7 +46,7 @@ class Part {
   start = 0;
   /** Equal to `start` unless the part is loaded. */
   end = 0;
-  /** Whether the page cache got no copy. */
+  /** Whether it was read with direct I/O. */
   isDirect = false;
 
   constructor(buffer: Buffer) {
@@ -55,18 +55,18 @@ class Part {
   }
 }
 
-export class LogStream {
-  readonly #source: StreamParts;
+export class LogPrefetcher {
+  readonly #source: PrefetcherParts;
   /** By number modulo `PARTS`. */
   #parts: (Part | undefined)[] = [];
   #recent: Part | undefined;
-  /** Number of the leading reader's part, and of the next part to load; -1 without a stream. */
+  /** Number of the leading reader's part, and of the next part to load; -1 while idle. */
   #head = -1;
   #next = -1;
-  /** What was loaded last without a gap. */
+  /** The contiguous range that was loaded last. */
   #passedStart = 0;
   #passedEnd = 0;
-  /** The first part that may be loaded past the page cache; infinite for a small backlog. */
+  /** The first part that may be loaded with direct I/O; infinite for a small backlog. */
   #directFrom = Number.POSITIVE_INFINITY;
   #offers = 0;
   #wasRead = false;
@@ -75,11 +75,11 @@ export class LogStream {
   /** Called when a load has ended, also after an error. */
   onLoaded: (() => void) | undefined;
 
-  constructor(source: StreamParts) {
+  constructor(source: PrefetcherParts) {
     this.#source = source;
   }
 
-  /** Number of the leading reader's part; -1 without a stream. */
+  /** Number of the leading reader's part; -1 while idle. */
   get head(): number {
     return this.#head;
   }
@@ -112,7 +112,7 @@ export class LogStream {
     this.#directFrom = Math.max(this.#directFrom, this.#head + SHARED_PARTS);
   }
 
-  /** Tells that somebody reads the log in order and has come to `offset`. */
+  /** Called when a sequential reader has reached `offset`. */
   offer(offset: number): void {
     const number = partOf(offset);
     if (number === this.#head || ++this.#offers < OFFERS_TO_MOVE) return;
@@ -124,7 +124,7 @@ export class LogStream {
     this.#moveTo(number);
   }
 
-  /** Ends the stream and frees its memory. The result of a running read is ignored. */
+  /** Stops prefetching and frees the memory. The result of a running read is ignored. */
   clear(): void {
     this.#parts = [];
     this.#recent = undefined;
@@ -153,19 +153,19 @@ export class LogStream {
   }
 
   #noteLoaded(part: Part): void {
-    part.end = part.start + STREAM_PART_BYTES;
+    part.end = part.start + PREFETCH_PART_BYTES;
     if (part.start !== this.#passedEnd) this.#passedStart = part.start;
     this.#passedEnd = part.end;
   }
 
   #loadNext(): void {
     const { disk, limit, readLimits, segments } = this.#source;
-    const start = this.#next * STREAM_PART_BYTES;
+    const start = this.#next * PREFETCH_PART_BYTES;
     if (this.#loading >= 0 || this.#next > this.#head + PARTS_AHEAD) return;
-    if (!segments.has(start) || start + STREAM_PART_BYTES > limit()) return;
+    if (!segments.has(start) || start + PREFETCH_PART_BYTES > limit()) return;
     const number = this.#next++;
-    if ((start % segments.fileBytes) + STREAM_PART_BYTES > segments.fileBytes) return;
-    const part = (this.#parts[number % PARTS] ??= new Part(disk.allocate(STREAM_PART_BYTES)));
+    if ((start % segments.fileBytes) + PREFETCH_PART_BYTES > segments.fileBytes) return;
+    const part = (this.#parts[number % PARTS] ??= new Part(disk.allocate(PREFETCH_PART_BYTES)));
     if (part.isDirect && this.hasPassed(part.start, part.end)) this.#passedStart = part.end;
     part.start = part.end = start;
     part.isDirect = number >= this.#directFrom && limit() - start > readLimits.memoryBytes;
@@ -178,7 +178,7 @@ export class LogStream {
     const parts = this.#parts;
     const done: ReadDone = (_error, bytes) => {
       this.#loading = -1;
-      if (bytes === STREAM_PART_BYTES && parts === this.#parts) this.#noteLoaded(part);
+      if (bytes === PREFETCH_PART_BYTES && parts === this.#parts) this.#noteLoaded(part);
       this.#loadNext();
       this.onLoaded?.();
     };
@@ -196,7 +196,7 @@ export class LogStream {
 }
 
 export function partOf(offset: number): number {
-  return Math.floor(offset / STREAM_PART_BYTES);
+  return Math.floor(offset / PREFETCH_PART_BYTES);
 }
 
 function holds(part: Part | undefined, offset: number): boolean {

@@ -37,8 +37,8 @@ export interface ScanOptions {
   readonly until?: number;
   /** Complete records from this offset on are written again, block by block, without a sync. */
   readonly rewriteFrom?: number;
-  /** Below this offset, bytes that are no record are damage: they are reported and skipped. */
-  readonly soundEnd?: number;
+  /** Below this offset, invalid bytes are damage: they are reported and skipped. */
+  readonly validEnd?: number;
   readonly onDamage?: (from: number, end: number) => void;
   /** The end of the log may have been cut by a power failure. */
   readonly mayBeTorn?: boolean;
@@ -160,17 +160,17 @@ export class LogScan {
   }
 
   #visitAll(start: number, visit: (record: ScannedRecord) => void, options: ScanOptions): number {
-    const { until = Number.POSITIVE_INFINITY, soundEnd = 0, mayBeTorn = false } = options;
+    const { until = Number.POSITIVE_INFINITY, validEnd = 0, mayBeTorn = false } = options;
     let end = start;
     while (end < until) {
       const size = this.#recordAt(end);
       if (size > 0) {
-        if (mayBeTorn && end >= soundEnd && this.#record.isTorn) return end;
+        if (mayBeTorn && end >= validEnd && this.#record.isTorn) return end;
         visit(this.#record);
         end += size;
         this.#checkedEnd = end;
       } else {
-        const next = size === BLANK ? this.#nextFile(end) : this.#behindDamage(end, options);
+        const next = size === BLANK ? this.#nextFile(end) : this.#skipDamage(end, options);
         if (next === undefined) return end;
         end = next;
       }
@@ -187,9 +187,9 @@ export class LogScan {
   }
 
   /** Where the next record after a damaged part begins; undefined if the log ends here. */
-  #behindDamage(end: number, { soundEnd = 0, onDamage }: ScanOptions): number | undefined {
-    if (end >= soundEnd) return undefined;
-    const next = this.#findNext(end + 1, soundEnd);
+  #skipDamage(end: number, { validEnd = 0, onDamage }: ScanOptions): number | undefined {
+    if (end >= validEnd) return undefined;
+    const next = this.#findNext(end + 1, validEnd);
     onDamage?.(end, next);
     return next;
   }
@@ -278,7 +278,7 @@ export function recordBefore(segments: Segments, end: number): number {
 }
 
 /** Logs that messages were lost in a damaged part of the log. */
-export function tellDamage(log: Log, segments: Segments, from: number, end: number): void {
+export function logDamage(log: Log, segments: Segments, from: number, end: number): void {
   const file = segments.pathOf(segments.startFor(from));
   log.error('The commit log is damaged: messages are lost', { file, from, end });
 }

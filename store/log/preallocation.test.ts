@@ -4,7 +4,7 @@ import { DrivenStore } from '../../test/stores/driven-store.ts';
 import { Discarded } from '../files/file-remover.ts';
 import { OpenFiles } from '../files/open-files.ts';
 import { Segments } from '../files/segments.ts';
-import { NextFile } from './preallocation.ts';
+import { Preallocation } from './preallocation.ts';
 
 /** Nine of these fill a file of 8 KiB. */
 const message = { body: 'b'.repeat(800) };
@@ -67,7 +67,7 @@ test('a file that cannot be opened again is made durable by the write that needs
     syncFolder: (folder: string) => disk.syncFolder(folder),
     syncFolderLater: () => expect.unreachable('no background sync'),
   };
-  const next = new NextFile(segments, refusing);
+  const next = new Preallocation(segments, refusing);
   next.make();
   expect(next.start).toBe(0);
   next.finishNow();

@@ -7,17 +7,17 @@ import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { Segments } from '../files/segments.ts';
 
-type NextFileDisk = Pick<Disk, 'open' | 'syncFolder' | 'syncFolderLater'>;
+type PreallocationDisk = Pick<Disk, 'open' | 'syncFolder' | 'syncFolderLater'>;
 
-export class NextFile {
+export class Preallocation {
   readonly #segments: Segments;
-  readonly #disk: NextFileDisk;
+  readonly #disk: PreallocationDisk;
   /** Start of the file that is being made durable; infinite if there is none. */
   start = Number.POSITIVE_INFINITY;
   /** Number of files created. Used to ignore the callbacks of earlier files. */
   #made = 0;
 
-  constructor(segments: Segments, disk: NextFileDisk) {
+  constructor(segments: Segments, disk: PreallocationDisk) {
     this.#segments = segments;
     this.#disk = disk;
   }

@@ -45,7 +45,7 @@ export function bodyAt(sysFlag: number): number {
 }
 
 /** False for prepared and rolled back messages of transactions, which are in no queue. */
-export function hasQueuePlace(sysFlag: number): boolean {
+export function hasQueueOffset(sysFlag: number): boolean {
   const transaction = sysFlag & SYS_FLAG.transactionMask;
   return (
     transaction !== SYS_FLAG.transactionPrepared && transaction !== SYS_FLAG.transactionRollback

@@ -1,7 +1,7 @@
 /**
  * `gantry-cut/`: the parts of the log that were cut off because the master does not have them. They
- * are kept for people, who may search them for lost messages, as long as messages are kept. Each is
- * a file named `OFFSET-TIME`.
+ * are kept for the retention time, so that an administrator can search them for lost messages. Each
+ * is a file named `OFFSET-TIME`.
  */
 import { assert, type Disk, makeDurableFolder } from '../../runtime/mod.ts';
 import type { Discarded } from '../files/file-remover.ts';
@@ -10,7 +10,7 @@ import type { CommitLog } from './commit-log.ts';
 const BLOCK_BYTES = 1024 * 1024;
 const NAME = /^\d{20}-(\d+)$/;
 
-export class CutParts {
+export class TruncationArchive {
   readonly #disk: Disk;
   readonly #folder: string;
 
@@ -43,7 +43,7 @@ export class CutParts {
       const savedMs = NAME.exec(name)?.[1];
       return savedMs !== undefined && Number(savedMs) < wallMs;
     });
-    for (const { name } of old) discarded.discardForGood(`${this.#folder}/${name}`);
+    for (const { name } of old) discarded.discardUnique(`${this.#folder}/${name}`);
     return old.length;
   }
 }

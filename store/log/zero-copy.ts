@@ -25,7 +25,7 @@ export class ReadBuffers {
   }
 }
 
-export class LentBytes {
+export class ZeroCopyBytes {
   /** In log order. Do not modify them. */
   readonly buffers: Buffer[] = [];
   readonly #chunks: Chunk[] = [];

@@ -1,6 +1,6 @@
 /**
- * Entries that a queue with batches puts together from its units, because readers know only the
- * entries of other queues.
+ * Converts the units of a batch queue to ordinary queue entries, which is the only format that
+ * readers know.
  */
 import type { UnitView } from './batch-unit.ts';
 import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';

@@ -136,7 +136,7 @@ export class BatchFiles {
     this.#setEnd(0);
   }
 
-  /** Removes the first file, unless it is the last, if `isExpired` says so of its last unit. */
+  /** Removes the first file if its last unit has expired. The last file always stays. */
   removeFirst(isExpired: (unit: UnitView) => boolean): boolean {
     const unit = new UnitView();
     const last = (this.#segments.start + this.#segments.fileBytes) / UNIT_BYTES - 1;
@@ -154,19 +154,19 @@ export class BatchFiles {
     this.#end = end;
   }
 
-  /** The end of the units that follow each other and point below `logEnd`. */
+  /** The end of the consecutive units that point below `logEnd`. */
   #findEnd(logEnd: number): number {
     const { fileBytes, isEmpty, starts } = this.#segments;
     if (isEmpty) return 0;
     const first = this.#segments.start / UNIT_BYTES;
     // Read the files themselves: nothing is in memory yet.
     this.#setEnd(this.#segments.end / UNIT_BYTES);
-    const file = starts.findLast((start) => this.#holds(start / UNIT_BYTES, first, logEnd));
+    const file = starts.findLast((start) => this.#isValid(start / UNIT_BYTES, first, logEnd));
     let low = (file ?? this.#segments.start) / UNIT_BYTES;
     let high = low + fileBytes / UNIT_BYTES;
     while (low < high) {
       const middle = low + Math.floor((high - low) / 2);
-      if (this.#holds(middle, first, logEnd)) low = middle + 1;
+      if (this.#isValid(middle, first, logEnd)) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -176,7 +176,7 @@ export class BatchFiles {
    * Whether there is a unit that belongs after the one before it. A power failure can zero the log
    * offset of a unit together with the whole unit before it.
    */
-  #holds(number: number, first: number, logEnd: number): boolean {
+  #isValid(number: number, first: number, logEnd: number): boolean {
     const unit = new UnitView();
     if (!this.read(number, unit) || !unit.isWritten || unit.logOffset >= logEnd) return false;
     if (number === first) return true;
@@ -186,7 +186,7 @@ export class BatchFiles {
     return before.end <= offset && before.logOffset <= logOffset;
   }
 
-  /** Makes room in memory, for as many units as can be written or for more if they cannot. */
+  /** Makes room for a unit: drops written units from memory, or else enlarges the buffer. */
   #makeRoom(): void {
     const units = this.#end - this.#memoryFirst;
     if (units >= MEMORY_UNITS_MAX) {

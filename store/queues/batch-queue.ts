@@ -26,7 +26,10 @@ export class BatchQueue extends ConsumeQueue {
   #entries: BatchEntries | undefined;
   #min = 0;
   #max = 0;
-  /** Queue offset after the newest unit, and log offset of its record; -1 if it can get no more. */
+  /**
+   * Queue offset after the newest unit, and log offset of its record. The log offset is -1 once the
+   * unit can get no more messages.
+   */
   #unitsEnd = 0;
   #newest = -1;
   /** The unit that was found last. Consumers go on from there. */
@@ -196,8 +199,8 @@ export class BatchQueue extends ConsumeQueue {
   }
 
   /**
-   * Begins the repair: drops all units from the damaged ones on, and those before them of which
-   * `isInLog` knows no record. Returns the log offset after the record of the last unit; 0 if there
+   * Begins the repair. Drops the damaged units and all later ones, and also earlier units for which
+   * `isInLog` finds no record. Returns the log offset after the record of the last unit; 0 if there
    * is none.
    */
   dropDamaged(isInLog: (unit: UnitView) => boolean): number {
@@ -230,7 +233,7 @@ export class BatchQueue extends ConsumeQueue {
   }
 
   /**
-   * Ends the repair, when the whole log was looked at. Returns how many messages are missing at the
+   * Ends the repair, after the whole log was scanned. Returns how many messages are missing at the
    * end of the queue.
    */
   finishRepair(logMin: number): number {
@@ -247,7 +250,7 @@ export class BatchQueue extends ConsumeQueue {
     this.#unitsEnd = unit.first + unit.messages;
   }
 
-  /** Takes over what the files contain, and compares it with what they must contain. */
+  /** Sets the offsets from the files, and checks them against the expected extent. */
   #begin(
     logMin: number,
     extent: QueueExtent | undefined,

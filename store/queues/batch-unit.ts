@@ -56,7 +56,7 @@ export class UnitView {
     return this.first + this.messages;
   }
 
-  /** Whether it can be a unit. Behind the last one, a file has zeros. */
+  /** Whether the fields are plausible. After the last unit, a file has zeros. */
   get isWritten(): boolean {
     const { first, logOffset, messages, size } = this;
     const isPossible = logOffset <= Number.MAX_SAFE_INTEGER && first <= Number.MAX_SAFE_INTEGER;

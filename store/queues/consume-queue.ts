@@ -15,7 +15,7 @@ export interface QueueTopic {
   readonly hasBatches: boolean;
   /** In RocketMQ's delay topic the tags code of a message is the time of its delivery. */
   readonly isDelayTopic: boolean;
-  /** Whether its messages wait for a time. */
+  /** Whether it holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
 }
 
@@ -66,7 +66,7 @@ export abstract class ConsumeQueue {
 
   abstract get hasFiles(): boolean;
 
-  /** Adds the entry of the next confirmed message, which is stored since `storeTimestamp`. */
+  /** Adds the entry of the next confirmed message, which was stored at `storeTimestamp`. */
   abstract add(logOffset: number, size: number, tagsCode: number, storeTimestamp: number): void;
 
   /**

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { EntryPages, PAGE_ENTRIES } from './entry-cache.ts';
+import { EntryCache, PAGE_ENTRIES } from './entry-cache.ts';
 import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';
 import type { QueueFiles } from './queue-files.ts';
 
@@ -32,7 +32,7 @@ const asked = fc.record({ queue: fc.nat(2), offset: fc.nat(9999), written: fc.na
 test('the cache returns the entries of the files, also after the files have grown', () => {
   fc.assert(
     fc.property(fc.array(asked, { maxLength: 50 }), (questions) => {
-      const pages = new EntryPages();
+      const pages = new EntryCache();
       const queues = [new Files(0), new Files(1), new Files(64)];
       const run = new EntryRun();
       for (const { queue, offset, written } of questions) {
@@ -51,7 +51,7 @@ test('the cache returns the entries of the files, also after the files have grow
 test('a page is read once for a consumer that continues, and again after a change', () => {
   const files = new Files(3);
   files.end = 2 * PAGE_ENTRIES;
-  const pages = new EntryPages();
+  const pages = new EntryCache();
   const run = new EntryRun();
   const readAll = (): void => {
     for (let offset = 0; offset < files.end; offset += 32) {

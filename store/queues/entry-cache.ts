@@ -35,7 +35,7 @@ class EntryPage {
   }
 }
 
-export class EntryPages {
+export class EntryCache {
   /** Indexed by `slotOf`. */
   readonly #pages: (EntryPage | undefined)[] = [];
   #reads = 0;

@@ -54,7 +54,7 @@ export class Extents {
   #round = 0;
   /** The queues that changed since the last `take`. */
   #noted: ConsumeQueue[] = [];
-  /** Those that changed before it and may not be recorded yet. */
+  /** The queues that changed before the last `take` and may not be recorded yet. */
   #taken: ConsumeQueue[] = [];
   /** Undefined if unknown. */
   log: LogExtent | undefined;
@@ -143,8 +143,8 @@ export class Extents {
   }
 
   /**
-   * Fixes the current ends of the log and of the changed queues. Call `write` once the log is on
-   * disk up to there. Each queue is recorded later, at the latest before it grows.
+   * Takes a snapshot of the current ends of the log and of the changed queues. Call `write` once
+   * the log is on disk up to there. Each queue is recorded later, at the latest before it grows.
    */
   take(log: LogExtent): void {
     this.recordSome(Number.POSITIVE_INFINITY);
@@ -174,7 +174,7 @@ export class Extents {
     this.#set(topic.name, queueId, { first: firstEntry, end: maxOffset });
   }
 
-  /** Records removed files of log or index, also at once. */
+  /** Records that files of the log or index were removed. Written at once. */
   noteRemoved(start: number, indexFiles: number): void {
     const { log } = this;
     if (log === undefined || (log.start === start && log.indexFiles === indexFiles)) return;

@@ -38,7 +38,7 @@ class Twins {
   pop(count: number): void {
     const from = this.#end - count * 100;
     for (;;) {
-      const queue = this.ring.popBehind(from);
+      const queue = this.ring.popAfter(from);
       if (queue === undefined) break;
       this.#told.push(queue);
     }

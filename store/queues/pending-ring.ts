@@ -169,7 +169,7 @@ export class PendingRing {
   /**
    * Drops the newest message if it ends after `offset` and returns its queue; otherwise undefined.
    */
-  popBehind(offset: number): number | undefined {
+  popAfter(offset: number): number | undefined {
     if (this.#head === this.#tail) return undefined;
     const place = (this.#tail - 1) & this.#mask;
     if ((this.#ends[place] as number) <= offset) return undefined;

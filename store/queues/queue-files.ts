@@ -113,14 +113,14 @@ export class QueueFiles {
     // The last file that begins with a valid entry contains the end.
     let low = this.first;
     for (const start of this.#segments.starts.toReversed()) {
-      if (!this.#holds(start / ENTRY_BYTES, logEnd)) continue;
+      if (!this.#isValid(start / ENTRY_BYTES, logEnd)) continue;
       low = start / ENTRY_BYTES;
       break;
     }
     let high = Math.min(this.#segments.end / ENTRY_BYTES, low + this.entriesPerFile);
     while (low < high) {
       const middle = low + Math.floor((high - low) / 2);
-      if (this.#holds(middle, logEnd)) low = middle + 1;
+      if (this.#isValid(middle, logEnd)) low = middle + 1;
       else high = middle;
     }
     return low;
@@ -154,14 +154,14 @@ export class QueueFiles {
     };
     // Two entries, because one could be damaged.
     if (!isBeyond(offset) || !isBeyond(offset + 1)) return false;
-    return offset === this.first || this.#holds(offset - 1, logEnd);
+    return offset === this.first || this.#isValid(offset - 1, logEnd);
   }
 
   /**
    * Whether the entry at `offset` is valid. A power failure can damage the entry at the end of the
    * synced part so that it points anywhere; so the entry before it must point to a lower offset.
    */
-  #holds(offset: number, logEnd: number): boolean {
+  #isValid(offset: number, logEnd: number): boolean {
     const here = this.#memory.scratchRun;
     this.readOne(offset, here);
     if (here.count === 0) return false;

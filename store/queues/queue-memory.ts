@@ -5,7 +5,7 @@
 
 import { allocateWithView, viewOf } from '../../protocol/mod.ts';
 import type { DiskError } from '../../runtime/mod.ts';
-import { EntryPages } from './entry-cache.ts';
+import { EntryCache } from './entry-cache.ts';
 import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';
 
 /**
@@ -34,7 +34,7 @@ export class QueueMemory {
   readonly scratch: Buffer = Buffer.allocUnsafeSlow(ENTRY_BYTES);
   readonly scratchView: DataView = viewOf(this.scratch);
   readonly scratchRun = new EntryRun();
-  readonly pages = new EntryPages();
+  readonly pages = new EntryCache();
   /** Paths of files with bytes that a power failure would lose. */
   readonly unsynced = new Set<string>();
   readonly #bytesMax: number;

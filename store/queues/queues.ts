@@ -107,7 +107,7 @@ export class Queues {
   }
 
   /**
-   * The topic's queues hold batches from now on. If it has other queues already, they are made anew
+   * The topic's queues hold batches from now on. If it has other queues already, they are rebuilt
    * from the log: a replica gets a new topic's messages before its settings.
    */
   useBatches(name: string): void {

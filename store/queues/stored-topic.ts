@@ -14,7 +14,7 @@ export class StoredTopic implements QueueTopic {
    */
   readonly keyHashSeed: number;
   readonly isDelayTopic: boolean;
-  /** Whether its messages wait for a time. */
+  /** Whether it holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
   readonly hasBatches: boolean;
   readonly #openQueue: (topic: StoredTopic, queueId: number) => ConsumeQueue;

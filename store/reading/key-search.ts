@@ -1,6 +1,6 @@
 /**
- * Finds messages by key: confirmed ones in the index, newer ones among those that wait for it.
- * Together these know the whole log, after a crash and on a new master too.
+ * Finds messages by key: confirmed ones in the index, newer ones in the pending ring. Together
+ * these cover the whole log, after a crash and on a new master too.
  */
 import { javaHashBytes } from '../../protocol/mod.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
@@ -34,7 +34,7 @@ export class KeySearch {
 
   /**
    * Like `find`, for the newest messages since `beginMs`, also those that consumers cannot see yet.
-   * `hash` is that of `hashOf`. Cheap if there are none, which is what every new message asks for.
+   * `hash` is that of `hashOf`. Cheap if there are none, which is the case for every new message.
    */
   findNewest(hash: number, beginMs: number, hitsMax: number): readonly LogOffset[] {
     const waiting = this.#dispatch.waitingWith(hash);

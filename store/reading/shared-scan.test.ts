@@ -1,33 +1,33 @@
 import { expect, test } from 'vitest';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
-import { STREAM_PART_BYTES as PART, PARTS_BEHIND } from '../log/log-prefetcher.ts';
+import { PREFETCH_PART_BYTES as PART, PARTS_BEHIND } from '../log/log-prefetcher.ts';
 import { HOLD_MS_MAX, SharedScan } from './shared-scan.ts';
 
 const HEAD = 100;
 
 function scanOf(clock: Clock) {
-  const stream = {
+  const prefetcher = {
     head: HEAD,
     loading: -1,
-    isPending: (part: number) => part === stream.loading,
+    isPending: (part: number) => part === prefetcher.loading,
     onLoaded: undefined as (() => void) | undefined,
   };
-  const scan = new SharedScan(clock, stream);
+  const scan = new SharedScan(clock, prefetcher);
   const released: number[] = [];
   const waits = (part: number): boolean =>
     scan.delays(part * PART, part * PART + 1000, () => released.push(part));
-  return { stream, scan, released, waits };
+  return { prefetcher, scan, released, waits };
 }
 
 test('a reader alone waits only for a part that is being loaded', () =>
   simulated(1, ({ clock }) => {
-    const { stream, released, waits } = scanOf(clock);
+    const { prefetcher, released, waits } = scanOf(clock);
     expect([waits(HEAD), waits(HEAD + 1)]).toEqual([false, false]);
-    stream.loading = HEAD + 1;
+    prefetcher.loading = HEAD + 1;
     expect([waits(HEAD + 1), released]).toEqual([true, []]);
-    stream.loading = -1;
-    stream.onLoaded?.();
+    prefetcher.loading = -1;
+    prefetcher.onLoaded?.();
     expect(released).toEqual([HEAD + 1]);
     return Promise.resolve();
   }));

@@ -1,12 +1,12 @@
 /**
- * Keeps consumers of a backlog close together, so that one `LogStream` serves them all.
+ * Keeps consumers of a backlog close together, so that one `LogPrefetcher` serves them all.
  *
  * The messages of their queues alternate in the log. Consumers that drift apart each read all of it
  * again, which slows down every one of them. So the leader waits before it enters the next part
  * while others still read the oldest one. It also waits for a part that is being loaded.
  */
 import type { Clock, Timer } from '../../runtime/mod.ts';
-import { type LogStream, PARTS_BEHIND, partOf } from '../log/log-prefetcher.ts';
+import { type LogPrefetcher, PARTS_BEHIND, partOf } from '../log/log-prefetcher.ts';
 
 /** A follower that pauses longer than this between two reads is not waited for. */
 const PAUSE_MS_MAX = 2;
@@ -23,7 +23,7 @@ interface Waiter {
 
 export class SharedScan {
   readonly #clock: Clock;
-  readonly #stream: Pick<LogStream, 'head' | 'isPending' | 'onLoaded'>;
+  readonly #prefetcher: Pick<LogPrefetcher, 'head' | 'isPending' | 'onLoaded'>;
   #waiters: Waiter[] = [];
   #timer: Timer | undefined;
   #followerMs = Number.NEGATIVE_INFINITY;
@@ -31,15 +31,15 @@ export class SharedScan {
   #heldHead = -1;
   #heldSinceMs = 0;
 
-  constructor(clock: Clock, stream: Pick<LogStream, 'head' | 'isPending' | 'onLoaded'>) {
+  constructor(clock: Clock, prefetcher: Pick<LogPrefetcher, 'head' | 'isPending' | 'onLoaded'>) {
     this.#clock = clock;
-    this.#stream = stream;
-    stream.onLoaded = this.#release;
+    this.#prefetcher = prefetcher;
+    prefetcher.onLoaded = this.#release;
   }
 
   /** Returns true if a read of [start, end) should wait; `done` is then called when it may go on. */
   delays(start: number, end: number, done: () => void): boolean {
-    const { head } = this.#stream;
+    const { head } = this.#prefetcher;
     const first = partOf(start);
     const part = partOf(end - 1);
     const isNear = head >= 0 && first >= head - DISTANCE_MAX && first <= head + 1;
@@ -57,8 +57,8 @@ export class SharedScan {
   }
 
   #mustWait(part: number): boolean {
-    const { head } = this.#stream;
-    if (this.#stream.isPending(part)) return true;
+    const { head } = this.#prefetcher;
+    if (this.#prefetcher.isPending(part)) return true;
     if (part <= head) return false;
     const nowMs = this.#clock.monotonicMs();
     if (nowMs - this.#followerMs >= PAUSE_MS_MAX) return false;

@@ -10,7 +10,7 @@
 import { RECORD, RECORD_BYTES_MIN, readViewLong, ViewCache, viewOf } from '../../protocol/mod.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { isRecordAt } from '../log/record-layout.ts';
-import { LentBytes } from '../log/zero-copy.ts';
+import { ZeroCopyBytes } from '../log/zero-copy.ts';
 import type { QueueRead } from './queue-reader.ts';
 
 export class SpanReader {
@@ -36,9 +36,9 @@ export class SpanReader {
   }
 
   /** The bytes of the spans; undefined if they do not match the queue. */
-  lend(read: QueueRead): LentBytes | undefined {
+  lend(read: QueueRead): ZeroCopyBytes | undefined {
     const { spans, starts, lengths } = read;
-    const lent = new LentBytes();
+    const lent = new ZeroCopyBytes();
     for (let span = 0; span < spans; span++) {
       this.#log.lend(starts[span] as number, lengths[span] as number, lent);
     }
@@ -48,7 +48,7 @@ export class SpanReader {
   }
 }
 
-function isSound(read: QueueRead, { buffers }: LentBytes): boolean {
+function isSound(read: QueueRead, { buffers }: ZeroCopyBytes): boolean {
   let index = 0;
   for (let span = 0; span < read.spans; span++) {
     let from = read.starts[span] as number;

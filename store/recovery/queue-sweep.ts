@@ -10,7 +10,7 @@ import type { QueuePlace, Queues } from '../queues/queues.ts';
 /** The checkpoint syncs the files of these queues, so there must not be too many at once. */
 const SLICE_QUEUES = 16;
 const SLICE_DELAY_MS = 20;
-/** A stop does not take noticeably longer for so many. */
+/** A stop opens at most this many queues, which does not delay it noticeably. */
 const LAST_QUEUES = 512;
 
 export class QueueSweep {
@@ -30,7 +30,10 @@ export class QueueSweep {
     if (!this.#isDone) this.#arm();
   }
 
-  /** Ends the work, unless much is left. Returns whether all queues are sound. */
+  /**
+   * Opens the remaining queues, unless there are many. Returns whether all queues were checked
+   * without an error.
+   */
   finish(): boolean {
     this.#timer?.cancel();
     this.#openSome(LAST_QUEUES);

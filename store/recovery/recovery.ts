@@ -8,18 +8,18 @@
  * After a crash, data after the durable point may be readable and still not be on disk: after a
  * failed sync the system shows pages that it will never write, and reports the next sync as
  * successful. So the scan writes the records that it accepts again, for the sync that follows. With
- * a checkpoint that is a few hundred MiB; without one there is a limit.
+ * a checkpoint, that is a few hundred MiB; without one, `REWRITE_BYTES_MAX` limits it.
  */
 import type { Log } from '../../runtime/mod.ts';
 import type { Checkpoint, DurablePoint } from '../checkpoint/checkpoint.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
-import type { DispatchNotes } from '../dispatch/dispatch-requests.ts';
+import type { DispatchRequests } from '../dispatch/dispatch-requests.ts';
 import { Replay } from '../dispatch/replay.ts';
 import type { Segments } from '../files/segments.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
-import { LogScan, type ScanOptions, tellDamage } from '../log/log-scan.ts';
+import { LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 
@@ -35,7 +35,7 @@ export interface RecoveryParts {
   readonly queues: Queues;
   readonly index: MessageIndex | undefined;
   readonly dispatch: Dispatch;
-  readonly notes: DispatchNotes;
+  readonly requests: DispatchRequests;
   readonly extents: Extents;
   readonly gap: IndexGap;
 }
@@ -65,17 +65,17 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmedEnd: num
   queues.logMin = segments.start;
   requireWholeLog(parts);
   const start = findStart(parts, mode);
-  // Whoever switches the index on later finds out that it lacks messages.
+  // If the index is switched on later, this records that it lacks messages.
   if (parts.index === undefined) parts.gap.end = 0;
   if (mode === 'afterCrash') queues.trustedEnd = start ?? Number.POSITIVE_INFINITY;
   const scan = {
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
-    soundEnd: findSoundEnd(parts, mode),
+    validEnd: findValidEnd(parts, mode),
     confirmedEnd,
     mayBeTorn: mode === 'afterCrash',
   };
   const recovered = start === undefined ? rebuild(parts, scan) : replay(parts, start, scan);
-  holdToExtents(parts);
+  extendToExtents(parts);
   return recovered;
 }
 
@@ -99,9 +99,9 @@ function requireWholeLog({ extents, log, segments }: RecoveryParts): void {
 
 /**
  * Adds the entries that a queue must have but that neither its files nor the scan provided. They
- * are repaired when they are read. Other queues are looked at when they are opened.
+ * are repaired when they are read. Other queues are checked when they are opened.
  */
-function holdToExtents({ dispatch, extents, queues }: RecoveryParts): void {
+function extendToExtents({ dispatch, extents, queues }: RecoveryParts): void {
   for (const queue of queues.opened()) {
     const end = extents.find(queue.topic.name, queue.queueId)?.end ?? 0;
     if (queue.nextOffset >= end) continue;
@@ -113,11 +113,11 @@ function holdToExtents({ dispatch, extents, queues }: RecoveryParts): void {
 }
 
 /**
- * Below the returned offset, bytes that are no record are damage and not the end of the log.
- * Without our checkpoint: a file's existence proves that the one before it is complete, except
- * after a power failure.
+ * Below the returned offset, invalid bytes are damage, not the end of the log. Without our
+ * checkpoint: a file's existence proves that the one before it is complete, except after a power
+ * failure.
  */
-function findSoundEnd({ checkpoint, segments }: RecoveryParts, mode: StartMode): number {
+function findValidEnd({ checkpoint, segments }: RecoveryParts, mode: StartMode): number {
   if (checkpoint.point !== undefined) return checkpoint.point.logOffset;
   if (mode === 'afterCrash') return 0;
   const scan = new LogScan(segments);
@@ -235,11 +235,12 @@ function replay(
     (record) => {
       records.add(record);
       const { pending } = dispatch;
-      // Appends stop when so many wait to be confirmed, so the oldest of more were confirmed.
+      // Appends stop while the pending ring is full. So if more messages follow, the oldest one
+      // must have been confirmed.
       const known = pending.isFull ? Math.max(pending.firstEnd, confirmedEnd) : confirmedEnd;
       dispatch.advance(Math.min(record.end, known));
     },
-    { ...options, onDamage: (from, to) => tellDamage(log, segments, from, to) },
+    { ...options, onDamage: (from, to) => logDamage(log, segments, from, to) },
   );
   return {
     start,

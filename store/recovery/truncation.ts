@@ -16,7 +16,7 @@ import type { MessageIndex } from '../index/message-index.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, recordBefore } from '../log/log-scan.ts';
 import type { LogOffset } from '../log/offsets.ts';
-import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
+import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { IndexBuild } from '../repair/index-build.ts';
@@ -50,13 +50,13 @@ export function truncate(
   // The extents may be ahead of the checkpoint, if a crash came between the two writes.
   else if (offset < (extents.log?.end ?? 0)) writeBehind.finishNow();
   log.truncate(offset);
-  parts.replay.goBackTo(offset);
+  parts.replay.rewindTo(offset);
 }
 
 function cutDerived(parts: TruncationParts, writeBehind: WriteBehind, offset: LogOffset): void {
   const { checkpoint, dispatch, index, indexBuild, indexGap, log, queues, repair } = parts;
   writeBehind.dropRound();
-  // An index that is still being built begins anew.
+  // If the index is still being built, the build restarts.
   if (indexGap.end !== undefined) {
     indexGap.end = offset;
     index?.clear();
@@ -69,8 +69,8 @@ function cutDerived(parts: TruncationParts, writeBehind: WriteBehind, offset: Lo
   }
   repair.restart();
   cutQueues(parts, offset);
-  index?.goBackTo(mark);
-  dispatch.goBackTo(offset, recordBefore(log.segments, offset));
+  index?.rewindTo(mark);
+  dispatch.rewindTo(offset, recordBefore(log.segments, offset));
   writeBehind.finishNow();
   indexBuild?.begin();
 }
@@ -82,7 +82,7 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
   new LogScan(log.segments).run(
     offset,
     ({ buffer, queueId, queueOffset, sysFlag, topicStart, topicEnd }) => {
-      if (!hasQueuePlace(sysFlag)) return;
+      if (!hasQueueOffset(sysFlag)) return;
       const topic = buffer.toString('utf8', topicStart, topicEnd);
       if (isBatch(sysFlag) && !queues.hasBatches(topic)) return;
       const ofTopic = ends.get(topic) ?? new Map<number, number>();
@@ -90,7 +90,7 @@ function cutQueues({ dispatch, extents, log, queues }: TruncationParts, offset: 
       // A topic that was deleted and created again starts at 0 again.
       ofTopic.set(queueId, Math.min(queueOffset, ofTopic.get(queueId) ?? queueOffset));
     },
-    { until, soundEnd: until },
+    { until, validEnd: until },
   );
   for (const [topic, ofTopic] of ends) {
     if (!queues.names.has(topic)) continue;

@@ -57,7 +57,8 @@ const unsupported: readonly UnsupportedPart[] = [
 ];
 
 /**
- * RocketMQ fills these from the log, but does not do so later if the store was closed in between.
+ * After a crash RocketMQ fills these from the log, but not if the store was closed cleanly in
+ * between.
  */
 const filledByRocketmq: readonly Part[] = [
   { name: 'light message queues', find: subfolder('consumequeue', isLightQueue) },

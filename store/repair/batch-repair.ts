@@ -1,14 +1,14 @@
 /**
- * Completes queues with batches that are damaged, in the background. As the place of a unit depends
- * on those before it, a queue is cut at the damage, and everything from there on is read from the
- * log again. Meanwhile the queue is behind: its new messages are read from the log too, until the
- * end of the log is reached.
+ * Repairs damaged batch queues in the background. The position of a unit depends on the units
+ * before it. So a queue is cut at the damage, and everything from there on is read from the log
+ * again. Meanwhile the queue is behind: its new messages are read from the log too, until the end
+ * of the log is reached.
  */
 
 import { PropertyScan } from '../../protocol/mod.ts';
 import { DiskError, type Timer } from '../../runtime/mod.ts';
-import { LogScan, type ScannedRecord, tellDamage } from '../log/log-scan.ts';
-import { hasQueuePlace } from '../log/record-layout.ts';
+import { LogScan, logDamage, type ScannedRecord } from '../log/log-scan.ts';
+import { hasQueueOffset } from '../log/record-layout.ts';
 import type { BatchQueue } from '../queues/batch-queue.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { UnitView } from '../queues/batch-unit.ts';
@@ -35,7 +35,7 @@ interface Repaired {
 export class BatchRepair {
   readonly #parts: BatchRepairParts;
   readonly #scan: LogScan;
-  readonly #walk = new PropertyScan();
+  readonly #properties = new PropertyScan();
   /** By topic and queue id. */
   readonly #repaired = new Map<string, Repaired>();
   #timer: Timer | undefined;
@@ -57,7 +57,7 @@ export class BatchRepair {
   }
 
   /** Starts the repair of the entries from `first` on. */
-  ask(queue: BatchQueue, first: number): void {
+  request(queue: BatchQueue, first: number): void {
     const key = keyOf(queue.topic.name, queue.queueId);
     const known = this.#repaired.get(key);
     if (queue.isRemoved || (known?.queue === queue && first >= queue.damagedFrom)) return;
@@ -112,7 +112,7 @@ export class BatchRepair {
     let start = dispatchEnd();
     for (const [key, repaired] of this.#repaired) {
       const { queue } = repaired;
-      // The topic was deleted, or its queue began anew.
+      // The topic was deleted, or its queue restarted.
       if (queue.isRemoved || !queue.isBehind) {
         this.#repaired.delete(key);
         continue;
@@ -125,8 +125,8 @@ export class BatchRepair {
     const until = Math.min(dispatchEnd(), start + SLICE_BYTES);
     const end = this.#scan.run(start, this.#visit, {
       until,
-      soundEnd: until,
-      onDamage: (from, to) => tellDamage(logger, log.segments, from, to),
+      validEnd: until,
+      onDamage: (from, to) => logDamage(logger, log.segments, from, to),
     });
     for (const [key, repaired] of this.#repaired) {
       repaired.queue.writeOut();
@@ -141,11 +141,11 @@ export class BatchRepair {
       keyOf(buffer.toString('utf8', topicStart, topicEnd), record.queueId),
     );
     const isKnown = logOffset < (repaired?.end ?? 0);
-    if (repaired === undefined || isKnown || !hasQueuePlace(record.sysFlag)) return;
+    if (repaired === undefined || isKnown || !hasQueueOffset(record.sysFlag)) return;
     const messages = countMessages(record);
-    this.#walk.run(buffer, record.propertiesStart, record.propertiesEnd);
-    const found = { buffer, walk: this.#walk };
-    const tagsCode = this.#parts.notes.tagsCode(repaired.queue.topic, storeTimestamp, found);
+    this.#properties.run(buffer, record.propertiesStart, record.propertiesEnd);
+    const found = { buffer, scan: this.#properties };
+    const tagsCode = this.#parts.requests.tagsCode(repaired.queue.topic, storeTimestamp, found);
     const unit = { logOffset, size, tagsCode, storeTimestamp, first: queueOffset, messages };
     repaired.lost += repaired.queue.restore(unit, this.#parts.log.minOffset);
     repaired.found += messages;

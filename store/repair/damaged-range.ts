@@ -9,19 +9,19 @@ import type { SimpleQueue } from '../queues/simple-queue.ts';
 
 const ENTRIES_MAX = 4096;
 
-/** The sound entries around the damage. They limit the part of the log to search. */
-export interface Surroundings {
+/** The valid entries around the damage. They limit the part of the log to search. */
+export interface RepairBounds {
   readonly first: number;
   readonly end: number;
   readonly logStart: number;
   readonly logEnd: number;
-  /** Whether the queue has a sound entry before `first`. */
+  /** Whether the queue has a valid entry before `first`. */
   readonly hasBefore: boolean;
 }
 
-export class DamagedStretch {
+export class DamagedRange {
   readonly queue: SimpleQueue;
-  readonly around: Surroundings;
+  readonly bounds: RepairBounds;
   /** Number of messages that are missing from the log. */
   lost = 0;
   found = 0;
@@ -31,15 +31,15 @@ export class DamagedStretch {
   readonly #view: DataView = viewOf(this.#entries);
   #count = 0;
 
-  constructor(queue: SimpleQueue, around: Surroundings) {
+  constructor(queue: SimpleQueue, bounds: RepairBounds) {
     this.queue = queue;
-    this.around = around;
-    this.#next = around.first;
+    this.bounds = bounds;
+    this.#next = bounds.first;
   }
 
   /** Called for each message of the queue that is found in the log. */
   add(queueOffset: number, logOffset: number, size: number, tagsCode: number): void {
-    if (queueOffset < this.around.first || queueOffset >= this.around.end) return;
+    if (queueOffset < this.bounds.first || queueOffset >= this.bounds.end) return;
     if (queueOffset < this.#next) {
       // The topic was deleted and created again: the entries found so far belong to the old topic.
       this.write();
@@ -52,7 +52,7 @@ export class DamagedStretch {
 
   /** Called when the search of the log is complete. */
   finish(): void {
-    this.#fill(this.around.end, this.around.logEnd);
+    this.#fill(this.bounds.end, this.bounds.logEnd);
     this.write();
   }
 
@@ -68,7 +68,7 @@ export class DamagedStretch {
   /** Adds filler entries, which stand for no message, up to `end`. */
   #fill(end: number, logOffset: number): void {
     // If there is no older message, these have expired, unless the log still has its first file.
-    const { hasBefore, logStart } = this.around;
+    const { hasBefore, logStart } = this.bounds;
     const mayBeExpired = logStart > 0 || end <= this.queue.minOffset;
     const isExpired = mayBeExpired && !hasBefore && this.found === 0;
     if (!isExpired) this.lost += end - this.#next;

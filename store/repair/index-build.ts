@@ -1,9 +1,10 @@
 /**
- * Adds to the index what it lacks, from the log, while the store serves: a little at a time.
+ * Adds missing old messages from the log to the index, a little at a time, while the store serves
+ * requests.
  *
  * New messages are indexed as always, in files of their own. Older ones go into files before those,
- * oldest message first, so queries find more and more of them. After a restart this continues
- * behind the last file that was filled.
+ * oldest message first, so queries find more and more of them. After a restart this continues after
+ * the last file that was filled.
  */
 import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
 import { orEnd } from '../files/fatal-sync.ts';
@@ -22,7 +23,7 @@ const SLICE_BYTES = 512 * 1024;
 /** A pause is this many times as long as the work before it. */
 const PAUSE_RATIO = 3;
 const RETRY_DELAY_MS = 1000;
-const TELL_INTERVAL_MS = 30_000;
+const PROGRESS_INTERVAL_MS = 30_000;
 
 export interface IndexBuildParts {
   readonly clock: Clock;
@@ -39,15 +40,18 @@ export class IndexBuild {
   readonly #parts: IndexBuildParts;
   readonly #keys = new RecordKeys();
   #scan: LogScan | undefined;
-  /** Reads from the disk end here first, because they must not hold up the event loop. */
+  /**
+   * Target of the background read that fills the page cache, so that the scan does not block the
+   * event loop.
+   */
   #ahead: Buffer = Buffer.alloc(0);
-  /** The file that is being filled, behind full ones that are not on disk yet. */
+  /** Full files that are not on disk yet, then the file that is being filled. */
   #files: IndexFile[] = [];
   /** The index has all messages before this offset. */
   #position = 0;
-  #toldMs = 0;
+  #loggedMs = 0;
   #timer: Timer | undefined;
-  /** Counts calls of `begin`: what was started before the last one is no longer valid. */
+  /** Counts calls of `begin`, so that callbacks of an earlier run can be ignored. */
   #run = 0;
   #isStopped = false;
 
@@ -70,7 +74,7 @@ export class IndexBuild {
     this.#files = [];
     if (gap.end === undefined || this.#isStopped) return;
     this.#position = Math.max(log.minOffset, index.endBefore(gap.end));
-    this.#toldMs = clock.monotonicMs();
+    this.#loggedMs = clock.monotonicMs();
     logger.warn('The message index lacks old messages: they are added from the log', {
       missingBytes: this.missingBytes,
     });
@@ -133,8 +137,8 @@ export class IndexBuild {
     this.#scan ??= new LogScan(log.segments);
     const start = Math.max(this.#position, log.minOffset);
     const until = Math.min(end, start + SLICE_BYTES);
-    this.#position = this.#scan.run(start, this.#visit, { until, soundEnd: end });
-    this.#tell();
+    this.#position = this.#scan.run(start, this.#visit, { until, validEnd: end });
+    this.#logProgress();
     this.#arm(PAUSE_RATIO * (clock.monotonicMs() - startedMs));
   }
 
@@ -176,11 +180,11 @@ export class IndexBuild {
 
   #sync({ path }: IndexFile, done: () => void): void {
     const { files } = this.#parts;
-    const goOn = this.#attempt(done);
+    const proceed = this.#attempt(done);
     files.pin(path).sync(
       orEnd(() => {
         files.unpin(path);
-        goOn();
+        proceed();
       }),
     );
   }
@@ -194,10 +198,10 @@ export class IndexBuild {
     logger.info('The message index is complete');
   }
 
-  #tell(): void {
+  #logProgress(): void {
     const { clock, logger } = this.#parts;
-    if (clock.monotonicMs() - this.#toldMs < TELL_INTERVAL_MS) return;
-    this.#toldMs = clock.monotonicMs();
+    if (clock.monotonicMs() - this.#loggedMs < PROGRESS_INTERVAL_MS) return;
+    this.#loggedMs = clock.monotonicMs();
     logger.info('Adding old messages to the message index', { missingBytes: this.missingBytes });
   }
 }

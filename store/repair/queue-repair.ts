@@ -8,14 +8,14 @@
 
 import { PropertyScan } from '../../protocol/mod.ts';
 import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
-import type { DispatchNotes } from '../dispatch/dispatch-requests.ts';
+import type { DispatchRequests } from '../dispatch/dispatch-requests.ts';
 import type { CommitLog } from '../log/commit-log.ts';
-import { LogScan, type ScannedRecord, tellDamage } from '../log/log-scan.ts';
-import { hasQueuePlace, isBatch } from '../log/record-layout.ts';
+import { LogScan, logDamage, type ScannedRecord } from '../log/log-scan.ts';
+import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
 import type { Observers } from '../observers.ts';
 import { EntryRun } from '../queues/queue-entries.ts';
 import type { SimpleQueue } from '../queues/simple-queue.ts';
-import { DamagedStretch, type Surroundings } from './damaged-range.ts';
+import { DamagedRange, type RepairBounds } from './damaged-range.ts';
 
 const SLICE_BYTES = 8 * 1024 * 1024;
 const SLICE_DELAY_MS = 5;
@@ -25,7 +25,7 @@ export interface QueueRepairParts {
   readonly clock: Clock;
   readonly logger: Log;
   readonly log: CommitLog;
-  readonly notes: DispatchNotes;
+  readonly requests: DispatchRequests;
   readonly observers: Observers;
   /** Log offset after the last message in the queues. */
   readonly dispatchEnd: () => number;
@@ -37,10 +37,10 @@ export class QueueRepair {
   /** Damaged queues that the running scan does not cover. */
   readonly #waiting = new Set<SimpleQueue>();
   /** The damaged ranges that the running scan repairs, by topic and queue id. */
-  readonly #stretches = new Map<string, DamagedStretch>();
+  readonly #ranges = new Map<string, DamagedRange>();
   #position = 0;
   #end = 0;
-  readonly #walk = new PropertyScan();
+  readonly #properties = new PropertyScan();
   #timer: Timer | undefined;
   #isStopped = false;
 
@@ -55,11 +55,11 @@ export class QueueRepair {
     const run = new EntryRun();
     queue.entries(offset, 1, run);
     const isGone = run.count === 1 && run.isGone(0, this.#parts.log.minOffset);
-    return isGone || this.#confirm(queue, offset) !== undefined;
+    return isGone || this.#findRecord(queue, offset) !== undefined;
   }
 
   /** Requests a repair of the entries from `first` to `end`, of which at least some are damaged. */
-  ask(queue: SimpleQueue, first: number, end = first + 1): void {
+  request(queue: SimpleQueue, first: number, end = first + 1): void {
     if (first >= queue.damagedFrom && end <= queue.damagedEnd) return;
     this.#parts.logger.warn('A consume queue is damaged: it is rebuilt from the log', {
       topic: queue.topic.name,
@@ -74,8 +74,8 @@ export class QueueRepair {
 
   /** Starts the repair again for all damaged queues. Needed when queues have changed during it. */
   restart(): void {
-    for (const { queue } of this.#stretches.values()) this.#waiting.add(queue);
-    this.#stretches.clear();
+    for (const { queue } of this.#ranges.values()) this.#waiting.add(queue);
+    this.#ranges.clear();
   }
 
   stop(): void {
@@ -98,18 +98,18 @@ export class QueueRepair {
       this.restart();
       delayMs = RETRY_DELAY_MS;
     }
-    if (this.#stretches.size > 0 || this.#waiting.size > 0) this.#arm(delayMs);
+    if (this.#ranges.size > 0 || this.#waiting.size > 0) this.#arm(delayMs);
   };
 
   #step(): void {
-    if (this.#stretches.size === 0) this.#begin();
+    if (this.#ranges.size === 0) this.#begin();
     const until = Math.min(this.#end, this.#position + SLICE_BYTES);
     const { log, logger } = this.#parts;
     const start = Math.max(this.#position, log.minOffset);
     this.#position = this.#scan.run(start, this.#visit, {
       until,
-      soundEnd: this.#end,
-      onDamage: (from, end) => tellDamage(logger, log.segments, from, end),
+      validEnd: this.#end,
+      onDamage: (from, end) => logDamage(logger, log.segments, from, end),
     });
     if (this.#position >= this.#end) this.#finish();
   }
@@ -120,44 +120,44 @@ export class QueueRepair {
         queue.damagedFrom = Number.POSITIVE_INFINITY;
         continue;
       }
-      const stretch = new DamagedStretch(queue, this.#lookAround(queue));
-      queue.damagedFrom = stretch.around.first;
-      queue.damagedEnd = stretch.around.end;
-      this.#stretches.set(keyOf(queue.topic.name, queue.queueId), stretch);
+      const range = new DamagedRange(queue, this.#findBounds(queue));
+      queue.damagedFrom = range.bounds.first;
+      queue.damagedEnd = range.bounds.end;
+      this.#ranges.set(keyOf(queue.topic.name, queue.queueId), range);
     }
     this.#waiting.clear();
-    const around = [...this.#stretches.values()].map((stretch) => stretch.around);
-    this.#position = Math.min(...around.map(({ logStart }) => logStart));
-    this.#end = Math.max(0, ...around.map(({ logEnd }) => logEnd));
+    const bounds = [...this.#ranges.values()].map((range) => range.bounds);
+    this.#position = Math.min(...bounds.map(({ logStart }) => logStart));
+    this.#end = Math.max(0, ...bounds.map(({ logEnd }) => logEnd));
   }
 
   readonly #visit = (record: ScannedRecord): void => {
     const { buffer, topicStart, topicEnd, queueId, sysFlag } = record;
-    if (!hasQueuePlace(sysFlag) || isBatch(sysFlag)) return;
+    if (!hasQueueOffset(sysFlag) || isBatch(sysFlag)) return;
     const key = keyOf(buffer.toString('utf8', topicStart, topicEnd), queueId);
-    const stretch = this.#stretches.get(key);
-    if (stretch === undefined) return;
-    this.#walk.run(buffer, record.propertiesStart, record.propertiesEnd);
-    const found = { buffer, walk: this.#walk };
-    const tagsCode = this.#parts.notes.tagsCode(stretch.queue.topic, record.storeTimestamp, found);
-    stretch.add(record.queueOffset, record.logOffset, record.size, tagsCode);
+    const range = this.#ranges.get(key);
+    if (range === undefined) return;
+    this.#properties.run(buffer, record.propertiesStart, record.propertiesEnd);
+    const found = { buffer, scan: this.#properties };
+    const tagsCode = this.#parts.requests.tagsCode(range.queue.topic, record.storeTimestamp, found);
+    range.add(record.queueOffset, record.logOffset, record.size, tagsCode);
   };
 
   #finish(): void {
     const { log, logger, observers } = this.#parts;
-    for (const [key, stretch] of this.#stretches) {
-      const { queue, around, lost, found } = stretch;
-      this.#stretches.delete(key);
+    for (const [key, range] of this.#ranges) {
+      const { queue, bounds, lost, found } = range;
+      this.#ranges.delete(key);
       if (queue.isRemoved) continue;
-      stretch.finish();
+      range.finish();
       queue.damagedFrom = Number.POSITIVE_INFINITY;
       queue.damagedEnd = 0;
       queue.correctMin(log.minOffset);
       const facts = {
         topic: queue.topic.name,
         queueId: queue.queueId,
-        first: around.first,
-        end: around.end,
+        first: bounds.first,
+        end: bounds.end,
         found,
       };
       logger.info('A consume queue is repaired', facts);
@@ -176,19 +176,19 @@ export class QueueRepair {
   /**
    * Searches from the damage in both directions, in growing steps, for entries that match the log.
    */
-  #lookAround(queue: SimpleQueue): Surroundings {
+  #findBounds(queue: SimpleQueue): RepairBounds {
     const { firstEntry, maxOffset } = queue;
     let first = Math.max(queue.damagedFrom, firstEntry);
-    let before = this.#confirm(queue, first - 1);
+    let before = this.#findRecord(queue, first - 1);
     for (let step = 1; before === undefined && first > firstEntry; step *= 2) {
       first = Math.max(firstEntry, first - step);
-      before = this.#confirm(queue, first - 1);
+      before = this.#findRecord(queue, first - 1);
     }
     let end = Math.min(queue.damagedEnd, maxOffset);
-    let behind = this.#confirm(queue, end);
+    let behind = this.#findRecord(queue, end);
     for (let step = 1; behind === undefined && end < maxOffset; step *= 2) {
       end = Math.min(maxOffset, end + step);
-      behind = this.#confirm(queue, end);
+      behind = this.#findRecord(queue, end);
     }
     return {
       first,
@@ -200,7 +200,7 @@ export class QueueRepair {
   }
 
   /** The log offset of an entry's message, if the log has that message there. */
-  #confirm(queue: SimpleQueue, offset: number): number | undefined {
+  #findRecord(queue: SimpleQueue, offset: number): number | undefined {
     if (offset < queue.firstEntry || offset >= queue.maxOffset) return undefined;
     const run = new EntryRun();
     queue.entries(offset, 1, run);

@@ -2,32 +2,36 @@
 
 import { hasBytesAt, PropertyScan } from '../../protocol/mod.ts';
 import { AssertionError } from '../../runtime/mod.ts';
-import { DispatchNotes, type Found, Placed } from '../dispatch/dispatch-requests.ts';
+import {
+  DispatchRequests,
+  RecordPosition,
+  type RecordProperties,
+} from '../dispatch/dispatch-requests.ts';
 import type { ScannedRecord } from '../log/log-scan.ts';
 import { NO_QUEUE, PendingRing } from '../queues/pending-ring.ts';
 import { StoredTopic } from '../queues/stored-topic.ts';
 
 export class RecordKeys {
   readonly #pending: PendingRing = new PendingRing(1);
-  readonly #notes: DispatchNotes;
-  readonly #placed = new Placed();
-  readonly #found: Found = { buffer: Buffer.alloc(0), walk: new PropertyScan() };
+  readonly #requests: DispatchRequests;
+  readonly #position = new RecordPosition();
+  readonly #properties: RecordProperties = { buffer: Buffer.alloc(0), scan: new PropertyScan() };
   /** The topic of the last record; the next one often has the same. */
   #topic: StoredTopic = topicNamed('');
 
   constructor() {
     // Tags codes are not used, so neither are delays.
     const options = { isIndexed: true, delayLevelsMs: [] };
-    this.#notes = new DispatchNotes({ pending: this.#pending }, options);
+    this.#requests = new DispatchRequests({ pending: this.#pending }, options);
   }
 
   /** Calls `visit` with the hash of each key of the record. */
   each(record: ScannedRecord, visit: (hash: number, record: ScannedRecord) => void): void {
     const pending = this.#pending;
-    this.#placed.sysFlag = record.sysFlag;
-    this.#found.buffer = record.buffer;
-    this.#found.walk.run(record.buffer, record.propertiesStart, record.propertiesEnd);
-    this.#notes.add(NO_QUEUE, this.#topicOf(record), this.#placed, this.#found);
+    this.#position.sysFlag = record.sysFlag;
+    this.#properties.buffer = record.buffer;
+    this.#properties.scan.run(record.buffer, record.propertiesStart, record.propertiesEnd);
+    this.#requests.add(NO_QUEUE, this.#topicOf(record), this.#position, this.#properties);
     for (let left = pending.firstKeyCount; left > 0; left--) visit(pending.takeKey(), record);
     pending.shift();
   }

@@ -21,16 +21,18 @@ export class Repairs {
       : this.#simple.isSound(queue as SimpleQueue, offset);
   }
 
-  /** Repairs entries that the queue itself has found missing, unless it was rebuilt since. */
+  /**
+   * Repairs entries that the queue found missing when it was opened, unless it was rebuilt since.
+   */
   complete(queue: ConsumeQueue, first: number, end: number): void {
-    if (!(queue instanceof BatchQueue)) this.ask(queue, first, end);
-    else if (queue.isBehind) this.ask(queue, queue.damagedFrom);
+    if (!(queue instanceof BatchQueue)) this.request(queue, first, end);
+    else if (queue.isBehind) this.request(queue, queue.damagedFrom);
   }
 
   /** Requests a repair of the entries from `first` to `end`, of which at least some are damaged. */
-  ask(queue: ConsumeQueue, first: number, end?: number): void {
-    if (queue instanceof BatchQueue) this.#batches.ask(queue, first);
-    else this.#simple.ask(queue as SimpleQueue, first, end);
+  request(queue: ConsumeQueue, first: number, end?: number): void {
+    if (queue instanceof BatchQueue) this.#batches.request(queue, first);
+    else this.#simple.request(queue as SimpleQueue, first, end);
   }
 
   /** Starts all repairs again. Needed when queues have changed during them. */

@@ -60,7 +60,7 @@ export class DiskGuard {
     return { log, queues, index, fullest };
   }
 
-  look(): void {
+  check(): void {
     const { folder, usedRatio } = this.measure().fullest;
     this.#ratio = usedRatio;
     const isFull = usedRatio > this.levels.refuseRatio;

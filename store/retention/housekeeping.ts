@@ -7,8 +7,8 @@ import type { Clock, DiskError, Runtime, Timer } from '../../runtime/mod.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import type { QueueMemory } from '../queues/queue-memory.ts';
 import {
-  type LogUser,
   Retention,
+  type RetentionHold,
   type RetentionOptions,
   type RetentionParts,
 } from './retention.ts';
@@ -36,7 +36,7 @@ export class Housekeeping {
     this.#parts = parts;
     this.#clock = clock;
     this.#retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
-    guard.look();
+    guard.check();
     this.#cleaning = clock.every(options.cleanIntervalMs, () => this.clean());
   }
 
@@ -45,18 +45,18 @@ export class Housekeeping {
     return this.#retention.failures;
   }
 
-  /** Keeps old messages that this user needs, while the disk allows. */
-  addUser(user: LogUser): void {
+  /** Keeps expired messages that `user` needs, as long as the disk has space. */
+  addUser(user: RetentionHold): void {
     this.#retention.addUser(user);
   }
 
-  /** Checks the disk and removes expired files. `isAsked`: requested by an administrator. */
-  clean(isAsked = false): void {
+  /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
+  clean(isRequested = false): void {
     this.#parts.log.trim();
     this.#parts.memory.pages.trim();
     try {
-      this.#parts.guard.look();
-      this.#retention.run(isAsked);
+      this.#parts.guard.check();
+      this.#retention.run(isRequested);
     } catch (error) {
       this.onFailure(requireDiskError(error));
     }

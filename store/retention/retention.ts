@@ -7,8 +7,8 @@
  * changes when the store is copied.) The file being written is never removed.
  *
  * An expired file stays while somebody still needs its messages: delayed ones that are not yet due,
- * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) That ends
- * when the disk fills up: then the file goes, and the log says who has lost messages.
+ * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) When the
+ * disk fills up, the file is removed anyway, and a warning says who needed it.
  *
  * If the disk refuses a removal, this is logged and counted, and the next pass tries again. Other
  * queues and new messages are not affected.
@@ -18,7 +18,7 @@ import { StoreError } from '../files/store-error.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import { RecordReader } from '../log/record-reader.ts';
-import type { CutParts } from '../log/truncation-archive.ts';
+import type { TruncationArchive } from '../log/truncation-archive.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { QueuePlace, Queues } from '../queues/queues.ts';
 import type { DiskGuard } from './disk-guard.ts';
@@ -36,8 +36,8 @@ export interface RetentionOptions {
   readonly mayCleanForcibly: boolean;
 }
 
-/** Somebody who needs old messages, whatever their age. */
-export interface LogUser {
+/** A part of the broker that needs messages to be kept beyond the retention time. */
+export interface RetentionHold {
   /** What needs them, for the log: "delayed messages". */
   readonly name: string;
   /** The log offset of the oldest message that it needs; infinite if there is none. */
@@ -52,7 +52,7 @@ export interface RetentionParts {
   readonly index: MessageIndex | undefined;
   readonly extents: Extents;
   readonly guard: DiskGuard;
-  readonly cutParts: CutParts;
+  readonly truncationArchive: TruncationArchive;
   /** The log from this offset on must always stay, because dispatch or recovery needs it. */
   readonly keepFrom: () => number;
 }
@@ -60,9 +60,9 @@ export interface RetentionParts {
 export class Retention {
   readonly #parts: RetentionParts;
   readonly #records: RecordReader;
-  readonly #users: LogUser[] = [];
+  readonly #users: RetentionHold[] = [];
   /** Who needs the oldest file, which has expired. */
-  #keptFor: LogUser | undefined;
+  #keptFor: RetentionHold | undefined;
   options: RetentionOptions;
   #isCorrecting = false;
   /** The current pass over the queues had a failure; the next pass repeats it. */
@@ -84,22 +84,22 @@ export class Retention {
     return this.#failures;
   }
 
-  /** Keeps what this user needs, while the disk allows. */
-  addUser(user: LogUser): void {
+  /** Keeps expired messages that `user` needs, as long as the disk has space. */
+  addUser(user: RetentionHold): void {
     this.#users.push(user);
   }
 
   /**
-   * One pass. `isAsked`: an administrator requested it, so expired files are removed at any hour.
+   * One pass. `isRequested`: an administrator requested it, so expired files are removed at any hour.
    */
-  run(isAsked = false): void {
+  run(isRequested = false): void {
     const { guard } = this.#parts;
     const { cleanForciblyRatio, cleanRatio } = guard.levels;
     const isForcible = guard.ratio > cleanForciblyRatio && this.options.mayCleanForcibly;
-    const isTime = isAsked || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
+    const isTime = isRequested || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
     if (isForcible || isTime) {
-      const removed = this.#attempt(() => this.#removeCutParts(isForcible)) ?? 0;
-      // Parts that were cut off serve nobody: if they make room, no message has to go yet.
+      const removed = this.#attempt(() => this.#removeArchived(isForcible)) ?? 0;
+      // Archived parts of the log go first. If that frees space, no message is removed yet.
       if (!isForcible || removed === 0) this.#attempt(() => this.#removeFiles(isForcible));
     }
     this.#correctQueues();
@@ -110,10 +110,10 @@ export class Retention {
     this.#timer?.cancel();
   }
 
-  #removeCutParts(isForcible: boolean): number {
-    const { clock, cutParts, log, logger } = this.#parts;
+  #removeArchived(isForcible: boolean): number {
+    const { clock, truncationArchive, log, logger } = this.#parts;
     const before = isForcible ? Number.POSITIVE_INFINITY : clock.wallMs() - this.#reservedMs;
-    const removed = cutParts.removeBefore(before, log.segments.discarded);
+    const removed = truncationArchive.removeBefore(before, log.segments.discarded);
     if (removed > 0) logger.info('Removed old parts that were cut off the log', { removed });
     return removed;
   }
@@ -153,7 +153,7 @@ export class Retention {
     return this.options.reservedHours * HOUR_MS;
   }
 
-  /** Whether the file before `next` must stay for somebody. Tells about it once. */
+  /** Whether the file before `next` is still needed. Logs that once. */
   #isKept(next: number): boolean {
     const { guard, logger } = this.#parts;
     const user = this.#users.find(({ neededFrom }) => neededFrom() < next);

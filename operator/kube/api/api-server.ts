@@ -76,9 +76,9 @@ export class ApiServer {
     }
   }
 
-  /** Resolves when work that makes calls may begin. */
-  room(): Promise<void> {
-    return this.#pressure.room();
+  /** Resolves when the API server has capacity for another reconcile. */
+  waitForCapacity(): Promise<void> {
+    return this.#pressure.waitForCapacity();
   }
 
   /** A watch; its start counts against the rate limit. */
@@ -138,10 +138,10 @@ function mayRepeat(
   { isRepeatable, isUrgent }: Call,
   { status, reason, retryAfterMs }: KubeError,
 ): boolean {
-  // Urgent callers decide again instead of waiting.
+  // Urgent calls are not retried: the caller decides again.
   if (isUrgent === true) return false;
   if (status === 429 || (status === 503 && retryAfterMs !== undefined)) return true;
   // An apply with a field that the schema lacks gets status 500 without a reason.
-  const isOfTheMoment = status === 0 || status > 500 || (status === 500 && reason !== 'Unknown');
-  return isRepeatable && isOfTheMoment;
+  const isTransient = status === 0 || status > 500 || (status === 500 && reason !== 'Unknown');
+  return isRepeatable && isTransient;
 }

@@ -8,7 +8,7 @@ import { KubeError } from '../errors.ts';
 import { type Desired, isKubeObject, type Key, type KubeObject, keyOf } from '../objects/object.ts';
 import { collectionPath, objectPath, type Resource } from '../objects/resources.ts';
 import type { ApiServer } from './api-server.ts';
-import type { Refusals } from './forbidden-reads.ts';
+import type { ForbiddenReads } from './forbidden-reads.ts';
 import { requireObject, requirePage } from './responses.ts';
 
 export interface ListOptions {
@@ -92,7 +92,7 @@ export interface Binding {
   readonly manager: string;
   readonly signal?: AbortSignal;
   /** Refused reads, which are not repeated. */
-  readonly refusals?: Refusals;
+  readonly forbiddenReads?: ForbiddenReads;
   /** Called before every try of a write; throws when nothing may be written any more. */
   readonly beforeWrite?: () => void;
   /** Called with the result of each write. */
@@ -127,15 +127,15 @@ class BoundClient implements KubeClient {
   }
 
   async find<T extends KubeObject>(resource: Resource, key: Key): Promise<T | undefined> {
-    const { refusals } = this.#binding;
-    const refusal = refusals?.find(resource);
+    const { forbiddenReads } = this.#binding;
+    const refusal = forbiddenReads?.find(resource);
     if (refusal !== undefined) throw refusal;
     try {
       const path = objectPath(resource, key);
       return requireObject<T>({ method: 'GET', path }, await this.#read(path));
     } catch (error) {
       if (isMissing(error)) return undefined;
-      refusals?.note(resource, error);
+      forbiddenReads?.note(resource, error);
       throw error;
     }
   }
@@ -170,7 +170,7 @@ class BoundClient implements KubeClient {
     const key = keyOf(desired);
     const change = {
       path: withQuery(objectPath(resource, key), query),
-      body: mustBeNew ? ofNoVersion(desired) : desired,
+      body: mustBeNew ? withImpossibleVersion(desired) : desired,
       contentType: APPLY,
       isRepeatable: true,
     };
@@ -316,7 +316,7 @@ function withQuery(path: string, query: Readonly<Record<string, string>>): strin
 }
 
 /** Sets a resource version that no object has: a creation ignores it, an update is refused. */
-function ofNoVersion({ metadata, ...rest }: Desired): object {
+function withImpossibleVersion({ metadata, ...rest }: Desired): object {
   return { ...rest, metadata: { ...metadata, resourceVersion: '1' } };
 }
 

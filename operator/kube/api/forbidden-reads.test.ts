@@ -4,7 +4,7 @@ import { simulated } from '../../../simulation/mod.ts';
 import { resources } from '../objects/resources.ts';
 import { ApiServer } from './api-server.ts';
 import { kubeClient } from './client.ts';
-import { Refusals } from './forbidden-reads.ts';
+import { ForbiddenReads } from './forbidden-reads.ts';
 import type { Transport } from './transport.ts';
 
 function refusing(runtime: Runtime, status: number) {
@@ -17,10 +17,10 @@ function refusing(runtime: Runtime, status: number) {
     stream: () => Promise.reject(new Error('not asked for')),
     close: () => undefined,
   };
-  const refusals = new Refusals(runtime.clock);
+  const forbiddenReads = new ForbiddenReads(runtime.clock);
   const server = new ApiServer(runtime, transport);
   // Each reconcile has a client of its own.
-  const client = () => kubeClient(server, { manager: 'test', refusals });
+  const client = () => kubeClient(server, { manager: 'test', forbiddenReads });
   return { client, paths };
 }
 

@@ -9,7 +9,7 @@ import { collectionPath, type Resource } from '../objects/resources.ts';
 
 const KEPT_MS = 300_000;
 
-export class Refusals {
+export class ForbiddenReads {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #kept = new Map<string, { readonly error: KubeError; readonly sinceMs: number }>();
 

@@ -24,9 +24,9 @@ function watching(runtime: Runtime) {
     error: (sentence) => void lines.push(sentence),
     with: () => log,
   };
-  const served = { document: OLD as object, hash: 'A', status: 200, mayTell: true };
+  const served = { document: OLD as object, hash: 'A', status: 200, mayReport: true };
   const paths: string[] = [];
-  const told: string[] = [];
+  const reported: string[] = [];
   const server = new ApiServer(runtime, {
     send: async ({ path, signal }) => {
       await sleep(runtime.clock, 1, signal);
@@ -40,8 +40,8 @@ function watching(runtime: Runtime) {
     close: () => undefined,
   });
   const crds = new InstalledCrds({ ...runtime, log, server }, '1.2.3', (kind, message) => {
-    if (served.mayTell) told.push(`${kind}: ${message}`);
-    return served.mayTell;
+    if (served.mayReport) reported.push(`${kind}: ${message}`);
+    return served.mayReport;
   });
   const end = new AbortController();
   const running = crds.run(end.signal);
@@ -49,7 +49,7 @@ function watching(runtime: Runtime) {
     end.abort(new Error('enough'));
     await running;
   };
-  return { crds, served, paths, told, lines, stop };
+  return { crds, served, paths, reported, lines, stop };
 }
 
 const message =
@@ -57,10 +57,10 @@ const message =
 
 test('an outdated CRD is reported to probes, in the log, and once in an event', () =>
   simulated(1, async (runtime) => {
-    const { crds, told, lines, stop } = watching(runtime);
+    const { crds, reported, lines, stop } = watching(runtime);
     await sleep(runtime.clock, 120_000);
     expect(crds.problems).toEqual([expect.stringMatching(message)]);
-    expect(told).toEqual([`ConsumerGroup: ${crds.problems[0]}`]);
+    expect(reported).toEqual([`ConsumerGroup: ${crds.problems[0]}`]);
     expect(lines).toEqual(['CRD older than the operator']);
     await stop();
   }));
@@ -90,13 +90,13 @@ test('the document is checked once a minute and read only when it has changed', 
 
 test('a report that is not allowed yet is made later', () =>
   simulated(1, async (runtime) => {
-    const { served, told, stop } = watching(runtime);
-    served.mayTell = false;
+    const { served, reported, stop } = watching(runtime);
+    served.mayReport = false;
     await sleep(runtime.clock, 60_000);
-    expect(told).toEqual([]);
-    served.mayTell = true;
+    expect(reported).toEqual([]);
+    served.mayReport = true;
     await sleep(runtime.clock, 7_000);
-    expect(told).toHaveLength(1);
+    expect(reported).toHaveLength(1);
     await stop();
   }));
 

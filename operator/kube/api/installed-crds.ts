@@ -1,7 +1,7 @@
 /**
- * Checks whether the installed CRDs are older than the operator. It still works with them as far as
- * possible, but reports what they lack and what helps: in the log, to probes and in one event for
- * each affected object.
+ * Checks whether the installed CRDs are older than the operator. The operator still works with them
+ * as far as possible, but reports the missing fields and the remedy in the log, to probes and in
+ * one event for each affected object.
  *
  * Every authenticated client may read the schemas of all kinds, so no Role is needed; where that is
  * forbidden, nothing is reported. The schemas are checked once a minute, and every few seconds
@@ -22,28 +22,29 @@ export interface CrdParts {
 }
 
 /**
- * Reports the problem on all affected objects; false when that is not possible yet, to be repeated.
+ * Reports the problem on all affected objects. Returns false if that is not possible yet; it is
+ * then called again later.
  */
-export type TellOlder = (kind: KindName, message: string) => boolean;
+export type ReportOldCrd = (kind: KindName, message: string) => boolean;
 
-const LOOK_MS = 60_000;
-const LOOK_OLD_MS = 5_000;
+const CHECK_MS = 60_000;
+const CHECK_OLD_MS = 5_000;
 const JITTER = 0.2;
 const FIELDS_SHOWN = 5;
 
 export class InstalledCrds {
   readonly #parts: CrdParts;
   readonly #version: string;
-  readonly #tell: TellOlder;
+  readonly #report: ReportOldCrd;
   #path: string | undefined;
   /** By kind, what is wrong with its CRD. */
   #older: ReadonlyMap<KindName, string> = new Map();
-  readonly #told = new Set<KindName>();
+  readonly #reported = new Set<KindName>();
 
-  constructor(parts: CrdParts, version: string, tell: TellOlder) {
+  constructor(parts: CrdParts, version: string, report: ReportOldCrd) {
     this.#parts = parts;
     this.#version = version;
-    this.#tell = tell;
+    this.#report = report;
   }
 
   /** The problems, one sentence for each kind. */
@@ -57,19 +58,19 @@ export class InstalledCrds {
     const isOver = (): boolean => signal.aborted;
     while (!isOver()) {
       try {
-        await this.#look(signal);
+        await this.#check(signal);
       } catch (error) {
         if (isOver()) return;
         // No answer, or no permission: the last result stays.
         if (!(error instanceof KubeError)) throw error;
       }
-      this.#tellAll();
-      const lookMs = this.#older.size > 0 ? LOOK_OLD_MS : LOOK_MS;
+      this.#reportAll();
+      const lookMs = this.#older.size > 0 ? CHECK_OLD_MS : CHECK_MS;
       await sleep(clock, jittered(random, lookMs, JITTER), signal).catch(() => undefined);
     }
   }
 
-  async #look(signal: AbortSignal): Promise<void> {
+  async #check(signal: AbortSignal): Promise<void> {
     const path = findDocumentPath(await this.#read(OPENAPI_ROOT, signal));
     if (path === undefined || path === this.#path) return;
     const missing = missingFields(await this.#read(path, signal));
@@ -85,7 +86,7 @@ export class InstalledCrds {
     const { log } = this.#parts;
     for (const [kind, message] of older) {
       if (this.#older.get(kind) === message) continue;
-      this.#told.delete(kind);
+      this.#reported.delete(kind);
       log.warn('CRD older than the operator', { kind, message });
     }
     for (const kind of this.#older.keys()) {
@@ -94,9 +95,9 @@ export class InstalledCrds {
     this.#older = older;
   }
 
-  #tellAll(): void {
+  #reportAll(): void {
     for (const [kind, message] of this.#older) {
-      if (!this.#told.has(kind) && this.#tell(kind, message)) this.#told.add(kind);
+      if (!this.#reported.has(kind) && this.#report(kind, message)) this.#reported.add(kind);
     }
   }
 

@@ -35,7 +35,7 @@ export class WriteExpectations implements Expectations {
   readonly #expected = new Map<string, Expected>();
   /** The objects that each writer wrote to. */
   readonly #written = new Map<string, Set<string>>();
-  /** Objects that deleted writers wrote to, which may never be queried again. */
+  /** Objects whose writer was deleted. They may never be queried again. */
   readonly #left = new Set<string>();
 
   constructor(findStore: (resource: Resource) => Store | undefined) {

@@ -70,8 +70,8 @@ export class Reflector {
   readonly #store: Store;
   readonly #hooks: ReflectorHooks;
   #failures = 0;
-  /** When the last failure was over. */
-  #wellSinceMs = 0;
+  /** When the last failure ended. */
+  #healthySinceMs = 0;
   #relistMs = 0;
   #isListNeeded = true;
   #staleLists = 0;
@@ -115,7 +115,7 @@ export class Reflector {
     const { clock } = this.#parts;
     if (this.#isListNeeded || clock.monotonicMs() >= this.#relistMs) await this.#list(signal);
     const startMs = clock.monotonicMs();
-    this.#wellSinceMs = Math.max(this.#wellSinceMs, startMs);
+    this.#healthySinceMs = Math.max(this.#healthySinceMs, startMs);
     const events = await this.#watch(signal);
     if (events === 0 && clock.monotonicMs() - startMs < SHORT_MS) {
       throw failure('too short', 'the watch ended at once without any event');
@@ -231,11 +231,11 @@ export class Reflector {
       againInMs: Math.round(delayMs),
     });
     await sleep(clock, delayMs, signal).catch(() => undefined);
-    this.#wellSinceMs = clock.monotonicMs();
+    this.#healthySinceMs = clock.monotonicMs();
   }
 
   #forgetOldFailures(): void {
-    const wellMs = this.#parts.clock.monotonicMs() - this.#wellSinceMs;
+    const wellMs = this.#parts.clock.monotonicMs() - this.#healthySinceMs;
     if (wellMs >= HEALTHY_MS) this.#failures = 0;
   }
 

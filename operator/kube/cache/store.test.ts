@@ -66,15 +66,15 @@ test('after a list it equals the state of the server, and its observers know all
   fc.assert(
     fc.property(anyHistory, (history) => {
       const store = new Store([ALL]);
-      const told = new Map<string, string>();
+      const reported = new Map<string, string>();
       let isTrue = true;
       store.observe(({ kind, object: { metadata } }) => {
         if (kind === 'Deleted') {
-          isTrue &&= told.get(metadata.name) === metadata.uid;
-          told.delete(metadata.name);
+          isTrue &&= reported.get(metadata.name) === metadata.uid;
+          reported.delete(metadata.name);
         } else {
-          isTrue &&= told.has(metadata.name) === (kind === 'Modified');
-          told.set(metadata.name, metadata.uid);
+          isTrue &&= reported.has(metadata.name) === (kind === 'Modified');
+          reported.set(metadata.name, metadata.uid);
         }
       });
       const server = new Map<string, KubeObject>();
@@ -96,7 +96,7 @@ test('after a list it equals the state of the server, and its observers know all
         objects.map(({ metadata }) => metadata.name).sort();
       expect(names(store.all())).toEqual([...server.keys()].sort());
       expect(new Map(store.all().map(({ metadata }) => [metadata.name, metadata.uid]))).toEqual(
-        told,
+        reported,
       );
       for (const value of ['x', 'y']) {
         const expected = [...server.values()].filter(

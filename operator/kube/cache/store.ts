@@ -133,26 +133,26 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     const before = this.#objects.get(key);
     if (before === undefined) {
       this.#set(key, object);
-      this.#tell({ kind: 'Added', object });
+      this.#notify({ kind: 'Added', object });
       return;
     }
     if (before.metadata.uid !== object.metadata.uid) {
       // A new object with the same name: report the deletion of the old one first.
       this.#remove(key, before);
       this.#set(key, object);
-      this.#tell({ kind: 'Added', object });
+      this.#notify({ kind: 'Added', object });
       return;
     }
     if (before.metadata.resourceVersion === object.metadata.resourceVersion) return;
     this.#drop(key, before);
     this.#set(key, object);
-    this.#tell({ kind: 'Modified', object, before });
+    this.#notify({ kind: 'Modified', object, before });
   }
 
   #remove(key: string, last: T): void {
     const held = this.#objects.get(key);
     if (held !== undefined) this.#drop(key, held);
-    this.#tell({ kind: 'Deleted', object: last });
+    this.#notify({ kind: 'Deleted', object: last });
   }
 
   #set(key: string, object: T): void {
@@ -167,7 +167,7 @@ export class Store<T extends KubeObject = KubeObject> implements Cache<T> {
     for (const index of this.#labels.values()) index.remove(key, object);
   }
 
-  #tell(change: Change<T>): void {
+  #notify(change: Change<T>): void {
     for (const onChange of this.#onChange) onChange(change);
   }
 }

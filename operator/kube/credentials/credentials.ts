@@ -14,13 +14,13 @@ export interface Credentials {
 }
 
 /** Credentials, and the default namespace. */
-export interface Account {
+export interface Identity {
   readonly credentials: Credentials;
   readonly namespace: string;
 }
 
 /** Where to look for credentials. */
-export interface Surroundings {
+export interface CredentialSources {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly homeFolder: string;

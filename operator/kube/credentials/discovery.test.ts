@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
-import type { Surroundings } from './credentials.ts';
+import type { CredentialSources } from './credentials.ts';
 import { loadCredentials } from './discovery.ts';
 
 const folders: string[] = [];
@@ -48,7 +48,7 @@ function podFolder(): string {
 const POD = { KUBERNETES_SERVICE_HOST: '10.96.0.1', KUBERNETES_SERVICE_PORT: '443' };
 
 /** A machine without any credentials except for `given`. */
-function on(given: Partial<Surroundings> = {}): Surroundings {
+function on(given: Partial<CredentialSources> = {}): CredentialSources {
   return { clock, environment: {}, homeFolder: scratch(), accountFolder: scratch(), ...given };
 }
 
@@ -115,7 +115,7 @@ test('missing credentials have a different error code than unusable ones', async
 });
 
 describe('the account of a pod', () => {
-  const load = (accountFolder: string, environment: Surroundings['environment']) =>
+  const load = (accountFolder: string, environment: CredentialSources['environment']) =>
     loadCredentials('', on({ accountFolder, environment }));
   const bearer = (token: string) => ({ headers: { Authorization: `Bearer ${token}` } });
 

@@ -6,14 +6,17 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import zlib from 'node:zlib';
 import { CredentialsError } from '../errors.ts';
-import type { Account, Surroundings } from './credentials.ts';
-import { podAccount } from './service-account.ts';
+import type { CredentialSources, Identity } from './credentials.ts';
+import { serviceAccountIdentity } from './service-account.ts';
 
 const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** `file` empty: `KUBECONFIG`, `~/.kube/config`, or the pod's account. */
-export async function loadCredentials(file: string, surroundings: Surroundings): Promise<Account> {
-  const account = await loadAccount(file, surroundings);
+export async function loadCredentials(
+  file: string,
+  surroundings: CredentialSources,
+): Promise<Identity> {
+  const account = await loadIdentity(file, surroundings);
   const { server } = account.credentials;
   if (URL.canParse(server)) return account;
   throw new CredentialsError(
@@ -22,7 +25,7 @@ export async function loadCredentials(file: string, surroundings: Surroundings):
   );
 }
 
-async function loadAccount(file: string, surroundings: Surroundings): Promise<Account> {
+async function loadIdentity(file: string, surroundings: CredentialSources): Promise<Identity> {
   const files = kubeconfigFiles(file, surroundings);
   if (files.length > 0) {
     if (!('createZstdDecompress' in zlib)) {
@@ -30,11 +33,12 @@ async function loadAccount(file: string, surroundings: Surroundings): Promise<Ac
       throw new CredentialsError('Unusable', message);
     }
     // Loaded only when needed: its library takes more memory than the rest of the operator.
-    const { kubeconfigAccount } = await import('./kubeconfig.ts');
-    return kubeconfigAccount(files);
+    const { kubeconfigIdentity } = await import('./kubeconfig.ts');
+    return kubeconfigIdentity(files);
   }
   const { homeFolder, accountFolder = ACCOUNT_FOLDER } = surroundings;
-  if (existsSync(join(accountFolder, 'token'))) return podAccount(accountFolder, surroundings);
+  if (existsSync(join(accountFolder, 'token')))
+    return serviceAccountIdentity(accountFolder, surroundings);
   throw new CredentialsError(
     'NotFound',
     `Cannot find the API server: KUBECONFIG is not set, there is no ${usualFile(homeFolder)}, ` +
@@ -44,7 +48,7 @@ async function loadAccount(file: string, surroundings: Surroundings): Promise<Ac
 
 function kubeconfigFiles(
   file: string,
-  { environment, homeFolder }: Surroundings,
+  { environment, homeFolder }: CredentialSources,
 ): readonly string[] {
   if (file !== '') return [file];
   const named = (environment['KUBECONFIG'] ?? '').split(delimiter).filter((one) => one !== '');

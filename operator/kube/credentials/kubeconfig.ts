@@ -10,14 +10,14 @@
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
 import { CredentialsError } from '../errors.ts';
-import type { Account } from './credentials.ts';
-import { Connections } from './http-agent.ts';
+import { ConnectionPool } from './connection-pool.ts';
+import type { Identity } from './credentials.ts';
 
 /** Of several files, the first that defines a value wins, as with `kubectl`. */
-export function kubeconfigAccount(files: readonly string[]): Account {
+export function kubeconfigIdentity(files: readonly string[]): Identity {
   let config = load(files);
   const server = requireServer(config, files);
-  const connections = new Connections(server);
+  const connections = new ConnectionPool(server);
   return {
     namespace: config.getContextObject(config.getCurrentContext())?.namespace ?? 'default',
     credentials: {

@@ -8,8 +8,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CredentialsError } from '../errors.ts';
-import type { Account, Surroundings } from './credentials.ts';
-import { Connections } from './http-agent.ts';
+import { ConnectionPool } from './connection-pool.ts';
+import type { CredentialSources, Identity } from './credentials.ts';
 
 interface Material {
   readonly token: string;
@@ -18,9 +18,12 @@ interface Material {
 
 const REREAD_MS = 60_000;
 
-export function podAccount(folder: string, { clock, environment }: Surroundings): Account {
+export function serviceAccountIdentity(
+  folder: string,
+  { clock, environment }: CredentialSources,
+): Identity {
   const server = serverOf(environment);
-  const connections = new Connections(server);
+  const connections = new ConnectionPool(server);
   let material = readMaterial(folder);
   let readMs = clock.monotonicMs();
   const current = (): Material => {
@@ -47,7 +50,7 @@ export function podAccount(folder: string, { clock, environment }: Surroundings)
   };
 }
 
-function serverOf(environment: Surroundings['environment']): string {
+function serverOf(environment: CredentialSources['environment']): string {
   const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '' } = environment;
   if (host === '' || port === '') {
     throw new CredentialsError(

@@ -1,21 +1,21 @@
 /** Delay of the event loop: a process whose event loop stood still must not keep the lease. */
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 
-const LOOK_MS = 1_000;
+const SAMPLE_MS = 1_000;
 /** How many measurements are kept. */
-const WINDOW_LOOKS = 30;
+const WINDOW_SAMPLES = 30;
 
 export class EventLoopDelay {
   readonly #delaysMs: number[] = [];
   readonly #timer: Timer;
 
   constructor(clock: Clock) {
-    let dueMs = clock.monotonicMs() + LOOK_MS;
-    this.#timer = clock.every(LOOK_MS, () => {
+    let dueMs = clock.monotonicMs() + SAMPLE_MS;
+    this.#timer = clock.every(SAMPLE_MS, () => {
       const nowMs = clock.monotonicMs();
       this.#delaysMs.push(Math.max(0, nowMs - dueMs));
-      if (this.#delaysMs.length > WINDOW_LOOKS) this.#delaysMs.shift();
-      dueMs = nowMs + LOOK_MS;
+      if (this.#delaysMs.length > WINDOW_SAMPLES) this.#delaysMs.shift();
+      dueMs = nowMs + SAMPLE_MS;
     });
   }
 

@@ -7,7 +7,7 @@ import type { ClusterAccess, Refused } from '../../admin/mod.ts';
 
 type Verb = Exclude<keyof ClusterAccess, symbol>;
 type Answer<V extends Verb> = Awaited<ReturnType<ClusterAccess[V]>>;
-/** Changes can be refused; reads can only stay without an answer. */
+/** A method changes something if its answer can be `Refused`; a read can only be unanswered. */
 type EffectOf<V extends Verb> = [Extract<Answer<V>, Refused>] extends [never] ? 'asks' : 'changes';
 
 const effects: { readonly [V in Verb]: EffectOf<V> } = {

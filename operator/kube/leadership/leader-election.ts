@@ -1,7 +1,7 @@
 /**
  * Elects the one of several operators that acts: the holder of the Lease.
  *
- * Two operators never act at once, as long as no clock runs faster than another by half. The leader
+ * Two operators never act at once, as long as no clock runs 50 % faster than another. The leader
  * stops `RENEW_MS` after the start of its last successful renewal, by its own monotonic clock; it
  * checks that before every write, because a process may have been paused. Others take over no
  * sooner than `LEASE_MS` after they last saw the Lease change, by their own clocks. The times in
@@ -146,8 +146,8 @@ export class LeaderElection implements Leadership {
       this.#refusal = undefined;
     } catch (error) {
       if (!(error instanceof KubeError)) throw error;
-      // No permission, or no such namespace: report that, because this process only seems to wait
-      // for its turn.
+      // No permission, or no such namespace: report that, because otherwise this process would seem
+      // to be a normal standby.
       this.#refusal = [403, 404].includes(error.status) ? error.message : undefined;
       // Another process was faster, or there was no answer: the Lease is read again.
       const hasLed = this.#leadsUntilMs > Number.NEGATIVE_INFINITY;
@@ -156,21 +156,21 @@ export class LeaderElection implements Leadership {
         hasLed ? 'Lease not renewed' : 'Lease not taken, it does not act',
         facts,
       );
-      await this.#look().catch(unlessBug);
+      await this.#readLease().catch(unlessBug);
     }
   }
 
   async #holdLease(nowMs: number): Promise<boolean> {
     const { identity } = this.#options;
-    if (this.#seen === undefined || this.#holder() !== identity) await this.#look();
+    if (this.#seen === undefined || this.#holder() !== identity) await this.#readLease();
     if (this.#seen === undefined) {
-      this.#see(await this.#create());
+      this.#observe(await this.#create());
       return true;
     }
     const { lease, sinceMs } = this.#seen;
     const holder = this.#holder();
     if (holder === identity) {
-      this.#see(await this.#patch(lease, {}));
+      this.#observe(await this.#patch(lease, {}));
       return true;
     }
     const durationMs = (lease.spec?.leaseDurationSeconds ?? LEASE_MS / 1_000) * 1_000;
@@ -181,7 +181,7 @@ export class LeaderElection implements Leadership {
       leaseTransitions: (lease.spec?.leaseTransitions ?? 0) + 1,
       acquireTime: microTime(this.#parts.clock.wallMs()),
     };
-    this.#see(await this.#patch(lease, taken));
+    this.#observe(await this.#patch(lease, taken));
     return true;
   }
 
@@ -204,15 +204,15 @@ export class LeaderElection implements Leadership {
     this.#lost.abort(new LeadershipLostError(`Cannot go on: Lease "${lease}" was not renewed`));
   }
 
-  #see(lease: Lease): void {
+  #observe(lease: Lease): void {
     const isSame = this.#seen?.lease.metadata.resourceVersion === lease.metadata.resourceVersion;
     if (!isSame) this.#seen = { lease, sinceMs: this.#parts.clock.monotonicMs() };
   }
 
-  async #look(): Promise<void> {
+  async #readLease(): Promise<void> {
     try {
       const path = objectPath(resources.leases, this.#options);
-      this.#see(await this.#call({ method: 'GET', path }));
+      this.#observe(await this.#call({ method: 'GET', path }));
     } catch (error) {
       if (!(error instanceof KubeError) || error.status !== 404) throw error;
       this.#seen = undefined;

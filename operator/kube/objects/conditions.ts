@@ -40,13 +40,13 @@ export function timeText(epochMs: number): string {
   return new Date(epochMs).toISOString().replace(/\.\d+Z$/, 'Z');
 }
 
-/** Why nothing more happens to an object until somebody acts. */
+/** Why an object is stalled until a user acts. */
 export interface Stall {
   readonly reason: StalledReason;
   readonly message: string;
 }
 
-/** The conditions of such an object: all others stay, and nothing is under way any more. */
+/** The conditions of a stalled object: nothing is in progress, and the other conditions stay. */
 export function stalledConditions(
   before: readonly Condition[],
   { reason, message }: Stall,

@@ -45,7 +45,7 @@ function ours(kind: string, plural: string, verbs: readonly Verb[]): Resource {
 }
 
 /**
- * A kind with children. An owner reference that blocks its deletion needs the right to its
+ * A kind with children. An owner reference that blocks its deletion needs permission to update its
  * finalizers.
  */
 function owner(kind: string, plural: string, verbs: readonly Verb[]): Resource {

@@ -36,7 +36,7 @@ export async function applyChild(
   const child = childOf(owner, desired);
   requireLabel(resource, child);
   const live = await findLive(context, resource, desired);
-  const made = live === undefined ? await make(context, owner, child) : undefined;
+  const made = live === undefined ? await createChild(context, owner, child) : undefined;
   if (made !== undefined) return noted(context, child, made);
   if (live !== undefined) {
     refuseForeign(owner, live, resource);
@@ -48,11 +48,11 @@ export async function applyChild(
 }
 
 /**
- * Creates a child that no cache has. An object of that name that belongs to somebody else is in no
- * cache either, and an apply would be merged into it, so the creation fails if there is one.
- * Undefined when the existing object is ours.
+ * Creates a child that is not in the cache. A foreign object of the same name is not cached either,
+ * and an apply would be merged into it. So the creation fails if the name is taken. Returns
+ * undefined if the existing object is ours.
  */
-async function make(
+async function createChild(
   { client }: Part,
   owner: KubeObject,
   child: Desired,

@@ -13,7 +13,7 @@ const OPERATOR = annotations.operator.name;
 class Cluster {
   nowMs = 0;
   readonly leases = new Map<string, KubeObject>();
-  readonly told: string[] = [];
+  readonly reported: string[] = [];
   areLeasesHidden = false;
   isChanged = false;
   topic: KubeObject = {
@@ -70,7 +70,7 @@ class Cluster {
   readonly parts = {
     log: { warn: () => undefined },
     events: {
-      record: (_: KubeObject, { message }: { message: string }) => this.told.push(message),
+      record: (_: KubeObject, { message }: { message: string }) => this.reported.push(message),
     },
     client: {
       find: (_: Resource, { namespace = '' }) => {
@@ -98,8 +98,8 @@ test('of two operators the first acts, and the other says once that it does not'
   expect([await first.acts(), await second.acts()]).toEqual([true, false]);
   expect([await first.acts(), await second.acts()]).toEqual([true, false]);
   expect(cluster.owner).toBe('one/gantry-operator');
-  expect(cluster.told).toHaveLength(1);
-  expect(cluster.told[0]).toContain('belongs to the operator "one/gantry-operator"');
+  expect(cluster.reported).toHaveLength(1);
+  expect(cluster.reported[0]).toContain('belongs to the operator "one/gantry-operator"');
 });
 
 test('an operator takes over from one that is gone, and keeps what it took', async () => {

@@ -3,8 +3,9 @@
  * of its lease into an annotation of the object. Others leave the object alone while that operator
  * runs and its options choose the object.
  *
- * The lease of another operator may be hidden by missing rights. Then the operator that comes last
- * gets the object, and the one before stands back until it is restarted: they never fight.
+ * An operator may lack permission to read the other's lease. Then the later operator takes the
+ * object, and the earlier one leaves it alone until it is restarted. So they never take it back and
+ * forth.
  */
 import { annotations } from '../../../manifest/mod.ts';
 import type { Clock } from '../../../runtime/mod.ts';
@@ -14,13 +15,13 @@ import { type Key, type KubeObject, keyOf, keyText } from '../objects/object.ts'
 import { type Resource, resources } from '../objects/resources.ts';
 import type { Context } from './reconciler.ts';
 
-/** Which objects an operator acts on, as its options say it. */
+/** The objects that an operator acts on, according to its options. */
 export interface Scope {
   readonly namespaces: readonly string[];
   readonly selector: string;
 }
 
-/** How the lease of an operator tells the others its scope. */
+/** The annotations with which an operator publishes its scope on its lease. */
 export function scopeMark(scope: Scope): Readonly<Record<string, string>> {
   return { [annotations.scope.name]: JSON.stringify(scope) };
 }
@@ -30,14 +31,14 @@ export function scopeMark(scope: Scope): Readonly<Record<string, string>> {
  * replica of it takes over within 15.
  */
 const GONE_MS = 30_000;
-const LOOK_MS = 10_000;
+const LEASE_CACHE_MS = 10_000;
 const LEASES_MAX = 100;
 
 interface Seen {
   readonly lease: KubeObject | 'Absent' | 'Hidden';
   /** When this version of the lease was first seen. */
   readonly sinceMs: number;
-  readonly lookedMs: number;
+  readonly readMs: number;
 }
 
 type Parts = Pick<Context, 'client' | 'events' | 'log'>;
@@ -46,7 +47,7 @@ export class Ownership {
   readonly #clock: Pick<Clock, 'monotonicMs'>;
   readonly #self: string;
   readonly #leases = new Map<string, Seen>();
-  /** Whom each object belonged to when it was last looked at. */
+  /** The owner of each object at the last check. */
   readonly #owners = new Map<string, string>();
 
   constructor(clock: Pick<Clock, 'monotonicMs'>, lease: Key) {
@@ -64,10 +65,10 @@ export class Ownership {
     const name = nameOf(resource, keyOf(object));
     const before = this.#owners.get(name);
     if (owner !== undefined && owner !== this.#self) {
-      const seen = await this.#look(owner, parts);
+      const seen = await this.#readLease(owner, parts);
       if (this.#keeps(seen, object, before)) {
         this.#owners.set(name, owner);
-        if (before !== owner) this.#tell(object, owner, parts);
+        if (before !== owner) this.#reportOwner(object, owner, parts);
         return undefined;
       }
     }
@@ -94,20 +95,20 @@ export class Ownership {
     return this.#clock.monotonicMs() - sinceMs < GONE_MS && chooses(scopeOf(lease), metadata);
   }
 
-  async #look(owner: string, { client }: Parts): Promise<Seen> {
+  async #readLease(owner: string, { client }: Parts): Promise<Seen> {
     const nowMs = this.#clock.monotonicMs();
     const known = this.#leases.get(owner);
-    if (known !== undefined && nowMs - known.lookedMs < LOOK_MS) return known;
+    if (known !== undefined && nowMs - known.readMs < LEASE_CACHE_MS) return known;
     const lease = await findLease(owner, client);
     const isSame = known !== undefined && versionOf(known.lease) === versionOf(lease);
-    const seen = { lease, sinceMs: isSame ? known.sinceMs : nowMs, lookedMs: nowMs };
+    const seen = { lease, sinceMs: isSame ? known.sinceMs : nowMs, readMs: nowMs };
     // Anybody may write any name into the annotation.
     if (this.#leases.size >= LEASES_MAX) this.#leases.clear();
     this.#leases.set(owner, seen);
     return seen;
   }
 
-  #tell(object: KubeObject, owner: string, { events, log }: Parts): void {
+  #reportOwner(object: KubeObject, owner: string, { events, log }: Parts): void {
     const remedy = `If that operator is gone for good, remove the annotation ${annotations.operator.name}`;
     const message = `the operator "${this.#self}" leaves this object alone: it belongs to the operator "${owner}". ${remedy}`;
     log.warn('Object belongs to another operator', { owner });
@@ -140,7 +141,7 @@ function chooses({ namespaces, selector }: Scope, metadata: KubeObject['metadata
   return isSeen && (findLabelSelector(selector)?.(metadata.labels ?? {}) ?? true);
 }
 
-/** Everything, unless the lease names less. */
+/** The scope on the lease; all objects if it has none. */
 function scopeOf({ metadata }: KubeObject): Scope {
   const everything = { namespaces: [], selector: '' };
   try {

@@ -9,7 +9,7 @@ import type { ClusterAccess } from '../../admin/mod.ts';
 import type { OperatorMeter } from '../../metrics.ts';
 import type { ApiServer } from '../api/api-server.ts';
 import { EventRecorder } from '../api/events.ts';
-import { Refusals } from '../api/forbidden-reads.ts';
+import { ForbiddenReads } from '../api/forbidden-reads.ts';
 import { InstalledCrds } from '../api/installed-crds.ts';
 import { WriteExpectations } from '../cache/expectations.ts';
 import { WatchedCaches, type WatchOptions } from '../cache/watched-caches.ts';
@@ -40,11 +40,11 @@ type Parts = Pick<Runtime, 'clock' | 'random' | 'log'>;
 
 const EVENT_LOOP_DELAY_MS_MAX = 5_000;
 const WORK_MS_MAX = 300_000;
-const SYNC_LOOK_MS = 50;
+const SYNC_CHECK_MS = 50;
 /**
  * At most this many objects of a kind get an event about an old CRD; the log names it in any case.
  */
-const OBJECTS_TOLD = 100;
+const OBJECTS_REPORTED_MAX = 100;
 /** At a stop, reconciles under way may finish within this time; then they are aborted. */
 const DRAIN_MS = 20_000;
 
@@ -75,7 +75,7 @@ export class Reconcilers {
     this.#events = new EventRecorder(parts, server, reporter);
     this.#election = lease && new LeaderElection(parts, server, lease);
     this.#crds = new InstalledCrds({ ...parts, server }, options.version, (kind, message) =>
-      this.#tellOlder(kind, message),
+      this.#reportOldCrd(kind, message),
     );
     this.#eventLoop = new EventLoopDelay(parts.clock);
     const shared = this.#sharedBy(server, options, meter);
@@ -115,7 +115,7 @@ export class Reconcilers {
   }
 
   /**
-   * What is missing before it could act. Not being the leader does not count, because another
+   * What this process lacks to be ready. Not being the leader does not count, because another
    * process may lead.
    */
   ready(): readonly string[] {
@@ -123,12 +123,12 @@ export class Reconcilers {
     return [
       ...this.#watching.missing.map((resource) => `it has not listed ${resource} yet`),
       ...this.#crds.problems,
-      ...this.#lackOfLease(),
+      ...this.#leaseProblem(),
     ];
   }
 
-  /** It may never get the lease, and would wait for ever. */
-  #lackOfLease(): readonly string[] {
+  /** Reports that this process can never get the lease; otherwise it would wait for ever. */
+  #leaseProblem(): readonly string[] {
     const refusal = this.#election?.refusal;
     return refusal === undefined ? [] : [`it cannot take its lease: ${refusal}`];
   }
@@ -149,7 +149,7 @@ export class Reconcilers {
     const { clock } = this.#parts;
     await this.#election?.lead().catch(() => undefined);
     while (this.#watching.missing.length > 0 && !this.#isOver()) {
-      await new Promise<void>((resolve) => clock.after(SYNC_LOOK_MS, resolve));
+      await new Promise<void>((resolve) => clock.after(SYNC_CHECK_MS, resolve));
     }
     return !this.#isOver();
   }
@@ -167,20 +167,20 @@ export class Reconcilers {
     this.#stopWatching.abort(new Error('The operator stops'));
     this.#eventLoop.stop();
     await this.#events.close();
-    // Only from here on, this process writes nothing any more.
+    // Only at this point is it certain that this process has stopped writing.
     await this.#election?.release();
     await this.#working;
     this.#end();
   }
 
   /** Records an event on objects of a kind whose CRD is too old; only the leader does. */
-  #tellOlder(kind: KindName, message: string): boolean {
+  #reportOldCrd(kind: KindName, message: string): boolean {
     const resource = resourceOf({ apiVersion: API_VERSION, kind });
     const store = this.#watching.findStore(resource);
     const isLeading = this.#election?.isLeading ?? true;
     if (!isLeading || store?.hasSynced !== true) return false;
     const facts = { type: 'Warning', reason: 'CrdOutdated', action: 'Reconcile' } as const;
-    for (const object of store.all().slice(0, OBJECTS_TOLD)) {
+    for (const object of store.all().slice(0, OBJECTS_REPORTED_MAX)) {
       this.#events.record(object, { ...facts, message });
     }
     return true;
@@ -209,7 +209,7 @@ export class Reconcilers {
       server,
       caches: this.#watching,
       expectations: new WriteExpectations((resource) => this.#watching.findStore(resource)),
-      refusals: new Refusals(clock),
+      forbiddenReads: new ForbiddenReads(clock),
       events: this.#events,
       access,
       meter,

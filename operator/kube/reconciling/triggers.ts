@@ -31,7 +31,7 @@ export function triggersOf(
           if (canonicalJson(matter(object)) === canonicalJson(matter(before))) return;
         }
         for (const key of keysOf(object, caches)) enqueue(key, priorities.child);
-        // Objects that it affected before have to be reconciled too.
+        // The objects that the previous version affected must be reconciled too.
         for (const key of before ? keysOf(before, caches) : []) enqueue(key, priorities.child);
       },
     })),

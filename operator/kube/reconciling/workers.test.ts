@@ -5,7 +5,7 @@ import { simulated } from '../../../simulation/mod.ts';
 import type { ClusterAccess } from '../../admin/mod.ts';
 import { operatorMeter } from '../../metrics.ts';
 import { ApiServer } from '../api/api-server.ts';
-import { Refusals } from '../api/forbidden-reads.ts';
+import { ForbiddenReads } from '../api/forbidden-reads.ts';
 import { WriteExpectations } from '../cache/expectations.ts';
 import { ALL, Store } from '../cache/store.ts';
 import { KubeError } from '../errors.ts';
@@ -51,7 +51,7 @@ const attempt = (reconcile: () => never, answer: () => Promise<never>) =>
       server,
       caches: { of: () => store as never },
       expectations: new WriteExpectations(() => undefined),
-      refusals: new Refusals(clock),
+      forbiddenReads: new ForbiddenReads(clock),
       events: { record: () => undefined },
       access: {} as ClusterAccess,
       meter: operatorMeter(new MetricsRegistry()),

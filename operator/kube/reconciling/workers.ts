@@ -16,7 +16,7 @@ import type { OperatorMeter } from '../../metrics.ts';
 import type { ApiServer } from '../api/api-server.ts';
 import { kubeClient } from '../api/client.ts';
 import type { Events } from '../api/events.ts';
-import type { Refusals } from '../api/forbidden-reads.ts';
+import type { ForbiddenReads } from '../api/forbidden-reads.ts';
 import { isBug } from '../bug.ts';
 import type { Caches } from '../cache/caches.ts';
 import type { WriteExpectations } from '../cache/expectations.ts';
@@ -37,7 +37,7 @@ export interface Shared {
   readonly server: ApiServer;
   readonly caches: Caches;
   readonly expectations: WriteExpectations;
-  readonly refusals: Refusals;
+  readonly forbiddenReads: ForbiddenReads;
   readonly events: Events;
   readonly access: ClusterAccess;
   readonly meter: OperatorMeter;
@@ -56,10 +56,10 @@ const DEADLINE_MS = 120_000;
 const PERIOD_MS = 60_000;
 const PERIOD_JITTER = 0.2;
 const BEHIND_MS = 100;
-/** When to look again at an object of another operator, which may be gone by then. */
+/** When to check again an object of another operator, which may be gone by then. */
 const OTHER_OPERATOR_MS = 10_000;
 /** After this many failures in a row, the object gets an event. */
-const FAILURES_TOLD = 5;
+const FAILURES_BEFORE_EVENT = 5;
 
 type Result = 'success' | 'behind' | 'error' | 'stopped' | 'other-operator';
 
@@ -146,7 +146,10 @@ export class KindWorkers {
     }
   }
 
-  /** Undefined when another operator acts on the object. Kinds that may not be changed have none. */
+  /**
+   * Undefined when another operator acts on the object. Kinds that the operator may not change have
+   * no owner.
+   */
   async #claim(object: KubeObject, context: Context): Promise<KubeObject | undefined> {
     const { ownership } = this.#shared;
     const { resource } = this.reconciler;
@@ -158,7 +161,7 @@ export class KindWorkers {
     this.queue.addRateLimited(item);
     const failures = this.queue.failuresOf(item);
     log.warn('Reconcile failed, it is tried again', { failures, error });
-    if (failures >= FAILURES_TOLD) {
+    if (failures >= FAILURES_BEFORE_EVENT) {
       const message = error instanceof Error ? error.message : String(error);
       const facts = { type: 'Warning', reason: 'ReconcileFailed', action: 'Reconcile' } as const;
       events.record(object, { ...facts, message });
@@ -180,7 +183,7 @@ export class KindWorkers {
       expectations,
       requireLeading,
       signal: stop,
-      refusals,
+      forbiddenReads,
       ...rest
     } = this.#shared;
     const { clock, caches, events, access, version } = rest;
@@ -199,7 +202,7 @@ export class KindWorkers {
       client: kubeClient(server, {
         manager: managerOf(resource.kind, name),
         signal,
-        refusals,
+        forbiddenReads,
         beforeWrite: requireLeading,
         onWritten: (...written) => expectations.note(writer, ...written),
       }),
@@ -226,7 +229,7 @@ export class KindWorkers {
         meter.workqueue_work_duration_seconds.labelled({ name }).observe(workedMs / 1000);
       },
       onRetried: () => meter.workqueue_retries_total.labelled({ name }).add(1),
-      room: () => server.room(),
+      waitForCapacity: () => server.waitForCapacity(),
     });
     return queue;
   }

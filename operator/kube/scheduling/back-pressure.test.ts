@@ -8,7 +8,7 @@ test('work begins as calls end, in order of arrival', () =>
     const pressure = new BackPressure(clock);
     const calls = Array.from({ length: 10 }, () => pressure.callBegins());
     const begun: number[] = [];
-    for (const work of [0, 1, 2]) void pressure.room().then(() => begun.push(work));
+    for (const work of [0, 1, 2]) void pressure.waitForCapacity().then(() => begun.push(work));
     await sleep(clock, 1_000);
     expect(begun).toEqual([]);
     for (const call of calls.slice(0, 3)) pressure.callEnds(call);
@@ -23,7 +23,7 @@ test('work that has just begun counts as a call, because it is about to make one
   simulated(1, async ({ clock }) => {
     const pressure = new BackPressure(clock);
     let begun = 0;
-    for (let work = 0; work < 20; work++) void pressure.room().then(() => begun++);
+    for (let work = 0; work < 20; work++) void pressure.waitForCapacity().then(() => begun++);
     await sleep(clock, 1);
     expect(begun).toBe(8);
     await sleep(clock, 30);
@@ -34,12 +34,12 @@ test('hanging calls delay new work only briefly, and later calls still limit it'
   simulated(1, async ({ clock }) => {
     const pressure = new BackPressure(clock);
     for (let call = 0; call < 100; call++) pressure.callBegins();
-    await pressure.room();
+    await pressure.waitForCapacity();
     expect(clock.monotonicMs()).toBeGreaterThanOrEqual(2_000);
     expect(clock.monotonicMs()).toBeLessThan(2_100);
     const calls = Array.from({ length: 8 }, () => pressure.callBegins());
     let hasBegun = false;
-    void pressure.room().then(() => {
+    void pressure.waitForCapacity().then(() => {
       hasBegun = true;
     });
     await sleep(clock, 1_000);

@@ -1,26 +1,27 @@
 /**
- * Decides when more work may begin. While enough calls are under way, objects wait in the queues,
- * where changes are merged, ordered and shared between clusters, instead of waiting half done
- * between two calls. A slow or distant API server thus gets fewer calls at once than a fast one.
+ * Back pressure: no reconcile starts while too many API calls are in flight. Objects then wait in
+ * the work queues, not in the middle of a reconcile. That is better, because the queues merge
+ * changes, order them and are fair between clusters. A slow or distant API server thus gets fewer
+ * calls at once than a fast one.
  *
  * A call that hangs stops counting after a while, so that it does not block others.
  */
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 
 /** With this many calls under way, no further work begins. */
-const CALLS_ENOUGH = 8;
+const IN_FLIGHT_MAX = 8;
 const HANGS_MS = 2_000;
 /** Work that just began counts as a call for this long, because it is about to make one. */
 const BEGINNING_MS = 20;
 
 /** A call under way. */
-export interface Underway {
+export interface CallInFlight {
   readonly sinceMs: number;
 }
 
 export class BackPressure {
   readonly #clock: Clock;
-  readonly #calls = new Set<Underway>();
+  readonly #calls = new Set<CallInFlight>();
   /** Start times of the most recent pieces of work. */
   #begunMs: number[] = [];
   readonly #waiting: (() => void)[] = [];
@@ -30,13 +31,13 @@ export class BackPressure {
     this.#clock = clock;
   }
 
-  callBegins(): Underway {
+  callBegins(): CallInFlight {
     const call = { sinceMs: this.#clock.monotonicMs() };
     this.#calls.add(call);
     return call;
   }
 
-  callEnds(call: Underway): void {
+  callEnds(call: CallInFlight): void {
     this.#calls.delete(call);
     this.#admit();
   }
@@ -44,7 +45,7 @@ export class BackPressure {
   /**
    * Resolves when a piece of work may begin, which then counts as begun. First come, first served.
    */
-  room(): Promise<void> {
+  waitForCapacity(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#waiting.push(resolve);
     this.#admit();
@@ -53,8 +54,8 @@ export class BackPressure {
 
   #admit(): void {
     while (this.#waiting.length > 0) {
-      if (this.#isEnough()) {
-        this.#lookAgain();
+      if (this.#isAtLimit()) {
+        this.#checkLater();
         return;
       }
       this.#begunMs.push(this.#clock.monotonicMs());
@@ -62,15 +63,15 @@ export class BackPressure {
     }
   }
 
-  #isEnough(): boolean {
+  #isAtLimit(): boolean {
     const nowMs = this.#clock.monotonicMs();
     this.#begunMs = this.#begunMs.filter((ms) => nowMs - ms < BEGINNING_MS);
     let count = this.#begunMs.length;
     for (const { sinceMs } of this.#calls) if (nowMs - sinceMs < HANGS_MS) count++;
-    return count >= CALLS_ENOUGH;
+    return count >= IN_FLIGHT_MAX;
   }
 
-  #lookAgain(): void {
+  #checkLater(): void {
     if (this.#timer !== undefined) return;
     this.#timer = this.#clock.after(BEGINNING_MS, () => {
       this.#timer = undefined;

@@ -3,7 +3,7 @@
  * turns, so that one cluster with a thousand topics does not block the others. Within a group,
  * first come, first served.
  *
- * No item waits for ever: after a lower priority was skipped `PASSED_OVER_MAX` times, it gets its
+ * No item waits for ever: after a lower priority was skipped `SKIPS_MAX` times, it gets its
  * turn.
  */
 
@@ -11,7 +11,7 @@
 export const priorities = { urgent: 0, child: 1, periodic: 2 } as const;
 export type Priority = (typeof priorities)[keyof typeof priorities];
 
-const PASSED_OVER_MAX = 16;
+const SKIPS_MAX = 16;
 
 interface Place {
   readonly priority: Priority;
@@ -21,7 +21,7 @@ interface Place {
 export class FairQueue {
   readonly #queues = Object.values(priorities).map(() => new GroupQueue());
   readonly #places = new Map<string, Place>();
-  #passedOver = 0;
+  #skips = 0;
 
   get size(): number {
     return this.#places.size;
@@ -42,9 +42,9 @@ export class FairQueue {
 
   take(): string | undefined {
     const waiting = this.#queues.filter(({ size }) => size > 0);
-    const isLowestsTurn = this.#passedOver >= PASSED_OVER_MAX;
+    const isLowestsTurn = this.#skips >= SKIPS_MAX;
     const item = waiting.at(isLowestsTurn ? -1 : 0)?.take();
-    this.#passedOver = waiting.length > 1 && !isLowestsTurn ? this.#passedOver + 1 : 0;
+    this.#skips = waiting.length > 1 && !isLowestsTurn ? this.#skips + 1 : 0;
     if (item !== undefined) this.#places.delete(item);
     return item;
   }

@@ -1,8 +1,8 @@
 /**
  * Rate limit for calls to the API server: a token bucket of `burst` tokens that refills with
- * `perSecond`. Urgent calls (the lease of the leader) never wait, and use up tokens of the others.
- * Those wait in their order. Their number is bounded, because each worker and each reflector makes
- * one call at a time.
+ * `perSecond`. Urgent calls (for the leader's lease) never wait, but they use tokens. Other calls
+ * wait, first come, first served. Their number is bounded, because each worker and each reflector
+ * makes one call at a time.
  */
 import type { Clock, Timer } from '../../../runtime/mod.ts';
 

@@ -192,12 +192,12 @@ test('after shutdown it hands out no items, and reports when all workers are don
 
 test('its metrics match what happened', () =>
   simulated(1, async (runtime) => {
-    const told: string[] = [];
+    const reported: string[] = [];
     const queue = new Workqueue(runtime, () => '', {
-      onAdded: () => told.push('added'),
-      onTaken: (ms) => told.push(`taken after ${Math.round(ms)}`),
-      onDone: (ms) => told.push(`done after ${Math.round(ms)}`),
-      onRetried: () => told.push('retried'),
+      onAdded: () => reported.push('added'),
+      onTaken: (ms) => reported.push(`taken after ${Math.round(ms)}`),
+      onDone: (ms) => reported.push(`done after ${Math.round(ms)}`),
+      onRetried: () => reported.push('retried'),
     });
     queue.add('a');
     queue.add('a');
@@ -207,5 +207,5 @@ test('its metrics match what happened', () =>
     expect(queue.workingMs.map(Math.round)).toEqual([30]);
     queue.addRateLimited('a');
     queue.done('a');
-    expect(told).toEqual(['added', 'taken after 20', 'retried', 'done after 30']);
+    expect(reported).toEqual(['added', 'taken after 20', 'retried', 'done after 30']);
   }));

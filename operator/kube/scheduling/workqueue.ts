@@ -2,9 +2,9 @@
  * The queue of objects of one kind. It is a set, so that many changes of an object lead to one
  * reconcile, and two workers never reconcile the same object.
  *
- * An item is queued, in progress, or both: then it is taken again afterwards. The queue is only in
- * memory, because it can be rebuilt from the objects. It is bounded by their number, since an item
- * is a key.
+ * An item is queued, in progress, or both. If both, it is taken again when it is done. The queue is
+ * only in memory, because it can be rebuilt from the objects. It is bounded by their number, since
+ * an item is a key.
  */
 import type { Clock, Random } from '../../../runtime/mod.ts';
 import { type BackOff, backOffMs } from './back-off.ts';
@@ -17,7 +17,7 @@ export interface WorkqueueHooks {
   readonly onDone?: (workedMs: number) => void;
   readonly onRetried?: () => void;
   /** Resolves when the next item may be taken; by default at once. */
-  readonly room?: () => Promise<void>;
+  readonly waitForCapacity?: () => Promise<void>;
 }
 
 const RETRY: BackOff = { baseMs: 100, maxMs: 60_000, jitter: 0.2 };
@@ -114,8 +114,8 @@ export class Workqueue {
         });
         continue;
       }
-      await this.#hooks.room?.();
-      // The most urgent item by now; another worker may have taken the first.
+      await this.#hooks.waitForCapacity?.();
+      // Choose after the wait: another worker may have taken the item meanwhile.
       const item = this.#takeNow();
       if (item !== undefined) return item;
     }
@@ -130,7 +130,7 @@ export class Workqueue {
     const again = this.#again.get(item);
     this.#again.delete(item);
     if (again !== undefined) this.add(item, again);
-    if (this.#working.size === 0) this.#tellIdle();
+    if (this.#working.size === 0) this.#notifyIdle();
   }
 
   /** Gives out no further items; resolves when those in progress are done. */
@@ -159,9 +159,9 @@ export class Workqueue {
     return item;
   }
 
-  #tellIdle(): void {
-    const told = this.#onIdle;
+  #notifyIdle(): void {
+    const callbacks = this.#onIdle;
     this.#onIdle = [];
-    for (const tell of told) tell();
+    for (const callback of callbacks) callback();
   }
 }

@@ -9,7 +9,7 @@ import { canonicalHash } from '../objects/canonical-json.ts';
 /** Request options about TLS, which are fixed for a connection. */
 const TLS_MEMBERS = ['ca', 'cert', 'key', 'pfx', 'passphrase', 'rejectUnauthorized', 'servername'];
 
-export class Connections {
+export class ConnectionPool {
   readonly #isPlain: boolean;
   #material = '';
   #agent: Agent | HttpAgent | undefined;

@@ -77,7 +77,7 @@ function addRoles(gantry: Command): void {
     const command = gantry
       .command(role)
       .description(description)
-      .argument('[key=value...]', 'keys on top of the file')
+      .argument('[key=value...]', 'options that override the file')
       .option('-c, --config-file <file>', format)
       .action(
         async (assignments: string[], { configFile, enableProxy, proxyConfig }: RoleFlags) => {
@@ -102,7 +102,7 @@ function addCluster(gantry: Command): void {
       '-f, --file <manifest>',
       'YAML with a RocketMQCluster, - for standard input; one name server, one broker and one proxy when left out',
     )
-    .option('--name <cluster>', 'call it so, whatever the manifest says')
+    .option('--name <cluster>', 'use this name instead of the one in the manifest')
     .option(
       '--nameserver <host:port>',
       `where the first name server listens; when left out, where it did before, or ${DEFAULT_NAME_SERVER}`,
@@ -143,7 +143,7 @@ function addCluster(gantry: Command): void {
 function addPods(gantry: Command): void {
   gantry
     .command('logs')
-    .description('show what the pods of a local cluster said')
+    .description('show the logs of a local cluster')
     .argument('[pod]', 'one of them; all when left out')
     .option('-f, --follow', 'keep printing new lines')
     .option('-l, --lines <count>', 'how many of the last lines, of all pods together', '100')

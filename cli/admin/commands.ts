@@ -12,7 +12,7 @@ import { transactionCommands } from './transactions/commands.ts';
 export const adminCommands: CommandTable = {
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },
   broker: { doc: 'single brokers', commands: brokerCommands },
-  topic: { doc: 'topics: what there is, where and how full', commands: topicCommands },
+  topic: { doc: 'topics, their routes and their queues', commands: topicCommands },
   group: { doc: 'consumer groups', commands: groupCommands },
   send: sendCommand,
   consume: consumeCommand,

@@ -26,7 +26,7 @@ function withKubectlOptions(command: Command): Command {
   return command
     .option('-n, --namespace <namespace>', 'of the cluster; without it that of the context')
     .option('--context <context>', 'of the kubeconfig; without it the current one')
-    .option('--kubeconfig <file>', 'without it what kubectl finds');
+    .option('--kubeconfig <file>', 'the kubeconfig file; without it the one that kubectl finds');
 }
 
 /** Accepts only a Kubernetes name, which `kubectl` cannot mistake for an option. */

@@ -4,7 +4,7 @@ import { argumentOf, type CommandTable, command, option, word } from '../command
 
 export const clusterCommands: CommandTable = {
   list: command({
-    doc: 'show every broker and how it is',
+    doc: 'show every broker and its state',
     isWatched: true,
     run: async (it) => (await import('./settings.ts')).listCluster(it),
   }),

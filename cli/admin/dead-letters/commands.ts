@@ -12,7 +12,7 @@ import {
 
 const COUNT_MAX = 10_000;
 
-const group = argument('<group>', 'which failed to consume them');
+const group = argument('<group>', 'the group that failed to consume them');
 
 export const deadLetterCommands: CommandTable = {
   count: command({
@@ -31,7 +31,7 @@ export const deadLetterCommands: CommandTable = {
   }),
   view: command({
     doc: 'show one dead letter with its properties and body',
-    arguments: { group, id: argument('<id>', 'which its producer made, or its broker') },
+    arguments: { group, id: argument('<id>', 'the id from its producer, or from its broker') },
     options: {
       save: word(
         '--save <file>',

@@ -19,7 +19,7 @@ export const delayedCommands: CommandTable = {
   }),
   recall: command({
     doc: 'take a message back before consumers see it; brokers allow it with recallMessageEnable=true',
-    arguments: { handle: argument('<handle>', 'which `send` printed') },
+    arguments: { handle: argument('<handle>', 'the recall handle that `send` printed') },
     run: async (it, { handle }) => (await import('../messages/send.ts')).recall(it, handle),
   }),
 };

@@ -28,7 +28,7 @@ const settings = {
     'each member may get all messages',
     'members that want all messages get none',
   ),
-  order: flag('--order', 'it consumes in order', 'it does not'),
+  order: flag('--order', 'it consumes in order', 'turn --order off'),
   retries: option(
     '--retries <count>',
     'how often a message is tried again',
@@ -75,7 +75,7 @@ export const groupCommands: CommandTable = {
       (await import('./retries.ts')).showRetries(it, name, options),
   }),
   reset: command({
-    doc: 'make a group go on from another place, --to or --offset; shows what would change, then asks',
+    doc: 'reset the offsets of a group with --to or --offset; shows the changes, then asks',
     arguments: { group },
     options: {
       cluster,
@@ -104,7 +104,7 @@ export const groupCommands: CommandTable = {
       (await import('./changes.ts')).createGroup(it, name, options),
   }),
   update: command({
-    doc: 'change a group; what is not said stays as it is',
+    doc: 'change a group; settings that you leave out stay as they are',
     arguments: { group },
     options: settings,
     run: async (it, { group: name, ...options }) =>

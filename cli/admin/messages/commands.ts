@@ -18,13 +18,13 @@ export const sendCommand = command({
   doc: 'send a message; without --body and --file the body is read from standard input',
   options: {
     topic: needed(word('-t, --topic <topic>', 'where to')),
-    body: word('--body <text>', 'what it says'),
-    file: word('--file <file>', 'what it says is in this file; - for standard input'),
+    body: word('--body <text>', 'the body'),
+    file: word('--file <file>', 'read the body from this file; - for standard input'),
     tag: word('--tag <tag>', 'one word that consumers can filter by'),
-    key: option('--key <key>', 'what it can be found by; again for more', oneMore),
+    key: option('--key <key>', 'a key to find it by; repeat the option for more', oneMore),
     property: option(
       '--property <name=value>',
-      'a property of its own; again for more',
+      'a property of its own; repeat the option for more',
       assignment,
     ),
     queue: option('--queue <queue>', 'this one, such as broker-a:3', queueArgument),
@@ -74,7 +74,7 @@ export const consumeCommand = command({
     (await import('./consume.ts')).consume(it, { ...options, timeoutMs: options.timeout }),
 });
 
-const id = argument('<id>', 'which its producer made, or its broker');
+const id = argument('<id>', 'the id from its producer, or from its broker');
 const topic = word('-t, --topic <topic>', 'its topic: needed for an id that its producer made');
 
 export const messageCommands: CommandTable = {
@@ -134,7 +134,7 @@ export const messageCommands: CommandTable = {
   }),
   trace: command({
     doc: 'show the way of a message through producer and consumers, where they write traces',
-    arguments: { id: argument('<id>', 'which its producer made') },
+    arguments: { id: argument('<id>', 'the id from its producer') },
     options: {
       traceTopic: word(
         '--trace-topic <topic>',

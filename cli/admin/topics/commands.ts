@@ -28,16 +28,16 @@ function settings(queues: string) {
     order: flag(
       '--order',
       'keep its queues in routes while a broker is down, to preserve order',
-      'they do not',
+      'turn --order off',
     ),
     idempotent: flag(
       '--idempotent',
       'store a message once, even if its producer repeats the send',
-      'it is stored again',
+      'turn --idempotent off',
     ),
     attribute: option(
       '--attribute <name=value>',
-      'such as message.type=FIFO; again for more',
+      'such as message.type=FIFO; repeat the option for more',
       assignment,
     ),
   };
@@ -46,7 +46,7 @@ function settings(queues: string) {
 export const topicCommands: CommandTable = {
   list: command({
     doc: 'show the topics',
-    options: { all: flag('--all', 'those that the cluster has for itself too') },
+    options: { all: flag('--all', 'include those of the system') },
     run: async (it, options) => (await import('./list.ts')).listTopics(it, options),
   }),
   route: command({
@@ -75,7 +75,7 @@ export const topicCommands: CommandTable = {
       (await import('./changes.ts')).createTopic(it, name, options),
   }),
   update: command({
-    doc: 'change a topic; what is not said stays as it is',
+    doc: 'change a topic; settings that you leave out stay as they are',
     arguments: { topic },
     options: settings('as it is'),
     run: async (it, { topic: name, ...options }) =>

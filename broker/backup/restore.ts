@@ -52,8 +52,9 @@ async function unpack(disk: Disk, folder: string, input: Input): Promise<void> {
     await unpackFile(disk, `${folder}/${name}`, { input, bytes: header.bytes });
     hasStore ||= name === 'gantry.json';
   }
-  if (!hasStore)
+  if (!hasStore) {
     throw new StoreError('Backup', 'Cannot restore this archive: there is no store in it');
+  }
   for (const { kind, name } of disk.list(folder)) {
     if (kind === 'folder') disk.syncFolder(`${folder}/${name}`);
   }

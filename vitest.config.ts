@@ -25,7 +25,7 @@ const common = {
 /** Ends what a test started and left behind; those on Kubernetes share what one of them restarts. */
 const setupFiles = [...common.setupFiles, 'test/processes/each-test.ts'];
 const components =
-  '{runtime,protocol,config,metrics,remoting,grpc,store,raft,nameserver,broker,controller,client,proxy,cli,dashboard,manifest,operator,tools,bench}';
+  '{runtime,protocol,config,metrics,remoting,grpc,store,raft,nameserver,broker,controller,client,proxy,admin,cli,dashboard,manifest,operator,tools,bench}';
 
 export default defineConfig({
   test: {

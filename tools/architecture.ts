@@ -19,6 +19,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   client: ['runtime', 'protocol', 'remoting'],
   manifest: ['runtime', 'config'],
   operator: ['runtime', 'config', 'metrics', 'client', 'manifest'],
+  admin: ['runtime', 'protocol', 'config', 'client'],
   cli: [
     'runtime',
     'protocol',
@@ -31,13 +32,14 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'client',
     'manifest',
     'operator',
+    'admin',
   ],
 };
 
 /** The layers in the picture, highest first. Every import goes at least one line down. */
 export const layers: readonly (readonly string[])[] = [
   ['cli'],
-  ['operator'],
+  ['operator', 'admin'],
   ['nameserver', 'broker', 'controller', 'proxy', 'client'],
   ['remoting', 'grpc', 'store', 'raft', 'manifest'],
   ['protocol', 'config', 'metrics'],
@@ -329,6 +331,34 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['host.ts'],
       ['disk', 'network'],
       ['core'],
+    ],
+  },
+  admin: {
+    mayImport: {
+      'connection.ts': [],
+      'admin-error.ts': [],
+      brokers: ['connection.ts', 'admin-error.ts'],
+      topics: ['connection.ts', 'admin-error.ts', 'brokers'],
+      delayed: ['connection.ts', 'brokers'],
+      groups: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'delayed'],
+      transactions: ['connection.ts', 'admin-error.ts', 'brokers', 'topics'],
+      messages: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'groups'],
+      'dead-letters': [
+        'connection.ts',
+        'admin-error.ts',
+        'brokers',
+        'topics',
+        'groups',
+        'messages',
+      ],
+    },
+    layers: [
+      ['dead-letters'],
+      ['messages'],
+      ['groups', 'transactions'],
+      ['topics', 'delayed'],
+      ['brokers'],
+      ['connection.ts', 'admin-error.ts'],
     ],
   },
 };

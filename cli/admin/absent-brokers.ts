@@ -7,17 +7,21 @@ import type { ClusterStatus } from '../local/messages.ts';
 import { clustersOf } from '../local/state-folder.ts';
 import { findSupervisor } from '../local/supervisor-client.ts';
 
-export interface Asked {
+/** The cluster that a command is for. */
+export interface TargetCluster {
   /** The name servers, host:port. */
   readonly addresses: readonly string[];
   /** Where local clusters keep their state. */
   readonly state: string;
 }
 
-/** Returns a sentence; undefined if no broker is known to be missing, or if nobody can tell. */
-export async function findAbsence(runtime: Runtime, asked: Asked): Promise<string | undefined> {
+/** A sentence for the user; undefined unless a broker is known to be missing. */
+export async function findAbsence(
+  runtime: Runtime,
+  target: TargetCluster,
+): Promise<string | undefined> {
   try {
-    return (await findStopped(asked)) ?? (await findEmpty(runtime, asked));
+    return (await findStopped(target)) ?? (await findEmpty(runtime, target));
   } catch (error) {
     if (error instanceof NetworkError || error instanceof CommandError) return undefined;
     throw error;
@@ -25,7 +29,7 @@ export async function findAbsence(runtime: Runtime, asked: Asked): Promise<strin
 }
 
 /** Local clusters know which brokers should be running. */
-async function findStopped({ addresses, state }: Asked): Promise<string | undefined> {
+async function findStopped({ addresses, state }: TargetCluster): Promise<string | undefined> {
   for (const folder of clustersOf(state)) {
     const served = folder.findDesired()?.nameServers ?? [];
     if (!served.some((address) => addresses.includes(address))) continue;
@@ -36,7 +40,10 @@ async function findStopped({ addresses, state }: Asked): Promise<string | undefi
   return undefined;
 }
 
-async function findEmpty(runtime: Runtime, { addresses }: Asked): Promise<string | undefined> {
+async function findEmpty(
+  runtime: Runtime,
+  { addresses }: TargetCluster,
+): Promise<string | undefined> {
   await using admin = Admin.start(runtime, { nameServers: addresses });
   const { brokers } = await admin.clusterInfo();
   return brokers.size > 0

@@ -1,13 +1,8 @@
 /** Parses the values of arguments and options. A wrong value is refused before anything is done. */
 import { InvalidArgumentError } from 'commander';
+import type { QueueSelection } from '../../admin/mod.ts';
 import type { StartFrom } from '../../client/mod.ts';
 import { parseTime } from './times.ts';
-
-/** A queue of the named topic. Without a broker, only one broker may have such a queue. */
-export interface QueueArgument {
-  readonly brokerName: string | undefined;
-  readonly queueId: number;
-}
 
 export function wholeNumber(min: number, max: number): (text: string) => number {
   return (text) => {
@@ -24,7 +19,7 @@ export function secondsMs(text: string): number {
   throw new InvalidArgumentError('Expected seconds, more than 0 and at most 86400.');
 }
 
-/** Like `secondsMs`; the broker knows how long a message may wait. */
+/** Like `secondsMs`, without an upper limit: the broker checks that. */
 export function delayArgument(text: string): number {
   const ms = Math.ceil(Number(text) * 1000);
   if (ms > 0 && Number.isSafeInteger(ms)) return ms;
@@ -67,7 +62,7 @@ export function timeArgument(text: string): Date {
 }
 
 /** `broker-a:3`, or `3`. */
-export function queueArgument(text: string): QueueArgument {
+export function queueArgument(text: string): QueueSelection {
   const match = /^(?:(.+):)?(\d{1,9})$/.exec(text);
   if (match !== null) return { brokerName: match[1], queueId: Number(match[2]) };
   throw new InvalidArgumentError('Expected a queue such as 3, or broker-a:3.');

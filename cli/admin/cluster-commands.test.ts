@@ -5,7 +5,8 @@ import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import type { OutputForm } from '../output.ts';
-import { changeConfig, listCluster, showConfig, stateOf } from './brokers/settings.ts';
+import { changeConfig, showConfig } from './brokers/settings.ts';
+import { listCluster } from './brokers/status.ts';
 import { showProgress } from './groups/progress.ts';
 import { queryMessages, viewMessage } from './messages/search.ts';
 import { showTime } from './times.ts';
@@ -46,12 +47,6 @@ describe('brokers', () => {
         { brokerName: 'broker-b', version: 'fake', state: 'ready' },
       ]);
     }));
-
-  test('that take no messages are replicas, or masters that are read only', () => {
-    const runtimeInfo = new Map([['brokerActive', 'false']]);
-    const states = [0, 1].map((brokerId) => stateOf({ brokerId, runtimeInfo }));
-    expect(states).toEqual(['read only', 'replica']);
-  });
 
   test('show the settings that were named, and refuse names that none has', () =>
     world(2, async ({ table, json }) => {

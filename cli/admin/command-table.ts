@@ -1,8 +1,7 @@
 /**
- * The form of the tables of commands, and how the program's commands are made of them. A row has
- * everything about a command: its arguments and options with their types, whether it asks before it
- * acts, and whether people want to see it again and again. The code of a command is loaded when it
- * runs.
+ * Declares commands as rows of a table, and registers them with the argument parser. A row has the
+ * typed arguments and options of a command, and says whether it needs confirmation and whether it
+ * has `--watch`. The code of a command is loaded only when it runs.
  */
 import { type Command, Option } from 'commander';
 import { DEFAULT_STATE } from '../hint.ts';
@@ -18,15 +17,15 @@ export interface OptionRow<T> {
   readonly parse?: (text: string, before: unknown) => T;
   readonly choices?: readonly string[];
   readonly isNeeded?: true;
-  /** What the same option means with `--no-` before its name. */
+  /** The help text of the `--no-` form of the option. */
   readonly negated?: string;
-  /** The name of an option that cannot be given beside this one. */
+  /** The name of an option that cannot be combined with this one. */
   readonly excludes?: string;
-  /** Never set: it keeps the type. */
+  /** Never set; it only carries the type `T`. */
   readonly type?: T;
 }
 
-/** An argument, written `<topic>` if it is needed, `[topic]` if not, with dots if it is a list. */
+/** An argument, written `<topic>` if required, `[topic]` if optional, and `[id...]` if a list. */
 export interface ArgumentRow<T> {
   readonly name: string;
   readonly doc: string;
@@ -39,7 +38,7 @@ type ValuesOf<R> = {
   readonly [K in keyof R]: R[K] extends { readonly type?: infer T } ? T : never;
 };
 
-/** Asks the user; throws unless they agree. */
+/** Asks the user for confirmation; throws unless they agree. */
 export type Consent = (what: string) => Promise<void>;
 
 export interface CommandRow {
@@ -56,7 +55,7 @@ interface CommandGroup {
   readonly commands: CommandTable;
 }
 
-/** The commands below a word, by their names. */
+/** The subcommands of a command, by name. */
 export type CommandTable = Readonly<Record<string, CommandRow | CommandGroup>>;
 
 /** A row. The keys of arguments and options are the names under which `run` gets the values. */
@@ -64,9 +63,9 @@ export function command<A extends Rows, O extends Rows>(row: {
   readonly doc: string;
   readonly arguments?: A & Readonly<Record<string, ArgumentRow<unknown>>>;
   readonly options?: O & Readonly<Record<string, OptionRow<unknown>>>;
-  /** Adds `--yes`, without which `consent` asks. */
+  /** Adds `--yes`, which skips the confirmation. */
   readonly asks?: true;
-  /** Adds `--watch`: it runs again every few seconds. */
+  /** Adds `--watch`, which repeats the command every few seconds. */
   readonly isWatched?: true;
   readonly run: (
     invocation: Invocation,

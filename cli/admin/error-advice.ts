@@ -1,7 +1,8 @@
-/** Explains errors between a command and a cluster, and says what to do about them. */
+/** Adds an exit code and advice to the errors of the client: network errors and refusals. */
 
+import { isTopicMissing } from '../../admin/mod.ts';
 import { RemoteRefusal } from '../../client/mod.ts';
-import { Failure, type FailureName, responseCodes } from '../../protocol/mod.ts';
+import { Failure, type FailureName } from '../../protocol/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
 import type { ExitName } from '../exit-codes.ts';
@@ -19,9 +20,9 @@ const EXITS: Partial<Record<FailureName, ExitName>> = {
 
 /** What is known about a topic that is missing. */
 interface MissingTopic {
-  /** Its brokers are not running. */
+  /** A sentence that says which brokers are not running. */
   readonly absence?: string | undefined;
-  /** There is one with a similar name. */
+  /** An existing topic with a similar name. */
   readonly near?: string | undefined;
 }
 
@@ -51,12 +52,6 @@ export function explained(
     });
   }
   return error;
-}
-
-/** Whether the error says that a topic is missing. Its brokers may just not be running. */
-export function isTopicMissing(error: unknown): error is Failure | RemoteRefusal {
-  if (error instanceof Failure) return error.name === 'TopicNotFound';
-  return error instanceof RemoteRefusal && error.code === responseCodes.TOPIC_NOT_EXIST;
 }
 
 function unreachable(

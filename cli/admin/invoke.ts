@@ -1,5 +1,6 @@
 /** Runs a command of `gantry admin` in a terminal. */
 import { readFileSync } from 'node:fs';
+import { isTopicMissing } from '../../admin/mod.ts';
 import { byTls } from '../../client/mod.ts';
 import type { Facts, Log, Runtime, Timer } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
@@ -8,7 +9,7 @@ import { explain } from '../failure.ts';
 import { calledAs } from '../hint.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
 import { findAbsence } from './absent-brokers.ts';
-import { explained, isTopicMissing } from './error-advice.ts';
+import { explained } from './error-advice.ts';
 import type { Invocation } from './invocation.ts';
 import { chooseNameServers, type NameServerOptions } from './name-server-choice.ts';
 import { findNearTopic } from './near-topic.ts';
@@ -19,7 +20,7 @@ export interface ConnectionOptions extends NameServerOptions {
   readonly output: OutputForm;
   /** PEM file with the certificate authorities to trust. */
   readonly tls?: string;
-  /** Runs the command again after so many milliseconds; `true` for the usual time. */
+  /** Repeats the command at this interval in milliseconds; `true` for the default interval. */
   readonly watch?: number | true;
 }
 
@@ -32,18 +33,18 @@ export async function invoke(
 ): Promise<void> {
   const choice = chooseNameServers(options, process.env);
   const invocation = new TerminalInvocation(choice.addresses, options);
-  const asked = { addresses: choice.addresses, state: options.state };
+  const target = { addresses: choice.addresses, state: options.state };
   const { runtime } = invocation;
-  const explainedHere = async (error: unknown): Promise<unknown> => {
+  const withAdvice = async (error: unknown): Promise<unknown> => {
     if (!isTopicMissing(error)) return explained(error, choice, invocation.gantry);
     const [absence, near] = await Promise.all([
-      findAbsence(runtime, asked),
+      findAbsence(runtime, target),
       findNearTopic(runtime, choice.addresses, error),
     ]);
     return explained(error, { ...choice, absence, near }, invocation.gantry);
   };
   try {
-    await untilStarted(asked, {
+    await untilStarted(target, {
       clock: runtime.clock,
       wait: (text) => invocation.wait(text),
     });
@@ -52,11 +53,11 @@ export async function invoke(
       await watch(invocation, body, {
         periodMs: options.watch === true ? PERIOD_MS : options.watch,
         screen: terminalScreen,
-        explain: async (error) => explain(await explainedHere(error)),
+        explain: async (error) => explain(await withAdvice(error)),
       });
     }
   } catch (error) {
-    throw await explainedHere(error);
+    throw await withAdvice(error);
   } finally {
     invocation.stopWaiting();
   }

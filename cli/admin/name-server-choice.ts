@@ -1,6 +1,6 @@
 /**
- * Selects the name servers for a command: those of the command line, those of the environment,
- * those of the local cluster that runs here, or one on this machine.
+ * Selects the name servers for a command. In order of priority: the command line, the environment,
+ * the running local cluster, and the default address on this machine.
  */
 
 import { resolve } from 'node:path';

@@ -1,6 +1,5 @@
-/** The topic that a user may have meant by the name of one that is missing. */
-import { Admin } from '../../client/mod.ts';
-import { findNearest } from '../../config/mod.ts';
+/** Suggests an existing topic for a name that may be mistyped. */
+import { connect, findSimilarTopic } from '../../admin/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 
 /** `error` says that a topic is missing, and quotes its name. */
@@ -11,11 +10,11 @@ export async function findNearTopic(
 ): Promise<string | undefined> {
   const name = /"([^"]+)"/.exec(error.message)?.[1];
   if (name === undefined) return undefined;
-  await using admin = Admin.start(runtime, { nameServers });
+  await using connection = connect(runtime, { nameServers });
   try {
-    return findNearest(name, await admin.topics());
-  } catch (refused) {
-    if (refused instanceof NetworkError) return undefined;
-    throw refused;
+    return await findSimilarTopic(connection, name);
+  } catch (thrown) {
+    if (thrown instanceof NetworkError) return undefined;
+    throw thrown;
   }
 }

@@ -2,6 +2,9 @@
 import { type OutputForm, table } from '../output.ts';
 import type { Invocation } from './invocation.ts';
 
+/** How many rows a list shows without `--count`. */
+export const DEFAULT_ROWS = 20;
+
 /** Functions that make the cells, by heading. */
 export type Columns<Row> = Readonly<Record<string, (row: Row) => string>>;
 
@@ -10,9 +13,17 @@ export function rowsText<Row extends object>(
   rows: readonly Row[],
   columns: Columns<Row>,
 ): string {
-  if (form === 'json') return JSON.stringify(rows, undefined, 2);
+  if (form === 'json') return jsonText(rows);
   const cells = rows.map((row) => Object.values(columns).map((cell) => cell(row)));
   return table(Object.keys(columns), cells);
+}
+
+export function jsonText(value: unknown): string {
+  return JSON.stringify(value, undefined, 2);
+}
+
+export function showYesOrNo(value: boolean): string {
+  return value ? 'yes' : 'no';
 }
 
 /**

@@ -7,12 +7,12 @@ import { sleep } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { clustersOf, type StateFolder } from '../local/state-folder.ts';
 import { findSupervisor } from '../local/supervisor-client.ts';
-import type { Asked } from './absent-brokers.ts';
+import type { TargetCluster } from './absent-brokers.ts';
 
 const WAIT_MAX_MS = 3000;
-const LOOK_PERIOD_MS = 50;
+const POLL_MS = 50;
 
-export interface Waiter {
+export interface WaitOptions {
   readonly clock: Clock;
   /** Shows what the command waits for. */
   readonly wait: (text: string) => void;
@@ -22,19 +22,19 @@ export interface Waiter {
 
 /** Resolves when no pod is starting any more, or after three seconds. */
 export async function untilStarted(
-  asked: Asked,
-  { clock, wait, starting = () => startingPods(asked) }: Waiter,
+  target: TargetCluster,
+  { clock, wait, starting = () => startingPods(target) }: WaitOptions,
 ): Promise<void> {
   const untilMs = clock.monotonicMs() + WAIT_MAX_MS;
   for (;;) {
     const pods = await starting();
     if (pods.length === 0 || clock.monotonicMs() >= untilMs) return;
     wait(`Waiting for ${pods.join(', ')}`);
-    await sleep(clock, LOOK_PERIOD_MS);
+    await sleep(clock, POLL_MS);
   }
 }
 
-async function startingPods({ addresses, state }: Asked): Promise<string[]> {
+async function startingPods({ addresses, state }: TargetCluster): Promise<string[]> {
   const clusters = clustersOf(state).filter((folder) => {
     return folder.findDesired()?.nameServers.some((address) => addresses.includes(address));
   });

@@ -42,10 +42,10 @@ export function showTimes(count: number): string {
   return count === 1 ? 'once' : `${count} times`;
 }
 
-/** The moment at which clocks in the zone show the time that `local` is in UTC. */
+/** Converts a local time of the zone, given as if it were UTC, to a timestamp. */
 function fromLocal(local: number, timeZone: string | undefined): number {
   const guess = local - offsetMinutes(local, timeZone) * MINUTE_MS;
-  // The offset may differ there if the clocks change in between.
+  // Near a change of daylight saving time, the offset at `guess` may be another one.
   return local - offsetMinutes(guess, timeZone) * MINUTE_MS;
 }
 

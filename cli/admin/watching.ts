@@ -1,6 +1,6 @@
 /**
- * `--watch`: runs a command again and again until Ctrl-C. A terminal shows the newest answer in the
- * place of the one before; elsewhere, and as JSON, each is printed after the one before.
+ * `--watch`: repeats a command until Ctrl-C. On a terminal, each result replaces the previous one. In
+ * a pipe or as JSON, the results are printed one after another.
  */
 import { AssertionError, sleep } from '../../runtime/mod.ts';
 import type { Invocation } from './invocation.ts';
@@ -10,7 +10,7 @@ export const PERIOD_MS = 2000;
 
 /** The terminal that shows the answers. */
 export interface Screen {
-  /** Number of lines that it shows; undefined if it cannot go back to a line. */
+  /** Its height in lines; undefined if the cursor cannot be moved. */
   readonly rows: number | undefined;
   write(text: string): void;
 }
@@ -18,13 +18,13 @@ export interface Screen {
 export interface WatchOptions {
   readonly periodMs: number;
   readonly screen: Screen;
-  /** What the user should read instead of an error. */
+  /** The text to show for an error. */
   readonly explain: (error: unknown) => Promise<string>;
 }
 
 type Body = (invocation: Invocation) => Promise<void>;
 
-/** Resolves at Ctrl-C. Rejects if already the first answer is an error: then a word is wrong. */
+/** Resolves at Ctrl-C. Rejects if the first run fails, because the command is probably wrong. */
 export async function watch(
   invocation: Invocation,
   body: Body,
@@ -42,7 +42,7 @@ export async function watch(
     const answer = body(collecting(invocation, lines, round === 0)).catch(
       async (error: unknown) => {
         if (round === 0 || error instanceof AssertionError) throw error;
-        // A broker that restarts is what somebody may be watching for.
+        // The user may be watching a restart, so an error does not end the command.
         lines.splice(0, lines.length, ...(await explain(error)).split('\n'));
       },
     );
@@ -86,7 +86,7 @@ function collecting(invocation: Invocation, lines: string[], isFirst: boolean): 
   };
 }
 
-/** As many lines as the screen has, and how many are missing. */
+/** Cuts the lines to the height of the screen; the last line says how many are left out. */
 function fitting(lines: readonly string[], { rows = 0 }: Screen): string[] {
   const most = Math.max(3, rows - 1);
   if (lines.length <= most) return [...lines];

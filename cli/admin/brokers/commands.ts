@@ -6,7 +6,7 @@ export const clusterCommands: CommandTable = {
   list: command({
     doc: 'show every broker and its state',
     isWatched: true,
-    run: async (it) => (await import('./settings.ts')).listCluster(it),
+    run: async (it) => (await import('./status.ts')).listCluster(it),
   }),
 };
 
@@ -30,7 +30,7 @@ export const brokerCommands: CommandTable = {
         wholeNumber(1, 2 ** 31 - 1),
       ),
     },
-    run: async (it, options) => (await import('./settings.ts')).handOver(it, options),
+    run: async (it, options) => (await import('./hand-over.ts')).handOver(it, options),
   }),
   config: {
     doc: 'settings of running brokers',

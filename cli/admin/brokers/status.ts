@@ -1,79 +1,47 @@
-/** `gantry admin broker status`: the traffic, disk and replication of every broker. */
-import type { BrokerStatus, Replication } from '../../../client/mod.ts';
-import { NetworkError, RemoteRefusal } from '../../../client/mod.ts';
-import { type BrokerOptions, requireBrokers } from '../broker-choice.ts';
+/** `gantry admin cluster list` and `gantry admin broker status`. */
+import * as admin from '../../../admin/mod.ts';
+import type { Replication } from '../../../client/mod.ts';
+import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { Masters } from '../masters.ts';
 import { type Columns, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
-import { firstRate, numberOrNull, stateOf } from './settings.ts';
 
-interface StatusRow {
-  readonly brokerName: string;
-  readonly brokerId: number;
-  readonly address: string;
-  readonly state: string;
-  readonly inPerSecond: number | null;
-  readonly outPerSecond: number | null;
-  readonly inToday: number | null;
-  readonly outToday: number | null;
-  /** Usage of the disk that holds the log, 0 to 1. */
-  readonly diskUsedRatio: number | null;
-  readonly oldestTimestamp: number | null;
-  readonly replication: Replication | null;
-}
+const clusterColumns: Columns<ReturnType<typeof clusterRow>> = {
+  CLUSTER: ({ cluster }) => cluster,
+  BROKER: ({ brokerName }) => brokerName,
+  ID: ({ brokerId }) => String(brokerId),
+  ADDRESS: ({ address }) => address,
+  VERSION: ({ version }) => version ?? '-',
+  'IN/S': ({ inPerSecond }) => showRate(inPerSecond),
+  'OUT/S': ({ outPerSecond }) => showRate(outPerSecond),
+  DISK: ({ diskUsedRatio }) => showPercent(diskUsedRatio),
+  STATE: ({ state }) => state,
+};
 
-const columns: Columns<StatusRow> = {
+const statusColumns: Columns<ReturnType<typeof statusRow>> = {
   BROKER: ({ brokerId, brokerName }) => `${brokerName}:${brokerId}`,
   STATE: ({ state }) => state,
-  'IN/S': ({ inPerSecond }) => inPerSecond?.toFixed(1) ?? '-',
-  'OUT/S': ({ outPerSecond }) => outPerSecond?.toFixed(1) ?? '-',
+  'IN/S': ({ inPerSecond }) => showRate(inPerSecond),
+  'OUT/S': ({ outPerSecond }) => showRate(outPerSecond),
   'IN TODAY': ({ inToday }) => String(inToday ?? '-'),
   'OUT TODAY': ({ outToday }) => String(outToday ?? '-'),
-  DISK: ({ diskUsedRatio }) => {
-    return diskUsedRatio === null ? '-' : `${Math.round(diskUsedRatio * 100)} %`;
-  },
+  DISK: ({ diskUsedRatio }) => showPercent(diskUsedRatio),
   'OLDEST MESSAGE': ({ oldestTimestamp }) => showTime(oldestTimestamp ?? 0),
   REPLICATION: ({ replication }) => (replication === null ? '-' : showReplication(replication)),
 };
 
-export async function showBrokers(invocation: Invocation, options: BrokerOptions): Promise<void> {
-  await using masters = await Masters.find(invocation, {});
-  const wanted = new Set(
-    (await requireBrokers(masters.admin, options)).map(({ address }) => address),
-  );
-  const brokers = (await masters.admin.brokers()).filter(({ address }) => wanted.has(address));
-  const rows = await Promise.all(brokers.map((broker) => statusRow(masters, broker)));
-  invocation.print(rowsText(invocation.form, rows, columns));
+export async function listCluster(invocation: Invocation): Promise<void> {
+  const brokers = await withConnection(invocation, admin.listBrokers);
+  if (brokers.length === 0) invocation.note('No broker has registered');
+  invocation.print(rowsText(invocation.form, brokers.map(clusterRow), clusterColumns));
 }
 
-async function statusRow({ inspector }: Masters, status: BrokerStatus): Promise<StatusRow> {
-  const { address, brokerId, brokerName, runtimeInfo } = status;
-  const value = (key: string): number | null => numberOrNull(runtimeInfo?.get(key));
-  const today = (what: 'Put' | 'Get'): number | null => {
-    const now = value(`msg${what}TotalTodayNow`);
-    return now === null ? null : now - (value(`msg${what}TotalTodayMorning`) ?? 0);
-  };
-  const replication =
-    runtimeInfo === undefined
-      ? null
-      : await inspector.replication(address).catch((error: unknown) => {
-          if (error instanceof NetworkError || error instanceof RemoteRefusal) return null;
-          throw error;
-        });
-  return {
-    brokerName,
-    brokerId,
-    address,
-    state: stateOf(status),
-    inPerSecond: firstRate(runtimeInfo, 'putTps'),
-    outPerSecond: firstRate(runtimeInfo, 'getTransferredTps', 'getTransferedTps'),
-    inToday: today('Put'),
-    outToday: today('Get'),
-    diskUsedRatio: value('commitLogDiskRatio'),
-    oldestTimestamp: value('earliestMessageTimeStamp'),
-    replication,
-  };
+export async function showBrokers(
+  invocation: Invocation,
+  selection: admin.BrokerSelection,
+): Promise<void> {
+  const brokers = await withConnection(invocation, (it) => admin.describeBrokers(it, selection));
+  invocation.print(rowsText(invocation.form, brokers.map(statusRow), statusColumns));
 }
 
 export function showReplication({ isMaster, master, replicas }: Replication): string {
@@ -82,10 +50,34 @@ export function showReplication({ isMaster, master, replicas }: Replication): st
   const behind = replicas.filter(({ isInSync }) => !isInSync);
   const count = replicas.length === 1 ? '1 replica' : `${replicas.length} replicas`;
   if (behind.length === 0) return `${count}, in sync`;
-  const those = behind.map(
+  const lags = behind.map(
     ({ address, behindBytes }) => `${address} is ${showBytes(behindBytes)} behind`,
   );
-  return `${count}, ${those.join(', ')}`;
+  return `${count}, ${lags.join(', ')}`;
+}
+
+function clusterRow(broker: admin.BrokerSummary) {
+  const { cluster, brokerName, brokerId, address, version } = broker;
+  const { inPerSecond, outPerSecond, diskUsedRatio } = broker;
+  const figures = { inPerSecond, outPerSecond, diskUsedRatio };
+  const state = broker.error ?? broker.state;
+  return { cluster, brokerName, brokerId, address, version, ...figures, state };
+}
+
+function statusRow(broker: admin.BrokerDescription) {
+  const { brokerName, brokerId, address, inPerSecond, outPerSecond, inToday, outToday } = broker;
+  const { diskUsedRatio, oldestTimestamp, replication } = broker;
+  const figures = { inPerSecond, outPerSecond, inToday, outToday, diskUsedRatio, oldestTimestamp };
+  const state = broker.error ?? broker.state;
+  return { brokerName, brokerId, address, state, ...figures, replication };
+}
+
+function showRate(perSecond: number | null): string {
+  return perSecond?.toFixed(1) ?? '-';
+}
+
+function showPercent(ratio: number | null): string {
+  return ratio === null ? '-' : `${Math.round(ratio * 100)} %`;
 }
 
 function showBytes(bytes: number): string {

@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { type Connection, NetworkError, type Runtime, sleep } from '../../../runtime/mod.ts';
 import { type AdminWorld, withAdminWorld } from '../../../test/fakes/admin-world.ts';
 import type { FakeInvocation } from '../../../test/fakes/invocation.ts';
-import { failuresOf, originOf } from '../dead-letters.ts';
 import { createGroup } from '../groups/changes.ts';
 import type { MessageForm } from '../messages/message-form.ts';
 import { countDeadLetters, listDeadLetters, viewDeadLetter } from './list.ts';
@@ -159,16 +158,3 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])('each is sent once, whenever the command die
     expect(deaths).toBeGreaterThan(3);
   }),
 );
-
-test.each([
-  ['a_b', 3],
-  ['%RETRY%my_group_a_b', 2],
-  ['%RETRY%my_group+a_b', 2],
-])('a letter from %s names its own topic, and has failed %d times', (from, failures) => {
-  const letter = {
-    topic: '%DLQ%my_group',
-    properties: new Map([['RETRY_TOPIC', from]]),
-    reconsumeTimes: 3,
-  };
-  expect([originOf(letter), failuresOf(letter)]).toEqual(['a_b', failures]);
-});

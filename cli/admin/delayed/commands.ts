@@ -20,6 +20,6 @@ export const delayedCommands: CommandTable = {
   recall: command({
     doc: 'take a message back before consumers see it; brokers allow it with recallMessageEnable=true',
     arguments: { handle: argument('<handle>', 'the recall handle that `send` printed') },
-    run: async (it, { handle }) => (await import('../messages/send.ts')).recall(it, handle),
+    run: async (it, { handle }) => (await import('./delayed-messages.ts')).recall(it, handle),
   }),
 };

@@ -8,7 +8,7 @@ import type { OutputForm } from '../../output.ts';
 import { consume } from '../messages/consume.ts';
 import { createTopic } from '../topics/changes.ts';
 import { createGroup, deleteGroup, updateGroup } from './changes.ts';
-import { describeGroup, showVersion } from './description.ts';
+import { describeGroup } from './description.ts';
 import { type ResetOptions, resetGroup } from './offset-reset.ts';
 import { listGroups } from './progress.ts';
 
@@ -234,14 +234,4 @@ describe('consume --from in a group', () => {
       await consume(it.terminal(), there);
       expect(await it.consumeAll()).toBe(0);
     }));
-});
-
-test.each([
-  [401, '4.9.4'],
-  [479, '5.3.3'],
-  [412, '5.0.0-SNAPSHOT'],
-  [317, '4.5.2'],
-  [3, '3'],
-])('version %d of a client is %s', (version, name) => {
-  expect(showVersion(version)).toBe(name);
 });

@@ -7,8 +7,8 @@ import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { showBrokers, showReplication } from '../brokers/status.ts';
 import { showRates } from '../topics/rates.ts';
 import { createGroup } from './changes.ts';
-import { isHanging, showMembers } from './members.ts';
-import { showDuration, showRetries, waitsOf } from './retries.ts';
+import { showMembers } from './members.ts';
+import { showDuration, showRetries } from './retries.ts';
 
 function join(
   { runtime }: AdminWorld,
@@ -61,13 +61,6 @@ test('members say which queues they have, and one that hangs is named', () =>
     await expect(showMembers(table, 'gg', {})).rejects.toMatchObject({ name: 'GroupNotFound' });
   }));
 
-test('a member hangs that has messages and finished none for a minute', () => {
-  const nowMs = 1_000_000;
-  expect(isHanging({ unfinished: 1, lastConsumeTimestamp: nowMs - 61_000 }, nowMs)).toBe(true);
-  expect(isHanging({ unfinished: 1, lastConsumeTimestamp: nowMs - 59_000 }, nowMs)).toBe(false);
-  expect(isHanging({ unfinished: 0, lastConsumeTimestamp: 0 }, nowMs)).toBe(false);
-});
-
 test('rates name what comes into a topic, and what each group takes out of it', () =>
   withAdminWorld(2, async (it) => {
     const { clock } = it.runtime;
@@ -118,8 +111,6 @@ test('retries are shown with their waits, as the delay levels of the broker have
     expect(table.printed[1]).toContain('dropped at the first failure');
   }));
 
-test('there are as many waits as retries and levels', () => {
-  expect(waitsOf(['1s', '5s', '10s', '30s'], 1)).toEqual(['10s']);
-  expect(waitsOf(['1s', '5s', '10s', '30s'], 16)).toEqual(['10s', '30s']);
+test('a duration is shown in units that suit its length', () => {
   expect([900, 100_000, 17_160_000].map(showDuration)).toEqual(['1 s', '2 min', '4 h 46 min']);
 });

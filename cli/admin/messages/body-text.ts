@@ -1,9 +1,9 @@
 /**
- * The body of a message for a person: text with its line breaks, anything else as a table of bytes.
- * Nothing in it reaches the terminal unescaped, and a long body is cut and said to be.
+ * Formats the body of a message for a terminal: text keeps its line breaks, anything else becomes a
+ * hex dump. Control characters are escaped. A long body is cut, and a last line says so.
  */
 import { isUtf8 } from 'node:buffer';
-import { showText } from './message-form.ts';
+import { showText } from '../escaping.ts';
 
 const CHARACTERS_MAX = 4000;
 const LINES_MAX = 60;

@@ -1,5 +1,6 @@
 /** The commands that look for messages, on two real brokers. */
 import { describe, expect, test } from 'vitest';
+import { traceSteps } from '../../../admin/mod.ts';
 import { Producer, type TraceRecord } from '../../../client/mod.ts';
 import { sleep } from '../../../runtime/mod.ts';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
@@ -7,7 +8,7 @@ import { NAME_SERVER } from '../../../test/fakes/real-cluster.ts';
 import { consume } from './consume.ts';
 import { listMessages } from './list.ts';
 import type { MessageForm } from './message-form.ts';
-import { stepsOf, traceMessage } from './trace.ts';
+import { stepRow, traceMessage } from './trace.ts';
 import { trackMessage } from './track.ts';
 
 const bodies = (messages: readonly MessageForm[]) => messages.map(({ body }) => body);
@@ -71,7 +72,7 @@ describe('a trace', () => {
   const begun = { kind: 'begun', timestamp: 20, group: 'g', messageId: 'M' } as const;
 
   test('tells the steps of a message in order, also those without an end', () => {
-    const steps = stepsOf([
+    const steps = traceSteps([
       { ...begun, requestId: 'r2', retries: 1, timestamp: 40 },
       {
         kind: 'consumed',
@@ -84,7 +85,7 @@ describe('a trace', () => {
       { ...begun, requestId: 'r1', retries: 0 },
       sent,
     ]);
-    expect(steps.map(({ event }) => event)).toEqual([
+    expect(steps.map((step) => stepRow(step).event)).toEqual([
       'sent it to T at h:1',
       'failed: exception',
       'began, retry 1; it is still at work, or ended without a word',

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import type { ReceivedMessage } from '../../../client/mod.ts';
-import { messageColumns, messageForm, messageLines, showText } from './message-form.ts';
+import { showText } from '../escaping.ts';
+import { messageColumns, messageForm, messageLines } from './message-form.ts';
 
 const received: ReceivedMessage = {
   topic: 'T',

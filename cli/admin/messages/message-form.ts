@@ -1,6 +1,7 @@
-/** Formats a message for output. Text from other people never reaches a terminal unescaped. */
+/** Formats a message for output. */
 import { isUtf8 } from 'node:buffer';
 import type { ReceivedMessage } from '../../../client/mod.ts';
+import { showText } from '../escaping.ts';
 import type { Columns } from '../rows.ts';
 import { showTime } from '../times.ts';
 
@@ -57,7 +58,7 @@ export const messageColumns: Columns<MessageForm> = {
   BODY: showBody,
 };
 
-/** Every field except the body on a line of its own. */
+/** One line for each field except the body. */
 export function messageLines(form: MessageForm): (readonly [string, string])[] {
   return [
     ['message id', showText(form.messageId)],
@@ -81,20 +82,7 @@ function showBody(form: MessageForm): string {
   return `${text.slice(0, BODY_LENGTH_MAX)}… (${text.length} characters; -o json shows all)`;
 }
 
-/** The body on one line: a blank stands for each break and what is around it. */
+/** The body on one line: each line break, with the white space around it, becomes one space. */
 export function bodyLine({ body, bodyBase64 = '' }: MessageForm): string {
   return body === undefined ? `base64 ${bodyBase64}` : showText(body.replace(/\s*\n\s*/g, ' '));
 }
-
-/** Escapes control characters and characters that change the direction of text. */
-export function showText(text: string): string {
-  return text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/gu, (character) => {
-    return ESCAPES.get(character) ?? `\\u{${(character.codePointAt(0) ?? 0).toString(16)}}`;
-  });
-}
-
-const ESCAPES: ReadonlyMap<string, string> = new Map([
-  ['\n', '\\n'],
-  ['\r', '\\r'],
-  ['\t', '\\t'],
-]);

@@ -1,0 +1,52 @@
+/**
+ * An operation that the state of the cluster does not allow. The message states the facts only. The
+ * caller adds advice in its own terms, such as an option or a link, and finds it by the code.
+ *
+ * Operations also throw the errors of the client: `Failure`, `RemoteRefusal` and `NetworkError`.
+ */
+
+export type AdminErrorCode =
+  /** No such cluster, broker, queue, dead letter or trace topic. */
+  | 'NotFound'
+  /** None of the selected brokers is a master. */
+  | 'NoMaster'
+  /** One cluster must be chosen; `names` lists them. */
+  | 'AmbiguousCluster'
+  /** Several brokers have a queue with this id; `names` lists them as `broker:id`. */
+  | 'AmbiguousQueue'
+  | 'UnknownSetting'
+  /** `names` holds the topic. */
+  | 'TopicExists'
+  /** `names` holds the group. */
+  | 'GroupExists'
+  | 'OffsetOutOfRange'
+  /** A broker has `useServerSideResetOffset=false`. */
+  | 'ClientSideReset'
+  /** A group was told where to start, but already has other offsets. */
+  | 'GroupHasOffsets'
+  /** No topic was given, so only the ids that brokers assign were searched. */
+  | 'OffsetIdNotFound'
+  /** Delayed messages and half messages are not in their topic yet. */
+  | 'MessageNotInTopic'
+  | 'TransactionNotOpen'
+  /** The network failed, so it is not known whether a dead letter was resent. */
+  | 'ResendUnconfirmed'
+  /** A broker has no message index, so a later resend could not skip what was sent. */
+  | 'ResendNotIndexed';
+
+export interface AdminErrorOptions extends ErrorOptions {
+  readonly names?: readonly string[];
+}
+
+export class AdminError extends Error {
+  override readonly name = 'AdminError';
+  readonly code: AdminErrorCode;
+  /** What advice may need to name; see the code. */
+  readonly names: readonly string[];
+
+  constructor(code: AdminErrorCode, message: string, options?: AdminErrorOptions) {
+    super(message, options);
+    this.code = code;
+    this.names = options?.names ?? [];
+  }
+}

@@ -1,0 +1,38 @@
+/**
+ * The masters that one operation works on. Each master has its own groups, offsets and queues, so
+ * each is asked at its own address.
+ */
+import { AdminError } from '../admin-error.ts';
+import type { Connection } from '../connection.ts';
+import { type BrokerProcess, type ClusterSelection, requireMasters } from './selection.ts';
+
+export interface Masters extends Connection {
+  /** Sorted by name; at least one. */
+  readonly all: readonly BrokerProcess[];
+  /** Asks all masters in parallel. */
+  askAll<T>(question: (master: BrokerProcess) => Promise<T>): Promise<T[]>;
+  /** Throws if the broker is not among these masters. */
+  addressOf(queue: { readonly brokerName: string }): string;
+}
+
+/** Asks the name servers for the current masters. */
+export async function lookUpMasters(
+  connection: Connection,
+  { cluster }: ClusterSelection = {},
+): Promise<Masters> {
+  return withMasters(connection, await requireMasters(connection, { cluster }));
+}
+
+/** For masters that are already known, such as those of a preview. */
+export function withMasters(connection: Connection, all: readonly BrokerProcess[]): Masters {
+  return {
+    ...connection,
+    all,
+    askAll: (question) => Promise.all(all.map(question)),
+    addressOf: ({ brokerName }) => {
+      const master = all.find((one) => one.brokerName === brokerName);
+      if (master !== undefined) return master.address;
+      throw new AdminError('NotFound', `Broker ${brokerName} has no master now`);
+    },
+  };
+}

@@ -1,0 +1,81 @@
+/** Selects brokers: one by name or address, those of a cluster, or all. */
+import { AdminError } from '../admin-error.ts';
+import type { Connection } from '../connection.ts';
+
+export interface ClusterSelection {
+  /** All clusters if absent. */
+  readonly cluster?: string | undefined;
+}
+
+export interface BrokerSelection extends ClusterSelection {
+  /** A name, or the host:port of a registered broker. All brokers if absent. */
+  readonly broker?: string | undefined;
+}
+
+/** A master or one of its replicas. */
+export interface BrokerProcess {
+  readonly cluster: string;
+  readonly brokerName: string;
+  /** 0 is the master. */
+  readonly brokerId: number;
+  /** host:port */
+  readonly address: string;
+}
+
+/** Returns at least one process, sorted by name and id. */
+export async function requireBrokers(
+  { admin }: Connection,
+  { broker, cluster }: BrokerSelection,
+): Promise<BrokerProcess[]> {
+  const { brokers, clusters } = await admin.clusterInfo();
+  const all = [...brokers.values()].flatMap(({ brokerName, cluster: of, addresses }) =>
+    Array.from(addresses, ([brokerId, address]) => ({
+      cluster: of,
+      brokerName,
+      brokerId,
+      address,
+    })),
+  );
+  const selected = all.filter((one) => {
+    const isCluster = cluster === undefined || one.cluster === cluster;
+    const isBroker = broker === undefined || one.brokerName === broker || one.address === broker;
+    return isCluster && isBroker;
+  });
+  if (selected.length > 0) return selected.toSorted(compareProcesses);
+  if (cluster !== undefined && !clusters.has(cluster)) {
+    throw notFound(`cluster "${cluster}"`, 'clusters', [...clusters.keys()]);
+  }
+  const wanted = broker === undefined ? 'broker' : `broker "${broker}"`;
+  throw notFound(wanted, 'brokers', [...brokers.keys()]);
+}
+
+/** Like `requireBrokers`, but only masters. */
+export async function requireMasters(
+  connection: Connection,
+  selection: BrokerSelection = {},
+): Promise<BrokerProcess[]> {
+  const brokers = await requireBrokers(connection, selection);
+  const masters = brokers.filter(({ brokerId }) => brokerId === 0);
+  if (masters.length > 0) return masters;
+  throw new AdminError('NoMaster', 'No master is there now');
+}
+
+/** Like `requireMasters`, but throws if the masters belong to several clusters. */
+export async function requireMastersOfOneCluster(
+  connection: Connection,
+  selection: BrokerSelection,
+): Promise<BrokerProcess[]> {
+  const masters = await requireMasters(connection, selection);
+  const names = [...new Set(masters.map(({ cluster }) => cluster))];
+  if (names.length === 1) return masters;
+  throw new AdminError('AmbiguousCluster', 'There are several clusters', { names });
+}
+
+function compareProcesses(left: BrokerProcess, right: BrokerProcess): number {
+  return left.brokerName.localeCompare(right.brokerName) || left.brokerId - right.brokerId;
+}
+
+function notFound(wanted: string, kind: string, known: readonly string[]): AdminError {
+  const names = known.join(', ') || 'none now';
+  return new AdminError('NotFound', `There is no ${wanted}: ${kind} are ${names}`);
+}

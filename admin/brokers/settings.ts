@@ -1,0 +1,63 @@
+/** Reads and changes the settings of running brokers. */
+import { AdminError } from '../admin-error.ts';
+import type { Connection } from '../connection.ts';
+import { type BrokerProcess, type BrokerSelection, requireBrokers } from './selection.ts';
+
+export interface BrokerSettings extends Omit<BrokerProcess, 'cluster'> {
+  readonly config: Readonly<Record<string, string>>;
+}
+
+/** A broker ignores unknown settings, and may store another value than the requested one. */
+export interface SettingChange {
+  readonly key: string;
+  readonly requested: string;
+  /** The value after the change; undefined if the broker has no such setting. */
+  readonly value: string | undefined;
+  readonly isAsRequested: boolean;
+}
+
+export interface ChangedBroker extends Omit<BrokerProcess, 'cluster'> {
+  readonly changes: readonly SettingChange[];
+}
+
+/** The settings named in `keys`, or all if it is empty. Throws for a key that no broker has. */
+export async function readBrokerSettings(
+  connection: Connection,
+  keys: readonly string[],
+  selection: BrokerSelection = {},
+): Promise<BrokerSettings[]> {
+  const brokers: BrokerSettings[] = [];
+  for (const { brokerName, brokerId, address } of await requireBrokers(connection, selection)) {
+    connection.onProgress(`Asking ${address}`);
+    const settings = [...(await connection.admin.brokerConfig(address))].toSorted(byKey);
+    const wanted = settings.filter(([key]) => keys.length === 0 || keys.includes(key));
+    brokers.push({ brokerName, brokerId, address, config: Object.fromEntries(wanted) });
+  }
+  const unknown = keys.filter((key) => !brokers.some(({ config }) => Object.hasOwn(config, key)));
+  if (unknown.length === 0) return brokers;
+  throw new AdminError('UnknownSetting', `No broker here has a setting ${unknown.join(', ')}`);
+}
+
+/** Changes the selected brokers one after another, and yields each when it is done. */
+export async function* changeBrokerSettings(
+  connection: Connection,
+  settings: Readonly<Record<string, string>>,
+  selection: BrokerSelection,
+): AsyncGenerator<ChangedBroker, void, void> {
+  const { admin } = connection;
+  for (const { brokerName, brokerId, address } of await requireBrokers(connection, selection)) {
+    connection.onProgress(`Changing ${address}`);
+    await admin.updateBrokerConfig(address, settings);
+    const after = await admin.brokerConfig(address);
+    const changes = Object.entries(settings).map(([key, requested]) => {
+      const value = after.get(key);
+      const isAsRequested = (value ?? '').toLowerCase() === requested.trim().toLowerCase();
+      return { key, requested, value, isAsRequested };
+    });
+    yield { brokerName, brokerId, address, changes };
+  }
+}
+
+function byKey([left]: readonly [string, string], [right]: readonly [string, string]): number {
+  return left < right ? -1 : 1;
+}

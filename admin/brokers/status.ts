@@ -1,0 +1,107 @@
+/**
+ * The state, traffic, disk and replication of brokers. A broker that does not answer is still
+ * listed, with its error and with null for every figure.
+ */
+import { type BrokerStatus, RemoteRefusal, type Replication } from '../../client/mod.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+import type { Connection } from '../connection.ts';
+import { type BrokerProcess, type BrokerSelection, requireBrokers } from './selection.ts';
+
+/** A `read only` master accepts no messages, for example because its disk is full. */
+export type BrokerState = 'ready' | 'read only' | 'replica' | 'no answer';
+
+export interface BrokerSummary extends BrokerProcess {
+  readonly state: BrokerState;
+  /** Why the broker did not answer. */
+  readonly error: string | null;
+  readonly version: string | null;
+  readonly inPerSecond: number | null;
+  readonly outPerSecond: number | null;
+  readonly inToday: number | null;
+  readonly outToday: number | null;
+  /** Usage of the disk that holds the log, 0 to 1. */
+  readonly diskUsedRatio: number | null;
+  /** Store time of the oldest message. */
+  readonly oldestTimestamp: number | null;
+}
+
+export interface BrokerDescription extends BrokerSummary {
+  readonly replication: Replication | null;
+}
+
+/** All registered brokers, sorted by cluster, name and id. */
+export async function listBrokers({ admin }: Connection): Promise<BrokerSummary[]> {
+  return (await admin.brokers()).map(summaryOf);
+}
+
+/** Like `listBrokers`, with replication. Throws if no broker is selected. */
+export async function describeBrokers(
+  connection: Connection,
+  selection: BrokerSelection = {},
+): Promise<BrokerDescription[]> {
+  const selected = await requireBrokers(connection, selection);
+  const addresses = new Set(selected.map(({ address }) => address));
+  const brokers = (await listBrokers(connection)).filter(({ address }) => addresses.has(address));
+  return Promise.all(
+    brokers.map(async (broker) => ({
+      ...broker,
+      replication: await replicationOf(connection, broker),
+    })),
+  );
+}
+
+export function stateOf({
+  brokerId,
+  runtimeInfo,
+}: Pick<BrokerStatus, 'brokerId' | 'runtimeInfo'>): BrokerState {
+  if (runtimeInfo === undefined) return 'no answer';
+  if (runtimeInfo.get('brokerActive') !== 'false') return 'ready';
+  return brokerId === 0 ? 'read only' : 'replica';
+}
+
+function summaryOf(status: BrokerStatus): BrokerSummary {
+  const { cluster, brokerName, brokerId, address, runtimeInfo: info, error } = status;
+  const value = (key: string): number | null => numberOrNull(info?.get(key));
+  const today = (direction: 'Put' | 'Get'): number | null => {
+    const total = value(`msg${direction}TotalTodayNow`);
+    return total === null ? null : total - (value(`msg${direction}TotalTodayMorning`) ?? 0);
+  };
+  return {
+    cluster,
+    brokerName,
+    brokerId,
+    address,
+    state: stateOf(status),
+    error: error?.message ?? null,
+    version: info?.get('brokerVersionDesc') ?? null,
+    inPerSecond: currentRate(info?.get('putTps')),
+    outPerSecond: currentRate(info?.get('getTransferredTps') ?? info?.get('getTransferedTps')),
+    inToday: today('Put'),
+    outToday: today('Get'),
+    diskUsedRatio: value('commitLogDiskRatio'),
+    oldestTimestamp: value('earliestMessageTimeStamp'),
+  };
+}
+
+async function replicationOf(
+  { inspector }: Connection,
+  { address, state }: BrokerSummary,
+): Promise<Replication | null> {
+  if (state === 'no answer') return null;
+  try {
+    return await inspector.replication(address);
+  } catch (error) {
+    if (error instanceof NetworkError || error instanceof RemoteRefusal) return null;
+    throw error;
+  }
+}
+
+/** Brokers list the rate of the last ten seconds first, then those of longer periods. */
+function currentRate(rates: string | undefined): number | null {
+  return numberOrNull(rates?.trim().split(' ')[0]);
+}
+
+function numberOrNull(text: string | undefined): number | null {
+  const value = Number(text);
+  return text === undefined || Number.isNaN(value) ? null : value;
+}

@@ -1,0 +1,58 @@
+/**
+ * The clients that operations use to reach one cluster. Operations that read or change the cluster
+ * take a connection as their first argument. It caches no answers, so it may stay open and serve
+ * many operations at once.
+ *
+ * An operation that destroys or moves something has two steps: `preview…` changes nothing and
+ * returns plain data, and `apply…` takes that data. A preview may hold addresses that `apply…`
+ * connects to, so a server must keep its previews itself and never accept one from a user.
+ */
+import { Admin, BrokerInspector, DirectAdmin, MessageSearch } from '../client/mod.ts';
+import type { Runtime } from '../runtime/mod.ts';
+
+const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 64 };
+
+export interface ConnectOptions {
+  /** host:port */
+  readonly nameServers: readonly string[];
+  readonly onProgress?: Connection['onProgress'];
+}
+
+export interface Connection {
+  readonly runtime: Runtime;
+  readonly nameServers: readonly string[];
+  /** Finds brokers through the name servers. */
+  readonly admin: Admin;
+  /** Reads and changes one broker, given its address. */
+  readonly direct: DirectAdmin;
+  /** Reads the queues, members and statistics of one broker, given its address. */
+  readonly inspector: BrokerInspector;
+  readonly search: MessageSearch;
+  /**
+   * Receives the current step of a long operation, such as `Reading orders`. To follow a single
+   * operation, give it `{ ...connection, onProgress }`.
+   */
+  readonly onProgress: (step: string) => void;
+}
+
+/** Throws a `Failure` if an address is invalid. Sockets are opened when they are first needed. */
+export function connect(
+  runtime: Runtime,
+  { nameServers, onProgress = () => undefined }: ConnectOptions,
+): Connection & AsyncDisposable {
+  const clients = {
+    admin: Admin.start(runtime, { nameServers }),
+    direct: DirectAdmin.start(runtime, LIMITS),
+    inspector: BrokerInspector.start(runtime, LIMITS),
+    search: MessageSearch.start(runtime, { nameServers }),
+  };
+  return {
+    runtime,
+    nameServers,
+    onProgress,
+    ...clients,
+    [Symbol.asyncDispose]: async () => {
+      await Promise.all(Object.values(clients).map((client) => client.close()));
+    },
+  };
+}

@@ -1,0 +1,124 @@
+/** Counts, lists and reads dead letters. */
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { deadLetterTopic, isDeadLetterTopic } from '../../protocol/mod.ts';
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { Connection } from '../connection.ts';
+import { readGroup } from '../groups/configs.ts';
+import { byStoreTime } from '../messages/list.ts';
+import { countMessages } from '../topics/queues.ts';
+import {
+  failuresOf,
+  isResent,
+  originOf,
+  readDeadLetterQueues,
+  requireByIds,
+  requireDeadLetterQueues,
+} from './dead-letter.ts';
+
+export interface DeadLetterCount {
+  readonly group: string;
+  readonly letters: number;
+  readonly firstTimestamp: number;
+  readonly lastTimestamp: number;
+}
+
+export interface DeadLetter {
+  readonly message: ReceivedMessage;
+  readonly originTopic: string;
+  readonly failures: number;
+  /** The group's current limit on the letter's broker; null if that broker has no such group. */
+  readonly retriesMax: number | null;
+  readonly isSentAgain: boolean;
+}
+
+export interface DeadLetterList {
+  /** Sorted by store time. */
+  readonly letters: readonly DeadLetter[];
+  /** All dead letters of the group. */
+  readonly total: number;
+}
+
+/** The groups that have dead letters; the group with the most comes first. */
+export async function countDeadLetters(connection: Connection): Promise<DeadLetterCount[]> {
+  const masters = await lookUpMasters(connection);
+  const found = await masters.askAll(async ({ address }) => {
+    const topics = (await masters.direct.topicConfigs(address, {})).map(({ topic }) => topic);
+    return Promise.all(
+      topics.filter(isDeadLetterTopic).map((topic) => countOnBroker(connection, address, topic)),
+    );
+  });
+  const counts = new Map<string, DeadLetterCount>();
+  for (const { group, letters, firstTimestamp, lastTimestamp } of found.flat()) {
+    if (letters === 0) continue;
+    const before = counts.get(group);
+    counts.set(group, {
+      group,
+      letters: letters + (before?.letters ?? 0),
+      firstTimestamp: Math.min(firstTimestamp, before?.firstTimestamp ?? firstTimestamp),
+      lastTimestamp: Math.max(lastTimestamp, before?.lastTimestamp ?? 0),
+    });
+  }
+  return [...counts.values()].toSorted((left, right) => right.letters - left.letters);
+}
+
+/** The newest `count` dead letters of a group. */
+export async function listDeadLetters(
+  connection: Connection,
+  group: string,
+  { count }: { readonly count: number },
+): Promise<DeadLetterList> {
+  const masters = await lookUpMasters(connection);
+  const queues = await readDeadLetterQueues(masters, group);
+  const reads = queues.map((queue) => {
+    const range = { from: Math.max(queue.offsetMin, queue.offsetMax - count), to: queue.offsetMax };
+    return masters.inspector.readMessages(masters.addressOf(queue), queue, range);
+  });
+  const newest = (await Promise.all(reads)).flat().toSorted(byStoreTime).slice(-count);
+  const onMasters = await readGroup(masters, group);
+  const letters = await Promise.all(
+    newest.map(async (message) => {
+      const onMaster = onMasters.find(({ master }) => master.brokerName === message.brokerName);
+      return {
+        message,
+        originTopic: originOf(message),
+        failures: failuresOf(message),
+        retriesMax: onMaster?.config?.retryMaxTimes ?? null,
+        isSentAgain: await isResent(masters, message),
+      };
+    }),
+  );
+  return { letters, total: countMessages(queues) };
+}
+
+/** The dead letters with this message id or offset id; at least one. */
+export async function requireDeadLetters(
+  connection: Connection,
+  group: string,
+  id: string,
+): Promise<ReceivedMessage[]> {
+  await requireDeadLetterQueues(await lookUpMasters(connection), group);
+  return requireByIds(connection, group, [id]);
+}
+
+async function countOnBroker(
+  { direct, inspector }: Connection,
+  address: string,
+  topic: string,
+): Promise<DeadLetterCount> {
+  const queues = (await direct.findTopicStatus(address, topic, {})) ?? [];
+  const oldest = await Promise.all(
+    queues
+      .filter(({ offsetMax, offsetMin }) => offsetMax > offsetMin)
+      .map(async (queue) => {
+        const range = { from: queue.offsetMin, to: queue.offsetMin + 1 };
+        const [first] = await inspector.readMessages(address, queue, range);
+        return first?.storeTimestamp ?? queue.lastUpdateTimestamp;
+      }),
+  );
+  return {
+    group: topic.slice(deadLetterTopic('').length),
+    letters: countMessages(queues),
+    firstTimestamp: Math.min(...oldest),
+    lastTimestamp: Math.max(0, ...queues.map(({ lastUpdateTimestamp }) => lastUpdateTimestamp)),
+  };
+}

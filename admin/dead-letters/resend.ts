@@ -1,0 +1,217 @@
+/**
+ * Resends dead letters to their original topics, where every group of the topic receives them.
+ *
+ * A resend can be interrupted and repeated; no letter is lost and none is sent twice. The id of each
+ * copy is derived from its letter, and the brokers are searched for this id before the send. A send
+ * is never retried: if its answer is lost, the resend stops, and the search of the next resend shows
+ * what happened. Gantry's brokers also store a copy only once if two resends run at the same time.
+ */
+import {
+  type OutgoingMessage,
+  Producer,
+  type QueueStatus,
+  type ReceivedMessage,
+  RemoteRefusal,
+  type SendResult,
+} from '../../client/mod.ts';
+import { Failure, isDerivedTopic, isReservedProperty, PROPERTY } from '../../protocol/mod.ts';
+import { NetworkError, sleep } from '../../runtime/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { offsetAt } from '../topics/queues.ts';
+import {
+  isResent,
+  originOf,
+  requireByIds,
+  requireDeadLetterQueues,
+  resendIdOf,
+} from './dead-letter.ts';
+
+/** Message ids or offset ids, or a filter. An empty filter selects all dead letters of the group. */
+export type DeadLetterSelection = { readonly ids: readonly string[] } | DeadLetterFilter;
+
+export interface DeadLetterFilter {
+  /** When the messages became dead letters. */
+  readonly from?: Date | undefined;
+  readonly to?: Date | undefined;
+  /** Their original topic. */
+  readonly topic?: string | undefined;
+}
+
+export interface ResendPreview {
+  /** An upper bound: it includes letters of other topics and letters that were resent before. */
+  readonly countMax: number;
+  /** The letters that were selected by id. */
+  readonly letters: readonly ReceivedMessage[];
+  /** The letters that were selected by a filter. They are read during the resend. */
+  readonly ranges: readonly QueueRange[];
+  readonly topic: string | undefined;
+  readonly masters: readonly BrokerProcess[];
+}
+
+interface QueueRange {
+  readonly queue: QueueStatus;
+  readonly from: number;
+  readonly to: number;
+}
+
+export type ResendResult = { readonly messageId: string; readonly topic: string } & (
+  | { readonly outcome: 'sent'; readonly copy: SendResult }
+  /** It was resent before. */
+  | { readonly outcome: 'skipped' }
+  | { readonly outcome: 'refused'; readonly reason: string }
+);
+
+/** How long a broker may take to add a new message to its index. */
+const INDEX_MS_MAX = 5000;
+const POLL_MS = 50;
+
+/** Properties of earlier deliveries and transactions, which the copy must not have. */
+const DROPPED_PROPERTIES: ReadonlySet<string> = new Set([
+  PROPERTY.TRANSACTION_ID,
+  PROPERTY.TRANSACTION_CHECK_TIMES,
+  PROPERTY.CHECK_IMMUNITY_TIME_SECONDS,
+  PROPERTY.INNER_NUM,
+  PROPERTY.INNER_BASE,
+  PROPERTY.INNER_MULTI_DISPATCH,
+  PROPERTY.POP_CHECK_POINT,
+  PROPERTY.POP_CHECK_POINT_OFFSET,
+  PROPERTY.FIRST_POP_TIME,
+  PROPERTY.REDIRECT,
+  PROPERTY.FORWARD_QUEUE_ID,
+]);
+
+/** Throws if an id is unknown, or if the group has no dead letters in the selected time. */
+export async function previewResend(
+  connection: Connection,
+  group: string,
+  selection: DeadLetterSelection,
+): Promise<ResendPreview> {
+  const masters = await lookUpMasters(connection);
+  const queues = await requireDeadLetterQueues(masters, group);
+  if ('ids' in selection) {
+    const letters = await requireByIds(connection, group, selection.ids);
+    return {
+      countMax: letters.length,
+      letters,
+      ranges: [],
+      topic: undefined,
+      masters: masters.all,
+    };
+  }
+  const ranges = await Promise.all(
+    queues.map(async (queue) => ({
+      queue,
+      from: await offsetAt(masters, queue, selection.from ?? 'first'),
+      to: await offsetAt(masters, queue, selection.to ?? 'last'),
+    })),
+  );
+  const countMax = ranges.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
+  if (countMax === 0) {
+    throw new AdminError('NotFound', `Group "${group}" has no dead letters of that time`);
+  }
+  return { countMax, letters: [], ranges, topic: selection.topic, masters: masters.all };
+}
+
+/** Resends one letter after another and yields each result. `signal` stops it between two letters. */
+export async function* applyResend(
+  connection: Connection,
+  preview: ResendPreview,
+  signal?: AbortSignal,
+): AsyncGenerator<ResendResult, void, void> {
+  const { nameServers, runtime } = connection;
+  const masters = withMasters(connection, preview.masters);
+  await using producer = Producer.start(runtime, { nameServers, idempotent: true, triesMax: 1 });
+  let sent = 0;
+  for await (const letter of readLetters(masters, preview)) {
+    if (signal?.aborted === true) return;
+    if (preview.topic !== undefined && preview.topic !== originOf(letter)) continue;
+    const result = await resend({ masters, producer, sent }, letter);
+    yield result;
+    if (result.outcome !== 'sent') continue;
+    if (sent === 0) await requireIndexed(masters, letter);
+    sent++;
+  }
+}
+
+async function* readLetters(masters: Masters, { letters, ranges }: ResendPreview) {
+  yield* letters;
+  for (const { queue, ...range } of ranges) {
+    yield* masters.inspector.messages(masters.addressOf(queue), queue, range);
+  }
+}
+
+interface Sender {
+  readonly masters: Masters;
+  readonly producer: Producer;
+  /** How many copies were sent so far; spreads them over the queues. */
+  readonly sent: number;
+}
+
+async function resend(sender: Sender, letter: ReceivedMessage): Promise<ResendResult> {
+  const subject = { messageId: letter.messageId, topic: originOf(letter) };
+  try {
+    if (await isResent(sender.masters, letter)) return { ...subject, outcome: 'skipped' };
+    return { ...subject, outcome: 'sent', copy: await sendCopy(sender, letter) };
+  } catch (error) {
+    if (error instanceof NetworkError) {
+      throw new AdminError('ResendUnconfirmed', error.message, { cause: error });
+    }
+    if (!(error instanceof RemoteRefusal || error instanceof Failure)) throw error;
+    return { ...subject, outcome: 'refused', reason: error.message };
+  }
+}
+
+/** Prefers the broker that has the letter, so that every resend of it reaches the same index. */
+async function sendCopy(
+  { masters, producer, sent }: Sender,
+  letter: ReceivedMessage,
+): Promise<SendResult> {
+  const topic = originOf(letter);
+  if (isDerivedTopic(topic)) {
+    throw new Failure('IllegalMessage', 'it does not say which topic it came from');
+  }
+  // Without this check, the send would create the topic.
+  if ((await masters.admin.findRoute(topic)) === undefined) {
+    throw new Failure('TopicNotFound', `there is no topic "${topic}" any more`);
+  }
+  const all = await producer.queues(topic);
+  const local = all.filter(({ brokerName }) => brokerName === letter.brokerName);
+  const queues = local.length > 0 ? local : all;
+  const queue = queues[sent % queues.length];
+  if (queue === undefined) throw new Failure('NoPermission', `"${topic}" takes no messages now`);
+  return producer.send(copyOf(letter, topic), { queue });
+}
+
+function copyOf(letter: ReceivedMessage, topic: string): OutgoingMessage {
+  const { body, flag, keys, properties, tags } = letter;
+  const kept = [...properties].filter(([name]) => {
+    return !isReservedProperty(name) && !DROPPED_PROPERTIES.has(name);
+  });
+  return {
+    topic,
+    body,
+    flag,
+    messageId: resendIdOf(letter),
+    properties: Object.fromEntries(kept),
+    ...(keys.length > 0 && { keys }),
+    ...(tags !== undefined && { tags }),
+  };
+}
+
+/** If the broker has no index, a later resend would send every letter a second time. */
+async function requireIndexed(masters: Masters, letter: ReceivedMessage): Promise<void> {
+  const { clock } = masters.runtime;
+  const deadlineMs = clock.monotonicMs() + INDEX_MS_MAX;
+  while (!(await isResent(masters, letter))) {
+    if (clock.monotonicMs() >= deadlineMs) {
+      throw new AdminError(
+        'ResendNotIndexed',
+        'the broker does not find by its id what it has just stored, so nobody could tell later what was sent. Is messageIndexEnable off?',
+      );
+    }
+    await sleep(clock, POLL_MS);
+  }
+}

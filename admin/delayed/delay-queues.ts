@@ -1,0 +1,158 @@
+/**
+ * Reads delayed messages from the system topics in which a broker keeps them. The schedule topic has
+ * one queue for each delay level, in order of delivery. The timer topic has one queue for messages
+ * with their own due time, in the order in which they were sent.
+ */
+import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
+import { PROPERTY, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { delayLevelsOf, delayMs } from './delay-levels.ts';
+
+export interface DelayedQuery {
+  /** How many messages to return at most. */
+  readonly count: number;
+  /** Only messages for this topic. */
+  readonly topic?: string | undefined;
+}
+
+/** Both are null for timer messages. */
+interface DelayLevel {
+  readonly level: number | null;
+  /** The delay of the level, such as `10s`. */
+  readonly delay: string | null;
+}
+
+export interface DelayQueue extends DelayLevel {
+  readonly brokerName: string;
+  /** How many messages wait, for all topics. */
+  readonly messages: number;
+  /** Whether reading stopped at its limit, so that there may be more. */
+  readonly isCut: boolean;
+  /** The messages of the query that are due first. */
+  readonly first: readonly DelayedMessage[];
+}
+
+export interface DelayedMessage extends DelayLevel {
+  readonly dueTimestamp: number;
+  /** The topic that receives the message when it is due. */
+  readonly topic: string;
+  readonly messageId: string;
+  readonly offsetMessageId: string;
+  readonly brokerName: string;
+  readonly bornTimestamp: number;
+  readonly keys: readonly string[];
+}
+
+interface Scan {
+  readonly connection: Connection;
+  readonly master: BrokerProcess;
+  readonly query: DelayedQuery;
+  readonly nowMs: number;
+}
+
+/** Messages read from one queue at most; bounds time and memory. */
+const MESSAGES_MAX = 50_000;
+/** The default of the broker's `timerMaxDelaySec`. */
+const TIMER_DELAY_SECONDS_MAX = 259_200;
+const TIMER: DelayLevel = { level: null, delay: null };
+
+/** The queues of a broker in which messages wait: by delay level, then the timer. */
+export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
+  const { admin, direct } = scan.connection;
+  const { address } = scan.master;
+  const [info, settings, levels = [], timers = []] = await Promise.all([
+    admin.runtimeInfo(address),
+    admin.brokerConfig(address),
+    direct.findTopicStatus(address, SCHEDULE_TOPIC, {}),
+    direct.findTopicStatus(address, TIMER_TOPIC, {}),
+  ]);
+  const delays = delayLevelsOf(settings);
+  const timerMaxMs = Number(settings.get('timerMaxDelaySec') ?? TIMER_DELAY_SECONDS_MAX) * 1000;
+  const queues = await Promise.all([
+    ...levels.map((queue) => {
+      const level = queue.queueId + 1;
+      const delivered = Number(info.get(`scheduleMessageOffset_${level}`)?.split(',')[0] ?? 0);
+      const waiting = { ...queue, offsetMin: Math.max(queue.offsetMin, delivered) };
+      return readLevel(scan, waiting, { level, delay: delays[level - 1] ?? '' });
+    }),
+    ...timers.map((queue) => readTimer(scan, queue, timerMaxMs)),
+  ]);
+  const rank = ({ level }: DelayQueue): number => level ?? Number.MAX_SAFE_INTEGER;
+  return queues
+    .filter(({ messages }) => messages > 0)
+    .toSorted((left, right) => rank(left) - rank(right));
+}
+
+async function readLevel(
+  { connection, master, query }: Scan,
+  queue: QueueStatus,
+  level: { readonly level: number; readonly delay: string },
+): Promise<DelayQueue> {
+  const { offsetMax, offsetMin: from } = queue;
+  const first: DelayedMessage[] = [];
+  const to = Math.min(offsetMax, from + (query.topic === undefined ? query.count : MESSAGES_MAX));
+  for await (const stored of connection.inspector.messages(master.address, queue, { from, to })) {
+    const message = delayedMessage(stored, level, stored.storeTimestamp + delayMs(level.delay));
+    if (!matches(message, query)) continue;
+    first.push(message);
+    if (first.length === query.count) break;
+  }
+  const messages = Math.max(0, offsetMax - from);
+  return { brokerName: master.brokerName, ...level, messages, isCut: false, first };
+}
+
+/**
+ * A message whose delay is longer than the timer wheel is stored several times. A recalled message
+ * is followed by a record that names it.
+ */
+async function readTimer(
+  { connection, master, query, nowMs }: Scan,
+  queue: QueueStatus,
+  timerMaxMs: number,
+): Promise<DelayQueue> {
+  const { address, brokerName } = master;
+  // Every message that was sent before this time is already due.
+  const timestamp = nowMs - timerMaxMs;
+  const oldest = await connection.direct.offsetByTime(address, queue, { timestamp });
+  const from = Math.max(queue.offsetMin, oldest);
+  const to = Math.min(queue.offsetMax, from + MESSAGES_MAX);
+  const waiting = new Map<string, DelayedMessage>();
+  for await (const stored of connection.inspector.messages(address, queue, { from, to })) {
+    const dueTimestamp = Number(stored.properties.get(PROPERTY.TIMER_OUT_MS) ?? 0);
+    const recalled = stored.properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
+    if (recalled !== undefined) waiting.delete(recalled);
+    else if (dueTimestamp > nowMs) {
+      const message = delayedMessage(stored, TIMER, dueTimestamp);
+      waiting.set(`${message.topic}+${message.messageId}`, message);
+    }
+  }
+  const all = [...waiting.values()].toSorted(
+    (left, right) => left.dueTimestamp - right.dueTimestamp,
+  );
+  const first = all.filter((message) => matches(message, query)).slice(0, query.count);
+  return { brokerName, ...TIMER, messages: all.length, isCut: to < queue.offsetMax, first };
+}
+
+function delayedMessage(
+  stored: ReceivedMessage,
+  level: DelayLevel,
+  dueTimestamp: number,
+): DelayedMessage {
+  const { bornTimestamp, brokerName, keys, messageId, offsetMessageId, properties } = stored;
+  const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
+  return {
+    dueTimestamp,
+    ...level,
+    topic,
+    messageId,
+    offsetMessageId,
+    brokerName,
+    bornTimestamp,
+    keys,
+  };
+}
+
+function matches(message: DelayedMessage, { topic }: DelayedQuery): boolean {
+  return topic === undefined || message.topic === topic;
+}

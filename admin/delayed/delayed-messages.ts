@@ -1,0 +1,52 @@
+/** Counts and lists the delayed messages that are not due yet: delay levels and timer messages. */
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { Connection } from '../connection.ts';
+import {
+  type DelayedMessage,
+  type DelayedQuery,
+  type DelayQueue,
+  readDelayQueues,
+} from './delay-queues.ts';
+
+/** The messages of one delay level, or the timer messages, on one broker. */
+export interface DelayedCount extends Omit<DelayQueue, 'first'> {
+  readonly firstDueTimestamp: number;
+}
+
+export interface DelayedList {
+  /** Sorted by due time. */
+  readonly messages: readonly DelayedMessage[];
+  /** The delayed messages of all topics, even if the query names one. */
+  readonly total: number;
+}
+
+export async function countDelayed(connection: Connection): Promise<DelayedCount[]> {
+  const queues = await readAll(connection, { count: 1 });
+  return queues.map(({ first, ...queue }) => ({
+    ...queue,
+    firstDueTimestamp: first[0]?.dueTimestamp ?? 0,
+  }));
+}
+
+/** The messages that are due first. */
+export async function listDelayed(
+  connection: Connection,
+  query: DelayedQuery,
+): Promise<DelayedList> {
+  const queues = await readAll(connection, query);
+  const messages = queues
+    .flatMap(({ first }) => first)
+    .toSorted((left, right) => left.dueTimestamp - right.dueTimestamp)
+    .slice(0, query.count);
+  return { messages, total: queues.reduce((sum, queue) => sum + queue.messages, 0) };
+}
+
+async function readAll(connection: Connection, query: DelayedQuery): Promise<DelayQueue[]> {
+  const masters = await lookUpMasters(connection);
+  connection.onProgress('Reading what waits');
+  const nowMs = connection.runtime.clock.wallMs();
+  const found = await masters.askAll((master) => {
+    return readDelayQueues({ connection, master, query, nowMs });
+  });
+  return found.flat();
+}

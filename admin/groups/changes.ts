@@ -1,0 +1,124 @@
+/** Creates, updates and deletes consumer groups. */
+import { type GroupConfig, newGroupConfig } from '../../client/mod.ts';
+import { deadLetterTopic, retryTopic } from '../../protocol/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import {
+  findAnyConfig,
+  type GroupOnMaster,
+  type GroupSettings,
+  readGroup,
+  requireGroup,
+  settingsOf,
+} from './configs.ts';
+import { readConnections } from './members.ts';
+
+/** An absent setting stays unchanged; a new group gets its default. */
+export interface GroupChange extends ClusterSelection {
+  readonly consume?: boolean | undefined;
+  readonly broadcast?: boolean | undefined;
+  readonly order?: boolean | undefined;
+  readonly retries?: number | undefined;
+  readonly retryQueues?: number | undefined;
+}
+
+export interface GroupDeletion extends ClusterSelection {
+  /** Also deletes the group's offsets, its retry topic and its dead-letter topic. */
+  readonly clean?: boolean | undefined;
+}
+
+export interface GroupDeletionPreview {
+  readonly group: string;
+  readonly cluster: string | undefined;
+  readonly masters: readonly BrokerProcess[];
+  readonly keepsOffsets: boolean;
+  /** The topics that are deleted with the group, if they exist. */
+  readonly topics: readonly string[];
+  /** Connected members create the group again, on brokers that create groups on first use. */
+  readonly hasMembers: boolean;
+}
+
+/** Refuses a group that exists, so that its settings are not overwritten by mistake. */
+export async function createGroup(
+  connection: Connection,
+  group: string,
+  change: GroupChange = {},
+): Promise<GroupSettings[]> {
+  const onMasters = await readGroup(await lookUpMasters(connection, change), group);
+  const existing = onMasters.filter(({ config }) => config !== undefined);
+  if (existing.length === 0) return putGroup(connection, group, onMasters, change);
+  const brokers = existing.map(({ master }) => master.brokerName).join(', ');
+  const message = `Group "${group}" is there already, on ${brokers}`;
+  throw new AdminError('GroupExists', message, { names: [group] });
+}
+
+/** Updates the group on every master. A master without the group gets a copy from another one. */
+export async function updateGroup(
+  connection: Connection,
+  group: string,
+  change: GroupChange,
+): Promise<GroupSettings[]> {
+  const onMasters = await requireGroup(await lookUpMasters(connection, change), group, 'change');
+  return putGroup(connection, group, onMasters, change);
+}
+
+export async function previewGroupDeletion(
+  connection: Connection,
+  group: string,
+  { cluster, clean = false }: GroupDeletion = {},
+): Promise<GroupDeletionPreview> {
+  const masters = await lookUpMasters(connection, { cluster });
+  await requireGroup(masters, group, 'delete');
+  return {
+    group,
+    cluster,
+    masters: masters.all,
+    keepsOffsets: !clean,
+    topics: clean ? [retryTopic(group), deadLetterTopic(group)] : [],
+    hasMembers: (await readConnections(masters, group)).length > 0,
+  };
+}
+
+export async function applyGroupDeletion(
+  { admin, direct }: Connection,
+  { group, cluster, masters, keepsOffsets, topics }: GroupDeletionPreview,
+): Promise<void> {
+  for (const { address } of masters) {
+    await direct.deleteGroup(address, group, { keepOffsets: keepsOffsets });
+  }
+  if (topics.length === 0) return;
+  const existing = await admin.topics();
+  for (const topic of topics) {
+    if (existing.includes(topic)) await admin.deleteTopic(topic, cluster);
+  }
+}
+
+async function putGroup(
+  connection: Connection,
+  group: string,
+  onMasters: readonly GroupOnMaster[],
+  change: GroupChange,
+): Promise<GroupSettings[]> {
+  const fallback = findAnyConfig(onMasters) ?? newGroupConfig(group);
+  const settings: GroupSettings[] = [];
+  for (const { master, config = fallback } of onMasters) {
+    connection.onProgress(`Telling ${master.brokerName} at ${master.address}`);
+    const changed = withChange(config, change);
+    await connection.direct.putGroups(master.address, [changed], {});
+    settings.push(settingsOf(master, changed));
+  }
+  return settings;
+}
+
+function withChange(config: GroupConfig, change: GroupChange): GroupConfig {
+  return {
+    ...config,
+    consumeEnable: change.consume ?? config.consumeEnable,
+    consumeBroadcastEnable: change.broadcast ?? config.consumeBroadcastEnable,
+    consumeMessageOrderly: change.order ?? config.consumeMessageOrderly,
+    retryMaxTimes: change.retries ?? config.retryMaxTimes,
+    retryQueueNums: change.retryQueues ?? config.retryQueueNums,
+  };
+}

@@ -1,0 +1,13 @@
+/** Clients send their version as an index into RocketMQ's list of versions. */
+
+/** The index of RocketMQ 3.9. From there on, the list has a snapshot before each release. */
+const FIRST_REGULAR = 194;
+
+/** A name such as `4.9.4`; the number itself for older versions. */
+export function versionName(version: number): string {
+  if (version < FIRST_REGULAR) return String(version);
+  const index = version - 32;
+  const minor = Math.floor(index / 20) + 1;
+  const name = `${3 + Math.floor(minor / 10)}.${minor % 10}.${Math.floor((index % 20) / 2)}`;
+  return index % 2 === 0 ? `${name}-SNAPSHOT` : name;
+}

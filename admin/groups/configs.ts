@@ -1,0 +1,76 @@
+/** The settings of consumer groups. Each master has its own, and may not have the group at all. */
+import { type GroupConfig, isOwnGroup } from '../../client/mod.ts';
+import { findNearest } from '../../config/mod.ts';
+import { Failure, requireGroupName } from '../../protocol/mod.ts';
+import type { Masters } from '../brokers/masters.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+
+export interface GroupOnMaster {
+  readonly master: BrokerProcess;
+  /** Undefined if the master does not have the group. */
+  readonly config: GroupConfig | undefined;
+}
+
+/** The settings of a group on one broker. */
+export interface GroupSettings {
+  readonly group: string;
+  readonly cluster: string;
+  readonly brokerName: string;
+  /** Whether members receive messages. */
+  readonly consume: boolean;
+  /** Whether members may consume in broadcast mode. */
+  readonly broadcast: boolean;
+  readonly order: boolean;
+  readonly retries: number;
+  readonly retryQueues: number;
+}
+
+/** The sorted names of all groups, without the brokers' internal groups. */
+export async function groupNames(masters: Masters): Promise<string[]> {
+  const all = await masters.askAll(({ address }) => masters.direct.groupConfigs(address, {}));
+  const names = all.flat().map(({ groupName }) => groupName);
+  return [...new Set(names)].filter((name) => !isOwnGroup(name)).toSorted();
+}
+
+/** One entry for every master, also for those that do not have the group. */
+export async function readGroup(masters: Masters, group: string): Promise<GroupOnMaster[]> {
+  requireGroupName(group);
+  return masters.askAll(async (master) => {
+    const groups = await masters.direct.groupConfigs(master.address, {});
+    return { master, config: groups.find(({ groupName }) => groupName === group) };
+  });
+}
+
+/** Like `readGroup`, but throws if no master has the group. `action` is for the failure's message. */
+export async function requireGroup(
+  masters: Masters,
+  group: string,
+  action: string,
+): Promise<GroupOnMaster[]> {
+  const onMasters = await readGroup(masters, group);
+  if (findAnyConfig(onMasters) !== undefined) return onMasters;
+  const similar = findNearest(group, await groupNames(masters));
+  const hint = similar === undefined ? '' : ` (did you mean ${similar}?)`;
+  throw new Failure('GroupNotFound', `Cannot ${action} group "${group}": no broker has it${hint}`);
+}
+
+/** The config to copy to masters that do not have the group. */
+export function findAnyConfig(onMasters: readonly GroupOnMaster[]): GroupConfig | undefined {
+  return onMasters.find(({ config }) => config !== undefined)?.config;
+}
+
+export function settingsOf(
+  { cluster, brokerName }: BrokerProcess,
+  config: GroupConfig,
+): GroupSettings {
+  return {
+    group: config.groupName,
+    cluster,
+    brokerName,
+    consume: config.consumeEnable,
+    broadcast: config.consumeBroadcastEnable,
+    order: config.consumeMessageOrderly,
+    retries: config.retryMaxTimes,
+    retryQueues: config.retryQueueNums,
+  };
+}

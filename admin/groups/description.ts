@@ -1,0 +1,92 @@
+/** Consumer groups as their brokers see them: settings, members, subscriptions and lag. */
+import type { GroupMember, GroupMembers, GroupSubscription } from '../../client/mod.ts';
+import { isRetryTopic } from '../../protocol/mod.ts';
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { ClusterSelection } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { type GroupSettings, groupNames, requireGroup, settingsOf } from './configs.ts';
+import { type GroupLag, type QueueLag, readGroupLag, sumLag } from './lag.ts';
+import { readConnections } from './members.ts';
+
+export interface GroupSummary extends Omit<GroupLag, 'queues'> {
+  /** The topics in which the group has offsets, without retry topics. */
+  readonly topics: readonly string[];
+  readonly members: number;
+}
+
+export interface GroupDescription extends GroupLag {
+  readonly isOnline: boolean;
+  /** Null while no member is connected. */
+  readonly messageModel: NonNullable<GroupMembers['messageModel']> | null;
+  readonly settings: readonly GroupSettings[];
+  readonly members: readonly GroupMember[];
+  readonly topics: readonly TopicLag[];
+}
+
+export interface TopicLag {
+  readonly topic: string;
+  /** Null if no member subscribes to the topic. */
+  readonly subscription: string | null;
+  readonly lag: number;
+  /** Store time of the last consumed message. */
+  readonly lastTimestamp: number;
+}
+
+/** All groups except the brokers' internal groups, sorted by name. */
+export async function listGroups(connection: Connection): Promise<GroupSummary[]> {
+  const masters = await lookUpMasters(connection);
+  const groups: GroupSummary[] = [];
+  for (const group of await groupNames(masters)) {
+    connection.onProgress(`Asking for ${group}`);
+    const { lag, tps, queues } = await readGroupLag(connection, group);
+    const members = distinctMembers(await readConnections(masters, group)).length;
+    const topics = new Set(queues.map(({ topic }) => topic).filter((name) => !isRetryTopic(name)));
+    groups.push({ group, topics: [...topics], members, lag, tps });
+  }
+  return groups;
+}
+
+export async function describeGroup(
+  connection: Connection,
+  group: string,
+  selection: ClusterSelection = {},
+): Promise<GroupDescription> {
+  const masters = await lookUpMasters(connection, selection);
+  const onMasters = await requireGroup(masters, group, 'describe');
+  const connections = await readConnections(masters, group);
+  const { lag, tps, queues } = await readGroupLag(connection, group);
+  const members = distinctMembers(connections);
+  const subscriptions = connections.flatMap((one) => one.subscriptions);
+  return {
+    group,
+    isOnline: members.length > 0,
+    messageModel: connections[0]?.messageModel ?? null,
+    lag,
+    tps,
+    settings: onMasters.flatMap(({ master, config }) =>
+      config ? [settingsOf(master, config)] : [],
+    ),
+    members,
+    topics: lagByTopic(subscriptions, queues),
+    queues,
+  };
+}
+
+/** A member is connected to several masters. */
+function distinctMembers(connections: readonly GroupMembers[]): GroupMember[] {
+  const all = connections.flatMap(({ members }) => members);
+  return [...new Map(all.map((member) => [member.clientId, member])).values()];
+}
+
+function lagByTopic(
+  subscriptions: readonly GroupSubscription[],
+  queues: readonly QueueLag[],
+): TopicLag[] {
+  const expressions = new Map(subscriptions.map(({ topic, expression }) => [topic, expression]));
+  const topics = new Set([...expressions.keys(), ...queues.map(({ topic }) => topic)]);
+  return [...topics].toSorted().map((topic) => {
+    const own = queues.filter((queue) => queue.topic === topic);
+    const lastTimestamp = Math.max(0, ...own.map((queue) => queue.lastTimestamp));
+    return { topic, subscription: expressions.get(topic) ?? null, lag: sumLag(own), lastTimestamp };
+  });
+}

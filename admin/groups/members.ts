@@ -1,0 +1,183 @@
+/**
+ * Which member of a group consumes which queues, and whether a member hangs. Only the members know
+ * this, so a broker forwards the question to each of them.
+ */
+import {
+  type GroupMember,
+  type GroupMembers,
+  type HeldQueue,
+  type MemberState,
+  type MessageQueue,
+  RemoteRefusal,
+  type TopicWork,
+} from '../../client/mod.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+import { lookUpMasters, type Masters } from '../brokers/masters.ts';
+import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { requireGroup } from './configs.ts';
+import { type QueueLag, readGroupLag, sumLag } from './lag.ts';
+
+/** RocketMQ's limit: a member hangs if it holds messages and has finished none for this long. */
+const HANG_MS = 60_000;
+
+export interface MembersQuery extends ClusterSelection {
+  /** Also asks for the stack traces of threads, which Java clients provide. */
+  readonly withStacks?: boolean | undefined;
+}
+
+export interface MembersReport {
+  readonly group: string;
+  /** Sorted by client id. */
+  readonly members: readonly MemberReport[];
+  readonly queues: readonly QueueAssignment[];
+}
+
+export interface MemberReport extends GroupMember {
+  /** How many queues it has. This and the next three are null if it gave no report. */
+  readonly queues: number | null;
+  readonly lag: number | null;
+  readonly startTimestamp: number | null;
+  readonly isHanging: boolean | null;
+  /** Its successes and failures by topic; empty if it does not count them. */
+  readonly work: readonly TopicWork[];
+  readonly stacks: string | null;
+  /** Why the member or its broker refused to report; null if it reported or did not answer. */
+  readonly refusal: string | null;
+}
+
+export interface QueueAssignment extends MessageQueue {
+  /** Null if no member reports the queue. */
+  readonly clientId: string | null;
+  readonly lag: number;
+  /** Messages that the member has fetched and not finished. */
+  readonly unfinished: number | null;
+  readonly lastConsumeTimestamp: number | null;
+  readonly isHanging: boolean;
+}
+
+interface ConnectedMember {
+  readonly master: BrokerProcess;
+  readonly member: GroupMember;
+}
+
+interface Answer {
+  readonly member: GroupMember;
+  readonly state?: MemberState;
+  readonly refusal?: string;
+}
+
+export async function describeMembers(
+  connection: Connection,
+  group: string,
+  { withStacks = false, ...selection }: MembersQuery = {},
+): Promise<MembersReport> {
+  const masters = await lookUpMasters(connection, selection);
+  await requireGroup(masters, group, 'show the members of');
+  const connected = await connectedMembers(masters, group);
+  connection.onProgress(`Asking ${connected.length} members`);
+  const [lag, answers] = await Promise.all([
+    readGroupLag(connection, group),
+    Promise.all(connected.map((one) => askMember(connection, one, { group, withStacks }))),
+  ]);
+  const queues = assignmentsOf(lag.queues, answers, connection.runtime.clock.wallMs());
+  return { group, members: answers.map((answer) => reportOf(answer, queues)), queues };
+}
+
+/** The members and subscriptions of a group, from each master to which it is connected. */
+export async function readConnections(
+  masters: Masters,
+  group: string,
+): Promise<(GroupMembers & { readonly master: BrokerProcess })[]> {
+  const found = await masters.askAll(async (master) => {
+    const members = await masters.direct.findMembers(master.address, group, {});
+    return members === undefined ? [] : [{ ...members, master }];
+  });
+  return found.flat();
+}
+
+/** Whether a member holds messages of a queue and has finished none for a minute. */
+export function isHanging(
+  { unfinished, lastConsumeTimestamp }: Pick<HeldQueue, 'unfinished' | 'lastConsumeTimestamp'>,
+  nowMs: number,
+): boolean {
+  return unfinished > 0 && nowMs - lastConsumeTimestamp > HANG_MS;
+}
+
+/** Each member once, with one of the masters to which it is connected. */
+async function connectedMembers(masters: Masters, group: string): Promise<ConnectedMember[]> {
+  const byId = new Map<string, ConnectedMember>();
+  for (const { master, members } of await readConnections(masters, group)) {
+    for (const member of members) byId.set(member.clientId, { master, member });
+  }
+  return [...byId.values()].toSorted((left, right) =>
+    left.member.clientId.localeCompare(right.member.clientId),
+  );
+}
+
+async function askMember(
+  { inspector }: Connection,
+  { master, member }: ConnectedMember,
+  { group, withStacks }: { readonly group: string; readonly withStacks: boolean },
+): Promise<Answer> {
+  const who = { group, clientId: member.clientId };
+  try {
+    return { member, state: await inspector.memberState(master.address, who, { withStacks }) };
+  } catch (error) {
+    if (error instanceof NetworkError) return { member };
+    if (error instanceof RemoteRefusal) return { member, refusal: error.remark || error.message };
+    throw error;
+  }
+}
+
+function assignmentsOf(
+  queues: readonly QueueLag[],
+  answers: readonly Answer[],
+  nowMs: number,
+): QueueAssignment[] {
+  const owners = new Map<string, HeldQueue & { readonly clientId: string }>();
+  for (const { member, state } of answers) {
+    for (const held of state?.queues ?? []) {
+      owners.set(keyOf(held), { ...held, clientId: member.clientId });
+    }
+  }
+  return queues.map((queue) => {
+    const { brokerName, queueId, topic, lag } = queue;
+    const owner = owners.get(keyOf(queue));
+    return {
+      topic,
+      brokerName,
+      queueId,
+      clientId: owner?.clientId ?? null,
+      lag,
+      unfinished: owner?.unfinished ?? null,
+      lastConsumeTimestamp: owner?.lastConsumeTimestamp ?? null,
+      isHanging: owner !== undefined && isHanging(owner, nowMs),
+    };
+  });
+}
+
+function reportOf(
+  { member, refusal, state }: Answer,
+  all: readonly QueueAssignment[],
+): MemberReport {
+  if (state === undefined) {
+    const unknown = { queues: null, lag: null, startTimestamp: null, isHanging: null };
+    return { ...member, ...unknown, work: [], stacks: null, refusal: refusal ?? null };
+  }
+  const own = all.filter(({ clientId }) => clientId === member.clientId);
+  return {
+    ...member,
+    queues: state.queues.length,
+    lag: sumLag(own),
+    startTimestamp: state.startTimestamp,
+    isHanging: own.some((queue) => queue.isHanging),
+    work: state.work,
+    stacks: state.stacks ?? null,
+    refusal: null,
+  };
+}
+
+function keyOf({ brokerName, queueId, topic }: MessageQueue): string {
+  return `${topic}@${brokerName}:${queueId}`;
+}

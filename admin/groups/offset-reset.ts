@@ -1,0 +1,150 @@
+/**
+ * Resets the offsets of a group in a topic, to repeat or to skip messages. Connected members
+ * continue from the new offsets with their next pull; others do so when they join.
+ */
+import type { MessageQueue, QueueStatus, StartFrom } from '../../client/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
+import type { ClusterSelection } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import {
+  offsetAt,
+  type QueuePosition,
+  type QueueSelection,
+  requireQueue,
+} from '../topics/queues.ts';
+import { findAnyConfig, type GroupOnMaster, requireGroup } from './configs.ts';
+
+export interface OffsetReset extends ClusterSelection {
+  readonly group: string;
+  readonly topic: string;
+  readonly to: QueuePosition;
+  /** All queues if absent. */
+  readonly queue?: QueueSelection | undefined;
+}
+
+export interface OffsetResetPreview {
+  readonly group: string;
+  readonly moves: readonly OffsetMove[];
+  readonly onMasters: readonly GroupOnMaster[];
+}
+
+export interface OffsetMove extends MessageQueue {
+  /** Null if the group has not consumed the queue yet. */
+  readonly offsetBefore: number | null;
+  readonly offsetAfter: number;
+  readonly lagAfter: number;
+}
+
+export async function previewOffsetReset(
+  connection: Connection,
+  reset: OffsetReset,
+): Promise<OffsetResetPreview> {
+  const { group, to } = reset;
+  const masters = await lookUpMasters(connection, reset);
+  const onMasters = await requireGroup(masters, group, 'reset');
+  await requireServerSideReset(masters);
+  const moves: OffsetMove[] = [];
+  for (const queue of await selectQueues(masters, reset)) {
+    moves.push(await planMove(masters, group, queue, to));
+  }
+  return { group, moves, onMasters };
+}
+
+/** Sets the offsets of the preview, even if the group has consumed more since. */
+export async function applyOffsetReset(
+  connection: Connection,
+  preview: OffsetResetPreview,
+): Promise<void> {
+  const { group, moves, onMasters } = preview;
+  const masters = withMasters(
+    connection,
+    onMasters.map(({ master }) => master),
+  );
+  await createGroupWhereMissing(connection, preview);
+  for (const move of moves) {
+    const { topic, queueId, offsetAfter: offset } = move;
+    await masters.direct.resetOffset(
+      masters.addressOf(move),
+      { group, topic, queueId },
+      { offset },
+    );
+  }
+}
+
+/**
+ * Sets where a group starts in the queues that it has not consumed yet. It never moves an existing
+ * offset, because other members would repeat or miss messages: if one differs, nothing is changed.
+ */
+export async function setStartOffsets(
+  connection: Connection,
+  { group, topic }: { readonly group: string; readonly topic: string },
+  from: StartFrom,
+): Promise<void> {
+  const masters = await lookUpMasters(connection);
+  const queues = await masters.admin.topicStatus(topic);
+  const moves = await Promise.all(queues.map((queue) => planMove(masters, group, queue, from)));
+  if (moves.some((move) => move.offsetBefore !== null && move.offsetBefore !== move.offsetAfter)) {
+    throw new AdminError('GroupHasOffsets', `Group "${group}" is at another place in ${topic}`);
+  }
+  for (const move of moves.filter(({ offsetBefore }) => offsetBefore === null)) {
+    const { queueId, offsetAfter: offset } = move;
+    await masters.direct.beginAt(masters.addressOf(move), { group, topic, queueId }, { offset });
+  }
+}
+
+/** Without this setting, a broker resets only all queues, only to a time, and only with members. */
+async function requireServerSideReset(masters: Masters): Promise<void> {
+  const unable = await masters.askAll(async ({ address, brokerName }) => {
+    const settings = await masters.admin.brokerConfig(address);
+    return settings.get('useServerSideResetOffset') === 'false' ? [brokerName] : [];
+  });
+  const names = unable.flat().join(', ');
+  if (names === '') return;
+  throw new AdminError('ClientSideReset', `Cannot reset on ${names}: clients do it there`);
+}
+
+async function selectQueues(
+  masters: Masters,
+  { topic, queue }: OffsetReset,
+): Promise<QueueStatus[]> {
+  const names = new Set(masters.all.map(({ brokerName }) => brokerName));
+  const all = await masters.admin.topicStatus(topic);
+  const selected = all.filter(({ brokerName }) => names.has(brokerName));
+  return queue === undefined ? selected : [requireQueue(topic, selected, queue)];
+}
+
+async function planMove(
+  masters: Masters,
+  group: string,
+  queue: QueueStatus,
+  to: QueuePosition,
+): Promise<OffsetMove> {
+  const { topic, brokerName, queueId, offsetMax } = queue;
+  const address = masters.addressOf(queue);
+  const offsetBefore =
+    (await masters.direct.findOffset(address, { group, topic, queueId }, {})) ?? null;
+  const offsetAfter = await offsetAt(masters, queue, to);
+  return {
+    topic,
+    brokerName,
+    queueId,
+    offsetBefore,
+    offsetAfter,
+    lagAfter: offsetMax - offsetAfter,
+  };
+}
+
+/** A broker that was added later may have the topic but not the group. */
+async function createGroupWhereMissing(
+  { direct }: Connection,
+  { moves, onMasters }: OffsetResetPreview,
+): Promise<void> {
+  const known = findAnyConfig(onMasters);
+  for (const { master, config } of onMasters) {
+    const isNeeded = moves.some(({ brokerName }) => brokerName === master.brokerName);
+    if (config === undefined && known !== undefined && isNeeded) {
+      await direct.putGroups(master.address, [known], {});
+    }
+  }
+}

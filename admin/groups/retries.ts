@@ -1,0 +1,52 @@
+/** How often, and after which delays, a group receives a message again that it failed to consume. */
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { ClusterSelection } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { delayLevelsOf, delayMs } from '../delayed/delay-levels.ts';
+import { type GroupOnMaster, requireGroup } from './configs.ts';
+
+/** The delay level of the first retry; each further retry has the next level. */
+const FIRST_LEVEL = 3;
+
+/** The retries of a group on one broker. */
+export interface RetrySchedule {
+  readonly group: string;
+  readonly brokerName: string;
+  readonly retries: number;
+  /** With 0, a message is dropped at its first failure. */
+  readonly retryQueues: number;
+  readonly order: boolean;
+  /** The delay before each retry, such as `10s`. Further retries repeat the last delay. */
+  readonly waits: readonly string[];
+  readonly totalMs: number;
+}
+
+export async function describeRetries(
+  connection: Connection,
+  group: string,
+  selection: ClusterSelection = {},
+): Promise<RetrySchedule[]> {
+  const masters = await lookUpMasters(connection, selection);
+  const onMasters = await requireGroup(masters, group, 'show the retries of');
+  return (await Promise.all(onMasters.map((one) => readSchedule(connection, one)))).flat();
+}
+
+/** The delays before the retries, up to the highest level. */
+export function waitsOf(levels: readonly string[], retries: number): string[] {
+  return levels.slice(FIRST_LEVEL - 1).slice(0, retries);
+}
+
+async function readSchedule(
+  { admin }: Connection,
+  { config, master }: GroupOnMaster,
+): Promise<RetrySchedule[]> {
+  if (config === undefined) return [];
+  const { groupName: group, retryMaxTimes: retries, retryQueueNums: retryQueues } = config;
+  const levels = delayLevelsOf(await admin.brokerConfig(master.address));
+  const effectiveRetries = retryQueues > 0 ? retries : 0;
+  const waits = waitsOf(levels, effectiveRetries);
+  const repeatsMs = Math.max(0, effectiveRetries - waits.length) * delayMs(levels.at(-1) ?? '');
+  const totalMs = waits.reduce((sum, wait) => sum + delayMs(wait), repeatsMs);
+  const order = config.consumeMessageOrderly;
+  return [{ group, brokerName: master.brokerName, retries, retryQueues, order, waits, totalMs }];
+}

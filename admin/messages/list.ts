@@ -1,0 +1,58 @@
+/** Lists the messages of a topic by time or offset. Reads at most `count + 1` from each queue. */
+import type { ReceivedMessage, StartFrom } from '../../client/mod.ts';
+import { lookUpMasters } from '../brokers/masters.ts';
+import type { Connection } from '../connection.ts';
+import {
+  countMessages,
+  offsetAt,
+  type QueuePosition,
+  type QueueSelection,
+  requireQueue,
+} from '../topics/queues.ts';
+
+export interface MessageRange {
+  readonly topic: string;
+  /** All queues if absent. */
+  readonly queue?: QueueSelection | undefined;
+  /** Where the list starts. If absent, it holds the newest messages before `to`. */
+  readonly from?: QueuePosition | undefined;
+  readonly to?: StartFrom | undefined;
+  readonly count: number;
+}
+
+export interface MessageList {
+  /** Sorted by store time. */
+  readonly messages: readonly ReceivedMessage[];
+  /** Whether the range has newer messages than these. */
+  readonly hasMore: boolean;
+  /** All messages of the selected queues, also those outside the range. */
+  readonly total: number;
+}
+
+export async function listMessages(
+  connection: Connection,
+  { topic, queue: only, from, to = 'last', count }: MessageRange,
+): Promise<MessageList> {
+  const masters = await lookUpMasters(connection);
+  const all = await masters.admin.topicStatus(topic);
+  const queues = only === undefined ? all : [requireQueue(topic, all, only)];
+  connection.onProgress(`Reading ${topic}`);
+  const reads = queues.map(async (queue) => {
+    const end = await offsetAt(masters, queue, to);
+    const start =
+      from === undefined
+        ? Math.max(queue.offsetMin, end - count)
+        : await offsetAt(masters, queue, from);
+    // One extra message shows whether there are more.
+    const range = { from: start, to: Math.min(end, start + count + 1) };
+    return masters.inspector.readMessages(masters.addressOf(queue), queue, range);
+  });
+  const messages = (await Promise.all(reads)).flat().toSorted(byStoreTime);
+  const total = countMessages(queues);
+  if (from === undefined) return { messages: messages.slice(-count), hasMore: false, total };
+  return { messages: messages.slice(0, count), hasMore: messages.length > count, total };
+}
+
+export function byStoreTime(left: ReceivedMessage, right: ReceivedMessage): number {
+  return left.storeTimestamp - right.storeTimestamp;
+}

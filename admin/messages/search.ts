@@ -1,0 +1,43 @@
+/** Finds stored messages by id or by key. */
+import type { KeyQuery, ReceivedMessage } from '../../client/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import type { Connection } from '../connection.ts';
+
+/** An id that a broker assigned. It contains an IPv4 or IPv6 address. */
+const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
+
+export interface MessageLookup {
+  /** The id that the producer assigned, or the offset id that the broker assigned. */
+  readonly id: string;
+  /** Needed for the producer's id. */
+  readonly topic?: string | undefined;
+}
+
+/** Returns several messages if a send was retried. */
+export async function requireMessages(
+  connection: Connection,
+  lookup: MessageLookup,
+): Promise<readonly [ReceivedMessage, ...ReceivedMessage[]]> {
+  const [first, ...others] = await findMessagesById(connection, lookup);
+  if (first !== undefined) return [first, ...others];
+  const code = lookup.topic === undefined ? 'OffsetIdNotFound' : 'MessageNotInTopic';
+  throw new AdminError(code, `There is no message with id ${lookup.id}`);
+}
+
+export function findMessagesByKey(
+  { search }: Connection,
+  query: KeyQuery,
+): Promise<ReceivedMessage[]> {
+  return search.findByKey(query);
+}
+
+async function findMessagesById(
+  { search }: Connection,
+  { id, topic }: MessageLookup,
+): Promise<ReceivedMessage[]> {
+  // A producer may choose any id, even one that looks like an offset id.
+  const byProducer = topic === undefined ? [] : await search.findById(topic, id);
+  if (byProducer.length > 0 || (topic !== undefined && !OFFSET_ID.test(id))) return byProducer;
+  const stored = await search.findByOffsetId(id);
+  return stored === undefined ? [] : [stored];
+}

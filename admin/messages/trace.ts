@@ -1,0 +1,57 @@
+/** The trace of a message: what its producer and consumers wrote about it into the trace topic. */
+import {
+  type BegunRecord,
+  type ConsumedRecord,
+  parseTrace,
+  type TraceRecord,
+} from '../../client/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import type { Connection } from '../connection.ts';
+import { isTopicMissing } from '../topics/description.ts';
+
+/** The most that a broker returns for one key. */
+const MESSAGES_MAX = 64;
+
+export interface TraceQuery {
+  /** The id that the producer assigned. */
+  readonly id: string;
+  /** Clients write to `RMQ_SYS_TRACE_TOPIC` by default. */
+  readonly traceTopic: string;
+}
+
+/** One attempt of a consumer. */
+export interface ConsumeStep extends BegunRecord {
+  /** Undefined if the consumer is still working, or stopped without writing a record. */
+  readonly end: ConsumedRecord | undefined;
+}
+
+export type TraceStep = Exclude<TraceRecord, BegunRecord | ConsumedRecord> | ConsumeStep;
+
+/** Sorted by time; empty if no client has written a trace of the message. */
+export async function traceMessage(
+  connection: Connection,
+  { id, traceTopic }: TraceQuery,
+): Promise<TraceStep[]> {
+  connection.onProgress(`Searching ${traceTopic}`);
+  const found = await connection.search
+    .findByKey({ topic: traceTopic, key: id, messagesMax: MESSAGES_MAX })
+    .catch((error: unknown) => {
+      if (!isTopicMissing(error)) throw error;
+      const message = `No broker has the topic "${traceTopic}", so no client writes traces there: a broker makes it when it starts with traceTopicEnable=true`;
+      throw new AdminError('NotFound', message, { cause: error });
+    });
+  const records = found.flatMap(({ body }) => parseTrace(body));
+  return traceSteps(records.filter(({ messageId }) => messageId === id));
+}
+
+/** Joins the start and the end of each consume attempt, and sorts the steps by time. */
+export function traceSteps(records: readonly TraceRecord[]): TraceStep[] {
+  const ends = new Map<string, ConsumedRecord>();
+  for (const record of records) if (record.kind === 'consumed') ends.set(record.requestId, record);
+  return records
+    .filter((record) => record.kind !== 'consumed')
+    .map((record) =>
+      record.kind === 'begun' ? { ...record, end: ends.get(record.requestId) } : record,
+    )
+    .toSorted((left, right) => left.timestamp - right.timestamp);
+}

@@ -1,0 +1,129 @@
+export { AdminError, type AdminErrorCode } from './admin-error.ts';
+export {
+  applyHandOver,
+  type HandOverPreview,
+  type HandOverRequest,
+  type NewMaster,
+  previewHandOver,
+} from './brokers/hand-over.ts';
+export type { BrokerProcess, BrokerSelection, ClusterSelection } from './brokers/selection.ts';
+export {
+  type BrokerSettings,
+  type ChangedBroker,
+  changeBrokerSettings,
+  readBrokerSettings,
+  type SettingChange,
+} from './brokers/settings.ts';
+export {
+  type BrokerDescription,
+  type BrokerState,
+  type BrokerSummary,
+  describeBrokers,
+  listBrokers,
+} from './brokers/status.ts';
+export { type Connection, type ConnectOptions, connect } from './connection.ts';
+export {
+  countDeadLetters,
+  type DeadLetter,
+  type DeadLetterCount,
+  type DeadLetterList,
+  listDeadLetters,
+  requireDeadLetters,
+} from './dead-letters/list.ts';
+export {
+  applyResend,
+  type DeadLetterFilter,
+  type DeadLetterSelection,
+  previewResend,
+  type ResendPreview,
+  type ResendResult,
+} from './dead-letters/resend.ts';
+export type { DelayedMessage, DelayedQuery } from './delayed/delay-queues.ts';
+export {
+  countDelayed,
+  type DelayedCount,
+  type DelayedList,
+  listDelayed,
+} from './delayed/delayed-messages.ts';
+export { applyRecall, previewRecall, type RecallPreview } from './delayed/recall.ts';
+export {
+  applyGroupDeletion,
+  createGroup,
+  type GroupChange,
+  type GroupDeletion,
+  type GroupDeletionPreview,
+  previewGroupDeletion,
+  updateGroup,
+} from './groups/changes.ts';
+export { versionName } from './groups/client-version.ts';
+export type { GroupSettings } from './groups/configs.ts';
+export {
+  describeGroup,
+  type GroupDescription,
+  type GroupSummary,
+  listGroups,
+  type TopicLag,
+} from './groups/description.ts';
+export { type GroupLag, type QueueLag, readGroupLag } from './groups/lag.ts';
+export {
+  describeMembers,
+  type MemberReport,
+  type MembersQuery,
+  type MembersReport,
+  type QueueAssignment,
+} from './groups/members.ts';
+export {
+  applyOffsetReset,
+  type OffsetMove,
+  type OffsetReset,
+  type OffsetResetPreview,
+  previewOffsetReset,
+} from './groups/offset-reset.ts';
+export { describeRetries, type RetrySchedule } from './groups/retries.ts';
+export {
+  type ConsumeListener,
+  type ConsumeRequest,
+  type ConsumeResult,
+  consumeMessages,
+} from './messages/consuming.ts';
+export { listMessages, type MessageList, type MessageRange } from './messages/list.ts';
+export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
+export { type SendRequest, sendMessages } from './messages/sending.ts';
+export {
+  type ConsumeStep,
+  type TraceQuery,
+  type TraceStep,
+  traceMessage,
+  traceSteps,
+} from './messages/trace.ts';
+export { type Delivery, type MessageTrack, trackMessage } from './messages/tracking.ts';
+export {
+  applyTopicDeletion,
+  createTopic,
+  previewTopicDeletion,
+  type TopicChange,
+  type TopicDeletionPreview,
+  type TopicSettings,
+  updateTopic,
+} from './topics/changes.ts';
+export {
+  describeQueues,
+  describeRoute,
+  isTopicMissing,
+  type QueueSummary,
+  type RouteEntry,
+} from './topics/description.ts';
+export { findSimilarTopic, listTopics, type TopicSummary } from './topics/list.ts';
+export type { QueuePosition, QueueSelection } from './topics/queues.ts';
+export { type RatesQuery, readTopicRates, type TopicRates } from './topics/rates.ts';
+export type { HalfMessage } from './transactions/half-messages.ts';
+export {
+  applyTransactionCheck,
+  countTransactions,
+  listTransactions,
+  previewTransactionCheck,
+  type TransactionCheck,
+  type TransactionCheckPreview,
+  type TransactionCount,
+  type TransactionState,
+} from './transactions/open-transactions.ts';

@@ -1,0 +1,28 @@
+import { expect, test } from 'vitest';
+import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
+import * as admin from '../mod.ts';
+
+test('an update keeps the settings that it does not name; a second creation is refused', () =>
+  withAdminWorld(1, async ({ runtime }) => {
+    await using connection = admin.connect(runtime, { nameServers: [NAME_SERVER] });
+    await admin.createTopic(connection, 'T', { broker: 'broker-a', readQueues: 3 });
+    expect(await admin.updateTopic(connection, 'T', { writeQueues: 2 })).toMatchObject([
+      { brokerName: 'broker-a', readQueues: 3, writeQueues: 2 },
+    ]);
+    await expect(admin.createTopic(connection, 'T')).rejects.toMatchObject({
+      code: 'TopicExists',
+      message: 'Topic "T" is there already, on broker-a',
+    });
+  }));
+
+test('a topic stays until the preview of its deletion is applied', () =>
+  withAdminWorld(2, async ({ runtime }) => {
+    await using connection = admin.connect(runtime, { nameServers: [NAME_SERVER] });
+    await admin.createTopic(connection, 'T', { broker: 'broker-b' });
+    const preview = await admin.previewTopicDeletion(connection, 'T');
+    expect(preview.brokerNames).toEqual(['broker-b']);
+    expect(await admin.describeRoute(connection, 'T')).toHaveLength(1);
+    await admin.applyTopicDeletion(connection, preview);
+    await expect(admin.describeRoute(connection, 'T')).rejects.toSatisfy(admin.isTopicMissing);
+  }));

@@ -1,0 +1,131 @@
+/** Creates, updates and deletes topics. */
+import type { TopicConfig } from '../../client/mod.ts';
+import { Failure, PERMISSION, requireTopicName } from '../../protocol/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import {
+  type BrokerProcess,
+  type BrokerSelection,
+  type ClusterSelection,
+  requireMastersOfOneCluster,
+} from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { requireRoute } from './description.ts';
+
+/** An absent setting stays unchanged; a new topic gets its default. */
+export interface TopicChange extends BrokerSelection {
+  readonly readQueues?: number | undefined;
+  readonly writeQueues?: number | undefined;
+  /** 2 write, 4 read, 6 both. */
+  readonly perm?: number | undefined;
+  readonly order?: boolean | undefined;
+  readonly idempotent?: boolean | undefined;
+  /** An undefined value removes the attribute. */
+  readonly attributes?: Readonly<Record<string, string | undefined>> | undefined;
+}
+
+/** The settings of a topic on one broker. */
+export interface TopicSettings extends TopicConfig {
+  readonly cluster: string;
+  readonly brokerName: string;
+}
+
+export interface TopicDeletionPreview {
+  readonly topic: string;
+  readonly cluster: string | undefined;
+  /** The brokers that will lose the topic and its messages. */
+  readonly brokerNames: readonly string[];
+}
+
+interface TopicOnMaster {
+  readonly master: BrokerProcess;
+  readonly config: TopicConfig;
+}
+
+const DEFAULTS = {
+  readQueues: 8,
+  writeQueues: 8,
+  perm: PERMISSION.read | PERMISSION.write,
+  order: false,
+};
+const IDEMPOTENT = 'message.idempotent';
+
+/** Refuses a topic that exists, so that its settings are not overwritten by mistake. */
+export async function createTopic(
+  connection: Connection,
+  topic: string,
+  change: TopicChange = {},
+): Promise<TopicSettings[]> {
+  requireTopicName(topic);
+  const masters = await requireMastersOfOneCluster(connection, change);
+  const routed = (await connection.admin.findRoute(topic))?.brokers ?? [];
+  const existing = masters
+    .map(({ brokerName }) => brokerName)
+    .filter((name) => routed.some(({ brokerName }) => brokerName === name));
+  if (existing.length > 0) {
+    const message = `Topic "${topic}" is there already, on ${existing.join(', ')}`;
+    throw new AdminError('TopicExists', message, { names: [topic] });
+  }
+  const targets = masters.map((master) => ({ master, config: { topic, ...DEFAULTS } }));
+  return putTopic(connection, targets, change);
+}
+
+/** Updates the topic on every selected master that has it. */
+export async function updateTopic(
+  connection: Connection,
+  topic: string,
+  change: TopicChange,
+): Promise<TopicSettings[]> {
+  requireTopicName(topic);
+  const targets: TopicOnMaster[] = [];
+  for (const master of await requireMastersOfOneCluster(connection, change)) {
+    const config = await connection.admin.findTopicConfig(master.address, topic);
+    if (config !== undefined) targets.push({ master, config });
+  }
+  if (targets.length > 0) return putTopic(connection, targets, change);
+  throw new Failure('TopicNotFound', `Cannot change topic "${topic}": no broker has it`);
+}
+
+export async function previewTopicDeletion(
+  connection: Connection,
+  topic: string,
+  { cluster }: ClusterSelection = {},
+): Promise<TopicDeletionPreview> {
+  requireTopicName(topic);
+  const { brokers } = await requireRoute(connection, topic, 'delete topic');
+  const selected = brokers.filter((broker) => cluster === undefined || broker.cluster === cluster);
+  return { topic, cluster, brokerNames: selected.map(({ brokerName }) => brokerName).toSorted() };
+}
+
+/** Sends the deletion to every master of the selected clusters, and returns their addresses. */
+export function applyTopicDeletion(
+  { admin }: Connection,
+  { topic, cluster }: TopicDeletionPreview,
+): Promise<string[]> {
+  return admin.deleteTopic(topic, cluster);
+}
+
+async function putTopic(
+  connection: Connection,
+  targets: readonly TopicOnMaster[],
+  change: TopicChange,
+): Promise<TopicSettings[]> {
+  const attributes = {
+    ...change.attributes,
+    ...(change.idempotent !== undefined && { [IDEMPOTENT]: String(change.idempotent) }),
+  };
+  const settings: TopicSettings[] = [];
+  for (const { master, config } of targets) {
+    const { cluster, brokerName, address } = master;
+    connection.onProgress(`Telling ${brokerName} at ${address}`);
+    const changed = {
+      topic: config.topic,
+      readQueues: change.readQueues ?? config.readQueues,
+      writeQueues: change.writeQueues ?? config.writeQueues,
+      perm: change.perm ?? config.perm,
+      order: change.order ?? config.order,
+    };
+    await connection.admin.putTopic({ ...changed, broker: address, attributes });
+    settings.push({ ...changed, cluster, brokerName });
+  }
+  return settings;
+}

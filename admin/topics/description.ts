@@ -1,0 +1,68 @@
+/** Which brokers have a topic, and what its queues hold. */
+import { RemoteRefusal, type TopicRoute } from '../../client/mod.ts';
+import { Failure, requireTopicName, responseCodes } from '../../protocol/mod.ts';
+import type { Connection } from '../connection.ts';
+
+/** A topic on one broker group. */
+export interface RouteEntry {
+  readonly cluster: string;
+  readonly brokerName: string;
+  /** host:port by broker id. */
+  readonly addresses: Readonly<Record<string, string>>;
+  readonly readQueues: number;
+  readonly writeQueues: number;
+  /** 2 write, 4 read, 6 both. */
+  readonly perm: number;
+}
+
+export interface QueueSummary {
+  readonly brokerName: string;
+  readonly queueId: number;
+  readonly offsetMin: number;
+  readonly offsetMax: number;
+  readonly messages: number;
+  /** 0 if the queue never had a message. */
+  readonly lastUpdateTimestamp: number;
+}
+
+export async function describeRoute(connection: Connection, topic: string): Promise<RouteEntry[]> {
+  requireTopicName(topic);
+  const route = await requireRoute(connection, topic, 'find topic');
+  return route.brokers.flatMap(({ brokerName, cluster, addresses }) =>
+    route.queues
+      .filter((queue) => queue.brokerName === brokerName)
+      .map(({ readQueues, writeQueues, perm }) => {
+        const byId = Object.fromEntries(addresses);
+        return { cluster, brokerName, addresses: byId, readQueues, writeQueues, perm };
+      }),
+  );
+}
+
+export async function describeQueues(
+  { admin }: Connection,
+  topic: string,
+): Promise<QueueSummary[]> {
+  requireTopicName(topic);
+  return (await admin.topicStatus(topic)).map((queue) => {
+    const { brokerName, queueId, offsetMin, offsetMax, lastUpdateTimestamp } = queue;
+    const messages = offsetMax - offsetMin;
+    return { brokerName, queueId, offsetMin, offsetMax, messages, lastUpdateTimestamp };
+  });
+}
+
+/** `action` is for the message of the failure, for example `delete topic`. */
+export async function requireRoute(
+  { admin }: Connection,
+  topic: string,
+  action: string,
+): Promise<TopicRoute> {
+  const route = await admin.findRoute(topic);
+  if (route !== undefined) return route;
+  throw new Failure('TopicNotFound', `Cannot ${action} "${topic}": no broker has it`);
+}
+
+/** Whether the error says that a topic is missing. It is also missing while its brokers are down. */
+export function isTopicMissing(error: unknown): error is Failure | RemoteRefusal {
+  if (error instanceof Failure) return error.name === 'TopicNotFound';
+  return error instanceof RemoteRefusal && error.code === responseCodes.TOPIC_NOT_EXIST;
+}

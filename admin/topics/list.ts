@@ -1,0 +1,36 @@
+/** The topics of a cluster, and which of them users created. */
+import { findNearest } from '../../config/mod.ts';
+import { isDerivedTopic, isRetryTopic, isSystemTopic, replyTopic } from '../../protocol/mod.ts';
+import type { Connection } from '../connection.ts';
+
+export interface TopicSummary {
+  readonly topic: string;
+  /** Topics of users are `normal`. */
+  readonly kind: 'normal' | 'retry' | 'dead letter' | 'system';
+}
+
+/** All topics, sorted by name. */
+export async function listTopics({ admin }: Connection): Promise<TopicSummary[]> {
+  const [names, { clusters, brokers }] = await Promise.all([admin.topics(), admin.clusterInfo()]);
+  // Brokers create topics that are named after them and after their cluster.
+  const own = new Set([
+    ...clusters.keys(),
+    ...brokers.keys(),
+    ...[...clusters.keys()].map(replyTopic),
+  ]);
+  return names.map((topic) => ({ topic, kind: own.has(topic) ? 'system' : kindOf(topic) }));
+}
+
+/** The existing topic that a mistyped name probably stands for. */
+export async function findSimilarTopic(
+  { admin }: Connection,
+  name: string,
+): Promise<string | undefined> {
+  return findNearest(name, await admin.topics());
+}
+
+function kindOf(topic: string): TopicSummary['kind'] {
+  if (isSystemTopic(topic)) return 'system';
+  if (!isDerivedTopic(topic)) return 'normal';
+  return isRetryTopic(topic) ? 'retry' : 'dead letter';
+}

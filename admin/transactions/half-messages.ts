@@ -1,0 +1,127 @@
+/**
+ * Reads half messages from the system topics in which a broker keeps them, in RocketMQ's format. The
+ * half topic holds the messages, and the operation topic lists the offsets of those that were
+ * committed or rolled back. A message may be in the half topic several times: the newest copy is the
+ * valid one, and all copies end together.
+ */
+import type { ReceivedMessage } from '../../client/mod.ts';
+import {
+  HALF_TOPIC,
+  OPERATION_HALF_TOPIC,
+  PROPERTY,
+  TRANSACTION_EXPIRED_TOPIC,
+} from '../../protocol/mod.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { countMessages } from '../topics/queues.ts';
+
+/** The group under which a broker stores its own offsets in both topics. */
+const GROUP = 'CID_RMQ_SYS_TRANS';
+/** Messages read from one topic at most; bounds time and memory. */
+const MESSAGES_MAX = 100_000;
+const GIVEN_UP_MAX = 10_000;
+
+/** The message of a transaction, without its body. */
+export interface HalfMessage {
+  readonly messageId: string;
+  readonly offsetMessageId: string;
+  readonly brokerName: string;
+  /** The topic that receives the message on commit. */
+  readonly topic: string;
+  readonly producerGroup: string;
+  readonly bornTimestamp: number;
+  /** How often the broker has asked a producer for the outcome. */
+  readonly checks: number;
+  readonly keys: readonly string[];
+}
+
+interface OpenHalfMessages {
+  /** The oldest comes first. */
+  readonly messages: readonly HalfMessage[];
+  /** Whether reading stopped at its limit, so that there may be more. */
+  readonly isCut: boolean;
+}
+
+/** The half messages that are neither committed nor rolled back. */
+export async function readOpen(
+  connection: Connection,
+  master: BrokerProcess,
+): Promise<OpenHalfMessages> {
+  const endedOffsets = new Set<number>();
+  const operations = await scan(connection, master, OPERATION_HALF_TOPIC, ({ body }) => {
+    for (const offset of body.toString().split(',')) {
+      if (offset !== '') endedOffsets.add(Number(offset));
+    }
+  });
+  const newest = new Map<string, HalfMessage>();
+  const endedIds = new Set<string>();
+  const halves = await scan(connection, master, HALF_TOPIC, (stored) => {
+    if (endedOffsets.has(stored.queueOffset)) endedIds.add(stored.messageId);
+    newest.set(stored.messageId, halfMessage(stored));
+  });
+  const messages = [...newest.values()].filter(({ messageId }) => !endedIds.has(messageId));
+  return { messages: messages.toSorted(byAge), isCut: operations.isCut || halves.isCut };
+}
+
+/** The newest half messages that the broker has given up, because no producer answered its checks. */
+export async function readGivenUp(
+  { direct, inspector }: Connection,
+  { address }: BrokerProcess,
+): Promise<HalfMessage[]> {
+  const messages: HalfMessage[] = [];
+  for (const queue of (await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC, {})) ??
+    []) {
+    const from = Math.max(queue.offsetMin, queue.offsetMax - GIVEN_UP_MAX);
+    for await (const stored of inspector.messages(address, queue, { from, to: queue.offsetMax })) {
+      messages.push(halfMessage(stored));
+    }
+  }
+  return messages;
+}
+
+export async function countGivenUp(
+  { direct }: Connection,
+  { address }: BrokerProcess,
+): Promise<number> {
+  return countMessages(
+    (await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC, {})) ?? [],
+  );
+}
+
+export function byAge(left: HalfMessage, right: HalfMessage): number {
+  return left.bornTimestamp - right.bornTimestamp;
+}
+
+/** Visits the messages of a topic, starting at the broker's own offset. */
+async function scan(
+  { direct, inspector }: Connection,
+  { address }: BrokerProcess,
+  topic: string,
+  visit: (message: ReceivedMessage) => void,
+): Promise<{ readonly isCut: boolean }> {
+  const [queue] = (await direct.findTopicStatus(address, topic, {})) ?? [];
+  if (queue === undefined) return { isCut: false };
+  const done = await direct.findOffset(
+    address,
+    { group: GROUP, topic, queueId: queue.queueId },
+    {},
+  );
+  const from = Math.max(done ?? 0, queue.offsetMin);
+  const to = Math.min(queue.offsetMax, from + MESSAGES_MAX);
+  for await (const message of inspector.messages(address, queue, { from, to })) visit(message);
+  return { isCut: to < queue.offsetMax };
+}
+
+function halfMessage(stored: ReceivedMessage): HalfMessage {
+  const { bornTimestamp, brokerName, keys, messageId, offsetMessageId, properties } = stored;
+  return {
+    messageId,
+    offsetMessageId,
+    brokerName,
+    topic: properties.get(PROPERTY.REAL_TOPIC) ?? '',
+    producerGroup: properties.get(PROPERTY.PRODUCER_GROUP) ?? '',
+    bornTimestamp,
+    checks: Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0),
+    keys,
+  };
+}

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { parseOffsetMessageId } from '../../protocol/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
+import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
+import * as admin from '../mod.ts';
+
+test('the preview of a check holds the open half messages, and refuses one that has ended', () =>
+  withAdminWorld(1, async (it) => {
+    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+    await it.createTopic('payments');
+    const first = parseOffsetMessageId(await it.begin('payments', 'one'));
+    await it.begin('payments', 'two');
+    await it.commit('one', first.logOffset, 0);
+    await sleep(it.runtime.clock, 100);
+    const all = await admin.previewTransactionCheck(connection, { state: 'open', ids: 'all' });
+    expect(all.messages).toMatchObject([{ messageId: 'two', topic: 'payments', checks: 0 }]);
+    const ended = admin.previewTransactionCheck(connection, { state: 'open', ids: ['one'] });
+    await expect(ended).rejects.toMatchObject({ code: 'TransactionNotOpen' });
+  }));

@@ -1,0 +1,115 @@
+/**
+ * Transactions that no producer has committed or rolled back: counts and lists them, and makes
+ * brokers check them again. A transaction is open until its broker gives it up.
+ */
+import { AdminError } from '../admin-error.ts';
+import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { byAge, countGivenUp, type HalfMessage, readGivenUp, readOpen } from './half-messages.ts';
+
+export type TransactionState = 'open' | 'given up';
+
+export interface TransactionCount {
+  readonly brokerName: string;
+  readonly open: number;
+  /** Whether reading stopped at its limit, so that more may be open. */
+  readonly isCut: boolean;
+  /** Null if none is open. */
+  readonly oldestTimestamp: number | null;
+  readonly givenUp: number;
+}
+
+export interface TransactionCheck {
+  readonly state: TransactionState;
+  /** Message ids or offset ids. */
+  readonly ids: readonly string[] | 'all';
+}
+
+export interface TransactionCheckPreview {
+  readonly messages: readonly HalfMessage[];
+  /** How many of the selected transactions are left out, because they were committed since. */
+  readonly committed: number;
+  readonly masters: readonly BrokerProcess[];
+}
+
+export async function countTransactions(connection: Connection): Promise<TransactionCount[]> {
+  const masters = await lookUpMasters(connection);
+  return masters.askAll(async (master) => {
+    const { messages, isCut } = await readOpen(connection, master);
+    return {
+      brokerName: master.brokerName,
+      open: messages.length,
+      isCut,
+      oldestTimestamp: messages[0]?.bornTimestamp ?? null,
+      givenUp: await countGivenUp(connection, master),
+    };
+  });
+}
+
+/** The oldest comes first. */
+export async function listTransactions(
+  connection: Connection,
+  state: TransactionState,
+): Promise<HalfMessage[]> {
+  return readAll(await lookUpMasters(connection), state);
+}
+
+/** Throws if an id belongs to no transaction in this state. */
+export async function previewTransactionCheck(
+  connection: Connection,
+  { ids, state }: TransactionCheck,
+): Promise<TransactionCheckPreview> {
+  const masters = await lookUpMasters(connection);
+  const all = await readAll(masters, state);
+  const selected = ids === 'all' ? all : ids.map((id) => requireTransaction(all, id, state));
+  const messages = state === 'open' ? selected : await withoutCommitted(masters, selected);
+  return { messages, committed: selected.length - messages.length, masters: masters.all };
+}
+
+/** With their next round of checks, the brokers ask the producers how the transactions ended. */
+export async function applyTransactionCheck(
+  connection: Connection,
+  preview: TransactionCheckPreview,
+): Promise<void> {
+  const masters = withMasters(connection, preview.masters);
+  for (const message of preview.messages) {
+    const { topic, offsetMessageId } = message;
+    await masters.inspector.askProducerAgain(masters.addressOf(message), topic, offsetMessageId);
+  }
+}
+
+async function readAll(masters: Masters, state: TransactionState): Promise<HalfMessage[]> {
+  const found = await masters.askAll(async (master) =>
+    state === 'open' ? (await readOpen(masters, master)).messages : readGivenUp(masters, master),
+  );
+  return found.flat().toSorted(byAge);
+}
+
+function requireTransaction(
+  all: readonly HalfMessage[],
+  id: string,
+  state: TransactionState,
+): HalfMessage {
+  const found = all.find((one) => one.messageId === id || one.offsetMessageId === id.toUpperCase());
+  if (found !== undefined) return found;
+  const code = state === 'open' ? 'TransactionNotOpen' : 'NotFound';
+  throw new AdminError(code, `No transaction of a message ${id} is ${state}`);
+}
+
+/**
+ * A transaction stays in the list of those given up, even after it was checked again and committed.
+ * Another check would deliver its message twice.
+ */
+async function withoutCommitted(
+  masters: Masters,
+  messages: readonly HalfMessage[],
+): Promise<HalfMessage[]> {
+  const uncommitted: HalfMessage[] = [];
+  for (const message of messages) {
+    const broker = { brokerName: message.brokerName, address: masters.addressOf(message) };
+    const delivered = await masters.inspector.findCopies(broker, message.topic, message.messageId);
+    if (delivered.length === 0) uncommitted.push(message);
+  }
+  return uncommitted;
+}

@@ -8,7 +8,7 @@ export async function backup(store: string): Promise<void> {
   if (process.stdout.isTTY) {
     throw new CommandError('Usage', 'Cannot write a backup to a terminal: add `> backup.tar`');
   }
-  // A reader that ends early is a failure here, which `written` reports.
+  // If the reader closes the pipe early, `written` rejects with the error.
   process.stdout.on('error', () => undefined);
   for (const part of backUp(nodeRuntime().disk, resolve(store))) await written(part);
 }
@@ -21,7 +21,7 @@ export async function restoreStore(store: string): Promise<void> {
   process.stderr.write(`${store} is restored\n`);
 }
 
-/** Resolves when `part` may be used again. */
+/** Resolves when the buffer `part` may be reused. */
 function written(part: Buffer): Promise<void> {
   return new Promise((resolve, reject) => {
     process.stdout.write(part, (error) => {

@@ -13,7 +13,7 @@ export interface LogsOptions {
   readonly lines: string;
 }
 
-const LOOK_PERIOD_MS = 100;
+const POLL_MS = 100;
 
 export async function logs(pod: string | undefined, options: LogsOptions): Promise<void> {
   const folder = requireCluster(options.state, options.name, pod);
@@ -22,14 +22,14 @@ export async function logs(pod: string | undefined, options: LogsOptions): Promi
     const message = `--lines is "${options.lines}", expected a whole number`;
     throw new CommandError('Usage', message);
   }
-  const pods = chosen(folder, pod);
+  const pods = selectPods(folder, pod);
   const logs = pods.map((name) => ({ pod: name, lines: lastLines(folder.log(name), count) }));
   const last = count === 0 ? [] : merged(logs).slice(-count);
   for (const { pod: name, line } of last) print(prefixed(name, line, pods));
   if (options.follow === true) await follow(folder, { pods });
 }
 
-export interface Following {
+export interface FollowOptions {
   readonly pods?: readonly string[];
   readonly signal?: AbortSignal;
 }
@@ -37,17 +37,17 @@ export interface Following {
 /** Prints new lines until `signal` is aborted. */
 export async function follow(
   folder: StateFolder,
-  { pods = chosen(folder, undefined), signal }: Following,
+  { pods = selectPods(folder, undefined), signal }: FollowOptions,
 ): Promise<void> {
   const tails = pods.map((pod) => ({ pod, tail: new LogTail(folder.log(pod)) }));
   while (signal?.aborted !== true) {
     const logs = tails.map(({ pod, tail }) => ({ pod, lines: tail.newLines() }));
     for (const { pod, line } of merged(logs)) print(prefixed(pod, line, pods));
-    await pause(LOOK_PERIOD_MS, undefined, { signal }).catch(() => undefined);
+    await pause(POLL_MS, undefined, { signal }).catch(() => undefined);
   }
 }
 
-function chosen(folder: StateFolder, pod: string | undefined): string[] {
+function selectPods(folder: StateFolder, pod: string | undefined): string[] {
   const known = folder.findDesired()?.processes.map((process) => process.pod) ?? [];
   if (pod === undefined) return known;
   if (known.includes(pod)) return [pod];

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { PodLine } from '../local/messages.ts';
-import { type CameUpBy, nextSteps } from './next-steps.ts';
+import { nextSteps, type UpArguments } from './next-steps.ts';
 
 const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({
   name,
@@ -21,7 +21,7 @@ const pod = (name: string, role: string, state: PodLine['state']): PodLine => ({
 const pods = [pod('shop-ns-0', 'nameserver', 'ready'), pod('shop-a-0', 'broker', 'stopped')];
 
 /** The suggested commands, by purpose. */
-function steps(options: Partial<CameUpBy>, nameServer = '127.0.0.1:9876') {
+function steps(options: Partial<UpArguments>, nameServer = '127.0.0.1:9876') {
   const cameUpBy = { file: 'shop.yaml', state: '.gantry', ...options };
   const lines = nextSteps({ nameServers: [nameServer], pods }, cameUpBy).split('\n');
   return Object.fromEntries(lines.map((line) => line.split(/ {2,}/, 2)));

@@ -3,7 +3,7 @@ import { DEFAULT_NAME_SERVER } from '../default-name-server.ts';
 import { hint } from '../hint.ts';
 import type { ClusterStatus } from '../local/messages.ts';
 
-export interface CameUpBy {
+export interface UpArguments {
   readonly file?: string | undefined;
   readonly name?: string | undefined;
   readonly state: string;
@@ -11,11 +11,11 @@ export interface CameUpBy {
 
 export function nextSteps(
   { nameServers, pods }: Pick<ClusterStatus, 'nameServers' | 'pods'>,
-  { file, ...cluster }: CameUpBy,
+  { file, ...cluster }: UpArguments,
 ): string {
   const [nameServer = ''] = nameServers;
-  const served = nameServer === DEFAULT_NAME_SERVER ? '' : ` --nameserver ${nameServer}`;
-  const given = file === undefined ? '' : ` -f ${file}`;
+  const nameServerOption = nameServer === DEFAULT_NAME_SERVER ? '' : ` --nameserver ${nameServer}`;
+  const fileOption = file === undefined ? '' : ` -f ${file}`;
   const found = pods.find(({ master }) => master) ?? pods.find(({ role }) => role === 'broker');
   const broker = found?.name;
   const measured = found ?? pods[0];
@@ -34,7 +34,7 @@ export function nextSteps(
       ? []
       : [['start what is stopped', hint(`start ${stopped}`, cluster)] as const]),
     ['stop, keeping the data', hint('down', cluster)],
-    ['start again', hint(`up${given}${served}`, cluster)],
+    ['start again', hint(`up${fileOption}${nameServerOption}`, cluster)],
   ];
   const width = Math.max(...steps.map(([what]) => what.length));
   return steps.map(([what, how]) => `${what.padEnd(width)}  ${how}`).join('\n');

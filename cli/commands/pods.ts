@@ -1,4 +1,4 @@
-/** `gantry stop|start|kill POD`: for trying out failures. */
+/** `gantry stop|start|kill POD`: simulates failures in a local cluster. */
 import { CommandError } from '../command-error.ts';
 import { hint } from '../hint.ts';
 import type { ClusterStatus } from '../local/messages.ts';
@@ -24,16 +24,16 @@ export async function changePod(
     throw new CommandError('NotFound', message);
   }
   const status = await supervisor.ask({ want, pod });
-  const says = {
+  const outcomes = {
     stop: `has stopped; it stays so until \`${hint(`start ${pod}`, { name, state })}\``,
-    start: `is ready${want === 'start' ? await shortOf(status, pod) : ''}`,
+    start: `is ready${want === 'start' ? await unregisteredNote(status, pod) : ''}`,
     kill: 'was killed; it is started again by itself',
   };
-  print(`${pod} ${says[want]}`);
+  print(`${pod} ${outcomes[want]}`);
 }
 
-/** A name server knows nothing when it starts. Names what clients do not find there yet. */
-async function shortOf({ pods }: ClusterStatus, pod: string): Promise<string> {
+/** A name server starts without routes. Names the brokers that have not registered with it yet. */
+async function unregisteredNote({ pods }: ClusterStatus, pod: string): Promise<string> {
   const started = pods.find(({ name }) => name === pod);
   if (started?.role !== 'nameserver') return '';
   const serving = pods.filter(({ role, ready }) => role === 'broker' && ready);

@@ -43,7 +43,7 @@ async function showOne(folder: StateFolder, output: OutputForm): Promise<void> {
   }
 }
 
-/** `status` with what the servers know of the groups. */
+/** Adds which broker of each group is the master, and which replicas are in sync. */
 export async function withGroups(status: ClusterStatus): Promise<ClusterStatus> {
   return withInSync(await withMasters(status));
 }

@@ -56,7 +56,7 @@ export async function up(options: UpOptions): Promise<void> {
   }
 }
 
-interface Waiting {
+interface WaitOptions {
   readonly progress: Progress;
   readonly timeoutMs: number;
 }
@@ -64,7 +64,7 @@ interface Waiting {
 async function bringUp(
   { folder, desired }: Prepared,
   manifest: string,
-  { progress, timeoutMs }: Waiting,
+  { progress, timeoutMs }: WaitOptions,
 ): Promise<ClusterStatus> {
   const running = await (await findSupervisor(folder))?.ask({ want: 'status' });
   if (running !== undefined) checkVersion(running);
@@ -84,15 +84,15 @@ async function bringUp(
       waiting.delete(status.pod);
       progress.line(`${status.pod} is ready`);
     } else if (status.state === 'waiting') {
-      refuseHopeless(status, folder);
+      throwIfPermanent(status, folder);
       progress.line(`${status.pod} ended (${howEnded(status)}) and is started again`);
     }
     showWaiting();
   };
-  return withDeadline(supervisor, { folder, desired, onEvent, timeoutMs, waiting });
+  return applyWithDeadline(supervisor, { folder, desired, onEvent, timeoutMs, waiting });
 }
 
-interface Applied {
+interface ApplyOptions {
   readonly folder: StateFolder;
   readonly desired: Prepared['desired'];
   readonly onEvent: (status: PodStatus) => void;
@@ -100,19 +100,19 @@ interface Applied {
   readonly waiting: ReadonlySet<string>;
 }
 
-async function withDeadline(
+async function applyWithDeadline(
   supervisor: SupervisorClient,
-  { folder, desired, onEvent, timeoutMs, waiting }: Applied,
+  { folder, desired, onEvent, timeoutMs, waiting }: ApplyOptions,
 ): Promise<ClusterStatus> {
-  let late: NodeJS.Timeout | undefined;
+  let timer: NodeJS.Timeout | undefined;
   const deadline = new Promise<never>((_resolve, reject) => {
-    late = setTimeout(() => {
+    timer = setTimeout(() => {
       const pods = [...waiting].join(', ');
       const logs = hint(`logs ${[...waiting][0] ?? ''}`, {
         name: folder.cluster,
         state: folder.root,
       });
-      const message = `Not ready after ${timeoutMs / 1000} s: ${pods}; \`${logs}\` says why\n${whatRuns(folder)}`;
+      const message = `Not ready after ${timeoutMs / 1000} s: ${pods}; \`${logs}\` says why\n${stillRunningNote(folder)}`;
       reject(new CommandError('NotReady', message));
     }, timeoutMs);
   });
@@ -128,13 +128,13 @@ async function withDeadline(
     const applied = supervisor.ask({ want: 'apply', desired }, watch);
     return await Promise.race([applied, deadline, failed.promise]);
   } finally {
-    clearTimeout(late);
+    clearTimeout(timer);
     supervisor.abandon();
   }
 }
 
-/** Exit codes that another start does not fix: the user has to change something. */
-const HOPELESS: readonly ExitName[] = [
+/** Exit codes that a restart does not fix: the user has to change something. */
+const PERMANENT_FAILURES: readonly ExitName[] = [
   'Usage',
   'Refused',
   'NotFound',
@@ -146,16 +146,16 @@ const HOPELESS: readonly ExitName[] = [
   'Bug',
 ];
 
-function refuseHopeless(status: PodStatus, folder: StateFolder): void {
-  const exit = HOPELESS.find((name) => exitCodes[name].code === status.lastExit?.code);
+function throwIfPermanent(status: PodStatus, folder: StateFolder): void {
+  const exit = PERMANENT_FAILURES.find((name) => exitCodes[name].code === status.lastExit?.code);
   if (exit === undefined) return;
-  const said = lastLines(folder.log(status.pod), 5, status.logBefore).join('\n  ');
-  const message = `Pod ${status.pod} cannot start (${howEnded(status)}):\n  ${said}\n${whatRuns(folder)}`;
+  const logTail = lastLines(folder.log(status.pod), 5, status.logBefore).join('\n  ');
+  const message = `Pod ${status.pod} cannot start (${howEnded(status)}):\n  ${logTail}\n${stillRunningNote(folder)}`;
   throw new CommandError(exit, message);
 }
 
 /** After a failure, the pods that were started keep running. */
-function whatRuns({ cluster, root }: StateFolder): string {
+function stillRunningNote({ cluster, root }: StateFolder): string {
   const which = { name: cluster, state: root };
   return `What could be started runs on, and the rest is tried again: \`${hint('status', which)}\` shows it, \`${hint('down', which)}\` stops it`;
 }
@@ -187,12 +187,12 @@ function readManifestFile(file: string): string {
 function findAddress(
   option: string,
   text: string | undefined,
-  usualPort: number,
+  examplePort: number,
 ): Address | undefined {
   if (text === undefined) return undefined;
   const address = parseAddress(text);
   if (address !== undefined && address.port > 0) return address;
-  const message = `${option} is "${text}", expected host:port such as 127.0.0.1:${usualPort}`;
+  const message = `${option} is "${text}", expected host:port such as 127.0.0.1:${examplePort}`;
   throw new CommandError('Usage', message);
 }
 

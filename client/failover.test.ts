@@ -1,4 +1,4 @@
-/** How a producer gets through restarts of brokers and elections of masters. */
+/** Tests a producer during restarts of brokers and elections of masters. */
 import { describe, expect, test } from 'vitest';
 import { topicRouteData } from '../protocol/bodies/mod.ts';
 import { nameServerRequests, PERMISSION } from '../protocol/mod.ts';

@@ -11,7 +11,7 @@ export type {
   TopicConfig,
   TopicDetails,
 } from './admin/admin-answers.ts';
-export { BrokerInspector, type Stretch } from './admin/broker-inspector.ts';
+export { BrokerInspector, type OffsetRange } from './admin/broker-inspector.ts';
 export {
   type ControllerState,
   DirectAdmin,
@@ -19,22 +19,30 @@ export {
   type GroupQueue,
   newGroupConfig,
   type ReplicasByGroup,
-  type TopicWish,
+  type TopicUpdate,
 } from './admin/direct-admin.ts';
 export { type CommittedOffset, isOwnGroup, topicKind } from './admin/direct-answers.ts';
 export type { GroupMember, GroupMembers, GroupSubscription } from './admin/group-answers.ts';
 export type {
-  HeldQueue,
+  AssignedQueue,
   MemberState,
   Rates,
   ReplicaState,
   Replication,
-  TopicWork,
-} from './admin/inspected.ts';
+  TopicConsumeStats,
+} from './admin/inspector-answers.ts';
 export { type KeyQuery, MessageSearch } from './admin/message-search.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export type { StartFrom } from './consumer/queue-consumer.ts';
 export { Reader, type ReaderOptions } from './consumer/reader.ts';
+export {
+  type BegunRecord,
+  byTls,
+  type HeldQueue,
+  type Stretch,
+  type TopicWish,
+  type TopicWork,
+} from './deprecated.ts';
 export {
   type MessageQueue,
   type OutgoingMessage,
@@ -44,12 +52,12 @@ export {
   showQueue,
 } from './messages/message.ts';
 export {
-  type BegunRecord,
   type ConsumedRecord,
+  type ConsumeStartedRecord,
   parseTrace,
   type TraceRecord,
 } from './messages/trace-records.ts';
 export { Producer, type ProducerOptions, type SendOptions } from './producer/producer.ts';
 export type { ClientOptions } from './session/options.ts';
 export type { BrokerRoute, QueueRoute, TopicRoute } from './session/route.ts';
-export { byTls } from './session/starting.ts';
+export { withTls } from './session/start-arguments.ts';

@@ -1,4 +1,4 @@
-/** What the admin client returns, and how it is derived from the answers of brokers. */
+/** The result types of the admin client, and their conversion from the answers of brokers. */
 import type {
   ConsumeStats,
   ClusterInfo as RawClusterInfo,

@@ -1,5 +1,5 @@
 /**
- * What operators do with a running cluster: inspect it, create and remove topics, change settings.
+ * The admin client: inspects a running cluster, creates and removes topics, and changes settings.
  * Every method asks the cluster again; nothing is cached between calls.
  */
 import {
@@ -23,7 +23,7 @@ import type { Runtime } from '../../runtime/mod.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { MASTER_ID, mastersOf, type TopicRoute } from '../session/route.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import {
   type BrokerStatus,
   type ClusterInfo,
@@ -39,7 +39,7 @@ import {
 import { parseSettings, printSettings } from './settings.ts';
 import { type AttributeChanges, topicHeader } from './topic-header.ts';
 
-/** A handover waits until the replicas have everything. */
+/** A handover waits until the replicas have caught up. */
 const HANDOVER_MS_MAX = 10_000;
 const TIMEOUT_MS = 5000;
 const { TOPIC_NOT_EXIST, CONSUMER_NOT_ONLINE } = responseCodes;
@@ -245,8 +245,8 @@ export class Admin implements AsyncDisposable {
   }
 
   /**
-   * The master at `address` lets a replica take its place, the one with the id `to` if it is given.
-   * Resolves with the id of the new master.
+   * Makes the master at `address` hand its role over to a replica, to the one with the id `to` if
+   * that is given. Resolves with the id of the new master.
    */
   async handOver(address: string, to?: number): Promise<number> {
     const { header } = await this.#session.remoting.request(address, brokerRequests.HAND_OVER, {

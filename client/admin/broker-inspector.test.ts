@@ -4,7 +4,7 @@ import { simulated } from '../../simulation/mod.ts';
 import { FakeCluster } from '../../test/fakes/cluster.ts';
 import { Producer } from '../producer/producer.ts';
 import { BrokerInspector } from './broker-inspector.ts';
-import { memberState, replicationOf } from './inspected.ts';
+import { memberState, replicationOf } from './inspector-answers.ts';
 
 const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 2000, connectionsMax: 1 };
 

@@ -1,7 +1,7 @@
 /**
- * Looks into single brokers for people who search for a fault: into their queues, the members of
- * their groups, their rates and their replication. Like `DirectAdmin` it asks each broker at its
- * address. Nothing that it reads counts as consumed.
+ * Inspects single brokers for troubleshooting: their queues, the members of their groups, their
+ * rates and their replication. Like `DirectAdmin`, it calls each broker at its address. Messages
+ * that it reads do not count as consumed.
  */
 import {
   brokerStats,
@@ -14,7 +14,7 @@ import { brokerRequests, Failure, PULL_FLAG, responseCodes } from '../../protoco
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-encoding.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 import {
   type MemberState,
@@ -22,7 +22,7 @@ import {
   type Rates,
   type Replication,
   replicationOf,
-} from './inspected.ts';
+} from './inspector-answers.ts';
 import { nothingFound, uniqueQuery } from './message-search.ts';
 
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, SYSTEM_ERROR } = responseCodes;
@@ -31,11 +31,11 @@ const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, SYSTEM_ERROR 
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const BATCH_MESSAGES = 32;
 const BODIES_BYTES_MAX = 67_108_864;
-/** A member that is asked for its state answers through the broker, which waits for it. */
+/** The broker forwards the request for a member's state, and waits for the member's answer. */
 const MEMBER_TIMEOUT_MS = 11_000;
 
-/** A part of a queue: from the offset `from` to before the offset `to`. */
-export interface Stretch {
+/** A range of queue offsets: `from` is included, `to` is not. */
+export interface OffsetRange {
   readonly from: number;
   readonly to: number;
 }
@@ -57,7 +57,7 @@ export class BrokerInspector implements AsyncDisposable {
   async *messages(
     broker: string,
     queue: MessageQueue,
-    { from, to }: Stretch,
+    { from, to }: OffsetRange,
   ): AsyncGenerator<ReceivedMessage, void, void> {
     let offset = from;
     while (offset < to) {
@@ -71,11 +71,11 @@ export class BrokerInspector implements AsyncDisposable {
     }
   }
 
-  /** Like `messages`, all at once. Refuses to if their bodies would fill the memory. */
+  /** Like `messages`, but returns all at once. Rejects if their bodies would fill the memory. */
   async readMessages(
     broker: string,
     queue: MessageQueue,
-    stretch: Stretch,
+    stretch: OffsetRange,
   ): Promise<ReceivedMessage[]> {
     const messages: ReceivedMessage[] = [];
     let bytes = 0;
@@ -112,7 +112,7 @@ export class BrokerInspector implements AsyncDisposable {
     return groupList.decode(body).groupList;
   }
 
-  /** What a member says about its work. Rejects if it does not answer. */
+  /** The state that a group member reports about itself. Rejects if it does not answer. */
   async memberState(
     broker: string,
     { group, clientId }: { readonly group: string; readonly clientId: string },
@@ -143,7 +143,10 @@ export class BrokerInspector implements AsyncDisposable {
     };
   }
 
-  /** How far the replicas of a master are, or how a replica follows its master. */
+  /**
+   * For a master, the progress of its replicas; for a replica, its progress in following its
+   * master.
+   */
   async replication(broker: string): Promise<Replication> {
     const request = { header: {}, what: 'read the replication of a broker' };
     const { body } = await this.#calls.ask(broker, brokerRequests.GET_BROKER_HA_STATUS, request);
@@ -151,14 +154,19 @@ export class BrokerInspector implements AsyncDisposable {
   }
 
   /**
-   * Makes the broker ask the producer again how the transaction of a half message ended, also if it
-   * had given the transaction up. `id` is the message's `offsetMessageId`.
+   * Makes the broker check the transaction of a half message with its producer again, even if the
+   * broker had given the transaction up. `id` is the message's `offsetMessageId`.
    */
-  async askProducerAgain(broker: string, topic: string, id: string): Promise<void> {
+  async resumeTransactionCheck(broker: string, topic: string, id: string): Promise<void> {
     await this.#calls.ask(broker, brokerRequests.RESUME_CHECK_HALF_MESSAGE, {
       header: { topic, msgId: id },
       what: `ask again how the transaction of message ${id} ended`,
     });
+  }
+
+  /** @deprecated Use `resumeTransactionCheck`. */
+  askProducerAgain(broker: string, topic: string, id: string): Promise<void> {
+    return this.resumeTransactionCheck(broker, topic, id);
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,6 @@
 /**
  * Sends admin requests to single processes at their addresses, without a name server. For callers
- * that know every process by other means and want to hear what each of them says.
+ * that know all addresses already and need the answer of each process.
  */
 import {
   type SubscriptionGroupConfig as AnsweredGroup,
@@ -27,7 +27,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { CallOptions } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import {
   type ClusterInfo,
   clusterInfoOf,
@@ -55,7 +55,7 @@ export interface GroupQueue {
   readonly queueId: number;
 }
 
-/** Who leads the controllers, as one of them sees it. */
+/** The leader of the controllers, as one controller sees it. */
 export interface ControllerState {
   /** Undefined while there is no leader. */
   readonly leader: string | undefined;
@@ -68,7 +68,7 @@ export interface ControllerState {
 export type ReplicasByGroup = BrokerReplicas['replicasInfoTable'];
 
 /** The wanted settings of a topic. Attributes that are not named stay unchanged. */
-export interface TopicWish extends Omit<TopicConfig, 'attributes'> {
+export interface TopicUpdate extends Omit<TopicConfig, 'attributes'> {
   readonly attributes: AttributeChanges;
 }
 
@@ -177,7 +177,7 @@ export class DirectAdmin implements AsyncDisposable {
     return topicList.decode(body).topicList;
   }
 
-  async putTopic(broker: string, wish: TopicWish, limits: CallOptions): Promise<void> {
+  async putTopic(broker: string, wish: TopicUpdate, limits: CallOptions): Promise<void> {
     const request = { header: topicHeader(wish), what: `make topic "${wish.topic}"`, ...limits };
     await this.#calls.ask(broker, brokerRequests.UPDATE_AND_CREATE_TOPIC, request);
   }
@@ -367,7 +367,7 @@ export class DirectAdmin implements AsyncDisposable {
     return brokerReplicas.decode(answer.body).replicasInfoTable;
   }
 
-  /** The controllers forget brokers that are not alive, or a whole group if no ids are given. */
+  /** Removes dead brokers from the controllers' state, or a whole group if no ids are given. */
   async forgetReplicas(
     controller: string,
     { group, ids }: { readonly group: string; readonly ids?: readonly number[] | undefined },

@@ -1,6 +1,6 @@
 /**
- * Calls to many processes over a limited number of connections. Of the connections without a running
- * call, the least recently used one is closed first.
+ * Calls many processes over a limited number of connections. Among the connections without a
+ * running call, the least recently used one is closed first.
  */
 import {
   clientTls,

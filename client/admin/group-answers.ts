@@ -1,4 +1,4 @@
-/** What brokers report about the members of a consumer group. */
+/** The members of a consumer group, as brokers report them. */
 import type { ConsumerConnection } from '../../protocol/bodies/mod.ts';
 
 export interface GroupMember {

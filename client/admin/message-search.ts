@@ -1,7 +1,7 @@
 /**
  * Finds single stored messages by the broker's id, by the producer's id, or by key. The answers of
- * brokers are checked again here: brokers look keys up by hash, and an id gives an offset in a log
- * but does not prove whose log it is.
+ * brokers are checked again here: brokers look keys up by hash, and an id contains a log offset but
+ * does not prove which broker's log is meant.
  */
 import { clusterInfo } from '../../protocol/bodies/mod.ts';
 import {
@@ -21,7 +21,7 @@ import { decodeMessages } from '../messages/message-encoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { MASTER_ID } from '../session/route.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 
 const TIMEOUT_MS = 5000;
 const MESSAGES_MAX = 32;
@@ -46,7 +46,7 @@ interface ListedBroker {
   readonly isFirst: boolean;
 }
 
-interface Sought {
+interface SearchTarget {
   readonly id: string;
   readonly logOffset: number;
 }
@@ -140,7 +140,7 @@ export class MessageSearch implements AsyncDisposable {
   /** An unreachable broker is an error only if no other broker has the message. */
   async #findAmong(
     brokers: readonly ListedBroker[],
-    sought: Sought,
+    sought: SearchTarget,
   ): Promise<ReceivedMessage | undefined> {
     const answers = await Promise.allSettled(brokers.map((broker) => this.#view(broker, sought)));
     for (const answer of answers) {
@@ -154,7 +154,7 @@ export class MessageSearch implements AsyncDisposable {
   /** The broker's message at the offset, if its id is the one we look for. */
   async #view(
     { address, brokerName }: ListedBroker,
-    { id, logOffset }: Sought,
+    { id, logOffset }: SearchTarget,
   ): Promise<ReceivedMessage | undefined> {
     const { body, code } = await this.#session.remoting.request(address, VIEW_MESSAGE_BY_ID, {
       header: { offset: logOffset },

@@ -1,4 +1,7 @@
-/** The settings of a server: read as lines without escapes, written as Java properties. */
+/**
+ * Converts the settings of a server: they are read as lines without escapes, and written as Java
+ * properties.
+ */
 
 /** Answers have one setting per line, as `key=value` without escapes. */
 export function parseSettings(body: Buffer): Map<string, string> {

@@ -1,31 +1,30 @@
 /**
- * Consumes topics as a member of a group: the queues are shared among the members, each message is
- * handed to `onMessage`, and the group's progress is committed at its brokers.
+ * Consumes topics as a member of a group: the queues are shared among the members (`rebalance.ts`),
+ * each message is passed to `onMessage`, and the group's offsets are committed at its brokers.
  *
- * At least once: a message whose handler failed is handed back and delivered again later. Messages
- * that were in work when a member died are delivered to another member.
+ * At least once: a message whose handler failed is handed back to its broker and delivered again
+ * later. Messages that were being handled when a member died are delivered to another member.
  */
-import { type ConsumerData, consumerIdList } from '../../protocol/bodies/mod.ts';
+import { type ConsumerData } from '../../protocol/bodies/mod.ts';
 import {
-  averageShare,
   brokerRequests,
   type Command,
   clientRequests,
   requireGroupName,
   requireTopicName,
-  responseCodes,
   retryTopic,
 } from '../../protocol/mod.ts';
 import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
-import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
+import { type MessageQueue, type ReceivedMessage } from '../messages/message.ts';
 import type { ClientOptions } from '../session/options.ts';
-import { findMaster, subscribeQueues, type TopicRoute } from '../session/route.ts';
+import { findMaster } from '../session/route.ts';
 import { type Membership, Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { QueueConsumer, type StartFrom } from './queue-consumer.ts';
+import { Rebalancer } from './rebalance.ts';
 import { runningInfo } from './running-info.ts';
-import { Slots } from './slots.ts';
+import { Semaphore } from './semaphore.ts';
 import { type Subscription, subscriptionData, subscriptionOf } from './subscription.ts';
 
 const REBALANCE_MS = 20_000;
@@ -34,7 +33,7 @@ const COMMIT_MS = 5000;
 const REDELIVER_MS = 5000;
 const HAND_BACK_TIMEOUT_MS = 5000;
 
-const { CONSUMER_SEND_MSG_BACK, GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;
+const { CONSUMER_SEND_MSG_BACK } = brokerRequests;
 
 export interface ConsumerOptions extends ClientOptions {
   readonly group: string;
@@ -43,6 +42,8 @@ export interface ConsumerOptions extends ClientOptions {
   /** A rejection hands the message back: any member of the group gets it again later. */
   readonly onMessage: (message: ReceivedMessage, signal: AbortSignal) => void | Promise<void>;
   /** Called when a queue could not be read; the consumer tries again. Must not throw. */
+  readonly onError?: (error: Error) => void;
+  /** @deprecated Use `onError`. */
   readonly onTrouble?: (error: Error) => void;
   /** Where a group begins in a queue that it has never consumed; `last` if absent. */
   readonly startFrom?: StartFrom;
@@ -51,7 +52,7 @@ export interface ConsumerOptions extends ClientOptions {
    * hands nothing back, and keeps its offsets in memory only: a new member begins at `startFrom`.
    */
   readonly assignment?: 'shared' | 'all';
-  /** How often a message comes again before it becomes a dead letter; 16 if absent. */
+  /** How often a message is redelivered before it becomes a dead letter; 16 if absent. */
   readonly retriesMax?: number;
   /** Number of handlers that may run at the same time. */
   readonly concurrency?: number;
@@ -63,15 +64,13 @@ export class Consumer implements AsyncDisposable {
   readonly #session: Session;
   readonly #options: ConsumerOptions;
   readonly #subscriptions: readonly Subscription[];
-  readonly #slots: Slots;
+  readonly #handlerSlots: Semaphore;
   readonly #startTimestamp: number;
-  readonly #queues = new Map<string, QueueConsumer>();
+  readonly #rebalancer: Rebalancer;
   /** Offsets by queue, for queues that are assigned again. Bound: the number of queues. */
   readonly #ownOffsets: Map<string, number> | undefined;
   readonly #end = new AbortController();
   readonly #timers: readonly Timer[];
-  #rebalancing: Promise<void> | undefined;
-  #mustRebalance = false;
 
   private constructor(runtime: Runtime, options: ConsumerOptions) {
     requireGroupName(options.group);
@@ -85,14 +84,22 @@ export class Consumer implements AsyncDisposable {
     this.#subscriptions = [...topics, ...retries].map(([topic, expression]) =>
       subscriptionOf(topic, expression, version),
     );
-    this.#slots = new Slots(options.concurrency ?? 20);
+    this.#handlerSlots = new Semaphore(options.concurrency ?? 20);
     this.#session = new Session(runtime, options, {
       membership: () => this.#membership(),
       onRequest: (command) => this.#onRequest(command),
     });
+    this.#rebalancer = new Rebalancer({
+      session: this.#session,
+      group: options.group,
+      subscriptions: this.#subscriptions,
+      isBroadcasting: options.assignment === 'all',
+      signal: this.#end.signal,
+      startQueue: (subscription, queue) => this.#startQueue(subscription, queue),
+    });
     const { clock } = runtime;
     this.#timers = [
-      clock.every(REBALANCE_MS, () => void this.#rebalance()),
+      clock.every(REBALANCE_MS, () => void this.#rebalancer.rebalance()),
       clock.every(COMMIT_MS, () => void this.#commit()),
     ];
   }
@@ -115,7 +122,7 @@ export class Consumer implements AsyncDisposable {
 
   /** The queues that this member consumes now. */
   get assigned(): MessageQueue[] {
-    return Array.from(this.#queues.values(), ({ queue }) => queue);
+    return this.#rebalancer.queues.map(({ queue }) => queue);
   }
 
   /** Stops pulling, waits for the handlers, commits, and leaves the group. */
@@ -123,8 +130,7 @@ export class Consumer implements AsyncDisposable {
     if (this.#end.signal.aborted) return;
     this.#end.abort(new Error('The consumer is closed'));
     for (const timer of this.#timers) timer.cancel();
-    await this.#rebalancing;
-    await Promise.all(Array.from(this.#queues.values(), (queue) => queue.stop()));
+    await this.#rebalancer.stop();
     await this.#session.leave({ consumerGroup: this.#options.group });
     await this.#session.close();
   }
@@ -137,7 +143,7 @@ export class Consumer implements AsyncDisposable {
     const lookups = this.#subscriptions.map(({ topic }) => this.#session.routes.find(topic));
     await Promise.allSettled(lookups);
     await this.#session.heartbeat();
-    await this.#rebalance();
+    await this.#rebalancer.rebalance();
   }
 
   #membership(): Membership {
@@ -156,7 +162,7 @@ export class Consumer implements AsyncDisposable {
   #onRequest({ code }: Command): Buffer | boolean {
     if (code === clientRequests.GET_CONSUMER_RUNNING_INFO.code) return this.#runningInfo();
     if (code !== clientRequests.NOTIFY_CONSUMER_IDS_CHANGED.code) return false;
-    void this.#rebalance();
+    void this.#rebalancer.rebalance();
     return true;
   }
 
@@ -165,76 +171,18 @@ export class Consumer implements AsyncDisposable {
       startTimestamp: this.#startTimestamp,
       nameServers: this.#session.nameServers.addresses,
       subscriptions: this.#subscriptions.map(subscriptionData),
-      queues: Array.from(this.#queues.values(), ({ work }) => work),
+      queues: this.#rebalancer.queues.map(({ work }) => work),
     });
   }
 
-  /** Only one rebalance runs at a time. Requests during a run cause one more run. */
-  async #rebalance(): Promise<void> {
-    this.#mustRebalance = true;
-    this.#rebalancing ??= this.#rebalanceUntilQuiet().finally(() => {
-      this.#rebalancing = undefined;
-    });
-    await this.#rebalancing;
-  }
-
-  async #rebalanceUntilQuiet(): Promise<void> {
-    while (this.#mustRebalance && !this.#end.signal.aborted) {
-      this.#mustRebalance = false;
-      for (const subscription of this.#subscriptions) {
-        // If the brokers of a topic do not answer, this member keeps its queues of the topic.
-        const queues = await unlessRefused(this.#share(subscription.topic));
-        if (queues !== undefined) await this.#assign(subscription, queues);
-      }
-    }
-  }
-
-  /** This member's queues of a topic; undefined if nothing is known and nothing should change. */
-  async #share(topic: string): Promise<MessageQueue[] | undefined> {
-    const route = await this.#session.routes.find(topic);
-    if (route === undefined) return undefined;
-    const queues = subscribeQueues(route);
-    if (this.#options.assignment === 'all') return queues;
-    const members = await this.#members(route);
-    if (!members.includes(this.clientId)) {
-      // The brokers do not know this member yet, or have forgotten it.
-      await this.#session.heartbeat();
-      return averageShare(queues, await this.#members(route), this.clientId);
-    }
-    return averageShare(queues, members, this.clientId);
-  }
-
-  /**
-   * The ids of the group's members, from a random broker of the topic; empty if the broker refuses.
-   */
-  async #members({ brokers }: TopicRoute): Promise<string[]> {
-    const { random } = this.#session.runtime;
-    const addresses = brokers.flatMap((broker) => [...broker.addresses.values()]);
-    const address = addresses[random.below(Math.max(1, addresses.length))] ?? '';
-    const { group } = this.#options;
-    const reply = await this.#session.remoting.request(address, GET_CONSUMER_LIST_BY_GROUP, {
-      header: { consumerGroup: group },
-      outcomes: [responseCodes.SYSTEM_ERROR],
-      what: `list the members of "${group}"`,
-    });
-    return reply.code === 0 ? [...consumerIdList.decode(reply.body).consumerIdList] : [];
-  }
-
-  async #assign(subscription: Subscription, queues: readonly MessageQueue[]): Promise<void> {
-    const wanted = new Map(queues.map((queue) => [showQueue(queue), queue]));
-    const lost = [...this.#queues].filter(([name, { queue }]) => {
-      return queue.topic === subscription.topic && !wanted.has(name);
-    });
-    for (const [name] of lost) this.#queues.delete(name);
-    await Promise.all(lost.map(([, queue]) => queue.stop()));
-    if (this.#end.signal.aborted) return;
-    for (const [name, queue] of wanted) {
-      if (!this.#queues.has(name)) this.#queues.set(name, this.#consume(subscription, queue));
-    }
-  }
-
-  #consume(subscription: Subscription, queue: MessageQueue): QueueConsumer {
-    const { group, startFrom = 'last', batchMessages = 32, onTrouble } = this.#options;
+  #startQueue(subscription: Subscription, queue: MessageQueue): QueueConsumer {
+    const {
+      group,
+      startFrom = 'last',
+      batchMessages = 32,
+      onTrouble,
+      onError = onTrouble,
+    } = this.#options;
     return new QueueConsumer({
       session: this.#session,
       group,
@@ -243,8 +191,9 @@ export class Consumer implements AsyncDisposable {
       startFrom,
       batchMessages,
       ownOffsets: this.#ownOffsets,
-      deliver: (message, signal) => this.#slots.run(() => this.#deliver(message, queue, signal)),
-      onTrouble,
+      deliver: (message, signal) =>
+        this.#handlerSlots.run(() => this.#deliver(message, queue, signal)),
+      onError,
     });
   }
 
@@ -256,7 +205,7 @@ export class Consumer implements AsyncDisposable {
   ): Promise<boolean> {
     let message = received;
     while (!signal.aborted) {
-      if (await this.#consumed(message, signal)) return true;
+      if (await this.#callHandler(message, signal)) return true;
       if (await this.#handBack(message, queue)) return true;
       await sleep(this.#session.runtime.clock, REDELIVER_MS, signal).catch(() => undefined);
       message = { ...message, reconsumeTimes: message.reconsumeTimes + 1 };
@@ -264,7 +213,7 @@ export class Consumer implements AsyncDisposable {
     return false;
   }
 
-  async #consumed(message: ReceivedMessage, signal: AbortSignal): Promise<boolean> {
+  async #callHandler(message: ReceivedMessage, signal: AbortSignal): Promise<boolean> {
     try {
       await this.#options.onMessage(message, signal);
       return true;
@@ -309,7 +258,7 @@ export class Consumer implements AsyncDisposable {
   }
 
   async #commit(): Promise<void> {
-    await Promise.allSettled(Array.from(this.#queues.values(), (queue) => queue.commit()));
+    await Promise.allSettled(this.#rebalancer.queues.map((queue) => queue.commit()));
   }
 }
 

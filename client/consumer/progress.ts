@@ -1,6 +1,7 @@
 /**
- * How far a queue has been consumed: the offset below which every message is done. Messages in work
- * hold the offset back, so that they are delivered again after a restart: at least once.
+ * Tracks the offset that may be committed for a queue: every message below it is done. Messages
+ * that are being handled hold the offset back, so that they are delivered again after a restart (at
+ * least once).
  */
 export class Progress {
   readonly #open = new Set<number>();
@@ -15,7 +16,7 @@ export class Progress {
     return this.#open.size === 0 ? this.#next : Math.min(...this.#open);
   }
 
-  /** Number of messages in work. */
+  /** Number of messages that are being handled. */
   get unfinished(): number {
     return this.#open.size;
   }

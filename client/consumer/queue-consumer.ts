@@ -21,7 +21,7 @@ import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { Progress } from './progress.ts';
 import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
-import type { QueueWork } from './running-info.ts';
+import type { QueueState } from './running-info.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
@@ -45,7 +45,7 @@ export interface QueueConsumerParts {
   readonly ownOffsets: Map<string, number> | undefined;
   /** Returns whether the message is done; false if the signal was aborted first. */
   readonly deliver: (message: ReceivedMessage, signal: AbortSignal) => Promise<boolean>;
-  readonly onTrouble: ((error: Error) => void) | undefined;
+  readonly onError: ((error: Error) => void) | undefined;
 }
 
 export class QueueConsumer {
@@ -67,7 +67,7 @@ export class QueueConsumer {
     return this.#parts.queue;
   }
 
-  get work(): QueueWork {
+  get work(): QueueState {
     return {
       queue: this.#parts.queue,
       offset: this.#progress?.offset ?? 0,
@@ -105,16 +105,16 @@ export class QueueConsumer {
     while (!signal.aborted) {
       try {
         this.#progress ??= new Progress(await this.#startOffset());
-        await this.#round(this.#progress);
+        await this.#pullAndDeliver(this.#progress);
       } catch (error) {
         if (error instanceof AssertionError) throw error;
-        await this.#rest(error);
+        await this.#backOff(error);
       }
     }
   }
 
   /** Makes one pull and delivers its messages. */
-  async #round(progress: Progress): Promise<void> {
+  async #pullAndDeliver(progress: Progress): Promise<void> {
     const { code, header, body } = await this.#pull(progress.offset);
     this.#brokerId = header.suggestWhichBrokerId;
     if (code === PULL_OFFSET_MOVED) {
@@ -124,12 +124,12 @@ export class QueueConsumer {
     }
     const { subscription, queue, deliver, session } = this.#parts;
     const { clock } = session.runtime;
-    // The first message of a batch has until now to be consumed.
+    // The time until which the first message of a batch has waited to be consumed.
     this.#lastConsumeTimestamp = clock.wallMs();
     const messages = decodeMessages(body, queue.brokerName)
       .filter(({ tags }) => wants(subscription, tags))
-      .map((message) => asSent(message, header.offsetDelta ?? 0))
-      // A batch comes as a whole, also if the offset is in the middle of it.
+      .map((message) => withOriginalTopic(message, header.offsetDelta ?? 0))
+      // A batch is returned as a whole, even if the offset is in the middle of it.
       .filter(({ queueOffset }) => queueOffset >= progress.offset);
     const offsets = messages.map(({ queueOffset }) => queueOffset);
     progress.begin(offsets, header.nextBeginOffset);
@@ -210,13 +210,13 @@ export class QueueConsumer {
     return route && findMaster(route, queue.brokerName);
   }
 
-  async #rest(error: unknown): Promise<void> {
-    const { session, queue, onTrouble } = this.#parts;
+  async #backOff(error: unknown): Promise<void> {
+    const { session, queue, onError } = this.#parts;
     const { signal } = this.#end;
     if (signal.aborted) return;
     const isFlowControl =
       error instanceof RemoteRefusal && error.code === responseCodes.FLOW_CONTROL;
-    if (!isFlowControl && error instanceof Error) onTrouble?.(error);
+    if (!isFlowControl && error instanceof Error) onError?.(error);
     const restMs = isFlowControl ? FLOW_CONTROL_MS : RETRY_MS;
     this.#brokerId = MASTER_ID;
     await sleep(session.runtime.clock, restMs, signal).catch(() => undefined);
@@ -231,7 +231,7 @@ interface PullAnswer {
 }
 
 /** A redelivered message is in the group's retry topic; its original topic is in a property. */
-function asSent(message: ReceivedMessage, offsetDelta: number): ReceivedMessage {
+function withOriginalTopic(message: ReceivedMessage, offsetDelta: number): ReceivedMessage {
   const topic = message.properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
   return { ...message, topic, queueOffset: message.queueOffset + offsetDelta };
 }

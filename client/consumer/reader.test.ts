@@ -86,12 +86,12 @@ describe('Reader', () => {
     world(4, async ({ runtime, cluster, send, read }) => {
       const [broker] = cluster.brokers;
       if (broker === undefined) throw new Error('There is no broker');
-      const troubles: string[] = [];
-      const onTrouble = ({ message }: Error): void => void troubles.push(message);
-      const bodies = await read({ startFrom: 'first', onTrouble });
+      const errors: string[] = [];
+      const onError = ({ message }: Error): void => void errors.push(message);
+      const bodies = await read({ startFrom: 'first', onError });
       await cluster.stopBroker(broker);
       await sleep(runtime.clock, 5000);
-      expect(troubles.join('\n')).toContain(broker.address);
+      expect(errors.join('\n')).toContain(broker.address);
       await cluster.startBroker(broker);
       await send(8);
       await sleep(runtime.clock, 10_000);

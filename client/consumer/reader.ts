@@ -18,7 +18,7 @@ import { decodeMessages } from '../messages/message-encoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { findReplica, MASTER_ID, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
 import type { StartFrom } from './queue-consumer.ts';
@@ -27,7 +27,7 @@ import { type Subscription, subscriptionOf, wants } from './subscription.ts';
 /** A group for tools, which every broker has. */
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
 const BATCH_MESSAGES = 32;
-const LOOK_MS = 10_000;
+const ROUTE_POLL_MS = 10_000;
 
 const { PULL_MESSAGE, GET_MAX_OFFSET, SEARCH_OFFSET_BY_TIMESTAMP } = brokerRequests;
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = responseCodes;
@@ -41,6 +41,8 @@ export interface ReaderOptions extends ClientOptions {
   /** Must not throw. */
   readonly onMessage: (message: ReceivedMessage) => void;
   /** Called when a queue could not be read; the reader tries again. */
+  readonly onError?: (error: Error) => void;
+  /** @deprecated Use `onError`. */
   readonly onTrouble?: (error: Error) => void;
 }
 
@@ -50,7 +52,7 @@ export class Reader implements AsyncDisposable {
   readonly #subscription: Subscription;
   readonly #end = new AbortController();
   readonly #reading = new Map<string, Promise<void>>();
-  #looks: Timer | undefined;
+  #routePoll: Timer | undefined;
 
   private constructor(runtime: Runtime, options: ReaderOptions) {
     const { topic, expression = '*' } = options;
@@ -80,7 +82,7 @@ export class Reader implements AsyncDisposable {
   /** Does not wait: messages that have not arrived yet are dropped. */
   async close(): Promise<void> {
     this.#end.abort(new Error('The reader is closed'));
-    this.#looks?.cancel();
+    this.#routePoll?.cancel();
     await Promise.all(this.#reading.values());
     await this.#session.close();
   }
@@ -97,8 +99,8 @@ export class Reader implements AsyncDisposable {
     }
     this.#readAll(queues, startFrom);
     // Queues that appear later contain only new messages, so they are read from their beginning.
-    this.#looks = this.#session.runtime.clock.every(LOOK_MS, () => {
-      void this.#queues().then((later) => this.#readAll(later ?? [], 'first'), this.#tell);
+    this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
+      void this.#queues().then((later) => this.#readAll(later ?? [], 'first'), this.#reportError);
     });
   }
 
@@ -121,10 +123,10 @@ export class Reader implements AsyncDisposable {
     while (!signal.aborted) {
       try {
         offset ??= await this.#firstOffset(queue, startFrom);
-        offset = await this.#round(queue, offset);
+        offset = await this.#pullOnce(queue, offset);
       } catch (error) {
         if (error instanceof AssertionError) throw error;
-        await this.#rest(error);
+        await this.#backOff(error);
       }
     }
   }
@@ -144,7 +146,7 @@ export class Reader implements AsyncDisposable {
   }
 
   /** Makes one pull; returns the offset of the next one. */
-  async #round(queue: MessageQueue, offset: number): Promise<number> {
+  async #pullOnce(queue: MessageQueue, offset: number): Promise<number> {
     const { signal } = this.#end;
     const address = await this.#requireBroker(queue);
     const reply = await this.#session.remoting.request(address, PULL_MESSAGE, {
@@ -168,7 +170,7 @@ export class Reader implements AsyncDisposable {
     });
     for (const message of decodeMessages(reply.body, queue.brokerName)) {
       if (signal.aborted) break;
-      // A batch comes as a whole, also if the offset is in the middle of it.
+      // A batch is returned as a whole, even if the offset is in the middle of it.
       const isNext = message.queueOffset + (reply.header.offsetDelta ?? 0) >= offset;
       if (isNext && wants(this.#subscription, message.tags)) this.#options.onMessage(message);
     }
@@ -183,17 +185,18 @@ export class Reader implements AsyncDisposable {
     throw new Failure('BrokerNotFound', message);
   }
 
-  async #rest(error: unknown): Promise<void> {
+  async #backOff(error: unknown): Promise<void> {
     const { signal } = this.#end;
     if (signal.aborted) return;
-    this.#tell(error);
+    this.#reportError(error);
     const { runtime, routes } = this.#session;
     await sleep(runtime.clock, RETRY_MS, signal).catch(() => undefined);
     await unlessRefused(routes.refresh(this.#options.topic));
   }
 
-  readonly #tell = (error: unknown): void => {
-    if (error instanceof Error) this.#options.onTrouble?.(error);
+  readonly #reportError = (error: unknown): void => {
+    const { onTrouble, onError = onTrouble } = this.#options;
+    if (error instanceof Error) onError?.call(this.#options, error);
   };
 }
 

@@ -1,9 +1,9 @@
-/** What a consumer answers when an operator asks for its state (GET_CONSUMER_RUNNING_INFO). */
+/** Builds a consumer's answer to a request for its state (GET_CONSUMER_RUNNING_INFO). */
 import { consumerRunningInfo, type SubscriptionData } from '../../protocol/bodies/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 
-/** The state of a queue in the hands of a consumer. Times are 0 for never. */
-export interface QueueWork {
+/** The state of a queue that is assigned to this consumer. Times are 0 for never. */
+export interface QueueState {
   readonly queue: MessageQueue;
   readonly offset: number;
   /** Number of messages that were fetched and are not done. */
@@ -16,7 +16,7 @@ export interface ConsumerFacts {
   readonly startTimestamp: number;
   readonly nameServers: readonly string[];
   readonly subscriptions: readonly SubscriptionData[];
-  readonly queues: readonly QueueWork[];
+  readonly queues: readonly QueueState[];
 }
 
 export function runningInfo(facts: ConsumerFacts): Buffer {
@@ -41,7 +41,10 @@ export function runningInfo(facts: ConsumerFacts): Buffer {
   });
 }
 
-/** Values for what only RocketMQ's consumers have: a cache by size, locks, batches to commit. */
+/**
+ * Values for features that only RocketMQ's consumers have: a cache by size, locks, batches to
+ * commit.
+ */
 const IDLE = {
   cachedMsgMaxOffset: 0,
   cachedMsgMinOffset: 0,

@@ -18,15 +18,18 @@ export interface OutgoingMessage {
   readonly properties?: Readonly<Record<string, string>>;
   /** 32 bits for the application's use. */
   readonly flag?: number;
-  /** Consumers see the message so much later. At most one of this and the next two. */
+  /**
+   * Consumers see the message after this delay. Set at most one of `delayMs`, `deliverAt` and
+   * `delayLevel`.
+   */
   readonly delayMs?: number | undefined;
   /** Consumers see the message at this time; a number counts milliseconds since 1970. */
   readonly deliverAt?: Date | number | undefined;
   /** 1 to 18: 1 s, 5 s, 10 s, 30 s, 1 min … 2 h. */
   readonly delayLevel?: number;
   /**
-   * Identifies the message; made for it if absent. An application that does not know whether it has
-   * sent a message sends it again with the same id: an idempotent producer has it stored once.
+   * Identifies the message; generated if absent. An application that is unsure whether it has sent
+   * a message can send it again with the same id: with an idempotent producer it is stored once.
    */
   readonly messageId?: string | undefined;
   /** If false, the broker may answer before the message is on disk and on the replicas. */
@@ -71,7 +74,9 @@ export interface SendResult {
   readonly queue: MessageQueue;
   readonly queueOffset: number;
   readonly transactionId: string | undefined;
-  /** With this text, `recall` takes the message back: for one with `delayMs` or `deliverAt`. */
+  /**
+   * Pass this to `recall` to cancel the message. Only for messages with `delayMs` or `deliverAt`.
+   */
   readonly recallHandle: string | undefined;
 }
 

@@ -24,7 +24,7 @@ export interface SentRecord {
 }
 
 /** A consumer has begun to consume the message; `requestId` leads to its end. */
-export interface BegunRecord {
+export interface ConsumeStartedRecord {
   readonly kind: 'begun';
   readonly timestamp: number;
   readonly group: string;
@@ -52,7 +52,7 @@ export interface EndedRecord {
   readonly messageId: string;
   /** For example COMMIT_MESSAGE. */
   readonly state: string;
-  /** Whether the broker had to ask. */
+  /** Whether this was the answer to a transaction check of the broker. */
   readonly isAnswer: boolean;
 }
 
@@ -66,7 +66,12 @@ export interface RecalledRecord {
   readonly isSuccess: boolean;
 }
 
-export type TraceRecord = SentRecord | BegunRecord | ConsumedRecord | EndedRecord | RecalledRecord;
+export type TraceRecord =
+  | SentRecord
+  | ConsumeStartedRecord
+  | ConsumedRecord
+  | EndedRecord
+  | RecalledRecord;
 
 const outcomes = ['success', 'timed out', 'exception', 'returned null', 'failed'] as const;
 export type ConsumeOutcome = (typeof outcomes)[number];

@@ -1,4 +1,4 @@
-/** Where an idempotent producer sends a message again. */
+/** Tests to which broker group an idempotent producer retries a message. */
 import { expect, test } from 'vitest';
 import { parseProperties } from '../../protocol/mod.ts';
 import { simulated } from '../../simulation/mod.ts';

@@ -2,11 +2,12 @@
  * Sends messages. A send is tried up to `triesMax` times within one timeout, each time on another
  * broker. It is tried again if the broker could not be reached, or refused for a reason that may
  * not apply to other brokers. While there is another broker, a try gets half of the remaining time.
- * Brokers that failed recently are avoided. If there is no broker to send to, a message waits for one.
+ * Brokers that failed recently are avoided. If there is no broker to send to, a message waits for
+ * one.
  *
  * At least once: a message whose answer was lost is sent again, so consumers may see it twice. An
- * idempotent producer asks brokers to store it once. Only the broker group that may have the message
- * can know it, so such a message does not go elsewhere.
+ * idempotent producer asks brokers to store it once. Only the broker group that may have stored the
+ * message can recognize it, so such a message is never retried on another group.
  */
 import {
   AUTO_CREATE_TOPIC,
@@ -29,18 +30,18 @@ import {
   type TopicRoute,
 } from '../session/route.ts';
 import { Session } from '../session/session.ts';
-import { type StartArguments, withRuntime } from '../session/starting.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
-import { DoubtfulBrokers } from './doubtful-brokers.ts';
-import { Holder } from './holder.ts';
-import { batchParcelOf, type Parcel, parcelOf } from './parcel.ts';
+import { BrokerFaults } from './broker-faults.ts';
+import { BrokerPin } from './broker-pin.ts';
 import { QueueChoice } from './queue-choice.ts';
-import { Tries } from './tries.ts';
+import { batchPayloadOf, payloadOf, type SendPayload } from './send-payload.ts';
+import { SendRetries } from './send-retries.ts';
 
 /** Maximum number of queues of a topic that its first message creates. */
 const DEFAULT_TOPIC_QUEUES = 4;
 
-const NOBODY: ReadonlySet<string> = new Set();
+const NO_BROKERS: ReadonlySet<string> = new Set();
 
 const { RECALL_MESSAGE, SEND_MESSAGE_V2, SEND_BATCH_MESSAGE } = brokerRequests;
 
@@ -55,7 +56,7 @@ export interface ProducerOptions extends ClientOptions {
   readonly group?: string;
   /** Timeout of a send, including all tries. */
   readonly sendTimeoutMs?: number;
-  /** Maximum number of times that a message leaves for a broker. */
+  /** Maximum number of times that a message is sent to a broker. */
   readonly triesMax?: number;
   /**
    * A message that is sent again because its answer was lost is stored once, by Gantry's brokers.
@@ -66,18 +67,18 @@ export interface ProducerOptions extends ClientOptions {
 export interface SendOptions {
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** Sends to this queue only; then the message leaves only once, unless it is idempotent. */
+  /** Sends to this queue only. The message is then not retried, unless it is idempotent. */
   readonly queue?: MessageQueue | undefined;
 }
 
-/** One try of a send. The last three fields are set as far as it gets. */
+/** One try of a send. The last three fields are filled in as the try proceeds. */
 interface Attempt {
-  readonly parcel: Parcel;
+  readonly payload: SendPayload;
   readonly options: SendOptions;
-  readonly tries: Tries;
+  readonly retries: SendRetries;
   /** The broker groups that were tried. */
   readonly tried: Set<string>;
-  readonly holder: Holder;
+  readonly pin: BrokerPin;
   route?: TopicRoute;
   queue?: MessageQueue;
   /** Whether another broker group may get the message if this one fails. */
@@ -87,7 +88,7 @@ interface Attempt {
 export class Producer implements AsyncDisposable {
   readonly #session: Session;
   readonly #choice: QueueChoice;
-  readonly #doubtful: DoubtfulBrokers;
+  readonly #faults: BrokerFaults;
   readonly #group: string;
   readonly #timeoutMs: number;
   readonly #triesMax: number;
@@ -106,7 +107,7 @@ export class Producer implements AsyncDisposable {
       consumerDataSet: [],
     };
     this.#session = new Session(runtime, options, { membership: () => membership });
-    this.#doubtful = new DoubtfulBrokers(runtime.clock, {
+    this.#faults = new BrokerFaults(runtime.clock, {
       isWanted: (address) => this.#session.isInUse(address),
       answers: (address) => this.#answers(address),
     });
@@ -134,7 +135,7 @@ export class Producer implements AsyncDisposable {
    * of the last try; if that says that no broker was left, its `cause` is an earlier error.
    */
   async send(message: OutgoingMessage, options: SendOptions = {}): Promise<SendResult> {
-    return this.#deliver(parcelOf(message, this.#making), options);
+    return this.#sendWithRetries(payloadOf(message, this.#encoding), options);
   }
 
   /** Sends messages of one topic in one request: either all are stored or none. */
@@ -142,21 +143,23 @@ export class Producer implements AsyncDisposable {
     messages: readonly OutgoingMessage[],
     options: SendOptions = {},
   ): Promise<SendResult> {
-    return this.#deliver(batchParcelOf(messages, this.#making), options);
+    return this.#sendWithRetries(batchPayloadOf(messages, this.#encoding), options);
   }
 
-  /** Sends without asking for an answer: nobody learns whether the message is stored. */
+  /**
+   * Sends without asking for an answer, so the caller never learns whether the message was stored.
+   */
   async sendOneway(message: OutgoingMessage, { queue }: SendOptions = {}): Promise<void> {
-    const parcel = parcelOf(message, this.#making);
-    const route = await this.#route(parcel.topic);
-    const chosen = queue ?? this.#requireQueue(route, NOBODY);
+    const payload = payloadOf(message, this.#encoding);
+    const route = await this.#route(payload.topic);
+    const chosen = queue ?? this.#requireQueue(route, NO_BROKERS);
     const address = this.#requireMaster(route, chosen);
-    const leaving = this.#session.remoting.notify(address, {
+    const sending = this.#session.remoting.notify(address, {
       code: SEND_MESSAGE_V2.code,
-      fields: SEND_MESSAGE_V2.request.encode(this.#header(parcel, chosen)),
-      body: parcel.body,
+      fields: SEND_MESSAGE_V2.request.encode(this.#header(payload, chosen)),
+      body: payload.body,
     });
-    await this.#doubtful.unanswered(address, leaving);
+    await this.#faults.trackOneway(address, sending);
   }
 
   /**
@@ -173,7 +176,7 @@ export class Producer implements AsyncDisposable {
   }
 
   async close(): Promise<void> {
-    this.#doubtful.close();
+    this.#faults.close();
     await this.#session.leave({ producerGroup: this.#group });
     await this.#session.close();
   }
@@ -182,52 +185,52 @@ export class Producer implements AsyncDisposable {
     return this.close();
   }
 
-  get #making(): EncodingOptions {
+  get #encoding(): EncodingOptions {
     return { keys: this.#session.uniqueKeys, isIdempotent: this.#isIdempotent };
   }
 
-  async #deliver(parcel: Parcel, options: SendOptions): Promise<SendResult> {
+  async #sendWithRetries(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     const { clock } = this.#session.runtime;
     const { queue, signal, timeoutMs = this.#timeoutMs } = options;
-    const holder = new Holder(this.#isIdempotent, parcel.givenId);
-    const triesMax = queue === undefined || holder.isIdempotent ? this.#triesMax : 1;
-    const tries = new Tries(clock, { triesMax, timeoutMs });
+    const pin = new BrokerPin(this.#isIdempotent, payload.givenId);
+    const triesMax = queue === undefined || pin.isIdempotent ? this.#triesMax : 1;
+    const retries = new SendRetries(clock, { triesMax, timeoutMs });
     const tried = new Set<string>();
     for (;;) {
       signal?.throwIfAborted();
-      const attempt: Attempt = { parcel, options, tries, tried, holder };
+      const attempt: Attempt = { payload, options, retries, tried, pin };
       try {
         return await this.#try(attempt);
       } catch (error) {
-        holder.noteFailure(error, attempt.queue);
-        const mayGoElsewhere = attempt.hasAnother === true && holder.name === undefined;
+        pin.noteFailure(error, attempt.queue);
+        const mayGoElsewhere = attempt.hasAnother === true && pin.brokerName === undefined;
         const hasRoute = attempt.route !== undefined;
-        const pauseMs = tries.pauseAfter(error, { mayGoElsewhere, hasRoute });
+        const pauseMs = retries.pauseAfter(error, { mayGoElsewhere, hasRoute });
         // The broker may have moved. If there is no answer, the old route is used.
-        const refreshed = unlessRefused(this.#session.routes.refresh(parcel.topic));
+        const refreshed = unlessRefused(this.#session.routes.refresh(payload.topic));
         if (!mayGoElsewhere) await (pauseMs > 0 ? sleep(clock, pauseMs, signal) : refreshed);
       }
     }
   }
 
   async #try(attempt: Attempt): Promise<SendResult> {
-    const { parcel, options, tries, tried, holder } = attempt;
-    const route = await this.#route(parcel.topic);
+    const { payload, options, retries, tried, pin } = attempt;
+    const route = await this.#route(payload.topic);
     attempt.route = route;
-    holder.noteRoute(route);
-    const queue = options.queue ?? this.#requireQueue(route, tried, holder.name);
+    pin.noteRoute(route);
+    const queue = options.queue ?? this.#requireQueue(route, tried, pin.brokerName);
     attempt.queue = queue;
     tried.add(queue.brokerName);
-    const isBound = options.queue !== undefined || holder.name !== undefined;
-    attempt.hasAnother = !isBound && !tries.isLast && this.#hasAnother(route, tried);
+    const isBound = options.queue !== undefined || pin.brokerName !== undefined;
+    attempt.hasAnother = !isBound && !retries.isLast && this.#hasAnother(route, tried);
     const address = this.#requireMaster(route, queue);
-    const mayGoOn = attempt.hasAnother || (holder.isIdempotent && !tries.isLast);
-    const timeoutMs = mayGoOn ? tries.leftMs / 2 : tries.leftMs;
-    return this.#post(parcel, queue, { address, timeoutMs, signal: options.signal });
+    const mayGoOn = attempt.hasAnother || (pin.isIdempotent && !retries.isLast);
+    const timeoutMs = mayGoOn ? retries.leftMs / 2 : retries.leftMs;
+    return this.#sendTo(payload, queue, { address, timeoutMs, signal: options.signal });
   }
 
-  async #post(
-    parcel: Parcel,
+  async #sendTo(
+    payload: SendPayload,
     queue: MessageQueue,
     to: {
       readonly address: string;
@@ -236,18 +239,18 @@ export class Producer implements AsyncDisposable {
     },
   ): Promise<SendResult> {
     const { address, ...limits } = to;
-    const row = parcel.isBatch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2;
+    const row = payload.isBatch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2;
     const call = this.#session.remoting.request(address, row, {
-      header: this.#header(parcel, queue),
-      body: parcel.body,
+      header: this.#header(payload, queue),
+      body: payload.body,
       outcomes: [...statuses.keys()],
-      what: `send to "${parcel.topic}"`,
+      what: `send to "${payload.topic}"`,
       ...limits,
     });
-    return resultOf(await this.#doubtful.during(address, call), parcel, queue);
+    return resultOf(await this.#faults.trackCall(address, call), payload, queue);
   }
 
-  #header({ topic, properties, sysFlag, flag, isBatch }: Parcel, queue: MessageQueue) {
+  #header({ topic, properties, sysFlag, flag, isBatch }: SendPayload, queue: MessageQueue) {
     return {
       producerGroup: this.#group,
       topic,
@@ -283,32 +286,32 @@ export class Producer implements AsyncDisposable {
     return route;
   }
 
-  /** `holder`: the only broker group that comes into question, if any does. */
-  #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, holder?: string): MessageQueue {
+  /** `pin`: the only broker group that may get the message, if there is such a group. */
+  #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
     const queues = publishQueues(route).filter(
-      ({ brokerName }) => holder === undefined || brokerName === holder,
+      ({ brokerName }) => pin === undefined || brokerName === pin,
     );
-    const chosen = this.#choice.choose(queues, tried, this.#doubtfulIn(route));
+    const chosen = this.#choice.choose(queues, tried, this.#faultyIn(route));
     if (chosen !== undefined) return chosen;
     const { topic } = route;
-    const group = holder ?? findGroupWithoutMaster(route);
+    const group = pin ?? findGroupWithoutMaster(route);
     if (group !== undefined) throw noMaster(topic, group);
     throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
   }
 
   /** Whether another broker, not tried yet, is likely to take the message. */
   #hasAnother(route: TopicRoute, tried: ReadonlySet<string>): boolean {
-    const doubtful = this.#doubtfulIn(route);
+    const faulty = this.#faultyIn(route);
     return publishQueues(route).some(
-      ({ brokerName }) => !tried.has(brokerName) && !doubtful.has(brokerName),
+      ({ brokerName }) => !tried.has(brokerName) && !faulty.has(brokerName),
     );
   }
 
-  #doubtfulIn({ brokers }: TopicRoute): ReadonlySet<string> {
+  #faultyIn({ brokers }: TopicRoute): ReadonlySet<string> {
     const names = new Set<string>();
     for (const { brokerName, addresses } of brokers) {
       const master = addresses.get(MASTER_ID);
-      if (master !== undefined && this.#doubtful.has(master)) names.add(brokerName);
+      if (master !== undefined && this.#faults.isFaulty(master)) names.add(brokerName);
     }
     return names;
   }
@@ -321,9 +324,9 @@ export class Producer implements AsyncDisposable {
 
   /** Whether the broker answers. If it does not, its group may have another master by now. */
   async #answers(address: string): Promise<boolean> {
-    const isThere = await this.#session.answers(address);
-    if (!isThere) this.#session.routes.refreshAllWith(address);
-    return isThere;
+    const isAlive = await this.#session.answers(address);
+    if (!isAlive) this.#session.routes.refreshAllWith(address);
+    return isAlive;
   }
 }
 
@@ -343,7 +346,7 @@ function resultOf(
     transactionId?: string | undefined;
     recallHandle?: string | undefined;
   }>,
-  { topic, messageId }: Parcel,
+  { topic, messageId }: SendPayload,
   { brokerName }: MessageQueue,
 ): SendResult {
   return {

@@ -52,7 +52,10 @@ export function routeOf(topic: string, data: TopicRouteData): TopicRoute {
   };
 }
 
-/** The queues of each broker. While a queue moves, two claim it: the one that learnt last is right. */
+/**
+ * The logical queues of each broker. While a queue moves, two brokers claim it: the newer claim
+ * wins.
+ */
 function logicalQueues(
   mappings: ReadonlyMap<string, TopicQueueMappingInfo>,
 ): ReadonlyMap<string, readonly number[]> {
@@ -78,8 +81,8 @@ export function publishQueues(route: TopicRoute): MessageQueue[] {
     .flatMap((data) => queuesOf(topic, data, data.writeQueues));
 }
 
-/** The broker group for a message with this id: the same one while the topic is on the same groups. */
-export function homeOf({ queues }: TopicRoute, id: string): string | undefined {
+/** The broker group for a message id. It stays the same while the topic is on the same groups. */
+export function brokerForId({ queues }: TopicRoute, id: string): string | undefined {
   const names = byBrokerName(queues.filter(isWritable)).map(({ brokerName }) => brokerName);
   const bytes = Buffer.from(id);
   return names[crc32(bytes, 0, bytes.length) % names.length];
@@ -92,7 +95,10 @@ export function findGroupWithoutMaster(route: TopicRoute): string | undefined {
   })?.brokerName;
 }
 
-/** The broker groups that had a master `before` and have none now; in a first route, all without. */
+/**
+ * The broker groups that had a master `before` and have none now. Without `before`, all groups that
+ * have no master.
+ */
 export function groupsThatLostMaster(now: TopicRoute, before: TopicRoute | undefined): string[] {
   return (before ?? now).brokers
     .map(({ brokerName }) => brokerName)

@@ -79,8 +79,8 @@ export class Routes {
   }
 
   /**
-   * Looks the route up ever less often until the groups have a master again. Ends when the pauses
-   * are as long as those of the regular lookups: then a master is not expected soon.
+   * Refreshes the route at growing intervals until the groups have a master again. Stops when the
+   * interval reaches that of the regular lookups, because a master is then not expected soon.
    */
   async #awaitMasters(topic: string, groups: readonly string[]): Promise<void> {
     const { signal } = this.#end;

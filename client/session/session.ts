@@ -80,7 +80,7 @@ export class Session {
 
   /** Sends a heartbeat to every broker in use. Unreachable brokers get the next one. */
   async heartbeat(): Promise<void> {
-    const beat = this.#beat();
+    const beat = this.#heartbeatData();
     if (beat === undefined) return;
     const calls = [...this.#brokers(beat.isConsumer)].map((address) =>
       this.remoting.request(address, brokerRequests.HEART_BEAT, beat.request),
@@ -90,7 +90,7 @@ export class Session {
 
   /** Whether the broker at `address` answers a heartbeat, even with a refusal. */
   async answers(address: string): Promise<boolean> {
-    const request = { ...this.#beat()?.request, timeoutMs: ANSWER_TIMEOUT_MS };
+    const request = { ...this.#heartbeatData()?.request, timeoutMs: ANSWER_TIMEOUT_MS };
     try {
       await this.remoting.request(address, brokerRequests.HEART_BEAT, { header: {}, ...request });
       return true;
@@ -128,7 +128,7 @@ export class Session {
   }
 
   /** The content of a heartbeat; undefined for clients that are in no group. */
-  #beat() {
+  #heartbeatData() {
     if (this.#parts.membership === undefined) return undefined;
     const content = {
       clientID: this.clientId,

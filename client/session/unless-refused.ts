@@ -1,5 +1,5 @@
 /**
- * For calls that are repeated later anyway: expected errors become undefined. A bug is thrown on
+ * For calls that are repeated later anyway: turns expected errors into undefined. A bug is rethrown
  * and ends the process.
  */
 import { Failure, MalformedFrame } from '../../protocol/mod.ts';
@@ -10,12 +10,12 @@ export async function unlessRefused<T>(work: Promise<T>): Promise<T | undefined>
   try {
     return await work;
   } catch (error) {
-    if (isOfTheWorld(error)) return undefined;
+    if (isExpected(error)) return undefined;
     throw error;
   }
 }
 
-function isOfTheWorld(error: unknown): boolean {
+function isExpected(error: unknown): boolean {
   return [NetworkError, RemoteRefusal, Failure, MalformedFrame].some(
     (kind) => error instanceof kind,
   );

@@ -1,5 +1,5 @@
 /** The request that changes a topic from its current settings to the wanted ones. Pure. */
-import type { TopicDetails, TopicWish } from '../../client/mod.ts';
+import type { TopicDetails, TopicUpdate } from '../../client/mod.ts';
 import type { TopicSettings } from './cluster-access.ts';
 
 /**
@@ -10,7 +10,7 @@ const FIXED = ['queue.type', 'cleanup.policy'];
 /**
  * Attributes that differ are set, superfluous ones are removed, and unchanged ones are left out.
  */
-export function topicRequest(topic: TopicSettings, before: TopicDetails | undefined): TopicWish {
+export function topicRequest(topic: TopicSettings, before: TopicDetails | undefined): TopicUpdate {
   const current = before?.attributes ?? new Map<string, string>();
   const set = Object.entries(topic.attributes).filter(([name, value]) => {
     return current.get(name) !== value;

@@ -9,7 +9,7 @@ import {
 
 const COMPRESS_BYTES_MIN = 4096;
 
-export interface Parcel {
+export interface SendPayload {
   readonly topic: string;
   readonly messageId: string;
   readonly body: Buffer;
@@ -17,24 +17,24 @@ export interface Parcel {
   readonly sysFlag: number;
   readonly flag: number;
   readonly isBatch: boolean;
-  /** The id that the application gave: it may send the same again without knowing of this send. */
+  /** The id that the application chose. It may use the id again, not knowing of this send. */
   readonly givenId: string | undefined;
 }
 
 /** Throws a `Failure` if no broker would accept the message. */
-export function parcelOf(message: OutgoingMessage, options: EncodingOptions): Parcel {
+export function payloadOf(message: OutgoingMessage, options: EncodingOptions): SendPayload {
   const encoded = encodeMessage(message, options);
   const { topic, flag = 0, messageId: givenId } = message;
-  const parcel = { ...encoded, topic, flag, isBatch: false, givenId };
-  if (encoded.body.length < COMPRESS_BYTES_MIN) return { ...parcel, sysFlag: 0 };
-  return { ...parcel, ...compress(encoded.body) };
+  const payload = { ...encoded, topic, flag, isBatch: false, givenId };
+  if (encoded.body.length < COMPRESS_BYTES_MIN) return { ...payload, sysFlag: 0 };
+  return { ...payload, ...compress(encoded.body) };
 }
 
 /** Throws a `Failure` if the messages cannot form one batch. */
-export function batchParcelOf(
+export function batchPayloadOf(
   messages: readonly OutgoingMessage[],
   options: EncodingOptions,
-): Parcel {
+): SendPayload {
   const [first] = messages;
   if (first === undefined) throw new Failure('IllegalMessage', 'Cannot send a batch of nothing');
   const items = messages.map((message) => {

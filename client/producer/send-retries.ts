@@ -1,9 +1,10 @@
 /**
- * The tries of one send: whether another one follows an error, and when.
+ * The retry policy of one send: whether an error is followed by another try, and when.
  *
- * A message that could not leave, because its broker is not running or the group has no master, does
- * not use up a try. If there is no other broker, it waits a little longer each time, until the send
- * times out. Without a route it does not wait: the name server's address may be wrong.
+ * A message that could not be sent at all, because its broker is not running or the group has no
+ * master, does not use up a try. If there is no other broker, the send waits a little longer each
+ * time, until it times out. Without a route it does not wait, because the name server's address may
+ * be wrong.
  */
 import { Failure, type FailureName, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
@@ -24,39 +25,39 @@ const retriable: ReadonlySet<number> = new Set([
   responseCodes.GO_AWAY,
 ]);
 
-/** Errors of this client which say that the message has not left. */
+/** Errors of this client which prove that the message was not sent. */
 const unsent: ReadonlySet<string> = new Set<NetworkErrorCode | FailureName>([
   'Refused',
   'UnknownHost',
   'ServiceNotAvailable',
 ]);
 
-export interface TriesOptions {
-  /** Maximum number of times that the message leaves. */
+export interface SendRetriesOptions {
+  /** Maximum number of times that the message is sent. */
   readonly triesMax: number;
   readonly timeoutMs: number;
 }
 
-export interface Situation {
-  /** Whether it is known where the topic is. */
+export interface RetryContext {
+  /** Whether the route of the topic is known. */
   readonly hasRoute: boolean;
   /** Whether there is another broker to try. */
   readonly mayGoElsewhere: boolean;
 }
 
-export class Tries {
+export class SendRetries {
   readonly #clock: Clock;
   readonly #endMs: number;
   readonly #errors: unknown[] = [];
   #left: number;
 
-  constructor(clock: Clock, { triesMax, timeoutMs }: TriesOptions) {
+  constructor(clock: Clock, { triesMax, timeoutMs }: SendRetriesOptions) {
     this.#clock = clock;
     this.#endMs = clock.monotonicMs() + timeoutMs;
     this.#left = triesMax;
   }
 
-  /** Whether this try is the last one if the message leaves. */
+  /** Whether this try is the last one, provided that the message is sent. */
   get isLast(): boolean {
     return this.#left <= 1;
   }
@@ -66,8 +67,8 @@ export class Tries {
     return Math.max(1, this.#endMs - this.#clock.monotonicMs());
   }
 
-  /** Returns the pause before the next try. If there is none, throws what the send fails with. */
-  pauseAfter(error: unknown, { hasRoute, mayGoElsewhere }: Situation): number {
+  /** Returns the pause before the next try. If no try is left, throws the error of the send. */
+  pauseAfter(error: unknown, { hasRoute, mayGoElsewhere }: RetryContext): number {
     this.#errors.push(error);
     const isUsedUp = !hasRoute || !isUnsent(error);
     if (isUsedUp) this.#left--;
@@ -75,7 +76,7 @@ export class Tries {
     const pauseMs = isUsedUp || mayGoElsewhere ? 0 : longestMs;
     const isInTime = this.#clock.monotonicMs() + pauseMs < this.#endMs;
     if (this.#left > 0 && isInTime && isRetriable(error)) return pauseMs;
-    throw becauseOf(error, this.#errors);
+    throw withEarlierCause(error, this.#errors);
   }
 }
 
@@ -95,8 +96,8 @@ function isRetriable(error: unknown): boolean {
   return isRefusal && retriable.has(error.code);
 }
 
-/** That no broker is left says little, so an earlier error of a broker becomes the cause. */
-function becauseOf(last: unknown, errors: readonly unknown[]): unknown {
+/** The error "no broker is left" explains little, so a broker's earlier error becomes its cause. */
+function withEarlierCause(last: unknown, errors: readonly unknown[]): unknown {
   const cause = errors.find((error) => !(error instanceof Failure));
   if (!(last instanceof Failure) || cause === undefined) return last;
   return new Failure(last.name, last.message, { cause });

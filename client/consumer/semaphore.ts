@@ -1,5 +1,5 @@
 /** Lets at most `count` tasks run at the same time; the others wait in order. */
-export class Slots {
+export class Semaphore {
   readonly #waiting: (() => void)[] = [];
   #free: number;
 

@@ -17,6 +17,6 @@ export function withRuntime<T extends { readonly log?: Log }>(
 }
 
 /** A `Runtime` whose clients connect by TLS, whatever their options say. */
-export function byTls(runtime: Runtime, options: TlsOptions): Runtime {
+export function withTls(runtime: Runtime, options: TlsOptions): Runtime {
   return overTls(runtime, clientTls(options));
 }

@@ -1,16 +1,16 @@
-/** What `BrokerInspector` returns, and how it is derived from the answers of brokers. */
+/** The result types of `BrokerInspector`, and their conversion from the answers of brokers. */
 import type { ConsumerRunningInfo, HaRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
 
-/** A queue in the hands of a member. Times are 0 for never. */
-export interface HeldQueue extends MessageQueue {
+/** A queue that is assigned to a member. Times are 0 for never. */
+export interface AssignedQueue extends MessageQueue {
   /** Messages that the member has fetched and not finished. */
   readonly unfinished: number;
   readonly lastConsumeTimestamp: number;
 }
 
-/** The work of a member in one topic, over the last minute. */
-export interface TopicWork {
+/** The statistics of a member for one topic, over the last minute. */
+export interface TopicConsumeStats {
   readonly topic: string;
   readonly consumedPerSecond: number;
   readonly failedPerSecond: number;
@@ -22,9 +22,9 @@ export interface TopicWork {
 
 export interface MemberState {
   readonly startTimestamp: number;
-  readonly queues: readonly HeldQueue[];
+  readonly queues: readonly AssignedQueue[];
   /** Empty if it does not count its work. */
-  readonly work: readonly TopicWork[];
+  readonly work: readonly TopicConsumeStats[];
   /** The stacks of its threads, if they were asked for and it has some. */
   readonly stacks: string | undefined;
 }
@@ -32,7 +32,7 @@ export interface MemberState {
 export interface Rates {
   /** Over the last minute. */
   readonly perSecond: number;
-  /** Of a younger broker, since its start. */
+  /** Since the broker's start, if that was less than a day ago. */
   readonly lastDay: number;
 }
 
@@ -44,9 +44,9 @@ export interface ReplicaState {
 
 export interface Replication {
   readonly isMaster: boolean;
-  /** Of a master. */
+  /** Only for a master. */
   readonly replicas: readonly ReplicaState[];
-  /** Of a replica that follows one. */
+  /** Only for a replica that follows a master. */
   readonly master: string | undefined;
   /** End of the log. */
   readonly logEnd: number;

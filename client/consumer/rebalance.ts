@@ -1,0 +1,113 @@
+/**
+ * Rebalance: keeps one `QueueConsumer` running for each queue that belongs to this member. For each
+ * topic it asks a broker for the members of the group, computes its own share of the queues as
+ * every other member does, stops the queues that it has lost and starts the new ones.
+ *
+ * Invariant: one rebalance runs at a time. Requests during a run cause one more run.
+ */
+import { consumerIdList } from '../../protocol/bodies/mod.ts';
+import { averageShare, brokerRequests, responseCodes } from '../../protocol/mod.ts';
+import { type MessageQueue, showQueue } from '../messages/message.ts';
+import { subscribeQueues, type TopicRoute } from '../session/route.ts';
+import type { Session } from '../session/session.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+import type { QueueConsumer } from './queue-consumer.ts';
+import type { Subscription } from './subscription.ts';
+
+const { GET_CONSUMER_LIST_BY_GROUP } = brokerRequests;
+
+export interface RebalancerParts {
+  readonly session: Session;
+  readonly group: string;
+  readonly subscriptions: readonly Subscription[];
+  /** Whether this member consumes every queue, whatever other members there are. */
+  readonly isBroadcasting: boolean;
+  /** Once it is aborted, no rebalance and no queue is started. */
+  readonly signal: AbortSignal;
+  readonly startQueue: (subscription: Subscription, queue: MessageQueue) => QueueConsumer;
+}
+
+export class Rebalancer {
+  readonly #parts: RebalancerParts;
+  readonly #queues = new Map<string, QueueConsumer>();
+  #running: Promise<void> | undefined;
+  #isRequested = false;
+
+  constructor(parts: RebalancerParts) {
+    this.#parts = parts;
+  }
+
+  /** The consumers of the queues that are assigned to this member. */
+  get queues(): QueueConsumer[] {
+    return [...this.#queues.values()];
+  }
+
+  async rebalance(): Promise<void> {
+    this.#isRequested = true;
+    this.#running ??= this.#runWhileRequested().finally(() => {
+      this.#running = undefined;
+    });
+    await this.#running;
+  }
+
+  /** Waits for a running rebalance, then stops all queues. Abort the signal first. */
+  async stop(): Promise<void> {
+    await this.#running;
+    await Promise.all(this.queues.map((queue) => queue.stop()));
+  }
+
+  async #runWhileRequested(): Promise<void> {
+    const { signal, subscriptions } = this.#parts;
+    while (this.#isRequested && !signal.aborted) {
+      this.#isRequested = false;
+      for (const subscription of subscriptions) {
+        // If the brokers of a topic do not answer, this member keeps its queues of the topic.
+        const queues = await unlessRefused(this.#findShare(subscription.topic));
+        if (queues !== undefined) await this.#assign(subscription, queues);
+      }
+    }
+  }
+
+  /** This member's queues of a topic; undefined if nothing is known and nothing should change. */
+  async #findShare(topic: string): Promise<MessageQueue[] | undefined> {
+    const { isBroadcasting, session } = this.#parts;
+    const route = await session.routes.find(topic);
+    if (route === undefined) return undefined;
+    const queues = subscribeQueues(route);
+    if (isBroadcasting) return queues;
+    const members = await this.#listMembers(route);
+    if (!members.includes(session.clientId)) {
+      // The brokers do not know this member yet, or have forgotten it.
+      await session.heartbeat();
+      return averageShare(queues, await this.#listMembers(route), session.clientId);
+    }
+    return averageShare(queues, members, session.clientId);
+  }
+
+  /** The ids of the group's members, from a random broker of the topic; empty if it refuses. */
+  async #listMembers({ brokers }: TopicRoute): Promise<string[]> {
+    const { group, session } = this.#parts;
+    const addresses = brokers.flatMap((broker) => [...broker.addresses.values()]);
+    const address = addresses[session.runtime.random.below(Math.max(1, addresses.length))] ?? '';
+    const reply = await session.remoting.request(address, GET_CONSUMER_LIST_BY_GROUP, {
+      header: { consumerGroup: group },
+      outcomes: [responseCodes.SYSTEM_ERROR],
+      what: `list the members of "${group}"`,
+    });
+    return reply.code === 0 ? [...consumerIdList.decode(reply.body).consumerIdList] : [];
+  }
+
+  async #assign(subscription: Subscription, queues: readonly MessageQueue[]): Promise<void> {
+    const { signal, startQueue } = this.#parts;
+    const wanted = new Map(queues.map((queue) => [showQueue(queue), queue]));
+    const lost = [...this.#queues].filter(([name, { queue }]) => {
+      return queue.topic === subscription.topic && !wanted.has(name);
+    });
+    for (const [name] of lost) this.#queues.delete(name);
+    await Promise.all(lost.map(([, queue]) => queue.stop()));
+    if (signal.aborted) return;
+    for (const [name, queue] of wanted) {
+      if (!this.#queues.has(name)) this.#queues.set(name, startQueue(subscription, queue));
+    }
+  }
+}

@@ -1,0 +1,27 @@
+/**
+ * Earlier names of exports, kept so that programs which use them still compile and run. Deprecated
+ * options and methods stand beside their replacements.
+ */
+import type { OffsetRange } from './admin/broker-inspector.ts';
+import type { TopicUpdate } from './admin/direct-admin.ts';
+import type { AssignedQueue, TopicConsumeStats } from './admin/inspector-answers.ts';
+import type { ConsumeStartedRecord } from './messages/trace-records.ts';
+import { withTls } from './session/start-arguments.ts';
+
+/** @deprecated Use `withTls`. */
+export const byTls = withTls;
+
+/** @deprecated Use `ConsumeStartedRecord`. */
+export type BegunRecord = ConsumeStartedRecord;
+
+/** @deprecated Use `AssignedQueue`. */
+export type HeldQueue = AssignedQueue;
+
+/** @deprecated Use `OffsetRange`. */
+export type Stretch = OffsetRange;
+
+/** @deprecated Use `TopicUpdate`. */
+export type TopicWish = TopicUpdate;
+
+/** @deprecated Use `TopicConsumeStats`. */
+export type TopicWork = TopicConsumeStats;

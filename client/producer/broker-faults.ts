@@ -1,0 +1,119 @@
+/**
+ * Tracks the brokers that sends should avoid: brokers that could not be reached, until they answer
+ * again, and brokers that have running calls and have not answered for a while. An unreachable
+ * broker is probed with a separate request, so that no message has to be risked on it.
+ *
+ * Bound: the brokers to which calls failed. A broker that is in no route any more is forgotten.
+ */
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
+
+/** Longer than a healthy broker takes to answer, but shorter than a sender wants to wait. */
+const SILENCE_MS = 500;
+const PAUSE_MS_MIN = 100;
+const PAUSE_MS_MAX = 1_000;
+
+export interface BrokerProbe {
+  /** Whether a route has a broker at `address`. */
+  isWanted(address: string): boolean;
+  /** Sends any request to the broker; returns whether it answers. */
+  answers(address: string): Promise<boolean>;
+}
+
+/** The running calls to one broker. */
+interface OpenCalls {
+  count: number;
+  /** When the broker last answered, or was first asked if it has not answered yet. */
+  lastAnswerMs: number;
+}
+
+export class BrokerFaults {
+  readonly #clock: Clock;
+  readonly #probe: BrokerProbe;
+  readonly #openCalls = new Map<string, OpenCalls>();
+  /** Unreachable brokers, with the timer of the next check. */
+  readonly #unreachable = new Map<string, Timer>();
+  #isClosed = false;
+
+  constructor(clock: Clock, probe: BrokerProbe) {
+    this.#clock = clock;
+    this.#probe = probe;
+  }
+
+  isFaulty(address: string): boolean {
+    if (this.#unreachable.has(address)) return true;
+    const open = this.#openCalls.get(address);
+    return open !== undefined && this.#clock.monotonicMs() - open.lastAnswerMs > SILENCE_MS;
+  }
+
+  /** Resolves and rejects like `call`, and records whether the broker answered. */
+  async trackCall<T>(address: string, call: Promise<T>): Promise<T> {
+    const open = this.#openCalls.get(address) ?? {
+      count: 0,
+      lastAnswerMs: this.#clock.monotonicMs(),
+    };
+    this.#openCalls.set(address, open);
+    open.count++;
+    try {
+      const result = await call;
+      this.#onAnswer(address, open);
+      return result;
+    } catch (error) {
+      if (error instanceof RemoteRefusal) this.#onAnswer(address, open);
+      this.#onError(address, error);
+      throw error;
+    } finally {
+      open.count--;
+      if (open.count === 0) this.#openCalls.delete(address);
+    }
+  }
+
+  /** The same for oneway requests, whose success does not prove that the broker is alive. */
+  async trackOneway(address: string, sending: Promise<void>): Promise<void> {
+    try {
+      await sending;
+    } catch (error) {
+      this.#onError(address, error);
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const timer of this.#unreachable.values()) timer.cancel();
+    this.#unreachable.clear();
+  }
+
+  #onAnswer(address: string, open: OpenCalls): void {
+    open.lastAnswerMs = this.#clock.monotonicMs();
+    this.#markReachable(address);
+  }
+
+  #markReachable(address: string): void {
+    this.#unreachable.get(address)?.cancel();
+    this.#unreachable.delete(address);
+  }
+
+  #onError(address: string, error: unknown): void {
+    if (error instanceof NetworkError) this.#markUnreachable(address, PAUSE_MS_MIN);
+  }
+
+  #markUnreachable(address: string, pauseMs: number): void {
+    if (this.#isClosed || this.#unreachable.has(address)) return;
+    const timer = this.#clock.after(pauseMs, () => void this.#probeAgain(address, pauseMs));
+    this.#unreachable.set(address, timer);
+  }
+
+  async #probeAgain(address: string, pauseMs: number): Promise<void> {
+    if (!this.#probe.isWanted(address)) {
+      this.#markReachable(address);
+      return;
+    }
+    const timer = this.#unreachable.get(address);
+    const isAlive = await this.#probe.answers(address);
+    // Meanwhile a message may have been accepted, and another one may have failed.
+    if (this.#unreachable.get(address) !== timer) return;
+    this.#markReachable(address);
+    if (!isAlive) this.#markUnreachable(address, Math.min(pauseMs * 2, PAUSE_MS_MAX));
+  }
+}

@@ -1,14 +1,18 @@
 /**
- * The components of a broker: tables, store and the parts that use them, connected but not yet
- * started. Only this file and `main.ts` see all of them; each part receives only what it needs.
+ * Creates the parts of a broker and connects them, but does not start them. Only the files that
+ * combine parts see `BrokerParts`; each part gets its dependencies by name (`tools/tidy/bags.ts`).
+ *
+ * Where a lower part must call a higher one, it gets a function, and its interface calls that a port.
  */
 import { type MetricsRegistry, meter } from '../metrics/mod.ts';
-import { parseIp } from '../protocol/mod.ts';
-import type { Address, Runtime } from '../runtime/mod.ts';
+import { type Host, parseIp } from '../protocol/mod.ts';
+import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore } from '../store/mod.ts';
 import { Statistics } from './admin/statistics.ts';
 import { totals } from './admin/totals.ts';
+import type { ClientParts } from './clients/client-handlers.ts';
 import { Consumers } from './clients/consumers.ts';
+import { DeliveryCounts } from './clients/delivery-counts.ts';
 import { MemberNotices } from './clients/member-notices.ts';
 import { Producers } from './clients/producers.ts';
 import { QueueLocks } from './clients/queue-locks.ts';
@@ -19,33 +23,34 @@ import { parseDelayLevels } from './delays/delay-levels.ts';
 import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayService } from './delays/delay-service.ts';
 import { DelayTopic } from './delays/delay-topic.ts';
-import { Membership, type MembershipParts } from './failover/membership.ts';
+import type { MembershipPorts } from './failover/membership.ts';
 import { Repeats } from './idempotence/repeats.ts';
 import { sizesOf } from './message-sizes.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { Metadata } from './metadata/metadata.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
+import { OtherBrokers } from './other-brokers.ts';
 import { OrderTable } from './pop/order-table.ts';
 import { PopService } from './pop/pop-service.ts';
 import { ColdReads } from './pulling/cold-reads.ts';
 import { KnownTerms } from './pulling/known-terms.ts';
 import { LongPolling } from './pulling/long-polling.ts';
-import { PullCounts } from './pulling/pull-counts.ts';
-import { Replication } from './replication/replication.ts';
+import type { PullHandlerParts } from './pulling/pull-request.ts';
+import type { CopiedTables } from './replication/metadata-copy.ts';
+import type { Replication } from './replication/replication.ts';
+import { type ReplicaGroup, type ReplicationMode, replicationModeOf } from './replication-mode.ts';
 import { timePulls, timeSends } from './request-times.ts';
-import { BrokerRole } from './role.ts';
-import { Admission } from './sending/admission.ts';
 import { BornHosts } from './sending/born-hosts.ts';
+import type { SendingParts } from './sending/parts.ts';
 import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
-import { OtherBrokers } from './static-topics/other-brokers.ts';
 import { QueueMappings } from './static-topics/queue-mappings.ts';
 import { storeOptions } from './store-options.ts';
+import { Admission } from './storing/admission.ts';
 import { Intake } from './storing/intake.ts';
 import { SendAnswer } from './storing/send-answer.ts';
 import { SendCounts } from './storing/send-counts.ts';
-import { findMessage } from './storing/store-message.ts';
 import { TimerCounts } from './timers/timer-counts.ts';
 import { TimerTopic } from './timers/timer-topic.ts';
 import { Timers } from './timers/timers.ts';
@@ -58,74 +63,79 @@ export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
 
 export interface PartsOptions {
   readonly registry: MetricsRegistry;
-  /** Requests the end-of-turn work of this turn. */
+  /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
-  /** A controller has given this broker its role. */
-  readonly onAssigned: () => void;
-  /** A controller has named another master. */
-  readonly onMaster: () => void;
-  /** Neither the controllers nor the other brokers of the group can be reached. */
-  readonly onCutOff: () => void;
+  readonly membershipPorts: MembershipPorts;
+}
+
+/** What exists before the first part. */
+interface Base {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly metrics: BrokerMeter;
+  readonly schedule: () => void;
+}
+
+type Tables = ReturnType<typeof openTables>;
+
+interface Storing {
+  readonly admission: Admission;
+  readonly answer: SendAnswer;
+  readonly sent: SendCounts;
+  readonly intake: Intake;
+}
+
+/** What the parts that serve requests are built on. */
+interface Core {
+  readonly tables: Tables;
+  readonly group: ReplicaGroup;
+  readonly storing: Storing;
+  /** Undefined if timed messages are switched off. */
+  readonly timers: Timers | undefined;
+  readonly clients: ClientParts;
+  readonly delivered: DeliveryCounts;
+  readonly otherBrokers: OtherBrokers;
 }
 
 /** Opens the store and loads the saved tables. */
 export async function openParts(runtime: Runtime, config: BrokerConfig, options: PartsOptions) {
-  const storeHost = { address: parseIp(config.storeHostAddress), port: config.listenPort };
+  const { clock, disk } = runtime;
+  const { registry, schedule, membershipPorts } = options;
+  const mode = replicationModeOf(config);
   const store = await MessageStore.open(
     runtime,
-    storeOptions(config, storeHost, runtime.disk.memoryBytes),
+    storeOptions(config, storeHostOf(config), disk.memoryBytes, mode.confirmBy),
   );
   try {
-    const stored = storedParts(runtime, config, store, options);
-    const { replication, timers } = stored;
-    const parts = {
-      ...stored,
-      timerTopic: new TimerTopic({ ...stored, clock: runtime.clock, config }),
-      ...clientParts(runtime, config, stored),
-      others: new OtherBrokers(runtime, config),
+    const metrics: BrokerMeter = registry.add(meter(brokerMetrics));
+    const base = { runtime, config, store, metrics, schedule };
+    const core = createCore(base, mode, membershipPorts);
+    const { tables, group, storing, clients, delivered, otherBrokers } = core;
+    const { topics, timerCounts } = tables;
+    const counted = { config, topics, sent: storing.sent, delivered, timerCounts };
+    const delivery = createDelivery(base, core);
+    keepLogFor(store, group, delivery);
+    runWithRole(group, delivery);
+    return {
       runtime,
-      clock: runtime.clock,
-      random: runtime.random,
       config,
       store,
-      registry: options.registry,
-      address: { host: config.brokerIP1, port: config.listenPort } satisfies Address,
-      bootMs: runtime.clock.wallMs(),
-      repeats: new Repeats({ clock: runtime.clock, config, store }),
-    };
-    const delayService = new DelayService({ ...parts, log: runtime.log, progress: parts.delays });
-    const transactions = new Transactions({ ...parts, log: runtime.log, host: storeHost });
-    const lateMessages = new LateMessages({
-      ...parts,
-      log: runtime.log,
-      findMessage: (logOffset) => findMessage(store, logOffset),
-    });
-    const pop = new PopService({ ...parts, ...options, log: runtime.log, host: storeHost });
-    const users = {
-      'unacknowledged popped messages': pop,
-      'delayed messages': delayService,
-      'timed messages': timers,
-      'open transactions': transactions,
-      replicas: replication.replicas,
-    };
-    for (const [name, user] of Object.entries(users)) {
-      if (user !== undefined) store.keepFor({ name, neededFrom: () => user.neededFrom() });
-    }
-    const role = makeRole(config, store);
-    const services = [replication.replicas, delayService, timers, transactions, lateMessages, pop];
-    for (const service of services) if (service !== undefined) role.whileMaster(service);
-    role.whileSlave(replication.following);
-    return {
-      ...parts,
-      role,
-      membership: config.enableControllerMode
-        ? membershipOf({ ...parts, role }, options)
-        : undefined,
-      statistics: new Statistics(runtime.clock, (key) => totals(parts, key)),
-      delayService,
-      lateMessages,
-      transactions,
-      pop,
+      registry,
+      metrics,
+      address: addressOf(config),
+      bootMs: clock.wallMs(),
+      tables,
+      group,
+      storing,
+      clients,
+      delivered,
+      otherBrokers,
+      delivery,
+      sending: createSending(base, core),
+      pulling: createPulling(base, core),
+      statistics: new Statistics(clock, (key) => totals(counted, key)),
+      largeBodies: new LargeBodies(clock),
     };
   } catch (error) {
     await store.decline();
@@ -133,166 +143,265 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
   }
 }
 
-/** The tables, and what stores messages or copies them. Timers and replication need each other. */
-function storedParts(
-  runtime: Runtime,
-  config: BrokerConfig,
-  store: MessageStore,
-  options: PartsOptions,
-) {
-  const tables = openTables(runtime, config, store, options.schedule);
-  let timers: Timers | undefined;
-  const own = { runtime, config, store };
-  const replication = new Replication({ ...tables, ...options, ...own, timers: () => timers });
-  const sending = sendingParts(runtime, config, store, { ...options, replication });
-  timers = config.timerWheelEnable ? new Timers({ ...tables, ...sending, ...own }) : undefined;
-  return { ...tables, ...sending, replication, timers };
+function createCore(base: Base, mode: ReplicationMode, ports: MembershipPorts): Core {
+  const { runtime, config, store, metrics, schedule } = base;
+  const tables = openTables(base);
+  const { topics, mappings, groups, offsets, delays, modes, timerCounts } = tables;
+  const admission = new Admission(runtime.clock, config.startAcceptSendRequestTimeStamp);
+  // A circle: replication copies the progress of timers, which store through the intake, which waits
+  // for replication.
+  const copied: CopiedTables = {
+    topics,
+    mappings,
+    groups,
+    offsets,
+    delays,
+    modes,
+    timers: () => timers,
+  };
+  const group = mode.open(
+    { runtime, config, store, tables: copied, schedule },
+    { address: addressOf(config), admission, topics, ports },
+  );
+  const storing = createStoring(base, admission, group.replication);
+  const { intake } = storing;
+  const timers = config.timerWheelEnable
+    ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics })
+    : undefined;
+  return {
+    tables,
+    group,
+    storing,
+    timers,
+    clients: createClients(base, tables),
+    delivered: new DeliveryCounts(),
+    otherBrokers: new OtherBrokers(runtime, config),
+  };
 }
 
-function makeRole(config: BrokerConfig, store: MessageStore): BrokerRole {
-  const role = new BrokerRole(firstId(config));
-  role.onChange(() => store.fence(!role.isMaster));
-  store.fence(!role.isMaster);
-  if (config.enableControllerMode) {
-    showRole(config, role);
-    role.onChange(() => showRole(config, role));
-  }
-  return role;
-}
-
-/** Whoever reads the settings sees the role that controllers have decided, as in RocketMQ. */
-function showRole(config: BrokerConfig, { brokerId, isMaster }: BrokerRole): void {
-  const shown: Partial<BrokerConfig> = { brokerId, brokerRole: isMaster ? 'SYNC_MASTER' : 'SLAVE' };
-  Object.assign(config, shown);
-}
-
-/** With a controller, every broker begins as a slave. */
-function firstId({ brokerId, brokerRole, enableControllerMode }: BrokerConfig): number {
-  if (enableControllerMode) return 1;
-  return brokerRole === 'SLAVE' ? brokerId : 0;
-}
-
-function membershipOf(
-  parts: Omit<
-    MembershipParts,
-    'onAssigned' | 'onCutOff' | 'onElected' | 'onHandOver' | 'onInSync' | 'onMaster'
-  > & {
-    readonly admission: Admission;
-    readonly topics: Topics;
-  },
-  { onAssigned, onCutOff, onMaster }: PartsOptions,
-): Membership {
-  const { admission, config, runtime, store, topics } = parts;
-  return new Membership({
-    ...parts,
-    onAssigned,
-    onMaster,
-    onCutOff,
-    onElected: (epoch) => {
-      // The last copy of the old master's table may be older than its messages.
-      restoreTopics(topics, store, runtime.log);
-      topics.beginEpoch(epoch);
-    },
-    onHandOver: (isUnderWay) => admission.handOver(isUnderWay),
-    onInSync: (replicas) => admission.inSync(replicas, config.minInSyncReplicas),
-  });
-}
-
-/** The tables that are stored in the metadata files. */
-function openTables(
-  runtime: Runtime,
-  config: BrokerConfig,
-  store: MessageStore,
-  schedule: () => void,
-) {
-  const wallMs = (): number => runtime.clock.wallMs();
+/** The tables that are stored in the metadata files, and the topics in which messages wait. */
+function openTables({ runtime, config, store, schedule }: Base) {
+  const { clock, log } = runtime;
+  const wallMs = (): number => clock.wallMs();
   const topics = new Topics(wallMs, store);
   const mappings = new QueueMappings(wallMs, topics);
   const groups = new SubscriptionGroups(wallMs, () => config.autoCreateSubscriptionGroup);
   const offsets = new ConsumerOffsets(wallMs);
   const delays = new DelayProgress(wallMs);
   const timerCounts = new TimerCounts(wallMs);
-  const tables = {
+  const modes = new RequestModes();
+  const orders = new OrderTable();
+  const metadata = new Metadata(
+    { runtime, folder: `${config.storePathRootDir}/config`, schedule },
+    { topics, mappings, groups, offsets, delays, timerCounts, modes, orders },
+  );
+  metadata.load();
+  // Existing topics keep the settings of the operator.
+  const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
+  topics.putAll(missing);
+  if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
+  return {
     topics,
     mappings,
     groups,
     offsets,
     delays,
     timerCounts,
-    modes: new RequestModes(),
-    orders: new OrderTable(),
+    modes,
+    orders,
+    metadata,
+    delayTopic: new DelayTopic(topics, parseDelayLevels(config.messageDelayLevel)),
+    timerTopic: new TimerTopic({ clock, config, topics }),
   };
-  const metadata = new Metadata(
-    { runtime, folder: `${config.storePathRootDir}/config`, schedule },
-    tables,
-  );
-  metadata.load();
-  // Existing topics keep the settings of the operator.
-  const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
-  topics.putAll(missing);
-  if (!metadata.hasAllTopics) restoreTopics(topics, store, runtime.log);
-  const delayTopic = new DelayTopic(topics, parseDelayLevels(config.messageDelayLevel));
-  return { ...tables, metadata, delayTopic };
 }
 
-function sendingParts(
-  { clock, random }: Runtime,
-  config: BrokerConfig,
-  store: MessageStore,
-  { registry, replication, schedule }: PartsOptions & { readonly replication: Replication },
-) {
-  const metrics: BrokerMeter = registry.add(meter(brokerMetrics));
-  const address = parseIp(config.storeHostAddress);
+function createStoring(
+  { runtime, config, store, metrics, schedule }: Base,
+  admission: Admission,
+  replication: Replication,
+): Storing {
   const answer = new SendAnswer({
-    storeHost: hostBytes(address, config.listenPort),
+    storeHost: hostBytes(storeHostOf(config)),
     region: config.regionId,
     traceOn: config.traceOn,
   });
   const sent = new SendCounts((topic, arrival) => sizesOf(metrics, topic, arrival));
   const intake = new Intake({
-    clock,
+    clock: runtime.clock,
     log: store,
     answer,
     counts: sent,
     onAnswered: timeSends(metrics),
     waitsForSafety: config.flushDiskType === 'SYNC_FLUSH' || replication.isSync,
-    patience: () => replication.patience,
+    sendTimeout: () => replication.sendTimeout,
     schedule,
   });
+  return { admission, answer, sent, intake };
+}
+
+function createClients({ runtime: { clock }, config }: Base, tables: Tables): ClientParts {
+  const { topics, groups } = tables;
+  const notices = new MemberNotices({ clock, config, groups });
   return {
+    clock,
+    config,
+    topics,
+    groups,
+    consumers: new Consumers((group) => notices.changed(group)),
+    producers: new Producers(),
+    locks: new QueueLocks(clock),
+  };
+}
+
+type Delivery = ReturnType<typeof createDelivery>;
+
+/** The parts that hold messages back and deliver them later. They run on a master only. */
+function createDelivery({ runtime, config, store, metrics, schedule }: Base, core: Core) {
+  const { clock, log, random } = runtime;
+  const { timers, delivered, otherBrokers } = core;
+  const { topics, mappings, groups, offsets, orders, timerCounts } = core.tables;
+  const { delays: progress, delayTopic, timerTopic } = core.tables;
+  const { admission, answer, intake, sent } = core.storing;
+  const host = storeHostOf(config);
+  return {
+    timers,
+    delayService: new DelayService({
+      clock,
+      log,
+      store,
+      topics,
+      intake,
+      sent,
+      delayTopic,
+      progress,
+    }),
+    transactions: new Transactions({
+      clock,
+      random,
+      log,
+      config,
+      store,
+      topics,
+      offsets,
+      producers: core.clients.producers,
+      intake,
+      delayTopic,
+      timerTopic,
+      answer,
+      metrics,
+      host,
+    }),
+    lateMessages: new LateMessages({ clock, log, topics, mappings, otherBrokers, offsets, store }),
+    pop: new PopService({
+      clock,
+      log,
+      random,
+      config,
+      host,
+      store,
+      intake,
+      topics,
+      groups,
+      offsets,
+      orders,
+      timers,
+      timerCounts,
+      metrics,
+      admission,
+      delivered,
+      hasElections: core.group.replication.hasElections,
+      schedule,
+    }),
+  };
+}
+
+function createSending(base: Base, { tables, group, storing, clients }: Core): SendingParts {
+  const { runtime, config, store, metrics } = base;
+  const { clock, random } = runtime;
+  const { topics, groups, metadata, delayTopic, timerTopic } = tables;
+  const { admission, answer, intake } = storing;
+  return {
+    clock,
+    random,
+    config,
+    store,
     metrics,
+    topics,
+    groups,
+    metadata,
+    delayTopic,
+    timerTopic,
+    admission,
     answer,
-    sent,
-    pullTimes: timePulls(metrics),
     intake,
-    admission: new Admission(clock, config.startAcceptSendRequestTimeStamp),
+    role: group.role,
+    producers: clients.producers,
+    locks: clients.locks,
+    address: formatAddress(addressOf(config)),
+    repeats: new Repeats({ clock, config, store }),
     bornHosts: new BornHosts(),
-    uniqueKeys: new UniqueKeys({ clock, random }, address.subarray(-4)),
+    uniqueKeys: new UniqueKeys({ clock, random }, storeHostOf(config).address.subarray(-4)),
     extraProperties: extraProperties(config),
   };
 }
 
-/** The parts for clients, their waiting pulls and delivery counts. */
-function clientParts(
-  { clock }: Runtime,
-  config: BrokerConfig,
-  { groups }: { readonly groups: SubscriptionGroups },
-) {
-  const notices = new MemberNotices({ clock, config, groups });
+function createPulling(base: Base, core: Core): PullHandlerParts {
+  const { runtime, config, store, metrics } = base;
+  const { clock } = runtime;
+  const { topics, groups, offsets } = core.tables;
+  const { delivered, otherBrokers } = core;
   return {
-    consumers: new Consumers((group) => notices.changed(group)),
-    producers: new Producers(),
-    locks: new QueueLocks(clock),
+    clock,
+    config,
+    store,
+    topics,
+    groups,
+    offsets,
+    delivered,
+    otherBrokers,
+    role: core.group.role,
+    consumers: core.clients.consumers,
+    times: timePulls(metrics),
     polling: new LongPolling(clock, config.heldPullsMax),
-    delivered: new PullCounts(),
     coldReads: new ColdReads(clock, config),
     knownTerms: new KnownTerms(),
-    largeBodies: new LargeBodies(clock),
   };
 }
 
+/** Tells retention which parts still need old messages. */
+function keepLogFor(store: MessageStore, { replication }: ReplicaGroup, delivery: Delivery): void {
+  const users = {
+    'unacknowledged popped messages': delivery.pop,
+    'delayed messages': delivery.delayService,
+    'timed messages': delivery.timers,
+    'open transactions': delivery.transactions,
+    replicas: replication,
+  };
+  for (const [name, user] of Object.entries(users)) {
+    if (user !== undefined) store.keepFor({ name, neededFrom: () => user.neededFrom() });
+  }
+}
+
+/** They start in this order and stop in the reverse one: POP reads the state of the timers. */
+function runWithRole({ role, replication }: ReplicaGroup, delivery: Delivery): void {
+  const { delayService, timers, transactions, lateMessages, pop } = delivery;
+  const services = [replication.masterSide, delayService, timers, transactions, lateMessages, pop];
+  for (const service of services) if (service !== undefined) role.whileMaster(service);
+  role.whileSlave(replication.slaveSide);
+}
+
+/** The address at which clients reach this broker. */
+function addressOf({ brokerIP1, listenPort }: BrokerConfig): Address {
+  return { host: brokerIP1, port: listenPort };
+}
+
+/** The address that this broker writes into records and message ids. */
+function storeHostOf({ storeHostAddress, listenPort }: BrokerConfig): Host {
+  return { address: parseIp(storeHostAddress), port: listenPort };
+}
+
 /** Encodes an address: four or sixteen bytes for the host, four for the port. */
-function hostBytes(address: Buffer, port: number): Buffer {
+function hostBytes({ address, port }: Host): Buffer {
   const bytes = Buffer.alloc(address.length + 4);
   address.copy(bytes);
   bytes.writeInt32BE(port, address.length);

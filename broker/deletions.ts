@@ -5,8 +5,11 @@ import { forgetSizes } from './message-sizes.ts';
 import type { Topic } from './topics/topic.ts';
 
 export function forgetTopic(parts: BrokerParts, { name, stored }: Topic): void {
-  const { delivered, groups, metrics, modes, offsets, polling, pop, statistics, store } = parts;
-  const readers = [...parts.topics.retryGroupsOf(name)].filter(
+  const { delivered, metrics, statistics, store } = parts;
+  const { groups, modes, offsets, topics } = parts.tables;
+  const { polling } = parts.pulling;
+  const { pop } = parts.delivery;
+  const readers = [...topics.retryGroupsOf(name)].filter(
     (group) => groups.peek(group) !== undefined || offsets.has(name, group),
   );
   // Wake the pulls that wait for its queues, so that they learn of the deletion.
@@ -28,9 +31,10 @@ export async function forgetGroup(
   name: string,
   withOffsets: boolean,
 ): Promise<void> {
-  const { coldReads, delivered, modes, offsets, pop } = parts;
-  delivered.forgetGroup(name);
-  coldReads.forgetGroup(name);
+  const { modes, offsets } = parts.tables;
+  const { pop } = parts.delivery;
+  parts.delivered.forgetGroup(name);
+  parts.pulling.coldReads.forgetGroup(name);
   modes.forgetGroup(name);
   pop.polls.wakeAll();
   if (!withOffsets) {
@@ -47,7 +51,7 @@ export async function forgetGroup(
 }
 
 function removePopRetries(parts: BrokerParts, group: string, topic: string): void {
-  const { groups, offsets, topics } = parts;
+  const { groups, offsets, topics } = parts.tables;
   // A name with `_` may also be that of another group's retry topic.
   const isShared = groups.peek(`${group}_${topic}`) !== undefined;
   for (const name of [

@@ -16,10 +16,10 @@ import {
 } from '../protocol/mod.ts';
 import type { RemotingServer } from '../remoting/mod.ts';
 import type { Member } from './clients/consumers.ts';
+import type { Delivered } from './clients/delivery-counts.ts';
 import type { BrokerParts } from './components.ts';
 import { type Lag, Lags } from './offsets/lag.ts';
 import { observePop } from './pop/pop-gauges.ts';
-import type { Delivered } from './pulling/pull-counts.ts';
 import { observeTimers } from './timers/timer-gauges.ts';
 
 const STORAGE = { storage_type: 'local', storage_medium: 'disk' } as const;
@@ -31,10 +31,11 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   observeConnections(parts);
   observeLag(parts);
   observeStorage(parts);
-  observePop(parts.pop);
-  if (parts.timers !== undefined) observeTimers(parts.metrics, parts.timers, parts.timerCounts);
-  const { counts } = server;
   const { metrics } = parts;
+  const { pop, timers } = parts.delivery;
+  observePop(pop);
+  if (timers !== undefined) observeTimers(metrics, timers, parts.tables.timerCounts);
+  const { counts } = server;
   metrics.gantry_remoting_connections.observe(() => [{ labels: {}, value: counts.connections }]);
   metrics.gantry_remoting_malformed_total.observe(() => [
     { labels: {}, value: counts.malformedFrames },
@@ -58,19 +59,20 @@ const withoutQueue = [
   'transaction',
 ];
 
-function observeTables({ metrics, config, topics, groups, intake, polling }: BrokerParts): void {
+function observeTables({ metrics, config, tables, storing, pulling }: BrokerParts): void {
+  const { topics, groups } = tables;
   const look = (value: () => number) => () => [{ labels: {}, value: value() }];
   metrics.rocketmq_broker_permission.observe(look(() => config.brokerPermission));
   metrics.rocketmq_topic_number.observe(look(() => topics.size));
   metrics.rocketmq_consumer_group_number.observe(look(() => groups.size));
   metrics.rocketmq_processor_watermark.observe(() => [
-    { labels: { processor: 'send' }, value: intake.waiting },
+    { labels: { processor: 'send' }, value: storing.intake.waiting },
     ...withoutQueue.map((processor) => ({ labels: { processor }, value: 0 })),
   ]);
-  metrics.gantry_held_pulls.observe(look(() => polling.held));
+  metrics.gantry_held_pulls.observe(look(() => pulling.polling.held));
 }
 
-function observeTraffic({ metrics, delivered, sent: counts }: BrokerParts): void {
+function observeTraffic({ metrics, delivered, storing: { sent: counts } }: BrokerParts): void {
   /** What was sent follows from the histograms of sizes, so that each message is counted once. */
   const sent = (value: (sizes: HistogramSeries) => number) =>
     function* () {
@@ -99,7 +101,7 @@ function observeTraffic({ metrics, delivered, sent: counts }: BrokerParts): void
   metrics.rocketmq_throughput_out_total.observe(out(({ bytes }) => bytes));
 }
 
-function observeTransactions({ metrics, transactions }: BrokerParts): void {
+function observeTransactions({ metrics, delivery: { transactions } }: BrokerParts): void {
   metrics.rocketmq_half_messages.observe(() =>
     Array.from(transactions.open, ([topic, value]) => ({ labels: { topic }, value })),
   );
@@ -111,7 +113,7 @@ const consumeModes: ReadonlyMap<string, string> = new Map([
   ['CONSUME_POP', 'pop'],
 ]);
 
-function observeConnections({ metrics, consumers, producers }: BrokerParts): void {
+function observeConnections({ metrics, clients: { consumers, producers } }: BrokerParts): void {
   metrics.rocketmq_producer_connections.observe(() => countBy(producers.members(), clientLabels));
   metrics.rocketmq_consumer_connections.observe(function* () {
     // A copy, so that a group that leaves and joins again during the scrape is not shown twice.
@@ -128,8 +130,11 @@ function observeConnections({ metrics, consumers, producers }: BrokerParts): voi
 }
 
 function observeLag(parts: BrokerParts): void {
-  const { metrics } = parts;
-  const lags = new Lags(parts);
+  const { runtime, metrics, store } = parts;
+  const { topics, groups, offsets } = parts.tables;
+  const { consumers } = parts.clients;
+  const { pop } = parts.delivery;
+  const lags = new Lags({ clock: runtime.clock, topics, groups, consumers, offsets, pop, store });
   const shown = (value: (lag: Lag) => number | undefined) =>
     function* () {
       for (const lag of lags.all()) {
@@ -156,7 +161,7 @@ function observeLag(parts: BrokerParts): void {
   });
 }
 
-function observeStorage({ metrics, store, clock }: BrokerParts): void {
+function observeStorage({ metrics, store, runtime: { clock } }: BrokerParts): void {
   const look = (value: () => number) => () => [{ labels: STORAGE, value: value() }];
   const one = (value: () => number) => () => [{ labels: {}, value: value() }];
   metrics.rocketmq_storage_size_bytes.observe(

@@ -23,9 +23,7 @@ function withTables(body: (parts: BrokerParts) => void | Promise<void>): Promise
     const parts = await openParts(runtime, brokerConfig(['timerWheelEnable=false']), {
       registry: new MetricsRegistry(),
       schedule: nothing,
-      onAssigned: nothing,
-      onMaster: nothing,
-      onCutOff: nothing,
+      membershipPorts: { onAssigned: nothing, onMaster: nothing, onCutOff: nothing },
     });
     observe(parts, { counts: { connections: 0, malformedFrames: 0 } } as RemotingServer);
     for (let at = 0; at < COUNT; at++) addUser(parts, `t${at}`, `g${at}`);
@@ -35,14 +33,14 @@ function withTables(body: (parts: BrokerParts) => void | Promise<void>): Promise
 }
 
 function addUser(parts: BrokerParts, topic: string, group: string): void {
-  parts.sent.sent(parts.topics.create(newTopic(topic, 1)), 100, false);
-  parts.groups.find(group);
-  parts.offsets.commit(topic, group, 0, 0);
+  parts.storing.sent.sent(parts.tables.topics.create(newTopic(topic, 1)), 100, false);
+  parts.tables.groups.find(group);
+  parts.tables.offsets.commit(topic, group, 0, 0);
   parts.delivered.pulled(topic, group, { messages: 1, bytes: 100 });
   const connection = { notify: nothing } as unknown as ServerConnection;
   const member = { clientId: group, connection, language: 0, version: 400, seenMs: 0 };
-  parts.consumers.join({ group } as Joining, member);
-  parts.producers.join(group, member);
+  parts.clients.consumers.join({ group } as Joining, member);
+  parts.clients.producers.join(group, member);
 }
 
 /** Counts how often a property of the objects is read. */
@@ -71,7 +69,7 @@ function longestStep({ registry }: BrokerParts, metric: string, workSoFar: () =>
   return Math.max(...work.map((sum, at) => sum - (work[at - 1] ?? 0)));
 }
 
-const membersOf = ({ consumers }: BrokerParts) =>
+const membersOf = ({ clients: { consumers } }: BrokerParts) =>
   [...consumers.all()].flatMap(({ members }) => [...members.values()]);
 const sizesOf = ({ metrics }: BrokerParts) =>
   Array.from(metrics.rocketmq_message_size.read(), ({ series }) => series);
@@ -81,7 +79,11 @@ test.each<[string, (parts: BrokerParts) => Iterable<object>, string]>([
   ['rocketmq_throughput_out_total', ({ delivered }) => delivered.all(), 'bytes'],
   ['rocketmq_producer_connections', membersOf, 'language'],
   ['rocketmq_consumer_connections', membersOf, 'language'],
-  ['gantry_consumer_lag_groups_left_out', ({ consumers }) => consumers.all(), 'subscriptions'],
+  [
+    'gantry_consumer_lag_groups_left_out',
+    ({ clients }) => clients.consumers.all(),
+    'subscriptions',
+  ],
 ])('a scrape of %s can pause after each value that it reads', (metric, objectsOf, property) =>
   withTables((parts) => {
     const reads = new Reads(objectsOf(parts), property);
@@ -95,15 +97,15 @@ test.each([
   'gantry_consumer_lag_groups_left_out',
 ])('a scrape of %s can pause after each group, also if it is not shown', (metric) =>
   withTables((parts) => {
-    for (const { connection } of membersOf(parts)) parts.consumers.disconnect(connection);
-    const { mock } = vi.spyOn(parts.offsets, 'topicsOf');
+    for (const { connection } of membersOf(parts)) parts.clients.consumers.disconnect(connection);
+    const { mock } = vi.spyOn(parts.tables.offsets, 'topicsOf');
     expect(longestStep(parts, metric, () => mock.calls.length)).toBe(1);
   }),
 );
 
 test('the deletion of a topic finds its POP retry topics without a look at other topics or groups', () =>
   withTables((parts) => {
-    const { groups, offsets, topics } = parts;
+    const { groups, offsets, topics } = parts.tables;
     for (const group of ['a_b', 'g3_t_1']) groups.find(group);
     offsets.commit('t_1', 'deleted', 0, 0);
     const gone = [
@@ -134,7 +136,8 @@ test('the deletion of a topic finds its POP retry topics without a look at other
   }));
 
 test('order locks are saved a few in each turn, in the format of RocketMQ', () =>
-  withTables(async ({ clock, metadata, orders, runtime }) => {
+  withTables(async ({ runtime, tables: { metadata, orders } }) => {
+    const { clock } = runtime;
     const locks = Array.from({ length: 5000 }, () => orderInfo.fallback());
     for (const [at, lock] of locks.entries()) {
       orders.set({ topic: `t${at}`, group: 'g', queueId: 0 } as GroupQueue, lock);

@@ -1,6 +1,7 @@
 /**
- * A broker: receives, stores and delivers messages. This is the composition root, the only file in
- * this folder that knows how the parts are connected, started and stopped.
+ * A broker: receives, stores and delivers messages. This is the composition root: `components.ts`
+ * creates the parts, `requests.ts` gives them their requests, and `services.ts` says in which order
+ * they start and stop.
  *
  * One turn of the event loop: handle all input and append the messages; write the log once; send
  * the answers to messages that are safe; then, while producers prepare their next messages, update
@@ -8,16 +9,16 @@
  */
 
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
-import { brokerRequests, Failure, loadNativeCrc32 } from '../protocol/mod.ts';
+import { brokerRequests, loadNativeCrc32 } from '../protocol/mod.ts';
 import { dispatcher, type FastHandler, RemotingServer, serverTlsOf } from '../remoting/mod.ts';
-import { type Address, formatAddress, parseAddress, type Runtime, sleep } from '../runtime/mod.ts';
+import { type Address, formatAddress, parseAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
-import { disconnect, watchClients } from './clients/client-handlers.ts';
+import { disconnect } from './clients/client-handlers.ts';
 import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { GroupAddress } from './failover/group-address.ts';
 import { GroupPort } from './failover/group-port.ts';
-import { observe } from './gauges.ts';
+import { startServices } from './lifecycle.ts';
 import { namedAsStore } from './name-of-store.ts';
 import { fastPull } from './pulling/fast-pull.ts';
 import { pullNames } from './pulling/pull-request.ts';
@@ -27,6 +28,7 @@ import { timeOthers } from './request-times.ts';
 import { type BrokerHandlers, handlersOf } from './requests.ts';
 import type { BrokerRole } from './role.ts';
 import { fastSend } from './sending/fast-send.ts';
+import { servicesOf } from './services.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 
 export interface BrokerOptions {
@@ -60,8 +62,6 @@ export interface Broker extends AsyncDisposable {
  * them.
  */
 const FAST_PORT_BELOW = 2;
-const ANSWERS_WAIT_MS = 1000;
-const ANSWERS_LOOK_MS = 2;
 
 /**
  * Resolves when the broker listens; rejects with a `StoreError`, a `NetworkError` or a `DiskError`.
@@ -84,16 +84,15 @@ export async function startBroker(
   const parts = await openParts(runtime, config, {
     registry,
     schedule: () => schedule(),
-    onAssigned: () => registration.start(),
-    onMaster: () => groupPort?.onElected(),
-    onCutOff: () => groupPort?.onCutOff(),
+    membershipPorts: {
+      onAssigned: () => registration.start(),
+      onMaster: () => groupPort?.onElected(),
+      onCutOff: () => groupPort?.onCutOff(),
+    },
   });
+  const { role, replication, membership } = parts.group;
   watchStore(parts, () => schedule());
-  const registration: Registration = new Registration({
-    ...parts,
-    onMaster: (master) => parts.replication.followMaster(master),
-  });
-  parts.role.onChange(() => registration.refresh());
+  const registration: Registration = createRegistration(parts);
   const handlers = handlersOf(parts, registration, configFile);
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
@@ -107,7 +106,7 @@ export async function startBroker(
   schedule = () => server.schedule();
   // Messages received during the start may be synced by now and must be answered.
   schedule();
-  const timers = start(parts, registration, server);
+  const stopServices = startServices(servicesOf(parts, { server, groupPort, registration }));
   const { address } = server;
   runtime.log.info('Broker started', {
     address: formatAddress(address),
@@ -117,29 +116,54 @@ export async function startBroker(
   });
   let closing: Promise<void> | undefined;
   const stop = (): Promise<void> =>
-    (closing ??= close(parts, registration, server, timers).then(() => groupPort?.close()));
+    (closing ??= stopServices().then(() => runtime.log.info('Broker stopped')));
   return {
     address,
     registry,
     requests: Object.keys(handlers),
-    role: parts.role,
+    role,
     store: parts.store,
-    replication: parts.replication,
-    ready: () =>
-      closing === undefined && parts.membership?.hasRole !== false && registration.isKnown,
+    replication,
+    ready: () => closing === undefined && membership?.hasRole !== false && registration.isKnown,
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
 }
 
+function createRegistration({
+  runtime,
+  config,
+  address,
+  tables,
+  group,
+}: BrokerParts): Registration {
+  const { role, replication } = group;
+  const registration = new Registration({
+    runtime,
+    config,
+    address,
+    role,
+    topics: tables.topics,
+    onMaster: (master) => replication.onRegistered(master),
+  });
+  role.onChange(() => registration.refresh());
+  return registration;
+}
+
 async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<RemotingServer> {
-  const { runtime, config, metrics } = parts;
-  const pulls = { ...parts, counts: parts.delivered, times: parts.pullTimes };
+  const { runtime, config, store, metrics, clients, sending, pulling } = parts;
+  const { clock } = runtime;
+  const { role } = parts.group;
+  const { intake } = parts.storing;
+  const { transactions, pop } = parts.delivery;
   const { bindAddress: host, listenPort: port } = config;
   const fast = new Map<number, FastHandler>([
-    [brokerRequests.SEND_MESSAGE_V2.code, fastSend(parts)],
-    [brokerRequests.END_TRANSACTION.code, fastEnd(parts)],
-    ...pullNames.map((name) => [brokerRequests[name].code, fastPull(pulls, name)] as const),
+    [brokerRequests.SEND_MESSAGE_V2.code, fastSend(sending)],
+    [
+      brokerRequests.END_TRANSACTION.code,
+      fastEnd({ clock, config, store, role, transactions, metrics }),
+    ],
+    ...pullNames.map((name) => [brokerRequests[name].code, fastPull(pulling, name)] as const),
   ]);
   const server = await RemotingServer.listen(
     runtime,
@@ -147,17 +171,17 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
       address: { host, port },
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
       // Senders that wait for the disk or for slaves need several turns, and would wait in each.
-      gatheringMs: () => (parts.intake.waiting > 0 ? 0 : config.requestGatheringMicros / 1000),
+      gatheringMs: () => (intake.waiting > 0 ? 0 : config.requestGatheringMicros / 1000),
       tls: serverTlsOf(runtime, config),
     },
     {
       dispatcher: dispatcher(runtime, brokerRequests, handlers, { onDone: timeOthers(metrics) }),
       fast,
       beforeAnswers: () => makeSafe(parts),
-      afterAnswers: () => parts.store.commit(),
+      afterAnswers: () => store.commit(),
       onClosed: (connection) => {
-        disconnect(parts, connection);
-        parts.pop.polls.disconnect(connection);
+        disconnect(clients, connection);
+        pop.polls.disconnect(connection);
       },
     },
   );
@@ -175,7 +199,7 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
 
 /** Lets clients reach whichever broker of the group is the master by one address. */
 async function serveGroup(
-  { config, membership, role, runtime }: BrokerParts,
+  { config, group: { membership, role }, runtime: { clock, log, network } }: BrokerParts,
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
   const { bindAddress: host, groupListenPort: port } = config;
@@ -183,12 +207,13 @@ async function serveGroup(
   if (membership === undefined) return undefined;
   if (port === 0) {
     if (groupAddress !== undefined) {
-      role.whileMaster(new GroupAddress({ ...runtime, address: groupAddress, server }));
+      role.whileMaster(new GroupAddress({ clock, log, address: groupAddress, server }));
     }
     return undefined;
   }
   const groupPort = new GroupPort({
-    ...runtime,
+    clock,
+    network,
     address: { host, port },
     server,
     role,
@@ -205,19 +230,20 @@ async function serveGroup(
 }
 
 /** Writes messages before their answers are sent, and starts to save changed metadata. */
-function makeSafe({ store, metadata, intake, delays, pop, replication }: BrokerParts): void {
-  pop.endTurn();
+function makeSafe({ store, tables, storing, group, delivery }: BrokerParts): void {
+  delivery.pop.endTurn();
   store.write();
-  metadata.settle();
-  intake.release(store.writtenEnd, replication.takeSafeEnd());
-  delays.settle(store);
+  tables.metadata.settle();
+  storing.intake.release(store.writtenEnd, group.replication.takeSafeEnd());
+  tables.delays.settle(store);
 }
 
 /** Must be called before the first request, so that no loss of a message goes unnoticed. */
-function watchStore(
-  { store, polling, pop, intake, delayService, timers, transactions }: BrokerParts,
-  schedule: () => void,
-): void {
+function watchStore(parts: BrokerParts, schedule: () => void): void {
+  const { store } = parts;
+  const { intake } = parts.storing;
+  const { polling } = parts.pulling;
+  const { delayService, timers, transactions, pop } = parts.delivery;
   let { flushedEnd } = store;
   store.observe({
     onArrival: (queue) => {
@@ -240,77 +266,6 @@ function watchStore(
       pop.onLost();
     },
   });
-}
-
-function start(parts: BrokerParts, registration: Registration, server: RemotingServer): Timers {
-  const { metadata, statistics, config } = parts;
-  metadata.settle();
-  metadata.start(config.flushConsumerOffsetInterval);
-  statistics.start();
-  parts.timers?.open();
-  parts.role.start();
-  // A broker without a role must not be in any route.
-  if (parts.membership === undefined) registration.start();
-  else parts.membership.start();
-  observe(parts, server);
-  return { clients: watchClients(parts) };
-}
-
-interface Timers {
-  readonly clients: { cancel(): void };
-}
-
-/**
- * Stops the broker. This only saves work that recovery would otherwise do: if the process is killed
- * here, nothing is lost.
- */
-async function close(
-  parts: BrokerParts,
-  registration: Registration,
-  server: RemotingServer,
-  timers: Timers,
-): Promise<void> {
-  const { admission, clock, polling, intake, metadata, statistics, store, runtime } = parts;
-  await letTakeOver(parts);
-  admission.stop();
-  timers.clients.cancel();
-  statistics.stop();
-  parts.delayService.stop();
-  parts.timers?.beginClose();
-  parts.transactions.stop();
-  polling.giveUpAll();
-  parts.pop.finish();
-  parts.coldReads.stop();
-  // First leave the routes, so that clients use other brokers.
-  await registration.stop();
-  await parts.membership?.stop();
-  // Wait until the senders of stored messages have their answers, which may need a sync. So does
-  // the progress of delayed messages, without which the last ones would be delivered again.
-  const isBusy = (): boolean =>
-    !parts.pop.finish() || intake.waiting > 0 || !parts.delays.isSettled;
-  const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
-  while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_LOOK_MS);
-  // Slaves were needed until here: senders may have waited for them.
-  parts.role.stop();
-  intake.stop();
-  await server.close();
-  metadata.stop();
-  await parts.others.close();
-  await parts.replication.close();
-  await parts.timers?.close();
-  await store.close();
-  runtime.log.info('Broker stopped');
-}
-
-/** A master that stops lets another broker take over first, if there is one. */
-async function letTakeOver({ membership, role, runtime }: BrokerParts): Promise<void> {
-  if (membership === undefined || !role.isMaster) return;
-  try {
-    await membership.handOver();
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    runtime.log.warn('No other broker has taken over', { reason: error.message });
-  }
 }
 
 function fastCodes(): ReadonlySet<number> {

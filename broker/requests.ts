@@ -6,7 +6,9 @@ import { formatAddress } from '../runtime/mod.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
+import { resetHandlers } from './admin/reset-handlers.ts';
 import { rocksDbHandlers } from './admin/rocksdb-handlers.ts';
+import type { RuntimeFacts } from './admin/runtime-info.ts';
 import { brokerState } from './admin/state.ts';
 import { staticTopicHandlers } from './admin/static-topic-handlers.ts';
 import { statsHandlers } from './admin/stats-handlers.ts';
@@ -16,7 +18,6 @@ import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
 import { roleHandlers } from './failover/role-handlers.ts';
 import { offsetHandlers } from './offsets/offset-handlers.ts';
-import { resetHandlers } from './offsets/reset-handlers.ts';
 import { ackHandlers } from './pop/ack-handlers.ts';
 import { assignmentHandlers } from './pop/assignment-handlers.ts';
 import { popHandlers } from './pop/pop-handlers.ts';
@@ -42,44 +43,151 @@ export function handlersOf(
   registration: Registration,
   configFile: string | undefined,
 ): BrokerHandlers {
-  const { topics, store, delivered, runtime } = parts;
-  const address = formatAddress(parts.address);
+  return {
+    ...producerHandlers(parts),
+    ...consumerHandlers(parts),
+    ...replicaGroupHandlers(parts, registration),
+    ...tableAdminHandlers(parts),
+    ...progressAdminHandlers(parts),
+    ...brokerAdminHandlers(parts, registration, configFile),
+  };
+}
+
+function producerHandlers(parts: BrokerParts): BrokerHandlers {
+  const { runtime, config, store, sending } = parts;
+  const { role } = parts.group;
+  const { transactions } = parts.delivery;
+  return {
+    ...sendHandlers(sending),
+    ...replyHandlers(sending),
+    ...recallHandlers(sending),
+    ...endHandlers({ clock: runtime.clock, config, store, role, transactions }),
+    ...resumeHandlers({ store, role, transactions }),
+  };
+}
+
+function consumerHandlers(parts: BrokerParts): BrokerHandlers {
+  const { runtime, config, store, metrics, clients, pulling, delivered, otherBrokers } = parts;
+  const { topics, groups, offsets, modes, metadata, delayTopic, timerTopic } = parts.tables;
+  const { consumers } = clients;
+  const { pop } = parts.delivery;
+  const ordinary = offsetHandlers({ topics, groups, offsets, store });
+  return {
+    ...clientHandlers(clients),
+    ...pullHandlers(pulling),
+    ...lookupHandlers({ config, topics, consumers, store }),
+    ...logicalOffsetHandlers({ config, topics, otherBrokers, ordinary }),
+    ...popHandlers(pop),
+    ...ackHandlers(pop),
+    ...assignmentHandlers({ config, topics, groups, consumers, modes, metadata, otherBrokers }),
+    ...handBackHandlers({
+      config,
+      random: runtime.random,
+      store,
+      topics,
+      groups,
+      metadata,
+      metrics,
+      intake: parts.storing.intake,
+      delayTopic,
+      timerTopic,
+      delivered,
+    }),
+  };
+}
+
+/** Requests of the other brokers of the group, of controllers and of name servers. */
+function replicaGroupHandlers(parts: BrokerParts, registration: Registration): BrokerHandlers {
+  const { runtime, config, store, address } = parts;
+  const { role, replication, membership } = parts.group;
   const wallMs = (): number => runtime.clock.wallMs();
   return {
-    ...sendHandlers(parts),
-    ...replyHandlers({ ...parts, address }),
-    ...recallHandlers(parts),
-    ...timerHandlers(parts),
-    ...popHandlers(parts.pop),
-    ...ackHandlers(parts.pop),
-    ...assignmentHandlers(parts),
-    ...endHandlers(parts),
-    ...resumeHandlers(parts),
-    ...handBackHandlers(parts),
-    ...coldReadHandlers(parts),
-    ...pullHandlers({ ...parts, counts: delivered, times: parts.pullTimes }),
-    ...lookupHandlers(parts),
-    ...clientHandlers(parts),
-    ...logicalOffsetHandlers({ ...parts, ordinary: offsetHandlers(parts) }),
-    ...resetHandlers(parts),
-    ...relayHandlers(parts),
-    ...topicHandlers({ ...parts, forgetTopic: (topic) => forgetTopic(parts, topic) }),
-    ...staticTopicHandlers({ ...parts, clock: runtime.clock }),
+    ...replicationStatusHandlers({ store, replication, role, wallMs }),
+    ...roleHandlers({ address, config, store, role, membership }),
+    ...memberHandlers(registration),
+    ...timerHandlers({ timers: parts.delivery.timers, timerCounts: parts.tables.timerCounts }),
+  };
+}
+
+/** Requests of operators about topics and groups. */
+function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
+  const { runtime, config, store, largeBodies } = parts;
+  const { clock } = runtime;
+  const { topics, mappings, groups, offsets, metadata } = parts.tables;
+  const { consumers, producers } = parts.clients;
+  const { lateMessages } = parts.delivery;
+  return {
+    ...topicHandlers({
+      config,
+      topics,
+      mappings,
+      metadata,
+      largeBodies,
+      offsets,
+      consumers,
+      forgetTopic: (topic) => forgetTopic(parts, topic),
+    }),
+    ...staticTopicHandlers({ clock, config, topics, mappings, metadata, lateMessages, store }),
     ...groupHandlers({
-      ...parts,
-      address,
-      wallMs,
+      groups,
+      metadata,
+      largeBodies,
+      consumers,
+      producers,
+      offsets,
+      address: formatAddress(parts.address),
+      wallMs: () => clock.wallMs(),
       forgetGroup: (group, withOffsets) => forgetGroup(parts, group, withOffsets),
     }),
-    ...replicationStatusHandlers({ ...parts, wallMs }),
-    ...roleHandlers(parts),
-    ...memberHandlers(registration),
-    ...rocksDbHandlers(parts),
-    ...statsHandlers({ ...parts, address, wallMs }),
+  };
+}
+
+/** Requests of operators about consumers and their progress. */
+function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
+  const { runtime, config, store, statistics, largeBodies } = parts;
+  const { topics, groups, offsets } = parts.tables;
+  const { consumers } = parts.clients;
+  const { pop } = parts.delivery;
+  return {
+    ...resetHandlers({ config, topics, groups, offsets, store, pop }),
+    ...relayHandlers({ config, consumers, groups, topics, store }),
+    ...coldReadHandlers({ config, groups, coldReads: parts.pulling.coldReads }),
+    ...statsHandlers({
+      config,
+      topics,
+      groups,
+      consumers,
+      offsets,
+      pop,
+      store,
+      statistics,
+      largeBodies,
+      address: formatAddress(parts.address),
+      wallMs: () => runtime.clock.wallMs(),
+    }),
+  };
+}
+
+/** Requests of operators about the whole broker. */
+function brokerAdminHandlers(
+  parts: BrokerParts,
+  registration: Registration,
+  configFile: string | undefined,
+): BrokerHandlers {
+  const { runtime, config, store, statistics, largeBodies } = parts;
+  const { topics, offsets, delays } = parts.tables;
+  return {
+    ...rocksDbHandlers({ config }),
     ...operationHandlers({
-      ...parts,
+      runtime,
+      config,
       configFile,
-      state: () => brokerState(parts),
+      store,
+      offsets,
+      delays,
+      statistics,
+      largeBodies,
+      state: () => stateOf(parts),
       onConfigChanged: (names) => followSettings(parts, registration, names),
       removeUnusedTopics: () => {
         for (const name of store.topicNames) {
@@ -90,19 +198,42 @@ export function handlersOf(
   };
 }
 
+function stateOf(parts: BrokerParts): RuntimeFacts {
+  const { runtime, config, store, bootMs, delivered, statistics } = parts;
+  const { delays, delayTopic, timerCounts } = parts.tables;
+  const { intake, sent } = parts.storing;
+  const { timers, transactions, pop } = parts.delivery;
+  return brokerState({
+    clock: runtime.clock,
+    config,
+    store,
+    bootMs,
+    sent,
+    delivered,
+    statistics,
+    delays,
+    delayTopic,
+    timers,
+    timerCounts,
+    intake,
+    transactions,
+    pop,
+  });
+}
+
 /**
  * Applies changed settings. Most settings are read when they are needed; only these must be passed
  * on.
  */
 function followSettings(
-  { config, store, topics }: BrokerParts,
+  { config, store, tables }: BrokerParts,
   registration: Registration,
   changed: readonly string[],
 ): void {
   if (changed.includes('maxMessageSize')) store.bodyBytesMax = config.maxMessageSize;
   if (changed.includes('namesrvAddr')) registration.follow(config.namesrvAddr);
   if (changed.includes('brokerPermission')) {
-    topics.bumpVersion();
+    tables.topics.bumpVersion();
     registration.refresh();
   }
 }

@@ -4,7 +4,7 @@
  */
 
 /** A background task that can be started again after a stop. */
-export interface Service {
+export interface RoleService {
   start(): void;
   stop(): void;
 }
@@ -16,8 +16,8 @@ export class BrokerRole {
   /** The broker's id in its group. */
   #brokerId: number;
   #isRunning = false;
-  readonly #masterServices: Service[] = [];
-  readonly #slaveServices: Service[] = [];
+  readonly #masterServices: RoleService[] = [];
+  readonly #slaveServices: RoleService[] = [];
   readonly #listeners: (() => void)[] = [];
 
   constructor(brokerId: number) {
@@ -33,12 +33,12 @@ export class BrokerRole {
   }
 
   /** Runs `service` while the broker runs as a master. */
-  whileMaster(service: Service): void {
+  whileMaster(service: RoleService): void {
     this.#masterServices.push(service);
   }
 
   /** Runs `service` while the broker runs as a slave. */
-  whileSlave(service: Service): void {
+  whileSlave(service: RoleService): void {
     this.#slaveServices.push(service);
   }
 
@@ -67,7 +67,7 @@ export class BrokerRole {
     for (const run of this.#listeners) run();
   }
 
-  get #services(): readonly Service[] {
+  get #services(): readonly RoleService[] {
     return this.isMaster ? this.#masterServices : this.#slaveServices;
   }
 }

@@ -19,6 +19,7 @@ export function storeOptions(
   config: BrokerConfig,
   storeHost: Host,
   memoryBytes: number,
+  confirmBy?: StoreOptions['confirmBy'],
 ): StoreOptions {
   return {
     ...defaultStoreOptions,
@@ -36,8 +37,7 @@ export function storeOptions(
     bodyBytesMax: config.maxMessageSize,
     delayLevelsMs: parseDelayLevels(config.messageDelayLevel),
     flushMode: config.flushDiskType,
-    // With a controller, nothing more is confirmed before this broker has a role.
-    ...(config.enableControllerMode && { confirmBy: () => 0 }),
+    ...(confirmBy !== undefined && { confirmBy }),
     flushIntervalMs: config.flushIntervalCommitLog,
     cleanIntervalMs: config.cleanResourceInterval,
     get reservedHours() {

@@ -51,6 +51,7 @@ export interface GroupParts {
   /** `host:port` of this broker. */
   readonly address: string;
   readonly wallMs: () => number;
+  /** Port to all parts (`../deletions.ts`): removes what they keep for the group. */
   readonly forgetGroup: (group: string, withOffsets: boolean) => Promise<void>;
 }
 

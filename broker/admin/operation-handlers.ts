@@ -40,7 +40,7 @@ export interface OperationParts {
   readonly statistics: Statistics;
   readonly largeBodies: LargeBodies;
   readonly state: () => RuntimeFacts;
-  /** Called with the names of the changed options. */
+  /** Port to the parts that must be told of changed options. It gets their names. */
   readonly onConfigChanged: (names: readonly string[]) => void;
   readonly store: Pick<MessageStore, 'clean'>;
   /** Deletes the queues of topics that no longer exist. */

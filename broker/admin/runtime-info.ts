@@ -3,7 +3,7 @@
  * parse some of them, so all keys that they know are present, even those without a meaning here.
  */
 import type { StoreDisks } from '../../store/mod.ts';
-import type { PullCounts } from '../pulling/pull-counts.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import type { Statistics } from './statistics.ts';
 
@@ -13,7 +13,7 @@ export interface RuntimeFacts {
   readonly isWritable: boolean;
   readonly startAcceptMs: number;
   readonly sent: SendCounts;
-  readonly delivered: PullCounts;
+  readonly delivered: DeliveryCounts;
   /** How long senders wait for their answers. */
   readonly sendTimes: {
     readonly slowestMs: number;

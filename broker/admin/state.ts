@@ -5,13 +5,15 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayProgress } from '../delays/delay-progress.ts';
 import type { DelayTopic } from '../delays/delay-topic.ts';
+import type { PopService } from '../pop/pop-service.ts';
 import { type Intake, WAITING_MAX } from '../storing/intake.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
 import type { Timers } from '../timers/timers.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import type { RuntimeFacts } from './runtime-info.ts';
 
 export interface StateParts
-  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics' | 'pop'> {
+  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics'> {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
@@ -21,7 +23,8 @@ export interface StateParts
   readonly timers: Pick<Timers, 'facts'> | undefined;
   readonly timerCounts: TimerCounts;
   readonly intake: Pick<Intake, 'longestWaitMs' | 'times' | 'waiting'>;
-  readonly transactions: { readonly open: ReadonlyMap<string, number> };
+  readonly transactions: Pick<Transactions, 'open'>;
+  readonly pop: Pick<PopService, 'unacked' | 'waitingNotes'>;
 }
 
 export function brokerState(parts: StateParts): RuntimeFacts {

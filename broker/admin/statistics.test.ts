@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Turns } from '../../test/fakes/turns.ts';
-import { PullCounts } from '../pulling/pull-counts.ts';
+import { DeliveryCounts } from '../clients/delivery-counts.ts';
 import { TimerCounts } from '../timers/timer-counts.ts';
 import type { StoredTopics } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
@@ -52,7 +52,7 @@ test.each([1, 500])(
 function busyTopics(count: number) {
   const turns = new Turns();
   const topics = new Topics(() => 7, {} as StoredTopics);
-  const delivered = new PullCounts();
+  const delivered = new DeliveryCounts();
   const names = Array.from({ length: count }, (_, at) => `t${at}`);
   for (const name of names) {
     topics.create(newTopic(name, 1)).messagesIn = 1;

@@ -42,7 +42,7 @@ export interface TopicParts {
   readonly largeBodies: LargeBodies;
   readonly offsets: ConsumerOffsets;
   readonly consumers: Consumers;
-  /** Deletes the queues of a topic and everything else that was kept for it. */
+  /** Port to all parts (`../deletions.ts`): removes what they keep for the topic. */
   readonly forgetTopic: (topic: Topic) => void;
 }
 

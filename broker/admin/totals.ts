@@ -1,6 +1,7 @@
 /** All totals that rates are computed from. */
+
+import type { Delivered, DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { Delivered, PullCounts } from '../pulling/pull-counts.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -11,7 +12,7 @@ export interface Counted {
   readonly config: BrokerConfig;
   readonly topics: Topics;
   readonly sent: SendCounts;
-  readonly delivered: PullCounts;
+  readonly delivered: DeliveryCounts;
   readonly timerCounts: TimerCounts;
 }
 

@@ -17,6 +17,7 @@ import {
   NetworkError,
   sleep,
 } from '../../runtime/mod.ts';
+import type { BrokerRole } from '../role.ts';
 
 const CONNECT_MS_MAX = 1000;
 /** What the former master has answered still arrives. It closes its own connections itself. */
@@ -30,7 +31,7 @@ export interface GroupPortParts {
   readonly network: Network;
   readonly address: Address;
   readonly server: Pick<RemotingServer, 'accept' | 'stopListening'>;
-  readonly role: { readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'isMaster'>;
   /** Where the master serves clients; undefined while it is unknown. */
   readonly master: () => Address | undefined;
   /** Clients that come here cannot be helped, but other brokers may help them. */

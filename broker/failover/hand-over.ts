@@ -2,7 +2,9 @@
 import { Failure } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import type { Replication } from '../replication/replication.ts';
+import type { ElectedMasterReplication } from '../replication/elected-master.ts';
+import type { BrokerRole } from '../role.ts';
+import type { Admission } from '../storing/admission.ts';
 import { requireExpected } from './controllers.ts';
 
 /** How long the replicas have time to get everything. */
@@ -12,10 +14,10 @@ const LOOK_MS = 2;
 export interface HandOverParts {
   readonly runtime: Runtime;
   readonly store: MessageStore;
-  readonly replication: Replication;
-  readonly role: { readonly isMaster: boolean };
-  /** No messages may be taken while the broker hands over. */
-  readonly onHandOver: (isUnderWay: boolean) => void;
+  readonly replication: ElectedMasterReplication;
+  readonly role: Pick<BrokerRole, 'isMaster'>;
+  /** Refuses messages while the broker hands over. */
+  readonly admission: Pick<Admission, 'handOver'>;
   /** Has the controllers elect this broker. */
   readonly elect: (brokerId: number) => Promise<void>;
 }
@@ -26,9 +28,9 @@ export interface HandOverParts {
  * there is none, and then this broker stays the master.
  */
 export async function handOver(parts: HandOverParts, wanted?: number): Promise<number> {
-  const { elect, onHandOver, role, runtime } = parts;
+  const { admission, elect, role, runtime } = parts;
   const successor = requireSuccessor(parts, wanted);
-  onHandOver(true);
+  admission.handOver(true);
   try {
     await waitForReplicas(parts);
     await elect(successor);
@@ -40,15 +42,15 @@ export async function handOver(parts: HandOverParts, wanted?: number): Promise<n
     const { message } = requireExpected(error);
     throw new Failure('ElectMasterFailed', `Cannot hand over: ${message}`, { cause: error });
   } finally {
-    onHandOver(false);
+    admission.handOver(false);
   }
 }
 
 function requireSuccessor({ replication, role }: HandOverParts, wanted?: number): number {
-  const { inSync, ownId } = replication;
-  const successor = inSync.members.find((id) => id !== ownId && (wanted ?? id) === id);
+  const { syncStateSet, ownId } = replication;
+  const successor = syncStateSet.members.find((id) => id !== ownId && (wanted ?? id) === id);
   if (role.isMaster && successor !== undefined) return successor;
-  let reason = `in sync are brokers ${inSync.members.join(', ')}`;
+  let reason = `in sync are brokers ${syncStateSet.members.join(', ')}`;
   if (!role.isMaster) reason = 'this is a slave';
   else if (wanted === ownId) reason = 'it is the master already';
   throw new Failure('IllegalOperation', `Cannot hand over to ${wanted ?? 'a replica'}: ${reason}`);
@@ -58,7 +60,7 @@ function requireSuccessor({ replication, role }: HandOverParts, wanted?: number)
 async function waitForReplicas({ replication, runtime, store }: HandOverParts): Promise<void> {
   const untilMs = runtime.clock.monotonicMs() + CATCH_UP_MS_MAX;
   while (runtime.clock.monotonicMs() < untilMs) {
-    if (replication.heldByAll(replication.inSync.members) >= store.writtenEnd) return;
+    if (replication.heldByAll(replication.syncStateSet.members) >= store.writtenEnd) return;
     await sleep(runtime.clock, LOOK_MS);
   }
   const reason = `the replicas lacked messages after ${CATCH_UP_MS_MAX} ms`;

@@ -9,12 +9,25 @@
 import { syncStateSet } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, controllerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal, RemotingClient } from '../../remoting/mod.ts';
-import { type Address, formatAddress, parseAddress, type Timer } from '../../runtime/mod.ts';
+import {
+  type Address,
+  formatAddress,
+  parseAddress,
+  type Runtime,
+  type Timer,
+} from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { ElectedMasterReplication } from '../replication/elected-master.ts';
+import type { Epoch } from '../replication/epochs.ts';
+import type { BrokerRole } from '../role.ts';
+import type { Admission } from '../storing/admission.ts';
+import { restoreTopics } from '../topics/restored.ts';
+import type { Topics } from '../topics/topics.ts';
 import { Controllers, requireExpected } from './controllers.ts';
-import { type HandOverParts, handOver } from './hand-over.ts';
+import { handOver } from './hand-over.ts';
 import { Identity } from './identity.ts';
-import { InSyncReplicas } from './in-sync-replicas.ts';
+import { SyncStateSetUpdater } from './sync-state-set-updater.ts';
 
 /** Time between two looks at the other brokers. */
 const LOOK_MS = 25;
@@ -32,17 +45,23 @@ export interface GroupState {
   readonly syncStateSetEpoch: number;
 }
 
-export interface MembershipParts extends Omit<HandOverParts, 'elect'> {
+export interface MembershipParts {
+  readonly runtime: Runtime;
   readonly config: BrokerConfig;
+  readonly store: MessageStore;
   readonly address: Address;
-  readonly role: { readonly isMaster: boolean; become(brokerId: number): void };
-  /** Before the broker takes messages as a master. */
-  readonly onElected: (epoch: number) => void;
-  /** The number of replicas in sync has changed. */
-  readonly onInSync: (replicas: number) => void;
-  /** The broker has a role and can be found from now on. */
+  readonly role: BrokerRole;
+  readonly replication: ElectedMasterReplication;
+  readonly admission: Admission;
+  readonly topics: Topics;
+  readonly ports: MembershipPorts;
+}
+
+/** Ports to the registration and the group port, which are created after the membership. */
+export interface MembershipPorts {
+  /** The broker has its first role, so clients may find it from now on. */
   readonly onAssigned: () => void;
-  /** Another broker is the master, perhaps this one. */
+  /** The group has a new master, which may be this broker. */
   readonly onMaster: () => void;
   /** This broker can reach neither the controllers nor the other brokers of its group. */
   readonly onCutOff: () => void;
@@ -55,7 +74,7 @@ export class Membership {
   readonly #identity: Identity;
   readonly #client: RemotingClient;
   readonly #controllers: Controllers;
-  readonly #inSync: InSyncReplicas;
+  readonly #syncStateSetUpdater: SyncStateSetUpdater;
   readonly #timers: Timer[] = [];
   #masterEpoch = -1;
   #master: Address | undefined;
@@ -72,18 +91,23 @@ export class Membership {
   #isCutOff = false;
 
   constructor(parts: MembershipParts) {
-    const { config, runtime } = parts;
+    const { admission, config, replication, runtime, store } = parts;
     this.#parts = parts;
     this.#client = new RemotingClient(runtime, { connectTimeoutMs: 500 });
     this.#controllers = new Controllers(this.#client, () => config.controllerAddr);
     this.#identity = new Identity({
-      ...runtime,
+      disk: runtime.disk,
+      clock: runtime.clock,
       config,
       controllers: this.#controllers,
       address: formatAddress(parts.address),
     });
-    this.#inSync = new InSyncReplicas({
-      ...parts,
+    this.#syncStateSetUpdater = new SyncStateSetUpdater({
+      runtime,
+      config,
+      store,
+      replication,
+      admission,
       controllers: this.#controllers,
       onRefused: () => this.#ask(),
     });
@@ -91,6 +115,11 @@ export class Membership {
 
   get hasRole(): boolean {
     return this.#masterEpoch >= 0;
+  }
+
+  /** Where each master of the log began to write. */
+  get epochs(): readonly Epoch[] {
+    return this.#parts.replication.epochs.all;
   }
 
   /** Where clients reach the master; undefined if this broker is the master, or knows none. */
@@ -134,43 +163,47 @@ export class Membership {
       this.#masterEpoch = state.masterEpoch;
       if (state.masterId === ownId) this.#lead(state);
       else this.#followMaster(state);
-      if (isFirst) this.#parts.onAssigned();
+      if (isFirst) this.#parts.ports.onAssigned();
     } else if (state.masterId === ownId) {
-      this.#inSync.follow(state);
+      this.#syncStateSetUpdater.follow(state);
     }
   }
 
   /** Lets a replica that is in sync become the master; see `handOver`. */
   handOver(wanted?: number): Promise<number> {
-    return handOver({ ...this.#parts, elect: (id) => this.#elect(id) }, wanted);
+    const { admission, replication, role, runtime, store } = this.#parts;
+    const elect = (id: number): Promise<void> => this.#elect(id);
+    return handOver({ runtime, store, replication, role, admission, elect }, wanted);
   }
 
   #lead(state: GroupState): void {
-    const { onElected, replication, role, runtime, store } = this.#parts;
+    const { replication, role, runtime, store, topics } = this.#parts;
     const { masterEpoch } = state;
     runtime.log.info('This broker is the master', { masterEpoch, logEnd: store.writtenEnd });
     this.#master = undefined;
     replication.followElected(undefined, undefined);
     replication.lead(masterEpoch);
-    this.#inSync.begin(masterEpoch, state);
-    onElected(masterEpoch);
+    this.#syncStateSetUpdater.begin(masterEpoch, state);
+    // The last copy of the old master's table may be older than its messages.
+    restoreTopics(topics, store, runtime.log);
+    topics.beginEpoch(masterEpoch);
     role.become(0);
     store.confirm();
-    this.#parts.onMaster();
+    this.#parts.ports.onMaster();
   }
 
   #followMaster({ masterAddress, masterEpoch, masterId }: GroupState): void {
-    const { onInSync, replication, role, runtime } = this.#parts;
+    const { admission, config, replication, role, runtime } = this.#parts;
     runtime.log.info('This broker is a slave', { masterId, masterAddress, masterEpoch });
     // A slave refuses messages for another reason.
-    onInSync(Number.MAX_VALUE);
+    admission.inSync(Number.MAX_VALUE, config.minInSyncReplicas);
     role.become(replication.ownId);
     const master = parseAddress(masterAddress ?? '');
     this.#master = master;
     this.#reachesMaster = true;
     replication.followElected(master, undefined);
     if (master !== undefined) void this.#findLog(master, masterEpoch);
-    this.#parts.onMaster();
+    this.#parts.ports.onMaster();
   }
 
   /** Asks the master where its replication listens. */
@@ -277,7 +310,7 @@ export class Membership {
     const state = stateOf(header, body);
     this.follow(state);
     if (state.masterId === undefined) await this.#elect();
-    this.#inSync.settle(askedMs, state.syncStateSetEpoch);
+    this.#syncStateSetUpdater.settle(askedMs, state.syncStateSetEpoch);
   }
 
   /** Elects any replica that is in sync, or only `successor`. */
@@ -300,19 +333,19 @@ export class Membership {
     const { role, store } = this.#parts;
     if (role.isMaster) {
       if (!store.isWritable) this.#leaveFullDisk();
-      this.#inSync.look();
+      this.#syncStateSetUpdater.update();
     }
     const isCutOff = this.hasRole && !this.#reachesControllers && this.#isAlone;
     if (isCutOff === this.#isCutOff) return;
     this.#isCutOff = isCutOff;
     if (!isCutOff) return;
     this.#parts.runtime.log.warn('Cut off from the group: clients should go to another broker');
-    this.#parts.onCutOff();
+    this.#parts.ports.onCutOff();
   }
 
   /** Whether no other broker of the group can be heard, though there are some. */
   get #isAlone(): boolean {
-    return this.#parts.role.isMaster ? this.#inSync.isAlone : !this.#reachesMaster;
+    return this.#parts.role.isMaster ? this.#syncStateSetUpdater.isAlone : !this.#reachesMaster;
   }
 
   /** A slave that reaches no controller may still reach its master. */

@@ -5,15 +5,14 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { Replication } from '../replication/replication.ts';
+import type { BrokerRole } from '../role.ts';
 import { type Membership, stateOf } from './membership.ts';
 
 export interface RoleHandlerParts {
   readonly address: Address;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
-  readonly replication: Replication;
-  readonly role: { readonly brokerId: number; readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
   /** Absent without a controller. */
   readonly membership: Membership | undefined;
 }
@@ -22,7 +21,6 @@ export function roleHandlers({
   address,
   config,
   membership,
-  replication,
   role,
   store,
 }: RoleHandlerParts): Pick<
@@ -45,7 +43,7 @@ export function roleHandlers({
       if (membership === undefined) {
         throw new Failure('InternalError', 'this request only for controllerMode ');
       }
-      const { all } = replication.epochs;
+      const all = membership.epochs;
       const epochList = all.map(({ epoch, start }, index) => ({
         epoch,
         startOffset: start,

@@ -51,7 +51,7 @@ export interface MetadataTables {
 export interface MetadataParts {
   readonly runtime: Runtime;
   readonly folder: string;
-  /** Requests the end-of-turn work of this turn, which calls `settle`. */
+  /** Port to the server: requests the end-of-turn work of this turn, which calls `settle`. */
   readonly schedule: () => void;
 }
 
@@ -100,7 +100,8 @@ export class Metadata {
       new MetadataFile(runtime, `${folder}/${name}`, codec);
     const open = <T>(name: string, codec: TableCodec<T>, table: Saved<T>): TableFile<T> =>
       new TableFile(table, fileOf(name, codec), runtime.log);
-    const topicsParts = { ...runtime, takeChange: () => topics.takeChange() };
+    const { clock, disk, log } = runtime;
+    const topicsParts = { clock, disk, log, takeChange: () => topics.takeChange() };
     const topicsFile = new TopicsFile(topicsParts, fileOf('topics.json', topicConfigTable));
     this.#topics = new TableFile(topics, topicsFile, runtime.log);
     this.#settings = [

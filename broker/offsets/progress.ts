@@ -23,11 +23,14 @@ export interface Progress {
  */
 export type PoppedProgress = Omit<Progress, 'brokerOffset'>;
 
+/** Port to `pop/`, which depends on this folder and so cannot be imported here. */
+export interface PopProgressPort {
+  findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined;
+}
+
 export interface ProgressParts {
   readonly offsets: ConsumerOffsets;
-  readonly pop: {
-    findProgress(topic: string, group: string, queueId: number): PoppedProgress | undefined;
-  };
+  readonly pop: PopProgressPort;
 }
 
 /** Whether `topic` is one of the subscribed topics, or the group's POP retry topic for one. */

@@ -20,6 +20,7 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import type { RequestModes } from '../clients/request-modes.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
+import type { OtherBrokers } from '../other-brokers.ts';
 import type { PopParts } from './parts.ts';
 
 type Names = 'QUERY_ASSIGNMENT' | 'SET_MESSAGE_REQUEST_MODE' | 'GET_ALL_MESSAGE_REQUEST_MODE';
@@ -28,17 +29,17 @@ export interface AssignmentParts extends Pick<PopParts, 'config' | 'groups' | 't
   readonly consumers: Consumers;
   readonly modes: RequestModes;
   readonly metadata: SavedTables;
-  readonly others: { findRoute(topic: string): Promise<TopicRouteData | undefined> };
+  readonly otherBrokers: Pick<OtherBrokers, 'findRoute'>;
 }
 
 export function assignmentHandlers(
   parts: AssignmentParts,
 ): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { config, consumers, groups, metadata, modes, others, topics } = parts;
+  const { config, consumers, groups, metadata, modes, otherBrokers, topics } = parts;
   return {
     QUERY_ASSIGNMENT: async ({ body }) => {
       const request = assignmentRequest.decode(body);
-      const route = await others.findRoute(request.topic);
+      const route = await otherBrokers.findRoute(request.topic);
       const asking = askingOf(parts, request);
       const members = consumers.find(request.consumerGroup)?.members.values() ?? [];
       const clientIds = [...new Set(Array.from(members, ({ clientId }) => clientId))];

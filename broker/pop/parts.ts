@@ -3,10 +3,12 @@
 import type { Host } from '../../protocol/mod.ts';
 import type { Clock, Log, Random } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
 import type { Timers } from '../timers/timers.ts';
@@ -29,10 +31,10 @@ export interface PopParts {
   readonly timers: Pick<Timers, 'findWaiting'> | undefined;
   readonly timerCounts: TimerCounts;
   readonly metrics: BrokerMeter;
-  readonly admission: { readonly whyUnsafe: string | undefined };
-  readonly delivered: {
-    pulled(topic: string, group: string, read: { messages: number; bytes: number }): void;
-  };
-  /** Requests the end-of-turn work of this turn. */
+  readonly admission: Pick<Admission, 'whyUnsafe'>;
+  readonly delivered: Pick<DeliveryCounts, 'pulled'>;
+  /** Whether the replication mode elects the master. */
+  readonly hasElections: boolean;
+  /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
 }

@@ -8,7 +8,7 @@ import type { Session } from './session.ts';
  * Not with controllers: there, late replicas may mean that another broker is the master by now.
  */
 export function whenSafe<T>(
-  { config, store }: PopParts,
+  { hasElections, store }: PopParts,
   { journal }: Session,
   kind: 'handle' | 'ack',
   answer: T,
@@ -16,7 +16,7 @@ export function whenSafe<T>(
   const { appendedEnd } = store;
   return journal.saved().then((fate) => {
     if (fate === 'stored') return answer;
-    if (fate === 'lost' || config.enableControllerMode) {
+    if (fate === 'lost' || hasElections) {
       throw new Failure(
         'ServiceNotAvailable',
         'Cannot store the change safely: ask the master again',

@@ -6,13 +6,13 @@ import { type Clock, DiskError } from '../../runtime/mod.ts';
 import type { QueueQuery, QueueRead } from '../../store/mod.ts';
 import { queueOffset } from '../../store/mod.ts';
 import { brokerConfig } from '../../test/fakes/broker-world.ts';
+import { DeliveryCounts } from '../clients/delivery-counts.ts';
 import { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { ActivePull, type PullParts } from './active-pull.ts';
 import { ColdReads } from './cold-reads.ts';
 import { LongPolling } from './long-polling.ts';
-import { PullCounts } from './pull-counts.ts';
 import type { PullPermit } from './pull-permit.ts';
 import type { PullTerms } from './pull-terms.ts';
 
@@ -93,7 +93,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       },
       offsets: new ConsumerOffsets(() => 0),
       polling,
-      counts: new PullCounts(),
+      delivered: new DeliveryCounts(),
       coldReads: new ColdReads({} as Clock, brokerConfig()),
       clock: { monotonicMs: () => 0 } as Clock,
       times: () => undefined,

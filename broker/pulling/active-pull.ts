@@ -8,6 +8,7 @@ import { responseCodes } from '../../protocol/mod.ts';
 import { answer, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { type MessageStore, QueueQuery, QueueRead, queueOffset } from '../../store/mod.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import { filterOf } from '../clients/subscription.ts';
 import type { BrokerConfig } from '../config.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
@@ -23,7 +24,6 @@ import {
   putPullHeader,
 } from './pull-answer.ts';
 import { sendMessages } from './pull-body.ts';
-import type { PullCounts } from './pull-counts.ts';
 import type { PullPermit } from './pull-permit.ts';
 import type { PullTerms } from './pull-terms.ts';
 
@@ -54,7 +54,7 @@ export interface PullParts {
   >;
   readonly offsets: ConsumerOffsets;
   readonly polling: LongPolling;
-  readonly counts: PullCounts;
+  readonly delivered: DeliveryCounts;
   readonly coldReads: ColdReads;
 }
 
@@ -224,7 +224,7 @@ export class ActivePull extends HeldPull {
   }
 
   #answer(): void {
-    const { coldReads, offsets, counts, store } = this.#parts;
+    const { coldReads, offsets, delivered, store } = this.#parts;
     if ((read.isFarBehind && this.#waitsForPeriod()) || this.#waitsForDisk()) return;
     const { group, topic } = this.#terms;
     const { connection, queueId } = this.#question;
@@ -242,16 +242,16 @@ export class ActivePull extends HeldPull {
       }
     }
     offsets.notePulled(topic, group, queueId, nextOffset);
-    counts.pulled(topic, group, read);
+    delivered.pulled(topic, group, read);
     if (read.isFarBehind) coldReads.noteRead(group, read.bytes);
     this.#time(codeOf(outcome.status, outcome.offset));
   }
 
   #time(code: number): void {
-    const { clock, counts, times } = this.#parts;
+    const { clock, delivered, times } = this.#parts;
     const durationMs = clock.monotonicMs() - this.#question.startMs;
     times(code, this.#terms.isLite, this.#wasHeld, durationMs);
-    if (!this.#wasHeld) counts.took(durationMs);
+    if (!this.#wasHeld) delivered.took(durationMs);
   }
 
   #outcome(): Outcome {

@@ -121,7 +121,7 @@ const statuses: ReadonlyMap<number, PullStatus> = new Map([
 
 /** Reads a part on another broker, which answers at once. */
 async function pullThere(
-  { clock, others }: PullHandlerParts,
+  { clock, otherBrokers }: PullHandlerParts,
   { header }: Request<Table, PullName>,
   { queue, part, offset }: Place,
 ): Promise<Answer<Table, PullName>> {
@@ -137,7 +137,7 @@ async function pullThere(
   const place = { brokerName, topic: header.topic };
   const outcomes = [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED];
   const request = { header: asked, outcomes };
-  const reply = await others.ask(place, brokerRequests.PULL_MESSAGE, request);
+  const reply = await otherBrokers.ask(place, brokerRequests.PULL_MESSAGE, request);
   const { nextBeginOffset, ...answered } = reply.header;
   const pulled = { ...answered, code: reply.code, nextOffset: nextBeginOffset };
   const { code, nextOffset, ...offsets } = logicalResult(queue, part, offset, pulled);

@@ -16,6 +16,7 @@ import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { Evaluate } from '../filters/expression.ts';
 import { requireExpression } from '../filters/required-expression.ts';
+import type { BrokerRole } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 
@@ -24,7 +25,7 @@ export interface PermitParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly consumers: Consumers;
-  readonly role: { readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'isMaster'>;
 }
 
 /** A subscription as given in a request or a heartbeat. */

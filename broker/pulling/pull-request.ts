@@ -1,7 +1,7 @@
 /** Shared by all handlers of pulls. */
 import { PULL_FLAG } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { OtherBrokers } from '../static-topics/other-brokers.ts';
+import type { OtherBrokers } from '../other-brokers.ts';
 import type { PullParts } from './active-pull.ts';
 import type { KnownTerms } from './known-terms.ts';
 import type { PermitParts } from './pull-permit.ts';
@@ -10,7 +10,7 @@ export const pullNames = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const;
 export type PullName = (typeof pullNames)[number];
 
 export interface PullHandlerParts extends PullParts, PermitParts {
-  readonly others: OtherBrokers;
+  readonly otherBrokers: OtherBrokers;
   readonly knownTerms: KnownTerms;
 }
 

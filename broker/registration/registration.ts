@@ -18,6 +18,7 @@ import { type Address, formatAddress, type Runtime, type Timer } from '../../run
 import type { BrokerConfig } from '../config.ts';
 import { noVersion } from '../metadata/data-version.ts';
 import { LargeBodies } from '../metadata/large-bodies.ts';
+import type { BrokerRole } from '../role.ts';
 import { shownMapping } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -47,8 +48,10 @@ export interface RegistrationParts {
   readonly config: BrokerConfig;
   readonly topics: Topics;
   /** The broker's id in its group. */
-  readonly role: { readonly brokerId: number; readonly isMaster: boolean };
-  /** Called with the group's master as reported by a name server. Only slaves get such reports. */
+  readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
+  /**
+   * Port to replication: gets the master that a name server reports. Only slaves get such reports.
+   */
   readonly onMaster?: (master: MasterAddresses) => void;
   /** The address at which clients reach this broker. */
   readonly address: Address;
@@ -142,7 +145,9 @@ export class Registration {
     const { runtime, config, topics } = this.#parts;
     const turns = inTurns(topics);
     const link = new NameServerLink(address, {
-      ...runtime,
+      clock: runtime.clock,
+      random: runtime.random,
+      log: runtime.log,
       periodMs: config.registerNameServerPeriod,
       register: (told) => this.#tell(address, this.#partsOf(told, turns)),
       onRegistered: () => {

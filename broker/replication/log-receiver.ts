@@ -77,8 +77,8 @@ export class LogReceiver {
     this.#link?.end('this broker is no longer a slave');
   }
 
-  /** Where the log comes from; undefined: there is no connection. */
-  get source(): ({ readonly master: string } & LinkFacts) | undefined {
+  /** Undefined if there is no connection to the master. */
+  get connection(): MasterConnection | undefined {
     if (this.#link === undefined || this.#master === undefined) return undefined;
     const { silentMs, unreportedMs, bytesInSecond } = this.#link;
     return { master: formatAddress(this.#master), silentMs, unreportedMs, bytesInSecond };
@@ -142,6 +142,11 @@ export class LogReceiver {
       if (this.#timer !== undefined) this.#look();
     });
   }
+}
+
+export interface MasterConnection extends LinkFacts {
+  /** The address from which the log comes. */
+  readonly master: string;
 }
 
 interface LinkFacts {

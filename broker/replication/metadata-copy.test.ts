@@ -20,14 +20,13 @@ const MASTER = { host: '127.0.0.1', port: 10911 };
 
 const none = () => undefined;
 const table = { changes: { count: 0 }, load: none, copy: none, putAll: none };
-const UNUSED_PARTS = {
+const UNUSED_TABLES = {
   delays: table,
   topics: table,
   mappings: table,
   modes: table,
   groups: table,
   offsets: table,
-  store: { writtenEnd: 0 },
   timers: none,
 };
 
@@ -55,12 +54,11 @@ test('a slave knows of delivered messages only when it has them', () =>
     };
     const delays = new DelayProgress(() => 0);
     const copy = new MetadataCopy({
-      ...UNUSED_PARTS,
       clock,
       log,
       client,
-      delays,
       store,
+      tables: { ...UNUSED_TABLES, delays },
     } as unknown as MetadataCopyParts);
     copy.follow(MASTER);
     copy.start();
@@ -96,12 +94,11 @@ function copyingOffsets({ clock, log }: Pick<Runtime, 'clock' | 'log'>) {
     return Promise.resolve({ header: { changesCursor: cursor }, body });
   };
   const copy = new MetadataCopy({
-    ...UNUSED_PARTS,
     clock,
     log,
     client: { request },
     store,
-    offsets,
+    tables: { ...UNUSED_TABLES, offsets },
   } as unknown as MetadataCopyParts);
   /** The master serves pops up to this number; returns the slave's offset after its next copy. */
   const copiedAfter = async (pops: number) => {
@@ -163,7 +160,8 @@ function copyingTopics({ clock, log }: Pick<Runtime, 'clock' | 'log'>, onSlice: 
     const body = topicConfigTable.encode({ ...theirs.toBody(), topicConfigTable: entries });
     return Promise.resolve({ header: { changesCursor: cursor }, body });
   };
-  const parts = { ...UNUSED_PARTS, clock, log, client: { request }, topics };
+  const tables = { ...UNUSED_TABLES, topics };
+  const parts = { clock, log, client: { request }, store: { writtenEnd: 0 }, tables };
   const copy = new MetadataCopy(parts as unknown as MetadataCopyParts);
   copy.follow(MASTER);
   copy.start();

@@ -45,18 +45,24 @@ const TABLE_REQUESTS = {
   offsets: brokerRequests.GET_ALL_CONSUMER_OFFSET,
 };
 
-export interface MetadataCopyParts {
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly client: Pick<RemotingClient, 'request'>;
+/** The tables that a slave copies. */
+export interface CopiedTables {
   readonly topics: Topics;
   readonly mappings: Pick<QueueMappings, 'copy'>;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
-  readonly timers: () => Timers | undefined;
-  readonly store: Pick<MessageStore, 'flushedEnd' | 'topic' | 'writtenEnd'>;
   readonly modes: RequestModes;
+  /** A function, because timers need the intake, which is created after replication. */
+  readonly timers: () => Timers | undefined;
+}
+
+export interface MetadataCopyParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly client: Pick<RemotingClient, 'request'>;
+  readonly store: Pick<MessageStore, 'flushedEnd' | 'topic' | 'writtenEnd'>;
+  readonly tables: CopiedTables;
 }
 
 /** The master's progress with delayed messages, when its log ended at `logEnd`. */
@@ -88,9 +94,9 @@ export class MetadataCopy {
   constructor(parts: MetadataCopyParts) {
     this.#parts = parts;
     this.#cursors = {
-      topics: new CopyCursor(parts.topics.changes),
-      groups: new CopyCursor(parts.groups.changes),
-      offsets: new CopyCursor(parts.offsets.changes),
+      topics: new CopyCursor(parts.tables.topics.changes),
+      groups: new CopyCursor(parts.tables.groups.changes),
+      offsets: new CopyCursor(parts.tables.offsets.changes),
     };
   }
 
@@ -174,7 +180,7 @@ export class MetadataCopy {
   }
 
   *#copyTopics({ request, cursor, table: body }: Fetched<Buffer>): Slices {
-    const { mappings, topics } = this.#parts;
+    const { mappings, topics } = this.#parts.tables;
     const table = yield* topicConfigTable.decodeInSlices(body, 'topicConfigTable');
     const configs: TopicConfig[] = [];
     for (const [topicName, config] of table.topicConfigTable) {
@@ -190,7 +196,7 @@ export class MetadataCopy {
   }
 
   *#copyGroups({ request, cursor, table: body }: Fetched<Buffer>): Slices {
-    const { groups } = this.#parts;
+    const { groups } = this.#parts.tables;
     const table = yield* subscriptionGroupTable.decodeInSlices(body, 'subscriptionGroupTable');
     this.#cursors.groups.advance(request, cursor, () => groups.load(table));
     groups.isUnsaved ||= table.subscriptionGroupTable.size + table.forbiddenTable.size > 0;
@@ -202,12 +208,13 @@ export class MetadataCopy {
     const modes = await client.request(master, brokerRequests.GET_ALL_MESSAGE_REQUEST_MODE, {
       header,
     });
-    if (this.#timer !== undefined) this.#parts.modes.copy(requestModeTable.decode(modes.body));
+    if (this.#timer === undefined) return;
+    this.#parts.tables.modes.copy(requestModeTable.decode(modes.body));
   }
 
   /** A POP group's offset is past its unacknowledged messages, which only the log knows about. */
   #copyOffsets(newest: Offsets): void {
-    const { offsets } = this.#parts;
+    const { offsets } = this.#parts.tables;
     const usable = [newest, this.#earlyOffsets].find(
       (one) => one !== undefined && this.#hasPopsOf(one.table),
     );
@@ -234,7 +241,8 @@ export class MetadataCopy {
    * would be lost, so the progress waits until this log is as long as the master's was.
    */
   async #copyDelays(master: Address): Promise<void> {
-    const { client, delays, store } = this.#parts;
+    const { client, store } = this.#parts;
+    const { delays } = this.#parts.tables;
     if (this.#delivered === undefined) {
       const header = {};
       const progress = await client.request(master, brokerRequests.GET_ALL_DELAY_OFFSET, {
@@ -254,7 +262,7 @@ export class MetadataCopy {
   }
 
   async #copyTimers(master: Address): Promise<void> {
-    const timers = this.#parts.timers();
+    const timers = this.#parts.tables.timers();
     if (timers === undefined) return;
     const request = brokerRequests.GET_TIMER_CHECK_POINT;
     try {

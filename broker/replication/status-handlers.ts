@@ -3,6 +3,7 @@ import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import type { brokerRequests } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerRole } from '../role.ts';
 import type { Replication } from './replication.ts';
 
 /** What a slave may lack and still count as in sync: RocketMQ's `haMaxGapNotInSync`. */
@@ -11,7 +12,7 @@ const GAP_BYTES_MAX = 256 * 1024 * 1024;
 export interface StatusParts {
   readonly store: MessageStore;
   readonly replication: Replication;
-  readonly role: { readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly wallMs: () => number;
 }
 
@@ -27,7 +28,7 @@ export function replicationStatusHandlers({
   let masterFlushOffset = 0;
   // A master has this part too, without values.
   const ofSlave = () => {
-    const { source } = replication;
+    const source = replication.masterConnection;
     const nowMs = wallMs();
     return {
       masterAddr: source?.master,
@@ -46,7 +47,7 @@ export function replicationStatusHandlers({
     },
 
     GET_BROKER_HA_STATUS: () => {
-      const replicas = replication.replicas.facts().map((replica) => ({
+      const replicas = replication.replicaFacts().map((replica) => ({
         addr: replica.address,
         diff: replica.behindBytes,
         inSync: replica.replicaEnd >= 0 && replica.behindBytes < GAP_BYTES_MAX,

@@ -1,15 +1,23 @@
 /**
- * The replicas that are in sync, as the master of a group with a controller sees them.
+ * The SyncStateSet: the brokers of a group that have every acknowledged message. Controllers elect
+ * the master only from this set, and the master waits for every member before it answers a sender.
  *
- * Senders wait for every replica that the controller may elect. So while a change is on its way to
- * the controller, or its answer was lost, both the old set and the new one count: a message is
- * acknowledged only when all of them have it.
+ * - It grows when a replica has caught up: it has reached the master's epoch, and has all messages
+ *   that were acknowledged or confirmed.
+ * - It shrinks when a member disconnects, or has not caught up for `haMaxTimeSlaveNotCatchup`.
+ *   Otherwise a slow member would delay all senders.
+ *
+ * `SyncStateSetPolicy` decides these changes, `../failover/sync-state-set-updater.ts` proposes them
+ * to the controllers, and `SyncStateSet` is the master's view of the result.
+ *
+ * Invariant: senders wait for every replica that the controllers may elect. So while a proposal is
+ * on its way, or its answer was lost, they wait for both the old set and the new one.
  */
 
 export class SyncStateSet {
   #members: readonly number[] = [];
   #epoch = -1;
-  /** Also has all that was proposed since the set last changed: the controller may have taken it. */
+  /** The members and all replicas proposed since the last change: a proposal may have succeeded. */
   #electable: readonly number[] = [];
   #awaited: readonly number[] = [];
   #joining: readonly number[] = [];
@@ -18,7 +26,7 @@ export class SyncStateSet {
     return this.#members;
   }
 
-  /** Grows with each change. */
+  /** Increases with each change of the members. */
   get epoch(): number {
     return this.#epoch;
   }
@@ -28,7 +36,7 @@ export class SyncStateSet {
     return this.#awaited;
   }
 
-  /** What the controller says. What it said before a newer change is ignored. */
+  /** Takes the set that a controller reports. A report with an older epoch is ignored. */
   follow(members: readonly number[], epoch: number): void {
     if (epoch <= this.#epoch) return;
     this.#members = members;
@@ -57,7 +65,7 @@ export class SyncStateSet {
     this.#setElectable(this.#electable);
   }
 
-  /** The controller has taken none of the proposals, and never will. */
+  /** Call this when it is certain that no open proposal has succeeded or will succeed. */
   withdraw(): void {
     this.#setElectable(this.#members);
   }
@@ -65,5 +73,70 @@ export class SyncStateSet {
   #setElectable(ids: readonly number[]): void {
     this.#electable = [...new Set(ids)];
     this.#awaited = [...new Set([...ids, ...this.#joining])];
+  }
+}
+
+export interface ReplicaProgress {
+  readonly nowMs: number;
+  readonly writtenEnd: number;
+  /** Messages before this log offset were acknowledged, or consumers may have seen them. */
+  readonly promisedEnd: number;
+  /** The log offset at which the epoch of this master begins. */
+  readonly epochStart: number;
+  /** The end of the log of each connected replica, by its id. */
+  readonly ends: ReadonlyMap<number, number>;
+}
+
+export interface WantedSet {
+  /** The members that the set should have. */
+  readonly members: readonly number[];
+  /**
+   * Replicas that follow closely but are not members yet, including those that may join now.
+   * Senders must already wait for them. Otherwise, under load, a replica would never have all
+   * acknowledged messages.
+   */
+  readonly joining: readonly number[];
+}
+
+/** Decides when the set shrinks and grows. One object serves one master epoch. */
+export class SyncStateSetPolicy {
+  readonly #ownId: number;
+  readonly #lagMsMax: () => number;
+  /** When each replica last had all that was written. */
+  readonly #caughtUpMs = new Map<number, number>();
+  #last: Pick<ReplicaProgress, 'nowMs' | 'writtenEnd'> | undefined;
+
+  constructor(ownId: number, lagMsMax: () => number) {
+    this.#ownId = ownId;
+    this.#lagMsMax = lagMsMax;
+  }
+
+  /** Call this regularly, with the present members. */
+  decide(members: readonly number[], progress: ReplicaProgress): WantedSet {
+    const { ends, epochStart, nowMs, promisedEnd, writtenEnd } = progress;
+    const last = this.#last ?? progress;
+    for (const id of this.#caughtUpMs.keys()) if (!ends.has(id)) this.#caughtUpMs.delete(id);
+    for (const [id, end] of ends) {
+      if (end >= writtenEnd) this.#caughtUpMs.set(id, nowMs);
+      else if (end >= last.writtenEnd) this.#caughtUpMs.set(id, last.nowMs);
+    }
+    this.#last = { nowMs, writtenEnd };
+    const keepsUp = (id: number): boolean => {
+      const caughtUpMs = this.#caughtUpMs.get(id);
+      return caughtUpMs !== undefined && nowMs - caughtUpMs <= this.#lagMsMax();
+    };
+    const followers = [...ends].filter(([id, end]) => keepsUp(id) && end >= epochStart);
+    const others = new Set([
+      ...members.filter((id) => id !== this.#ownId && keepsUp(id)),
+      ...followers.filter(([, end]) => end >= promisedEnd).map(([id]) => id),
+    ]);
+    const isNear = ([id, end]: [number, number]): boolean =>
+      others.has(id) || end >= last.writtenEnd;
+    return {
+      members: [this.#ownId, ...others].sort((one, other) => one - other),
+      joining: followers
+        .filter((follower) => isNear(follower) && !members.includes(follower[0]))
+        .map(([id]) => id),
+    };
   }
 }

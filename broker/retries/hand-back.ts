@@ -21,6 +21,7 @@ import {
 import { type Answer, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import { DiskError, type Random } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { DelayTopic, Target } from '../delays/delay-topic.ts';
@@ -52,7 +53,7 @@ export interface HandBackParts {
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
   /** Counts what groups hand back. */
-  readonly delivered: { returned(topic: string, group: string): void };
+  readonly delivered: Pick<DeliveryCounts, 'returned'>;
 }
 
 interface Delay {

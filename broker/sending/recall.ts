@@ -17,6 +17,7 @@ import {
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerRole } from '../role.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { fillAppend, findMessage } from '../storing/store-message.ts';
 import type { SlowSendParts } from './send-request.ts';
@@ -26,7 +27,7 @@ type Table = typeof brokerRequests;
 export interface RecallParts extends SlowSendParts {
   readonly clock: Clock;
   readonly store: Pick<MessageStore, 'findRecord' | 'keys'>;
-  readonly role: { readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'isMaster'>;
 }
 
 const TAG = '_RECALL_TAG_';

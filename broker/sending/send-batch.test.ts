@@ -20,7 +20,7 @@ function send(parts: BrokerParts, name: 'SEND_MESSAGE' | 'SEND_BATCH_MESSAGE', b
   const header = sendHeader({ batch: name === 'SEND_BATCH_MESSAGE' });
   // Oneway, so that no answer is sent.
   const command = { code: 0, flag: 2, opaque: 1 } as never;
-  const handler = sendHandlers(parts)[name];
+  const handler = sendHandlers(parts.sending)[name];
   try {
     void handler({ name, header, body, command, connection: client } as never);
   } catch (error) {
@@ -39,12 +39,14 @@ async function storedOf(diskBytes: number, alone: number[], items: number[]): Pr
     const parts = await openParts(runtime, config, {
       registry: new MetricsRegistry(),
       schedule: () => undefined,
-      onAssigned: () => undefined,
-      onMaster: () => undefined,
-      onCutOff: () => undefined,
+      membershipPorts: {
+        onAssigned: () => undefined,
+        onMaster: () => undefined,
+        onCutOff: () => undefined,
+      },
     });
-    parts.topics.create(newTopic('orders', 1));
-    parts.topics.saving()();
+    parts.tables.topics.create(newTopic('orders', 1));
+    parts.tables.topics.saving()();
     for (const bytes of alone) send(parts, 'SEND_MESSAGE', Buffer.alloc(bytes));
     const batch = items.map((bytes) => ({
       flag: 0,
@@ -53,7 +55,7 @@ async function storedOf(diskBytes: number, alone: number[], items: number[]): Pr
     }));
     send(parts, 'SEND_BATCH_MESSAGE', encodeBatch(batch));
     parts.store.commit();
-    const stored = parts.topics.find('orders')?.stored.queue(0).maxOffset ?? 0;
+    const stored = parts.tables.topics.find('orders')?.stored.queue(0).maxOffset ?? 0;
     await parts.store.close();
     return stored;
   };

@@ -17,10 +17,13 @@ import {
   SYS_FLAG,
 } from '../../protocol/mod.ts';
 import { type Clock, type Log, NetworkError, type Timer } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 import { type ConsumeQueue, EntryRun } from '../../store/mod.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { OtherBrokers } from '../other-brokers.ts';
+import { findMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
 import { newestPart, type QueuePart } from './logical-queue.ts';
-import type { OtherBrokers } from './other-brokers.ts';
 import type { QueueMappings } from './queue-mappings.ts';
 
 export interface LateMessagesParts {
@@ -28,12 +31,9 @@ export interface LateMessagesParts {
   readonly log: Log;
   readonly topics: Topics;
   readonly mappings: QueueMappings;
-  readonly others: OtherBrokers;
-  readonly offsets: {
-    find(topic: string, group: string, queueId: number): number | undefined;
-    commit(topic: string, group: string, queueId: number, offset: number): void;
-  };
-  readonly findMessage: (logOffset: number) => DecodedRecord | undefined;
+  readonly otherBrokers: OtherBrokers;
+  readonly offsets: Pick<ConsumerOffsets, 'commit' | 'find'>;
+  readonly store: Pick<MessageStore, 'findRecord'>;
 }
 
 /** A group of the system: tools do not show it. */
@@ -130,14 +130,14 @@ export class LateMessages {
       if (this.#timer === undefined) return;
       queue.entries(offset, 1, entry);
       const isMessage = entry.count === 1 && entry.isMessage(0);
-      const message = isMessage ? this.#parts.findMessage(entry.logOffset(0)) : undefined;
+      const message = isMessage ? findMessage(this.#parts.store, entry.logOffset(0)) : undefined;
       if (message !== undefined) await this.#send(id, message);
       this.#commit(queue, offset + 1);
     }
   }
 
   async #send(queueId: number, message: DecodedRecord): Promise<void> {
-    const { others } = this.#parts;
+    const { otherBrokers } = this.#parts;
     const { topic, sysFlag, bornTimestamp, flag, reconsumeTimes, body } = message;
     const properties = parseProperties(message.properties);
     for (const name of DROPPED) properties.delete(name);
@@ -155,8 +155,8 @@ export class LateMessages {
       unitMode: false,
       batch: false,
     };
-    const brokerName = await others.findLeader(topic, queueId);
-    await others.ask({ brokerName, topic }, brokerRequests.SEND_MESSAGE, { header, body });
+    const brokerName = await otherBrokers.findLeader(topic, queueId);
+    await otherBrokers.ask({ brokerName, topic }, brokerRequests.SEND_MESSAGE, { header, body });
   }
 
   #commit({ topic, queueId }: ConsumeQueue, offset: number): void {

@@ -12,9 +12,9 @@ import {
 import { type Handler, type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import { assert } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { OtherBrokers } from '../other-brokers.ts';
 import type { PhysicalQueues } from './logical-offsets.ts';
 import type { QueuePart } from './logical-queue.ts';
-import type { OtherBrokers } from './other-brokers.ts';
 
 type Table = typeof brokerRequests;
 export type OffsetName =
@@ -28,7 +28,7 @@ export type OffsetHandlers = Pick<Handlers<Table>, OffsetName>;
 
 export interface QueueRequestsParts {
   readonly config: BrokerConfig;
-  readonly others: OtherBrokers;
+  readonly otherBrokers: OtherBrokers;
   /** The handlers of this broker for physical queues. */
   readonly ordinary: OffsetHandlers;
 }
@@ -83,7 +83,7 @@ export class QueueRequests implements PhysicalQueues {
     name: N,
     fields: Omit<RequestHeader<Table, N>, 'topic' | 'queueId'>,
   ): Promise<ResponseHeader<Table, N>> {
-    const { config, others, ordinary } = this.#parts;
+    const { config, otherBrokers, ordinary } = this.#parts;
     const { topic } = this.#request.header;
     // The compiler does not see that these are all fields of the request.
     const header = { ...fields, topic, queueId, bname, lo: false } as unknown as RequestHeader<
@@ -92,7 +92,7 @@ export class QueueRequests implements PhysicalQueues {
     >;
     if (bname !== config.brokerName) {
       const row = brokerRequests[name];
-      const reply = await others.ask({ brokerName: bname, topic }, row, {
+      const reply = await otherBrokers.ask({ brokerName: bname, topic }, row, {
         header: header as never,
       });
       return reply.header as ResponseHeader<Table, N>;

@@ -51,7 +51,7 @@ function undone(from: number, appendedEnd: number): Promise<number[]> {
       }),
       onAnswered: () => undefined,
       waitsForSafety: false,
-      patience: () => ({ timeoutMs: 5000, code: 10 }),
+      sendTimeout: () => ({ timeoutMs: 5000, code: 10 }),
       schedule: () => undefined,
     });
     intake.takeBack(at(from));

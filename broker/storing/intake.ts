@@ -41,7 +41,7 @@ export type SendLog = Pick<
 >;
 
 /** The timeout of waiting sends and the code that they are then answered with. */
-export interface Patience {
+export interface SendTimeout {
   readonly timeoutMs: number;
   readonly code: number;
 }
@@ -54,9 +54,9 @@ export interface IntakeParts {
   readonly onAnswered: OnAnswered;
   /** Whether answers wait for more than the write: for the disk or for slaves. */
   readonly waitsForSafety: boolean;
-  /** How long answers wait, and the code that is sent after that time. */
-  readonly patience: () => Patience;
-  /** Requests the end-of-turn work of this turn. */
+  /** Port to replication: how long answers wait, and the code that is sent after that time. */
+  readonly sendTimeout: () => SendTimeout;
+  /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
 }
 
@@ -82,10 +82,11 @@ export class Intake {
     this.#parts = parts;
     this.#log = parts.log;
     this.#counts = parts.counts;
-    const { times } = this;
-    this.#written = new Acknowledgements({ ...parts, times }, WAITING_MAX);
+    const { answer, clock, onAnswered } = parts;
+    const ringParts = { answer, clock, times: this.times, onAnswered };
+    this.#written = new Acknowledgements(ringParts, WAITING_MAX);
     this.#safe = parts.waitsForSafety
-      ? new Acknowledgements({ ...parts, times }, WAITING_MAX)
+      ? new Acknowledgements(ringParts, WAITING_MAX)
       : this.#written;
     this.#stored = {
       connection: undefined,
@@ -291,8 +292,8 @@ export class Intake {
       return;
     }
     this.#expiry ??= this.#parts.clock.every(EXPIRY_CHECKS_MS, () => {
-      const { clock, patience } = this.#parts;
-      const { timeoutMs, code } = patience();
+      const { clock, sendTimeout } = this.#parts;
+      const { timeoutMs, code } = sendTimeout();
       this.#safe.expire(clock.monotonicMs() - timeoutMs, code);
     });
   }

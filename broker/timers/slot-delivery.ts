@@ -50,7 +50,8 @@ export class SlotDelivery {
 
   constructor(parts: SlotDeliveryParts) {
     this.#parts = parts;
-    this.#slot = new OpenSlot({ ...parts, recalledBy: parts.delivery.recalledBy });
+    const { delivery, precisionMs, timerLog, wheel } = parts;
+    this.#slot = new OpenSlot({ wheel, timerLog, precisionMs, recalledBy: delivery.recalledBy });
   }
 
   /** Whether arriving messages must wait, because the open slot has too many. */

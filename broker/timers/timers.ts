@@ -92,7 +92,7 @@ export class Timers {
   #hasFailed = false;
 
   constructor(parts: TimersParts) {
-    const { config, runtime } = parts;
+    const { config, intake, runtime, store, timerCounts, topics } = parts;
     const { clock, disk, log } = runtime;
     const { mappedFileSizeTimerLog: fileBytes, storePathRootDir: folder } = config;
     const precisionMs = config.timerPrecisionMs;
@@ -106,18 +106,22 @@ export class Timers {
     this.#saved = this.#check.load();
     const nothing = { readMs: this.#slotAt(clock.wallMs()), untilMs: 0, queueOffset: 0 };
     this.#progress = new TimerProgress(this.#saved ?? nothing);
-    const files = { wheel: this.#wheel, timerLog: this.#timerLog, precisionMs };
+    const [wheel, timerLog] = [this.#wheel, this.#timerLog];
     this.#index = new TimerIndex({
-      ...parts,
-      ...files,
       log,
+      store,
+      wheel,
+      timerLog,
+      precisionMs,
+      timerCounts,
       delivered: () => this.#progress.now,
       isSaving: () => this.#save.isSaving,
       forgetFrom: (logEnd, next) => this.#save.forgetFrom(logEnd, next),
     });
     this.#save = new TimerSave(
       {
-        ...files,
+        wheel,
+        timerLog,
         clock,
         log,
         check: this.#check,
@@ -128,12 +132,15 @@ export class Timers {
       this.#saved?.counter ?? 0,
     );
     this.#delivery = new SlotDelivery({
-      ...parts,
-      ...files,
       clock,
+      store,
+      wheel,
+      timerLog,
+      precisionMs,
+      timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: new Delivery({ ...parts, clock, log, precisionMs }),
+      delivery: new Delivery({ clock, log, store, topics, intake, timerCounts, precisionMs }),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;

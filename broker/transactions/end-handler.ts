@@ -12,6 +12,7 @@ import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { BrokerRole } from '../role.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { Decision } from './transaction-counts.ts';
 import { immunityMs, type Transactions } from './transactions.ts';
@@ -30,7 +31,7 @@ export interface EndParts {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly store: Pick<MessageStore, 'findRecord'>;
-  readonly role: { readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
 }
 

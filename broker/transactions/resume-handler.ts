@@ -12,12 +12,13 @@ import {
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerRole } from '../role.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Transactions } from './transactions.ts';
 
 export interface ResumeParts {
   readonly store: Pick<MessageStore, 'findRecord'>;
-  readonly role: { readonly isMaster: boolean };
+  readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly transactions: Transactions;
 }
 

@@ -1,7 +1,8 @@
 /** Checks the invariants of a broker group after every event of a simulation. */
 import { createHash } from 'node:crypto';
-import type { Broker } from '../../broker/mod.ts';
+import { type Broker, ElectedMasterReplication } from '../../broker/mod.ts';
 import type { BrokerGroup, Controller } from '../../controller/mod.ts';
+import { assert } from '../../runtime/mod.ts';
 import type { Host } from '../host.ts';
 import { type BrokerState, brokerRules, controllerRules } from './group-invariants.ts';
 
@@ -167,7 +168,8 @@ function stateOf({ host, server }: Member<Broker>, last?: BrokerState): BrokerSt
 }
 
 function knownBy(server: Broker) {
-  const { replication, role, store } = server;
+  const { role, store } = server;
+  const replication = replicationOf(server);
   const { isMaster } = role;
   return {
     process: server,
@@ -176,14 +178,20 @@ function knownBy(server: Broker) {
     epochs: replication.epochs.all,
     writtenEnd: store.writtenEnd,
     confirmedEnd: store.confirmedEnd,
-    toldEnd: isMaster ? replication.toldEnd : 0,
+    toldEnd: isMaster ? replication.acknowledgedEnd : 0,
     reported: isMaster ? replication.replicas.ends() : none,
   };
 }
 
+function replicationOf({ replication }: Broker): ElectedMasterReplication {
+  assert(replication instanceof ElectedMasterReplication, 'a broker in a group with controllers');
+  return replication;
+}
+
 /** Bytes after the last record of a file have no meaning and may differ. */
-function logOf({ replication, store: { rawLog } }: Broker): string {
-  const hash = createHash('sha1').update(JSON.stringify(replication.epochs.all));
+function logOf(server: Broker): string {
+  const { rawLog } = server.store;
+  const hash = createHash('sha1').update(JSON.stringify(replicationOf(server).epochs.all));
   for (const file of rawLog.fileStarts) {
     const last = rawLog.recordStarts(file).at(-1);
     if (last === undefined) continue;

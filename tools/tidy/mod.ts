@@ -1,3 +1,4 @@
+export { bags } from './bags.ts';
 export { circles } from './circles.ts';
 export { links, paths, versions } from './documents.ts';
 export { noMachine, subjects } from './repository.ts';

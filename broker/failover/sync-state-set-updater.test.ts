@@ -5,39 +5,39 @@ import { type Runtime, sleep } from '../../runtime/mod.ts';
 import { simulated } from '../../simulation/mod.ts';
 import { brokerConfig } from '../../test/fakes/broker-world.ts';
 import { SyncStateSet } from '../replication/sync-state-set.ts';
-import { type InSyncParts, InSyncReplicas } from './in-sync-replicas.ts';
+import { SyncStateSetUpdater, type SyncStateSetUpdaterParts } from './sync-state-set-updater.ts';
 
 const refusal = (code: number): RemoteRefusal =>
   new RemoteRefusal('change the set', { code, fields: {}, body: Buffer.alloc(0) } as Command);
 
 /** A master that wants a second broker in sync; `ask` answers its proposals. */
-function masterOf(runtime: Runtime, ask: () => Promise<never>, toldEnd = 100) {
-  const inSync = new SyncStateSet();
+function masterOf(runtime: Runtime, ask: () => Promise<never>, acknowledgedEnd = 100) {
+  const syncStateSet = new SyncStateSet();
   const parts = {
     runtime,
     config: brokerConfig(),
     store: { writtenEnd: 100, confirmedEnd: 100, confirm: () => undefined },
     replication: {
       ownId: 1,
-      toldEnd,
-      inSync,
-      recount: () => undefined,
+      acknowledgedEnd,
+      syncStateSet,
+      recheckWaiting: () => undefined,
       epochs: { last: { epoch: 1, start: 0 } },
       replicas: { ends: () => new Map([[2, 100]]) },
     },
     controllers: { ask },
-    onInSync: () => undefined,
+    admission: { inSync: () => undefined },
     onRefused: () => undefined,
-  } as unknown as InSyncParts;
-  const replicas = new InSyncReplicas(parts);
-  replicas.begin(1, { syncStateSet: [1], syncStateSetEpoch: 4 });
-  return { replicas, inSync };
+  } as unknown as SyncStateSetUpdaterParts;
+  const updater = new SyncStateSetUpdater(parts);
+  updater.begin(1, { syncStateSet: [1], syncStateSetEpoch: 4 });
+  return { updater, syncStateSet };
 }
 
 /** For whom senders wait because the controllers may elect them. */
-function electable(inSync: SyncStateSet): readonly number[] {
-  inSync.expect([]);
-  return inSync.awaited;
+function electable(syncStateSet: SyncStateSet): readonly number[] {
+  syncStateSet.expect([]);
+  return syncStateSet.awaited;
 }
 
 test('senders wait for a proposed replica until it is sure that it cannot be elected', async () => {
@@ -47,20 +47,20 @@ test('senders wait for a proposed replica until it is sure that it cannot be ele
     const refused = masterOf(runtime, () =>
       Promise.reject(refusal(CONTROLLER_FENCED_MASTER_EPOCH)),
     );
-    refused.replicas.look();
+    refused.updater.update();
     await sleep(clock, 10);
-    expect(electable(refused.inSync)).toEqual([1]);
+    expect(electable(refused.syncStateSet)).toEqual([1]);
 
     // A controller that no longer leads may have passed the proposal on.
-    const { inSync, replicas } = masterOf(runtime, () =>
+    const { syncStateSet, updater } = masterOf(runtime, () =>
       Promise.reject(refusal(CONTROLLER_NOT_LEADER)),
     );
-    replicas.look();
+    updater.update();
     await sleep(clock, 10);
-    expect(electable(inSync)).toEqual([1, 2]);
+    expect(electable(syncStateSet)).toEqual([1, 2]);
     // The next one says that nothing has changed.
-    replicas.settle(clock.monotonicMs(), 4);
-    expect(electable(inSync)).toEqual([1]);
+    updater.settle(clock.monotonicMs(), 4);
+    expect(electable(syncStateSet)).toEqual([1]);
   });
 });
 
@@ -69,30 +69,30 @@ test('a state that a controller told before it took a proposal does not undo tha
     const { clock } = runtime;
     const answers = [Promise.reject(refusal(responseCodes.CONTROLLER_NOT_LEADER))];
     const never = new Promise<never>(() => undefined);
-    const { inSync, replicas } = masterOf(runtime, () => answers.shift() ?? never);
-    replicas.look();
+    const { syncStateSet, updater } = masterOf(runtime, () => answers.shift() ?? never);
+    updater.update();
     await sleep(clock, 200);
     const askedMs = clock.monotonicMs();
-    replicas.look();
-    replicas.settle(askedMs, 4);
-    expect(electable(inSync)).toEqual([1, 2]);
+    updater.update();
+    updater.settle(askedMs, 4);
+    expect(electable(syncStateSet)).toEqual([1, 2]);
   });
 });
 
 test('a state that was asked for before the last refusal does not undo that proposal', async () => {
   await simulated(1, async (runtime) => {
     const { clock } = runtime;
-    const { inSync, replicas } = masterOf(runtime, () =>
+    const { syncStateSet, updater } = masterOf(runtime, () =>
       Promise.reject(refusal(responseCodes.CONTROLLER_NOT_LEADER)),
     );
-    replicas.look();
+    updater.update();
     await sleep(clock, 200);
     const askedMs = clock.monotonicMs();
     await sleep(clock, 10);
-    replicas.look();
+    updater.update();
     await sleep(clock, 10);
-    replicas.settle(askedMs, 4);
-    expect(electable(inSync)).toEqual([1, 2]);
+    updater.settle(askedMs, 4);
+    expect(electable(syncStateSet)).toEqual([1, 2]);
   });
 });
 
@@ -103,12 +103,12 @@ test('senders wait for a replica that lacks only what they were told is safe, th
       asked.push(request);
       return new Promise(() => undefined);
     };
-    const { inSync, replicas } = masterOf(runtime, ask, 101);
-    replicas.look();
-    expect([inSync.awaited, asked.length]).toEqual([[1, 2], 0]);
+    const { syncStateSet, updater } = masterOf(runtime, ask, 101);
+    updater.update();
+    expect([syncStateSet.awaited, asked.length]).toEqual([[1, 2], 0]);
     const later = masterOf(runtime, ask, 100);
-    later.replicas.look();
-    expect([later.inSync.awaited, asked.length]).toEqual([[1, 2], 1]);
+    later.updater.update();
+    expect([later.syncStateSet.awaited, asked.length]).toEqual([[1, 2], 1]);
     return Promise.resolve();
   });
 });

@@ -4,8 +4,8 @@
  *
  * The client is made when it is first needed: most brokers have none.
  */
-import { type TopicRouteData, topicRouteData } from '../../protocol/bodies/mod.ts';
-import { Failure, nameServerRequests } from '../../protocol/mod.ts';
+import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
+import { Failure, nameServerRequests } from '../protocol/mod.ts';
 import {
   clientTlsOf,
   RemoteRefusal,
@@ -13,9 +13,9 @@ import {
   type Reply,
   type TypedRequest,
   type TypedRow,
-} from '../../remoting/mod.ts';
-import { NetworkError, type Runtime } from '../../runtime/mod.ts';
-import type { BrokerConfig } from '../config.ts';
+} from '../remoting/mod.ts';
+import { NetworkError, type Runtime } from '../runtime/mod.ts';
+import type { BrokerConfig } from './config.ts';
 
 /** RocketMQ's default for `forwardTimeout`. */
 const ANSWER_MS = 3000;

@@ -8,8 +8,10 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { PopService } from '../pop/pop-service.ts';
+import type { GroupQueue } from '../pop/state.ts';
 import type { Topics } from '../topics/topics.ts';
-import type { ConsumerOffsets } from './consumer-offsets.ts';
 
 type Names = 'INVOKE_BROKER_TO_RESET_OFFSET' | 'CLONE_GROUP_OFFSET' | 'QUERY_CORRECTION_OFFSET';
 
@@ -19,11 +21,7 @@ export interface ResetParts {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly store: Pick<MessageStore, 'offsetByTime'>;
-  readonly pop: {
-    restart(
-      isAffected: (queue: { topic: string; group: string; queueId: number }) => boolean,
-    ): Promise<boolean>;
-  };
+  readonly pop: Pick<PopService, 'restart'>;
 }
 
 /** RocketMQ's value for a group that needs no correction. */
@@ -103,7 +101,7 @@ export function resetHandlers(parts: ResetParts): Pick<Handlers<typeof brokerReq
 
 async function restartPops(
   { pop }: ResetParts,
-  isAffected: Parameters<ResetParts['pop']['restart']>[0],
+  isAffected: (queue: GroupQueue) => boolean,
 ): Promise<void> {
   if (await pop.restart(isAffected)) return;
   throw new Failure(

@@ -16,7 +16,7 @@ export interface Delivered {
   handedBack: number;
 }
 
-export class PullCounts {
+export class DeliveryCounts {
   messages = 0;
   bytes = 0;
   /** Number of pulls that returned messages, and of those that returned none. */

@@ -2,28 +2,28 @@
  * A master's care for the set of replicas in sync: proposes to the controllers who joins and who
  * leaves, and says whether there are enough of them to take messages.
  */
-import { syncStateSet } from '../../protocol/bodies/mod.ts';
+import { syncStateSet as syncStateSetBody } from '../../protocol/bodies/mod.ts';
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { KeepingUp } from '../replication/keeping-up.ts';
-import type { Replication } from '../replication/replication.ts';
+import type { ElectedMasterReplication } from '../replication/elected-master.ts';
+import { SyncStateSetPolicy } from '../replication/sync-state-set.ts';
+import type { Admission } from '../storing/admission.ts';
 import type { Controllers } from './controllers.ts';
 
 const RETRY_MS = 100;
 /** After this time a request whose answer was lost cannot be carried out any more. */
 const UNSURE_MS = 5000;
 
-export interface InSyncParts {
+export interface SyncStateSetUpdaterParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
-  readonly replication: Replication;
+  readonly replication: ElectedMasterReplication;
   readonly controllers: Controllers;
-  /** How many brokers are in sync now, this one included. */
-  readonly onInSync: (brokers: number) => void;
+  readonly admission: Pick<Admission, 'inSync'>;
   /** The controllers took no change: another master may have been elected. */
   readonly onRefused: () => void;
 }
@@ -34,12 +34,12 @@ export interface KnownSet {
   readonly syncStateSetEpoch: number;
 }
 
-export class InSyncReplicas {
-  readonly #parts: InSyncParts;
-  #keepingUp: KeepingUp | undefined;
+export class SyncStateSetUpdater {
+  readonly #parts: SyncStateSetUpdaterParts;
+  #policy: SyncStateSetPolicy | undefined;
   #masterEpoch = 0;
   /** Brokers that keep up now, whatever the controllers know. */
-  #near = 0;
+  #caughtUpCount = 0;
   #isProposing = false;
   #nextProposalMs = 0;
   /**
@@ -48,68 +48,68 @@ export class InSyncReplicas {
    */
   #unsureUntilMs: number | undefined;
 
-  constructor(parts: InSyncParts) {
+  constructor(parts: SyncStateSetUpdaterParts) {
     this.#parts = parts;
   }
 
   /** Whether the controllers count on others, none of which keeps up any more. */
   get isAlone(): boolean {
-    return this.#near === 1 && this.#parts.replication.inSync.members.length > 1;
+    return this.#caughtUpCount === 1 && this.#parts.replication.syncStateSet.members.length > 1;
   }
 
   /** This broker was elected. */
   begin(masterEpoch: number, known: KnownSet): void {
     const { config, replication } = this.#parts;
-    replication.inSync.reset(known.syncStateSet, known.syncStateSetEpoch);
+    replication.syncStateSet.reset(known.syncStateSet, known.syncStateSetEpoch);
     this.#masterEpoch = masterEpoch;
-    this.#near = known.syncStateSet.length;
+    this.#caughtUpCount = known.syncStateSet.length;
     this.#unsureUntilMs = undefined;
-    this.#keepingUp = new KeepingUp(replication.ownId, () => config.haMaxTimeSlaveNotCatchup);
-    this.#tell();
+    this.#policy = new SyncStateSetPolicy(replication.ownId, () => config.haMaxTimeSlaveNotCatchup);
+    this.#updateAdmission();
   }
 
   /** What a controller says while this broker stays the master. */
   follow({ syncStateSet: members, syncStateSetEpoch }: KnownSet): void {
     const { replication } = this.#parts;
-    replication.inSync.follow(members, syncStateSetEpoch);
-    replication.recount();
-    this.#tell();
+    replication.syncStateSet.follow(members, syncStateSetEpoch);
+    replication.recheckWaiting();
+    this.#updateAdmission();
   }
 
   /** A controller was asked at `askedMs`, and its set has not changed by then. */
   settle(askedMs: number, syncStateSetEpoch: number): void {
     const { replication } = this.#parts;
-    const { inSync } = replication;
+    const { syncStateSet } = replication;
     // The next proposal may have been carried out after the answer.
     if (this.#isProposing) return;
     if (this.#unsureUntilMs === undefined || askedMs < this.#unsureUntilMs) return;
-    if (syncStateSetEpoch === inSync.epoch) {
-      inSync.withdraw();
-      replication.recount();
+    if (syncStateSetEpoch === syncStateSet.epoch) {
+      syncStateSet.withdraw();
+      replication.recheckWaiting();
     }
     this.#unsureUntilMs = undefined;
   }
 
   /** Call it regularly while this broker is the master. */
-  look(): void {
+  update(): void {
     const { config, replication, runtime, store } = this.#parts;
-    const { epochs, inSync } = replication;
+    const { epochs, syncStateSet } = replication;
     const waits = config.allAckInSyncStateSet;
     const nowMs = runtime.clock.monotonicMs();
-    const wanted = this.#keepingUp?.look(inSync.members, {
+    const wanted = this.#policy?.decide(syncStateSet.members, {
       nowMs,
       writtenEnd: store.writtenEnd,
       // An election may lose messages if senders do not wait for replicas.
-      promisedEnd: waits ? Math.max(store.confirmedEnd, replication.toldEnd) : 0,
+      promisedEnd: waits ? Math.max(store.confirmedEnd, replication.acknowledgedEnd) : 0,
       epochStart: epochs.last?.start ?? 0,
       ends: replication.replicas.ends(),
     });
     if (wanted === undefined) return;
     const { joining, members } = wanted;
-    if (waits) this.#expect(joining);
-    this.#near = members.length;
-    this.#tell();
-    const isSame = members.join() === inSync.members.toSorted((a, b) => a - b).join();
+    if (waits) this.#awaitJoining(joining);
+    this.#caughtUpCount = members.length;
+    this.#updateAdmission();
+    const isSame = members.join() === syncStateSet.members.toSorted((a, b) => a - b).join();
     if (isSame || this.#isProposing || nowMs < this.#nextProposalMs) return;
     this.#isProposing = true;
     void this.#propose(members)
@@ -119,25 +119,26 @@ export class InSyncReplicas {
       });
   }
 
-  #expect(joining: readonly number[]): void {
+  #awaitJoining(joining: readonly number[]): void {
     const { replication } = this.#parts;
-    if (joining.join() === replication.inSync.joining.join()) return;
-    replication.inSync.expect(joining);
-    replication.recount();
+    if (joining.join() === replication.syncStateSet.joining.join()) return;
+    replication.syncStateSet.expect(joining);
+    replication.recheckWaiting();
   }
 
   /** A master that is cut off from its replicas refuses messages before a controller tells it. */
-  #tell(): void {
-    const { onInSync, replication } = this.#parts;
-    onInSync(Math.min(this.#near, replication.inSync.members.length));
+  #updateAdmission(): void {
+    const { admission, config, replication } = this.#parts;
+    const brokers = Math.min(this.#caughtUpCount, replication.syncStateSet.members.length);
+    admission.inSync(brokers, config.minInSyncReplicas);
   }
 
   async #propose(wanted: readonly number[]): Promise<void> {
     const { config, controllers, replication, runtime } = this.#parts;
-    const { inSync, ownId } = replication;
+    const { syncStateSet, ownId } = replication;
     const masterEpoch = this.#masterEpoch;
     // From now on senders wait for the new members too: the controller may elect them at once.
-    inSync.propose(wanted);
+    syncStateSet.propose(wanted);
     const { CONTROLLER_ALTER_SYNC_STATE_SET: row } = controllerRequests;
     const { body } = await controllers.ask(row, {
       header: {
@@ -146,11 +147,14 @@ export class InSyncReplicas {
         masterEpoch,
         invokeTime: runtime.clock.wallMs(),
       },
-      body: syncStateSet.encode({ syncStateSet: wanted, syncStateSetEpoch: inSync.epoch }),
+      body: syncStateSetBody.encode({
+        syncStateSet: wanted,
+        syncStateSetEpoch: syncStateSet.epoch,
+      }),
     });
     if (masterEpoch !== this.#masterEpoch) return;
     this.#unsureUntilMs = undefined;
-    const known = syncStateSet.decode(body);
+    const known = syncStateSetBody.decode(body);
     runtime.log.info('Other replicas are in sync', { members: known.syncStateSet });
     this.follow(known);
   }
@@ -165,8 +169,8 @@ export class InSyncReplicas {
     else if (error.code === responseCodes.CONTROLLER_NOT_LEADER) {
       this.#unsureUntilMs = Math.max(this.#unsureUntilMs ?? 0, nowMs);
     } else if (this.#unsureUntilMs === undefined) {
-      replication.inSync.withdraw();
-      replication.recount();
+      replication.syncStateSet.withdraw();
+      replication.recheckWaiting();
     }
     onRefused();
   }

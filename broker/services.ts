@@ -1,0 +1,134 @@
+/**
+ * The services of a broker, and what each must start after. They stop in the reverse order
+ * (`lifecycle.ts`), so each row stops while the rows that it names still run.
+ *
+ * A clean stop only saves work that recovery would otherwise do: if the process is killed during
+ * the stop, nothing is lost. The store and the ports are open before the other services start,
+ * because opening them takes time and can fail.
+ */
+import { Failure } from '../protocol/mod.ts';
+import type { RemotingServer } from '../remoting/mod.ts';
+import { sleep, type Timer } from '../runtime/mod.ts';
+import { watchClients } from './clients/client-handlers.ts';
+import type { BrokerParts } from './components.ts';
+import type { GroupPort } from './failover/group-port.ts';
+import { observe } from './gauges.ts';
+import type { Services } from './lifecycle.ts';
+import type { Registration } from './registration/registration.ts';
+
+const ANSWERS_WAIT_MS = 1000;
+const ANSWERS_POLL_MS = 2;
+
+/** How clients find and reach the broker. */
+export interface Endpoints {
+  readonly server: RemotingServer;
+  readonly groupPort: GroupPort | undefined;
+  readonly registration: Registration;
+}
+
+export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
+  const { config, store, otherBrokers, statistics } = parts;
+  const { role, replication, membership } = parts.group;
+  const { metadata } = parts.tables;
+  const { admission, intake } = parts.storing;
+  const { polling, coldReads } = parts.pulling;
+  const { delayService, timers, transactions, pop } = parts.delivery;
+  let clientSweep: Timer | undefined;
+  return table({
+    // It passes clients on to the master until the very end.
+    groupPort: { after: [], stop: () => groupPort?.close() },
+    store: { after: ['groupPort'], stop: () => store.close() },
+    // Their last save waits until the store has synced the delivered messages.
+    timerFiles: { after: ['store'], start: () => timers?.open(), stop: () => timers?.close() },
+    replicationClient: { after: ['store'], stop: () => replication.close() },
+    otherBrokers: { after: ['store'], stop: () => otherBrokers.close() },
+    metadata: {
+      after: ['store'],
+      start: () => {
+        metadata.settle();
+        metadata.start(config.flushConsumerOffsetInterval);
+      },
+      stop: () => metadata.stop(),
+    },
+    statistics: {
+      after: ['store'],
+      start: () => statistics.start(),
+      stop: () => statistics.stop(),
+    },
+    // No request may change a table after its last save, or use a closed client.
+    server: { after: ['metadata', 'otherBrokers'], stop: () => server.close() },
+    intake: { after: ['server'], stop: () => intake.stop() },
+    // The services of a master or a slave. A master delivers from the timer files.
+    role: {
+      after: ['intake', 'timerFiles', 'replicationClient'],
+      start: () => role.start(),
+      stop: () => role.stop(),
+    },
+    // Senders that wait need the slaves, which are connected until the role stops.
+    pendingAnswers: { after: ['role'], stop: () => waitForAnswers(parts) },
+    membership: {
+      after: ['pendingAnswers'],
+      start: () => membership?.start(),
+      stop: () => membership?.stop(),
+    },
+    // A stop first leaves the routes, so that clients use other brokers. A broker without a role
+    // must not be in any route: with a membership, `onAssigned` starts the registration.
+    registration: {
+      after: ['membership'],
+      start: () => (membership === undefined ? registration.start() : undefined),
+      stop: () => registration.stop(),
+    },
+    // These stop before the first step that waits: their clients get an answer at once, and they
+    // store no more messages that `pendingAnswers` would have to wait for.
+    coldReads: { after: ['registration'], stop: () => coldReads.stop() },
+    pop: { after: ['registration'], stop: () => void pop.finish() },
+    // A pull that long polling releases may then wait for the limit of cold reads.
+    longPolling: { after: ['coldReads'], stop: () => polling.giveUpAll() },
+    transactions: { after: ['registration'], stop: () => transactions.stop() },
+    timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
+    delayLevels: { after: ['registration'], stop: () => delayService.stop() },
+    gauges: { after: ['role'], start: () => observe(parts, server) },
+    clientSweep: {
+      after: ['registration'],
+      start: () => {
+        clientSweep = watchClients(parts.clients);
+      },
+      stop: () => clientSweep?.cancel(),
+    },
+    // Refuses new messages. Waiting pops are refused for the same reason when `pop` wakes them.
+    admission: {
+      after: ['pop', 'longPolling', 'transactions', 'timerDelivery', 'delayLevels', 'clientSweep'],
+      stop: () => admission.stop(),
+    },
+    // A master hands over first, while everything still works.
+    handOver: { after: ['admission', 'gauges', 'statistics'], stop: () => handOver(parts) },
+  });
+}
+
+/** Lets the compiler check that `after` names only rows of the table. */
+function table<Name extends string>(services: Services<Name>): Services<Name> {
+  return services;
+}
+
+/**
+ * Waits until the senders of stored messages have their answers, which may need a sync. The progress
+ * of delayed messages needs a sync too; without it, the last ones would be delivered again.
+ */
+async function waitForAnswers({ runtime, tables, storing, delivery }: BrokerParts): Promise<void> {
+  const { clock } = runtime;
+  const isBusy = (): boolean =>
+    !delivery.pop.finish() || storing.intake.waiting > 0 || !tables.delays.isSettled;
+  const untilMs = clock.monotonicMs() + ANSWERS_WAIT_MS;
+  while (isBusy() && clock.monotonicMs() < untilMs) await sleep(clock, ANSWERS_POLL_MS);
+}
+
+/** A master lets another broker take over, if there is one. */
+async function handOver({ group: { membership, role }, runtime }: BrokerParts): Promise<void> {
+  if (membership === undefined || !role.isMaster) return;
+  try {
+    await membership.handOver();
+  } catch (error) {
+    if (!(error instanceof Failure)) throw error;
+    runtime.log.warn('No other broker has taken over', { reason: error.message });
+  }
+}

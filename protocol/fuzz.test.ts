@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { decodeRegistration, encodeCompressed, registration } from './bodies/mod.ts';
 import { Failure } from './failures/failures.ts';
 import { decodeCommand, encodeCommand } from './frames/command.ts';
-import { MalformedFrame } from './frames/malformed-frame.ts';
+import { MalformedFrame } from './frames/command-header.ts';
 import { decodeBatch, encodeBatch } from './messages/batch.ts';
 import { decodeRecord, encodeRecord } from './messages/record.ts';
 import { brokerRequests } from './requests/broker.ts';

@@ -43,9 +43,13 @@ export {
   type Serialization,
   VERSION,
 } from './frames/command.ts';
-export { type CommandHeader, NO_FIELDS, type WireFields } from './frames/command-header.ts';
+export {
+  type CommandHeader,
+  MalformedFrame,
+  NO_FIELDS,
+  type WireFields,
+} from './frames/command-header.ts';
 export { JAVA, type LanguageName, languageCode, languageName } from './frames/language.ts';
-export { MalformedFrame } from './frames/malformed-frame.ts';
 export { versionName, versionNumber } from './frames/versions.ts';
 export {
   type Json,

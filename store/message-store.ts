@@ -3,17 +3,17 @@
  * entry point of this folder.
  *
  * One thread, no locks: call `append` for each message and `commit` once a turn. Watermarks:
- * `appendedEnd ≥ writtenEnd ≥ flushedEnd` and `confirmedEnd ≤ writtenEnd`. Consumers see the
- * messages below `confirmedEnd`.
+ * `appendedEnd ≥ writtenEnd ≥ flushedEnd` and `confirmedEnd ≤ writtenEnd`. Consumers see only the
+ * messages below the confirm offset (`log/confirm-offset.ts`).
  */
 import { assert } from '../runtime/mod.ts';
 import type { Append, Appended } from './appending/append.ts';
 import { WriteBehind } from './checkpoint/write-behind.ts';
 import { requireDiskError } from './files/store-error.ts';
 import { removeAbort } from './files/store-files.ts';
+import { type ConfirmPolicy, confirmAll } from './log/confirm-offset.ts';
 import { Flusher } from './log/flusher.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
-import { type ConfirmPolicy, confirmAll } from './log/watermarks.ts';
 import type { StoreObserver } from './observers.ts';
 import { openParts, type StoreParts, type StoreRuntime } from './opening.ts';
 import { RawLog } from './raw-log.ts';
@@ -53,7 +53,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   readonly #flusher: Flusher;
   readonly #writeBehind: WriteBehind;
   readonly #housekeeping: Housekeeping;
-  #confirmable: ConfirmPolicy;
+  #confirmPolicy: ConfirmPolicy;
   #confirmedEnd: number;
   #isFenced = false;
   #isClosed = false;
@@ -72,7 +72,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { dispatch, log, options } = parts;
     const { clock } = parts.runtime;
     this.rawLog = new RawLog(parts);
-    this.#confirmable = options.confirmBy ?? confirmAll[options.flushMode];
+    this.#confirmPolicy = options.confirmBy ?? confirmAll[options.flushMode];
     this.#confirmedEnd = parts.confirmedEnd;
     this.#flusher = new Flusher(
       clock,
@@ -116,11 +116,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return logOffset(this.#confirmedEnd);
   }
 
-  /**
-   * Sets the policy that decides how far the log is confirmed, for instance by what replicas hold.
-   */
+  /** Sets the policy that computes the confirm offset, for instance from what replicas hold. */
   confirmBy(policy: ConfirmPolicy): void {
-    this.#confirmable = policy;
+    this.#confirmPolicy = policy;
     this.confirm();
   }
 
@@ -128,10 +126,10 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   confirm(): void {
     const { copier, log, dispatch } = this.parts;
     copier.register();
-    const confirmable = Math.min(this.#confirmable(log), log.writtenEnd);
-    if (confirmable <= this.#confirmedEnd) return;
-    this.#confirmedEnd = confirmable;
-    dispatch.advance(confirmable);
+    const offset = Math.min(this.#confirmPolicy(log), log.writtenEnd);
+    if (offset <= this.#confirmedEnd) return;
+    this.#confirmedEnd = offset;
+    dispatch.advance(offset);
     this.#writeBehind.onDispatched();
     this.parts.observers.watermark();
   }

@@ -65,7 +65,7 @@ export interface StoreParts {
   readonly wasCrash: boolean;
   readonly wasOurs: boolean;
   readonly recovered: Recovered;
-  /** Up to where the log was confirmed when the store was last used, as far as that is known. */
+  /** The confirm offset when the store was last used, as far as it is known. */
   readonly confirmedEnd: number;
 }
 
@@ -115,7 +115,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   const recovered = recover(
     { ...derived, log: logger, segments, checkpoint, extents, gap: found.indexGap },
     mode,
-    options.confirmBy === undefined ? Number.POSITIVE_INFINITY : checkpoint.confirmedOffset,
+    options.confirmBy === undefined ? Number.POSITIVE_INFINITY : checkpoint.confirmOffset,
   );
   const log = openLog(segments, files, options, { recovered, mode });
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
@@ -152,7 +152,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     room: () => dispatch.pending.room,
     onRegistered: (newestMs) => appender.noteTime(newestMs),
   });
-  const knownEnd = Math.max(checkpoint.confirmedOffset, dispatch.end);
+  const knownEnd = Math.max(checkpoint.confirmOffset, dispatch.end);
   return {
     runtime,
     options,

@@ -5,8 +5,8 @@
 import type { Host } from '../protocol/mod.ts';
 import type { StoreOwner } from './files/owner.ts';
 import { StoreError } from './files/store-error.ts';
+import type { ConfirmPolicy } from './log/confirm-offset.ts';
 import type { FlushMode } from './log/flusher.ts';
-import type { ConfirmPolicy } from './log/watermarks.ts';
 import { UNIT_BYTES } from './queues/batch-unit.ts';
 import { ENTRY_BYTES } from './queues/queue-entries.ts';
 import type { ReadLimits } from './reading/queue-reader.ts';
@@ -32,8 +32,8 @@ export interface StoreOptions {
   readonly bodyBytesMax: number;
   readonly flushMode: FlushMode;
   /**
-   * Decides how far consumers may see the log, from the start on. Used for a log with replicas. By
-   * default they see all of it, with `SYNC_FLUSH` all that is flushed.
+   * Computes the confirm offset from the start on, for a log with replicas. By default it is the
+   * written offset; with `SYNC_FLUSH`, the flushed offset.
    */
   readonly confirmBy?: ConfirmPolicy;
   readonly flushIntervalMs: number;

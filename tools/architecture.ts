@@ -306,13 +306,12 @@ export const inside: Readonly<Record<string, Layering>> = {
     mayImport: {
       objects: [],
       scheduling: [],
-      'bug.ts': [],
       'errors.ts': ['objects'],
       credentials: ['objects', 'errors.ts'],
-      api: ['objects', 'scheduling', 'bug.ts', 'errors.ts', 'credentials'],
+      api: ['objects', 'scheduling', 'errors.ts', 'credentials'],
       cache: ['objects', 'scheduling', 'errors.ts', 'api'],
-      leadership: ['objects', 'scheduling', 'bug.ts', 'errors.ts', 'api'],
-      reconciling: ['objects', 'scheduling', 'bug.ts', 'errors.ts', 'api', 'cache', 'leadership'],
+      leadership: ['objects', 'scheduling', 'errors.ts', 'api'],
+      reconciling: ['objects', 'scheduling', 'errors.ts', 'api', 'cache', 'leadership'],
     },
     layers: [
       ['reconciling'],
@@ -320,7 +319,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['api'],
       ['credentials'],
       ['errors.ts'],
-      ['objects', 'scheduling', 'bug.ts'],
+      ['objects', 'scheduling'],
     ],
   },
   simulation: {

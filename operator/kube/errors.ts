@@ -1,4 +1,5 @@
-/** Errors of calls to the API server. */
+/** Errors of calls to the API server, and how to distinguish them from bugs. */
+import { AssertionError } from '../../runtime/mod.ts';
 import type { OwnerReference } from './objects/object.ts';
 
 /** The remedy when the installed CRDs are older than the operator. */
@@ -67,4 +68,28 @@ export class BehindError extends Error {
 /** This process is no longer the leader and may not write any more. */
 export class LeadershipLostError extends Error {
   override readonly name = 'LeadershipLostError';
+}
+
+const BUILT_IN_ERRORS = [
+  TypeError,
+  RangeError,
+  ReferenceError,
+  SyntaxError,
+  EvalError,
+  URIError,
+] as const;
+
+/**
+ * Distinguishes bugs from other errors. Failures of the environment are errors of our own
+ * (`KubeError`, `NetworkError`, …) or a plain `Error` of Node. Errors that the language throws,
+ * such as a `TypeError`, are bugs. So input is checked where it arrives, and refused with an error
+ * of our own.
+ */
+export function isBug(error: unknown): boolean {
+  return error instanceof AssertionError || BUILT_IN_ERRORS.some((kind) => error instanceof kind);
+}
+
+/** Ignores a failure of the environment, and rethrows a bug, which ends the process. */
+export function unlessBug(error: unknown): void {
+  if (isBug(error)) throw error;
 }

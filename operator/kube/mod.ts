@@ -17,14 +17,13 @@ export {
   httpTransport,
   type Transport,
 } from './api/transport.ts';
-export { isBug } from './bug.ts';
 export type { Cache, Caches } from './cache/caches.ts';
 export type { Expectations } from './cache/expectations.ts';
 export { Reflector, type RestartCause } from './cache/reflector.ts';
 export { deepFreeze } from './cache/slim-object.ts';
 export { ALL, type Scope, Store } from './cache/store.ts';
 export { loadCredentials } from './credentials/discovery.ts';
-export { ForeignObjectError, KubeError } from './errors.ts';
+export { ForeignObjectError, isBug, KubeError } from './errors.ts';
 export { canonicalHash } from './objects/canonical-json.ts';
 export {
   type Condition,

@@ -18,7 +18,7 @@ import {
   messageModels,
   messageQueue,
   subscriptionData,
-} from './blocks.ts';
+} from './shared-types.ts';
 
 export const consumerData = body({
   consumeFromWhere: maybe(consumeFromWheres),

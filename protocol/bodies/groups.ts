@@ -13,7 +13,7 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
-import { dataVersion } from './blocks.ts';
+import { dataVersion } from './shared-types.ts';
 
 const exponentialRetryPolicy = body({
   initial: orElse(5000, whole),

@@ -1,4 +1,3 @@
-export * from './blocks.ts';
 export * from './clients.ts';
 export * from './groups.ts';
 export * from './offsets.ts';
@@ -6,4 +5,5 @@ export * from './operations.ts';
 export * from './pop.ts';
 export * from './registration.ts';
 export * from './route.ts';
+export * from './shared-types.ts';
 export * from './topics.ts';

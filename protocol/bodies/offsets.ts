@@ -12,7 +12,7 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
-import { dataVersion, messageQueue, subscriptionData } from './blocks.ts';
+import { dataVersion, messageQueue, subscriptionData } from './shared-types.ts';
 
 /** Clients need the keys to be objects: encode as `legacy`. */
 export const resetOffsets = body({ offsetTable: beanTableOf(messageQueue, whole) });

@@ -12,8 +12,8 @@ import { deflateSync, inflateSync } from 'node:zlib';
 import { type BodyOf, body, codec, listOf, tableOf, text } from '../codecs/body.ts';
 import { Failure } from '../failures/failures.ts';
 import type { JsonObject } from '../json/json.ts';
-import { dataVersion } from './blocks.ts';
 import { topicQueueMappingDetail, topicQueueMappingInfo } from './route.ts';
+import { dataVersion } from './shared-types.ts';
 import { type TopicConfig, topicConfig } from './topics.ts';
 
 const topics = body({

@@ -15,8 +15,8 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
-import { dataVersion, messageQueue, subscriptionData } from './blocks.ts';
 import { topicQueueMappingDetail, topicQueueMappingInfo } from './route.ts';
+import { dataVersion, messageQueue, subscriptionData } from './shared-types.ts';
 
 const config = {
   attributes: tableOf(text),

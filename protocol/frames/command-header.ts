@@ -1,4 +1,6 @@
-/** The content of a frame's header, independent of its format. */
+/**
+ * The content of a frame's header, independent of its format, and the error for an invalid frame.
+ */
 
 /** The request's own fields by name, all as text. Of duplicates, the last one is kept. */
 export type WireFields = Readonly<Record<string, string>>;
@@ -20,3 +22,11 @@ export interface CommandHeader {
 
 /** The `fields` of a header without fields. A JSON header then omits the member. */
 export const NO_FIELDS: WireFields = Object.freeze({});
+
+/**
+ * Bytes that are not a frame of the remoting protocol. A peer that sends them gets no answer: its
+ * connection is closed, because nothing after them can be trusted.
+ */
+export class MalformedFrame extends Error {
+  override readonly name = 'MalformedFrame';
+}

@@ -1,8 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Command, decodeCommand, encodeCommand, NO_BODY } from './command.ts';
-import { NO_FIELDS } from './command-header.ts';
-import { MalformedFrame } from './malformed-frame.ts';
+import { MalformedFrame, NO_FIELDS } from './command-header.ts';
 
 const hex = (...parts: string[]): Buffer => Buffer.from(parts.join('').replaceAll(' ', ''), 'hex');
 const withJson = (prefix: string, json: string, body = ''): Buffer =>

@@ -7,10 +7,10 @@
  * the complete codec, for everything that is not hot. `HeaderScan` reads the same frames without
  * making strings, and a property test checks that both agree.
  */
-import type { CommandHeader } from './command-header.ts';
+
+import { type CommandHeader, MalformedFrame } from './command-header.ts';
 import { decodeBinaryHeader, encodeBinaryHeader } from './header-binary.ts';
 import { decodeJsonHeader, encodeJsonHeader } from './header-json.ts';
-import { MalformedFrame } from './malformed-frame.ts';
 
 export type Serialization = 'JSON' | 'ROCKETMQ';
 

@@ -7,8 +7,12 @@
  * Length 0 means that the remark or value is missing. Codes above 32767 do not fit: requests for
  * POP need the JSON header. Every length is checked against the available bytes.
  */
-import { type CommandHeader, NO_FIELDS, type WireFields } from './command-header.ts';
-import { MalformedFrame } from './malformed-frame.ts';
+import {
+  type CommandHeader,
+  MalformedFrame,
+  NO_FIELDS,
+  type WireFields,
+} from './command-header.ts';
 
 /** Size up to and including the length of the fields, without a remark. */
 const FIXED_BYTES = 21;

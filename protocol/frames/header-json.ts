@@ -5,9 +5,13 @@
  */
 
 import { quoteJson } from '../json/json-quote.ts';
-import { type CommandHeader, NO_FIELDS, type WireFields } from './command-header.ts';
+import {
+  type CommandHeader,
+  MalformedFrame,
+  NO_FIELDS,
+  type WireFields,
+} from './command-header.ts';
 import { JAVA, languageCode, languageName } from './language.ts';
-import { MalformedFrame } from './malformed-frame.ts';
 
 export function decodeJsonHeader(header: Buffer): CommandHeader {
   const text = header.toString('utf8');

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { int64Of } from '../bytes/int64.ts';
-import { MalformedFrame } from '../frames/malformed-frame.ts';
+import { MalformedFrame } from '../frames/command-header.ts';
 import { formatProperties } from '../properties/properties.ts';
 import { parseIp } from './host.ts';
 import { offsetMessageId } from './message-id.ts';

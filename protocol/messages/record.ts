@@ -14,7 +14,7 @@
 import { assert } from '../../runtime/mod.ts';
 import { crc32 } from '../bytes/crc32.ts';
 import { type Int64, readInt, readInt64, readLong, writeLong } from '../bytes/int64.ts';
-import { MalformedFrame } from '../frames/malformed-frame.ts';
+import { MalformedFrame } from '../frames/command-header.ts';
 import { PROPERTIES_BYTES_MAX } from '../properties/properties.ts';
 import { isAt } from '../scanning/scanned-fields.ts';
 import { type Host, hostBytes, readHost, writeHost } from './host.ts';

@@ -1,8 +1,8 @@
 /** Requests of operators to a broker about users and access rules. */
 import { optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { nothing } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 const user = header({ username: text });

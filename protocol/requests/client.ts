@@ -1,8 +1,8 @@
 /** Requests of a server to a client, on the client's own connection. */
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { addressed, nothing, sentMessage, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { addressed, nothing, sentMessage, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['client'] as const;
 

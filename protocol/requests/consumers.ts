@@ -1,8 +1,8 @@
 /** Requests of clients to a broker about themselves: heartbeats, offsets, locks, assignments. */
 import { boundary, flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { addressed, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { addressed, nothing, topicAddressed } from './shared-fields.ts';
 
 const anywhere = ['broker', 'fast', 'proxy'] as const;
 const queue = { topic, queueId: int };

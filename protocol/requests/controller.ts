@@ -1,8 +1,8 @@
 /** Requests to a controller, which knows each broker group's master and in-sync replicas. */
 import { flag, int, long, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { brokerHeartbeat, nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { brokerHeartbeat, nothing } from './shared-fields.ts';
 
 const servedBy = ['controller'] as const;
 const named = { clusterName: optional(text), brokerName: optional(text) };

@@ -1,8 +1,8 @@
 /** Requests of producers and consumers to a broker: sending, pulling and finding messages. */
 import { flag, group, int, int64, keyed, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { addressed, nothing, sentMessage, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { addressed, nothing, sentMessage, topicAddressed } from './shared-fields.ts';
 
 /** Both broker ports, and the proxy, which forwards. */
 const anywhere = ['broker', 'fast', 'proxy'] as const;

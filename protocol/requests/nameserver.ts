@@ -1,8 +1,8 @@
 /** All requests that a name server answers. */
 import { flag, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { brokerHeartbeat, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { brokerHeartbeat, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['nameserver'] as const;
 

@@ -1,8 +1,8 @@
 /** Requests about a broker as a whole, from operators and from other brokers. */
 import { int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { changesCursor, nothing } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { changesCursor, nothing } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 

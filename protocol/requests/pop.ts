@@ -1,8 +1,8 @@
 /** Requests of POP consumers to a broker. Their codes do not fit the 16 bits of binary headers. */
 import { flag, group, int, long, optional, text, topic } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { nothing, topicAddressed } from './shared-fields.ts';
 
 const popped = header({
   popTime: long,

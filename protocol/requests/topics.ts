@@ -1,8 +1,8 @@
 /** Requests of operators to a broker about topics and groups. */
 import { flag, group, int, long, optional, text, topic, topicFilter } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
-import { addressed, changesCursor, nothing, topicAddressed } from './addressed.ts';
 import type { RequestTable } from './row.ts';
+import { addressed, changesCursor, nothing, topicAddressed } from './shared-fields.ts';
 
 const servedBy = ['broker', 'fast'] as const;
 

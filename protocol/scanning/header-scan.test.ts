@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Command, decodeCommand, encodeCommand, NO_BODY } from '../frames/command.ts';
-import { MalformedFrame } from '../frames/malformed-frame.ts';
+import { MalformedFrame } from '../frames/command-header.ts';
 import { quoteJson } from '../json/json-quote.ts';
 import { copyUnescaped } from '../json/json-unescape.ts';
 import { HeaderScan } from './header-scan.ts';

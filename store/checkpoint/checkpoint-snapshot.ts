@@ -58,7 +58,7 @@ export function saveSnapshot(
       logMs: timeMs,
       queueMs: timeMs,
       indexMs: index === undefined ? 0 : endTimeOf(index),
-      confirmedOffset: logOffset,
+      confirmOffset: logOffset,
     },
     { logOffset, topics: queues.countFolders(), index },
   );

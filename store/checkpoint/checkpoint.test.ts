@@ -8,7 +8,7 @@ const times = {
   logMs: 1_700_000_000_123,
   queueMs: 1_700_000_000_123,
   indexMs: 0,
-  confirmedOffset: 4219,
+  confirmOffset: 4219,
 };
 const index = { name: '20231114221320123', header: Buffer.alloc(40, 7) };
 
@@ -36,7 +36,7 @@ test.each([index, undefined])('a checkpoint that was set can be read again', (ma
   const again = new Checkpoint(at, PATH, NOW_MS);
   expect(again.point).toEqual({ logOffset: 4219, topics: 3, index: mark });
   expect(again.trustedMs).toBe(1_700_000_000_123 - 3000);
-  expect(again.confirmedOffset).toBe(4219);
+  expect(again.confirmOffset).toBe(4219);
 });
 
 test('our part is ignored after another broker has written the file', () => {

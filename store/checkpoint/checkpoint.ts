@@ -3,7 +3,7 @@
  * a short part of the log.
  *
  *     RocketMQ's, 40 bytes:  i64 log time | i64 queue time | i64 index time
- *                            i64 offset flushed by the master | i64 confirmed offset
+ *                            i64 offset flushed by the master | i64 confirm offset
  *     ours, from byte 64:    "GNTR" | i32 CRC of all the rest and RocketMQ's 40 bytes
  *                            i64 log offset | i32 topics | 17 + 40 bytes of index file
  *
@@ -52,7 +52,7 @@ export interface CheckpointTimes {
   readonly logMs: number;
   readonly queueMs: number;
   readonly indexMs: number;
-  readonly confirmedOffset: number;
+  readonly confirmOffset: number;
 }
 
 export class Checkpoint {
@@ -87,7 +87,7 @@ export class Checkpoint {
     return this.#long(16);
   }
 
-  get confirmedOffset(): number {
+  get confirmOffset(): number {
     return this.#long(32);
   }
 
@@ -116,7 +116,7 @@ export class Checkpoint {
     writeLong(bytes, times.logMs, 0);
     writeLong(bytes, times.queueMs, 8);
     writeLong(bytes, times.indexMs, 16);
-    writeLong(bytes, times.confirmedOffset, 32);
+    writeLong(bytes, times.confirmOffset, 32);
     this.setPoint(point);
   }
 

@@ -2,7 +2,7 @@
  * Adds confirmed messages of the log to their queues and to the index.
  *
  * Invariant: queues and index hold exactly the messages that end at or before `end`, and `end`
- * never passes the confirmed offset. So messages that consumers have seen are not cut from the log
+ * never passes the confirm offset. So messages that consumers have seen are not cut from the log
  * later.
  */
 

@@ -8,9 +8,8 @@
  */
 import { assert } from '../../runtime/mod.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
-import { BatchEntries } from './batch-entries.ts';
 import type { BatchFiles } from './batch-files.ts';
-import { BATCH_MESSAGES_MAX, type Unit, UnitView } from './batch-unit.ts';
+import { BATCH_MESSAGES_MAX, BatchEntries, type Unit, UnitView } from './batch-unit.ts';
 import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
 import { type EntryRun, FILLER_SIZE } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';

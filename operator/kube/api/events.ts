@@ -8,7 +8,7 @@
  */
 import type { EventReason } from '../../../manifest/mod.ts';
 import { type Clock, type Log, type Random, type Timer, uuid } from '../../../runtime/mod.ts';
-import { unlessBug } from '../bug.ts';
+import { unlessBug } from '../errors.ts';
 import { timeText } from '../objects/conditions.ts';
 import type { KubeObject } from '../objects/object.ts';
 import { collectionPath, objectPath, resources } from '../objects/resources.ts';

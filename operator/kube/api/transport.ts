@@ -13,9 +13,8 @@ import {
 } from 'node:http';
 import { request as httpsRequest } from 'node:https';
 import type { Clock } from '../../../runtime/mod.ts';
-import { unlessBug } from '../bug.ts';
 import type { Credentials } from '../credentials/credentials.ts';
-import { KubeError } from '../errors.ts';
+import { KubeError, unlessBug } from '../errors.ts';
 
 export interface ApiRequest {
   readonly method: 'GET' | 'POST' | 'PATCH' | 'DELETE';

@@ -11,8 +11,7 @@ import { type Clock, type Log, type Random, sleep, type Timer } from '../../../r
 import type { ApiServer, Call } from '../api/api-server.ts';
 import { microTime } from '../api/events.ts';
 import { requireObject } from '../api/responses.ts';
-import { unlessBug } from '../bug.ts';
-import { KubeError, LeadershipLostError } from '../errors.ts';
+import { KubeError, LeadershipLostError, unlessBug } from '../errors.ts';
 import { type KubeObject, keyText } from '../objects/object.ts';
 import { collectionPath, objectPath, resources } from '../objects/resources.ts';
 import { jittered } from '../scheduling/back-off.ts';

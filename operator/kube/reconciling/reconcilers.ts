@@ -14,7 +14,7 @@ import { InstalledCrds } from '../api/installed-crds.ts';
 import { WriteExpectations } from '../cache/expectations.ts';
 import { WatchedCaches, type WatchOptions } from '../cache/watched-caches.ts';
 import { LeadershipLostError } from '../errors.ts';
-import { EventLoopDelay } from '../leadership/event-loop.ts';
+import { EventLoopDelay } from '../leadership/event-loop-delay.ts';
 import { LeaderElection, type LeaseOptions } from '../leadership/leader-election.ts';
 import type { LabelSelector } from '../objects/label-selector.ts';
 import { resourceOf } from '../objects/resources.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { AssertionError, NetworkError } from '../../runtime/mod.ts';
-import { isBug } from './bug.ts';
-import { BehindError, KubeError, LeadershipLostError } from './errors.ts';
+import { BehindError, isBug, KubeError, LeadershipLostError } from './errors.ts';
 
 function thrownBy(act: () => unknown): unknown {
   try {

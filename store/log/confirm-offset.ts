@@ -1,6 +1,8 @@
 /**
- * Watermarks: how far the log has been appended, written and flushed, and the policy that derives
- * from these how far it is confirmed. Consumers see only confirmed messages.
+ * The confirm offset: consumers see only the messages below it. A policy derives it from the
+ * watermarks of the log, which say how far the log has been appended, written and flushed. Brokers
+ * with replicas set their own policy. The store never lets the confirm offset pass `writtenEnd`, and
+ * moves it back only when the log is cut.
  */
 import type { FlushMode } from './flusher.ts';
 import type { LogOffset } from './offsets.ts';
@@ -11,7 +13,7 @@ export interface Watermarks {
   readonly flushedEnd: LogOffset;
 }
 
-/** Returns the offset up to which consumers may see the log. Called after each change of a watermark. */
+/** Returns the confirm offset. Called after each change of a watermark. */
 export type ConfirmPolicy = (marks: Watermarks) => number;
 
 /** The policies for a log without replicas: all that is stored is confirmed. */

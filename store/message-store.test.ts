@@ -237,7 +237,7 @@ describe('confirmation', () => {
       { syncUsMin: 10_000, syncUsMax: 10_000 },
     );
     const ends: number[] = [];
-    driven.store.observe({ onWatermark: () => ends.push(driven.store.confirmedEnd) });
+    driven.store.observe({ onWatermark: () => ends.push(driven.store.confirmOffset) });
     driven.put({ body: 'a' });
     driven.put({ body: 'b' });
     driven.put({ body: 'c' });
@@ -257,7 +257,7 @@ describe('confirmation', () => {
     held = driven.store.writtenEnd;
     driven.store.confirm();
     expect(driven.served()).toEqual(['orders/0/0 a', 'orders/0/1 b']);
-    expect(driven.store.confirmedEnd).toBe(driven.store.writtenEnd);
+    expect(driven.store.confirmOffset).toBe(driven.store.writtenEnd);
   });
 });
 

@@ -3,7 +3,7 @@
  * entry point of this folder.
  *
  * One thread, no locks: call `append` for each message and `commit` once a turn. Watermarks:
- * `appendedEnd ≥ writtenEnd ≥ flushedEnd` and `confirmedEnd ≤ writtenEnd`. Consumers see only the
+ * `appendedEnd ≥ writtenEnd ≥ flushedEnd` and `confirmOffset ≤ writtenEnd`. Consumers see only the
  * messages below the confirm offset (`log/confirm-offset.ts`).
  */
 import { assert } from '../runtime/mod.ts';
@@ -30,7 +30,7 @@ export const STAGED_BYTES_MAX = 8 * 1024 * 1024;
 export interface StoreFacts {
   readonly minOffset: LogOffset;
   readonly maxOffset: LogOffset;
-  readonly confirmedEnd: LogOffset;
+  readonly confirmOffset: LogOffset;
   readonly flushedEnd: LogOffset;
   /** Confirmed bytes of the log that are not yet in the queues. */
   readonly dispatchBehindBytes: number;
@@ -54,7 +54,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   readonly #writeBehind: WriteBehind;
   readonly #housekeeping: Housekeeping;
   #confirmPolicy: ConfirmPolicy;
-  #confirmedEnd: number;
+  #confirmOffset: number;
   #isFenced = false;
   #isClosed = false;
   #isDeclined = false;
@@ -73,7 +73,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { clock } = parts.runtime;
     this.rawLog = new RawLog(parts);
     this.#confirmPolicy = options.confirmBy ?? confirmAll[options.flushMode];
-    this.#confirmedEnd = parts.confirmedEnd;
+    this.#confirmOffset = parts.confirmOffset;
     this.#flusher = new Flusher(
       clock,
       log,
@@ -112,8 +112,8 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return this.parts.log.flushedEnd;
   }
 
-  get confirmedEnd(): LogOffset {
-    return logOffset(this.#confirmedEnd);
+  get confirmOffset(): LogOffset {
+    return logOffset(this.#confirmOffset);
   }
 
   /** Sets the policy that computes the confirm offset, for instance from what replicas hold. */
@@ -127,8 +127,8 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { copier, log, dispatch } = this.parts;
     copier.register();
     const offset = Math.min(this.#confirmPolicy(log), log.writtenEnd);
-    if (offset <= this.#confirmedEnd) return;
-    this.#confirmedEnd = offset;
+    if (offset <= this.#confirmOffset) return;
+    this.#confirmOffset = offset;
     dispatch.advance(offset);
     this.#writeBehind.onDispatched();
     this.parts.observers.watermark();
@@ -166,7 +166,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { dispatch, log } = this.parts;
     log.beginAt(offset);
     dispatch.rewindTo(offset, -1);
-    this.#confirmedEnd = offset;
+    this.#confirmOffset = offset;
   }
 
   /**
@@ -214,7 +214,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
    */
   commit(): void {
     this.write();
-    if (this.parts.log.writtenEnd > this.#confirmedEnd) this.#onMoved();
+    if (this.parts.log.writtenEnd > this.#confirmOffset) this.#onMoved();
   }
 
   /**
@@ -228,7 +228,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     dispatch.takeBack(log.writtenEnd);
     log.dropStaged();
     truncate(this.parts, this.#writeBehind, offset);
-    this.#confirmedEnd = Math.min(this.#confirmedEnd, offset);
+    this.#confirmOffset = Math.min(this.#confirmOffset, offset);
     observers.lost(offset);
     observers.watermark();
   }
@@ -252,9 +252,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return {
       minOffset: log.minOffset,
       maxOffset: log.writtenEnd,
-      confirmedEnd: this.confirmedEnd,
+      confirmOffset: this.confirmOffset,
       flushedEnd: log.flushedEnd,
-      dispatchBehindBytes: Math.max(0, this.#confirmedEnd - dispatch.end),
+      dispatchBehindBytes: Math.max(0, this.#confirmOffset - dispatch.end),
       earliestStoreTimestamp: this.records.storeTimeOf(log.minOffset),
       diskRatio: guard.ratio,
       cleanFailures: this.#housekeeping.failures,
@@ -293,7 +293,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.stopReading();
     this.#flusher.stop();
     this.#writeBehind.stop();
-    const { checkpoint, discarded, files, lock, log, options, runtime } = this.parts;
+    const { checkpoint, removers, files, lock, log, options, runtime } = this.parts;
     log.stop();
     try {
       // Confirm everything first, so that the next start has nothing to scan.
@@ -304,7 +304,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       if (this.#isDeclined) checkpoint.clearPoint();
       this.confirm();
       // If something is unconfirmed, the next start must scan the log again.
-      const isWhole = isSwept && isFinished && this.#confirmedEnd === log.writtenEnd;
+      const isWhole = isSwept && isFinished && this.#confirmOffset === log.writtenEnd;
       if (isWhole) await removeAbort(runtime.disk, options.folder);
     } catch (error) {
       runtime.log.error('Cannot close the store properly: the next start recovers it', {
@@ -313,7 +313,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     }
     files.closeAll();
     checkpoint.close();
-    for (const removed of discarded) await removed.settled();
+    for (const remover of removers) await remover.settled();
     lock.release();
   }
 
@@ -322,9 +322,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   #onMoved(): void {
-    const before = this.#confirmedEnd;
+    const before = this.#confirmOffset;
     this.confirm();
-    if (this.#confirmedEnd === before) this.parts.observers.watermark();
+    if (this.#confirmOffset === before) this.parts.observers.watermark();
   }
 
   #writeStaged(): void {

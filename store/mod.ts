@@ -4,7 +4,7 @@
  */
 export { Append, Appended, type AppendStatus } from './appending/append.ts';
 export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
-export { Discarded } from './files/file-remover.ts';
+export { FileRemover } from './files/file-remover.ts';
 export { ownerOf } from './files/owner.ts';
 export { StoreError, type StoreErrorCode } from './files/store-error.ts';
 export type { KeyQuery } from './index/message-index.ts';
@@ -17,7 +17,7 @@ export type { StoreObserver } from './observers.ts';
 export type { StoreRuntime } from './opening.ts';
 export { BATCH_MESSAGES_MAX } from './queues/batch-unit.ts';
 export type { ConsumeQueue } from './queues/consume-queue.ts';
-export { EntryRun } from './queues/queue-entries.ts';
+export { QueueEntries } from './queues/queue-entries.ts';
 export type { StoredTopic } from './queues/stored-topic.ts';
 export type { PropertyReader } from './reading/property-reader.ts';
 export { QueueQuery, QueueRead, type ReadLimits, type ReadStatus } from './reading/queue-reader.ts';

@@ -10,7 +10,7 @@ import { Checkpoint } from './checkpoint/checkpoint.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
 import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
-import { Discarded } from './files/file-remover.ts';
+import { FileRemover } from './files/file-remover.ts';
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
 import { Segments, type SegmentsDeps } from './files/segments.ts';
@@ -42,7 +42,7 @@ export interface StoreParts {
   readonly options: StoreOptions;
   readonly lock: FolderLock;
   readonly files: OpenFiles;
-  readonly discarded: readonly Discarded[];
+  readonly removers: readonly FileRemover[];
   readonly truncationArchive: TruncationArchive;
   readonly unsyncedFolders: Set<string>;
   readonly checkpoint: Checkpoint;
@@ -66,7 +66,7 @@ export interface StoreParts {
   readonly wasOurs: boolean;
   readonly recovered: Recovered;
   /** The confirm offset when the store was last used, as far as it is known. */
-  readonly confirmedEnd: number;
+  readonly confirmOffset: number;
 }
 
 export async function openParts(runtime: StoreRuntime, options: StoreOptions): Promise<StoreParts> {
@@ -168,7 +168,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     copier,
     replay,
     recovered,
-    confirmedEnd:
+    confirmOffset:
       options.confirmBy === undefined ? log.writtenEnd : Math.min(log.writtenEnd, knownEnd),
   };
 }
@@ -190,13 +190,13 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
   const guard = new DiskGuard(runtime, folders, options.diskLevels);
   const files = new OpenFiles(disk, options.openFilesMax);
   const unsyncedFolders = new Set<string>();
-  const discarded = new Discarded(runtime, `${folder}/gantry-removed`, folders.queues);
-  const discardedBatches = new Discarded(
+  const remover = new FileRemover(runtime, `${folder}/gantry-removed`, folders.queues);
+  const batchRemover = new FileRemover(
     runtime,
     `${folder}/gantry-removed`,
     `${folder}/batchconsumequeue`,
   );
-  const deps = { root: folder, files, unsyncedFolders, discarded, discardedBatches };
+  const deps = { root: folder, files, unsyncedFolders, remover, batchRemover };
   const segments = openLogSegments(runtime, options, folders.log, deps);
   const checkpoint = new Checkpoint(disk, `${folder}/checkpoint`, clock.wallMs());
   checkpoint.reserve();
@@ -221,9 +221,9 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     unsyncedFolders,
     wasCrash,
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
-    discarded: [discarded, discardedBatches, segments.discarded],
+    removers: [remover, batchRemover, segments.remover],
     truncationArchive: new TruncationArchive(disk, folder),
-    indexGap: new IndexGap(disk, folder, discarded),
+    indexGap: new IndexGap(disk, folder, remover),
     deps,
     folders,
   };
@@ -279,9 +279,9 @@ function openLogSegments(
   deps: SegmentsDeps,
 ): Segments {
   const above = folder.slice(0, folder.lastIndexOf('/'));
-  const discarded = new Discarded(runtime, `${above}/gantry-removed`, folder);
+  const remover = new FileRemover(runtime, `${above}/gantry-removed`, folder);
   const segments = new Segments(
-    { ...deps, discarded, unsyncedFolders: new Set() },
+    { ...deps, remover, unsyncedFolders: new Set() },
     folder,
     options.commitLogFileBytes,
   );

@@ -83,8 +83,8 @@ async function untilVisible(
   end: number,
 ): Promise<void> {
   const isVisible = (): boolean => {
-    const { confirmedEnd, dispatchBehindBytes } = store.facts();
-    return confirmedEnd - dispatchBehindBytes >= end;
+    const { confirmOffset, dispatchBehindBytes } = store.facts();
+    return confirmOffset - dispatchBehindBytes >= end;
   };
   for (const lastMs = clock.monotonicMs() + VISIBLE_MS; !isVisible(); ) {
     if (clock.monotonicMs() > lastMs) {

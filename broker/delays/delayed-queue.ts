@@ -8,7 +8,7 @@
 
 import { HALF_TOPIC, PROPERTY, type PropertyList } from '../../protocol/mod.ts';
 import { type Clock, continueSoon, type Log, type Timer } from '../../runtime/mod.ts';
-import { EntryRun, type MessageStore } from '../../store/mod.ts';
+import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
@@ -38,7 +38,7 @@ export class DelayedQueue {
   readonly #parts: DelayedQueueParts;
   readonly #level: number;
   readonly #elapsed: ElapsedDelay;
-  readonly #entry = new EntryRun();
+  readonly #entry = new QueueEntries();
   readonly #reader: MessageReader;
   /** Offset of the next message to deliver. */
   #next: number;

@@ -235,7 +235,7 @@ export class Membership {
       brokerId: replication.ownId,
       epoch: replication.epochs.last?.epoch ?? -1,
       maxOffset: store.writtenEnd,
-      confirmOffset: store.confirmedEnd,
+      confirmOffset: store.confirmOffset,
       heartbeatTimeoutMills: config.controllerHeartBeatTimeoutMills,
       electionPriority: config.brokerElectionPriority,
     };

@@ -16,7 +16,7 @@ function masterOf(runtime: Runtime, ask: () => Promise<never>, acknowledgedEnd =
   const parts = {
     runtime,
     config: brokerConfig(),
-    store: { writtenEnd: 100, confirmedEnd: 100, confirm: () => undefined },
+    store: { writtenEnd: 100, confirmOffset: 100, confirm: () => undefined },
     replication: {
       ownId: 1,
       acknowledgedEnd,

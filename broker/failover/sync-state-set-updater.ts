@@ -100,7 +100,7 @@ export class SyncStateSetUpdater {
       nowMs,
       writtenEnd: store.writtenEnd,
       // An election may lose messages if senders do not wait for replicas.
-      promisedEnd: waits ? Math.max(store.confirmedEnd, replication.acknowledgedEnd) : 0,
+      promisedEnd: waits ? Math.max(store.confirmOffset, replication.acknowledgedEnd) : 0,
       epochStart: epochs.last?.start ?? 0,
       ends: replication.replicas.ends(),
     });

@@ -26,7 +26,7 @@ export interface RepeatsParts {
   readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
   readonly store: Pick<
     MessageStore,
-    'confirmedEnd' | 'findRecord' | 'isWritable' | 'keys' | 'write' | 'writtenEnd'
+    'confirmOffset' | 'findRecord' | 'isWritable' | 'keys' | 'write' | 'writtenEnd'
   >;
 }
 
@@ -123,7 +123,7 @@ export class Repeats {
 
   /** Messages of a deleted topic are still in the log. */
   #isInQueue({ stored }: Topic, { logOffset, queueId, queueOffset }: DecodedRecord): boolean {
-    if (logOffset >= this.#parts.store.confirmedEnd) return true;
+    if (logOffset >= this.#parts.store.confirmOffset) return true;
     return stored.queue(queueId).logOffsetOf(queueOffset) === logOffset;
   }
 }

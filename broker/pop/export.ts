@@ -75,7 +75,7 @@ export class Export {
   *run(): Slices {
     const { store } = this.#parts;
     const round = this.#round;
-    if (round !== undefined && round.logEnd <= Math.min(store.flushedEnd, store.confirmedEnd)) {
+    if (round !== undefined && round.logEnd <= Math.min(store.flushedEnd, store.confirmOffset)) {
       yield* this.#commit(round);
       this.#round = undefined;
     }

@@ -13,7 +13,7 @@ import {
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { type Slices, visitInSlices } from '../../runtime/mod.ts';
-import { EntryRun } from '../../store/mod.ts';
+import { QueueEntries } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { WaitingMessages } from '../timers/timers.ts';
 import { isJournalExported } from './journal.ts';
@@ -44,7 +44,7 @@ export function areNotesInRepair({ config, store }: PopParts): boolean {
 export function* hasForeignNotes(parts: PopParts, notesEnd: number): Generator<void, boolean> {
   const { store } = parts;
   const queue = store.topic(TIMER_TOPIC).queue(0);
-  const run = new EntryRun();
+  const run = new QueueEntries();
   for (let at = Math.max(notesEnd, queue.minOffset); at < queue.maxOffset; at += run.count) {
     queue.entries(at, Math.min(ENTRIES_PER_STEP, queue.maxOffset - at), run);
     if (run.count === 0) return true;

@@ -75,7 +75,7 @@ export class Session {
     );
     // Queues show only confirmed messages, but all that a master has in its log counts.
     const { writtenEnd } = store;
-    while (store.confirmedEnd < writtenEnd) yield 'wait';
+    while (store.confirmOffset < writtenEnd) yield 'wait';
     yield* journal.load();
     while (areNotesInRepair(parts)) yield 'wait';
     if (mayBeForeign || journal.notesEnd < 0 || (yield* hasForeignNotes(parts, journal.notesEnd))) {

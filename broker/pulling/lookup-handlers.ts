@@ -2,7 +2,7 @@
 import { consumeQueueAnswer } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { EntryRun, type MessageStore } from '../../store/mod.ts';
+import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
 import type { BrokerConfig } from '../config.ts';
@@ -60,7 +60,7 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
       }
       const queue = topic.stored.queue(queueId);
       const first = Math.max(index, queue.minOffset);
-      const run = new EntryRun();
+      const run = new QueueEntries();
       queue.entries(first, Math.min(Math.max(count, 0), ENTRIES_MAX), run);
       const queueData = Array.from({ length: run.count }, (_, entry) => ({
         physicOffset: run.logOffset(entry),

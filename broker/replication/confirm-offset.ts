@@ -8,7 +8,7 @@
  * - A slave uses the master's confirm offset, which comes with each frame of the log.
  * - A broker that has no role yet confirms nothing new.
  *
- * This class computes the limit. The store applies it and keeps the result as `confirmedEnd`, which
+ * This class computes the limit. The store applies it and keeps the result as `confirmOffset`, which
  * is never beyond the written log and does not go back when the limit does.
  */
 import type { BrokerConfig } from '../config.ts';

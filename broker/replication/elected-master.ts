@@ -87,7 +87,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     return new EpochReplica({
       epochs: this.epochs,
       logEnd: () => store.writtenEnd,
-      confirmedEnd: () => store.confirmedEnd,
+      confirmOffset: () => store.confirmOffset,
     });
   }
 

@@ -29,7 +29,7 @@ const HEADER_BYTES = 36;
 export interface SentHistory {
   readonly epochs: Epochs;
   readonly logEnd: () => number;
-  readonly confirmedEnd: () => number;
+  readonly confirmOffset: () => number;
 }
 
 export class EpochReplica implements ReplicaProtocol {
@@ -64,7 +64,7 @@ export class EpochReplica implements ReplicaProtocol {
   }
 
   header(logOffset: number, bytes: number): Buffer {
-    const { confirmedEnd, epochs } = this.#history;
+    const { confirmOffset, epochs } = this.#history;
     const { epoch, start } = epochs.at(logOffset) ?? { epoch: 0, start: 0 };
     const header = Buffer.alloc(HEADER_BYTES);
     header.writeInt32BE(TRANSFER, 0);
@@ -72,7 +72,7 @@ export class EpochReplica implements ReplicaProtocol {
     writeLong(header, logOffset, 8);
     header.writeInt32BE(epoch, 16);
     writeLong(header, start, 20);
-    writeLong(header, confirmedEnd(), 28);
+    writeLong(header, confirmOffset(), 28);
     return header;
   }
 
@@ -111,7 +111,7 @@ export class EpochMaster implements MasterProtocol {
   readonly #frames: FrameBuffer;
   readonly #body = new FrameBody();
   /** What the master said in the header of the present frame. */
-  #confirmedEnd = 0;
+  #confirmOffset = 0;
   #isReady = false;
 
   constructor(parts: EpochMasterParts) {
@@ -167,14 +167,14 @@ export class EpochMaster implements MasterProtocol {
     const bytes = requireSize(all.readInt32BE(at + 4), this.#parts.frameBytesMax);
     this.#parts.onEpoch({ epoch: all.readInt32BE(at + 16), start: readLong(all, at + 20) });
     this.#body.begin(readLong(all, at + 8), bytes);
-    this.#confirmedEnd = readLong(all, at + 28);
-    if (bytes === 0) this.#parts.onConfirmed(this.#confirmedEnd);
+    this.#confirmOffset = readLong(all, at + 28);
+    if (bytes === 0) this.#parts.onConfirmed(this.#confirmOffset);
     return start;
   }
 
   #takeBody(all: Buffer, at: number, onTransfer: OnTransfer): number {
     const end = this.#body.take(all, at, onTransfer);
-    if (this.#body.isComplete) this.#parts.onConfirmed(this.#confirmedEnd);
+    if (this.#body.isComplete) this.#parts.onConfirmed(this.#confirmOffset);
     return end;
   }
 }

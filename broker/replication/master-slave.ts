@@ -157,8 +157,8 @@ export abstract class MasterSlaveReplication implements Replication {
 
   /** Most reports release no sender and no consumer, and then no end-of-turn work is needed. */
   #onReport(): void {
-    const { confirmedEnd, writtenEnd } = this.parts.store;
-    const confirmsMore = Math.min(this.confirmLimit, writtenEnd) > confirmedEnd;
+    const { confirmOffset, writtenEnd } = this.parts.store;
+    const confirmsMore = Math.min(this.confirmLimit, writtenEnd) > confirmOffset;
     if (confirmsMore || this.#safeEnd > this.#acknowledgedEnd) this.recheckWaiting();
   }
 

@@ -86,7 +86,7 @@ export function fastSend(parts: SendParts): FastHandler {
     parts.bornHosts.fill(input, connection);
     offerUniqueKey(input, uniqueKeys);
     input.extraProperties = parts.extraProperties;
-    input.extraIsWalked = false;
+    input.scansExtraProperties = false;
     input.reserved = featureProperties;
     const isTransactional = (input.sysFlag & SYS_FLAG.transactionMask) !== 0;
     const status = isTransactional ? 'reserved' : intake.append(topic);

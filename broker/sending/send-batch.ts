@@ -78,7 +78,7 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
     input.properties = item.properties;
     input.propertiesEnd = item.properties.length;
     input.extraProperties = extra;
-    input.extraIsWalked = true;
+    input.scansExtraProperties = true;
     const status = intake.append(topic);
     if (status !== 'stored' && firstLogOffset !== undefined) intake.takeBack(firstLogOffset);
     requirePutOk(status, config);

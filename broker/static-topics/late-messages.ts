@@ -18,7 +18,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type Clock, type Log, NetworkError, type Timer } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import { type ConsumeQueue, EntryRun } from '../../store/mod.ts';
+import { type ConsumeQueue, QueueEntries } from '../../store/mod.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OtherBrokers } from '../other-brokers.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -124,7 +124,7 @@ export class LateMessages {
     readonly queue: ConsumeQueue;
     readonly done: number | undefined;
   }): Promise<void> {
-    const entry = new EntryRun();
+    const entry = new QueueEntries();
     for (let offset = Math.max(done, queue.minOffset); offset < queue.maxOffset; offset++) {
       // This broker may have become a replica meanwhile.
       if (this.#timer === undefined) return;

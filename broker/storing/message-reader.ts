@@ -3,7 +3,7 @@
  * What it returns is valid until the next read.
  */
 import { MalformedFrame, PropertyList, RecordView } from '../../protocol/mod.ts';
-import { type ConsumeQueue, EntryRun, type MessageStore } from '../../store/mod.ts';
+import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 
 export type ReadableStore = Pick<MessageStore, 'findRecord' | 'queuesOf' | 'topic'>;
 
@@ -15,7 +15,7 @@ export class MessageReader {
   readonly properties: PropertyList = new PropertyList();
   readonly #store: Pick<MessageStore, 'findRecord'>;
   readonly #record = new RecordView();
-  readonly #run = new EntryRun();
+  readonly #run = new QueueEntries();
   readonly #memory = Buffer.allocUnsafeSlow(REUSED_BYTES);
 
   constructor(store: Pick<MessageStore, 'findRecord'>) {

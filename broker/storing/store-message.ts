@@ -134,7 +134,7 @@ export function fillAppend(input: Append, message: WholeMessage): void {
   input.propertiesEnd = properties.length;
   input.arePropertiesEscaped = false;
   input.extraProperties = NOTHING;
-  input.extraIsWalked = false;
+  input.scansExtraProperties = false;
   input.missingUniqueKey = NOTHING;
   input.missingUniqueKeyStart = 0;
   input.missingUniqueKeyEnd = 0;

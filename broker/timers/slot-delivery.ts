@@ -16,7 +16,7 @@ import type { TimerWheel } from './timer-wheel.ts';
 
 export interface SlotDeliveryParts {
   readonly clock: Clock;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'confirmedEnd' | 'flushedEnd'>;
+  readonly store: Pick<MessageStore, 'appendedEnd' | 'confirmOffset' | 'flushedEnd'>;
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly index: TimerIndex;
@@ -154,7 +154,7 @@ export class SlotDelivery {
     const { index, store, timerCounts } = this.#parts;
     const { due, endMs, isEmpty } = this.#slot;
     if (!this.#isIdle) return Math.max(0, (isEmpty ? endMs : due.firstMs) - nowMs);
-    if (index.has(store.confirmedEnd)) timerCounts.clear();
+    if (index.has(store.confirmOffset)) timerCounts.clear();
     return Number.POSITIVE_INFINITY;
   }
 
@@ -165,7 +165,7 @@ export class SlotDelivery {
   #hasCaughtUp(): boolean {
     const { index, store } = this.#parts;
     this.#neededEnd ??= store.appendedEnd;
-    if (store.confirmedEnd < this.#neededEnd || !index.has(this.#neededEnd)) return false;
+    if (store.confirmOffset < this.#neededEnd || !index.has(this.#neededEnd)) return false;
     this.#neededEnd = undefined;
     return true;
   }

@@ -8,7 +8,7 @@
 
 import { type DecodedRecord, javaHash, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
-import { type ConsumeQueue, EntryRun, type MessageStore } from '../../store/mod.ts';
+import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
 import type { Delivered, SavedTimers } from './timer-check.ts';
@@ -50,7 +50,7 @@ const SEARCHED_AT_ONCE = 8;
 
 export class TimerIndex {
   readonly #parts: TimerIndexParts;
-  readonly #entry = new EntryRun();
+  readonly #entry = new QueueEntries();
   readonly #reader: MessageReader;
   /** Messages that were beyond these ends are lost; their units are still there. */
   #lostFrom: Ends | undefined;

@@ -14,7 +14,7 @@
  */
 import { readLong, writeLong } from '../../protocol/mod.ts';
 import type { Disk, Log, OpenFile } from '../../runtime/mod.ts';
-import { Discarded } from '../../store/mod.ts';
+import { FileRemover } from '../../store/mod.ts';
 
 export const UNIT_BYTES = 52;
 const BLANK_BYTES = 16;
@@ -43,7 +43,7 @@ export interface Unit {
 export class TimerLog {
   readonly #disk: Disk;
   readonly #folder: string;
-  readonly #discarded: Discarded;
+  readonly #remover: FileRemover;
   readonly #fileBytes: number;
   readonly #files = new Map<number, OpenFile>();
   /** Positions of the files, ascending. */
@@ -62,7 +62,7 @@ export class TimerLog {
   constructor(runtime: { disk: Disk; log: Log }, store: string, fileBytes: number) {
     this.#disk = runtime.disk;
     this.#folder = `${store}/timerlog`;
-    this.#discarded = new Discarded(runtime, `${store}/gantry-removed`, this.#folder);
+    this.#remover = new FileRemover(runtime, `${store}/gantry-removed`, this.#folder);
     const names = this.#disk.list(this.#folder).filter(({ name }) => NAME.test(name));
     this.#starts = names.map(({ name }) => Number(name));
     this.#fileBytes = fileBytes;
@@ -219,7 +219,7 @@ export class TimerLog {
   async close(): Promise<void> {
     for (const file of this.#files.values()) file.close();
     this.#files.clear();
-    await this.#discarded.settled();
+    await this.#remover.settled();
   }
 
   get #unitsPerFile(): number {
@@ -259,7 +259,7 @@ export class TimerLog {
     this.#files.get(start)?.close();
     this.#files.delete(start);
     this.#unsynced.delete(start);
-    this.#discarded.discard(this.#pathOf(start));
+    this.#remover.discard(this.#pathOf(start));
   }
 
   #file(start: number): OpenFile {

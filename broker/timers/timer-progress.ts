@@ -13,7 +13,7 @@ export interface SafelyDelivered extends Delivered {
 /** The ends of the log that decide what is certain. */
 export interface SafeEnds {
   readonly flushedEnd: number;
-  readonly confirmedEnd: number;
+  readonly confirmOffset: number;
 }
 
 export class TimerProgress {
@@ -64,8 +64,8 @@ export class TimerProgress {
   }
 
   /** `isMaster`: this broker delivers. A slave knows only what is certain. */
-  settle({ confirmedEnd, flushedEnd }: SafeEnds, isMaster: boolean): void {
-    const safeEnd = Math.min(confirmedEnd, flushedEnd);
+  settle({ confirmOffset, flushedEnd }: SafeEnds, isMaster: boolean): void {
+    const safeEnd = Math.min(confirmOffset, flushedEnd);
     const newest = isMaster ? this.#now : undefined;
     const safe = [newest, this.#settling].find((one) => one !== undefined && one.logEnd <= safeEnd);
     if (safe !== undefined) {

@@ -31,11 +31,11 @@ const withoutProcess = {
   process: undefined,
   isMaster: false,
   toldEnd: 0,
-  confirmedEnd: 0,
+  confirmOffset: 0,
   before: undefined,
 } as const;
 
-const changing = ['id', 'isMaster', 'epochs', 'writtenEnd', 'confirmedEnd', 'toldEnd'] as const;
+const changing = ['id', 'isMaster', 'epochs', 'writtenEnd', 'confirmOffset', 'toldEnd'] as const;
 const none: ReadonlyMap<number, number> = new Map();
 
 const rulesOfBrokers = Object.entries(brokerRules);
@@ -162,7 +162,7 @@ function stateOf({ host, server }: Member<Broker>, last?: BrokerState): BrokerSt
     ...known,
     name: host.name,
     writtenEndMax: Math.max(last?.writtenEndMax ?? 0, known.writtenEnd),
-    before: before && { confirmedEnd: before.confirmedEnd, epochs: before.epochs },
+    before: before && { confirmOffset: before.confirmOffset, epochs: before.epochs },
   };
   return before && changing.every((key) => before[key] === state[key]) ? before : state;
 }
@@ -177,7 +177,7 @@ function knownBy(server: Broker) {
     isMaster,
     epochs: replication.epochs.all,
     writtenEnd: store.writtenEnd,
-    confirmedEnd: store.confirmedEnd,
+    confirmOffset: store.confirmOffset,
     toldEnd: isMaster ? replication.acknowledgedEnd : 0,
     reported: isMaster ? replication.replicas.ends() : none,
   };

@@ -7,7 +7,7 @@ const broker = {
   id: 1,
   isMaster: false,
   writtenEnd: 900,
-  confirmedEnd: 0,
+  confirmOffset: 0,
   toldEnd: 0,
   reported: new Map(),
   writtenEndMax: 900,

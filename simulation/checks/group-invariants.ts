@@ -16,7 +16,7 @@ export interface BrokerState {
   readonly epochs: readonly Epoch[];
   readonly writtenEnd: number;
   /** The confirm offset: consumers may see the log up to here. */
-  readonly confirmedEnd: number;
+  readonly confirmOffset: number;
   /** All messages before this offset were acknowledged as safe. */
   readonly toldEnd: number;
   /** The log offset that each replica has reported, by its id. */
@@ -24,7 +24,7 @@ export interface BrokerState {
   /** The highest `writtenEnd` so far. */
   readonly writtenEndMax: number;
   /** The same process a moment ago. */
-  readonly before: Pick<BrokerState, 'confirmedEnd' | 'epochs'> | undefined;
+  readonly before: Pick<BrokerState, 'confirmOffset' | 'epochs'> | undefined;
 }
 
 export interface Moment {
@@ -52,12 +52,12 @@ export const brokerRules: Readonly<Record<string, (now: Moment) => BrokerState |
     now.brokers.find((broker) => lacks(now, broker, broker.toldEnd)),
 
   'replicas in sync have every message that consumers may see': (now) =>
-    now.brokers.find((broker) => lacks(now, broker, broker.confirmedEnd)),
+    now.brokers.find((broker) => lacks(now, broker, broker.confirmOffset)),
 
   'what consumers may see is written, and is never taken back': ({ brokers }) =>
     brokers.find(
-      ({ before, confirmedEnd, writtenEnd }) =>
-        confirmedEnd > writtenEnd || confirmedEnd < (before?.confirmedEnd ?? 0),
+      ({ before, confirmOffset, writtenEnd }) =>
+        confirmOffset > writtenEnd || confirmOffset < (before?.confirmOffset ?? 0),
     ),
 
   'each epoch begins behind the one before it': ({ brokers }) =>

@@ -82,7 +82,7 @@ class Master {
   /** What it must have: all that is confirmed. */
   expected(): Found {
     const { stored } = this;
-    const isConfirmed = ({ end }: Stored): boolean => end <= this.driven.store.confirmedEnd;
+    const isConfirmed = ({ end }: Stored): boolean => end <= this.driven.store.confirmOffset;
     return {
       served: stored
         .filter(isConfirmed)

@@ -158,7 +158,7 @@ async function work(
   const waiting: (Placed & { readonly logEnd: number })[] = [];
   store.observe({
     onWatermark() {
-      while ((waiting[0]?.logEnd ?? Infinity) <= store.confirmedEnd) {
+      while ((waiting[0]?.logEnd ?? Infinity) <= store.confirmOffset) {
         const message = waiting.shift();
         if (message !== undefined) confirmed.push(message);
       }

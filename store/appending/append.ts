@@ -46,7 +46,7 @@ export class Append {
    * Set if `extraProperties` may contain names that the store or `reserved` looks for; otherwise
    * they are not parsed.
    */
-  extraIsWalked = false;
+  scansExtraProperties = false;
   /** Value of the `UNIQ_KEY` to add when the message has none; empty: add none. */
   missingUniqueKey: Buffer = EMPTY;
   missingUniqueKeyStart = 0;

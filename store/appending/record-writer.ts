@@ -151,7 +151,9 @@ export class RecordWriter {
     if (extra.length > 0) {
       end = terminate(buffer, start, end);
       buffer.set(extra, end);
-      if (input.extraIsWalked) scan.scanMore(buffer, end, end + extra.length, input.reserved);
+      if (input.scansExtraProperties) {
+        scan.scanMore(buffer, end, end + extra.length, input.reserved);
+      }
       end += extra.length;
     }
     if (scan.isReserved) return 'reserved';

@@ -11,7 +11,7 @@ import { type Disk, DiskError, type Log } from '../../runtime/mod.ts';
 
 const INSIDE = '.gantry-removed';
 
-export class Discarded {
+export class FileRemover {
   readonly #disk: Disk;
   readonly #log: Log;
   /** Folders to move files to; the first one on the same disk is used. */

@@ -6,7 +6,7 @@
  * (it is sparse). Like RocketMQ, we refuse a folder with other files in it.
  */
 import { assert, type OpenFile } from '../../runtime/mod.ts';
-import type { Discarded } from './file-remover.ts';
+import type { FileRemover } from './file-remover.ts';
 import type { OpenFiles } from './open-files.ts';
 import { StoreError } from './store-error.ts';
 
@@ -16,7 +16,7 @@ export interface SegmentsDeps {
   /** The store's folder, whose name is already durable. */
   readonly root: string;
   readonly files: OpenFiles;
-  readonly discarded: Discarded;
+  readonly remover: FileRemover;
   /** Folders to sync before anything relies on the names in them. */
   readonly unsyncedFolders: Set<string>;
   /** Called when the folder was created. */
@@ -106,8 +106,8 @@ export class Segments {
   }
 
   /** Handles the removal of files. */
-  get discarded(): Discarded {
-    return this.#deps.discarded;
+  get remover(): FileRemover {
+    return this.#deps.remover;
   }
 
   get isEmpty(): boolean {
@@ -240,7 +240,7 @@ export class Segments {
   #remove(start: number | undefined): void {
     assert(start !== undefined, `a file in ${this.folder}`);
     this.#deps.files.close(this.pathOf(start));
-    this.#deps.discarded.discard(this.pathOf(start));
+    this.#deps.remover.discard(this.pathOf(start));
     this.#deps.unsyncedFolders.add(this.folder);
   }
 

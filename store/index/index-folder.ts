@@ -85,7 +85,7 @@ export class IndexFolder {
   discard(file: IndexFile): void {
     this.unsynced.delete(file.path);
     this.#deps.files.close(file.path);
-    this.#deps.discarded.discardUnique(file.path);
+    this.#deps.remover.discardUnique(file.path);
     this.#deps.unsyncedFolders.add(this.#folder);
   }
 }

@@ -6,19 +6,19 @@
  * If the file is lost, the index looks damaged and is built from the beginning.
  */
 import type { Disk } from '../../runtime/mod.ts';
-import type { Discarded } from '../files/file-remover.ts';
+import type { FileRemover } from '../files/file-remover.ts';
 import { readText, writeText } from '../files/store-files.ts';
 
 export class IndexGap {
   readonly #disk: Disk;
   readonly #path: string;
-  readonly #discarded: Discarded;
+  readonly #remover: FileRemover;
   #end: number | undefined;
 
-  constructor(disk: Disk, folder: string, discarded: Discarded) {
+  constructor(disk: Disk, folder: string, remover: FileRemover) {
     this.#disk = disk;
     this.#path = `${folder}/gantry-index`;
-    this.#discarded = discarded;
+    this.#remover = remover;
     if (!disk.exists(this.#path)) return;
     const match = /"missingBefore":(\d+)/.exec(readText(disk, this.#path));
     this.#end = match === null ? undefined : Number(match[1]);
@@ -31,7 +31,7 @@ export class IndexGap {
 
   set end(end: number | undefined) {
     if (end === this.#end) return;
-    if (end === undefined) this.#discarded.discardUnique(this.#path);
+    if (end === undefined) this.#remover.discardUnique(this.#path);
     else writeText(this.#disk, this.#path, `{"missingBefore":${end}}\n`);
     this.#end = end;
   }

@@ -43,8 +43,9 @@ class Log {
   /** Reads a part in eight blocks; returns what the stream had of it. */
   read(part: number): number | undefined {
     const found = this.prefetcher.at(part * PART)?.buffer[0];
-    for (let block = 0; block < 8 && found === undefined; block++)
+    for (let block = 0; block < 8 && found === undefined; block++) {
       this.prefetcher.offer(part * PART);
+    }
     return found;
   }
 }

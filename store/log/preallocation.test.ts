@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { DiskError } from '../../runtime/mod.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
-import { Discarded } from '../files/file-remover.ts';
+import { FileRemover } from '../files/file-remover.ts';
 import { OpenFiles } from '../files/open-files.ts';
 import { Segments } from '../files/segments.ts';
 import { Preallocation } from './preallocation.ts';
@@ -56,7 +56,7 @@ test('a file that cannot be opened again is made durable by the write that needs
   const deps = {
     root: '/log',
     files,
-    discarded: new Discarded({ disk, log }, '/discarded', '/log'),
+    remover: new FileRemover({ disk, log }, '/discarded', '/log'),
     unsyncedFolders: new Set<string>(),
   };
   const segments = new Segments(deps, '/log', 4096);

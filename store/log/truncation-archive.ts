@@ -4,7 +4,7 @@
  * is a file named `OFFSET-TIME`.
  */
 import { assert, type Disk, makeDurableFolder } from '../../runtime/mod.ts';
-import type { Discarded } from '../files/file-remover.ts';
+import type { FileRemover } from '../files/file-remover.ts';
 import type { CommitLog } from './commit-log.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
@@ -38,12 +38,12 @@ export class TruncationArchive {
   }
 
   /** Removes the parts that were saved before `wallMs`; returns how many there were. */
-  removeBefore(wallMs: number, discarded: Discarded): number {
+  removeBefore(wallMs: number, remover: FileRemover): number {
     const old = this.#disk.list(this.#folder).filter(({ name }) => {
       const savedMs = NAME.exec(name)?.[1];
       return savedMs !== undefined && Number(savedMs) < wallMs;
     });
-    for (const { name } of old) discarded.discardUnique(`${this.#folder}/${name}`);
+    for (const { name } of old) remover.discardUnique(`${this.#folder}/${name}`);
     return old.length;
   }
 }

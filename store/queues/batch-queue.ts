@@ -11,7 +11,7 @@ import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import type { BatchFiles } from './batch-files.ts';
 import { BATCH_MESSAGES_MAX, BatchEntries, type Unit, UnitView } from './batch-unit.ts';
 import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
-import { type EntryRun, FILLER_SIZE } from './queue-entries.ts';
+import { FILLER_SIZE, type QueueEntries } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';
 
 /** A gap with more missing messages than this counts as damage: the queue then restarts after it. */
@@ -79,7 +79,7 @@ export class BatchQueue extends ConsumeQueue {
   }
 
   /** An entry stands for all messages of a record from `offset` on; see `run.messages`. */
-  entries(offset: number, entriesMax: number, run: EntryRun): void {
+  entries(offset: number, entriesMax: number, run: QueueEntries): void {
     run.count = 0;
     if (offset >= this.#max || offset < 0) return;
     const files = this.#files;

@@ -9,7 +9,7 @@
  */
 
 import { readViewLong, writeViewLong } from '../../protocol/mod.ts';
-import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';
+import { ENTRY_BYTES, QueueEntries } from './queue-entries.ts';
 
 export const UNIT_BYTES = 46;
 /** RocketMQ keeps the number of messages in 16 bits. */
@@ -92,11 +92,11 @@ const ENTRIES_MAX = 64;
 export class BatchEntries {
   readonly #view = new DataView(new ArrayBuffer(ENTRIES_MAX * ENTRY_BYTES));
   readonly #messages = new Int32Array(ENTRIES_MAX);
-  #run = new EntryRun();
+  #run = new QueueEntries();
   #max = 0;
 
   /** The next entries go to `run`, at most `entriesMax`. */
-  begin(run: EntryRun, entriesMax: number): void {
+  begin(run: QueueEntries, entriesMax: number): void {
     run.view = this.#view;
     run.position = 0;
     run.count = 0;

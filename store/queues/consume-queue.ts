@@ -5,7 +5,7 @@
  */
 
 import type { QueueOffset } from '../log/offsets.ts';
-import { EntryRun } from './queue-entries.ts';
+import { QueueEntries } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';
 
 /** What a queue knows about its topic. */
@@ -73,7 +73,7 @@ export abstract class ConsumeQueue {
    * Looks up entries from `offset` on: at most `entriesMax`, and only those that are contiguous in
    * memory or in one file. Finds at least one if `offset` is within the queue's files.
    */
-  abstract entries(offset: number, entriesMax: number, run: EntryRun): void;
+  abstract entries(offset: number, entriesMax: number, run: QueueEntries): void;
 
   /** Writes the entries that are only in memory. */
   abstract writeOut(): void;
@@ -119,7 +119,7 @@ export abstract class ConsumeQueue {
 
   /** Log offset of the message at `offset`; -1 if there is none. */
   logOffsetOf(offset: number): number {
-    const run = new EntryRun();
+    const run = new QueueEntries();
     this.entries(offset, 1, run);
     return run.count === 1 && run.isMessage(0) ? run.logOffset(0) : -1;
   }

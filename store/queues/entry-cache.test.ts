@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EntryCache, PAGE_ENTRIES } from './entry-cache.ts';
-import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';
+import { ENTRY_BYTES, QueueEntries } from './queue-entries.ts';
 import type { QueueFiles } from './queue-files.ts';
 
 /** Files of a queue whose entry q points to log offset 100 q. Counts the reads. */
@@ -34,7 +34,7 @@ test('the cache returns the entries of the files, also after the files have grow
     fc.property(fc.array(asked, { maxLength: 50 }), (questions) => {
       const pages = new EntryCache();
       const queues = [new Files(0), new Files(1), new Files(64)];
-      const run = new EntryRun();
+      const run = new QueueEntries();
       for (const { queue, offset, written } of questions) {
         const files = queues[queue] as Files;
         files.end += written;
@@ -52,7 +52,7 @@ test('a page is read once for a consumer that continues, and again after a chang
   const files = new Files(3);
   files.end = 2 * PAGE_ENTRIES;
   const pages = new EntryCache();
-  const run = new EntryRun();
+  const run = new QueueEntries();
   const readAll = (): void => {
     for (let offset = 0; offset < files.end; offset += 32) {
       pages.read(files as unknown as QueueFiles, offset, files.end, run);

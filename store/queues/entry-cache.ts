@@ -6,7 +6,7 @@
  * that does change such entries must call `forget`.
  */
 import { viewOf } from '../../protocol/mod.ts';
-import { ENTRY_BYTES, type EntryRun } from './queue-entries.ts';
+import { ENTRY_BYTES, type QueueEntries } from './queue-entries.ts';
 
 export const PAGE_ENTRIES = 800;
 const PAGES_MAX = 64;
@@ -45,7 +45,7 @@ export class EntryCache {
    * Looks up the entries from `offset` to the end of its page. Entries from `end` on may still
    * change. Throws `DiskError`.
    */
-  read(files: PagedFiles, offset: number, end: number, run: EntryRun): void {
+  read(files: PagedFiles, offset: number, end: number, run: QueueEntries): void {
     this.#reads++;
     const first = offset - ((offset % files.entriesPerFile) % PAGE_ENTRIES);
     const slot = slotOf(files.number, first);

@@ -18,7 +18,7 @@ const NO_BYTES = new DataView(new ArrayBuffer(0));
 const NO_MESSAGES = new Int32Array(0);
 
 /** Valid until the next read of any queue, or until an entry is added to one. */
-export class EntryRun {
+export class QueueEntries {
   view: DataView = NO_BYTES;
   /** Position of the first entry in `view`. */
   position = 0;

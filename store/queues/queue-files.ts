@@ -4,7 +4,7 @@
  */
 
 import type { LoadMode, Segments } from '../files/segments.ts';
-import { ENTRY_BYTES, type EntryRun, FILLER_SIZE, SIZE_AT } from './queue-entries.ts';
+import { ENTRY_BYTES, FILLER_SIZE, type QueueEntries, SIZE_AT } from './queue-entries.ts';
 import type { QueueMemory } from './queue-memory.ts';
 
 /** The range of a queue's entries, as recorded outside of its files. */
@@ -67,7 +67,7 @@ export class QueueFiles {
   }
 
   /** Reads the entry at `offset`, if it exists. */
-  readOne(offset: number, run: EntryRun): void {
+  readOne(offset: number, run: QueueEntries): void {
     const { scratch, scratchView } = this.#memory;
     run.view = scratchView;
     run.position = 0;

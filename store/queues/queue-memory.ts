@@ -6,7 +6,7 @@
 import { allocateWithView, viewOf } from '../../protocol/mod.ts';
 import type { DiskError } from '../../runtime/mod.ts';
 import { EntryCache } from './entry-cache.ts';
-import { ENTRY_BYTES, EntryRun } from './queue-entries.ts';
+import { ENTRY_BYTES, QueueEntries } from './queue-entries.ts';
 
 /**
  * Room for 32 entries. With thousands of queues each write opens a file, which takes as long as
@@ -33,7 +33,7 @@ export class QueueMemory {
   /** Buffer for reading single entries. */
   readonly scratch: Buffer = Buffer.allocUnsafeSlow(ENTRY_BYTES);
   readonly scratchView: DataView = viewOf(this.scratch);
-  readonly scratchRun = new EntryRun();
+  readonly scratchRun = new QueueEntries();
   readonly pages = new EntryCache();
   /** Paths of files with bytes that a power failure would lose. */
   readonly unsynced = new Set<string>();

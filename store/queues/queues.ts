@@ -3,7 +3,7 @@
  * that a store with thousands of queues opens quickly.
  */
 import type { Log } from '../../runtime/mod.ts';
-import type { Discarded } from '../files/file-remover.ts';
+import type { FileRemover } from '../files/file-remover.ts';
 import { Segments, type SegmentsDeps } from '../files/segments.ts';
 import { foldersIn } from '../files/store-files.ts';
 import { BatchFiles, UnitPage } from './batch-files.ts';
@@ -36,7 +36,7 @@ export interface QueuesDeps extends SegmentsDeps {
   readonly log: Log;
   readonly extents: Extents;
   /** Removes files of queues with batches, which may be on another disk than the others. */
-  readonly discardedBatches: Discarded;
+  readonly batchRemover: FileRemover;
 }
 
 export class Queues {
@@ -189,8 +189,8 @@ export class Queues {
     }
     this.#topics.delete(name);
     this.#names.delete(name);
-    this.#removeFolder(this.#options.folder, name, this.#deps.discarded);
-    this.#removeFolder(this.#batchFolder, name, this.#deps.discardedBatches);
+    this.#removeFolder(this.#options.folder, name, this.#deps.remover);
+    this.#removeFolder(this.#batchFolder, name, this.#deps.batchRemover);
     this.#batchTopics.delete(name);
   }
 
@@ -203,7 +203,7 @@ export class Queues {
     const misplaced = foldersIn(this.#deps.files.disk, folder).filter((name) => {
       return this.hasBatches(name);
     });
-    for (const name of misplaced) this.#removeFolder(folder, name, this.#deps.discarded);
+    for (const name of misplaced) this.#removeFolder(folder, name, this.#deps.remover);
     return misplaced.length > 0;
   }
 
@@ -216,7 +216,7 @@ export class Queues {
     return `${this.hasBatches(topic) ? this.#batchFolder : this.#options.folder}/${topic}`;
   }
 
-  #removeFolder(parent: string, name: string, discarded: Discarded): void {
+  #removeFolder(parent: string, name: string, remover: FileRemover): void {
     const { files, unsyncedFolders } = this.#deps;
     const folder = `${parent}/${name}`;
     this.#topicFolders.delete(folder);
@@ -228,7 +228,7 @@ export class Queues {
     for (const path of unsyncedFolders) {
       if (path === folder || path.startsWith(`${folder}/`)) unsyncedFolders.delete(path);
     }
-    discarded.discard(folder);
+    remover.discard(folder);
     unsyncedFolders.add(parent);
   }
 
@@ -257,7 +257,7 @@ export class Queues {
 
   #makeBatch(identity: QueueIdentity): ConsumeQueue {
     const folder = `${this.#batchFolder}/${identity.topic.name}/${identity.queueId}`;
-    const deps = { ...this.#deps, discarded: this.#deps.discardedBatches };
+    const deps = { ...this.#deps, remover: this.#deps.batchRemover };
     const segments = new Segments(deps, folder, this.#options.batchFileBytes);
     return new BatchQueue(identity, new BatchFiles(segments, this.#memory, this.#unitPage));
   }

@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { DiskError } from '../../runtime/mod.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
-import { Discarded } from '../files/file-remover.ts';
+import { FileRemover } from '../files/file-remover.ts';
 import { OpenFiles } from '../files/open-files.ts';
 import { Segments } from '../files/segments.ts';
-import { EntryRun } from './queue-entries.ts';
+import { QueueEntries } from './queue-entries.ts';
 import { QueueFiles } from './queue-files.ts';
 import { QueueMemory } from './queue-memory.ts';
 import { SimpleQueue } from './simple-queue.ts';
@@ -25,8 +25,8 @@ class Bench {
   open(trustedEnd?: number, reference = 0): SimpleQueue {
     const { runtime } = this.driven;
     const files = new OpenFiles(runtime.disk, 16);
-    const discarded = new Discarded(runtime, '/removed', '/queue');
-    const deps = { root: '/queue', files, discarded, unsyncedFolders: new Set<string>() };
+    const remover = new FileRemover(runtime, '/removed', '/queue');
+    const deps = { root: '/queue', files, remover, unsyncedFolders: new Set<string>() };
     const topic = new StoredTopic('orders', () => queue);
     const queue: SimpleQueue = new SimpleQueue(
       { topic, queueId: reference, reference },
@@ -40,7 +40,7 @@ class Bench {
 }
 
 function entriesOf(queue: SimpleQueue): [number, number, number][] {
-  const run = new EntryRun();
+  const run = new QueueEntries();
   const found: [number, number, number][] = [];
   while (found.length < queue.maxOffset) {
     queue.entries(found.length, 7, run);

@@ -13,7 +13,7 @@ import { writeViewLong } from '../../protocol/mod.ts';
 import { DiskError } from '../../runtime/mod.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
-import { ENTRY_BYTES, EntryRun, FILLER_SIZE, SIZE_AT, TAGS_AT } from './queue-entries.ts';
+import { ENTRY_BYTES, FILLER_SIZE, QueueEntries, SIZE_AT, TAGS_AT } from './queue-entries.ts';
 import type { FilesState, QueueExtent, QueueFiles } from './queue-files.ts';
 import { NO_RING, type QueueMemory, type Ring } from './queue-memory.ts';
 
@@ -64,7 +64,7 @@ export class SimpleQueue extends ConsumeQueue {
     this.#max++;
   }
 
-  entries(offset: number, entriesMax: number, run: EntryRun): void {
+  entries(offset: number, entriesMax: number, run: QueueEntries): void {
     run.count = 0;
     if (offset >= this.#max || offset < 0) return;
     const wanted = Math.min(entriesMax, this.#max - offset);
@@ -189,7 +189,7 @@ export class SimpleQueue extends ConsumeQueue {
   }
 
   removeExpired(logMin: number): void {
-    const run = new EntryRun();
+    const run = new QueueEntries();
     while (this.#files.count > 1) {
       const last = this.firstEntry + this.#files.entriesPerFile - 1;
       this.entries(last, 1, run);
@@ -201,7 +201,7 @@ export class SimpleQueue extends ConsumeQueue {
 
   /** A damaged entry counts as present: reading it starts the repair. */
   #isGone(offset: number, logMin: number): boolean {
-    const run = new EntryRun();
+    const run = new QueueEntries();
     this.entries(offset, 1, run);
     return run.count === 1 && run.isGone(0, logMin);
   }

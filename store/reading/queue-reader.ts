@@ -12,7 +12,7 @@ import type { MemoryLimit } from '../log/log-prefetcher.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { UNIT_BYTES } from '../queues/batch-unit.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
-import { ENTRY_BYTES, EntryRun } from '../queues/queue-entries.ts';
+import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
 
 export type ReadStatus =
   | 'FOUND'
@@ -101,7 +101,7 @@ export interface LogBounds {
 
 export class QueueReader {
   limits: ReadLimits;
-  readonly #run = new EntryRun();
+  readonly #run = new QueueEntries();
   #next = 0;
   #isCut = false;
   #lastLogOffset = 0;
@@ -223,7 +223,7 @@ export class QueueReader {
 }
 
 /** Messages without a known hash of tags are sent too, because consumers filter again. */
-function isWanted(run: EntryRun, index: number, { matches, accepts }: QueueQuery): boolean {
+function isWanted(run: QueueEntries, index: number, { matches, accepts }: QueueQuery): boolean {
   const isOther = matches !== undefined && !matches(run.tagsHash(index));
   if (isOther && run.hasTagsHash(index)) return false;
   return accepts === undefined || accepts(run.logOffset(index), run.size(index));
@@ -233,7 +233,7 @@ function isWanted(run: EntryRun, index: number, { matches, accepts }: QueueQuery
  * Producers seldom give tags to a batch, only to its messages. So a record without tags is sent
  * whatever tags are wanted; RocketMQ does not send it, and its consumers miss these messages.
  */
-function isWantedBatch(run: EntryRun, index: number, query: QueueQuery): boolean {
+function isWantedBatch(run: QueueEntries, index: number, query: QueueQuery): boolean {
   if (run.tagsHash(index) !== 0) return isWanted(run, index, query);
   return query.accepts === undefined || query.accepts(run.logOffset(index), run.size(index));
 }

@@ -5,7 +5,7 @@
 
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
-import { EntryRun } from '../queues/queue-entries.ts';
+import { QueueEntries } from '../queues/queue-entries.ts';
 
 /**
  * Which message to choose for a time between two messages: LOWER the later one, UPPER the earlier
@@ -29,7 +29,7 @@ export function offsetByTime(
   // Search for the first message later than `timeMs`; for LOWER, also one at that time.
   const isBefore = (time: number): boolean =>
     boundary === 'LOWER' ? time < timeMs : time <= timeMs;
-  const run = new EntryRun();
+  const run = new QueueEntries();
   let low: number = queue.minOffset;
   let high: number = queue.maxOffset;
   while (low < high) {

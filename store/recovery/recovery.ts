@@ -56,11 +56,11 @@ export interface Recovered {
 
 interface Scan extends ScanOptions {
   /** Messages after this offset are registered but wait for confirmation. */
-  readonly confirmedEnd: number;
+  readonly confirmOffset: number;
 }
 
-/** Messages after `confirmedEnd` may still be cut from the log and are not shown to consumers. */
-export function recover(parts: RecoveryParts, mode: StartMode, confirmedEnd: number): Recovered {
+/** Messages after `confirmOffset` may still be cut from the log and are not shown to consumers. */
+export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: number): Recovered {
   const { queues, segments } = parts;
   queues.logMin = segments.start;
   requireWholeLog(parts);
@@ -71,7 +71,7 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmedEnd: num
   const scan = {
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
-    confirmedEnd,
+    confirmOffset,
     mayBeTorn: mode === 'afterCrash',
   };
   const recovered = start === undefined ? rebuild(parts, scan) : replay(parts, start, scan);
@@ -225,7 +225,7 @@ function startByTime({ checkpoint, segments }: RecoveryParts): number {
 function replay(
   parts: RecoveryParts,
   start: number,
-  { confirmedEnd, ...options }: Scan,
+  { confirmOffset, ...options }: Scan,
 ): Recovered {
   const { dispatch, log, segments } = parts;
   const records = new Replay(parts, start);
@@ -237,7 +237,7 @@ function replay(
       const { pending } = dispatch;
       // Appends stop while the pending ring is full. So if more messages follow, the oldest one
       // must have been confirmed.
-      const known = pending.isFull ? Math.max(pending.firstEnd, confirmedEnd) : confirmedEnd;
+      const known = pending.isFull ? Math.max(pending.firstEnd, confirmOffset) : confirmOffset;
       dispatch.advance(Math.min(record.end, known));
     },
     { ...options, onDamage: (from, to) => logDamage(log, segments, from, to) },

@@ -13,7 +13,7 @@ import type { BatchQueue } from '../queues/batch-queue.ts';
 import { countMessages } from '../queues/batch-record.ts';
 import type { UnitView } from '../queues/batch-unit.ts';
 import type { Extents } from '../queues/extents.ts';
-import { EntryRun } from '../queues/queue-entries.ts';
+import { QueueEntries } from '../queues/queue-entries.ts';
 import type { QueueRepairParts } from './queue-repair.ts';
 
 const SLICE_BYTES = 8 * 1024 * 1024;
@@ -48,7 +48,7 @@ export class BatchRepair {
 
   /** Whether the log has the message of the entry, or it is gone. */
   isSound(queue: BatchQueue, offset: number): boolean {
-    const run = new EntryRun();
+    const run = new QueueEntries();
     queue.entries(offset, 1, run);
     if (run.count === 0) return false;
     const record = this.#scan.find(run.logOffset(0));

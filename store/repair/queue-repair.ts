@@ -13,7 +13,7 @@ import type { CommitLog } from '../log/commit-log.ts';
 import { LogScan, logDamage, type ScannedRecord } from '../log/log-scan.ts';
 import { hasQueueOffset, isBatch } from '../log/record-layout.ts';
 import type { Observers } from '../observers.ts';
-import { EntryRun } from '../queues/queue-entries.ts';
+import { QueueEntries } from '../queues/queue-entries.ts';
 import type { SimpleQueue } from '../queues/simple-queue.ts';
 import { DamagedRange, type RepairBounds } from './damaged-range.ts';
 
@@ -52,7 +52,7 @@ export class QueueRepair {
   /** Whether the entry matches the message in the log, or its message is gone. */
   isSound(queue: SimpleQueue, offset: number): boolean {
     if (offset >= queue.damagedFrom && offset < queue.damagedEnd) return false;
-    const run = new EntryRun();
+    const run = new QueueEntries();
     queue.entries(offset, 1, run);
     const isGone = run.count === 1 && run.isGone(0, this.#parts.log.minOffset);
     return isGone || this.#findRecord(queue, offset) !== undefined;
@@ -202,7 +202,7 @@ export class QueueRepair {
   /** The log offset of an entry's message, if the log has that message there. */
   #findRecord(queue: SimpleQueue, offset: number): number | undefined {
     if (offset < queue.firstEntry || offset >= queue.maxOffset) return undefined;
-    const run = new EntryRun();
+    const run = new QueueEntries();
     queue.entries(offset, 1, run);
     if (run.count === 0 || !run.isMessage(0)) return undefined;
     const record = this.#scan.find(run.logOffset(0));

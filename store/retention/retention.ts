@@ -113,7 +113,7 @@ export class Retention {
   #removeArchived(isForcible: boolean): number {
     const { clock, truncationArchive, log, logger } = this.#parts;
     const before = isForcible ? Number.POSITIVE_INFINITY : clock.wallMs() - this.#reservedMs;
-    const removed = truncationArchive.removeBefore(before, log.segments.discarded);
+    const removed = truncationArchive.removeBefore(before, log.segments.remover);
     if (removed > 0) logger.info('Removed old parts that were cut off the log', { removed });
     return removed;
   }

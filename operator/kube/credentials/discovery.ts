@@ -12,11 +12,8 @@ import { serviceAccountIdentity } from './service-account.ts';
 const ACCOUNT_FOLDER = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 /** `file` empty: `KUBECONFIG`, `~/.kube/config`, or the pod's account. */
-export async function loadCredentials(
-  file: string,
-  surroundings: CredentialSources,
-): Promise<Identity> {
-  const account = await loadIdentity(file, surroundings);
+export async function loadCredentials(file: string, sources: CredentialSources): Promise<Identity> {
+  const account = await loadIdentity(file, sources);
   const { server } = account.credentials;
   if (URL.canParse(server)) return account;
   throw new CredentialsError(
@@ -25,8 +22,8 @@ export async function loadCredentials(
   );
 }
 
-async function loadIdentity(file: string, surroundings: CredentialSources): Promise<Identity> {
-  const files = kubeconfigFiles(file, surroundings);
+async function loadIdentity(file: string, sources: CredentialSources): Promise<Identity> {
+  const files = kubeconfigFiles(file, sources);
   if (files.length > 0) {
     if (!('createZstdDecompress' in zlib)) {
       const message = `Cannot use the kubeconfig ${files.join()}: this needs Node 22.19 or newer, and is ${process.version}`;
@@ -36,9 +33,10 @@ async function loadIdentity(file: string, surroundings: CredentialSources): Prom
     const { kubeconfigIdentity } = await import('./kubeconfig.ts');
     return kubeconfigIdentity(files);
   }
-  const { homeFolder, accountFolder = ACCOUNT_FOLDER } = surroundings;
-  if (existsSync(join(accountFolder, 'token')))
-    return serviceAccountIdentity(accountFolder, surroundings);
+  const { homeFolder, accountFolder = ACCOUNT_FOLDER } = sources;
+  if (existsSync(join(accountFolder, 'token'))) {
+    return serviceAccountIdentity(accountFolder, sources);
+  }
   throw new CredentialsError(
     'NotFound',
     `Cannot find the API server: KUBECONFIG is not set, there is no ${usualFile(homeFolder)}, ` +

@@ -15,10 +15,9 @@ export interface Updated {
 }
 
 /**
- * Changes `config` in place, so that everyone who holds it sees the changes. Throws a `ConfigError`
- * if a value is wrong, a key is unknown, or a changed option is only read at start. A value equal
- * to the current one is not a change, so a whole configuration may be sent back with one line
- * altered.
+ * Changes `config` in place, so that all its users see the changes. Throws a `ConfigError` if a
+ * value is wrong, a key is unknown, or a changed option is only read at start. A value equal to the
+ * current one is not a change, so a whole configuration may be sent back with one line altered.
  */
 export function updateConfig<T extends Options>(
   schema: Schema<T>,

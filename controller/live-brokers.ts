@@ -40,8 +40,9 @@ export class LiveBrokers {
   /** Removes the brokers that used `connection`, and returns them. */
   onDisconnected(connection: object): readonly Heartbeat[] {
     const gone = this.#remove((broker) => broker.connection === connection);
-    for (const { brokerId, brokerName } of gone)
+    for (const { brokerId, brokerName } of gone) {
       this.#disconnected.add(keyOf(brokerName, brokerId));
+    }
     return gone;
   }
 

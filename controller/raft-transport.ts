@@ -45,8 +45,9 @@ export class RaftTransport {
     const nowMs = clock.monotonicMs();
     const lastContactMs = this.#lastContactMs.get(message.to) ?? nowMs;
     if (nowMs - lastContactMs > SILENT_MS_MAX) client.disconnect(address);
-    if (nowMs - lastContactMs > SILENT_MS_MAX || !this.#lastContactMs.has(message.to))
+    if (nowMs - lastContactMs > SILENT_MS_MAX || !this.#lastContactMs.has(message.to)) {
       this.onMessageFrom(message.to);
+    }
     const fields = row.request.encode({ group });
     const body = encodeMessage(message);
     client.notify(address, { code: row.code, fields, body }).catch(() => undefined);

@@ -5,7 +5,7 @@ import { type MinIdChange, minId } from './routes.ts';
 
 const { NOTIFY_MIN_BROKER_ID_CHANGE } = brokerRequests;
 
-/** A new broker is not told about itself. When a broker has left, all remaining ones are told. */
+/** A new broker is not notified about itself. When a broker has left, all others are notified. */
 export function recipientsOf({ group, offlineAddr }: MinIdChange): string[] {
   const everyone = offlineAddr !== undefined || group.addresses.size === 1;
   return [...group.addresses]

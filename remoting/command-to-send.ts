@@ -16,7 +16,7 @@ export interface Outgoing {
   readonly body?: Buffer | undefined;
   readonly version?: number | undefined;
   readonly language?: number | undefined;
-  /** JSON unless told otherwise: every peer reads it. */
+  /** JSON by default, because every peer reads it. */
   readonly serialization?: Serialization | undefined;
 }
 

@@ -206,7 +206,7 @@ function expandVariables(text: string, variables: ReadonlyMap<string, string>): 
   });
 }
 
-/** In a container all addresses belong to the pod; here each role must be told its own. */
+/** In a container all addresses belong to the pod; here each role must be given its own. */
 function addressesFor(
   role: string,
   container: Container,

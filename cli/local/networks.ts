@@ -10,7 +10,7 @@ import type { Address } from '../../runtime/mod.ts';
 import type { Pod } from './pods.ts';
 
 export interface PodNetwork {
-  /** The pod's own address: the kubelet would tell it to the pod, and probes use it. */
+  /** The pod's own address, which a kubelet would pass to the pod, and which probes use. */
   readonly address: string;
   /** The address for clients: the pod's own address, except for the first name server and proxy. */
   readonly host: string;

@@ -144,7 +144,7 @@ export class Supervisor {
     }
   }
 
-  /** `left` are the pods that have to wait for this one. */
+  /** `left` are the remaining pods, which have to wait for this one. */
   async #requireUp(name: string, left: readonly string[]): Promise<void> {
     const pod = this.#requirePod(name);
     if (pod.status().state === 'starting') await this.#waitUntilSettled(pod);

@@ -124,7 +124,7 @@ export class QueueConsumer {
     }
     const { subscription, queue, deliver, session } = this.#parts;
     const { clock } = session.runtime;
-    // The time until which the first message of a batch has waited to be consumed.
+    // The time that the first message takes to be consumed counts from here.
     this.#lastConsumeTimestamp = clock.wallMs();
     const messages = decodeMessages(body, queue.brokerName)
       .filter(({ tags }) => wants(subscription, tags))

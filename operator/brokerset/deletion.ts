@@ -41,8 +41,9 @@ export async function mayDeleteAtOnce(
 ): Promise<boolean> {
   const { metadata } = object;
   if (metadata.annotations?.[annotations.deleteWithoutDrain.name] === 'true') return true;
-  if (metadata.finalizers?.some((one) => GARBAGE_COLLECTOR_FINALIZERS.includes(one)) === true)
+  if (metadata.finalizers?.some((one) => GARBAGE_COLLECTOR_FINALIZERS.includes(one)) === true) {
     return true;
+  }
   if (!hasCluster(object, brokerSet, context)) return true;
   // The ConfigMap of a group is deleted last: without a ConfigMap, either nothing was created or
   // everything is deleted.

@@ -90,8 +90,9 @@ function conditionOf(
     );
     return monitoringCondition('False', 'KindMissing', each.join('\n'));
   }
-  if (wanted.length === 0)
+  if (wanted.length === 0) {
     return monitoringCondition('True', 'NothingWanted', 'nothing is asked for');
+  }
   const names = wanted.map(({ kind, metadata }) => `${kind}/${metadata.name}`);
   return monitoringCondition('True', 'Applied', names.join(', '));
 }

@@ -14,7 +14,7 @@ import {
 } from '../kube/mod.ts';
 import { reportChanges } from './events.ts';
 import { type ApiProblem, allRefusals, type Refusals } from './refusals.ts';
-import type { RollPlan } from './rolling/plan.ts';
+import type { RollPlan } from './rolling-update/plan.ts';
 import { actAll, applyAll, type Stages, throwFailure, unsettledOf } from './stages.ts';
 
 /** What the actions have shown, for the status. */

@@ -32,7 +32,7 @@ export interface ClaimFacts {
   /** The value of its annotation; undefined for a claim that no pod of ours has used. */
   readonly owner: string | undefined;
   readonly drainedAt: string | undefined;
-  /** Whether Argo CD is told never to delete it. */
+  /** Whether it has the annotations that keep Argo CD from deleting it. */
   readonly isGuarded: boolean;
   readonly phase: 'Pending' | 'Bound' | 'Lost';
   /** The PersistentVolume; undefined before there is one. */

@@ -8,7 +8,7 @@ import type { Stall } from '../kube/mod.ts';
 import type { Findings } from './carry-out.ts';
 import type { Workload, WorkloadPlan } from './plan.ts';
 import { creationProblem } from './pod-events.ts';
-import { pausedCondition, riskCondition, rollingCondition } from './rolling/conditions.ts';
+import { pausedCondition, riskCondition, rollingCondition } from './rolling-update/conditions.ts';
 import { configCondition } from './settings/condition.ts';
 import type { SetFacts } from './stateful-set-facts.ts';
 import { isNew, isServing, type ObservedUnit, whyNotServing } from './unit.ts';

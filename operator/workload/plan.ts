@@ -1,5 +1,5 @@
 /**
- * Plans the next steps of any kind of workload. `volumes/`, `rolling/` and `settings/` each plan a
+ * Plans the next steps of any kind of workload. `volumes/`, `rolling-update/` and `settings/` each plan a
  * part; the one disruptive step is chosen here. Pure.
  *
  * Invariants: at most one disruptive action; none while changes are paused.
@@ -13,10 +13,10 @@ import {
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import { type HeldGate, listedNames, pauseGates, skippedGates } from './gates.ts';
-import { replacedBefore } from './rolling/attempts.ts';
-import { isRiskAnnounced } from './rolling/conditions.ts';
-import { findLostPod } from './rolling/lost-pod.ts';
-import { planRoll, type RollOptions, type RollPlan } from './rolling/plan.ts';
+import { replacedBefore } from './rolling-update/attempts.ts';
+import { isRiskAnnounced } from './rolling-update/conditions.ts';
+import { findLostPod } from './rolling-update/lost-pod.ts';
+import { planRoll, type RollOptions, type RollPlan } from './rolling-update/plan.ts';
 import { planUnitSettings, type SettingsPlan } from './settings/live-settings.ts';
 import { isRunning, type ObservedUnit } from './unit.ts';
 import type { DisruptiveUnitAction, QuietUnitAction } from './unit-actions.ts';

@@ -22,7 +22,7 @@ import { actionsOf, carryOut, type Findings, reportInvalidSpec } from './carry-o
 import type { Workload, WorkloadPlan } from './plan.ts';
 import type { Refusals } from './refusals.ts';
 import { keepsPods, type RenderedBy, renderedNote, renderingOf } from './rendered-by.ts';
-import { ignoreStuckAfterChange } from './rolling/plan.ts';
+import { ignoreStuckAfterChange } from './rolling-update/plan.ts';
 
 /** Interval while steps follow each other, such as a pod that settles. */
 export const BUSY_MS = 2000;

@@ -8,7 +8,7 @@ import { reportChanges } from './events.ts';
 import { nodeState } from './node-state.ts';
 import { type LivePod, podFacts } from './pod-facts.ts';
 import { findApiProblem } from './refusals.ts';
-import { removePod } from './rolling/delete-pod.ts';
+import { removePod } from './rolling-update/delete-pod.ts';
 import { actAll, applyAll, type Stages, throwFailure } from './stages.ts';
 import { findExpandable, withClass } from './storage-class.ts';
 import { orphanStatefulSet } from './volumes/act.ts';

@@ -15,8 +15,8 @@ import {
 import { stampConditions, timeText } from '../kube/mod.ts';
 import type { WorkloadFacts } from './conditions.ts';
 import { commonVersion } from './pod-facts.ts';
-import { attemptOf, type Deletion } from './rolling/attempts.ts';
-import { gateNames } from './rolling/conditions.ts';
+import { attemptOf, type Deletion } from './rolling-update/attempts.ts';
+import { gateNames } from './rolling-update/conditions.ts';
 import type { ObservedUnit } from './unit.ts';
 import { showBytes } from './volumes/plan.ts';
 

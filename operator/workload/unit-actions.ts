@@ -5,9 +5,9 @@
 import type { Context, KubeObject } from '../kube/mod.ts';
 import type { PodFacts } from './pod-facts.ts';
 import { NO_REFUSALS, type Refusals } from './refusals.ts';
-import { deletePod, forceDeletePod } from './rolling/delete-pod.ts';
-import type { ForceDeletePod } from './rolling/lost-pod.ts';
-import type { DeletePod } from './rolling/plan.ts';
+import { deletePod, forceDeletePod } from './rolling-update/delete-pod.ts';
+import type { ForceDeletePod } from './rolling-update/lost-pod.ts';
+import type { DeletePod } from './rolling-update/plan.ts';
 import { type ConfigurableProcess, markPod, sendSettings } from './settings/act.ts';
 import type { MarkPod, TellSettings } from './settings/live-settings.ts';
 import type { ObservedUnit } from './unit.ts';

@@ -3,9 +3,9 @@
  * restart.
  *
  * A process is compared with the settings it would have if it started from the file now. So a key
- * that was removed returns to its default, and a value that somebody changed is set again. Keys
- * that the process does not list, and those in the annotation `gantrymq.io/unmanaged-config`, are
- * left alone. Pure.
+ * that was removed returns to its default, and a value that was changed from outside is set again.
+ * Keys that the process does not list, and those in the annotation `gantrymq.io/unmanaged-config`,
+ * are left alone. Pure.
  */
 import { formatRoleFile, hashText, type KeyTable, type Properties } from '../../../manifest/mod.ts';
 import type { Settings } from '../../admin/mod.ts';

@@ -3,13 +3,13 @@
  * this, so a broker forwards the question to each of them.
  */
 import {
+  type AssignedQueue,
   type GroupMember,
   type GroupMembers,
-  type HeldQueue,
   type MemberState,
   type MessageQueue,
   RemoteRefusal,
-  type TopicWork,
+  type TopicConsumeStats,
 } from '../../client/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { lookUpMasters, type Masters } from '../brokers/masters.ts';
@@ -40,7 +40,7 @@ export interface MemberReport extends GroupMember {
   readonly startTimestamp: number | null;
   readonly isHanging: boolean | null;
   /** Its successes and failures by topic; empty if it does not count them. */
-  readonly work: readonly TopicWork[];
+  readonly work: readonly TopicConsumeStats[];
   readonly stacks: string | null;
   /** Why the member or its broker refused to report; null if it reported or did not answer. */
   readonly refusal: string | null;
@@ -98,7 +98,7 @@ export async function readConnections(
 
 /** Whether a member holds messages of a queue and has finished none for a minute. */
 export function isHanging(
-  { unfinished, lastConsumeTimestamp }: Pick<HeldQueue, 'unfinished' | 'lastConsumeTimestamp'>,
+  { unfinished, lastConsumeTimestamp }: Pick<AssignedQueue, 'unfinished' | 'lastConsumeTimestamp'>,
   nowMs: number,
 ): boolean {
   return unfinished > 0 && nowMs - lastConsumeTimestamp > HANG_MS;
@@ -135,7 +135,7 @@ function assignmentsOf(
   answers: readonly Answer[],
   nowMs: number,
 ): QueueAssignment[] {
-  const owners = new Map<string, HeldQueue & { readonly clientId: string }>();
+  const owners = new Map<string, AssignedQueue & { readonly clientId: string }>();
   for (const { member, state } of answers) {
     for (const held of state?.queues ?? []) {
       owners.set(keyOf(held), { ...held, clientId: member.clientId });

@@ -136,7 +136,7 @@ function startReader(
     expression: tag,
     startFrom: from,
     onMessage: (message) => consumption.deliver(message),
-    onTrouble: (error) => consumption.report(error),
+    onError: (error) => consumption.report(error),
   });
 }
 
@@ -162,7 +162,7 @@ async function startConsumer(
       // Blocking on the last message leaves the messages after it to other members.
       if (consumption.isCountReached) await aborted(signal);
     },
-    onTrouble: (error) => consumption.report(error),
+    onError: (error) => consumption.report(error),
   });
 }
 

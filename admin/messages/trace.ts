@@ -1,7 +1,7 @@
 /** The trace of a message: what its producer and consumers wrote about it into the trace topic. */
 import {
-  type BegunRecord,
   type ConsumedRecord,
+  type ConsumeStartedRecord,
   parseTrace,
   type TraceRecord,
 } from '../../client/mod.ts';
@@ -20,12 +20,12 @@ export interface TraceQuery {
 }
 
 /** One attempt of a consumer. */
-export interface ConsumeStep extends BegunRecord {
+export interface ConsumeStep extends ConsumeStartedRecord {
   /** Undefined if the consumer is still working, or stopped without writing a record. */
   readonly end: ConsumedRecord | undefined;
 }
 
-export type TraceStep = Exclude<TraceRecord, BegunRecord | ConsumedRecord> | ConsumeStep;
+export type TraceStep = Exclude<TraceRecord, ConsumeStartedRecord | ConsumedRecord> | ConsumeStep;
 
 /** Sorted by time; empty if no client has written a trace of the message. */
 export async function traceMessage(

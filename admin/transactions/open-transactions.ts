@@ -75,7 +75,11 @@ export async function applyTransactionCheck(
   const masters = withMasters(connection, preview.masters);
   for (const message of preview.messages) {
     const { topic, offsetMessageId } = message;
-    await masters.inspector.askProducerAgain(masters.addressOf(message), topic, offsetMessageId);
+    await masters.inspector.resumeTransactionCheck(
+      masters.addressOf(message),
+      topic,
+      offsetMessageId,
+    );
   }
 }
 

@@ -1,7 +1,7 @@
 /** Runs a command of `gantry admin` in a terminal. */
 import { readFileSync } from 'node:fs';
 import { isTopicMissing } from '../../admin/mod.ts';
-import { byTls } from '../../client/mod.ts';
+import { withTls } from '../../client/mod.ts';
 import type { Facts, Log, Runtime, Timer } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { CommandError } from '../command-error.ts';
@@ -88,7 +88,7 @@ class TerminalInvocation implements Invocation {
     this.nameServers = nameServers;
     this.form = output;
     const runtime = nodeRuntime({ log: noteLog((text) => this.note(text)) });
-    this.runtime = tls === undefined ? runtime : byTls(runtime, { trusted: readPem(tls) });
+    this.runtime = tls === undefined ? runtime : withTls(runtime, { trusted: readPem(tls) });
     process.stdout.on('error', (error: NodeJS.ErrnoException) => {
       // The reader of the output, such as `head`, has read enough.
       if (error.code !== 'EPIPE') throw error;

@@ -17,7 +17,7 @@ const anyText = fc
   .tuple(fc.array(anyItem), fc.constantFrom('', '\u0002', '\u0002\u0002'))
   .map(([items, end]) => items.map((item) => item.join('')).join('\u0002') + end);
 
-test('the walk finds the same properties as the decoder', () => {
+test('the scan finds the same properties as the decoder', () => {
   const scan = new PropertyScan();
   fc.assert(
     fc.property(anyText, fc.nat({ max: 9 }), (text, padding) => {

@@ -13,9 +13,9 @@ import { totals } from './admin/totals.ts';
 import type { ClientParts } from './clients/client-handlers.ts';
 import { Consumers } from './clients/consumers.ts';
 import { DeliveryCounts } from './clients/delivery-counts.ts';
-import { MemberNotices } from './clients/member-notices.ts';
 import { Producers } from './clients/producers.ts';
 import { QueueLocks } from './clients/queue-locks.ts';
+import { RebalanceNotices } from './clients/rebalance-notices.ts';
 import { RequestModes } from './clients/request-modes.ts';
 import { SubscriptionGroups } from './clients/subscription-groups.ts';
 import type { BrokerConfig } from './config.ts';
@@ -24,7 +24,7 @@ import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayService } from './delays/delay-service.ts';
 import { DelayTopic } from './delays/delay-topic.ts';
 import type { MembershipPorts } from './failover/membership.ts';
-import { Repeats } from './idempotence/repeats.ts';
+import { Duplicates } from './idempotence/duplicates.ts';
 import { sizesOf } from './message-sizes.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { Metadata } from './metadata/metadata.ts';
@@ -55,7 +55,7 @@ import { TimerCounts } from './timers/timer-counts.ts';
 import { TimerTopic } from './timers/timer-topic.ts';
 import { Timers } from './timers/timers.ts';
 import { predefinedTopics } from './topics/predefined.ts';
-import { restoreTopics } from './topics/restored.ts';
+import { restoreTopics } from './topics/restore-topics.ts';
 import { Topics } from './topics/topics.ts';
 import { Transactions } from './transactions/transactions.ts';
 
@@ -241,13 +241,13 @@ function createStoring(
 
 function createClients({ runtime: { clock }, config }: Base, tables: Tables): ClientParts {
   const { topics, groups } = tables;
-  const notices = new MemberNotices({ clock, config, groups });
+  const rebalances = new RebalanceNotices({ clock, config, groups });
   return {
     clock,
     config,
     topics,
     groups,
-    consumers: new Consumers((group) => notices.changed(group)),
+    consumers: new Consumers((group) => rebalances.changed(group)),
     producers: new Producers(),
     locks: new QueueLocks(clock),
   };
@@ -338,7 +338,7 @@ function createSending(base: Base, { tables, group, storing, clients }: Core): S
     producers: clients.producers,
     locks: clients.locks,
     address: formatAddress(addressOf(config)),
-    repeats: new Repeats({ clock, config, store }),
+    duplicates: new Duplicates({ clock, config, store }),
     bornHosts: new BornHosts(),
     uniqueKeys: new UniqueKeys({ clock, random }, storeHostOf(config).address.subarray(-4)),
     extraProperties: extraProperties(config),

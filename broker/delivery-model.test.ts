@@ -84,7 +84,7 @@ class Model {
     });
   }
 
-  async handBack(choice: number, delayLevel: number): Promise<void> {
+  async sendBack(choice: number, delayLevel: number): Promise<void> {
     const received = await this.read([TOPIC, RETRIES]);
     const message = received.at(-1 - (choice % received.length));
     if (message === undefined) return;
@@ -116,7 +116,7 @@ const send = fc.record({ level: orZero(5), timerMs: orZero(5000), isTransactiona
 const step = fc.oneof(
   { arbitrary: fc.record({ send }), weight: 2 },
   fc.record({ decide: fc.tuple(fc.nat(), fc.constantFrom(COMMIT, ROLLBACK)) }),
-  fc.record({ handBack: fc.tuple(orZero(9), fc.constantFrom(0, 0, 1, 9, -1)) }),
+  fc.record({ sendBack: fc.tuple(orZero(9), fc.constantFrom(0, 0, 1, 9, -1)) }),
   // Whole seconds let a restart follow a delivery at once.
   fc.record({ waitMs: fc.oneof(fc.nat({ max: 6000 }), fc.constantFrom(...LEVELS_MS)) }),
   fc.record({ restart: fc.constant(true) }),
@@ -136,7 +136,7 @@ test('every message appears where and when the model says, and no other', async 
         for (const one of all) {
           if ('send' in one) await model.send(one.send);
           else if ('decide' in one) await model.decide(...one.decide);
-          else if ('handBack' in one) await model.handBack(...one.handBack);
+          else if ('sendBack' in one) await model.sendBack(...one.sendBack);
           else if ('waitMs' in one) await sleep(world.runtime.clock, one.waitMs);
           else await world.restart();
         }

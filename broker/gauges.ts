@@ -61,19 +61,21 @@ const withoutQueue = [
 
 function observeTables({ metrics, config, tables, storing, pulling }: BrokerParts): void {
   const { topics, groups } = tables;
-  const look = (value: () => number) => () => [{ labels: {}, value: value() }];
-  metrics.rocketmq_broker_permission.observe(look(() => config.brokerPermission));
-  metrics.rocketmq_topic_number.observe(look(() => topics.size));
-  metrics.rocketmq_consumer_group_number.observe(look(() => groups.size));
+  const gauge = (value: () => number) => () => [{ labels: {}, value: value() }];
+  metrics.rocketmq_broker_permission.observe(gauge(() => config.brokerPermission));
+  metrics.rocketmq_topic_number.observe(gauge(() => topics.size));
+  metrics.rocketmq_consumer_group_number.observe(gauge(() => groups.size));
   metrics.rocketmq_processor_watermark.observe(() => [
     { labels: { processor: 'send' }, value: storing.intake.waiting },
     ...withoutQueue.map((processor) => ({ labels: { processor }, value: 0 })),
   ]);
-  metrics.gantry_held_pulls.observe(look(() => pulling.polling.held));
+  metrics.gantry_held_pulls.observe(gauge(() => pulling.polling.held));
 }
 
 function observeTraffic({ metrics, delivered, storing: { sent: counts } }: BrokerParts): void {
-  /** What was sent follows from the histograms of sizes, so that each message is counted once. */
+  /**
+   * The counts of sends come from the histograms of sizes, so that each message is counted once.
+   */
   const sent = (value: (sizes: HistogramSeries) => number) =>
     function* () {
       for (const { labels, series } of metrics.rocketmq_message_size.read()) {
@@ -83,7 +85,7 @@ function observeTraffic({ metrics, delivered, storing: { sent: counts } }: Broke
   metrics.rocketmq_messages_in_total.observe(sent(({ count }) => count));
   metrics.rocketmq_throughput_in_total.observe(sent(({ sum }) => sum));
 
-  /** What delivers delayed messages is a consumer of the topic in which they wait. */
+  /** The delivery of delayed messages is shown as a consumer of the topic in which they wait. */
   const delayed = (): Out => ({
     topic: SCHEDULE_TOPIC,
     group: 'SCHEDULE_CONSUMER',
@@ -162,10 +164,10 @@ function observeLag(parts: BrokerParts): void {
 }
 
 function observeStorage({ metrics, store, runtime: { clock } }: BrokerParts): void {
-  const look = (value: () => number) => () => [{ labels: STORAGE, value: value() }];
+  const gauge = (value: () => number) => () => [{ labels: STORAGE, value: value() }];
   const one = (value: () => number) => () => [{ labels: {}, value: value() }];
   metrics.rocketmq_storage_size_bytes.observe(
-    look(() => {
+    gauge(() => {
       const { totalBytes, freeBytes } = store.disks.log;
       return totalBytes - freeBytes;
     }),
@@ -175,13 +177,13 @@ function observeStorage({ metrics, store, runtime: { clock } }: BrokerParts): vo
   metrics.gantry_store_clean_failures_total.observe(one(() => store.facts().cleanFailures));
   metrics.gantry_index_missing_bytes.observe(one(() => store.missingFromIndex));
   metrics.rocketmq_storage_flush_behind_bytes.observe(
-    look(() => store.writtenEnd - store.flushedEnd),
+    gauge(() => store.writtenEnd - store.flushedEnd),
   );
   metrics.rocketmq_storage_dispatch_behind_bytes.observe(
-    look(() => store.facts().dispatchBehindBytes),
+    gauge(() => store.facts().dispatchBehindBytes),
   );
   metrics.rocketmq_storage_message_reserve_time_milliseconds.observe(
-    look(() => {
+    gauge(() => {
       const { earliestStoreTimestamp } = store.facts();
       return earliestStoreTimestamp === undefined ? 0 : clock.wallMs() - earliestStoreTimestamp;
     }),

@@ -19,7 +19,6 @@ import type { BrokerConfig } from './config.ts';
 import { GroupAddress } from './failover/group-address.ts';
 import { GroupPort } from './failover/group-port.ts';
 import { startServices } from './lifecycle.ts';
-import { namedAsStore } from './name-of-store.ts';
 import { fastPull } from './pulling/fast-pull.ts';
 import { pullNames } from './pulling/pull-request.ts';
 import { Registration } from './registration/registration.ts';
@@ -29,6 +28,7 @@ import { type BrokerHandlers, handlersOf } from './requests.ts';
 import type { BrokerRole } from './role.ts';
 import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
+import { withStoredNames } from './stored-names.ts';
 import { fastEnd } from './transactions/fast-end.ts';
 
 export interface BrokerOptions {
@@ -72,7 +72,7 @@ export async function startBroker(
   asked: BrokerConfig,
   { configFile, given }: BrokerOptions = {},
 ): Promise<Broker> {
-  const config = given === undefined ? asked : namedAsStore(runtime, asked, given);
+  const config = given === undefined ? asked : withStoredNames(runtime, asked, given);
   const registry = new MetricsRegistry({
     cluster: config.brokerClusterName,
     node_type: 'broker',

@@ -18,7 +18,7 @@ import type { Arrival } from './storing/send-counts.ts';
 
 type Sizes = Pick<BrokerMeter, 'rocketmq_message_size'>;
 
-/** RocketMQ does not show messages that are to be consumed again, or are dead. */
+/** RocketMQ does not show the sizes of retries and dead letters. */
 const hidden = new HistogramSeries([]);
 
 const types: Readonly<Record<Arrival, string>> = {

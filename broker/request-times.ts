@@ -1,6 +1,6 @@
 /**
- * How long requests take, from their arrival to their answer. Sends and pulls are answered after
- * their handlers have returned, so their times come from who answers them.
+ * How long requests take, from arrival to answer. Sends and pulls are answered after their handlers
+ * have returned, so the code that answers them reports their times.
  */
 import type { HistogramSeries } from '../metrics/mod.ts';
 import { isOneway, isSystemTopic, responseCodes } from '../protocol/mod.ts';
@@ -62,7 +62,7 @@ export function timeOthers(metrics: BrokerMeter): NonNullable<DispatchHooks['onD
 
 type SeriesOf = (code: number, flag: boolean) => HistogramSeries;
 
-/** Looks up a series by its labels only once: that takes longer than many a request. */
+/** Caches each series, because a lookup by labels takes longer than many requests do. */
 function remembered(find: SeriesOf): SeriesOf {
   const known = new Map<number, HistogramSeries>();
   return (code, flag) => {

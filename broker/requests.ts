@@ -27,7 +27,7 @@ import { pullHandlers } from './pulling/pull.ts';
 import { memberHandlers } from './registration/member-handlers.ts';
 import type { Registration } from './registration/registration.ts';
 import { replicationStatusHandlers } from './replication/status-handlers.ts';
-import { handBackHandlers } from './retries/hand-back.ts';
+import { sendBackHandlers } from './retries/send-back.ts';
 import { recallHandlers } from './sending/recall.ts';
 import { replyHandlers } from './sending/reply.ts';
 import { sendHandlers } from './sending/send.ts';
@@ -80,7 +80,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
     ...popHandlers(pop),
     ...ackHandlers(pop),
     ...assignmentHandlers({ config, topics, groups, consumers, modes, metadata, otherBrokers }),
-    ...handBackHandlers({
+    ...sendBackHandlers({
       config,
       random: runtime.random,
       store,

@@ -91,7 +91,7 @@ export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
     ...times(facts),
     ...delays(facts),
     ...timed(facts),
-    // Ours: whoever removes a broker waits for them.
+    // Not in RocketMQ. A broker must not be removed while it has open transactions.
     openTransactions: String(facts.openTransactions),
     ...popped(facts.pop),
     ...storage(facts),

@@ -21,7 +21,7 @@ export interface StaticTopicParts extends Pick<TopicParts, 'config' | 'topics' |
 
 /** mqadmin waits five seconds. */
 const VISIBLE_MS = 3000;
-const LOOK_MS = 2;
+const POLL_MS = 2;
 
 export function staticTopicHandlers(
   parts: StaticTopicParts,
@@ -93,6 +93,6 @@ async function untilVisible(
         `The queues of topic ${topic} are mapped, but its last messages are not yet confirmed by the replicas of this broker: send the request again`,
       );
     }
-    await sleep(clock, LOOK_MS);
+    await sleep(clock, POLL_MS);
   }
 }

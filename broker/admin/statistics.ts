@@ -32,7 +32,7 @@ export interface Total {
 }
 
 /** Returns all current totals. If `key` is given, it may leave out those with other keys. */
-type Look = (key?: string) => Iterable<Total>;
+type ReadTotals = (key?: string) => Iterable<Total>;
 
 /**
  * A history has one ring for each span. A ring has a spare slot, because during a sampling round
@@ -86,7 +86,7 @@ export interface Rate {
 
 export class Statistics {
   readonly #clock: Clock;
-  readonly #look: Look;
+  readonly #readTotals: ReadTotals;
   /** By topic or cluster, then by `idOf`, so that the deletion of a topic does not search all. */
   readonly #histories = new Map<string, Map<string, History>>();
   /** When each round began. */
@@ -97,9 +97,9 @@ export class Statistics {
   #day: number | undefined;
   #timer: Timer | undefined;
 
-  constructor(clock: Clock, look: Look) {
+  constructor(clock: Clock, readTotals: ReadTotals) {
     this.#clock = clock;
-    this.#look = look;
+    this.#readTotals = readTotals;
     this.#formerMs = clock.monotonicMs();
   }
 
@@ -120,7 +120,7 @@ export class Statistics {
     const isMidnight = this.#day !== undefined && day !== this.#day;
     this.#day = day;
     let inTurn = 0;
-    for (const total of this.#look()) {
+    for (const total of this.#readTotals()) {
       if (++inTurn % TOTALS_A_TURN === 0) await endOfTurn(this.#clock);
       const history = this.#find(total.name, total.key) ?? this.#add(total);
       if (isMidnight) history.midnights.splice(0, 2, total.value, history.midnights[0]);
@@ -146,7 +146,9 @@ export class Statistics {
   /** Whether this total exists, even if it has not been sampled yet. */
   knows(name: string, key: string): boolean {
     if (this.#find(name, key) !== undefined) return true;
-    for (const total of this.#look(key)) if (total.name === name && total.key === key) return true;
+    for (const total of this.#readTotals(key)) {
+      if (total.name === name && total.key === key) return true;
+    }
     return false;
   }
 

@@ -67,7 +67,7 @@ export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerReq
       const isListed = listed.length > 0;
       const one = topic === undefined ? undefined : [topic];
       const progress = progressOf(parts, consumerGroup, isListed ? listed : one, isListed);
-      const offsetOf = lo === false ? committedOffset : toldOffset;
+      const offsetOf = lo === false ? committedOffset : reportedOffset;
       return { body: consumeStats.encode(statsOf(parts, consumerGroup, [...progress], offsetOf)) };
     },
 
@@ -161,10 +161,10 @@ function committedOffset(
 }
 
 /**
- * The offset of a group as mqadmin expects it. For a static topic it takes the newest part for which
- * this is not -1, and compares it with the end of the logical queue, which it computes.
+ * The offset of a group as mqadmin expects it. For a static topic, mqadmin uses the newest part
+ * whose offset is not -1, and compares that with the end of the logical queue.
  */
-function toldOffset(
+function reportedOffset(
   { offsets, topics }: StatsParts,
   { queueId, topic }: ConsumeQueue,
   group: string,

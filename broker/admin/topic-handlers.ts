@@ -47,7 +47,7 @@ export interface TopicParts {
 }
 
 /** A topic as an operator requests it. Its attributes are changes, with a sign before each name. */
-export interface Wish extends Omit<TopicConfig, 'attributes'> {
+export interface TopicRequest extends Omit<TopicConfig, 'attributes'> {
   readonly changes: Attributes;
 }
 
@@ -65,7 +65,7 @@ function changes(parts: TopicParts) {
   return {
     UPDATE_AND_CREATE_TOPIC: ({ header }) => {
       const { topic, attributes = '', topicFilterType, topicSysFlag = 0 } = header;
-      const wish: Wish = {
+      const request: TopicRequest = {
         topicName: topic,
         readQueueNums: header.readQueueNums,
         writeQueueNums: header.writeQueueNums,
@@ -75,17 +75,17 @@ function changes(parts: TopicParts) {
         topicFilterType: topicFilterType === 'MULTI_TAG' ? 'MULTI_TAG' : 'SINGLE_TAG',
         changes: parseAttributes(attributes),
       };
-      topics.put(configFor(parts, wish));
+      topics.put(configFor(parts, request));
       return done();
     },
 
     UPDATE_AND_CREATE_TOPIC_LIST: ({ body }) => {
-      const wishes = topicConfigList
+      const requested = topicConfigList
         .decode(body)
-        .topicConfigList.map(({ attributes, ...wish }) => ({ ...wish, changes: attributes }));
+        .topicConfigList.map(({ attributes, ...request }) => ({ ...request, changes: attributes }));
       // Check all topics before creating the first one, and all names before other settings.
-      for (const { topicName } of wishes) requireFreeName(config, topicName);
-      topics.putAll(wishes.map((wish) => configFor(parts, wish)));
+      for (const { topicName } of requested) requireFreeName(config, topicName);
+      topics.putAll(requested.map((request) => configFor(parts, request)));
       return done();
     },
 
@@ -144,12 +144,12 @@ function questions({ config, topics, mappings, offsets, consumers, largeBodies }
 /** The new settings of the topic. Throws if they are not allowed. */
 export function configFor(
   { config, topics }: Pick<TopicParts, 'config' | 'topics'>,
-  wish: Wish,
+  request: TopicRequest,
 ): TopicConfig {
-  const { changes: wanted, ...rest } = wish;
-  const { topicName } = wish;
+  const { changes: wanted, ...rest } = request;
+  const { topicName } = request;
   requireFreeName(config, topicName);
-  requireNumbers(wish);
+  requireNumbers(request);
   const current = topics.find(topicName)?.config.attributes;
   const changed = changeAttributes(current ?? new Map(), wanted, current === undefined);
   if ('attributes' in changed) return { ...rest, attributes: changed.attributes };
@@ -161,7 +161,7 @@ function requireFreeName(config: BrokerConfig, topic: string): void {
   requireNoSystemTopic(config, topic);
 }
 
-function requireNumbers({ topicName, readQueueNums, writeQueueNums, perm }: Wish): void {
+function requireNumbers({ topicName, readQueueNums, writeQueueNums, perm }: TopicRequest): void {
   for (const [name, value, max] of [
     ['readQueueNums', readQueueNums, QUEUES_MAX],
     ['writeQueueNums', writeQueueNums, QUEUES_MAX],

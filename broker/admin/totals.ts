@@ -57,9 +57,9 @@ function* totalsOfTopic({ name, messagesIn, bytesIn }: Topic): Generator<Total> 
 }
 
 function* totalsOfGroup(pair: Delivered): Generator<Total> {
-  const { topic, group, messages, bytes, handedBack } = pair;
+  const { topic, group, messages, bytes, sentBack } = pair;
   const key = `${topic}@${group}`;
   yield { name: 'GROUP_GET_NUMS', key, value: messages };
   yield { name: 'GROUP_GET_SIZE', key, value: bytes };
-  if (handedBack > 0) yield { name: 'SNDBCK_PUT_NUMS', key, value: handedBack };
+  if (sentBack > 0) yield { name: 'SNDBCK_PUT_NUMS', key, value: sentBack };
 }

@@ -75,8 +75,9 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
 
     GET_CONSUMER_LIST_BY_GROUP: ({ header: { consumerGroup } }) => {
       const members = consumers.find(consumerGroup)?.members.values() ?? [];
-      // After a failover a client knows this broker by two addresses, and has a connection to each.
-      // Members divide the queues by this list: twice in it, it would leave half of them alone.
+      // After a failover a client may know this broker by two addresses, with a connection to each.
+      // A rebalance uses this list: a client that is in it twice would consume only half of its
+      // queues.
       const ids = new Set([...members].map(({ clientId }) => clientId));
       if (ids.size > 0) return { body: consumerIdList.encode({ consumerIdList: [...ids] }) };
       throw new Failure('InternalError', `no consumer for this group, ${consumerGroup}`);

@@ -4,7 +4,7 @@
  * Kept only in memory; after a restart, heartbeats restore it within 30 s. A member is a
  * connection: it leaves the group when the connection closes, when the client unregisters, or when
  * heartbeats stop. Listeners are notified when the members or topics of a group change, because the
- * members must then redistribute the queues.
+ * members must then rebalance.
  */
 import type { ConsumerData } from '../../protocol/bodies/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
@@ -74,8 +74,8 @@ export class Consumers {
   }
 
   /**
-   * Groups without members, with the topics that they had subscribed to; those left first come
-   * first.
+   * Groups without members, with the topics that they had subscribed to, in the order in which they
+   * became empty.
    */
   left(): ReadonlyMap<string, ReadonlySet<string>> {
     return this.#left;

@@ -12,8 +12,8 @@ export interface Delivered {
   readonly group: string;
   messages: number;
   bytes: number;
-  /** Messages that the group could not consume and handed back. */
-  handedBack: number;
+  /** Messages that the group could not consume and sent back. */
+  sentBack: number;
 }
 
 export class DeliveryCounts {
@@ -51,7 +51,7 @@ export class DeliveryCounts {
 
   returned(topic: string, group: string): void {
     const pair = this.#pairs.get(topic)?.get(group) ?? this.#add(topic, group);
-    if (pair !== undefined) pair.handedBack++;
+    if (pair !== undefined) pair.sentBack++;
   }
 
   *all(): Generator<Delivered> {
@@ -75,7 +75,7 @@ export class DeliveryCounts {
     if (this.#pairCount >= PAIRS_MAX) return undefined;
     this.#pairCount++;
     const groups = this.#pairs.get(topic) ?? new Map<string, Delivered>();
-    const pair: Delivered = { topic, group, messages: 0, bytes: 0, handedBack: 0 };
+    const pair: Delivered = { topic, group, messages: 0, bytes: 0, sentBack: 0 };
     groups.set(group, pair);
     this.#pairs.set(topic, groups);
     return pair;

@@ -131,7 +131,7 @@ export class DelayedQueue {
     }
     this.#open++;
     sent.delivered(copy.topic, intake.output.logEnd - intake.output.logOffset);
-    intake.tell((fate) => this.#told(offset, fate === 'lost'));
+    intake.whenStored((result) => this.#onResult(offset, result === 'lost'));
     return true;
   }
 
@@ -153,7 +153,7 @@ export class DelayedQueue {
     if (this.#open === 0) this.#parts.progress.move(this.#level, this.#next);
   }
 
-  #told(offset: number, isLost: boolean): void {
+  #onResult(offset: number, isLost: boolean): void {
     this.#open--;
     if (isLost) {
       this.#next = Math.min(this.#next, offset);

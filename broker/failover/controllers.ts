@@ -1,4 +1,4 @@
-/** Finds the leading controller, and asks it. */
+/** The client for the controllers: finds their leader and sends requests to it. */
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import {
   RemoteRefusal,
@@ -34,15 +34,15 @@ export class Controllers {
     }
   }
 
-  /** Tells all of them, so that each knows which brokers are alive. */
-  tell<Q>(row: TypedRow<Q, unknown>, header: Q): void {
+  /** Sends a oneway request to all controllers, so that each knows which brokers are alive. */
+  broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
     for (const address of this.#addresses()) {
       this.#client.notify(address, { code: row.code, fields }).catch(() => undefined);
     }
   }
 
-  /** The first answer that names a leader counts: one that was cut off names none, or answers late. */
+  /** Uses the first answer that names a leader. An isolated controller names none, or is late. */
   async #findLeader(): Promise<string> {
     const { CONTROLLER_GET_METADATA_INFO: row } = controllerRequests;
     const answers = this.#addresses().map(async (address) => {
@@ -64,7 +64,7 @@ export class Controllers {
   }
 }
 
-/** A refusal, or a network that failed; throws any other error on. */
+/** Returns `error` if it is a refusal or a network error; otherwise throws it. */
 export function requireExpected(error: unknown): Error {
   if (error instanceof RemoteRefusal || error instanceof NetworkError) return error;
   throw error;

@@ -1,6 +1,6 @@
 /**
- * The address that belongs to whichever broker of a group is the master. RocketMQ's clients ask for
- * routes only every 30 seconds; with an address that stays the same they need no new one.
+ * An address on which the present master of a group listens. RocketMQ's clients request routes only
+ * every 30 seconds; if the address stays the same, they need no new route after a failover.
  */
 import type { ListenerOptions, RemotingServer } from '../../remoting/mod.ts';
 import {
@@ -32,7 +32,7 @@ export class GroupAddress {
   }
 
   start(): void {
-    // A former master that is frozen cannot give the address away.
+    // Shared, because a frozen former master cannot release the address.
     const listening = { address: { ...this.#parts.address, isShared: true } };
     this.#listening = listening;
     this.#listen(listening, false);

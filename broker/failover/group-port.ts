@@ -1,10 +1,10 @@
 /**
- * A port on which every broker of a group takes clients of the master: the master serves them, the
- * others pass their connections on. So a load balancer in front of the group always leads to the
- * master, whichever broker it chooses, and needs to know nothing about elections.
+ * A port on which every broker of a group accepts clients: the master serves them, and the slaves
+ * relay their connections to the master. So a load balancer in front of the group always reaches
+ * the master, and needs to know nothing about elections.
  *
- * The master learns the address of a client from a PROXY header. When another master is elected, the
- * connections are closed: the next attempt of a client leads to the new one.
+ * The master gets the address of a client from a PROXY header. After an election the connections
+ * are closed, so that clients reconnect to the new master.
  */
 import type { ListenerOptions, RemotingServer } from '../../remoting/mod.ts';
 import {
@@ -20,7 +20,10 @@ import {
 import type { BrokerRole } from '../role.ts';
 
 const CONNECT_MS_MAX = 1000;
-/** What the former master has answered still arrives. It closes its own connections itself. */
+/**
+ * Relays stay open this long after an election, so that the last answers of the former master
+ * arrive. That broker closes its direct connections itself.
+ */
 const FORMER_MS = 100;
 /** While no master can be reached, a client waits for the next one. */
 const RETRY_MS = 20;
@@ -34,7 +37,7 @@ export interface GroupPortParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   /** Where the master serves clients; undefined while it is unknown. */
   readonly master: () => Address | undefined;
-  /** Clients that come here cannot be helped, but other brokers may help them. */
+  /** Whether this broker cannot reach its group. Clients must then try another broker. */
   readonly isCutOff: () => boolean;
 }
 
@@ -66,7 +69,7 @@ export class GroupPort {
     });
   }
 
-  /** Sends all clients elsewhere. */
+  /** Disconnects all clients, so that they try another broker. */
   onCutOff(): void {
     void this.#parts.server.stopListening(this.#options);
     for (const relay of this.#relays) relay.close();
@@ -87,7 +90,7 @@ export class GroupPort {
   }
 }
 
-/** Two connections, each of which gets what the other one sends. */
+/** Forwards bytes in both directions between a client and the master. */
 class Relay {
   readonly #parts: GroupPortParts;
   readonly #onClosed: () => void;
@@ -165,9 +168,9 @@ class Relay {
   }
 }
 
-/** The sender waits while the receiver has not taken everything. */
+/** Pauses `from` while `to` has unsent bytes. */
 function pass(bytes: Buffer, from: Connection | undefined, to: Connection): void {
-  // A copy: the bytes are borrowed, and what is written is lent.
+  // A copy, because `bytes` is valid only during this call and the write may finish later.
   if (!to.write(Buffer.from(bytes))) from?.pause();
 }
 

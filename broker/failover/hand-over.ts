@@ -7,9 +7,9 @@ import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import { requireExpected } from './controllers.ts';
 
-/** How long the replicas have time to get everything. */
+/** How long the replicas may take to catch up. */
 const CATCH_UP_MS_MAX = 3000;
-const LOOK_MS = 2;
+const POLL_MS = 2;
 
 export interface HandOverParts {
   readonly runtime: Runtime;
@@ -18,14 +18,14 @@ export interface HandOverParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   /** Refuses messages while the broker hands over. */
   readonly admission: Pick<Admission, 'handOver'>;
-  /** Has the controllers elect this broker. */
+  /** Asks the controllers to elect the broker with this id. */
   readonly elect: (brokerId: number) => Promise<void>;
 }
 
 /**
- * Lets a replica that is in sync become the master, `wanted` if it is given. This broker takes no more
- * messages until that is done or has failed. Resolves with the new master's id; throws a `Failure` if
- * there is none, and then this broker stays the master.
+ * Makes a member of the SyncStateSet the master: `wanted`, if it is given. This broker accepts no
+ * messages meanwhile. Resolves with the id of the new master. After a `Failure`, this broker stays
+ * the master.
  */
 export async function handOver(parts: HandOverParts, wanted?: number): Promise<number> {
   const { admission, elect, role, runtime } = parts;
@@ -56,12 +56,12 @@ function requireSuccessor({ replication, role }: HandOverParts, wanted?: number)
   throw new Failure('IllegalOperation', `Cannot hand over to ${wanted ?? 'a replica'}: ${reason}`);
 }
 
-/** Waits until every replica in sync has all that this broker has written. */
+/** Waits until every member of the SyncStateSet has the whole log of this broker. */
 async function waitForReplicas({ replication, runtime, store }: HandOverParts): Promise<void> {
   const untilMs = runtime.clock.monotonicMs() + CATCH_UP_MS_MAX;
   while (runtime.clock.monotonicMs() < untilMs) {
     if (replication.heldByAll(replication.syncStateSet.members) >= store.writtenEnd) return;
-    await sleep(runtime.clock, LOOK_MS);
+    await sleep(runtime.clock, POLL_MS);
   }
   const reason = `the replicas lacked messages after ${CATCH_UP_MS_MAX} ms`;
   throw new Failure('ElectMasterFailed', `Cannot hand over: ${reason}`);

@@ -1,10 +1,10 @@
 /**
- * A broker's place in a group with a controller: gets an id, tells the controllers that it lives,
- * and becomes the master or a slave as they decide.
+ * A broker's membership in a group with controllers: it gets an id, sends heartbeats, and becomes
+ * the master or a slave as the controllers decide.
  *
- * Until a controller has answered, the broker takes no messages and is in no route. After that it
- * keeps its role while no controller can be reached: an old master cannot do harm, because its
- * senders wait for replicas that follow another one.
+ * Until a controller has answered, the broker accepts no messages and is in no route. After that it
+ * keeps its role while no controller can be reached. A former master does no harm then, because its
+ * senders wait for replicas that follow the new master.
  */
 import { syncStateSet } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, controllerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
@@ -22,21 +22,21 @@ import type { ElectedMasterReplication } from '../replication/elected-master.ts'
 import type { Epoch } from '../replication/epochs.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
-import { restoreTopics } from '../topics/restored.ts';
+import { restoreTopics } from '../topics/restore-topics.ts';
 import type { Topics } from '../topics/topics.ts';
 import { Controllers, requireExpected } from './controllers.ts';
 import { handOver } from './hand-over.ts';
 import { Identity } from './identity.ts';
 import { SyncStateSetUpdater } from './sync-state-set-updater.ts';
 
-/** Time between two looks at the other brokers. */
-const LOOK_MS = 25;
+/** Time between two checks of the other brokers of the group. */
+const CHECK_MS = 25;
 const FIND_MASTER_MS = 500;
 const RETRY_MS = 50;
 const REGISTER_RETRY_MS = 300;
 const FULL_DISK_RETRY_MS = 10_000;
 
-/** The state of the group, as a controller tells it. */
+/** The state of the group, as a controller reports it. */
 export interface GroupState {
   readonly masterId: number | undefined;
   readonly masterAddress: string | undefined;
@@ -81,12 +81,12 @@ export class Membership {
   #isRegistered = false;
   /** The controllers do not know this broker's id. */
   #isUnknown = false;
-  #isAsking = false;
+  #isSyncing = false;
   #nextHandOverMs = 0;
   #isStopped = false;
   #hasWarned = false;
   #reachesControllers = true;
-  /** Of a slave, known while it reaches no controller. */
+  /** On a slave: whether its master answers. Checked only while no controller answers. */
   #reachesMaster = true;
   #isCutOff = false;
 
@@ -109,7 +109,7 @@ export class Membership {
       replication,
       admission,
       controllers: this.#controllers,
-      onRefused: () => this.#ask(),
+      onRefused: () => this.#syncWithControllers(),
     });
   }
 
@@ -128,8 +128,8 @@ export class Membership {
   }
 
   /**
-   * Clients should go to another broker of the group: what they send here would wait for replicas
-   * without end, or be lost.
+   * Whether clients should use another broker of the group: messages sent here would wait for
+   * replicas forever, or be lost.
    */
   get isCutOff(): boolean {
     return this.#isCutOff;
@@ -140,12 +140,12 @@ export class Membership {
     const { brokerHeartbeatInterval, syncBrokerMetadataPeriod } = this.#parts.config;
     this.#timers.push(
       clock.every(brokerHeartbeatInterval, () => {
-        if (this.#isRegistered) this.#controllers.tell(heartbeat, this.#heartbeat);
+        if (this.#isRegistered) this.#controllers.broadcast(heartbeat, this.#heartbeat);
       }),
-      clock.every(syncBrokerMetadataPeriod, () => this.#ask()),
-      clock.every(LOOK_MS, () => this.#look()),
+      clock.every(syncBrokerMetadataPeriod, () => this.#syncWithControllers()),
+      clock.every(CHECK_MS, () => this.#checkGroup()),
     );
-    this.#ask();
+    this.#syncWithControllers();
   }
 
   async stop(): Promise<void> {
@@ -202,12 +202,12 @@ export class Membership {
     this.#master = master;
     this.#reachesMaster = true;
     replication.followElected(master, undefined);
-    if (master !== undefined) void this.#findLog(master, masterEpoch);
+    if (master !== undefined) void this.#findReplicationPort(master, masterEpoch);
     this.#parts.ports.onMaster();
   }
 
-  /** Asks the master where its replication listens. */
-  async #findLog(master: Address, epoch: number): Promise<void> {
+  /** Asks the master for the address of its replication port. */
+  async #findReplicationPort(master: Address, epoch: number): Promise<void> {
     const { runtime, replication } = this.#parts;
     const { EXCHANGE_BROKER_HA_INFO: row } = brokerRequests;
     try {
@@ -222,7 +222,9 @@ export class Membership {
       requireExpected(error);
     }
     runtime.clock.after(RETRY_MS, () => {
-      if (epoch === this.#masterEpoch && !this.#isStopped) void this.#findLog(master, epoch);
+      if (epoch === this.#masterEpoch && !this.#isStopped) {
+        void this.#findReplicationPort(master, epoch);
+      }
     });
   }
 
@@ -242,9 +244,9 @@ export class Membership {
   }
 
   /** Registers, or asks for the state of the group. */
-  #ask(): void {
-    if (this.#isAsking || this.#isStopped) return;
-    this.#isAsking = true;
+  #syncWithControllers(): void {
+    if (this.#isSyncing || this.#isStopped) return;
+    this.#isSyncing = true;
     const asked = this.#isRegistered ? this.#askForState() : this.#register();
     void asked
       .then(
@@ -256,14 +258,14 @@ export class Membership {
         (error: unknown) => this.#onFailure(error),
       )
       .finally(() => {
-        this.#isAsking = false;
+        this.#isSyncing = false;
       });
   }
 
   #onFailure(error: unknown): void {
     const reason = requireExpected(error).message;
     this.#reachesControllers = error instanceof RemoteRefusal;
-    if (!this.#reachesControllers && !this.#parts.role.isMaster) void this.#findMaster();
+    if (!this.#reachesControllers && !this.#parts.role.isMaster) void this.#probeMaster();
     const isUnknown =
       error instanceof RemoteRefusal &&
       [
@@ -278,7 +280,9 @@ export class Membership {
     const { clock, log } = this.#parts.runtime;
     if (!this.#hasWarned) log.warn('Cannot reach the controllers; trying again', { reason });
     this.#hasWarned = true;
-    if (!this.hasRole && !this.#isStopped) clock.after(REGISTER_RETRY_MS, () => this.#ask());
+    if (!this.hasRole && !this.#isStopped) {
+      clock.after(REGISTER_RETRY_MS, () => this.#syncWithControllers());
+    }
   }
 
   async #register(): Promise<void> {
@@ -329,10 +333,10 @@ export class Membership {
     this.follow(stateOf(header, body));
   }
 
-  #look(): void {
+  #checkGroup(): void {
     const { role, store } = this.#parts;
     if (role.isMaster) {
-      if (!store.isWritable) this.#leaveFullDisk();
+      if (!store.isWritable) this.#handOverFullDisk();
       this.#syncStateSetUpdater.update();
     }
     const isCutOff = this.hasRole && !this.#reachesControllers && this.#isAlone;
@@ -343,13 +347,13 @@ export class Membership {
     this.#parts.ports.onCutOff();
   }
 
-  /** Whether no other broker of the group can be heard, though there are some. */
+  /** Whether the group has other brokers, and none of them answers. */
   get #isAlone(): boolean {
     return this.#parts.role.isMaster ? this.#syncStateSetUpdater.isAlone : !this.#reachesMaster;
   }
 
   /** A slave that reaches no controller may still reach its master. */
-  async #findMaster(): Promise<void> {
+  async #probeMaster(): Promise<void> {
     const master = this.#master;
     this.#reachesMaster = master !== undefined && (await this.#answers(master));
   }
@@ -364,8 +368,8 @@ export class Membership {
     }
   }
 
-  /** A replica may have room where this broker has none. */
-  #leaveFullDisk(): void {
+  /** Hands over, because a replica may still have free disk space. */
+  #handOverFullDisk(): void {
     const { clock, log } = this.#parts.runtime;
     if (clock.monotonicMs() < this.#nextHandOverMs) return;
     this.#nextHandOverMs = clock.monotonicMs() + FULL_DISK_RETRY_MS;

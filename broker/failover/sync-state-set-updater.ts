@@ -1,6 +1,6 @@
 /**
- * A master's care for the set of replicas in sync: proposes to the controllers who joins and who
- * leaves, and says whether there are enough of them to take messages.
+ * Keeps the SyncStateSet up to date on a master: proposes to the controllers which replicas join
+ * and leave, and tells the admission whether enough brokers are in sync to accept messages.
  */
 import { syncStateSet as syncStateSetBody } from '../../protocol/bodies/mod.ts';
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
@@ -14,7 +14,7 @@ import type { Admission } from '../storing/admission.ts';
 import type { Controllers } from './controllers.ts';
 
 const RETRY_MS = 100;
-/** After this time a request whose answer was lost cannot be carried out any more. */
+/** After this time, a request whose answer was lost can no longer take effect. */
 const UNSURE_MS = 5000;
 
 export interface SyncStateSetUpdaterParts {
@@ -24,7 +24,7 @@ export interface SyncStateSetUpdaterParts {
   readonly replication: ElectedMasterReplication;
   readonly controllers: Controllers;
   readonly admission: Pick<Admission, 'inSync'>;
-  /** The controllers took no change: another master may have been elected. */
+  /** The controllers did not accept a proposal: they may have elected another master. */
   readonly onRefused: () => void;
 }
 
@@ -38,13 +38,13 @@ export class SyncStateSetUpdater {
   readonly #parts: SyncStateSetUpdaterParts;
   #policy: SyncStateSetPolicy | undefined;
   #masterEpoch = 0;
-  /** Brokers that keep up now, whatever the controllers know. */
+  /** Number of brokers that are caught up now, whatever the controllers know. */
   #caughtUpCount = 0;
   #isProposing = false;
   #nextProposalMs = 0;
   /**
-   * Whether the last proposal was carried out is not known. A state of the group that was asked for
-   * after this time tells it.
+   * Set while it is unknown whether the last proposal took effect. A state of the group that is
+   * requested after this time gives the answer.
    */
   #unsureUntilMs: number | undefined;
 
@@ -52,7 +52,7 @@ export class SyncStateSetUpdater {
     this.#parts = parts;
   }
 
-  /** Whether the controllers count on others, none of which keeps up any more. */
+  /** Whether the set has other members, and none of them is caught up. */
   get isAlone(): boolean {
     return this.#caughtUpCount === 1 && this.#parts.replication.syncStateSet.members.length > 1;
   }
@@ -68,7 +68,7 @@ export class SyncStateSetUpdater {
     this.#updateAdmission();
   }
 
-  /** What a controller says while this broker stays the master. */
+  /** Takes the set that a controller reports while this broker stays the master. */
   follow({ syncStateSet: members, syncStateSetEpoch }: KnownSet): void {
     const { replication } = this.#parts;
     replication.syncStateSet.follow(members, syncStateSetEpoch);
@@ -76,11 +76,11 @@ export class SyncStateSetUpdater {
     this.#updateAdmission();
   }
 
-  /** A controller was asked at `askedMs`, and its set has not changed by then. */
+  /** Resolves a proposal with an unknown result, by a state that was requested at `askedMs`. */
   settle(askedMs: number, syncStateSetEpoch: number): void {
     const { replication } = this.#parts;
     const { syncStateSet } = replication;
-    // The next proposal may have been carried out after the answer.
+    // A proposal that is on its way may have taken effect after this answer.
     if (this.#isProposing) return;
     if (this.#unsureUntilMs === undefined || askedMs < this.#unsureUntilMs) return;
     if (syncStateSetEpoch === syncStateSet.epoch) {
@@ -126,7 +126,7 @@ export class SyncStateSetUpdater {
     replication.recheckWaiting();
   }
 
-  /** A master that is cut off from its replicas refuses messages before a controller tells it. */
+  /** A master that has lost its replicas refuses messages before the controllers shrink the set. */
   #updateAdmission(): void {
     const { admission, config, replication } = this.#parts;
     const brokers = Math.min(this.#caughtUpCount, replication.syncStateSet.members.length);
@@ -165,7 +165,7 @@ export class SyncStateSetUpdater {
     this.#nextProposalMs = nowMs + RETRY_MS;
     if (error instanceof NetworkError) this.#unsureUntilMs = nowMs + UNSURE_MS;
     else if (!(error instanceof RemoteRefusal)) throw error;
-    // One that no longer leads may have passed the proposal on: the next one will know.
+    // A former leader may have replicated the proposal: only the next leader knows.
     else if (error.code === responseCodes.CONTROLLER_NOT_LEADER) {
       this.#unsureUntilMs = Math.max(this.#unsureUntilMs ?? 0, nowMs);
     } else if (this.#unsureUntilMs === undefined) {

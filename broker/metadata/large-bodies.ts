@@ -1,6 +1,7 @@
 /**
- * Makes bodies with large tables in parts, so that other requests are served in between. The bodies
- * wait in line: a turn of the event loop does not get longer when many clients ask at once.
+ * Encodes bodies with large tables in steps, so that other requests are served in between. The
+ * bodies wait in a queue, so a turn of the event loop does not get longer when many clients ask at
+ * once.
  *
  * Bound: `WAITING_MAX` bodies. For each further one, the oldest is finished at once.
  */

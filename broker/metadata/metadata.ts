@@ -164,7 +164,7 @@ export class Metadata {
     const failed = [...this.#settings, ...this.#offsets]
       .map((file) => file.saveNow())
       .find((error) => error !== undefined);
-    this.#tell(this.#waiting.splice(0), failed);
+    this.#settleWaiting(this.#waiting.splice(0), failed);
   }
 
   async #saveSettings(): Promise<void> {
@@ -184,10 +184,13 @@ export class Metadata {
     }
     // Handles changes made during the save, and the answers of the callers that continue now.
     this.#schedule();
-    this.#tell(waiting, failed);
+    this.#settleWaiting(waiting, failed);
   }
 
-  #tell(waiting: readonly PromiseWithResolvers<void>[], failed: DiskError | undefined): void {
+  #settleWaiting(
+    waiting: readonly PromiseWithResolvers<void>[],
+    failed: DiskError | undefined,
+  ): void {
     for (const { resolve, reject } of waiting) {
       if (failed === undefined) resolve();
       else reject(failed);

@@ -64,7 +64,7 @@ export class RecentChanges<V> {
   #issueCursor(): string {
     const newest = this.#generations.at(-1);
     if (newest?.keys.size === 0) return newest.cursor;
-    // The time tells it from the cursors of an earlier process.
+    // The time distinguishes it from the cursors of an earlier process.
     const cursor = `${this.#wallMs()}-${this.count}`;
     this.#generations.push({ cursor, keys: new Set() });
     if (this.#generations.length > GENERATIONS_MAX) this.#generations.shift();

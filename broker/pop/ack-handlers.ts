@@ -1,6 +1,6 @@
 /**
- * Requests about popped messages: acknowledgements and changes of the invisible time. As in RocketMQ, a
- * handle that has expired or was used before is answered with success. It changes nothing.
+ * Requests about popped messages: acknowledgements and changes of the invisible time. As in
+ * RocketMQ, a request with an expired or used receipt handle succeeds and changes nothing.
  */
 import { batchAck, decodeAckBits } from '../../protocol/bodies/mod.ts';
 import {
@@ -16,8 +16,8 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { bitsOf } from './message-bits.ts';
 import { lockAfterAck, lockAfterChange, offsetsOf, unackedOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
-import { type Addressed, requireInvisibleTime, requireTopic } from './permit.ts';
 import type { PopService } from './pop-service.ts';
+import { type Addressed, requireInvisibleTime, requireTopic } from './request-checks.ts';
 import { whenSafe } from './safe-answer.ts';
 import { type GroupQueue, type PopState, unusedPopMs } from './state.ts';
 
@@ -80,7 +80,7 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
   };
 }
 
-/** RocketMQ takes the acknowledgement of the offset after the last message, but not its change. */
+/** For the offset after the last message, RocketMQ accepts an acknowledgement but no change. */
 function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Target {
   const { consumerGroup, offset, queueId, topic } = header;
   const { queuesMax, stored } = requireTopic(parts, topic);

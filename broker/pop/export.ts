@@ -1,10 +1,10 @@
 /**
- * Repeats the state in RocketMQ's formats, a moment after the journal: revive notes, committed offsets
- * and order locks. Tools and pull consumers read the offsets, and a Java broker can take over from
- * all three. A pop that is acknowledged before the next round needs no note.
+ * Writes the state in RocketMQ's formats, shortly after the journal: revive notes, committed
+ * offsets and order locks. Tools and pull consumers read the offsets, and a Java broker can take
+ * over from all three. A pop that is acknowledged before the next round needs no note.
  *
- * Invariant: an offset is committed only when the notes and retry messages before it are on disk and
- * confirmed. So a round begins in a turn in which no note and no position is missing.
+ * Invariant: an offset is committed only when the notes and retry messages before it are on disk
+ * and confirmed. So a round begins in a turn in which no note and no position is missing.
  */
 import type { OrderInfo } from '../../protocol/bodies/mod.ts';
 import { POP_JOURNAL_TOPIC, REVIVE_GROUP, reviveTopic } from '../../protocol/mod.ts';
@@ -86,7 +86,8 @@ export class Export {
       mayBegin ? Math.ceil(moved.size / ITEMS_PER_SLICE) : 1,
       1,
     );
-    // Each slice leaves only what the later ones can do, so the loop ends even if pops keep coming.
+    // Each slice leaves only as much as the remaining slices can do, so the loop ends even under
+    // load.
     for (let later = slices - 1; later >= 0; later--) {
       const isNoted = this.#storeNotes(later * NOTES_PER_SLICE);
       this.#journal.write();
@@ -182,8 +183,9 @@ export class Export {
   }
 
   /**
-   * Tells slaves how much of the log they need before they may copy the offsets. It names the last
-   * record, so the journal never looks drained to an operator that cannot count pops.
+   * This offset tells slaves how much of the log they need before they may copy the offsets. It
+   * names the last record and not the next one, so an operator that cannot count pops never sees
+   * the journal as drained.
    */
   #commitJournal(end: number): void {
     this.#parts.offsets.commit(POP_JOURNAL_TOPIC, REVIVE_GROUP, 0, end - 1);

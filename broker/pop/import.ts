@@ -1,7 +1,7 @@
 /**
- * Adds what a Java broker has done to the state: its revive notes, committed offsets and order locks.
- * It may have used this store, or have been the master. Importing our own export changes nothing, so
- * a wrong suspicion only costs time. All functions work in small steps.
+ * Imports the revive notes, committed offsets and order locks of a Java broker that has used this
+ * store or has been the master. Importing our own export changes nothing, so an unnecessary import
+ * only costs time. All functions work in small steps.
  */
 import { type OrderInfo, type ReviveNote, reviveNote } from '../../protocol/bodies/mod.ts';
 import {
@@ -19,7 +19,6 @@ import type { WaitingMessages } from '../timers/timers.ts';
 import { isJournalExported } from './journal.ts';
 import { bitsOf, POP_MESSAGES_MAX } from './message-bits.ts';
 import { unackedOf } from './order-lock.ts';
-import { decodeOwn } from './own-messages.ts';
 import type { PopParts } from './parts.ts';
 import { NOTE_TAGS } from './revive-notes.ts';
 import {
@@ -29,6 +28,7 @@ import {
   READERS_PER_SLICE,
   visibleMsOf,
 } from './state.ts';
+import { decodeOwn } from './state-messages.ts';
 
 const GROUP_NAME = /^[%|\w-]{1,255}$/;
 const ENTRIES_PER_STEP = 256;
@@ -113,7 +113,7 @@ export function* importLocks({ offsets, orders, topics }: PopParts, state: PopSt
   );
 }
 
-/** In the order in which notes travel, so that none is missed. Undefined only ends a step. */
+/** Searches in the order that notes pass through, so that none is missed. Undefined ends a step. */
 function* pendingNotes(
   parts: PopParts,
   reader: MessageReader,

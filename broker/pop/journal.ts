@@ -16,14 +16,14 @@ import {
 } from '../../protocol/mod.ts';
 import { ITEMS_PER_SLICE, type Slices } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import type { Fate } from '../storing/acknowledgements.ts';
+import type { StoreResult } from '../storing/acknowledgements.ts';
 import { logOffsetFrom } from '../storing/message-reader.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import { applyEntry, formatEntries, type Item } from './journal-entries.ts';
-import { decodeOwn, storeOwn } from './own-messages.ts';
 import type { PopParts } from './parts.ts';
 import { GroupQueue, type PopState } from './state.ts';
+import { decodeOwn, storeOwn } from './state-messages.ts';
 
 const ITEMS_PER_RECORD = 256;
 /** The state is written again after this many changes plus three times its size, or after this time. */
@@ -75,8 +75,8 @@ export class Journal {
   #changesLeft = REWRITE_CHANGES;
   #rewrittenMs: number;
   /** For the requests of this turn, and for those of all turns whose records are not safe yet. */
-  #turn: PromiseWithResolvers<Fate> | undefined;
-  readonly #waiting = new Set<PromiseWithResolvers<Fate>>();
+  #turn: PromiseWithResolvers<StoreResult> | undefined;
+  readonly #waiting = new Set<PromiseWithResolvers<StoreResult>>();
   #isClosed = false;
 
   constructor(parts: PopParts, state: PopState) {
@@ -118,7 +118,7 @@ export class Journal {
   }
 
   /** Resolves when the current state is as safe as a message whose sender is answered. */
-  saved(): Promise<Fate> {
+  saved(): Promise<StoreResult> {
     if (this.#isClosed) return Promise.resolve('lost');
     if (this.#turn === undefined) {
       this.#turn = Promise.withResolvers();
@@ -128,7 +128,7 @@ export class Journal {
     return this.#turn.promise;
   }
 
-  /** Keeps the message at `logOffset` from retention while it is in flight. */
+  /** Protects the message at `logOffset` from retention while it is in flight. */
   keep(logOffset: number): void {
     this.neededFrom = Math.min(this.neededFrom, logOffset);
     this.#neededAfterRewrite = Math.min(this.#neededAfterRewrite, logOffset);
@@ -178,12 +178,12 @@ export class Journal {
     this.#turn = undefined;
     const isStored = !this.#isClosed && this.#parts.store.isWritable && this.#appendAll();
     if (turn === undefined) return true;
-    const tell = (fate: Fate): void => {
+    const onResult = (result: StoreResult): void => {
       this.#waiting.delete(turn);
-      turn.resolve(fate);
+      turn.resolve(result);
     };
-    if (isStored) this.#parts.intake.tell(tell);
-    else tell('lost');
+    if (isStored) this.#parts.intake.whenStored(onResult);
+    else onResult('lost');
     return true;
   }
 

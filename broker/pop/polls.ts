@@ -17,7 +17,10 @@ export interface Poll {
   /** If one poll of a line finds nothing, so do the others of its kind. */
   readonly kind: string;
   readonly connection: ServerConnection;
-  /** Looks again. Unless that ends the poll: in how many milliseconds to look without being woken. */
+  /**
+   * Searches again. If the poll continues: the milliseconds until the next search without a
+   * wake-up.
+   */
   attempt(): 'ended' | number;
   /** Ends the poll without messages. */
   giveUp(): void;
@@ -59,7 +62,7 @@ export class Polls {
     return [...polls].filter((poll) => poll.queueId === queueId).length;
   }
 
-  /** False if too many wait. `againMs` is the result of its first attempt. */
+  /** Returns false if too many polls wait. `againMs` is the result of the first attempt. */
   hold(poll: Poll, waitMs: number, againMs: number): boolean {
     const { clock, config } = this.#parts;
     const known = this.#findLine(poll);

@@ -9,6 +9,9 @@ import {
 } from '../../remoting/mod.ts';
 import { POP_MESSAGES_MAX } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
+import type { Poll } from './polls.ts';
+import { type PopAnswer, type PopOptions, take } from './pop-answer.ts';
+import type { PopService } from './pop-service.ts';
 import {
   type Addressed,
   NO_FILTER,
@@ -16,22 +19,19 @@ import {
   requireInvisibleTime,
   requireReadable,
   requireWithin,
-} from './permit.ts';
-import type { Poll } from './polls.ts';
-import type { PopService } from './pop-service.ts';
+} from './request-checks.ts';
 import { whenSafe } from './safe-answer.ts';
-import { Selection, type Wish } from './selection.ts';
+import { type ReadOptions, Selection } from './selection.ts';
 import type { Session } from './session.ts';
 import { PopState } from './state.ts';
-import { type PopAnswer, type PopWish, take } from './take.ts';
 
 type Table = typeof brokerRequests;
 type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 'POP_ROLLBACK';
 
 /** A request that may wait for messages. */
 interface Search<T> {
-  /** The answer, or in how many milliseconds to look again. */
-  look(session: Session): Promise<T> | number;
+  /** The answer, or the milliseconds until the next search. */
+  find(session: Session): Promise<T> | number;
   nothing(isFull: boolean): T;
 }
 
@@ -56,14 +56,14 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
     NOTIFICATION: (request) =>
       pop.serve(() => {
         const { header } = request;
-        const wish = {
-          ...peekWish(parts, header, 1),
+        const options = {
+          ...peekOptions(parts, header, 1),
           isOrdered: header.order === true,
           attemptId: attemptOf(header),
         };
         return poll<Response<Table, 'NOTIFICATION'>>(pop, request, {
-          look: ({ state }) => {
-            const { batches, againMs } = new Selection(parts, state, wish);
+          find: ({ state }) => {
+            const { batches, againMs } = new Selection(parts, state, options);
             return batches.length === 0
               ? againMs
               : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
@@ -73,8 +73,8 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
       }),
 
     PEEK_MESSAGE: ({ header }) => {
-      const wish = peekWish(parts, header, header.maxMsgNums);
-      const { batches, rest } = new Selection(parts, pop.state ?? new PopState(), wish);
+      const options = peekOptions(parts, header, header.maxMsgNums);
+      const { batches, rest } = new Selection(parts, pop.state ?? new PopState(), options);
       const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: rest };
       return batches.length === 0
         ? { code: responseCodes.PULL_NOT_FOUND, remark: 'NO_MESSAGE_IN_QUEUE', header: fields }
@@ -86,7 +86,7 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
     },
 
     POLLING_INFO: ({ header }) => {
-      const { topic, group, queueId } = peekWish(parts, header, 1);
+      const { topic, group, queueId } = peekOptions(parts, header, 1);
       return { header: { pollingNum: pop.polls.count(topic.name, group, queueId) } };
     },
 
@@ -108,8 +108,8 @@ function popSearch(
   }
   requireWithin('maxMsgNums', maxMsgNums, 1, POP_MESSAGES_MAX);
   requireInvisibleTime(parts, invisibleTime);
-  const { topic } = peekWish(parts, header, 1);
-  const wish: PopWish = {
+  const { topic } = peekOptions(parts, header, 1);
+  const options: PopOptions = {
     topic,
     group,
     queueId: header.queueId,
@@ -123,10 +123,10 @@ function popSearch(
   };
   let restNum = 0;
   return {
-    look: (session) => {
-      const selection = new Selection(parts, session.state, wish);
+    find: (session) => {
+      const selection = new Selection(parts, session.state, options);
       if (selection.batches.length > 0) {
-        return whenSafe(parts, session, 'handle', take(parts, session, wish, selection));
+        return whenSafe(parts, session, 'handle', take(parts, session, options, selection));
       }
       if (session.journal.hasUnsaved) parts.schedule();
       restNum = selection.rest;
@@ -154,7 +154,7 @@ function poll<T>(
   search: Search<T>,
 ): T | Promise<T> {
   if (connection.closed) return search.nothing(false);
-  const first = search.look(pop.requireSession());
+  const first = search.find(pop.requireSession());
   if (typeof first !== 'number') return first;
   const waitMs = Math.min(timeLeftMs(pop.parts, header) - EARLY_MS, POLL_MS_MAX);
   if (waitMs <= 0) return search.nothing(false);
@@ -163,7 +163,7 @@ function poll<T>(
   const attempt: Poll['attempt'] = () => {
     try {
       requireReadable(pop.parts, header, 'waiting');
-      const found = connection.closed ? search.nothing(false) : search.look(pop.requireSession());
+      const found = connection.closed ? search.nothing(false) : search.find(pop.requireSession());
       if (typeof found === 'number') return found;
       resolve(found);
     } catch (error) {
@@ -183,7 +183,7 @@ function poll<T>(
 }
 
 /** Checks a new request, which may create its group. */
-function peekWish(parts: PopParts, header: Addressed, messagesMax: number): Wish {
+function peekOptions(parts: PopParts, header: Addressed, messagesMax: number): ReadOptions {
   const { consumerGroup: group, queueId } = header;
   const topic = requireReadable(parts, header, 'new');
   return {

@@ -7,9 +7,9 @@ import { formatProperties, PROPERTY, reviveTopic } from '../../protocol/mod.ts';
 import { timerTopic } from '../timers/delivery.ts';
 import { outOf } from '../timers/timed-message.ts';
 import { offsetsIn } from './message-bits.ts';
-import { storeOwn } from './own-messages.ts';
 import type { PopParts } from './parts.ts';
 import { type Checkpoint, visibleMsOf } from './state.ts';
+import { storeOwn } from './state-messages.ts';
 
 export const NOTE_TAGS = ['ck', 'ack', 'bAck'] as const;
 /** A checkpoint arrives this much earlier than its acknowledgements. */

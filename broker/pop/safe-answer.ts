@@ -4,8 +4,9 @@ import type { PopParts } from './parts.ts';
 import type { Session } from './session.ts';
 
 /**
- * If the disk or a slave is late, an answer with a `handle` is still given, so that consumers go on.
- * Not with controllers: there, late replicas may mean that another broker is the master by now.
+ * If the disk or a slave is late, an answer with a receipt handle is still sent, so that consumers
+ * can continue. Not in a group with elections: there, late replicas may mean that another broker
+ * has become the master.
  */
 export function whenSafe<T>(
   { hasElections, store }: PopParts,
@@ -14,9 +15,9 @@ export function whenSafe<T>(
   answer: T,
 ): Promise<T> {
   const { appendedEnd } = store;
-  return journal.saved().then((fate) => {
-    if (fate === 'stored') return answer;
-    if (fate === 'lost' || hasElections) {
+  return journal.saved().then((result) => {
+    if (result === 'stored') return answer;
+    if (result === 'lost' || hasElections) {
       throw new Failure(
         'ServiceNotAvailable',
         'Cannot store the change safely: ask the master again',

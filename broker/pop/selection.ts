@@ -8,11 +8,11 @@ import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
-import { type Filter, NO_FILTER } from './permit.ts';
 import { positionsIn, type Reader } from './positions.ts';
+import { type Filter, NO_FILTER } from './request-checks.ts';
 import { GroupQueue, type PopState } from './state.ts';
 
-export interface Wish extends Reader {
+export interface ReadOptions extends Reader {
   /** Negative for all queues. */
   readonly queueId: number;
   readonly messagesMax: number;
@@ -41,31 +41,36 @@ const BYTES_MAX = 1_048_576;
 const JOINED_BYTES_MAX = 4_194_304;
 /** Reads without a matching message, after which other requests get their turn. */
 const MISSES_MAX = 16;
-/** What a group may always have in flight in a queue, so that a slow group does not stop the others. */
+/**
+ * A group may always have this many pops in flight in a queue, so that a slow group does not block
+ * others.
+ */
 const CHECKPOINTS_ASSURED = 16;
-/** When to look again at a queue that is being repaired, or has too many messages in flight. */
+/**
+ * Delay before the next search of a queue that is in repair, or has too many messages in flight.
+ */
 const AGAIN_MS = 100;
 
 export class Selection {
   readonly batches: Batch[] = [];
   /** Number of messages that remain in the queues. */
   rest = 0;
-  /** In how many milliseconds there may be messages although none arrive. */
+  /** Milliseconds until messages may become available without a new arrival. */
   againMs: number = Number.POSITIVE_INFINITY;
   readonly #parts: PopParts;
   readonly #state: PopState;
-  readonly #wish: Wish;
+  readonly #options: ReadOptions;
   #messages = 0;
   #bytes = 0;
   #misses = 0;
 
-  constructor(parts: PopParts, state: PopState, wish: Wish) {
+  constructor(parts: PopParts, state: PopState, options: ReadOptions) {
     this.#parts = parts;
     this.#state = state;
-    this.#wish = wish;
+    this.#options = options;
     for (const topic of this.#topics()) {
       // Retried messages have passed the filter before.
-      const filter = topic === wish.topic ? wish.filter : NO_FILTER;
+      const filter = topic === options.topic ? options.filter : NO_FILTER;
       for (const queue of this.#queuesOf(topic)) {
         const stored = topic.stored.queue(queue.queueId);
         const next = this.#select(queue, stored, filter);
@@ -77,7 +82,7 @@ export class Selection {
   /** Ordered pops fill no retry topic, but their group may have popped without order before. */
   #topics(): Topic[] {
     const { config, random, topics } = this.#parts;
-    const { group, topic } = this.#wish;
+    const { group, topic } = this.#options;
     const readsV1 = !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1;
     const all = [topic];
     for (const version of readsV1 ? ([1, 2] as const) : ([2] as const)) {
@@ -89,20 +94,20 @@ export class Selection {
     return all;
   }
 
-  /** From a random one on, so that no queue starves. */
+  /** Starts at a random queue, so that no queue starves. */
   #queuesOf(topic: Topic): GroupQueue[] {
-    const { attemptId, group, isOrdered, isPeek, queueId, startsAtEnd } = this.#wish;
+    const { attemptId, group, isOrdered, isPeek, queueId, startsAtEnd } = this.#options;
     const all = isPeek
       ? this.#peekedQueues(topic)
       : positionsIn(this.#parts, this.#state, { topic, group, startsAtEnd });
-    if (queueId >= 0 && topic === this.#wish.topic) return all.slice(queueId, queueId + 1);
+    if (queueId >= 0 && topic === this.#options.topic) return all.slice(queueId, queueId + 1);
     const repeated = isOrdered ? all.filter(({ lock }) => isSameAttempt(lock, attemptId)) : [];
     if (all.length > 1) all.push(...all.splice(0, this.#parts.random.below(all.length)));
     return repeated.length === 0 ? all : [...new Set([...repeated, ...all])];
   }
 
   #peekedQueues({ name, config }: Topic): GroupQueue[] {
-    const { group } = this.#wish;
+    const { group } = this.#options;
     const known = this.#state.findQueues(name, group);
     const committed = this.#parts.offsets.queues(name, group);
     return Array.from({ length: config.readQueueNums }, (_, queueId) => {
@@ -114,7 +119,7 @@ export class Selection {
 
   /** Returns the offset after what was selected or skipped. */
   #select(queue: GroupQueue, stored: ConsumeQueue, filter: Filter): number {
-    const { messagesMax, isPeek } = this.#wish;
+    const { messagesMax, isPeek } = this.#options;
     const { next = 0 } = queue;
     const isFull = this.#messages >= messagesMax || this.#bytes >= BYTES_MAX;
     if (isFull || next === stored.maxOffset || this.#isHeldBack(queue)) return next;
@@ -139,25 +144,25 @@ export class Selection {
 
   /** A repeated attempt takes no more from a queue than before, to have room for its other queues. */
   #repeatedCount({ lock }: GroupQueue): number {
-    return lock !== undefined && isSameAttempt(lock, this.#wish.attemptId)
+    return lock !== undefined && isSameAttempt(lock, this.#options.attemptId)
       ? lock.o.length
       : Number.POSITIVE_INFINITY;
   }
 
   #isHeldBack({ checkpoints, inflight, lock }: GroupQueue): boolean {
     const { clock, config } = this.#parts;
-    const { attemptId, isOrdered } = this.#wish;
+    const { attemptId, isOrdered } = this.#options;
     if (isOrdered) {
       if (lock === undefined || isSameAttempt(lock, attemptId)) return false;
       const lockedMs = lockedUntilMs(lock) - clock.wallMs();
-      if (lockedMs > 0) this.#lookAgain(lockedMs);
+      if (lockedMs > 0) this.#retryAfter(lockedMs);
       return lockedMs > 0;
     }
     const hasTooMany =
       (config.enablePopMessageThreshold && inflight > config.popInflightMessageThreshold) ||
       (this.#state.openCount >= config.popCkMaxBufferSize &&
         checkpoints.size >= CHECKPOINTS_ASSURED);
-    if (hasTooMany) this.#lookAgain(AGAIN_MS);
+    if (hasTooMany) this.#retryAfter(AGAIN_MS);
     return hasTooMany;
   }
 
@@ -167,13 +172,13 @@ export class Selection {
       this.#parts.store.read(query, read);
       if (read.messages > 0) return true;
       if (read.status === 'OFFSET_FOUND_NULL') {
-        this.#lookAgain(AGAIN_MS);
+        this.#retryAfter(AGAIN_MS);
         return false;
       }
       query.offset = read.nextOffset;
       if (query.offset === stored.maxOffset) return false;
     } while (++this.#misses < MISSES_MAX);
-    this.#lookAgain(0);
+    this.#retryAfter(0);
     return false;
   }
 
@@ -183,7 +188,7 @@ export class Selection {
     const records = Buffer.allocUnsafe(read.bytes);
     if (store.copy(read, records, 0)) return records;
     store.repair(stored, query.offset, read.nextOffset);
-    this.#lookAgain(AGAIN_MS);
+    this.#retryAfter(AGAIN_MS);
     return undefined;
   }
 
@@ -196,7 +201,7 @@ export class Selection {
     if (read.messages > 0) store.readAhead(read, () => undefined);
   }
 
-  #lookAgain(delayMs: number): void {
+  #retryAfter(delayMs: number): void {
     this.againMs = Math.min(this.againMs, delayMs);
   }
 }

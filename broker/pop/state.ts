@@ -201,7 +201,7 @@ export class PopState {
     this.#onChanged(checkpoint);
   }
 
-  /** Frees an abandoned lock, and the queue if there is nothing to remember: then it returns true. */
+  /** Frees an abandoned lock. Forgets the queue and returns true if it has no state left. */
   prune(queue: GroupQueue, nowMs: number): boolean {
     const { checkpoints, group, lock, next, queueId, topic } = queue;
     if (lock !== undefined && lockedUntilMs(lock) < nowMs - ABANDONED_MS) this.move(queue, next);
@@ -231,7 +231,9 @@ export function visibleMsOf({ popMs, invisibleMs }: Popped): number {
   return popMs + invisibleMs;
 }
 
-/** The time is a part of the handle, so two pops of the same messages must differ in it. */
+/**
+ * The time is part of the receipt handle, so two pops of the same messages need different times.
+ */
 export function unusedPopMs(
   batches: readonly Pick<Checkpoint, 'queue' | 'startOffset'>[],
   fromMs: number,

@@ -36,7 +36,7 @@ const UNSENT_BYTES_MAX = 4_194_304;
 
 const MASTER_ID = 0;
 
-/** Told of a pull that was answered with `code`; `wasHeld` if it waited for messages. */
+/** Called for a pull that was answered with `code`; `wasHeld` if it waited for messages. */
 export type PullTimes = (
   code: number,
   isLite: boolean,
@@ -59,7 +59,7 @@ export interface PullParts {
 }
 
 /** The numbers of a pull request. */
-export interface PullQuestion extends Asked {
+export interface PullParameters extends Asked {
   readonly connection: ServerConnection;
   readonly queueId: number;
   readonly offset: number;
@@ -68,14 +68,14 @@ export interface PullQuestion extends Asked {
   readonly startMs: number;
   /** 0 if the pull must not wait. */
   readonly deadlineMs: number;
-  /** For clients that see the queue as a part of another one: changes what they are told. */
-  readonly tell?: (outcome: Outcome) => Outcome;
+  /** For a logical queue of a static topic: translates the outcome of the physical queue. */
+  readonly translate?: (outcome: Outcome) => Outcome;
 }
 
 export class ActivePull extends HeldPull {
   readonly #parts: PullParts;
   readonly #terms: PullTerms;
-  readonly #question: PullQuestion;
+  readonly #parameters: PullParameters;
   #permit: PullPermit;
   /** Filter by tag hash; undefined if all messages match. */
   #matches: ((tagsHash: number) => boolean) | undefined;
@@ -85,25 +85,25 @@ export class ActivePull extends HeldPull {
   #offset: number;
   #status: PullStatus = 'NO_MESSAGE_IN_QUEUE';
   /** Whether the requested data has been read from disk in the background. */
-  #isAtHand = false;
+  #isLoaded = false;
   /** Whether its group has read so much old data that it had to wait for the next period. */
   #hasWaited = false;
   #wasHeld = false;
 
   /** Throws a `Failure` if the pull is not permitted. */
-  constructor(parts: PullParts, terms: PullTerms, question: PullQuestion) {
-    const permit = terms.permit(question.queueId, question.connection.remote);
-    super(permit.topic.stored.queue(question.queueId), question.deadlineMs);
+  constructor(parts: PullParts, terms: PullTerms, parameters: PullParameters) {
+    const permit = terms.permit(parameters.queueId, parameters.connection.remote);
+    super(permit.topic.stored.queue(parameters.queueId), parameters.deadlineMs);
     this.#parts = parts;
     this.#terms = terms;
-    this.#question = question;
+    this.#parameters = parameters;
     this.#permit = permit;
-    this.#offset = question.offset;
+    this.#offset = parameters.offset;
     this.#setFilters(permit);
   }
 
   override get isAbandoned(): boolean {
-    return this.#question.connection.closed;
+    return this.#parameters.connection.closed;
   }
 
   /** Answers now or starts to wait. After a `DiskError` nothing was sent. */
@@ -145,9 +145,9 @@ export class ActivePull extends HeldPull {
 
   /** Returns true if the data must first be read from disk; the pull then continues by itself. */
   #waitsForDisk(): boolean {
-    if (this.#isAtHand || read.messages === 0) return false;
+    if (this.#isLoaded || read.messages === 0) return false;
     return this.#parts.store.readAhead(read, () => {
-      this.#isAtHand = true;
+      this.#isLoaded = true;
       if (!this.isAbandoned) this.giveUp();
     });
   }
@@ -170,7 +170,7 @@ export class ActivePull extends HeldPull {
    */
   #renewPermit(): boolean {
     const { subscription } = this.#permit;
-    const { queueId, connection, offset } = this.#question;
+    const { queueId, connection, offset } = this.#parameters;
     this.#permit = this.#terms.permit(queueId, connection.remote);
     if (this.#permit.subscription === subscription) return false;
     this.#setFilters(this.#permit);
@@ -191,7 +191,7 @@ export class ActivePull extends HeldPull {
   #refuse(error: unknown): void {
     const refusal = refusalOf(error);
     if (refusal === undefined) throw error;
-    const { connection, isBinary, opaque } = this.#question;
+    const { connection, isBinary, opaque } = this.#parameters;
     const serialization = isBinary ? 'ROCKETMQ' : 'JSON';
     answer({ flag: 0, opaque, serialization }, refusal, connection);
     this.#time(refusal.code);
@@ -199,7 +199,7 @@ export class ActivePull extends HeldPull {
 
   #select(): void {
     const { offsets, store } = this.#parts;
-    const { queueId, connection, messagesMax, bytesMax } = this.#question;
+    const { queueId, connection, messagesMax, bytesMax } = this.#parameters;
     const queue = this.#permit.topic.stored.queue(queueId);
     const reset = offsets.takeReset(this.#terms.topic, this.#terms.group, queueId);
     if (reset !== undefined) {
@@ -227,15 +227,15 @@ export class ActivePull extends HeldPull {
     const { coldReads, offsets, delivered, store } = this.#parts;
     if ((read.isFarBehind && this.#waitsForPeriod()) || this.#waitsForDisk()) return;
     const { group, topic } = this.#terms;
-    const { connection, queueId } = this.#question;
+    const { connection, queueId } = this.#parameters;
     const { nextOffset, messages } = read;
     const outcome = this.#outcome();
     if (messages === 0) {
       const at = connection.reserve(PULL_HEADER_BYTES_MAX);
-      connection.outputEnd = putPullHeader(connection.output, at, this.#question, outcome);
+      connection.outputEnd = putPullHeader(connection.output, at, this.#parameters, outcome);
     } else {
       const putHeader = (output: Buffer, at: number): number =>
-        putPullHeader(output, at, this.#question, outcome);
+        putPullHeader(output, at, this.#parameters, outcome);
       if (!sendMessages(connection, read, store, putHeader)) {
         this.#waitForRepair(nextOffset);
         return;
@@ -249,13 +249,13 @@ export class ActivePull extends HeldPull {
 
   #time(code: number): void {
     const { clock, delivered, times } = this.#parts;
-    const durationMs = clock.monotonicMs() - this.#question.startMs;
+    const durationMs = clock.monotonicMs() - this.#parameters.startMs;
     times(code, this.#terms.isLite, this.#wasHeld, durationMs);
     if (!this.#wasHeld) delivered.took(durationMs);
   }
 
   #outcome(): Outcome {
-    const { offset, tell } = this.#question;
+    const { offset, translate } = this.#parameters;
     // Messages examined during the wait did not match, so the client need not request them again.
     const hasPassed = this.#status === 'OFFSET_OVERFLOW_ONE' && this.#offset > offset;
     const outcome: Outcome = {
@@ -270,7 +270,7 @@ export class ActivePull extends HeldPull {
       nextBrokerId: this.#nextBrokerId(),
       offsetDelta: undefined,
     };
-    return tell === undefined ? outcome : tell(outcome);
+    return translate === undefined ? outcome : translate(outcome);
   }
 
   /** A consumer that is far behind may read from a replica, which has more memory left for it. */
@@ -285,7 +285,7 @@ export class ActivePull extends HeldPull {
    * nothing to send.
    */
   #waitForRepair(end: number): void {
-    const queue = this.#permit.topic.stored.queue(this.#question.queueId);
+    const queue = this.#permit.topic.stored.queue(this.#parameters.queueId);
     this.#parts.store.repair(queue, this.#offset, end);
     this.#select();
     this.#answer();

@@ -57,7 +57,10 @@ export function pullLogical(
   return NO_ANSWER;
 }
 
-/** The consumer also commits by requests of their own, so offsets on other brokers can wait. */
+/**
+ * Commits only to this broker. For parts on other brokers, the consumer's separate commit requests
+ * suffice.
+ */
 function commit(
   { config, offsets }: PullHandlerParts,
   { header }: Request<Table, PullName>,
@@ -88,11 +91,14 @@ function pullHere(
     bytesMax: header.maxMsgBytes ?? Number.MAX_SAFE_INTEGER,
     startMs,
     deadlineMs: deadlineIn(parts, header, queue, part),
-    tell: (outcome) => told(place, outcome),
+    translate: (outcome) => logicalOutcome(place, outcome),
   }).start();
 }
 
-/** Only the newest part gets messages, but while the queue is moving there is nowhere to go on. */
+/**
+ * Only the newest part gets new messages. But while the queue moves, the next part is not readable
+ * yet, so the pull waits briefly.
+ */
 function deadlineIn(
   parts: PullHandlerParts,
   { sysFlag, suspendTimeoutMillis }: RequestHeader<Table, PullName>,
@@ -106,14 +112,14 @@ function deadlineIn(
 }
 
 /** The outcome for the logical queue. */
-function told({ queue, part, offset }: Place, outcome: Outcome): Outcome {
+function logicalOutcome({ queue, part, offset }: Place, outcome: Outcome): Outcome {
   const before = codeOf(outcome.status, offset);
   const { code, ...offsets } = logicalResult(queue, part, offset, { ...outcome, code: before });
   const status = code === before ? outcome.status : (statuses.get(code) ?? outcome.status);
   return { ...outcome, ...offsets, status };
 }
 
-/** Statuses with these codes at every offset. */
+/** For each code, a status that has this code at every offset. */
 const statuses: ReadonlyMap<number, PullStatus> = new Map([
   [PULL_NOT_FOUND, 'OFFSET_OVERFLOW_ONE'],
   [PULL_RETRY_IMMEDIATELY, 'NO_MATCHED_MESSAGE'],

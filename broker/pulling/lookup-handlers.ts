@@ -75,7 +75,7 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
   };
 }
 
-/** While a lost index is being built, nobody may take a missing answer for a missing message. */
+/** While the index is rebuilt, the answer must not suggest that the message does not exist. */
 function notFound({ missingFromIndex }: Pick<MessageStore, 'missingFromIndex'>): string {
   const missingMib = Math.ceil(missingFromIndex / 1_048_576);
   return missingMib === 0

@@ -20,13 +20,13 @@ const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 10_000;
 
 /**
- * What to register: the topics with these names, all topics, or, as a sign of life, the next part
- * of the table.
+ * What to register: the topics with these names, all topics, or, as a heartbeat, the next part of
+ * the table.
  */
-export type Told = ReadonlySet<string> | 'all' | 'some';
+export type Scope = ReadonlySet<string> | 'all' | 'some';
 
 /** Registers topics with the name server. Rejects if that fails. */
-export type Register = (told: Told) => Promise<void>;
+export type Register = (scope: Scope) => Promise<void>;
 
 export interface LinkParts {
   readonly clock: Clock;
@@ -41,7 +41,7 @@ export class NameServerLink {
   readonly address: Address;
   readonly #parts: LinkParts;
   /** What must still be registered; undefined if the name server is up to date. */
-  #owed: Set<string> | 'all' | undefined = 'all';
+  #pending: Set<string> | 'all' | undefined = 'all';
   #failures = 0;
   #isBusy = false;
   #timer: Timer | undefined;
@@ -59,7 +59,7 @@ export class NameServerLink {
 
   /** Called when topics are new or changed. */
   changed(topics: Iterable<string>): void {
-    if (this.#owed !== 'all') this.#owed = new Set([...(this.#owed ?? []), ...topics]);
+    if (this.#pending !== 'all') this.#pending = new Set([...(this.#pending ?? []), ...topics]);
     // After a failure, the retry registers all topics.
     if (this.#failures === 0) this.#attempt();
   }
@@ -69,7 +69,7 @@ export class NameServerLink {
    * has changed.
    */
   refresh(): void {
-    this.#owed = 'all';
+    this.#pending = 'all';
     if (this.#failures === 0) this.#attempt();
   }
 
@@ -82,10 +82,10 @@ export class NameServerLink {
   #attempt(): void {
     if (this.#isBusy || this.#isStopped) return;
     this.#timer?.cancel();
-    const told = this.#owed ?? 'some';
-    this.#owed = undefined;
+    const scope = this.#pending ?? 'some';
+    this.#pending = undefined;
     this.#isBusy = true;
-    void this.#parts.register(this.isRegistered ? told : 'all').then(
+    void this.#parts.register(this.isRegistered ? scope : 'all').then(
       () => this.#succeeded(),
       (error: unknown) => this.#failed(error),
     );
@@ -101,7 +101,7 @@ export class NameServerLink {
       onRegistered();
     }
     if (this.#isStopped) return;
-    if (this.#owed !== undefined) this.#attempt();
+    if (this.#pending !== undefined) this.#attempt();
     else this.#timer = clock.after(periodMs, () => this.#attempt());
   }
 
@@ -109,7 +109,7 @@ export class NameServerLink {
     if (error instanceof AssertionError) throw error;
     const { log, clock, random } = this.#parts;
     this.#isBusy = false;
-    this.#owed = 'all';
+    this.#pending = 'all';
     this.#failures++;
     if (this.#isStopped) return;
     const boundMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** Math.min(this.#failures, 10));
@@ -120,7 +120,7 @@ export class NameServerLink {
       const nameServer = formatAddress(this.address);
       log.warn('Cannot register with a name server: trying again', {
         nameServer,
-        error: toldAs(error),
+        error: loggable(error),
       });
     }
     this.isRegistered = false;
@@ -131,6 +131,6 @@ export class NameServerLink {
 /**
  * Logs a network error without its stack, because the name server may just not have started yet.
  */
-function toldAs(error: unknown): unknown {
+function loggable(error: unknown): unknown {
   return error instanceof NetworkError ? error.message : error;
 }

@@ -22,7 +22,7 @@ import type { BrokerRole } from '../role.ts';
 import { shownMapping } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
-import { NameServerLink, type Told } from './name-server-link.ts';
+import { NameServerLink, type Scope } from './name-server-link.ts';
 
 /** Time between checks for a restarted name server. */
 const WATCH_MS = 1000;
@@ -63,7 +63,7 @@ export class Registration {
   readonly #bodies: LargeBodies;
   /** The links by address of the name server. */
   readonly #links = new Map<string, NameServerLink>();
-  /** What each name server was told last. */
+  /** The identity that was last registered with each name server. */
   readonly #knownAs = new Map<string, Identity>();
   #watch: Timer | undefined;
   #hasRegistered = false;
@@ -149,7 +149,7 @@ export class Registration {
       random: runtime.random,
       log: runtime.log,
       periodMs: config.registerNameServerPeriod,
-      register: (told) => this.#tell(address, this.#partsOf(told, turns)),
+      register: (scope) => this.#registerParts(address, this.#partsOf(scope, turns)),
       onRegistered: () => {
         this.#hasRegistered = true;
       },
@@ -167,11 +167,11 @@ export class Registration {
     this.#client.disconnect(address);
   }
 
-  #partsOf(told: Told, turns: Iterator<Topic[], never>): Topic[][] {
+  #partsOf(scope: Scope, turns: Iterator<Topic[], never>): Topic[][] {
     const { topics } = this.#parts;
-    if (told === 'some') return [turns.next().value];
+    if (scope === 'some') return [turns.next().value];
     const all =
-      told === 'all' ? [...topics.all()] : [...told].flatMap((name) => topics.find(name) ?? []);
+      scope === 'all' ? [...topics.all()] : [...scope].flatMap((name) => topics.find(name) ?? []);
     const parts: Topic[][] = [];
     for (let at = 0; at === 0 || at < all.length; at += TOPICS_A_REQUEST) {
       parts.push(all.slice(at, at + TOPICS_A_REQUEST));
@@ -179,7 +179,7 @@ export class Registration {
     return parts;
   }
 
-  async #tell(nameServer: Address, parts: readonly Topic[][]): Promise<void> {
+  async #registerParts(nameServer: Address, parts: readonly Topic[][]): Promise<void> {
     const { version } = this.#parts.topics;
     const timestamp = Number(version.timestamp);
     for (const [index, part] of parts.entries()) {
@@ -220,8 +220,9 @@ export class Registration {
   }
 
   /**
-   * A slave that has become the master has another address. Its former one would stay in routes; that
-   * of the group belongs to the next master.
+   * A slave that becomes the master may register under the address of the group. Its former address
+   * is then unregistered, or it would stay in routes. The address of the group is never
+   * unregistered here, because the next master uses it.
    */
   async #leaveFormerAddress(nameServer: Address): Promise<void> {
     const key = formatAddress(nameServer);

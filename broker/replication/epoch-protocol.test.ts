@@ -38,10 +38,10 @@ test("both sides say what RocketMQ's say, byte by byte", async () => {
     const history = { epochs, logEnd: () => 2_097_152, confirmOffset: () => 1_048_576 };
     const replica = new EpochReplica(history);
     const { master } = replicaSide();
-    expect(hex(master.greeting)).toBe(hex(bytesOf(HANDSHAKE)));
+    expect(hex(master.handshake)).toBe(hex(bytesOf(HANDSHAKE)));
     const answers: Buffer[] = [];
     // One byte at a time, as a bad network may deliver it.
-    for (const byte of master.greeting) {
+    for (const byte of master.handshake) {
       replica.read(Buffer.from([byte]), (answer) => answers.push(answer));
     }
     expect(answers.map(hex)).toEqual([hex(bytesOf(ANSWER))]);

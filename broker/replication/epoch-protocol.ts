@@ -6,9 +6,9 @@
  *                              i32 its last epoch | for each epoch: i32 epoch, i64 start
  *     replica → master:        i32 2 | i64 where its log ends
  *     master → replica:        i32 2 | i32 bytes | i64 log offset | i32 epoch | i64 its start
- *                              i64 what is confirmed | bytes of the log, cut anywhere
+ *                              i64 confirm offset | bytes of the log, cut anywhere
  *
- * A frame has bytes of one epoch only, the one that it names. After the greeting the replica cuts
+ * A frame has bytes of one epoch only, the one that it names. After the handshake the replica cuts
  * from its log what the master does not have.
  */
 import { readLong, writeLong } from '../../protocol/mod.ts';
@@ -18,11 +18,11 @@ import { FrameBody, FrameBuffer } from './frame-buffer.ts';
 import { requireSize } from './plain-protocol.ts';
 import type { MasterProtocol, OnTransfer, ReplicaProtocol } from './protocols.ts';
 
-const GREETING = 1;
+const HANDSHAKE = 1;
 const TRANSFER = 2;
-const REPLICA_GREETING_BYTES = 16;
+const REPLICA_HANDSHAKE_BYTES = 16;
 const REPORT_BYTES = 12;
-const MASTER_GREETING_BYTES = 20;
+const MASTER_HANDSHAKE_BYTES = 20;
 const EPOCH_BYTES = 12;
 const HEADER_BYTES = 36;
 
@@ -34,7 +34,7 @@ export interface SentHistory {
 
 export class EpochReplica implements ReplicaProtocol {
   readonly #history: SentHistory;
-  readonly #frames = new FrameBuffer(REPLICA_GREETING_BYTES);
+  readonly #frames = new FrameBuffer(REPLICA_HANDSHAKE_BYTES);
   #replicaId: number | undefined;
 
   constructor(history: SentHistory) {
@@ -49,12 +49,12 @@ export class EpochReplica implements ReplicaProtocol {
     let newest: number | undefined;
     this.#frames.read(bytes, (all, at) => {
       if (at + 4 > all.length) return at;
-      const isGreeting = requireKind(all.readInt32BE(at)) === GREETING;
-      const end = at + (isGreeting ? REPLICA_GREETING_BYTES : REPORT_BYTES);
+      const isHandshake = requireKind(all.readInt32BE(at)) === HANDSHAKE;
+      const end = at + (isHandshake ? REPLICA_HANDSHAKE_BYTES : REPORT_BYTES);
       if (end > all.length) return at;
-      if (isGreeting) {
+      if (isHandshake) {
         this.#replicaId = readLong(all, at + 8);
-        answer(this.#greeting());
+        answer(this.#handshake());
       } else {
         newest = readLong(all, at + 4);
       }
@@ -80,15 +80,15 @@ export class EpochReplica implements ReplicaProtocol {
     return this.#history.epochs.endOf(logOffset);
   }
 
-  #greeting(): Buffer {
+  #handshake(): Buffer {
     const { epochs, logEnd } = this.#history;
-    const bytes = Buffer.alloc(MASTER_GREETING_BYTES + EPOCH_BYTES * epochs.all.length);
-    bytes.writeInt32BE(GREETING, 0);
-    bytes.writeInt32BE(bytes.length - MASTER_GREETING_BYTES, 4);
+    const bytes = Buffer.alloc(MASTER_HANDSHAKE_BYTES + EPOCH_BYTES * epochs.all.length);
+    bytes.writeInt32BE(HANDSHAKE, 0);
+    bytes.writeInt32BE(bytes.length - MASTER_HANDSHAKE_BYTES, 4);
     writeLong(bytes, logEnd(), 8);
     bytes.writeInt32BE(epochs.last?.epoch ?? -1, 16);
     for (const [index, { epoch, start }] of epochs.all.entries()) {
-      const at = MASTER_GREETING_BYTES + EPOCH_BYTES * index;
+      const at = MASTER_HANDSHAKE_BYTES + EPOCH_BYTES * index;
       bytes.writeInt32BE(epoch, at);
       writeLong(bytes, start, at + 4);
     }
@@ -101,7 +101,7 @@ export interface EpochMasterParts {
   readonly frameBytesMax: number;
   /** Cuts from the log what the master does not have; throws a `StoreError` if nothing fits. */
   readonly onHistory: (theirs: LogHistory) => void;
-  /** What the master says about the bytes that follow. */
+  /** Gets the epoch of the bytes that follow. */
   readonly onEpoch: (epoch: Epoch) => void;
   readonly onConfirmed: (logOffset: number) => void;
 }
@@ -110,7 +110,7 @@ export class EpochMaster implements MasterProtocol {
   readonly #parts: EpochMasterParts;
   readonly #frames: FrameBuffer;
   readonly #body = new FrameBody();
-  /** What the master said in the header of the present frame. */
+  /** The master's confirm offset, from the header of the present frame. */
   #confirmOffset = 0;
   #isReady = false;
 
@@ -119,9 +119,9 @@ export class EpochMaster implements MasterProtocol {
     this.#frames = new FrameBuffer(parts.frameBytesMax);
   }
 
-  get greeting(): Buffer {
-    const bytes = Buffer.alloc(REPLICA_GREETING_BYTES);
-    bytes.writeInt32BE(GREETING, 0);
+  get handshake(): Buffer {
+    const bytes = Buffer.alloc(REPLICA_HANDSHAKE_BYTES);
+    bytes.writeInt32BE(HANDSHAKE, 0);
     writeLong(bytes, this.#parts.ownId, 8);
     return bytes;
   }
@@ -134,8 +134,8 @@ export class EpochMaster implements MasterProtocol {
     this.#frames.read(bytes, (all, at) => {
       if (!this.#body.isComplete) return this.#takeBody(all, at, onTransfer);
       if (at + 4 > all.length) return at;
-      return requireKind(all.readInt32BE(at)) === GREETING
-        ? this.#takeGreeting(all, at)
+      return requireKind(all.readInt32BE(at)) === HANDSHAKE
+        ? this.#takeHandshake(all, at)
         : this.#takeTransfer(all, at);
     });
   }
@@ -147,8 +147,8 @@ export class EpochMaster implements MasterProtocol {
     return bytes;
   }
 
-  #takeGreeting(all: Buffer, at: number): number {
-    const start = at + MASTER_GREETING_BYTES;
+  #takeHandshake(all: Buffer, at: number): number {
+    const start = at + MASTER_HANDSHAKE_BYTES;
     if (start > all.length) return at;
     const end = start + requireSize(all.readInt32BE(at + 4), this.#parts.frameBytesMax);
     if (end > all.length) return at;
@@ -180,6 +180,6 @@ export class EpochMaster implements MasterProtocol {
 }
 
 function requireKind(kind: number): number {
-  if (kind === GREETING || kind === TRANSFER) return kind;
+  if (kind === HANDSHAKE || kind === TRANSFER) return kind;
   throw new StoreError('Unreadable', `it speaks no replication protocol: frame of kind ${kind}`);
 }

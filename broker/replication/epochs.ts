@@ -1,6 +1,6 @@
 /**
- * Where each master of this log began to write: with it two brokers find the point up to which their
- * logs are the same. Kept in RocketMQ's `epochFileCheckpoint`:
+ * The log offset at which each master began to write. Two brokers compare these epochs to find up to
+ * where their logs are equal. Stored in RocketMQ's `epochFileCheckpoint`:
  *
  *     number of entries
  *     CRC-32 of the lines below
@@ -55,7 +55,7 @@ export class Epochs {
     return this.#entries.findLast(({ start }) => start <= offset) ?? this.#entries[0];
   }
 
-  /** Where the epoch of the byte at `offset` ends; without end for the last one. */
+  /** Where the epoch of the byte at `offset` ends; infinite for the last epoch. */
   endOf(offset: number): number {
     return this.#entries.find(({ start }) => start > offset)?.start ?? Number.POSITIVE_INFINITY;
   }
@@ -86,7 +86,7 @@ export interface LogHistory {
   readonly end: number;
 }
 
-/** Up to where two logs are the same; undefined if nothing tells that they belong together. */
+/** The log offset up to which two logs are equal; undefined if they have no common history. */
 export function commonEnd(ours: LogHistory, theirs: LogHistory): number | undefined {
   for (const [index, { epoch, start }] of [...ours.epochs.entries()].reverse()) {
     const place = theirs.epochs.findIndex((each) => each.epoch === epoch && each.start === start);

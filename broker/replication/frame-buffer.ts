@@ -1,4 +1,4 @@
-/** Collects what a connection brings until a frame is complete. */
+/** Buffers the bytes of a connection until a frame is complete. */
 import { assert } from '../../runtime/mod.ts';
 import type { OnTransfer } from './protocols.ts';
 
@@ -42,7 +42,7 @@ export class FrameBuffer {
   }
 }
 
-/** The log in a frame: passed on as it comes, because it need not be whole. */
+/** The log bytes of a frame. They are passed on as they arrive, without waiting for the rest. */
 export class FrameBody {
   #logOffset = 0;
   #left = 0;
@@ -56,7 +56,7 @@ export class FrameBody {
     this.#left = bytes;
   }
 
-  /** Passes on what is there from `at` on; returns where that ends. */
+  /** Passes on the available bytes from `at` on; returns their end. */
   take(all: Buffer, at: number, onTransfer: OnTransfer): number {
     const end = Math.min(all.length, at + this.#left);
     if (end === at) return at;

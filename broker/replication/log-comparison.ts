@@ -1,11 +1,10 @@
 /**
- * Cuts from a slave's log what its master does not have, before it follows. A master that failed
- * comes back as a slave this way: its last messages may never have reached the broker that took its
- * place. The removed part of the log is kept in a file.
+ * Before a slave follows its master, this truncates the part of its log that the master does not
+ * have. A failed master that returns as a slave needs this: its last messages may never have
+ * reached its successor. The removed part is saved in a file.
  *
- * Records are compared as a whole, so what two logs have in common is the part before the first
- * record that differs. If there is no such part, nothing is cut: the master may be the one that lost
- * its log.
+ * Whole records are compared, so the common part ends before the first record that differs. If
+ * there is no common part, nothing is truncated: it may be the master that has lost its log.
  */
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';

@@ -1,6 +1,6 @@
 /**
- * The replica's side: follows the log of a master, byte by byte. A record is stored once all of it
- * is there, and reported once it is written.
+ * The slave's side of replication: copies the master's log byte by byte. A record is stored when it
+ * is complete, and reported to the master when it is written.
  */
 import {
   type Address,
@@ -20,11 +20,11 @@ import type { MasterProtocol, OnTransfer } from './protocols.ts';
 import { ReceivedLog, type StoredLog } from './received-log.ts';
 
 const DIAL_MS = 3000;
-const LOOK_MS = 1000;
-/** Senders may wait for this replica, so it is back soon. */
+const TICK_MS = 1000;
+/** Short, because senders may be waiting for this replica. */
 const RETRY_MS = 50;
 const RETRY_MS_MAX = 1000;
-/** After the log turned out to be another one than the master's. */
+/** Delay before the next attempt if this log does not match the master's. */
 const REFUSED_RETRY_MS = 10_000;
 /** RocketMQ's own replicas take no larger frames. */
 export const FRAME_BYTES_MAX = 4 * 1024 * 1024;
@@ -48,14 +48,14 @@ export class LogReceiver {
   #timer: Timer | undefined;
   #isDialling = false;
   #retryMs = 0;
-  /** Attempts without a word of the master. */
+  /** Number of attempts in which the master sent nothing. */
   #failures = 0;
 
   constructor(parts: LogReceiverParts) {
     this.#parts = parts;
   }
 
-  /** Where the master's replication listens; undefined: there is no master. */
+  /** Sets the address of the master's replication port; undefined if there is no master. */
   follow(master: Address | undefined): void {
     const isSame = master && this.#master && formatAddress(master) === formatAddress(this.#master);
     if (isSame === true || master === this.#master) return;
@@ -63,12 +63,12 @@ export class LogReceiver {
     this.#failures = 0;
     this.#retryMs = 0;
     this.#link?.end('there is another master');
-    if (this.#timer !== undefined) this.#look();
+    if (this.#timer !== undefined) this.#tick();
   }
 
   start(): void {
-    this.#timer = this.#parts.clock.every(LOOK_MS, () => this.#look());
-    this.#look();
+    this.#timer = this.#parts.clock.every(TICK_MS, () => this.#tick());
+    this.#tick();
   }
 
   stop(): void {
@@ -84,10 +84,10 @@ export class LogReceiver {
     return { master: formatAddress(this.#master), silentMs, unreportedMs, bytesInSecond };
   }
 
-  #look(): void {
+  #tick(): void {
     const { clock, config } = this.#parts;
     if (this.#link !== undefined) {
-      this.#link.look(config.haSendHeartbeatInterval, config.haHousekeepingInterval);
+      this.#link.tick(config.haSendHeartbeatInterval, config.haHousekeepingInterval);
       return;
     }
     if (this.#master === undefined || this.#isDialling) return;
@@ -139,7 +139,7 @@ export class LogReceiver {
     this.#retryMs = clock.monotonicMs() + delayMs;
     // Timers may run a moment early.
     clock.after(delayMs + 1, () => {
-      if (this.#timer !== undefined) this.#look();
+      if (this.#timer !== undefined) this.#tick();
     });
   }
 }
@@ -150,9 +150,9 @@ export interface MasterConnection extends LinkFacts {
 }
 
 interface LinkFacts {
-  /** Since when nothing has come. */
+  /** Time since the last bytes from the master. */
   readonly silentMs: number;
-  /** Since when nothing was sent. */
+  /** Time since the last report to the master. */
   readonly unreportedMs: number;
   /** Bytes of the log that came in the last second. */
   readonly bytesInSecond: number;
@@ -175,7 +175,7 @@ class Link implements ConnectionEvents, LinkFacts {
   #lastReadMs: number;
   #lastWriteMs = 0;
   bytesInSecond = 0;
-  #endAtLook: number;
+  #endAtTick: number;
 
   constructor(parts: LogReceiverParts, onEnd: (reason: string) => void) {
     this.#parts = parts;
@@ -184,7 +184,7 @@ class Link implements ConnectionEvents, LinkFacts {
     this.#received = new ReceivedLog(parts.store);
     this.#take = (...transfer) => this.#received.take(...transfer);
     this.#lastReadMs = parts.clock.monotonicMs();
-    this.#endAtLook = parts.store.writtenEnd;
+    this.#endAtTick = parts.store.writtenEnd;
   }
 
   get silentMs(): number {
@@ -197,8 +197,8 @@ class Link implements ConnectionEvents, LinkFacts {
 
   begin(connection: Connection): void {
     this.#connection = connection;
-    const { greeting } = this.#protocol;
-    if (greeting !== undefined) connection.write(greeting);
+    const { handshake } = this.#protocol;
+    if (handshake !== undefined) connection.write(handshake);
     this.#report();
   }
 
@@ -209,11 +209,11 @@ class Link implements ConnectionEvents, LinkFacts {
   }
 
   /** Called every second. */
-  look(heartbeatMs: number, silentMsMax: number): void {
+  tick(heartbeatMs: number, silentMsMax: number): void {
     const nowMs = this.#parts.clock.monotonicMs();
     const { writtenEnd } = this.#parts.store;
-    this.bytesInSecond = writtenEnd - this.#endAtLook;
-    this.#endAtLook = writtenEnd;
+    this.bytesInSecond = writtenEnd - this.#endAtTick;
+    this.#endAtTick = writtenEnd;
     if (nowMs - this.#lastReadMs > silentMsMax) this.end('it is silent');
     else if (nowMs - this.#lastWriteMs >= heartbeatMs) this.#report();
   }
@@ -233,13 +233,13 @@ class Link implements ConnectionEvents, LinkFacts {
     }
   }
 
-  /** Writes what was received. This must not wait when the broker changes its role. */
+  /** Writes what was received. When the broker changes its role, this must happen at once. */
   #settle(): void {
     if (!this.#isFresh) return;
     this.#isFresh = false;
     const { store } = this.#parts;
     store.write();
-    // Senders may wait for the report; queues and index can wait for them.
+    // Report first: senders may be waiting for it, while queues and index are not urgent.
     if (store.writtenEnd > this.#reported) this.#report();
     store.commit();
   }

@@ -1,17 +1,17 @@
 /**
- * Sends the log to one replica, from where the replica's own log ends, and hears how far it has come.
+ * Sends the log to one replica, starting at the end of the replica's log, and reads its reports.
  *
- * As much as the connection takes leaves at once; the rest follows when it has drained. Bytes are
- * lent from memory while the replica keeps up, and read from files when it is behind.
+ * It writes as much as the connection accepts, and continues when the connection has drained. Bytes
+ * come from memory while the replica keeps up, and from files when it is behind.
  */
 import type { Clock, Connection, ConnectionEvents, Log } from '../../runtime/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 import type { ReplicaProtocol } from './protocols.ts';
 
-/** Of the frames that leave in one write. */
+/** Maximum bytes of the log in one write. */
 const WRITE_BYTES = 256 * 1024;
-/** Writes after which others get their turn. */
+/** After this many writes, other work runs first. */
 const WRITES_IN_A_ROW = 8;
 
 export type SentLog = Pick<MessageStore, 'minOffset' | 'rawLog' | 'writtenEnd'>;
@@ -23,7 +23,7 @@ export interface LogSenderParts {
   readonly protocol: ReplicaProtocol;
   readonly fileBytes: number;
   readonly frameBytes: () => number;
-  /** The replica has come further. */
+  /** The replica has reported the end of its log. */
   readonly onReport: () => void;
   readonly onEnd: () => void;
 }
@@ -34,14 +34,14 @@ export class LogSender implements ConnectionEvents {
   /** Log offset of the next byte to send; undefined until the replica has said where it is. */
   #next: number | undefined;
   #lent: { giveBack(): void }[] = [];
-  /** Bytes are on their way. */
+  /** Whether the connection still has unsent bytes. */
   #isBusy = false;
   #isEnded = false;
   #lastReadMs: number;
   #lastWriteMs: number;
   /** Bytes of the log that left in the last second. */
   bytesInSecond = 0;
-  #nextAtLook: number | undefined;
+  #nextAtTick: number | undefined;
   /** How much of the log the replica has; -1 before its first report. */
   replicaEnd = -1;
 
@@ -55,7 +55,7 @@ export class LogSender implements ConnectionEvents {
     return formatAddress(this.#connection.remote);
   }
 
-  /** The replica's id in its group, if it has told one. */
+  /** The replica's id in its group, if it has sent one. */
   get replicaId(): number | undefined {
     return this.#parts.protocol.replicaId;
   }
@@ -90,14 +90,11 @@ export class LogSender implements ConnectionEvents {
     }
   }
 
-  /**
-   * Called every second. Sends a sign of life when nothing was sent for long; ends a connection that
-   * is silent.
-   */
-  look(heartbeatMs: number, silentMsMax: number): void {
+  /** Called every second. Sends a heartbeat on an idle connection, and closes a silent one. */
+  tick(heartbeatMs: number, silentMsMax: number): void {
     const nowMs = this.#parts.clock.monotonicMs();
-    this.bytesInSecond = (this.#next ?? 0) - (this.#nextAtLook ?? this.#next ?? 0);
-    this.#nextAtLook = this.#next;
+    this.bytesInSecond = (this.#next ?? 0) - (this.#nextAtTick ?? this.#next ?? 0);
+    this.#nextAtTick = this.#next;
     if (nowMs - this.#lastReadMs > silentMsMax) {
       this.end('it is silent');
       return;
@@ -122,7 +119,7 @@ export class LogSender implements ConnectionEvents {
     const start = this.#next ?? (logEnd === 0 ? this.#parts.store.minOffset : logEnd);
     const mismatch = this.#mismatch(Math.max(start, logEnd));
     if (mismatch !== undefined) {
-      // It must not count as having what senders wait for.
+      // Its report must not release waiting senders.
       this.end(mismatch);
       return;
     }
@@ -169,7 +166,7 @@ export class LogSender implements ConnectionEvents {
     return undefined;
   }
 
-  /** The next frames: headers, and bytes of the log that are lent until they have left. */
+  /** The next frames: headers, and bytes that are borrowed from the log until they are sent. */
   #take(): Buffer[] {
     const { fileBytes, frameBytes, protocol, store } = this.#parts;
     const buffers: Buffer[] = [];

@@ -1,6 +1,7 @@
 /**
- * Keeps a slave's topics, groups and offsets like its master's, so that it can take its place.
- * What a master has deleted stays here until the slave is a master itself and is told to delete it.
+ * Copies topics, groups and offsets from the master to a slave, so that the slave can replace it.
+ * Deletions are not copied: such entries stay until this broker is the master and gets the request
+ * to delete them.
  */
 import {
   type ConsumerOffsetTable,

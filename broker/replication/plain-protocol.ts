@@ -4,7 +4,7 @@
  *     replica → master:  i64 where its log ends
  *     master → replica:  i64 log offset | i32 bytes | bytes of the log, cut anywhere
  *
- * A frame without bytes is a sign of life. No frame spans two files of the log.
+ * A frame without bytes is a heartbeat. No frame spans two files of the log.
  */
 import { readLong, writeLong } from '../../protocol/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -41,7 +41,7 @@ export class PlainReplica implements ReplicaProtocol {
 }
 
 export class PlainMaster implements MasterProtocol {
-  readonly greeting = undefined;
+  readonly handshake = undefined;
   readonly isReady = true;
   readonly #frames = new FrameBuffer(HEADER_BYTES);
   readonly #body = new FrameBody();
@@ -71,7 +71,7 @@ export class PlainMaster implements MasterProtocol {
   }
 }
 
-/** Notices what is no log before it takes memory. */
+/** Refuses an invalid frame size before memory is allocated for it. */
 export function requireSize(bytes: number, max: number): number {
   if (bytes >= 0 && bytes <= max) return bytes;
   throw new StoreError('Unreadable', `it sends no log: a frame of ${bytes} bytes`);

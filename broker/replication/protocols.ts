@@ -1,16 +1,15 @@
 /**
- * What both sides of replication need of the bytes between them. There are two protocols:
- * `plain-protocol.ts` for masters and slaves whose roles are configured, and `epoch-protocol.ts` for
- * groups with a controller.
+ * The interfaces of a replication protocol, for the master and for the slave. `plain-protocol.ts`
+ * implements them for a fixed master, and `epoch-protocol.ts` for an elected one.
  */
 
 /** How a master talks to one replica. */
 export interface ReplicaProtocol {
-  /** The replica's id in its group, if it has told one. */
+  /** The replica's id in its group, if it has sent one. */
   readonly replicaId: number | undefined;
   /**
-   * Takes what the replica sent, and passes what to answer at once. Returns where its log ends, if
-   * it has said so; throws a `StoreError` for what no replica sends.
+   * Reads bytes from the replica, and calls `answer` with any immediate reply. Returns the end of
+   * its log, if it has reported one. Throws a `StoreError` for invalid bytes.
    */
   read(bytes: Buffer, answer: (bytes: Buffer) => void): number | undefined;
   header(logOffset: number, bytes: number): Buffer;
@@ -18,16 +17,16 @@ export interface ReplicaProtocol {
   frameEnd(logOffset: number): number;
 }
 
-/** Takes what a frame brings; `bytes[start, end)` is valid during the call. */
+/** Gets the log bytes of a frame; `bytes[start, end)` is valid only during the call. */
 export type OnTransfer = (logOffset: number, bytes: Buffer, start: number, end: number) => void;
 
 /** How a replica talks to its master, on one connection. */
 export interface MasterProtocol {
-  /** Said at the beginning, if there is more to say than where the log ends. */
-  readonly greeting: Buffer | undefined;
-  /** Whether the master may be told where the log ends. */
+  /** The first bytes on a connection; undefined if the protocol has no handshake. */
+  readonly handshake: Buffer | undefined;
+  /** Whether the handshake is complete, so that reports may be sent. */
   readonly isReady: boolean;
-  /** Throws a `StoreError` for what no master sends, and if the logs do not fit. */
+  /** Throws a `StoreError` for invalid bytes, and if the logs do not match. */
   read(bytes: Buffer, onTransfer: OnTransfer): void;
   report(logEnd: number): Buffer;
 }

@@ -4,7 +4,7 @@
  */
 import { type MessageStore, StoreError } from '../../store/mod.ts';
 
-/** More than any record has. */
+/** Larger than any record. */
 const REST_BYTES_MAX = 32 * 1024 * 1024;
 const SIZE_BYTES = 4;
 
@@ -33,11 +33,11 @@ export class ReceivedLog {
     if (at < end) this.#keep(bytes, store.appendRecords(bytes, at, end), end);
   }
 
-  /** Adds to the rest what its first record lacks; returns where that ends. */
+  /** Adds the missing bytes to the incomplete record; returns their end in `bytes`. */
   #complete(bytes: Buffer, start: number, end: number): number {
     const hasSize = this.#restBytes >= SIZE_BYTES;
     const missing = (hasSize ? this.#rest.readInt32BE(0) : SIZE_BYTES) - this.#restBytes;
-    // A store that is busy has left a record that is whole.
+    // If nothing is missing, a busy store has refused a complete record.
     const stop = missing > 0 ? Math.min(end, start + missing) : end;
     this.#keep(bytes, start, stop);
     const taken = this.#store.appendRecords(this.#rest, 0, this.#restBytes);

@@ -1,11 +1,11 @@
-/** The master's side of replication: who follows the log, and how much of it they have. */
+/** The master's side of replication: the connected replicas, and how much of the log each has. */
 import type { Address, Clock, Listener, Log, Network, Timer } from '../../runtime/mod.ts';
 import { formatAddress, NetworkError } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { LogSender, type SentLog } from './log-sender.ts';
 import type { ReplicaProtocol } from './protocols.ts';
 
-const LOOK_MS = 1000;
+const TICK_MS = 1000;
 
 export interface ReplicasParts {
   readonly clock: Clock;
@@ -15,13 +15,13 @@ export interface ReplicasParts {
   readonly store: SentLog;
   /** Called for each connection. */
   readonly protocol: () => ReplicaProtocol;
-  /** A replica has come further. */
+  /** A replica has reported the end of its log. */
   readonly onReport: () => void;
-  /** A replica has gone. */
+  /** A replica has disconnected. */
   readonly onEnd: () => void;
 }
 
-/** What is told about one replica. */
+/** The state of one replica, for operators. */
 export interface ReplicaFacts {
   readonly address: string;
   /** Bytes that it lacks. */
@@ -45,9 +45,9 @@ export class Replicas {
   start(): void {
     const { clock, config } = this.#parts;
     this.#listener ??= this.#listen({ host: config.bindAddress, port: config.haListenPort });
-    this.#timer = clock.every(LOOK_MS, () => {
+    this.#timer = clock.every(TICK_MS, () => {
       for (const sender of this.#senders) {
-        sender.look(config.haSendHeartbeatInterval, config.haHousekeepingInterval);
+        sender.tick(config.haSendHeartbeatInterval, config.haHousekeepingInterval);
       }
     });
   }
@@ -70,7 +70,7 @@ export class Replicas {
     return Math.min(Number.POSITIVE_INFINITY, ...needed);
   }
 
-  /** Up to where at least `copies` replicas have the log; nowhere when there are fewer. */
+  /** The log offset that at least `copies` replicas have reached; 0 if fewer are connected. */
   heldBy(copies: number): number {
     if (copies <= 0) return Number.POSITIVE_INFINITY;
     if (this.#senders.size < copies) return 0;
@@ -78,19 +78,19 @@ export class Replicas {
     return ends[copies - 1] ?? 0;
   }
 
-  /** Up to where the replica with this id has the log. */
+  /** The end of the log of the replica with this id; 0 if it is not connected. */
   endOf(replicaId: number): number {
     let end = 0;
-    // Of two connections the older one is about to end.
+    // If a replica has two connections, the newer one counts: the older is about to close.
     for (const sender of this.#senders) if (sender.replicaId === replicaId) end = sender.replicaEnd;
     return end;
   }
 
-  /** Up to where the replicas with ids have the log. */
+  /** The end of the log of each replica that has sent its id. */
   ends(): Map<number, number> {
     const ends = new Map<number, number>();
     for (const { replicaId, replicaEnd } of this.#senders) {
-      // Of two connections the older one is about to end.
+      // If a replica has two connections, the newer one counts: the older is about to close.
       if (replicaId !== undefined) ends.set(replicaId, replicaEnd);
     }
     return ends;
@@ -107,7 +107,7 @@ export class Replicas {
     }));
   }
 
-  /** Without the port the broker serves on: most have no replicas. */
+  /** If the port is taken, the broker continues without it: most brokers have no replicas. */
   async #listen(address: Address): Promise<Listener | undefined> {
     const { clock, config, log, network, onEnd, onReport, protocol, store } = this.#parts;
     try {

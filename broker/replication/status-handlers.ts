@@ -6,7 +6,7 @@ import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Replication } from './replication.ts';
 
-/** What a slave may lack and still count as in sync: RocketMQ's `haMaxGapNotInSync`. */
+/** A slave that is fewer bytes behind is shown as in sync: RocketMQ's `haMaxGapNotInSync`. */
 const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface StatusParts {
@@ -26,7 +26,7 @@ export function replicationStatusHandlers({
   'GET_BROKER_HA_STATUS' | 'RESET_MASTER_FLUSH_OFFSET'
 > {
   let masterFlushOffset = 0;
-  // A master has this part too, without values.
+  // A master's answer has these fields too, with empty values.
   const ofSlave = () => {
     const source = replication.masterConnection;
     const nowMs = wallMs();

@@ -17,7 +17,7 @@ import type { TimedDestination, TimerTopic } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { isHalf, routeHalf } from '../transactions/half-topic.ts';
-import { requireNoBatch, STRIPPED } from './features.ts';
+import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 
 export interface DestinationParts {
   readonly config: BrokerConfig;

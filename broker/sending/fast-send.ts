@@ -22,7 +22,7 @@ import {
 import type { FastHandler, ServerConnection } from '../../remoting/mod.ts';
 import type { Append } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
-import type { Repeats } from '../idempotence/repeats.ts';
+import type { Duplicates } from '../idempotence/duplicates.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
@@ -30,7 +30,7 @@ import type { TimedDestination } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { BornHosts } from './born-hosts.ts';
 import { type DestinationParts, destinationOf, recallHandleOf } from './destination.ts';
-import { featureProperties } from './features.ts';
+import { featureProperties } from './reserved-properties.ts';
 import { UNIQUE_KEY_BYTES, type UniqueKeys } from './unique-keys.ts';
 
 const letter = (name: string): number => name.charCodeAt(0);
@@ -64,7 +64,7 @@ export interface SendParts extends DestinationParts {
   readonly bornHosts: BornHosts;
   readonly intake: Intake;
   readonly uniqueKeys: UniqueKeys;
-  readonly repeats: Repeats;
+  readonly duplicates: Duplicates;
   readonly answer: SendAnswer;
   /** The encoded properties that the broker adds to every message. */
   readonly extraProperties: Buffer;
@@ -104,9 +104,10 @@ export function fastSend(parts: SendParts): FastHandler {
 }
 
 /** Undoes the append and returns false if the message may have been stored before. */
-function keepIfNew({ intake, repeats }: SendParts, topic: Topic): boolean {
+function keepIfNew({ intake, duplicates }: SendParts, topic: Topic): boolean {
   const { output } = intake;
-  if (!(topic.isIdempotent || output.isIdempotent) || !repeats.mayHave(topic, output)) return true;
+  const isIdempotent = topic.isIdempotent || output.isIdempotent;
+  if (!isIdempotent || !duplicates.mayHave(topic, output)) return true;
   intake.undo(topic);
   return false;
 }
@@ -150,7 +151,7 @@ function appendElsewhere(
   return destination;
 }
 
-/** Undefined if the slow path must look for a repeat, or tell why the message is refused. */
+/** Undefined if the slow path must look for a duplicate, or tell why the message is refused. */
 function findDestination(
   parts: SendParts,
   topic: Topic,

@@ -1,6 +1,6 @@
 /**
- * Takes back a message that waits for its time. That is a message too, which waits in the same slot:
- * when the slot opens, it keeps the other one from being delivered.
+ * Recalls a timed message before it is delivered. The recall is a message too, which waits in the
+ * same slot. When the slot opens, it prevents the delivery of the recalled message.
  */
 
 import {

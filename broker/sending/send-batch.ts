@@ -17,12 +17,12 @@ import {
 } from '../../protocol/mod.ts';
 import { type LogOffset, queueOffset, STAGED_BYTES_MAX } from '../../store/mod.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
-import { answerAgain } from '../idempotence/answer-again.ts';
+import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import { timeRequest } from '../timers/timed-message.ts';
 import type { Topic } from '../topics/topic.ts';
-import { requireNoBatch } from './features.ts';
+import { requireNoBatch } from './reserved-properties.ts';
 import {
   fillRequest,
   type SendRequest,
@@ -30,7 +30,7 @@ import {
   TOPIC_BYTES_MAX,
   takeUniqueKey,
 } from './send-request.ts';
-import { type SendTarget, toldOffset } from './send-target.ts';
+import { reportedOffset, type SendTarget } from './send-target.ts';
 import { sendWholeBatch } from './send-whole-batch.ts';
 
 const VALUE_END = 2;
@@ -61,7 +61,7 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
     return;
   }
 
-  if (isRepeat(parts, request, topic, items)) return;
+  if (answerIfDuplicate(parts, request, topic, items)) return;
 
   const bytes = requireRoom(items, extra, topic);
   fillRequest(parts, request, { topic, queueId, properties: Buffer.alloc(0) });
@@ -90,8 +90,8 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   if (isOneway(command)) return;
   const fields = parts.answer.batchFields({
     ids,
-    queueId: target.toldQueueId,
-    firstOffset: toldOffset(target, firstOffset),
+    queueId: target.reportedQueueId,
+    firstOffset: reportedOffset(target, firstOffset),
     key,
   });
   intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', {
@@ -101,7 +101,7 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
 }
 
 /** Whether the batch was stored before. Its sender then gets that answer again. */
-function isRepeat(
+function answerIfDuplicate(
   parts: SlowSendParts,
   { command, connection, header }: SendRequest,
   topic: Topic,
@@ -113,10 +113,10 @@ function isRepeat(
   const messages = items.map(({ flag, body, properties }) => {
     return { flag, body, properties: new Map([...parseProperties(properties), ...shared]) };
   });
-  const stored = parts.repeats.find({ topic, storedIn: topic, messages });
+  const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
   if (stored === undefined) return false;
-  const repeat = { command, connection, topic, properties: shared, isBatch: true };
-  answerAgain(parts, repeat, stored);
+  const duplicate = { command, connection, topic, properties: shared, isBatch: true };
+  answerDuplicate(parts, duplicate, stored);
   return true;
 }
 

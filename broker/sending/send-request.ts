@@ -40,7 +40,7 @@ export function fillRequest(
     queueId: destination.queueId,
     properties: destination.properties,
     flag: header.flag,
-    // Messages of transactions wait in a queue like any other.
+    // A half message is stored like any other message.
     sysFlag:
       (header.sysFlag & ~SYS_FLAG.transactionMask) | (hasSeveralTags ? SYS_FLAG.multiTags : 0),
     bornTimestamp: header.bornTimestamp,

@@ -1,6 +1,6 @@
 /**
- * The queue that a message is sent to, and what its sender is told. They differ for static topics,
- * whose clients know only logical queues.
+ * The queue that a message is sent to, and the queue that the answer names. They differ for static
+ * topics, whose clients know only logical queues.
  */
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import type { Random } from '../../runtime/mod.ts';
@@ -17,7 +17,7 @@ import {
 import type { Topic } from '../topics/topic.ts';
 
 export interface SendTarget extends Target {
-  readonly toldQueueId: number;
+  readonly reportedQueueId: number;
   /** The part of the logical queue; undefined for ordinary topics. */
   readonly part: QueuePart | undefined;
 }
@@ -31,7 +31,7 @@ export function logicalTarget(
 ): SendTarget {
   const id = wanted < 0 ? (anyLedQueue(mapping, random) ?? wanted) : wanted;
   const part = newestPart(requireLedQueue(mapping, id));
-  return { topic, queueId: part.queueId, toldQueueId: id, part };
+  return { topic, queueId: part.queueId, reportedQueueId: id, part };
 }
 
 function anyLedQueue(mapping: TopicQueueMappingDetail, random: Random): number | undefined {
@@ -40,7 +40,7 @@ function anyLedQueue(mapping: TopicQueueMappingDetail, random: Random): number |
 }
 
 /** -1 while the offsets of the logical queue are not yet known, as in RocketMQ. */
-export function toldOffset({ part }: SendTarget, offset: QueueOffset): QueueOffset {
+export function reportedOffset({ part }: SendTarget, offset: QueueOffset): QueueOffset {
   if (part === undefined) return offset;
   return queueOffset(hasOffsets(part) ? logicalOffset(part, offset) : -1);
 }

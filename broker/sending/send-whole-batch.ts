@@ -10,7 +10,7 @@ import {
   WHOLE_BATCH,
 } from '../../protocol/mod.ts';
 import { BATCH_MESSAGES_MAX } from '../../store/mod.ts';
-import { answerAgain } from '../idempotence/answer-again.ts';
+import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import {
   fillRequest,
@@ -18,7 +18,7 @@ import {
   type SlowSendParts,
   takeUniqueKey,
 } from './send-request.ts';
-import { type SendTarget, toldOffset } from './send-target.ts';
+import { reportedOffset, type SendTarget } from './send-target.ts';
 
 export interface WholeBatch {
   readonly items: readonly BatchItem[];
@@ -42,14 +42,14 @@ export function sendWholeBatch(
       `Cannot store the batch: it has ${items.length} messages, limit is ${BATCH_MESSAGES_MAX}`,
     );
   }
-  const { topic, queueId, toldQueueId } = target;
+  const { topic, queueId, reportedQueueId } = target;
   const shared = parseProperties(properties);
   const messages = [{ flag: header.flag, body, properties: shared }];
   const more = { batchUniqId: key };
-  const stored = parts.repeats.find({ topic, storedIn: topic, messages });
+  const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
   if (stored !== undefined) {
-    const repeat = { command, connection, topic, properties: shared, isBatch: true, more };
-    answerAgain(parts, repeat, stored);
+    const duplicate = { command, connection, topic, properties: shared, isBatch: true, more };
+    answerDuplicate(parts, duplicate, stored);
     return;
   }
   fillRequest(parts, request, { topic, queueId, properties });
@@ -64,9 +64,9 @@ export function sendWholeBatch(
   takeUniqueKey(parts);
   if (isOneway(command)) return;
   const ids = [answer.messageId(output.logOffset)];
-  const firstOffset = toldOffset(target, output.queueOffset);
+  const firstOffset = reportedOffset(target, output.queueOffset);
   const fields = {
-    ...answer.batchFields({ ids, queueId: toldQueueId, firstOffset, key }),
+    ...answer.batchFields({ ids, queueId: reportedQueueId, firstOffset, key }),
     ...more,
   };
   intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', { fields });

@@ -22,7 +22,7 @@ import {
 import { type Answer, type Handlers, NO_ANSWER } from '../../remoting/mod.ts';
 import { DiskError, formatAddress } from '../../runtime/mod.ts';
 import type { Destination, Target } from '../delays/delay-topic.ts';
-import { answerAgain } from '../idempotence/answer-again.ts';
+import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
 import {
   countDeadLetter,
   deadLettersOf,
@@ -34,7 +34,7 @@ import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
 import type { Topic } from '../topics/topic.ts';
 import { destinationOf, recallHandleOf } from './destination.ts';
-import { requireNoBatch, STRIPPED } from './features.ts';
+import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 import { sendBatch } from './send-batch.ts';
 import {
   fillRequest,
@@ -43,7 +43,7 @@ import {
   type SlowSendParts,
   takeUniqueKey,
 } from './send-request.ts';
-import { logicalTarget, type SendTarget, toldOffset } from './send-target.ts';
+import { logicalTarget, reportedOffset, type SendTarget } from './send-target.ts';
 
 type Table = typeof brokerRequests;
 
@@ -139,7 +139,7 @@ function sendOne(
     throw new Failure('IllegalMessage', 'Cannot store the message: it has no body');
   }
   const { topic } = target;
-  if (isRepeat(parts, request, topic, destination)) return;
+  if (answerIfDuplicate(parts, request, topic, destination)) return;
   fillRequest(parts, request, destination);
   requirePutOk(intake.append(destination.topic), parts.config);
   takeUniqueKey(parts);
@@ -148,8 +148,8 @@ function sendOne(
   if (isOneway(command)) return;
   // The answer contains the message's real queue, even if the message first waits in the delay
   // topic.
-  intake.input.queueId = target.toldQueueId;
-  intake.output.queueOffset = toldOffset(target, intake.output.queueOffset);
+  intake.input.queueId = target.reportedQueueId;
+  intake.output.queueOffset = reportedOffset(target, intake.output.queueOffset);
   const isRecallable = 'outMs' in destination && !isRetryTopic(topic.name);
   const handle = isRecallable
     ? recallHandleOf(parts, topic, destination.outMs, intake.output.uniqueKeyText)
@@ -158,7 +158,7 @@ function sendOne(
 }
 
 /** Whether the message was stored before. Its sender then gets that answer again. */
-function isRepeat(
+function answerIfDuplicate(
   parts: SlowSendParts,
   { body, command, connection, header }: SendRequest,
   topic: Topic,
@@ -168,16 +168,16 @@ function isRepeat(
   if (!topic.isIdempotent && !text.includes(PROPERTY.IDEMPOTENT)) return false;
   const properties = parseProperties(text);
   const messages = [{ flag: header.flag, body, properties }];
-  const stored = parts.repeats.find({ topic, storedIn: destination.topic, messages });
+  const stored = parts.duplicates.find({ topic, storedIn: destination.topic, messages });
   const [first] = stored ?? [];
   if (stored === undefined || first === undefined) return false;
-  // The time of the first send counts, also if this one asks for a delay from now on.
+  // The delivery time of the first send applies, even if this send asks for a relative delay.
   const outMs = Number(parseProperties(first.properties).get(PROPERTY.TIMER_OUT_MS));
   const key = properties.get(PROPERTY.UNIQUE_KEY) ?? '';
   const more = 'outMs' in destination && {
     recallHandle: recallHandleOf(parts, topic, outMs, key),
   };
-  answerAgain(parts, { command, connection, topic, properties, isBatch: false, more }, stored);
+  answerDuplicate(parts, { command, connection, topic, properties, isBatch: false, more }, stored);
   return true;
 }
 
@@ -222,13 +222,13 @@ function createTopic(
   const isRetry = isRetryTopic(header.topic);
   const unitFlag = isRetry ? UNIT_SUBSCRIPTION : UNIT;
   const topicSysFlag = header.unitMode === true ? unitFlag : 0;
-  const wish = {
+  const wanted = {
     topic: header.topic,
     defaultTopic: header.defaultTopic,
     queues: header.defaultTopicQueueNums,
     topicSysFlag,
   };
-  const created = createForSend(topics, wish, config.autoCreateTopicEnable);
+  const created = createForSend(topics, wanted, config.autoCreateTopicEnable);
   return created ?? (isRetry ? createForGroup(topics, header.topic, 1) : undefined);
 }
 
@@ -267,5 +267,5 @@ function targetOf({ random }: SlowSendParts, { header }: SendRequest, topic: Top
   if (mapping !== undefined) return logicalTarget(topic, mapping, header.queueId, random);
   const queueId =
     header.queueId >= 0 ? header.queueId : random.below(Math.max(1, config.writeQueueNums));
-  return { topic, queueId, toldQueueId: queueId, part: undefined };
+  return { topic, queueId, reportedQueueId: queueId, part: undefined };
 }

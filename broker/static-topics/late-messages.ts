@@ -1,10 +1,10 @@
 /**
- * Messages that reach a physical queue after its logical queue has moved on: their delay or their
- * transaction ended late. Consumers may have gone on too, so the newest part gets each message once
- * more.
+ * Forwards messages that reach a physical queue after its logical queue has moved to another one,
+ * because their delay or their transaction ended late. Consumers may have moved on too, so each
+ * such message is sent to the newest part again.
  *
- * How far a queue is done is kept like the offset of a group, and saved as late: after a crash some
- * messages are sent twice. They are sent one by one, because there are few.
+ * Progress is stored like the offset of a group, and saved as rarely: after a crash some messages
+ * are sent twice. They are sent one by one, because there are few.
  */
 import type { TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import {
@@ -38,7 +38,7 @@ export interface LateMessagesParts {
 
 /** A group of the system: tools do not show it. */
 const GROUP = 'CID_RMQ_SYS_LATE_MESSAGES';
-const LOOK_MS = 1000;
+const SCAN_MS = 1000;
 /** What made the message wait, and what each broker adds itself. */
 const DROPPED = [
   PROPERTY.DELAY,
@@ -63,7 +63,7 @@ export class LateMessages {
   }
 
   start(): void {
-    this.#timer = this.#parts.clock.every(LOOK_MS, () => void this.#look());
+    this.#timer = this.#parts.clock.every(SCAN_MS, () => void this.#scan());
   }
 
   stop(): void {
@@ -71,20 +71,20 @@ export class LateMessages {
     this.#timer = undefined;
   }
 
-  /** From now on, what comes to queues that have left this broker is late. */
+  /** Records the end of each queue that has moved away: all later messages in it are late. */
   begin(mapping: TopicQueueMappingDetail): void {
-    for (const { queue, done } of this.#leftQueues(mapping)) {
+    for (const { queue, done } of this.#movedQueues(mapping)) {
       if (done === undefined) this.#commit(queue, queue.maxOffset);
     }
   }
 
-  async #look(): Promise<void> {
+  async #scan(): Promise<void> {
     if (this.#isBusy) return;
     this.#isBusy = true;
     try {
       for (const mapping of this.#parts.mappings.all()) {
         this.begin(mapping);
-        for (const left of this.#leftQueues(mapping)) await this.#sendOn(left);
+        for (const left of this.#movedQueues(mapping)) await this.#forward(left);
       }
       this.#hasFailed = false;
     } catch (error) {
@@ -102,7 +102,7 @@ export class LateMessages {
   }
 
   /** The physical queues of this broker that are no longer the newest part of their queue. */
-  *#leftQueues({ topic: name, bname, hostedQueues }: TopicQueueMappingDetail) {
+  *#movedQueues({ topic: name, bname, hostedQueues }: TopicQueueMappingDetail) {
     const topic = this.#parts.topics.find(name);
     if (topic === undefined) return;
     for (const [id, parts] of hostedQueues) {
@@ -115,7 +115,7 @@ export class LateMessages {
     }
   }
 
-  async #sendOn({
+  async #forward({
     id,
     queue,
     done = 0,

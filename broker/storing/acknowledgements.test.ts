@@ -1,7 +1,12 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Command, decodeCommand, encodeCommand } from '../../protocol/mod.ts';
-import { Acknowledgements, type Answered, type Fate, type Stored } from './acknowledgements.ts';
+import {
+  Acknowledgements,
+  type Answered,
+  type Stored,
+  type StoreResult,
+} from './acknowledgements.ts';
 import { ANSWER_BYTES_MAX, KEY_BYTES_MAX, SendAnswer } from './send-answer.ts';
 import { SendTimes } from './send-times.ts';
 
@@ -152,7 +157,7 @@ test('callbacks get the result of each message in log order', () => {
   const ring = new Acknowledgements(parts, 8);
   const heard: string[] = [];
   for (let n = 0; n < 4; n++) {
-    const special = (fate: Fate): void => void heard.push(`${n} ${fate}`);
+    const special = (result: StoreResult): void => void heard.push(`${n} ${result}`);
     ring.push({ ...stored(new Client(), n), connection: undefined, special }, n);
   }
   ring.release(RECORD_BYTES, 0);

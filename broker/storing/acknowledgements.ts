@@ -39,7 +39,7 @@ export interface SpecialAnswer {
   readonly isBatch?: boolean;
 }
 
-/** Told of `count` sends that were answered with `code` after this time. */
+/** Called for `count` sends that were answered with `code` after `durationMs`. */
 export type OnAnswered = (
   code: number,
   isBatch: boolean,
@@ -55,10 +55,10 @@ export interface AcknowledgementParts {
 }
 
 /** `late`: stored, but not on disk in time. `lost`: the log does not have the record. */
-export type Fate = 'stored' | 'late' | 'lost';
+export type StoreResult = 'stored' | 'late' | 'lost';
 
 /** Called with the result instead of answering a connection. It must not append. */
-export type Told = (fate: Fate) => void;
+export type OnStoreResult = (result: StoreResult) => void;
 
 /**
  * The input of `push`. One object is reused for all sends, so that nothing is allocated per
@@ -70,7 +70,7 @@ export interface Stored extends Sent {
   isBinary: boolean;
   /** The log offset after the record. */
   logEnd: number;
-  special: SpecialAnswer | Told | undefined;
+  special: SpecialAnswer | OnStoreResult | undefined;
 }
 
 export class Acknowledgements {
@@ -78,7 +78,7 @@ export class Acknowledgements {
   readonly #answer: SendAnswer;
   readonly #mask: number;
   readonly #connections: (Answered | undefined)[];
-  readonly #specials: (SpecialAnswer | Told | undefined)[];
+  readonly #specials: (SpecialAnswer | OnStoreResult | undefined)[];
   readonly #recallHandles: string[];
   /** Four numbers per entry: log offset, log end, queue offset, time of entry. */
   readonly #numbers: Float64Array;
@@ -90,7 +90,7 @@ export class Acknowledgements {
   readonly #sent: Sent;
   #head = 0;
   #tail = 0;
-  /** Those released since the last call of `#noteTimes` that `#send` has answered. */
+  /** Number of special answers since the last call of `#noteTimes`. */
   #special = 0;
 
   /** `capacity` must be a power of two. */
@@ -100,7 +100,7 @@ export class Acknowledgements {
     this.#answer = parts.answer;
     this.#mask = capacity - 1;
     this.#connections = Array<Answered | undefined>(capacity).fill(undefined);
-    this.#specials = Array<SpecialAnswer | Told | undefined>(capacity).fill(undefined);
+    this.#specials = Array<SpecialAnswer | OnStoreResult | undefined>(capacity).fill(undefined);
     this.#recallHandles = Array<string>(capacity).fill('');
     this.#numbers = new Float64Array(4 * capacity);
     this.#ints = new Int32Array(4 * capacity);
@@ -122,7 +122,7 @@ export class Acknowledgements {
     return this.#tail - this.#head;
   }
 
-  /** When the entry that waits longest came. */
+  /** When the oldest entry was added. */
   get oldestMs(): number | undefined {
     return this.waiting === 0 ? undefined : this.#cameMs(this.#head);
   }
@@ -166,7 +166,7 @@ export class Acknowledgements {
     if (this.#head === this.#tail) this.#head = this.#tail = 0;
   }
 
-  /** Those that came in one turn have the same time, and are mostly answered together. */
+  /** Entries of one turn have the same time, and are usually answered together. */
   #noteTimes(first: number, end: number, nowMs: number): void {
     const { onAnswered, times } = this.#parts;
     const cameMs = this.#cameMs(first);
@@ -240,7 +240,7 @@ export class Acknowledgements {
     const special = this.#specials[slot];
     if (typeof special === 'function') {
       this.#specials[slot] = undefined;
-      special(fates.get(outcome.code) ?? 'lost');
+      special(results.get(outcome.code) ?? 'lost');
       return;
     }
     const { clock, onAnswered } = this.#parts;
@@ -280,7 +280,7 @@ export class Acknowledgements {
 }
 
 /** The result for callbacks, by response code. */
-const fates: ReadonlyMap<number, Fate> = new Map([
+const results: ReadonlyMap<number, StoreResult> = new Map([
   [responseCodes.SUCCESS, 'stored'],
   [responseCodes.FLUSH_DISK_TIMEOUT, 'late'],
   [responseCodes.FLUSH_SLAVE_TIMEOUT, 'late'],

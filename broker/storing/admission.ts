@@ -47,7 +47,9 @@ export class Admission {
     this.isOpen = true;
   }
 
-  /** Why nothing that clients rely on may be stored now; undefined if it may. */
+  /**
+   * The reason why the broker must not store anything that clients rely on; undefined if it may.
+   */
   get whyUnsafe(): string | undefined {
     if (this.#isStopping) return 'the broker is stopping';
     return this.#isHandingOver ? 'another master takes over' : this.#lacksReplicas;
@@ -66,8 +68,8 @@ export class Admission {
   }
 
   /**
-   * Sends wait for this before they ask `require`. The replicas of a new master follow it within a
-   * moment, but clients would use up their attempts at once.
+   * Sends wait for this promise before they call `require`. The replicas of a new master connect
+   * within a moment; if sends were refused meanwhile, clients would use up their retries.
    */
   get hold(): Promise<void> | undefined {
     return this.#hold?.promise;

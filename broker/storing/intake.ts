@@ -21,9 +21,9 @@ import type { Topic } from '../topics/topic.ts';
 import {
   Acknowledgements,
   type OnAnswered,
+  type OnStoreResult,
   type SpecialAnswer,
   type Stored,
-  type Told,
 } from './acknowledgements.ts';
 import { KEY_BYTES_MAX, type SendAnswer } from './send-answer.ts';
 import type { SendCounts } from './send-counts.ts';
@@ -110,7 +110,7 @@ export class Intake {
     return this.#safe === this.#written ? waiting : waiting + this.#safe.waiting;
   }
 
-  /** How long the sender has waited that waits longest. */
+  /** How long the oldest waiting sender has waited. */
   get longestWaitMs(): number {
     const nowMs = this.#parts.clock.monotonicMs();
     const { oldestMs: writtenMs = nowMs } = this.#written;
@@ -119,8 +119,9 @@ export class Intake {
   }
 
   /**
-   * Call this before a client's send. After a stall one turn may bring more sends than can wait for
-   * its end. To refuse the others would cost more than to store them, so the first are answered now.
+   * Call this before a client's send. After a stall, one turn may bring more sends than fit into
+   * the ring. Refusing them would cost more than storing them, so the waiting ones are answered
+   * now.
    */
   makeRoom(): void {
     if (!this.#written.isFull) return;
@@ -230,15 +231,15 @@ export class Intake {
     ring.push(stored, this.#turnMs);
   }
 
-  /** Like `acknowledge`, for a message from the broker itself: calls `told` with the result. */
-  tell(told: Told): void {
+  /** Like `acknowledge`, for a message from the broker itself: calls `onResult` with the result. */
+  whenStored(onResult: OnStoreResult): void {
     const stored = this.#stored;
     const { output } = this;
     stored.connection = undefined;
     stored.logOffset = output.logOffset;
     stored.logEnd = output.logEnd;
     stored.keyBytes = 0;
-    stored.special = told;
+    stored.special = onResult;
     const ring = output.waits ? this.#safe : this.#written;
     ring.push(stored, this.#turnMs);
   }

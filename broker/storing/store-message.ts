@@ -26,8 +26,8 @@ export interface WholeMessage
 }
 
 /**
- * How much of what is due a broker copies in one turn of the event loop: about two milliseconds of
- * work, so that other requests hardly wait.
+ * How many due messages a broker copies in one turn of the event loop: about two milliseconds of
+ * work, so that other requests are not delayed.
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
@@ -70,7 +70,7 @@ export function copyOf(
 
 /**
  * Stores `message`. Unless the result is `stored`, nothing has changed. To learn when the message
- * is safe, call `acknowledge` or `tell` of the intake next. The copy must be as safe as the
+ * is safe, call `acknowledge` or `whenStored` of the intake next. The copy must be as safe as the
  * original before anyone relies on it, so the property WAIT is ignored here.
  */
 export function storeMessage(intake: Intake, message: WholeMessage): AppendStatus {
@@ -90,8 +90,8 @@ export function storeMessage(intake: Intake, message: WholeMessage): AppendStatu
 export const RECORD_BYTES_MAX = 256;
 
 /**
- * Stores all messages or none: also if the log fails, it loses them together. What the intake then
- * tells about the last one is true of all.
+ * Stores all messages or none; if the log fails, it loses them together. So the result that the
+ * intake reports for the last one applies to all.
  */
 export function storeTogether(intake: Intake, messages: readonly WholeMessage[]): AppendStatus {
   let bytes = 0;

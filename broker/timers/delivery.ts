@@ -50,7 +50,7 @@ export class Delivery {
     this.#reader = new MessageReader(parts.store);
   }
 
-  /** The key of the message that the one at `logOffset` takes back. */
+  /** The key of the message that is recalled by the message at `logOffset`. */
   readonly recalledBy = (logOffset: number): string | undefined => {
     const record = this.#reader.find(logOffset);
     return record && readTimed(record, this.#reader.properties, this.#parts.precisionMs)?.recalls;

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import type { Runtime } from '../../runtime/mod.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { DueMessages } from './due-messages.ts';
-import { decode, encodeJavas, TimerCheck } from './timer-check.ts';
+import { decode, encodeJavaPart, TimerCheck } from './timer-check.ts';
 import { FLAG, TimerLog, type Unit } from './timer-log.ts';
 import { TimerWheel, WHEEL_BYTES } from './timer-wheel.ts';
 
@@ -179,7 +179,7 @@ describe('timercheck', () => {
 
   test('has the bytes of RocketMQ', () => {
     const bytes = Buffer.alloc(56);
-    encodeJavas(saved, bytes);
+    encodeJavaPart(saved, bytes);
     expect(bytes.toString('hex')).toBe(
       '0000018bcfe56800000000000000006800000000000000020000000000000002' +
         '00000000000000000000018bcfe569f40000000000000005',
@@ -196,7 +196,7 @@ describe('timercheck', () => {
 
     const theirs = { ...saved, readMs: saved.readMs + 9000, counter: 6, queueOffset: 9 };
     const bytes = Buffer.alloc(56);
-    encodeJavas(theirs, bytes);
+    encodeJavaPart(theirs, bytes);
     disk.open(path, 'existing').write(bytes, 0);
     expect(new TimerCheck(disk, STORE).load()).toEqual({ ...theirs, ours: undefined });
 

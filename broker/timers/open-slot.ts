@@ -1,8 +1,8 @@
 /**
- * The slot that is being delivered: a second, or what `timerPrecisionMs` says. Its units are read from
- * the newest to the oldest, so what takes back a message comes before the message.
+ * The slot that is being delivered; its length is `timerPrecisionMs`. Its units are read from the
+ * newest to the oldest, so a recall is read before the message that it recalls.
  *
- * Bound: it holds `MESSAGES_MAX` messages. Of a slot with more, the rest is read when these are
+ * Bound: it holds `MESSAGES_MAX` messages. If a slot has more, the rest is read when these are
  * delivered.
  */
 import { PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
@@ -17,7 +17,7 @@ export interface OpenSlotParts {
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly precisionMs: number;
-  /** The key of the message that the one at `logOffset` takes back. */
+  /** The key of the message that is recalled by the message at `logOffset`. */
   readonly recalledBy: (logOffset: number) => string | undefined;
 }
 
@@ -75,7 +75,7 @@ export class OpenSlot {
     return true;
   }
 
-  /** Until when messages are delivered, if all before `nowMs` that were read are. */
+  /** The time up to which messages are delivered, if all read messages due before `nowMs` are. */
   deliveredUntil(nowMs: number): number {
     return this.#unread === NONE ? Math.min(nowMs, this.due.firstMs - 1) : this.#untilMs;
   }

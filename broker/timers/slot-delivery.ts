@@ -1,6 +1,6 @@
 /**
- * Delivers slot after slot, each message as soon as it is due. Says how far it has come, so that after
- * a failure it begins there again.
+ * Delivers slot after slot, each message as soon as it is due. Records its progress, so that it can
+ * continue there after a failure.
  */
 
 import type { Clock } from '../../runtime/mod.ts';
@@ -159,8 +159,9 @@ export class SlotDelivery {
   }
 
   /**
-   * Whether all that was stored before the first of these calls is on the wheel. Whoever has taken
-   * back a message before its slot began was told so, and what does it must not come too late.
+   * Whether everything that was stored before the first of these calls is on the wheel. A recall
+   * before the start of a slot has been acknowledged, so it must be on the wheel before the slot
+   * opens.
    */
   #hasCaughtUp(): boolean {
     const { index, store } = this.#parts;

@@ -19,7 +19,7 @@ export interface TimedMessage {
   readonly dueMs: number;
   /** The start of the slot in which it was stored. */
   readonly storedMs: number;
-  /** Set if this is no message, but takes back the one with this key. */
+  /** Set if this message is a recall: the key of the recalled message. */
   readonly recalls: string | undefined;
   readonly topic: string;
   readonly bornMs: number;

@@ -47,7 +47,7 @@ export interface SavedTimers extends Delivered {
 }
 
 /** As RocketMQ stores it and sends it to replicas. */
-export function encodeJavas(saved: Omit<SavedTimers, 'ours' | 'untilMs'>, into: Buffer): void {
+export function encodeJavaPart(saved: Omit<SavedTimers, 'ours' | 'untilMs'>, into: Buffer): void {
   const { counter, logEnd, queueOffset, readMs, savedMs } = saved;
   const numbers = [readMs, logEnd, queueOffset, queueOffset, 0, savedMs, counter];
   for (const [index, number] of numbers.entries()) writeLong(into, number, 8 * index);
@@ -116,7 +116,7 @@ export class TimerCheck {
       this.#disk.syncFolder(folder);
     }
     const bytes = this.#bytes;
-    encodeJavas(saved, bytes);
+    encodeJavaPart(saved, bytes);
     bytes.writeInt32BE(MAGIC, OURS);
     writeLong(bytes, saved.ours?.next ?? 0, NEXT_AT);
     writeLong(bytes, saved.ours?.sum ?? NO_SUM, SUM_AT);

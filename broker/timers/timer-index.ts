@@ -277,7 +277,7 @@ export class TimerIndex {
     else timerLog.cut(done);
   }
 
-  /** After RocketMQ the last unit says where to go on. */
+  /** If RocketMQ wrote the files, their last unit says where to continue. */
   #readNext(fallback: number): void {
     const { timerLog } = this.#parts;
     const last: Unit | undefined = timerLog.read(timerLog.before(timerLog.end));

@@ -9,7 +9,7 @@
  * The last number is always 0 in RocketMQ, which does not read it. Files have equal sizes; a unit
  * never spans two of them, and a blank unit fills the rest: `i32 size, i64 0, i32 0xCBD43194`.
  *
- * New units are in memory until `flush`. Of a full disk only `flush` notices, and it can be called
+ * New units are in memory until `flush`. Only `flush` notices a full disk, and it can be called
  * again.
  */
 import { readLong, writeLong } from '../../protocol/mod.ts';

@@ -1,7 +1,7 @@
 /**
- * How far timed messages are delivered, as far as that is certain: the delivered copies must be on
- * disk, and no election may take them back. So after a failure some messages come again, and none is
- * lost.
+ * The progress of timed delivery. It is settled when the delivered copies are on disk and below the
+ * confirm offset, so that no election can remove them. After a failure some messages are delivered
+ * again, and none is lost.
  */
 import type { Delivered } from './timer-check.ts';
 
@@ -10,7 +10,7 @@ export interface SafelyDelivered extends Delivered {
   readonly logEnd: number;
 }
 
-/** The ends of the log that decide what is certain. */
+/** The log offsets that decide what is settled. */
 export interface SafeEnds {
   readonly flushedEnd: number;
   readonly confirmOffset: number;
@@ -26,7 +26,7 @@ export class TimerProgress {
     this.#now = this.#settled = { ...delivered, logEnd: 0 };
   }
 
-  /** With what may still be lost. */
+  /** The present progress, including copies that may still be lost. */
   get now(): SafelyDelivered {
     return this.#now;
   }
@@ -57,13 +57,13 @@ export class TimerProgress {
     this.#settling ??= delivered;
   }
 
-  /** Continues where it is certain. */
+  /** Returns to the settled progress. */
   goBack(): void {
     this.#now = this.#settled;
     this.#settling = undefined;
   }
 
-  /** `isMaster`: this broker delivers. A slave knows only what is certain. */
+  /** `isMaster`: this broker delivers. A slave knows only the settled progress. */
   settle({ confirmOffset, flushedEnd }: SafeEnds, isMaster: boolean): void {
     const safeEnd = Math.min(confirmOffset, flushedEnd);
     const newest = isMaster ? this.#now : undefined;

@@ -8,8 +8,7 @@
  * Parts of the file are in memory while they are used. Changes are written in rounds: the file has
  * the state at the beginning of a round when the round ends.
  *
- * The file says nothing about damage, so `sum` does: a number about all slots, which is saved with
- * the progress.
+ * The file has no checksum of its own. `sum` is a checksum of all slots, saved with the progress.
  */
 import { readInt, readLong, writeLong } from '../../protocol/mod.ts';
 import type { Disk, OpenFile } from '../../runtime/mod.ts';

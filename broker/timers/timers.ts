@@ -18,7 +18,7 @@ import type { Intake } from '../storing/intake.ts';
 import type { Topics } from '../topics/topics.ts';
 import { Delivery } from './delivery.ts';
 import { SlotDelivery } from './slot-delivery.ts';
-import { decode, encodeJavas, JAVA_BYTES, type SavedTimers, TimerCheck } from './timer-check.ts';
+import { decode, encodeJavaPart, JAVA_BYTES, type SavedTimers, TimerCheck } from './timer-check.ts';
 import { STORAGE, type TimerCounts } from './timer-counts.ts';
 import { type Arrival, TimerIndex } from './timer-index.ts';
 import { TimerLog } from './timer-log.ts';
@@ -61,11 +61,11 @@ const SLEEP_MS_MAX = 1000;
 /** Delay before the next attempt if something cannot be written or read. */
 const RETRY_MS = 100;
 const CLEAN_MS = 30_000;
-/** What replicas are told: RocketMQ's numbers and two of ours. */
+/** Size of the checkpoint for slaves: RocketMQ's numbers and two of ours. */
 const CHECKPOINT_BYTES = JAVA_BYTES + 16;
 /** How long a stop waits for the disk. */
 const CLOSE_MS = 1000;
-const CLOSE_LOOK_MS = 2;
+const CLOSE_POLL_MS = 2;
 
 export class Timers {
   readonly #parts: TimersParts;
@@ -191,14 +191,16 @@ export class Timers {
     return isUsed ? this.#parts.store.minOffset : Number.POSITIVE_INFINITY;
   }
 
-  /** What replicas are told: RocketMQ's numbers, and the end of the log that they must have first. */
+  /**
+   * The checkpoint for slaves: RocketMQ's numbers, and the log offset that they must reach first.
+   */
   checkpoint(): Buffer {
     const { clock } = this.#parts.runtime;
     this.#progress.settle(this.#parts.store, this.#isMaster);
     const { settled } = this.#progress;
     const bytes = Buffer.alloc(CHECKPOINT_BYTES);
     const times = { counter: this.#save.counter, savedMs: clock.wallMs() };
-    encodeJavas({ ...settled, ...times, logEnd: this.#timerLog.end }, bytes);
+    encodeJavaPart({ ...settled, ...times, logEnd: this.#timerLog.end }, bytes);
     writeLong(bytes, settled.logEnd, JAVA_BYTES);
     writeLong(bytes, settled.untilMs, JAVA_BYTES + 8);
     return bytes;
@@ -280,7 +282,7 @@ export class Timers {
     // A broker that was always a slave has no progress of its own.
     const hasProgress = this.#closesAsMaster || this.#delivery.copiedEnd > 0;
     while (hasProgress && !this.#progress.isSettled && clock.monotonicMs() < untilMs) {
-      await sleep(clock, CLOSE_LOOK_MS);
+      await sleep(clock, CLOSE_POLL_MS);
       this.#progress.settle(store, false);
     }
     await this.#save.finish();

@@ -7,7 +7,7 @@ import type { Topic } from './topic.ts';
 import { newTopic } from './topic-config.ts';
 import type { Topics } from './topics.ts';
 
-export interface Wish {
+export interface AutoCreateRequest {
   readonly topic: string;
   /** The topic whose settings are copied, usually TBW102. */
   readonly defaultTopic: string;
@@ -22,18 +22,18 @@ export interface Wish {
  */
 export function createForSend(
   topics: Topics,
-  wish: Wish,
+  wanted: AutoCreateRequest,
   autoCreateTopicEnable: boolean,
 ): Topic | undefined {
-  const model = topics.find(wish.defaultTopic);
+  const model = topics.find(wanted.defaultTopic);
   if (model === undefined) return undefined;
   if (model.name === AUTO_CREATE_TOPIC && !autoCreateTopicEnable) return undefined;
   if (!model.may(PERMISSION.inherit)) return undefined;
-  const queues = Math.max(0, Math.min(wish.queues, model.config.writeQueueNums));
+  const queues = Math.max(0, Math.min(wanted.queues, model.config.writeQueueNums));
   return topics.create({
-    ...newTopic(wish.topic, queues, model.config.perm & ~PERMISSION.inherit),
+    ...newTopic(wanted.topic, queues, model.config.perm & ~PERMISSION.inherit),
     topicFilterType: model.config.topicFilterType,
-    topicSysFlag: wish.topicSysFlag,
+    topicSysFlag: wanted.topicSysFlag,
   });
 }
 

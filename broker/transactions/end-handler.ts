@@ -1,4 +1,4 @@
-/** END_TRANSACTION: a producer commits or rolls back the message of a transaction. */
+/** END_TRANSACTION: a producer commits or rolls back a half message. */
 
 import {
   type brokerRequests,
@@ -76,7 +76,7 @@ export function endTransaction(parts: EndParts, header: Header, reader: MessageR
   throw new Failure('SystemBusy', 'the message cannot be stored now: the producer is asked later');
 }
 
-/** After the time that the producer has asked for, only its answer to a check counts. */
+/** After the producer's immunity time, only its answer to a check is accepted. */
 function requireInTime(
   { clock, config }: EndParts,
   { fromTransactionCheck: isAnswer = false }: Header,

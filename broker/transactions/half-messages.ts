@@ -1,9 +1,10 @@
 /**
- * The messages of open transactions. Each waits in the half topic until its producer commits it or
- * rolls it back. The operation topic names those that have ended, as RocketMQ writes it: `7,8,`.
+ * Half messages: the messages of open transactions. Each waits in the half topic until its producer
+ * commits it or rolls it back. The operation topic lists the queue offsets of those that have
+ * ended, in RocketMQ's format: `7,8,`.
  *
- * A message may be in the half topic several times, because it is stored again when its producer is
- * asked, and when a producer sends it again. All copies have the same unique key and end together.
+ * A half message may be stored several times: again with each check of its producer, and when a
+ * producer repeats the send. All copies have the same unique key and end together.
  */
 import {
   HALF_TOPIC,
@@ -21,7 +22,10 @@ import { logOffsetFrom, MessageReader, type ReadableStore } from '../storing/mes
 const GROUP = 'CID_RMQ_SYS_TRANS';
 /** Both topics have one queue. */
 const QUEUE = 0;
-/** While one transaction stays open, millions may end. Beyond this many, as many share one entry. */
+/**
+ * While one transaction stays open, millions may end. Beyond this number of entries, each further
+ * entry stands for this many operations.
+ */
 const OPERATIONS_SHARED = 1024;
 
 export interface HalfMessage {
@@ -122,7 +126,7 @@ export class HalfMessages {
     this.#openByTopic.set(topic, (this.#openByTopic.get(topic) ?? 0) + change);
   }
 
-  /** Those that were stored before the others come first. */
+  /** The open half messages, oldest first. */
   all(): MapIterator<HalfMessage> {
     return this.#open.values();
   }

@@ -1,4 +1,4 @@
-/** Sends messages of transactions to the half topic, where no consumer sees them. */
+/** Routes half messages to the half topic, where no consumer sees them. */
 import {
   Failure,
   HALF_TOPIC,

@@ -1,6 +1,6 @@
 /**
- * RESUME_CHECK_HALF_MESSAGE: an operator lets the broker ask again how a transaction ended, also
- * after it was given up because nobody had answered.
+ * RESUME_CHECK_HALF_MESSAGE: an operator restarts the checks of a half message, even if it was
+ * given up because no producer had answered.
  */
 import {
   type brokerRequests,
@@ -31,8 +31,8 @@ export function resumeHandlers(
         throw new Failure('SlaveNotAvailable', `${refused(msgId)}: this broker is a slave`);
       }
       const message = requireResumable(parts, msgId);
-      const isSafe = await new Promise<boolean>((told) => {
-        if (!parts.transactions.resume(message, told)) told(false);
+      const isSafe = await new Promise<boolean>((onResult) => {
+        if (!parts.transactions.resume(message, onResult)) onResult(false);
       });
       if (isSafe) return {};
       throw new Failure('SystemBusy', `${refused(msgId)}: it cannot be stored now`);
@@ -40,7 +40,7 @@ export function resumeHandlers(
   };
 }
 
-/** A message in the half topic of a transaction that has not ended, or one that was given up. */
+/** A half message of an open transaction, or one that was given up. */
 function requireResumable({ store, transactions }: ResumeParts, msgId: string): DecodedRecord {
   const message = findMessage(store, parseOffsetMessageId(msgId).logOffset);
   if (message?.topic === TRANSACTION_EXPIRED_TOPIC) return message;

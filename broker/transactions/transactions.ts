@@ -64,7 +64,7 @@ export interface TransactionParts {
 
 type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
-/** Maximum number of messages to look at in one turn of the event loop. */
+/** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;
 const HOUR_MS = 3_600_000;
 
@@ -78,9 +78,11 @@ export class Transactions {
   #isRunning = false;
   /** Number of appends that may still be lost. */
   #unsafe = 0;
-  /** Progress that waits for so many of them. Under load there is never a moment without any. */
+  /**
+   * Progress that is saved when `appends` more appends are safe. Under load, `#unsafe` is never 0.
+   */
   #unsaved: { readonly progress: Progress; appends: number } | undefined;
-  /** The transactions that are still to be looked at in this round. */
+  /** The half messages that are still to be checked in this round. */
   #round: MapIterator<HalfMessage> | undefined;
   /** Kept after its note is added, because the log may lose that. */
   #unnoted: UnnotedCommit | undefined;
@@ -160,17 +162,17 @@ export class Transactions {
   }
 
   /**
-   * Stores the message of a transaction again, as if its producer had never been asked. It may have
-   * been given up. Returns false if it cannot be stored now; otherwise calls `told`.
+   * Stores a half message again with its number of checks reset; it may have been given up. Returns
+   * false if it cannot be stored now; otherwise calls `onResult`.
    */
-  resume(message: DecodedRecord, told: (isSafe: boolean) => void): boolean {
+  resume(message: DecodedRecord, onResult: (isSafe: boolean) => void): boolean {
     const named = parseProperties(message.properties);
     const copies = this.#halves.copiesOf(keyOf(named, message.logOffset));
     named.set(PROPERTY.TRANSACTION_CHECK_TIMES, '0');
     const properties = Buffer.from(formatProperties(named));
     const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
     const copy = { ...message, topic, queueId: 0, properties };
-    if (!this.#store([copy], (place) => told(place !== undefined))) return false;
+    if (!this.#store([copy], (place) => onResult(place !== undefined))) return false;
     for (const former of copies) this.#halves.forget(former);
     return true;
   }
@@ -180,8 +182,8 @@ export class Transactions {
   }
 
   /**
-   * Learns what the former master has ended last. Returns false if that is not possible yet: a
-   * decision could then repeat a commit.
+   * Catches up with the transactions that the former master ended last. Returns false if that is
+   * not possible yet: a decision could then repeat a commit.
    */
   #catchUp(): boolean {
     if (this.#unreadNotesEnd > 0) {
@@ -232,26 +234,29 @@ export class Transactions {
   }
 
   /**
-   * Returns false if the messages cannot be stored now. Otherwise `told` gets the place of the last
-   * one when they are safe, or undefined when that did not happen.
+   * Returns false if the messages cannot be stored now. Otherwise `onResult` gets the place of the
+   * last one when they are safe, or undefined if they were lost or late.
    */
-  #store(messages: readonly WholeMessage[], told?: (place: Place | undefined) => void): boolean {
+  #store(
+    messages: readonly WholeMessage[],
+    onResult?: (place: Place | undefined) => void,
+  ): boolean {
     const { intake } = this.#parts;
     if (storeTogether(intake, messages) !== 'stored') return false;
     const { logOffset, queueOffset } = intake.output;
     this.#unsafe++;
-    intake.tell((fate) => {
+    intake.whenStored((result) => {
       this.#unsafe--;
-      told?.(fate === 'stored' ? { logOffset, queueOffset } : undefined);
-      // What the log has lost did not happen.
-      if (fate === 'lost') this.#mustReload = true;
-      if (fate !== 'stored') this.#unsaved = undefined;
+      onResult?.(result === 'stored' ? { logOffset, queueOffset } : undefined);
+      // The state includes changes that the log has lost.
+      if (result === 'lost') this.#mustReload = true;
+      if (result !== 'stored') this.#unsaved = undefined;
       if (this.#isRunning) this.#saveProgress();
     });
     return true;
   }
 
-  /** Called once for each append whose fate is known. */
+  /** Called once for each append whose result is known. */
   #saveProgress(): void {
     if (this.#unsafe === 0) {
       this.#unsaved = undefined;
@@ -338,7 +343,7 @@ const OPERATION_PROPERTIES = Buffer.from(
   ),
 );
 
-/** How long the producer of a message does not want to be asked; 0 if it did not say so. */
+/** The time in which the producer does not want to be checked; 0 if it has set none. */
 export function immunityMs(properties: PropertyLookup): number {
   const seconds = Number(properties.get(PROPERTY.CHECK_IMMUNITY_TIME_SECONDS) ?? Number.NaN);
   return Number.isInteger(seconds) && seconds >= 0 ? seconds * 1000 : 0;

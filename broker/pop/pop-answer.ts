@@ -18,24 +18,24 @@ import {
 import type { Response } from '../../remoting/mod.ts';
 import { lockAfterPop } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
-import type { Selection, Wish } from './selection.ts';
+import type { ReadOptions, Selection } from './selection.ts';
 import type { Session } from './session.ts';
 import { unusedPopMs } from './state.ts';
 
 export type PopAnswer = Response<typeof brokerRequests, 'POP_MESSAGE'>;
 
-export interface PopWish extends Wish {
+export interface PopOptions extends ReadOptions {
   readonly invisibleMs: number;
 }
 
 export function take(
   parts: PopParts,
   { journal, state }: Session,
-  wish: PopWish,
+  options: PopOptions,
   { batches, rest }: Selection,
 ): PopAnswer {
   const { clock, config, delivered, random } = parts;
-  const { attemptId, group, invisibleMs, isOrdered, topic } = wish;
+  const { attemptId, group, invisibleMs, isOrdered, topic } = options;
   const popMs = unusedPopMs(batches, clock.wallMs());
   const reviveQueueId = isOrdered
     ? ORDERED_REVIVE_QUEUE
@@ -101,7 +101,10 @@ function countsOf({ o, oc = new Map<number, number>() }: OrderInfo, queueId: num
   ];
 }
 
-/** Consumers see retried messages in the topic that they asked for; the handle says where they are. */
+/**
+ * Consumers see retried messages under the topic that they asked for. The receipt handle says where
+ * they are stored.
+ */
 function asOriginals(records: Buffer, topic: string, handle: Omit<PopHandle, 'offset'>): Buffer {
   const list = new PropertyList();
   const changed = Array.from(decodeRecords(records), (record) => {
@@ -109,7 +112,8 @@ function asOriginals(records: Buffer, topic: string, handle: Omit<PopHandle, 'of
     const properties = list
       .set(PROPERTY.POP_CHECK_POINT, formatPopHandle({ ...handle, offset: record.queueOffset }))
       .bytes();
-    // Without room for the handle the message keeps its retry topic, from which clients derive it.
+    // Without room for the receipt handle, the message keeps its retry topic; clients derive the
+    // handle from that.
     return encodeRecord(
       properties.length > PROPERTIES_BYTES_MAX ? record : { ...record, topic, properties },
     );

@@ -1,8 +1,7 @@
 /**
- * Handles messages that consumers hand back because they could not consume them. A copy is stored
- * for the group's retry topic and waits before it gets there, longer after each attempt. After the
- * last attempt it goes to the group's dead letters. The consumer then continues as if it had
- * consumed the message.
+ * CONSUMER_SEND_MSG_BACK: a consumer sends back a message that it could not consume. A copy goes to
+ * the group's retry topic after a delay that grows with each attempt. After the last attempt it
+ * goes to the group's dead letters. The consumer then continues as if it had consumed the message.
  */
 import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 import {
@@ -27,7 +26,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { DelayTopic, Target } from '../delays/delay-topic.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { BrokerMeter } from '../metrics.ts';
-import type { Fate } from '../storing/acknowledgements.ts';
+import type { StoreResult } from '../storing/acknowledgements.ts';
 import { reasonOf } from '../storing/append-failures.ts';
 import type { Intake } from '../storing/intake.ts';
 import { findMessage, storeMessage } from '../storing/store-message.ts';
@@ -39,9 +38,9 @@ import { retryDelayMs } from './retry-policy.ts';
 
 type Table = typeof brokerRequests;
 type Name = 'CONSUMER_SEND_MSG_BACK';
-type HandBack = Request<Table, Name>;
+type SendBack = Request<Table, Name>;
 
-export interface HandBackParts {
+export interface SendBackParts {
   readonly config: BrokerConfig;
   readonly random: Random;
   readonly store: Pick<MessageStore, 'findRecord'>;
@@ -52,7 +51,7 @@ export interface HandBackParts {
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
-  /** Counts what groups hand back. */
+  /** Counts the messages that groups send back. */
   readonly delivered: Pick<DeliveryCounts, 'returned'>;
 }
 
@@ -67,11 +66,11 @@ const UNIT_SUBSCRIPTION = 2;
 /** Delay level of a message's first retry; each further retry uses the next level. */
 const FIRST_LEVEL = 3;
 
-export function handBackHandlers(parts: HandBackParts): Pick<Handlers<Table>, Name> {
+export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Name> {
   return {
     CONSUMER_SEND_MSG_BACK: async (request): Promise<Answer<Table, Name>> => {
       try {
-        await handBack(parts, request);
+        await sendBack(parts, request);
         return {};
       } catch (error) {
         const isRefusal = error instanceof Failure || error instanceof DiskError;
@@ -85,7 +84,7 @@ export function handBackHandlers(parts: HandBackParts): Pick<Handlers<Table>, Na
 }
 
 /** Resolves when the copy is stored safely. All checks are in RocketMQ's order. */
-async function handBack(parts: HandBackParts, { header, command }: HandBack): Promise<void> {
+async function sendBack(parts: SendBackParts, { header, command }: SendBack): Promise<void> {
   const { config, random, store, topics } = parts;
   const group = requireGroup(parts.groups, header.group);
   // A read-only broker takes dead letters: a POP group could not finish its messages otherwise.
@@ -127,7 +126,7 @@ function delayOf(
   return { delayLevel: 0, delayMs: Math.min(delayMs, config.timerMaxDelaySec * 1000) };
 }
 
-/** The message of a batch is known by its unique key. */
+/** Within a batch, the message is found by its unique key. */
 function messageIn(record: DecodedRecord, key: string | undefined): DecodedRecord | undefined {
   const messages = messagesIn(record);
   if (messages.length === 1) return messages[0];
@@ -137,7 +136,7 @@ function messageIn(record: DecodedRecord, key: string | undefined): DecodedRecor
 }
 
 async function storeCopy(
-  { config, delayTopic, delivered, intake, metadata, timerTopic }: HandBackParts,
+  { config, delayTopic, delivered, intake, metadata, timerTopic }: SendBackParts,
   message: DecodedRecord,
   target: Target,
   { group, delayLevel, delayMs }: Delay & { readonly group: string },
@@ -154,15 +153,15 @@ async function storeCopy(
     preparedTransactionOffset: 0,
   });
   if (status !== 'stored') throw new Failure('InternalError', reasonOf(status, config));
-  const fate = await new Promise<Fate>((told) => intake.tell(told));
-  if (fate !== 'stored') throw new Failure('InternalError', `the message is ${fate}`);
+  const result = await new Promise<StoreResult>((onResult) => intake.whenStored(onResult));
+  if (result !== 'stored') throw new Failure('InternalError', `the message is ${result}`);
   delivered.returned(properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic, group);
 }
 
 /** The group's retry topic, created if missing. */
 function requireRetryTopic(
   topics: Topics,
-  { group, unitMode }: HandBack['header'],
+  { group, unitMode }: SendBack['header'],
   queues: number,
 ) {
   const unitFlag = unitMode === true ? UNIT_SUBSCRIPTION : 0;

@@ -1,10 +1,10 @@
 /**
- * Notifies the members of a group of changes, so that they redistribute the queues.
+ * Notifies the members of a group of changes, so that they rebalance.
  *
  * The notice is sent after a short delay and covers all changes until then, because many members
  * often join at once. The delay also ensures that a new client first gets the answer to its
  * heartbeat: the Java client holds a lock until then, and would skip the heartbeat that must follow
- * the redistribution.
+ * the rebalance.
  */
 import { clientRequests } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
@@ -20,7 +20,7 @@ export interface NoticeParts {
   readonly groups: SubscriptionGroups;
 }
 
-export class MemberNotices {
+export class RebalanceNotices {
   readonly #parts: NoticeParts;
   readonly #changed = new Set<ConsumerGroup>();
 
@@ -29,19 +29,19 @@ export class MemberNotices {
   }
 
   changed(group: ConsumerGroup): void {
-    if (this.#changed.size === 0) this.#parts.clock.after(DELAY_MS, () => this.#tell());
+    if (this.#changed.size === 0) this.#parts.clock.after(DELAY_MS, () => this.#notifyChanged());
     this.#changed.add(group);
   }
 
-  #tell(): void {
+  #notifyChanged(): void {
     const changed = [...this.#changed];
     this.#changed.clear();
     if (!this.#parts.config.notifyConsumerIdsChangedEnable) return;
-    for (const group of changed) if (this.#isTold(group)) notify(group);
+    for (const group of changed) if (this.#needsNotice(group)) notify(group);
   }
 
   /** Members of a broadcasting group do not share queues, so they need no notice. */
-  #isTold({ name, messageModel }: ConsumerGroup): boolean {
+  #needsNotice({ name, messageModel }: ConsumerGroup): boolean {
     const isEnabled = this.#parts.groups.peek(name)?.notifyConsumerIdsChangedEnable ?? true;
     return messageModel !== 'BROADCASTING' && isEnabled;
   }

@@ -8,7 +8,7 @@ import { ownerOf } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
 
 /** Returns `config` with the names from the store in place of those that are not in `given`. */
-export function namedAsStore(
+export function withStoredNames(
   { disk, log }: Pick<Runtime, 'disk' | 'log'>,
   config: BrokerConfig,
   given: ReadonlySet<string>,

@@ -109,8 +109,8 @@ test('a group limits retries if its consumers do not; its retry policy is kept f
     await answers(world, { offset: retry?.logOffset });
     expect(await records(world, '%DLQ%g')).toHaveLength(1);
     await sleep(runtime.clock, 10_000);
-    const handedBack = { statsName: 'SNDBCK_PUT_NUMS', statsKey: 'orders@g' };
-    const stats = brokerStats.decode((await ask('VIEW_BROKER_STATS_DATA', handedBack)).body);
+    const sentBack = { statsName: 'SNDBCK_PUT_NUMS', statsKey: 'orders@g' };
+    const stats = brokerStats.decode((await ask('VIEW_BROKER_STATS_DATA', sentBack)).body);
     expect(stats.statsMinute.sum).toBe(2);
   });
 });

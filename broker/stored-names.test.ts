@@ -3,7 +3,7 @@ import { loadConfig } from '../config/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { brokerSchema } from './config.ts';
 import { startBroker } from './main.ts';
-import { namedAsStore } from './name-of-store.ts';
+import { withStoredNames } from './stored-names.ts';
 
 /** A broker in a container: its host name changes at each start, its volume does not. */
 function configured(name: string, ...assignments: string[]) {
@@ -15,12 +15,12 @@ function configured(name: string, ...assignments: string[]) {
 test('a broker without a configured name keeps the name of its store on another machine', () =>
   simulated(1, async (runtime) => {
     const first = configured('3f2a9c71d0be', 'brokerClusterName=shop');
-    const fresh = namedAsStore(runtime, first.config, first.given);
+    const fresh = withStoredNames(runtime, first.config, first.given);
     expect(fresh).toBe(first.config);
     await (await startBroker(runtime, first.config, first)).close();
 
     const second = configured('9ab4417cc02e');
-    expect(namedAsStore(runtime, second.config, second.given)).toMatchObject({
+    expect(withStoredNames(runtime, second.config, second.given)).toMatchObject({
       brokerName: '3f2a9c71d0be',
       brokerClusterName: 'shop',
     });

@@ -5,7 +5,8 @@
 import { Failure, PROPERTY, type PropertyLookup, PropertyNames } from '../../protocol/mod.ts';
 
 /**
- * Never stored: this property is a consumer's handle, which the broker would mistake for its own.
+ * Never stored: this property is a consumer's receipt handle, which would be mistaken for a new
+ * one.
  */
 export const STRIPPED = PROPERTY.POP_CHECK_POINT;
 

@@ -1,4 +1,4 @@
-/** Gives the sender of a repeat the answer of the first send. */
+/** Gives the sender of a duplicate the answer of the first send. */
 import {
   type Command,
   type DecodedRecord,
@@ -18,7 +18,7 @@ export interface AnswerParts {
   readonly answer: SendAnswer;
 }
 
-export interface Repeat {
+export interface Duplicate {
   readonly command: Command;
   readonly connection: ServerConnection;
   readonly topic: Topic;
@@ -29,16 +29,16 @@ export interface Repeat {
   readonly more?: Readonly<Record<string, string>> | false;
 }
 
-/** Answers when `stored`, the result of `Repeats.find`, is as safe as a new message has to be. */
-export function answerAgain(
+/** Answers when `stored`, the result of `Duplicates.find`, is as safe as a new message has to be. */
+export function answerDuplicate(
   { intake, answer }: AnswerParts,
-  { command, connection, topic, properties, isBatch, more }: Repeat,
+  { command, connection, topic, properties, isBatch, more }: Duplicate,
   stored: readonly DecodedRecord[],
 ): void {
   const [first] = stored;
   if (first === undefined || isOneway(command)) return;
   const key = properties.get(PROPERTY.UNIQUE_KEY);
-  const place = toldPlace(topic, first);
+  const place = reportedPlace(topic, first);
   const keys = Buffer.from(key ?? '');
   const fields = isBatch
     ? answer.batchFields({
@@ -61,10 +61,10 @@ export function answerAgain(
 }
 
 /**
- * Where clients find the message: in the queue that it is for, also while it waits in another one.
- * Of a static topic they know only logical queues.
+ * The queue and offset for the answer: the real queue of the message, even while it waits in
+ * another one. For a static topic, the logical queue.
  */
-function toldPlace({ mapping }: Topic, stored: DecodedRecord) {
+function reportedPlace({ mapping }: Topic, stored: DecodedRecord) {
   const { queueOffset, properties } = stored;
   const queueId = Number(parseProperties(properties).get(PROPERTY.REAL_QUEUE_ID) ?? stored.queueId);
   if (mapping === undefined) return { queueId, queueOffset };

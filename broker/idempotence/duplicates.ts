@@ -1,10 +1,10 @@
 /**
- * Recognises messages that are sent again because their sender did not get the answer.
+ * Detects duplicates: messages that are sent again because their sender did not get the answer.
  *
- * There is no table of what was received: the log has every message, and the index finds it by its
- * unique key, which clients keep when they repeat a send. So nothing is lost in a crash, and a new
- * master knows what its predecessor stored. What has the same key is compared: only an equal message
- * is a repeat, and whenever that is uncertain, the message is stored.
+ * There is no table of received messages. The log has every message, and the index finds it by its
+ * unique key, which clients keep when they repeat a send. So a crash loses nothing, and a new
+ * master knows what its predecessor stored. Messages with the same key are compared, and only an
+ * equal one is a duplicate. In case of doubt, the message is stored.
  */
 import {
   type DecodedRecord,
@@ -21,7 +21,7 @@ import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 
-export interface RepeatsParts {
+export interface DuplicatesParts {
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly config: Pick<BrokerConfig, 'idempotenceWindow'>;
   readonly store: Pick<
@@ -48,25 +48,25 @@ export interface Sending {
 const OTHERS_MAX = 16;
 /** The index knows times in whole seconds. */
 const INDEX_STEP_MS = 1000;
-/** What makes a message, beside its body. Anything else may be new with each try, such as a trace. */
+/** The properties that must be equal. Others, such as a trace, may differ between attempts. */
 const content = [PROPERTY.UNIQUE_KEY, PROPERTY.TAGS, PROPERTY.KEYS];
 
-export class Repeats {
-  readonly #parts: RepeatsParts;
+export class Duplicates {
+  readonly #parts: DuplicatesParts;
 
-  constructor(parts: RepeatsParts) {
+  constructor(parts: DuplicatesParts) {
     this.#parts = parts;
   }
 
   /**
-   * The messages as they were stored when they were sent before; undefined if they were not, or if
-   * nobody asked for this.
+   * The stored messages of an earlier send; undefined if there are none, or if neither topic nor
+   * sender asks for idempotence.
    */
   find(sending: Sending): readonly DecodedRecord[] | undefined {
     const { store } = this.#parts;
     const [first] = sending.messages;
     const key = first?.properties.get(PROPERTY.UNIQUE_KEY);
-    // A slave must not vouch for messages that its master may not have.
+    // A slave must not acknowledge a message that its master may not have.
     if (key === undefined || !isWanted(sending) || !store.isWritable) return undefined;
     if (!store.keys.isOn) {
       throw new Failure(
@@ -129,8 +129,8 @@ export class Repeats {
 }
 
 /**
- * A consumer that publishes a received message again means it; its properties show where it came
- * from. Half messages may be stored twice: all copies of one end together.
+ * If a consumer publishes a received message again, that is intended; the property REGION shows
+ * that it came from a broker. Half messages may be stored twice, because all copies end together.
  */
 function isWanted({ topic, storedIn, messages }: Sending): boolean {
   if (isDerivedTopic(topic.name) || storedIn.name === HALF_TOPIC) return false;

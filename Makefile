@@ -1,12 +1,11 @@
-# Everything a person or CI does with this repository. Needs Node, npm and make; the Java parts
-# also want Java 17, Maven and a C compiler, which test/java/install brings where it can.
-# The tests of gRPC clients need Go 1.25, Python 3.11 and Rust.
+# Everything a person or CI does with this repository. Needs Node, npm and make. The tests against
+# other software install it, with Java, Go, Python and Rust where these are missing.
 # All programs run through npm, so that they get the Node of node_modules whatever the system has.
 
 STAMP := node_modules/.current
 
 .DEFAULT_GOAL := help
-.PHONY: help install up down test test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-clients install-gitops up down test coverage test-long test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -24,16 +23,33 @@ up: $(STAMP) ## a local cluster from examples/quickstart.yaml
 down: $(STAMP) ## stops that cluster; its data stays
 	@bin/gantry down --name quickstart
 
-test: $(STAMP) ## unit, architecture, integration and simulation tests
-	@npm test
+test: $(STAMP) ## the quick form of unit, architecture, integration and simulation tests
+	@npm test -- $(ARGS)
+
+coverage: $(STAMP) ## which share of each component these tests run
+	@GANTRY_FORM=gate npm test -- --coverage
+	@npm run --silent coverage
+
+check: ## the gate: everything a change must pass (needs root)
+	@bash .ci/run
+
+test-long: $(STAMP) install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
+	@SEED=$(SEED) test/long
+
+install-clients:
+	@test/java/install
+	@test/clients/install
+	@test/grpc-clients/install
+
+install-gitops:
+	@test/kubernetes/install
+	@tools/promtool >/dev/null
+	@test/gitops/program >/dev/null
 
 test-packages: $(STAMP) ## the README from its first line, and the package where it is installed
 	@npm run test:packages
 
-test-java: $(STAMP) ## against the real Java RocketMQ, and clients in Java, Go, Python, Node and Rust
-	@test/java/install
-	@test/clients/install
-	@test/grpc-clients/install
+test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python, Node and Rust
 	@npm run test:java
 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (half an hour; SEED=n)
@@ -45,8 +61,7 @@ chaos: $(STAMP) ## a broker group with controllers under every fault (about two 
 	@npm run build
 	@GANTRY_STRIKES=$(or $(STRIKES),10) npm run chaos
 
-test-kubernetes: $(STAMP) ## the operator on a real Kubernetes (built at first: 8 to 20 minutes)
-	@test/kubernetes/install
+test-kubernetes: $(STAMP) install-gitops ## the operator on a real Kubernetes (needs root)
 	@npm run image
 	@npm run test:kubernetes-api
 	@npm run test:kubernetes-nodes
@@ -54,16 +69,6 @@ test-kubernetes: $(STAMP) ## the operator on a real Kubernetes (built at first: 
 campaign: $(STAMP) ## the operator killed at every call, every field changed (one to two hours)
 	@test/kubernetes/install
 	@npm run campaign
-
-check: $(STAMP) ## everything a change must pass
-	@npm run check
-	@npm run test:packages
-	@test/java/install
-	@test/clients/install
-	@test/grpc-clients/install
-	@npm run test:java
-	@$(MAKE) --no-print-directory test-kubernetes
-	@npm run bench -- --size smoke
 
 bench: $(STAMP) ## the figures beside the Java broker (about 40 minutes; ARGS='--only send')
 	@test/java/install

@@ -1,82 +1,105 @@
 /**
  * The kinds of tests, by where they are: `vitest run --project unit store` runs the unit tests of a
- * folder. What needs processes, much time or Java is a project of its own.
+ * folder. `test/form.ts` chooses how long they run.
  */
+import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { byForm, form } from './test/form.ts';
+import { LongestFirst } from './test/longest-first.ts';
+import { layers } from './tools/architecture.ts';
 
-/** Takes minutes, and must not begin when all others are done. */
-const LONGEST = 'simulation/scenarios/elected-master.test.ts';
+// Workers and the programs that they start keep compiled code between runs.
+process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/gantry');
 
-class LongestFirst extends BaseSequencer {
-  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const isLongest = ({ moduleId }: TestSpecification): boolean => moduleId.endsWith(LONGEST);
-    const sorted = await super.sort(files);
-    return [...sorted.filter(isLongest), ...sorted.filter((file) => !isLongest(file))];
-  }
-}
+const components = layers.flat().join(',');
+/** Each runs the simulation of a whole cluster until it finds a defect that was put into the code. */
+const plantedDefects = `{${components}}/**/planted-defects.test.ts`;
 
 const common = {
   exclude: ['dist/**', 'node_modules/**', '.gantry/**'],
   setupFiles: ['test/seeded.ts'],
+  // Node runs the sources as they are, which is faster than through Vite. No test mocks a module.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
   // The default of one second is too short for a machine that others use too.
   expect: { poll: { timeout: 20_000 } },
 };
-/** Ends what a test started and left behind; those on Kubernetes share what one of them restarts. */
-const setupFiles = [...common.setupFiles, 'test/processes/each-test.ts'];
-const components =
-  '{runtime,protocol,config,metrics,remoting,grpc,store,raft,nameserver,broker,controller,client,proxy,admin,cli,dashboard,manifest,operator,tools,bench}';
+
+/** Tests without processes keep no global state, so their files share loaded and compiled code. */
+const inProcess = {
+  ...common,
+  isolate: false,
+  testTimeout: byForm({ quick: 120_000, gate: 300_000, long: 3_600_000 }),
+};
+
+const withProcesses = {
+  ...common,
+  globalSetup: ['test/built.ts'],
+  // Ends what a test started and left behind.
+  setupFiles: [...common.setupFiles, 'test/processes/each-test.ts'],
+};
+
+/** The tests of a file share one cluster, so what one of them restarts must outlive it. */
+const onKubernetes = {
+  ...common,
+  globalSetup: ['test/built.ts', 'test/kubernetes/clusters.ts'],
+};
+
+/** Java programs in tests are short-lived: their optimising compiler costs more than it saves. */
+const env = { PEER_QUICK_START: 'yes' };
 
 export default defineConfig({
   test: {
+    experimental: common.experimental,
     sequence: { sequencer: LongestFirst },
     // The main process has little to do, so no core is left to it alone.
     maxWorkers: '100%',
+    coverage: {
+      provider: 'v8',
+      include: [`{${components}}/**/*.ts`],
+      exclude: ['**/*.test.ts', '**/fixtures/**'],
+      reporter: ['json-summary', 'lcovonly'],
+    },
     projects: [
       {
-        // Properties of many runs take a second, and ten on a machine that others use too.
         test: {
-          ...common,
+          ...inProcess,
           name: 'unit',
-          include: [`${components}/**/*.test.ts`],
-          testTimeout: 60_000,
+          include: [`{${components},tools,bench}/**/*.test.ts`],
+          exclude: [...common.exclude, plantedDefects],
         },
       },
       {
         test: {
-          ...common,
+          ...inProcess,
           name: 'architecture',
-          include: ['test/*.test.ts', 'test/contract/**/*.test.ts', 'test/wire/**/*.test.ts'],
-          testTimeout: 30_000,
+          include: ['test/*.test.ts', 'test/{contract,wire}/**/*.test.ts'],
         },
       },
       {
         test: {
-          ...common,
-          name: 'integration',
-          setupFiles,
-          include: ['test/integration/**/*.test.ts'],
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-        },
-      },
-      {
-        test: {
-          ...common,
+          ...inProcess,
           name: 'simulation',
-          include: ['simulation/**/*.test.ts'],
-          testTimeout: 120_000,
+          include: ['simulation/**/*.test.ts', ...(form === 'quick' ? [] : [plantedDefects])],
         },
       },
       {
         test: {
-          ...common,
+          ...withProcesses,
+          name: 'integration',
+          include: ['test/integration/**/*.test.ts'],
+          testTimeout: 120_000,
+          hookTimeout: 120_000,
+        },
+      },
+      {
+        test: {
+          ...withProcesses,
           name: 'java',
-          setupFiles,
+          env,
           include: ['test/{java,clients,grpc-clients,chaos}/**/*.test.ts'],
-          // The feature tests of the gRPC clients mostly wait for timers.
+          // These tests mostly wait for timers. The long forms measure outages, so they run alone.
           maxConcurrency: 100,
-          fileParallelism: false,
+          maxWorkers: byForm({ quick: 3, gate: 3, long: 1 }),
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },
@@ -84,9 +107,8 @@ export default defineConfig({
       {
         // Installs packages, and takes the ports that the README names.
         test: {
-          ...common,
+          ...withProcesses,
           name: 'packages',
-          setupFiles,
           include: ['test/packages/**/*.test.ts'],
           fileParallelism: false,
           testTimeout: 120_000,
@@ -94,12 +116,10 @@ export default defineConfig({
         },
       },
       {
-        // A real API server for each file: two at once is what two cores and 2 GiB carry.
         test: {
-          ...common,
+          ...onKubernetes,
           name: 'kubernetes-api',
           include: ['test/kubernetes/{with-api-server,campaigns}/**/*.test.ts'],
-          globalSetup: 'test/kubernetes/clusters.ts',
           maxWorkers: 2,
           testTimeout: 120_000,
           hookTimeout: 120_000,
@@ -107,10 +127,10 @@ export default defineConfig({
       },
       {
         test: {
-          ...common,
+          ...onKubernetes,
           name: 'kubernetes-nodes',
+          env,
           include: ['test/kubernetes/with-nodes/**/*.test.ts'],
-          globalSetup: 'test/kubernetes/clusters.ts',
           fileParallelism: false,
           testTimeout: 300_000,
           hookTimeout: 300_000,

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { brokerRequests } from '../protocol/mod.ts';
+import { brokerRequests, responseCodes } from '../protocol/mod.ts';
 import { BROKER_AT, sendHeader, withBroker } from '../test/fakes/broker-world.ts';
 import { oddRequests } from '../test/fakes/odd-requests.ts';
 
@@ -24,7 +24,7 @@ test('any request is answered or refused, and none stops the broker', async () =
           }
           // A pull may wait as long as it requests.
           const answer = await client.call(BROKER_AT, request, { timeoutMs: 3_000_000_000 });
-          expect(answer.code).toBeGreaterThanOrEqual(0);
+          expect(Object.values(responseCodes)).toContain(answer.code);
         }
       });
     }),

@@ -10,7 +10,7 @@ import {
   topicList,
   topicRouteData,
 } from '../protocol/bodies/mod.ts';
-import { brokerRequests, nameServerRequests } from '../protocol/mod.ts';
+import { brokerRequests, nameServerRequests, responseCodes } from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
@@ -439,7 +439,7 @@ test('whatever is asked is answered or refused, and does not take the name serve
     fc.asyncProperty(requests, async (asked) => {
       await world(1, [], async ({ client, at }) => {
         for (const request of asked) {
-          expect((await client.call(at, request)).code).toBeGreaterThanOrEqual(0);
+          expect(Object.values(responseCodes)).toContain((await client.call(at, request)).code);
         }
       });
     }),

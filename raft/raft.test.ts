@@ -20,19 +20,24 @@ function live(seed: number, defect?: Defect): RaftGroup {
   return group;
 }
 
-test.each(slices(300, 1000))('groups keep the promises of Raft, seeds %s', (_, all) => {
-  const seen = new Map<string, number>();
-  for (const seed of all) {
-    try {
-      for (const [what, count] of live(seed).seen) seen.set(what, (seen.get(what) ?? 0) + count);
-    } catch (error) {
-      throw new Error(`Seed ${seed} (${replay(seed)})`, { cause: error });
+test.each(slices({ quick: 300, gate: 300, long: 20_000 }, 1000))(
+  'groups keep the promises of Raft, seeds %s',
+  (_, all) => {
+    const seen = new Map<string, number>();
+    for (const seed of all) {
+      try {
+        for (const [what, count] of live(seed).seen) seen.set(what, (seen.get(what) ?? 0) + count);
+      } catch (error) {
+        throw new Error(`Seed ${seed} (${replay(seed)})`, { cause: error });
+      }
     }
-  }
-  const wanted = ['elected', 'proposed', 'crashed', 'compacted', 'installed', 'handed over'];
-  const missing = [...wanted, 'changed', 'read', 'lost its disk'].filter((what) => !seen.has(what));
-  expect(missing).toEqual([]);
-});
+    const wanted = ['elected', 'proposed', 'crashed', 'compacted', 'installed', 'handed over'];
+    const missing = [...wanted, 'changed', 'read', 'lost its disk'].filter(
+      (what) => !seen.has(what),
+    );
+    expect(missing).toEqual([]);
+  },
+);
 
 test.each<[Defect, RegExp]>([
   ['forgets its vote', /both lead|applies/],

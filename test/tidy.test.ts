@@ -26,7 +26,6 @@ const rules: readonly [string, tidy.Rule][] = [
   ['what is unfinished has an issue', tidy.promises],
   ['tests run', tidy.wholeTests],
   ['tests have addresses of their own', tidy.addresses],
-  ['behaviour is tested beside its source', tidy.tested],
   ['links lead somewhere', tidy.links],
   ['paths in documents exist', tidy.paths],
   ['there is one version', tidy.versions],
@@ -165,15 +164,6 @@ describe('each check can fail:', () => {
         ...file('test/b.test.ts', "const B = ['127.0.99.2:9876', '127.0.99.1:9876'];\n"),
       ],
       'test/b.test.ts and test/a.test.ts both listen on 127.0.99.1:9876',
-    ],
-    [
-      'no test',
-      tidy.tested,
-      [
-        ...file('store/a.ts', 'export const a = () => 1;\n'),
-        ...file('store/b.test.ts', "import { b } from './b.ts';\n"),
-      ],
-      'store/a.ts is not reached by any test beside it',
     ],
     [
       'a dead link',

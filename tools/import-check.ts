@@ -78,7 +78,7 @@ function wrongPart(path: string, resolved: string): string[] {
 function wrongNeighbour(path: string, target: string, resolved: string): string[] {
   const [module = ''] = path.split('/');
   const [other = ''] = resolved.split('/');
-  if (module === 'tools') return [];
+  if (module === 'tools' || path === 'vitest.config.ts') return [];
   if (beside.includes(other)) {
     // Tests may share their equipment, but shipped code must not use it.
     if (path.endsWith('.test.ts') || beside.includes(module)) return [];

@@ -2,7 +2,9 @@ import { expect, test } from 'vitest';
 import { replay, seeds, slices } from '../seeds.ts';
 import { live } from './elected-master.ts';
 
-const SEEDS = 500;
+const SEEDS = { quick: 8, gate: 40, long: 3000 };
+/** So many seeds reach every state. */
+const COVERING_SEEDS = 40;
 /** States that are worth a search: each must be reached, or the search proves little. */
 const interesting = [
   'masters elected',
@@ -32,9 +34,8 @@ test.each(slices(SEEDS, 20))('seeds %s: no elected master lacks a message', asyn
 });
 
 /** Fewer seeds may miss some. */
-const wholeSearch = [seeds(SEEDS).length].filter((count) => count >= SEEDS);
+const wholeSearch = [seeds(SEEDS).length].filter((count) => count >= COVERING_SEEDS);
 
 test.each(wholeSearch)('%i seeds reach every state that matters', () => {
-  console.log(reached);
   expect(interesting.filter((state) => !reached.get(state))).toEqual([]);
 });

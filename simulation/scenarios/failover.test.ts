@@ -106,16 +106,19 @@ async function lostAfter(seed: number, copies: number): Promise<Outcome> {
   };
 }
 
-test.each(slices(10, 5))('seeds %s: a slave has what its master acknowledged', async (_, slice) => {
-  const complaints: string[] = [];
-  for (const seed of slice) {
-    const { acknowledged, broken, lines } = await lostAfter(seed, 2);
-    if (acknowledged === 0) complaints.push(`${replay(seed)}: nothing was acknowledged`);
-    if (broken.length === 0) continue;
-    complaints.push([...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n'));
-  }
-  expect(complaints).toEqual([]);
-});
+test.each(slices({ quick: 1, gate: 4, long: 100 }, 5))(
+  'seeds %s: a slave has what its master acknowledged',
+  async (_, slice) => {
+    const complaints: string[] = [];
+    for (const seed of slice) {
+      const { acknowledged, broken, lines } = await lostAfter(seed, 2);
+      if (acknowledged === 0) complaints.push(`${replay(seed)}: nothing was acknowledged`);
+      if (broken.length === 0) continue;
+      complaints.push([...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n'));
+    }
+    expect(complaints).toEqual([]);
+  },
+);
 
 test('the checker can tell: a master that does not wait loses messages with its disk', async () => {
   const broken: string[] = [];
@@ -125,7 +128,7 @@ test('the checker can tell: a master that does not wait loses messages with its 
   expect(broken).not.toEqual([]);
 });
 
-test.each(slices(10, 10))(
+test.each(slices({ quick: 2, gate: 4, long: 100 }, 10))(
   'seeds %s: a former master comes back as a slave, without what its successor does not have',
   async (_, slice) => {
     const complaints: string[] = [];

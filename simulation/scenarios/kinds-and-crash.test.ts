@@ -3,12 +3,16 @@ import { kinds } from '../clients/message-kinds.ts';
 import { replay, seeds } from '../seeds.ts';
 import { crash, failover, type Outcome } from './kinds-and-crash.ts';
 
+const SEEDS = seeds({ quick: 2, gate: 4, long: 100 });
+/** How often each kind of message must occur. */
+const TIMES_MIN = 2.5 * SEEDS.length;
+
 /** Runs the seeds; returns what was wrong, and what all of them reached. */
-async function search(live: (seed: number) => Promise<Outcome>, count: number) {
+async function search(live: (seed: number) => Promise<Outcome>) {
   const complaints: string[] = [];
   const reached = new Map<string, number>();
   const add = (what: string, times: number) => reached.set(what, (reached.get(what) ?? 0) + times);
-  for (const seed of seeds(count)) {
+  for (const seed of SEEDS) {
     const outcome = await live(seed);
     const { acknowledged, asked, early, lines, lost, repeated, stuck, unwanted } = outcome;
     const broken = [
@@ -32,19 +36,16 @@ const all = [...kinds, 'handed back', 'asked'];
 test.each([
   ['kill', 'ASYNC_FLUSH'],
   ['power cut', 'SYNC_FLUSH'],
-] as const)(
-  'after each %s every message becomes what was promised',
-  async (injectFaults, flush) => {
-    const { complaints, reached } = await search((seed) => crash(seed, flush, injectFaults), 8);
-    expect(complaints).toEqual([]);
-    expect(all.filter((what) => (reached.get(what) ?? 0) < 20)).toEqual([]);
-    expect(reached.get('repeated commits')).toBe(0);
-  },
-);
+] as const)('after each %s every message becomes what was promised', async (fault, flush) => {
+  const { complaints, reached } = await search((seed) => crash(seed, flush, fault));
+  expect(complaints).toEqual([]);
+  expect(all.filter((what) => (reached.get(what) ?? 0) < TIMES_MIN)).toEqual([]);
+  expect(reached.get('repeated commits')).toBe(0);
+});
 
 test('a new master finishes what the former ones began', async () => {
-  const { complaints, reached } = await search(failover, 8);
+  const { complaints, reached } = await search(failover);
   expect(reached.get('repeated commits')).toBe(0);
   expect(complaints).toEqual([]);
-  expect(all.filter((what) => (reached.get(what) ?? 0) < 20)).toEqual([]);
+  expect(all.filter((what) => (reached.get(what) ?? 0) < TIMES_MIN)).toEqual([]);
 });

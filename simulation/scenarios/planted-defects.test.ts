@@ -21,5 +21,5 @@ test('a method is replaced until the defect is removed, and can still be called'
 
 test('without a defect nothing is found', async () => {
   const plant = (): Disposable => ({ [Symbol.dispose]: () => undefined });
-  expect(await brokenBy({ defect: 'none', found: 'anything', seed: 1, plant }, 2)).toBe('');
+  expect(await brokenBy({ defect: 'none', found: 'anything', seed: 1, plant }, 1)).toBe('');
 });

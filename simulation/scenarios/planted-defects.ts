@@ -2,33 +2,36 @@
  * Defects planted in a broker group, to show that each of its rules can fail: a search that could not
  * find them would prove nothing.
  */
+import { firstSeed, isLong } from '../../test/form.ts';
 import { live } from './elected-master.ts';
 
 export interface Defect {
   readonly defect: string;
   /** What the simulation says of it. */
   readonly found: string;
-  /** The first one that found it. */
+  /** A seed that finds it. The gate begins there; the long form searches from its own seed. */
   readonly seed: number;
   /** Returns what removes the defect. */
   readonly plant: () => Disposable;
 }
 
-/** How many seeds to try from the one on that found the defect first. */
-const ATTEMPTS = 30;
-/** Changes elsewhere may move a defect to a later seed, and machines differ. */
-export const SEARCH_MS_MAX = 300_000;
+/** Changes elsewhere may move a defect to a later seed. */
+const ATTEMPTS = isLong ? 1000 : 30;
+export const SEARCH_MS_MAX = ATTEMPTS * 10_000;
 
-/** What the simulation says is broken, up to the defect; all of it if it does not find the defect. */
+/** The broken rules of all seeds up to the one that finds the defect. */
 export async function brokenBy(
-  { found, plant, seed: first }: Defect,
+  { defect, found, plant, seed: known }: Defect,
   attempts = ATTEMPTS,
 ): Promise<string> {
   using _ = plant();
+  const first = isLong ? firstSeed : known;
   const broken: string[] = [];
   for (let seed = first; seed < first + attempts; seed++) {
     broken.push(...(await live(seed)).broken);
-    if (broken.some((sentence) => sentence.includes(found))) break;
+    if (!broken.some((sentence) => sentence.includes(found))) continue;
+    if (seed !== known) console.log(`Seed ${seed} finds: ${defect}`);
+    break;
   }
   return broken.join('\n');
 }

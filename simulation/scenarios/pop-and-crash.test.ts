@@ -60,10 +60,10 @@ test.each([
   ['power cuts', crashes('power cut', 'SYNC_FLUSH')],
   ['full disks', crashes('full disk', 'ASYNC_FLUSH')],
   ['failovers', failovers],
-])('the promises of POP hold through %s', { timeout: 600_000 }, async (_, live) => {
+])('the promises of POP hold through %s', async (_, live) => {
   const complaints: string[] = [];
   let retries = 0;
-  for (const seed of seeds(4)) {
+  for (const seed of seeds({ quick: 1, gate: 2, long: 50 })) {
     const consumers = new PopConsumers();
     const simulation = await live(seed, consumers);
     const count = consumers.sent.length + 100;

@@ -4,16 +4,18 @@ import { replay, seeds, slices } from '../seeds.ts';
 import { live } from './elected-master.ts';
 import { repeatsAndCrash } from './repeats-and-crash.ts';
 
+const SEEDS = seeds({ quick: 4, gate: 12, long: 300 });
+
 test.each([
   ['kill', 'ASYNC_FLUSH'],
   ['power cut', 'SYNC_FLUSH'],
 ] as const)(
   'after each %s, a message that was sent again and again is there once',
-  async (injectFaults, flush) => {
+  async (fault, flush) => {
     const complaints: string[] = [];
     let repeats = 0;
-    for (const seed of seeds(25)) {
-      const outcome = await repeatsAndCrash(seed, flush, injectFaults);
+    for (const seed of SEEDS) {
+      const outcome = await repeatsAndCrash(seed, flush, fault);
       repeats += outcome.repeats;
       expect(outcome.acknowledged, replay(seed)).toBeGreaterThan(0);
       if (outcome.broken.length === 0) continue;
@@ -21,7 +23,7 @@ test.each([
       complaints.push([...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n'));
     }
     expect(complaints).toEqual([]);
-    expect(repeats).toBeGreaterThan(seeds(25).length);
+    expect(repeats).toBeGreaterThan(SEEDS.length);
   },
 );
 
@@ -34,7 +36,7 @@ test('the checker can tell: where nobody asks for once, messages are there sever
   expect(broken.join('\n')).toMatch(/acknowledged, is there \d times/);
 });
 
-test.each(slices(30, 10))(
+test.each(slices({ quick: 2, gate: 10, long: 300 }, 10))(
   'seeds %s: whichever master takes a message that is sent again, it is there once',
   async (_, slice) => {
     const complaints: string[] = [];

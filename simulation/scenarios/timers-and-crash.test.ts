@@ -2,16 +2,18 @@ import { expect, test } from 'vitest';
 import { replay, seeds } from '../seeds.ts';
 import { timersAndCrash } from './timers-and-crash.ts';
 
+const SEEDS = seeds({ quick: 2, gate: 6, long: 100 });
+
 test.each([
   ['kill', 'ASYNC_FLUSH'],
   ['power cut', 'SYNC_FLUSH'],
 ] as const)(
   'after each %s every timed message is delivered, none early and none that was taken back',
-  async (injectFaults, flush) => {
+  async (fault, flush) => {
     const complaints: string[] = [];
     const sum = { acknowledged: 0, recalled: 0 };
-    for (const seed of seeds(6)) {
-      const outcome = await timersAndCrash(seed, flush, injectFaults);
+    for (const seed of SEEDS) {
+      const outcome = await timersAndCrash(seed, flush, fault);
       const broken = [
         ...outcome.lost.map((body) => `lost: ${body}`),
         ...outcome.early.map((body) => `early: ${body}`),
@@ -26,7 +28,7 @@ test.each([
       sum.recalled += outcome.recalled;
     }
     expect(complaints).toEqual([]);
-    expect(sum.acknowledged).toBeGreaterThan(200);
-    expect(sum.recalled).toBeGreaterThan(10);
+    expect(sum.acknowledged).toBeGreaterThan(34 * SEEDS.length);
+    expect(sum.recalled).toBeGreaterThan((5 * SEEDS.length) / 3);
   },
 );

@@ -3,7 +3,7 @@
  * acknowledged is lost or out of order. `npm run chaos` strikes with every fault again and again.
  */
 import { afterAll, expect, test } from 'vitest';
-import { isLong } from '../kubernetes/campaigns/length.ts';
+import { isLong } from '../form.ts';
 import { play, type Result, table } from './campaign.ts';
 import { type Fault, faults, losing } from './faults.ts';
 import { Namespaces } from './network.ts';

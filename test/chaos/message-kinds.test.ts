@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { MessageKinds, OUTCOME_MS, SHORT_WAITS } from '../../simulation/clients/message-kinds.ts';
-import { isLong } from '../kubernetes/campaigns/length.ts';
+import { isLong } from '../form.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { BROKER_PORT, Cluster, HOSTS } from './cluster.ts';
@@ -63,7 +63,7 @@ test(
   'the masters of a group of three',
   async () => {
     using folder = new Scratch();
-    using network = loopback(HOSTS);
+    using network = loopback(HOSTS, '127.77.10');
     const place = { network, folder: folder.path, disks: new Map<string, string>() };
     await using cluster = new Cluster({ ...place, settings: options });
     await cluster.heal();

@@ -16,10 +16,13 @@ export interface Network extends Disposable {
   find(name: string): Host;
 }
 
-/** All on this machine's loopback interface, which needs no rights and has no faults. */
-export function loopback(names: readonly string[]): Network {
+/**
+ * All on this machine's loopback interface, which needs no rights and has no faults. Tests that
+ * run at the same time need different subnets.
+ */
+export function loopback(names: readonly string[], subnet = '127.77.9'): Network {
   return {
-    find: (name) => ({ name, address: `127.77.9.${names.indexOf(name) + 1}` }),
+    find: (name) => ({ name, address: `${subnet}.${names.indexOf(name) + 1}` }),
     [Symbol.dispose]: () => undefined,
   };
 }

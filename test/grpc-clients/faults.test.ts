@@ -1,13 +1,14 @@
 /**
  * Servers fail while unmodified clients send and receive: no acknowledged message may be lost, and
- * message groups keep their order. GANTRY_CAMPAIGN=long repeats each fault in more languages.
+ * message groups keep their order. GANTRY_FORM=long repeats each fault in more languages.
  */
 import { expect, test, vi } from 'vitest';
+import { isLong } from '../form.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Cluster, ENDPOINT } from './cluster.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
 import { findOvertaken, Ledger } from './ledger.ts';
-import { isLong, PATIENCE, Topic } from './topic.ts';
+import { PATIENCE, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
 const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;

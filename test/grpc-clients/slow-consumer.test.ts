@@ -1,17 +1,18 @@
 /**
  * A Java consumer holds many messages without acknowledging them: 100,000 with
- * GANTRY_CAMPAIGN=long. None may be lost. The memory of proxy and broker is printed.
+ * GANTRY_FORM=long. None may be lost. The memory of proxy and broker is printed.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { Producer } from '../../client/mod.ts';
+import { isLong } from '../form.ts';
 import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { Driver } from './driver.ts';
-import { isLong, Topic } from './topic.ts';
+import { Topic } from './topic.ts';
 
 const SERVERS = { nameServer: '127.0.42.21:9876', broker: '127.0.42.22:10911' };
 const PROXY = '127.0.42.23:8081';

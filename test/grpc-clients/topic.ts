@@ -1,6 +1,7 @@
 /** A new topic, a consumer group of the same name, and the clients that one driver has for them. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { vi } from 'vitest';
+import { isLong } from '../form.ts';
 import { createTopic, pull } from '../java/pending.ts';
 import { Wire } from '../processes/wire.ts';
 import type { Delivery, Driver } from './driver.ts';
@@ -9,7 +10,6 @@ const GET_ROUTE = 105;
 const UPDATE_GROUP = 200;
 /** The shortest invisible time that a proxy accepts by default. */
 export const INVISIBLE_SECONDS = 10;
-export const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
 export const PATIENCE = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
 
 export interface TopicPlan {

@@ -9,7 +9,7 @@ import {
   type TopicConfigAndQueueMapping,
   topicConfigAndQueueMapping,
 } from '../../protocol/bodies/mod.ts';
-import { isLong } from '../kubernetes/campaigns/length.ts';
+import { isLong } from '../form.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';

@@ -15,4 +15,3 @@ export {
   verbs,
   wholeTests,
 } from './sources.ts';
-export { tested } from './tested.ts';

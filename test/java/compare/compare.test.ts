@@ -1,11 +1,12 @@
 /**
  * Sends the same requests to the Java servers and to ours, whose answers must be the same. The run
- * is short by default. GANTRY_COMPARE=long makes it long, and GANTRY_COMPARE_SEED=n selects another
+ * is short by default. GANTRY_FORM=long makes it long, and GANTRY_COMPARE_SEED=n selects another
  * seed.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
 import { brokerRequestStates } from '../../../tools/served-requests.ts';
+import { firstSeed, isLong } from '../../form.ts';
 import { compareSequences } from './compare.ts';
 import { knownDifferences } from './known-differences.ts';
 import { sequencesOf } from './sequences.ts';
@@ -15,8 +16,7 @@ import type { Server } from './steps.ts';
 /** RocketMQ does not know this request. */
 const OURS = 'HAND_OVER';
 
-const isLong = process.env['GANTRY_COMPARE'] === 'long';
-const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? 1);
+const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? firstSeed);
 /** Minimum number of requests to compare. */
 const wanted: Readonly<Record<Server, number>> = isLong
   ? { broker: 85_000, nameserver: 20_000 }

@@ -43,7 +43,7 @@ export async function startSides(): Promise<RunningSides> {
   await using started = new AsyncDisposableStack();
   const scratch = started.use(new Scratch());
   const java = sideOf('java', '127.0.25');
-  const gantry = sideOf('gantry', '127.0.26');
+  const gantry = sideOf('gantry', '127.0.28');
   const folder = `${scratch.path}/java`;
   const ours = `${scratch.path}/gantry`;
   const starts: readonly Promise<Running | BrokerProcess>[] = [

@@ -4,11 +4,12 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isLong } from '../../form.ts';
 import { isMutation, type ProxiedRequest } from '../faults.ts';
 import { clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
-import { isLong, sample } from './length.ts';
+import { sample } from './length.ts';
 import { converged, type Operation, operations, type Place } from './operations.ts';
 import { snapshot } from './snapshot.ts';
 

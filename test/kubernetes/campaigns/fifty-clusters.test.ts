@@ -4,10 +4,10 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { isLong } from '../../form.ts';
 import { type ClusterOptions, clusterManifest } from '../manifests.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
-import { isLong } from './length.ts';
 import { converged, isConverged } from './operations.ts';
 
 const CLUSTERS = isLong ? 50 : 5;

@@ -10,11 +10,12 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isLong } from '../../form.ts';
 import { KubeApiError, type KubeObject } from '../kube-api.ts';
 import { until } from '../until.ts';
 import { type Plural, World } from '../world.ts';
 import { type Lane, lanes, lanesAlone } from './lanes.ts';
-import { isLong, POLL_MS, sample } from './length.ts';
+import { POLL_MS, sample } from './length.ts';
 import { type Mutation, mutationsOf } from './mutations.ts';
 import { converged } from './operations.ts';
 import { NOBODY } from './samples.ts';
@@ -315,21 +316,20 @@ describe.each(lanesAlone)('$plural with no other beside it', (lane) => {
 });
 
 describe('all kinds', () => {
-  test('most of what is allowed converges, and nothing is only refused', () => {
-    for (const [plural, all] of endings) {
-      console.log(plural, Object.fromEntries(all));
-      const [ready, refused] = [all.get('ready') ?? 0, all.get('refused') ?? 0];
-      const wrong = all.get('wrong, refused') ?? 0;
-      const valid = [...all.values()].reduce((sum, one) => sum + one, 0) - wrong;
-      console.log(
-        `${plural}: ${valid} values that the schema allows, ${refused} refused by rules, ${ready} converge`,
-      );
-      // With only a few values, all of them may be refused or never converge.
-      expect((valid - refused) / valid, plural).toBeGreaterThanOrEqual(
-        isLong ? TAKEN_SHARE_MIN : 0,
-      );
-      expect(ready / valid, plural).toBeGreaterThanOrEqual(isLong ? READY_SHARE_MIN : 0);
-    }
-    expect(endings.size).toBe(new Set(lanes.map(({ plural }) => plural)).size);
+  test('each kind was tried', () => {
+    expect(new Set(endings.keys())).toEqual(new Set(lanes.map(({ plural }) => plural)));
+  });
+
+  // The short form tries too few values for a share to mean anything.
+  const kinds = isLong ? [...new Set(lanes.map(({ plural }) => plural))] : [];
+
+  test.each(kinds)('%s: most of what the schema allows is accepted and converges', (plural) => {
+    const all = endings.get(plural) ?? new Map<string, number>();
+    console.log(plural, Object.fromEntries(all));
+    const [ready, refused] = [all.get('ready') ?? 0, all.get('refused') ?? 0];
+    const wrong = all.get('wrong, refused') ?? 0;
+    const valid = [...all.values()].reduce((sum, one) => sum + one, 0) - wrong;
+    expect((valid - refused) / valid).toBeGreaterThanOrEqual(TAKEN_SHARE_MIN);
+    expect(ready / valid).toBeGreaterThanOrEqual(READY_SHARE_MIN);
   });
 });

@@ -3,8 +3,9 @@
  * the objects it needs. The fields of large kinds are divided among several lanes that run in
  * parallel.
  */
+
+import { isLong } from '../../form.ts';
 import type { Plural } from '../world.ts';
-import { isLong } from './length.ts';
 
 export interface Lane {
   readonly plural: Plural;

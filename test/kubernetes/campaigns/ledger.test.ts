@@ -3,10 +3,10 @@
  * is unavailable.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { isLong } from '../../form.ts';
 import type { LedgerReport } from '../ledger.ts';
 import { clusterManifest } from '../manifests.ts';
 import { World } from '../world.ts';
-import { isLong } from './length.ts';
 import { converged } from './operations.ts';
 
 const ROLLS = isLong ? 20 : 1;

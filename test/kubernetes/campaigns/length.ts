@@ -1,6 +1,5 @@
 /** How much a campaign tries: a sample in the normal tests, everything with `make campaign`. */
-
-export const isLong = process.env['GANTRY_CAMPAIGN'] === 'long';
+import { isLong } from '../../form.ts';
 
 /** Many lanes that ask ten times a second leave no processor to the work that they wait for. */
 export const POLL_MS = isLong ? 400 : 100;

@@ -1,6 +1,6 @@
 /** After an upgrade of the operator its clusters get the new version one after another. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isLong } from '../campaigns/length.ts';
+import { isLong } from '../../form.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';

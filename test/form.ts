@@ -1,0 +1,29 @@
+/**
+ * The same tests run in three forms, chosen by GANTRY_FORM:
+ *
+ * - `quick`, the default, is for work on the code: `make test`.
+ * - `gate` is what a change must pass: `make check`.
+ * - `long` searches for hours, with other seeds in each run: `make test-long`.
+ */
+const forms = ['quick', 'gate', 'long'] as const;
+
+export type Form = (typeof forms)[number];
+
+/** One value for each form. */
+export type ByForm<T> = Readonly<Record<Form, T>>;
+
+export function formOf(env: NodeJS.ProcessEnv): Form {
+  if (env['GANTRY_CAMPAIGN'] === 'long' || env['GANTRY_COMPARE'] === 'long') return 'long';
+  const wanted = env['GANTRY_FORM'] ?? 'quick';
+  const found = forms.find((one) => one === wanted);
+  if (found !== undefined) return found;
+  throw new Error(`Cannot run the tests: GANTRY_FORM is "${wanted}", not ${forms.join(', ')}`);
+}
+
+export const form: Form = formOf(process.env);
+export const isLong: boolean = form === 'long';
+
+export const byForm = <T>(values: ByForm<T>): T => values[form];
+
+/** The seed of properties, and the first seed of simulations. `SEED=n` chooses another. */
+export const firstSeed: number = Number(process.env['SEED'] ?? 1);

@@ -7,6 +7,7 @@ import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { RECORD } from '../protocol/mod.ts';
 import { StoreError } from '../store/mod.ts';
+import { form } from '../test/form.ts';
 import { filledStore, findingsOf, type StoreFiles } from '../test/stores/damaged-broker.ts';
 
 const damages = {
@@ -77,11 +78,16 @@ test('there is a file for each row', () => {
   expect(names.filter((row) => findPath(killed, row) === undefined)).toEqual([]);
 });
 
-describe.each([
+const stores = [
   ['stopped', stopped],
   ['killed', killed],
-])('after the broker was %s, damage to', (_how, files) => {
-  const present = rows.filter(([row]) => findPath(files, row as string) !== undefined);
+] as const;
+/** The quick form tries a sample of the rows, on the store that needs recovery. */
+const triedStores = form === 'quick' ? stores.slice(-1) : stores;
+const triedRows = rows.filter((_, index) => form !== 'quick' || index % 3 === 0);
+
+describe.each(triedStores)('after the broker was %s, damage to', (_how, files) => {
+  const present = triedRows.filter(([row]) => findPath(files, row as string) !== undefined);
   test.each(present)('%s', async (row, ...expected) => {
     const path = findPath(files, row as string) as string;
     const outcomes: string[] = [];

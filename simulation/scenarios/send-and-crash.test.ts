@@ -53,10 +53,10 @@ test.each(slices({ quick: 5, gate: 25, long: 500 }, 25))(
 );
 
 test('every kind of trouble is met', async () => {
-  const { happened } = await judge(
-    Array.from({ length: 20 }, (_, index) => index + 1),
-    durable,
-  );
+  const happened = new Set<Trouble>();
+  for (let seed = 1; seed <= 20 && happened.size <= anything.length; seed++) {
+    for (const kind of (await judge([seed], durable)).happened) happened.add(kind);
+  }
   expect(happened).toEqual(new Set(['power cut', ...anything]));
 });
 

@@ -7,6 +7,8 @@ const PEER = fileURLToPath(new URL('../java/peer', import.meta.url));
 
 /** Ten seconds of computing, which take minutes on a busy machine. */
 const BOOT_MS = 240_000;
+/** A broker that is killed before it has stopped leaves another store than the test expects. */
+const BROKER_STOP_MS = 120_000;
 
 interface Surroundings {
   /** The folder for the logs and stores of clients and servers. */
@@ -27,6 +29,7 @@ export function peer(
   return new Running([PEER, ...command], {
     env: { PEER_RUN: folder, ...servers, ...env },
     namespace,
+    ...(command[0] === 'broker' && { stopTimeoutMs: BROKER_STOP_MS }),
     ...(cwd !== undefined && { cwd }),
   });
 }

@@ -15,6 +15,8 @@ export interface RunOptions {
   readonly cwd?: string;
   /** The network namespace to run in; by default that of the test. */
   readonly namespace?: string | undefined;
+  /** How long the process may take to stop before it is killed; by default 30 seconds. */
+  readonly stopTimeoutMs?: number;
 }
 
 export class Running implements AsyncDisposable {
@@ -22,10 +24,13 @@ export class Running implements AsyncDisposable {
   readonly #child: ChildProcess;
   readonly #command: string;
   readonly #watchers = new Set<() => void>();
+  readonly #stopTimeoutMs: number;
   #output = '';
   #exit: Exit | undefined;
 
-  constructor(command: readonly string[], { env = {}, cwd, namespace }: RunOptions = {}) {
+  constructor(command: readonly string[], options: RunOptions = {}) {
+    const { env = {}, cwd, namespace, stopTimeoutMs = 30_000 } = options;
+    this.#stopTimeoutMs = stopTimeoutMs;
     const enter = namespace === undefined ? [] : ['ip', 'netns', 'exec', namespace];
     const [program = '', ...rest] = [...enter, ...command];
     this.#command = command.join(' ');
@@ -113,10 +118,10 @@ export class Running implements AsyncDisposable {
   }
 
   /** Ends the process and waits until it is gone. A process that ignores the signal is killed. */
-  async stop(signal: NodeJS.Signals = 'SIGTERM', patienceMs = 30_000): Promise<Exit> {
+  async stop(signal: NodeJS.Signals = 'SIGTERM', timeoutMs = this.#stopTimeoutMs): Promise<Exit> {
     if (this.#exit) return this.#exit;
     this.#child.kill(signal);
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), patienceMs);
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
     const exit = await this.exited;
     clearTimeout(timer);
     return exit;

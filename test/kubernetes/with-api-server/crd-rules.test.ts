@@ -16,6 +16,7 @@ import {
 } from '../../../manifest/mod.ts';
 import { crds } from '../../../tools/crds.ts';
 import { root } from '../../../tools/tree.ts';
+import { firstSeed } from '../../form.ts';
 import { type ApiServer, startApiServer } from '../api-server.ts';
 import { KubeApiError } from '../kube-api.ts';
 
@@ -233,7 +234,8 @@ function breakingAll<T>(
   const left = new Set(rules.map(({ path }) => path));
   const found: T[] = [];
   for (let looked = 0; looked < LOOKED_THROUGH && left.size > 0; looked += AT_A_TIME) {
-    for (const value of fc.sample(values, AT_A_TIME)) {
+    // With the same seed, each round would get the same values.
+    for (const value of fc.sample(values, { numRuns: AT_A_TIME, seed: firstSeed + looked })) {
       const broken = mistakes(value).filter(({ path }) => left.delete(path));
       if (broken.length > 0) found.push(value);
     }

@@ -37,5 +37,6 @@ test.each(slices(SEEDS, 20))('seeds %s: no elected master lacks a message', asyn
 const wholeSearch = [seeds(SEEDS).length].filter((count) => count >= COVERING_SEEDS);
 
 test.each(wholeSearch)('%i seeds reach every state that matters', () => {
+  console.log(reached);
   expect(interesting.filter((state) => !reached.get(state))).toEqual([]);
 });

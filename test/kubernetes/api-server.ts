@@ -64,7 +64,7 @@ export async function startApiServer(
   }
 }
 
-/** Building Kubernetes takes 8 to 20 minutes; everything else is faster. */
+/** Building Kubernetes from source takes 8 to 20 minutes; everything else is faster. */
 const TIMEOUT_MS = 45 * 60_000;
 
 /** Returns a program's output; throws its error output if it fails. */

@@ -31,7 +31,7 @@ const rows = readFileSync(new URL('../docs/internals/store.md', import.meta.url)
       .map((cell) => cell.trim()),
   ) as string[][];
 
-/** The path of a row's file: `commitlog/` with "first", "middle", "last" or "made ahead". */
+/** The path of a row's file: `commitlog/` with "first", "middle", "last" or "preallocated". */
 function findPath(files: StoreFiles, row: string): string | undefined {
   const [, name = '', which = 'first'] = /^`([^`]+)`(?:, (.+))?$/.exec(row) ?? [];
   const paths = [...files.keys()].filter((path) => path.startsWith(name)).sort();
@@ -41,7 +41,7 @@ function findPath(files: StoreFiles, row: string): string | undefined {
     first: filled[0] ?? paths[0],
     middle: filled[1],
     last: filled.at(-1),
-    'made ahead': paths.find((path) => !hasData(path)),
+    preallocated: paths.find((path) => !hasData(path)),
   }[which];
 }
 

@@ -1,6 +1,7 @@
 /**
  * Starts services in the order that their table demands, and stops them in the reverse order.
- * Services without a required order between them start in the order of the table.
+ * Services without a required order between them start in the order of the table. The broker's
+ * table is in `services.ts`.
  */
 import { assert } from '../runtime/mod.ts';
 

@@ -152,9 +152,9 @@ test(`${FRAMES} broken frames are answered or cut off: nothing throws, nothing s
   const after = memoryUsage();
   expect(server.connections.size).toBe(0);
   expect(server.counts.malformedFrames).toBe(cutOff);
-  expect(cutOff).toBeGreaterThan(10_000);
-  expect(answered).toBeGreaterThan(1000);
+  expect(cutOff).toBeGreaterThan(FRAMES / 10);
+  expect(answered).toBeGreaterThan(FRAMES / 100);
   expect(cutOff + answered + untouched).toBe(FRAMES / FRAMES_A_STREAM);
   // Collectable garbage of the test itself is in here too: what leaked would be far more.
   expect(after.arrayBuffers - before.arrayBuffers).toBeLessThan(32 * 1024 * 1024);
-}, 60_000);
+});

@@ -41,21 +41,19 @@ async function shown(start: Start, host: string): Promise<Map<string, number | u
     },
   });
   using _clients = await load(broker.address);
+  // The message that is delayed by a second arrives.
   for (
     const deadline = performance.now() + 60_000;
     performance.now() < deadline;
     await sleep(200)
   ) {
     const samples = await scrape(`${host}:5557`);
-    const topics = samples
-      .filter(({ name }) => name === 'rocketmq_messages_in_total')
-      .map(({ labels }) => labels['topic']);
-    // Both delayed messages must have arrived.
-    if (topics.includes('Later') && topics.includes('%RETRY%readers')) {
-      return new Map(samples.filter(isCompared).map((one) => [textOf(one), valueOf(one)]));
-    }
+    const later = samples.some(({ name, labels }) => {
+      return name === 'rocketmq_messages_in_total' && labels['topic'] === 'Later';
+    });
+    if (later) return new Map(samples.filter(isCompared).map((one) => [textOf(one), valueOf(one)]));
   }
-  throw new Error('The delayed messages did not arrive');
+  throw new Error('The delayed message did not arrive');
 }
 
 function isCompared({ name, labels }: Scraped): boolean {

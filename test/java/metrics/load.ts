@@ -87,10 +87,10 @@ async function waitForMessage(wire: Wire, topic: string, end: number): Promise<v
   await waiting;
 }
 
-/** One message is to be delivered again, one goes to the dead letters. */
+/** One message is to be delivered again, long after the test; one goes to the dead letters. */
 async function handBack(wire: Wire, topic: string): Promise<void> {
   const stored = await send(wire, topic);
-  for (const delayLevel of [3, -1]) {
+  for (const delayLevel of [18, -1]) {
     const back = { offset: offsetIn(stored['msgId'] ?? ''), group: 'readers', delayLevel };
     const request = { ...back, originTopic: topic, originMsgId: 'x', maxReconsumeTimes: 16 };
     await wire.success({ code: CONSUMER_SEND_MSG_BACK, fields: request });

@@ -5,7 +5,7 @@
 STAMP := node_modules/.current
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-clients install-gitops up down test coverage test-long test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -34,6 +34,7 @@ check: ## the gate: everything a change must pass (needs root)
 	@bash .ci/run
 
 test-long: $(STAMP) install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
+	@test/grpc-clients/install rust
 	@SEED=$(SEED) test/long
 
 install-clients:
@@ -41,15 +42,17 @@ install-clients:
 	@test/clients/install
 	@test/grpc-clients/install
 
-install-gitops:
+install-kubernetes:
 	@test/kubernetes/install
 	@tools/promtool >/dev/null
+
+install-gitops: install-kubernetes
 	@test/gitops/program >/dev/null
 
 test-packages: $(STAMP) ## the README from its first line, and the package where it is installed
 	@npm run test:packages
 
-test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python, Node and Rust
+test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python and Node
 	@npm run test:java
 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (half an hour; SEED=n)
@@ -64,6 +67,7 @@ chaos: $(STAMP) ## a broker group with controllers under every fault (about two 
 test-kubernetes: $(STAMP) install-gitops ## the operator on a real Kubernetes (needs root)
 	@npm run image
 	@npm run test:kubernetes-api
+	@npm run test:gitops
 	@npm run test:kubernetes-nodes
 
 campaign: $(STAMP) ## the operator killed at every call, every field changed (one to two hours)
@@ -77,7 +81,7 @@ bench: $(STAMP) ## the figures beside the Java broker (about 40 minutes; ARGS='-
 
 bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about two minutes
 	@test/java/install
-	@npm run bench -- --size smoke
+	@PEER_QUICK_START=yes npm run bench -- --size smoke
 
 image: $(STAMP) ## dist/image.tar, the image of all roles, without registry or container engine
 	@npm run image

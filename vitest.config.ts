@@ -120,7 +120,17 @@ export default defineConfig({
           ...onKubernetes,
           name: 'kubernetes-api',
           include: ['test/kubernetes/{with-api-server,campaigns}/**/*.test.ts'],
-          maxWorkers: 2,
+          maxWorkers: byForm({ quick: 3, gate: 3, long: 2 }),
+          testTimeout: 120_000,
+          hookTimeout: 120_000,
+        },
+      },
+      {
+        // The libraries of Argo CD, Flux and OLM compile for seven minutes, too long for the gate.
+        test: {
+          ...onKubernetes,
+          name: 'gitops',
+          include: ['test/gitops/**/*.test.ts'],
           testTimeout: 120_000,
           hookTimeout: 120_000,
         },

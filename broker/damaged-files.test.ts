@@ -10,12 +10,14 @@ import { StoreError } from '../store/mod.ts';
 import { form } from '../test/form.ts';
 import { filledStore, findingsOf, type StoreFiles } from '../test/stores/damaged-broker.ts';
 
+const GARBAGE = Buffer.from(Array.from({ length: 2048 }, (_, at) => (at * 7919) >> 3));
+
 const damages = {
   missing: () => undefined,
   empty: () => Buffer.alloc(0),
   cut: (bytes: Buffer) => bytes.subarray(0, bytes.length >> 1),
   zeroed: (bytes: Buffer) => Buffer.alloc(bytes.length),
-  garbage: (bytes: Buffer) => Buffer.from(bytes.map((_, at) => (at * 7919) >> 3)),
+  garbage: (bytes: Buffer) => Buffer.alloc(bytes.length, GARBAGE),
 } satisfies Record<string, (bytes: Buffer) => Buffer | undefined>;
 type Damage = keyof typeof damages;
 
@@ -35,7 +37,10 @@ const rows = readFileSync(new URL('../docs/internals/store.md', import.meta.url)
 function findPath(files: StoreFiles, row: string): string | undefined {
   const [, name = '', which = 'first'] = /^`([^`]+)`(?:, (.+))?$/.exec(row) ?? [];
   const paths = [...files.keys()].filter((path) => path.startsWith(name)).sort();
-  const hasData = (path: string): boolean => files.get(path)?.some((byte) => byte !== 0) === true;
+  const hasData = (path: string): boolean => {
+    const bytes = files.get(path) as Buffer;
+    return !bytes.equals(damages.zeroed(bytes));
+  };
   const filled = paths.filter(hasData);
   return {
     first: filled[0] ?? paths[0],

@@ -13,7 +13,9 @@ const LONGEST: readonly string[] = [
   'test/kubernetes/campaigns/crash-points.test.ts',
   'test/kubernetes/campaigns/generated-specs.test.ts',
   'test/kubernetes/with-api-server/replicated-group.test.ts',
-  'test/kubernetes/with-api-server/gitops.test.ts',
+  'test/kubernetes/with-api-server/kubectl-plugin.test.ts',
+  'test/kubernetes/with-api-server/brokerset-pending.test.ts',
+  'test/kubernetes/with-api-server/crd-age.test.ts',
 ];
 
 export class LongestFirst extends BaseSequencer {

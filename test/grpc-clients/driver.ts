@@ -5,6 +5,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { homedir } from 'node:os';
 import { createInterface } from 'node:readline';
+import { isLong } from '../form.ts';
 import { endLater } from '../processes/leftovers.ts';
 
 const CACHE = `${process.env['GANTRY_PEER_CACHE'] ?? `${homedir()}/.cache/gantry-peer`}/grpc`;
@@ -27,7 +28,10 @@ const programs = {
 } as const;
 
 export type Language = keyof typeof programs;
-export const LANGUAGES = Object.keys(programs) as Language[];
+/** Compiling the library for Rust takes five minutes, so only the long form uses it. */
+export const LANGUAGES = (Object.keys(programs) as Language[]).filter(
+  (language) => isLong || language !== 'rust',
+);
 
 /** A message as the library has shown it to the application. */
 export interface Delivery {
@@ -51,8 +55,8 @@ export class Driver implements AsyncDisposable {
   #log = '';
   #hasEnded = false;
 
-  /** The library writes its logs below `folder`. */
-  constructor(language: Language, endpoints: string, folder: string) {
+  /** The library writes its logs below `folder`. Three seconds are the default of each library. */
+  constructor(language: Language, endpoints: string, folder: string, timeoutSeconds = 3) {
     this.language = language;
     const [program, ...rest] = programs[language];
     const env = {
@@ -61,7 +65,10 @@ export class Driver implements AsyncDisposable {
       'user.home': folder,
       PYTHONPATH: `${CACHE}/python`,
     };
-    this.#child = spawn(program, [...rest, endpoints], { env, cwd: folder });
+    this.#child = spawn(program, [...rest, endpoints, String(timeoutSeconds)], {
+      env,
+      cwd: folder,
+    });
     const forget = endLater(() => this.#child.kill('SIGKILL'));
     const { stdin, stdout, stderr } = this.#child;
     this.#child.on('error', (error) =>

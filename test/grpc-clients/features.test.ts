@@ -26,8 +26,8 @@ const lacking: Partial<Record<`${Language}: ${keyof typeof features}`, string>> 
   'rust: push order dead letters': 'the crate has no push consumer',
 };
 
-/** The libraries give a call three seconds, which a busy machine can exceed. */
-const retry = { count: 2, condition: /deadline|timeout expired/i };
+/** By default the libraries give a call three seconds, which a busy machine can exceed. */
+const CALL_TIMEOUT_SECONDS = 30;
 
 const open = new AsyncDisposableStack();
 const folder = open.use(new Scratch()).path;
@@ -56,7 +56,7 @@ beforeAll(async () => {
     );
   }
   for (const language of LANGUAGES) {
-    drivers.set(language, open.use(new Driver(language, PROXY, folder)));
+    drivers.set(language, open.use(new Driver(language, PROXY, folder, CALL_TIMEOUT_SECONDS)));
   }
 });
 
@@ -66,7 +66,7 @@ for (const [name, feature] of Object.entries<Feature>(features)) {
   for (const language of LANGUAGES) {
     if (`${language}: ${name}` in lacking) continue;
     // oxlint-disable-next-line vitest/expect-expect -- the assertions are in features.ts
-    test.concurrent(`${language}: ${name}`, { retry }, () => runFeature(language, feature));
+    test.concurrent(`${language}: ${name}`, () => runFeature(language, feature));
   }
 }
 

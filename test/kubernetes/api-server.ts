@@ -35,10 +35,11 @@ function uniqueName(): string {
   return `t${process.pid}-${started}`;
 }
 
+/** If a Kubernetes of this name is up already, it is used as it is. */
 export async function startApiServer(
   options: readonly string[] = ['--api-only'],
+  name = uniqueName(),
 ): Promise<ApiServer> {
-  const name = uniqueName();
   const close = async (): Promise<void> => {
     api?.[Symbol.dispose]();
     await run(CLUSTER, ['down', '--name', name]);

@@ -1,25 +1,25 @@
 /** Counts the pods that stay ready during a change, to check that it affects one at a time. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { KubeObject } from './kube-api.ts';
+import type { KubeApi, KubeObject } from './kube-api.ts';
+import { Watched } from './kubelet/watched.ts';
 
-const PERIOD_MS = 50;
-
-/** Polls the pods until the returned function is called, which gives the fewest ready pods. */
-export function fewestReady(list: () => Promise<readonly KubeObject[]>): () => Promise<number> {
+/**
+ * Watches the pods whose names contain `namePart` until the returned function is called, which
+ * gives the fewest of them that were ready at one time.
+ */
+export async function fewestReady(
+  api: KubeApi,
+  namePart = '',
+  namespace = 'default',
+): Promise<() => number> {
   let fewest = Number.POSITIVE_INFINITY;
-  let isOver = false;
-  const watch = async (): Promise<void> => {
-    while (!isOver) {
-      fewest = Math.min(fewest, (await list()).filter(isReady).length);
-      await sleep(PERIOD_MS);
-    }
-  };
-  const watching = watch();
-  // The returned function reports the error.
-  watching.catch(() => undefined);
-  return async () => {
-    isOver = true;
-    await watching;
+  const pods = new Watched(api, `/api/v1/namespaces/${namespace}/pods`, () => {
+    const ready = pods.all().filter((pod) => pod.metadata.name.includes(namePart) && isReady(pod));
+    fewest = Math.min(fewest, ready.length);
+  });
+  const stop = new AbortController();
+  await pods.start(stop.signal);
+  return () => {
+    stop.abort();
     return fewest;
   };
 }

@@ -1,10 +1,11 @@
 /** Polls until a condition is true. */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const PERIOD_MS = 100;
+/** Each request costs the API server about 5 ms of processor time. */
+const PERIOD_MS = 200;
 
 /** Longer than any condition takes, even on a busy machine. */
-const PATIENCE_MS = 90_000;
+const TIMEOUT_MS = 90_000;
 
 /** A round counts at most this long, because a stalled machine had no time to do anything. */
 const ROUND_MS_MAX = 3_000;
@@ -13,7 +14,7 @@ const ROUND_MS_MAX = 3_000;
 export async function until(
   isSo: () => boolean | Promise<boolean>,
   explain: () => string | Promise<string>,
-  timeoutMs = PATIENCE_MS,
+  timeoutMs = TIMEOUT_MS,
   periodMs = PERIOD_MS,
 ): Promise<void> {
   let waitedMs = 0;

@@ -7,21 +7,20 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { gantry } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
-import { type ApiServer, startApiServer } from './api-server.ts';
+import type { ApiServer } from './api-server.ts';
 import { FaultProxy } from './fault-proxy.ts';
 import type { KubeApi, KubeObject } from './kube-api.ts';
 import { resolvePods, resolving } from './kubelet/pod-names.ts';
 import { Ledger, type LedgerOptions } from './ledger.ts';
 import { OperatorProcess } from './operator-process.ts';
 import { PlayedNode } from './played-node.ts';
+import { borrowApiServer } from './shared-api-server.ts';
 import { until } from './until.ts';
 
 export const QUICKSTART = readFileSync(
   fileURLToPath(new URL('../../examples/quickstart.yaml', import.meta.url)),
   'utf8',
 );
-
-const CRDS = fileURLToPath(new URL('../../crds', import.meta.url));
 
 /** When the machine stalls, an operator with a lease loses it and then ends. */
 const ALONE = { leaderElection: 'false' };
@@ -80,7 +79,7 @@ export class World implements AsyncDisposable {
     const { nodes = ['node1'], operator = {}, isOnPaper = false } = options;
     await using made = new AsyncDisposableStack();
     const scratch = made.use(new Scratch());
-    const server = made.use(await startApiServer(['--api-only', '--crds', CRDS]));
+    const server = made.use(await borrowApiServer());
     const played: PlayedNode[] = [];
     for (const name of nodes) {
       played.push(made.use(await PlayedNode.start(server, { name, scratch, isOnPaper })));

@@ -66,12 +66,12 @@ class Client {
   }
 }
 
-/** Runs a broker on `files` while `use` sends it requests; returns the files it leaves. */
+/** Runs a broker on `files` while `use` sends it requests; returns the disk that it leaves. */
 async function withFiles<T>(
   files: StoreFiles,
   use: (client: Client, runtime: Runtime) => Promise<T>,
   isStopped = true,
-): Promise<{ result: T; left: StoreFiles; said: string[] }> {
+): Promise<{ result: T; disk: Disk; said: string[] }> {
   const simulation = new Simulation(1);
   const host = simulation.host('broker');
   const run = async (runtime: Runtime): Promise<T> => {
@@ -87,7 +87,7 @@ async function withFiles<T>(
   const said = simulation.history.lines.filter(
     (line) => / (?:warn|error) /.test(line) && !line.includes('No name server'),
   );
-  return { result, left: filesOf(host.boot().disk, STORE), said };
+  return { result, disk: host.boot().disk, said };
 }
 
 /** The files of a broker that was stopped cleanly or killed. */
@@ -131,7 +131,7 @@ export async function filledStore(isStopped: boolean): Promise<StoreFiles> {
     // By then everything is on disk, and the checkpoint says so.
     await sleep(runtime.clock, 30_000);
   };
-  return (await withFiles(new Map(), fill, isStopped)).left;
+  return filesOf((await withFiles(new Map(), fill, isStopped)).disk, STORE);
 }
 
 export interface Findings {

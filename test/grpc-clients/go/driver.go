@@ -53,7 +53,7 @@ func (c *clients) run(command, topic string, args []string) (result string, err 
 	config := &mq.Config{Endpoint: os.Args[1], ConsumerGroup: topic, Credentials: &credentials.SessionCredentials{}}
 	switch command {
 	case "producer":
-		c.producer, err = start(mq.NewProducer(config, mq.WithTopics(topic),
+		c.producer, err = start(mq.NewProducer(config, mq.WithTopics(topic), mq.WithClientFunc(newClient),
 			mq.WithTransactionChecker(&mq.TransactionChecker{Check: check})))
 	case "send":
 		message := newMessage(topic, args[0])
@@ -83,6 +83,7 @@ func (c *clients) run(command, topic string, args []string) (result string, err 
 			mq.WithPushMessageListener(&mq.FuncMessageListener{Consume: consume})))
 	case "simple":
 		c.consumer, err = start(mq.NewSimpleConsumer(config, mq.WithSimpleAwaitDuration(await),
+			mq.WithClientFuncForSimpleConsumer(newClient),
 			mq.WithSimpleSubscriptionExpressions(subscribe(topic, args[0]))))
 	case "receive":
 		var views []*mq.MessageView
@@ -105,6 +106,11 @@ func (c *clients) run(command, topic string, args []string) (result string, err 
 		err = errors.New("unknown command " + command)
 	}
 	return
+}
+
+// newClient sets the timeout of all calls. The push consumer has no such option.
+func newClient(config *mq.Config, options ...mq.ClientOption) (mq.Client, error) {
+	return mq.NewClient(config, append(options, mq.WithQueryRouteTimeout(seconds(os.Args[2])))...)
 }
 
 func (c *clients) view(body string) *mq.MessageView {

@@ -33,7 +33,9 @@ public final class Driver {
   static ClientConfiguration config;
 
   public static void main(String[] args) throws Exception {
-    config = ClientConfiguration.newBuilder().setEndpoints(args[0]).build();
+    var timeout = Duration.ofSeconds(Long.parseLong(args[1]));
+    config =
+        ClientConfiguration.newBuilder().setEndpoints(args[0]).setRequestTimeout(timeout).build();
     var threads = Executors.newCachedThreadPool();
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()

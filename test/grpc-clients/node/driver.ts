@@ -12,7 +12,11 @@ type Command = (topic: string, ...words: string[]) => Promise<unknown>;
 
 /** The package does not export its TransactionResolution. */
 const resolutions: Readonly<Record<string, number>> = { 'check-commit': 1, 'check-rollback': 2 };
-const config = { endpoints: process.argv[2] ?? '', namespace: '' };
+const config = {
+  endpoints: process.argv[2] ?? '',
+  namespace: '',
+  requestTimeout: Number(process.argv[3]) * 1000,
+};
 const producers = new Map<string, Producer>();
 const consumers = new Map<string, SimpleConsumer>();
 const transactions = new Map<string, ReturnType<Producer['beginTransaction']>>();

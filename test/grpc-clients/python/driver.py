@@ -48,7 +48,8 @@ def new_message(topic, body):
 
 
 def start(kind, *args):
-    client = kind(mq.ClientConfiguration(sys.argv[1], mq.Credentials()), *args)
+    config = mq.ClientConfiguration(sys.argv[1], mq.Credentials(), request_timeout=int(sys.argv[2]))
+    client = kind(config, *args)
     client.startup()
     return client
 

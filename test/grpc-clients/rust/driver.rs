@@ -46,6 +46,7 @@ async fn serve() {
 async fn run(clients: &Clients, command: &str, topic: &str, args: &[&str]) -> Outcome<String> {
     let mut config = ClientOption::default();
     config.set_access_url(std::env::args().nth(1).unwrap());
+    config.set_timeout(Duration::from_secs(std::env::args().nth(2).unwrap().parse()?));
     match command {
         "producer" => {
             let mut option = ProducerOption::default();

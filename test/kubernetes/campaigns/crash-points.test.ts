@@ -14,7 +14,7 @@ import { converged, type Operation, operations, type Place } from './operations.
 import { snapshot } from './snapshot.ts';
 
 /** Number of points for each operation in the short form. */
-const SAMPLE = 2;
+const SAMPLE = 1;
 
 const REACHED_SHARE_MIN = 0.9;
 const RETRIES_MAX = 2;

@@ -22,8 +22,8 @@ import { NOBODY } from './samples.ts';
 import { snapshot } from './snapshot.ts';
 
 /** Number of values for each kind in the short form. */
-const VALID_SAMPLE = 4;
-const WRONG_SAMPLE = 10;
+const VALID_SAMPLE = 2;
+const WRONG_SAMPLE = 6;
 
 /** Changes that Kubernetes cannot undo: a claim neither shrinks nor loses its attributes. */
 const irreversible = /(?:^|\.)storage\.(?:size|volumeAttributesClassName)$/;

@@ -2,7 +2,7 @@
 import { isLong } from '../../form.ts';
 
 /** Many lanes that ask ten times a second leave no processor to the work that they wait for. */
-export const POLL_MS = isLong ? 400 : 100;
+export const POLL_MS = 400;
 
 /** Returns everything, or `count` evenly spread items, which are the same in each run. */
 export function sample<T>(all: readonly T[], count: number): readonly T[] {

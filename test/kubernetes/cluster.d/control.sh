@@ -48,6 +48,7 @@ up_api_only() {
 	read -r client peer port < <("$tool" ports 3)
 	make_keys "https://127.0.0.1:$port" "https://127.0.0.1:$port" ""
 	etcd_command "$client" "$peer"
+	echo "http://127.0.0.1:$client" >"$run/etcd-url"
 	background etcd "${command[@]}"
 	"$tool" await "$(pid_of etcd)" "http://127.0.0.1:$client/health" || fail "see $logs/etcd.log"
 	apiserver_command "$client" 127.0.0.1 "$port"
@@ -55,7 +56,9 @@ up_api_only() {
 	"$tool" await "$(pid_of kube-apiserver)" "https://127.0.0.1:$port/readyz" || fail "see $logs/kube-apiserver.log"
 	if [ -n "$crds" ]; then apply_crds; fi
 	controllers_command
-	background kube-controller-manager "${command[@]}"
+	# Without kube-proxy and DNS nothing reads endpoints, and writing them is a sixth of all requests.
+	background kube-controller-manager "${command[@]}" \
+		--controllers '*,-endpoints-controller,-endpointslice-controller,-endpointslice-mirroring-controller'
 	await_account
 }
 
@@ -88,6 +91,7 @@ control_programs() {
 	programs+=(kube-scheduler sh -c "$(when_ready "$api" kube-scheduler --kubeconfig "$keys/scheduler.kubeconfig" \
 		--secure-port 0 --leader-elect=false --kube-api-qps 200 --kube-api-burst 400)" ,)
 	programs+=(dns sh -c "$(when_ready "$api" coredns -conf "$run/Corefile")" ,)
-	programs+=(storage sh -c "$(when_ready "$api" gantry-storage --kubeconfig "$keys/admin.kubeconfig" --hosts "$run/hosts")" ,)
+	programs+=(storage sh -c "$(when_ready "$api" gantry-storage --server "https://$control_address:6443" \
+		--keys "$keys" --hosts "$run/hosts")" ,)
 	programs+=(kube-proxy sh -c "$(when_ready "$api" kube-proxy --config "$run/proxy-control.yaml")")
 }

@@ -35,11 +35,11 @@ test('a restart key rolls one group after the other, and nothing acknowledged is
   await it.admin((admin) => admin.putTopic({ topic: 'ledger', cluster: 'it' }));
   const before = await it.pods();
   const ledger = await it.world.ledger({ nameServers: it.nameServers, topic: 'ledger' });
-  const fewest = fewestReady(() => it.world.list('pods'));
+  const fewest = await fewestReady(it.world.api);
   await it.patch({ config: { flushConsumerOffsetInterval: '4000' } });
   await it.condition({ type: 'AvailabilityRisk', reason: 'SingleReplica' });
   await it.ready();
-  expect(await fewest(), 'of two brokers and a name server').toBe(2);
+  expect(fewest(), 'of two brokers and a name server').toBe(2);
   const report = await ledger.close();
   const after = await it.pods();
   for (const pod of ['it-0-0', 'it-1-0']) expect(after.get(pod)).not.toBe(before.get(pod));

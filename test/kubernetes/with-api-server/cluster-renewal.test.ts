@@ -86,13 +86,13 @@ test('other templates wait, and then replace one pod of all clusters at a time',
   await calm();
   expect(await podUids()).toEqual(before);
 
-  const fewest = fewestReady(pods);
+  const fewest = await fewestReady(world.api);
   const annotations = { 'gantrymq.io/upgrade-to': ownVersion() };
   for (const name of NAMES) {
     await world.patch('rocketmqclusters', name, { metadata: { annotations } });
   }
   await awaitRenewed();
-  expect(await fewest()).toBeGreaterThanOrEqual(before.length - 1);
+  expect(fewest()).toBeGreaterThanOrEqual(before.length - 1);
   const images = (await pods()).map(({ spec }) => spec.containers[0].image as string);
   expect(images).toEqual(before.map(() => `${MIRROR}:0.0.9`));
 }, 300_000);

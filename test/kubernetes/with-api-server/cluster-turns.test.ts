@@ -40,9 +40,7 @@ spec:
       ).join('---'),
     );
     for (const name of NAMES) await world.awaitReady('rocketmqclusters', name);
-    const brokers = async () =>
-      (await world.list('pods')).filter(({ metadata }) => metadata.name.includes('-main-'));
-    const fewest = fewestReady(brokers);
+    const fewest = await fewestReady(world.api, '-main-');
     const fromMs = Date.now();
     for (const name of NAMES) {
       await world.patch('rocketmqclusters', name, { spec: { version: null } });
@@ -66,7 +64,7 @@ spec:
       TIMEOUT_MS,
     );
     const seconds = Math.round((Date.now() - fromMs) / 1000);
-    const down = NAMES.length - (await fewest());
+    const down = NAMES.length - fewest();
     console.log(`${NAMES.length} clusters in ${seconds} s; groups that were down at once: ${down}`);
     expect(down).toBeLessThanOrEqual(1);
     busy.delete('');

@@ -3,7 +3,6 @@
  * checks. This test sends generated specs to a real API server as dry runs, and checks that both
  * refuse the same specs for the same reasons.
  */
-import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -14,19 +13,15 @@ import {
   kinds,
   type StatedRule,
 } from '../../../manifest/mod.ts';
-import { crds } from '../../../tools/crds.ts';
-import { root } from '../../../tools/tree.ts';
 import { firstSeed } from '../../form.ts';
-import { type ApiServer, startApiServer } from '../api-server.ts';
+import type { ApiServer } from '../api-server.ts';
 import { KubeApiError } from '../kube-api.ts';
+import { borrowApiServer } from '../shared-api-server.ts';
 
 let server: ApiServer;
 
 beforeAll(async () => {
-  server = await startApiServer();
-  await server.kubectl(['apply', '-f', join(root, 'crds')]);
-  const names = crds().map(({ metadata }) => `crd/${metadata.name}`);
-  await server.kubectl(['wait', '--for=condition=Established', '--timeout=60s', ...names]);
+  server = await borrowApiServer();
 });
 afterAll(() => server.close());
 

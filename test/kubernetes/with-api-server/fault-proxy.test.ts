@@ -1,8 +1,9 @@
 /** Tests the proxy itself with the real API server: a fault without effect would prove nothing. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type ApiServer, startApiServer } from '../api-server.ts';
+import type { ApiServer } from '../api-server.ts';
 import { FaultProxy } from '../fault-proxy.ts';
 import { KubeApi } from '../kube-api.ts';
+import { borrowApiServer } from '../shared-api-server.ts';
 
 const MAPS = '/api/v1/namespaces/default/configmaps';
 
@@ -11,7 +12,7 @@ let proxy: FaultProxy;
 let client: KubeApi;
 
 beforeAll(async () => {
-  server = await startApiServer();
+  server = await borrowApiServer();
   proxy = await FaultProxy.start(server.kubeconfig);
   client = new KubeApi(proxy.kubeconfig());
   // Kubernetes adds this one to each namespace, which must not happen in the middle of a test.

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { resources } from '../../../operator/kube/mod.ts';
-import { type ApiServer, startApiServer } from '../api-server.ts';
+import type { ApiServer } from '../api-server.ts';
 import { FaultProxy } from '../fault-proxy.ts';
+import { borrowApiServer } from '../shared-api-server.ts';
 import { type ConfigMap, type Connected, configMap, connect, inDefault } from './kube-parts.ts';
 
 const { configMaps } = resources;
@@ -10,7 +11,7 @@ let proxy: FaultProxy;
 let connected: Connected;
 
 beforeAll(async () => {
-  cluster = await startApiServer();
+  cluster = await borrowApiServer();
   proxy = await FaultProxy.start(cluster.kubeconfig);
   connected = await connect(proxy.kubeconfig());
 });

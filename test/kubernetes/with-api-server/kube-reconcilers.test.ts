@@ -12,8 +12,9 @@ import {
   resources,
   writeStatus,
 } from '../../../operator/kube/mod.ts';
-import { type ApiServer, startApiServer } from '../api-server.ts';
+import type { ApiServer } from '../api-server.ts';
 import { FaultProxy } from '../fault-proxy.ts';
+import { borrowApiServer } from '../shared-api-server.ts';
 import { AttributeReconciler, type Attributes, child } from './attribute-reconciler.ts';
 import { type ConfigMap, type Connected, connect, inDefault } from './kube-parts.ts';
 
@@ -27,10 +28,8 @@ let reconciler: AttributeReconciler;
 const running: Reconcilers[] = [];
 
 beforeAll(async () => {
-  cluster = await startApiServer();
+  cluster = await borrowApiServer();
   others = await connect(cluster.kubeconfig);
-  await cluster.kubectl(['apply', '--server-side', '-f', 'crds']);
-  await cluster.kubectl(['wait', '--for=condition=Established', 'crd', '--all']);
 });
 
 afterAll(async () => {

@@ -9,9 +9,10 @@ import {
   type Scope,
   Store,
 } from '../../../operator/kube/mod.ts';
-import { type ApiServer, startApiServer } from '../api-server.ts';
+import type { ApiServer } from '../api-server.ts';
 import { FaultProxy, statusObject } from '../fault-proxy.ts';
 import type { Effect } from '../faults.ts';
+import { borrowApiServer } from '../shared-api-server.ts';
 import { type Connected, configMap, connect, inDefault } from './kube-parts.ts';
 
 const { configMaps } = resources;
@@ -23,7 +24,7 @@ let others: Connected;
 const stops: (() => Promise<void>)[] = [];
 
 beforeAll(async () => {
-  cluster = await startApiServer();
+  cluster = await borrowApiServer();
   others = await connect(cluster.kubeconfig);
 });
 

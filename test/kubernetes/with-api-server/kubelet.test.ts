@@ -1,15 +1,16 @@
 /** Tests the played node itself with the real API server, because all other tests rely on it. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type ApiServer, startApiServer } from '../api-server.ts';
+import type { ApiServer } from '../api-server.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { PlayedNode } from '../played-node.ts';
+import { borrowApiServer } from '../shared-api-server.ts';
 
 let server: ApiServer;
 let node: PlayedNode;
 
 beforeAll(async () => {
-  server = await startApiServer();
+  server = await borrowApiServer();
   node = await PlayedNode.start(server);
 });
 

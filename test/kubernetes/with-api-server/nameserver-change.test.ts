@@ -59,7 +59,7 @@ test('a dynamic key reaches them as they run', async () => {
 
 test('a restart key replaces one after the other', async () => {
   const before = await uids();
-  const fewest = fewestReady(() => world.list('pods'));
+  const fewest = await fewestReady(world.api);
   const config = { scanNotActiveBrokerInterval: '4000' };
   await world.patch('nameservers', 'it', { spec: { config } });
   await world.awaitCondition('nameservers', 'it', { type: 'Reconciling', reason: 'RollingUpdate' });
@@ -68,7 +68,7 @@ test('a restart key replaces one after the other', async () => {
     .poll(async () => (await uids()).filter((pod) => before.includes(pod)), { timeout: 60_000 })
     .toEqual([]);
   await settled();
-  expect(await fewest()).toBe(1);
+  expect(fewest()).toBe(1);
 });
 
 test('there may be more of them, and less', async () => {

@@ -52,7 +52,7 @@ test('a server that is slow, refuses, loses answers and cuts watches is borne', 
   const sets = uids(await world.list('statefulsets'));
   const calls = world.proxy.mutations.length;
   const ledger = await world.ledger({ nameServers: world.nameServer('it'), topic: 'ledger' });
-  const fewest = fewestReady(brokers);
+  const fewest = await fewestReady(world.api, '-broker-');
   const heal = [
     world.proxy.inject({ effect: { kind: 'latency', delayMs: 200 } }),
     world.proxy.inject({ effect: { kind: 'duplicate-events' } }),
@@ -73,7 +73,7 @@ test('a server that is slow, refuses, loses answers and cuts watches is borne', 
   expect(world.proxy.unused, 'every fault has happened').toEqual([]);
   for (const end of heal) end();
 
-  expect(await fewest(), 'brokers ready at a time').toBe(1);
+  expect(fewest(), 'brokers ready at a time').toBe(1);
   expect(deletedPods(calls)).toEqual(['it-broker-0-0', 'it-broker-1-0']);
   const after = uids(await brokers());
   expect(Object.keys(after).toSorted()).toEqual(['it-broker-0-0', 'it-broker-1-0']);

@@ -63,7 +63,7 @@ async function change(
   act: () => Promise<unknown>,
   isThrough: (clients: Clients) => Promise<void>,
 ): Promise<Seen & { readonly fewestReady: number }> {
-  const fewest = shop.fewestBrokers();
+  const fewest = await shop.fewestBrokers();
   const seen = await shop.whileSending('it', async (clients) => {
     await act();
     await isThrough(clients);
@@ -71,7 +71,7 @@ async function change(
     await shop.converged('rmq', 'it');
   });
   showSeen(what, seen);
-  return { ...seen, fewestReady: await fewest() };
+  return { ...seen, fewestReady: fewest() };
 }
 
 const edit = (): Promise<string> => shop.apply(manifest());

@@ -123,9 +123,8 @@ export class Namespace {
   }
 
   /** Counts from now on; the returned function gives the lowest number of ready brokers. */
-  fewestBrokers(): () => Promise<number> {
-    const path = `/api/v1/namespaces/${this.name}/pods?labelSelector=${BROKERS}`;
-    return fewestReady(() => this.nodes.api.list(path));
+  fewestBrokers(): Promise<() => number> {
+    return fewestReady(this.nodes.api, '-broker-', this.name);
   }
 
   nameServer(cluster: string): string {

@@ -1,6 +1,6 @@
 /** What Argo CD, with our settings for it, and Flux make of our conditions; no API server runs. */
 import { beforeAll, expect, test } from 'vitest';
-import { healthOf } from '../../gitops/ask.ts';
+import { healthOf } from './ask.ts';
 
 const GENERATION = 2;
 

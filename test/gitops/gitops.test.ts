@@ -5,11 +5,11 @@
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { parseAllDocuments, stringify } from 'yaml';
-import { ask, healthOf } from '../../gitops/ask.ts';
-import { converged } from '../campaigns/operations.ts';
-import type { KubeObject } from '../kube-api.ts';
-import { until } from '../until.ts';
-import { World } from '../world.ts';
+import { converged } from '../kubernetes/campaigns/operations.ts';
+import type { KubeObject } from '../kubernetes/kube-api.ts';
+import { until } from '../kubernetes/until.ts';
+import { World } from '../kubernetes/world.ts';
+import { ask, healthOf } from './ask.ts';
 
 let world: World;
 

@@ -2,9 +2,9 @@
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from 'vitest';
-import { root } from '../../../tools/tree.ts';
-import { ask } from '../../gitops/ask.ts';
-import { Scratch } from '../../processes/scratch.ts';
+import { root } from '../../tools/tree.ts';
+import { Scratch } from '../processes/scratch.ts';
+import { ask } from './ask.ts';
 
 const BUNDLE = join(root, 'deploy/olm');
 

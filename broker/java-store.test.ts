@@ -9,7 +9,7 @@ import {
   sendHeader,
   withBroker,
 } from '../test/fakes/broker-world.ts';
-import { popperOf } from '../test/fakes/pop-world.ts';
+import { popClientOf } from '../test/fakes/pop-world.ts';
 import { layOut } from '../test/stores/archive.ts';
 
 /** A store written by the Java broker; the fixture's README describes its content. */
@@ -28,14 +28,18 @@ test.each([[[]], [['leavePendingMessages=true']]])(
   async (more) => {
     await withStore([...settings, ...more], async (world) => {
       const { ask, runtime, wallClock } = world;
-      const popper = popperOf(world, { consumerGroup: 'poppers', topic: 'Popped', pollTime: 5000 });
+      const popClient = popClientOf(world, {
+        consumerGroup: 'poppers',
+        topic: 'Popped',
+        pollTime: 5000,
+      });
       const { body } = await ask('PULL_MESSAGE', pullHeader({ topic: 'Popped' }));
       const [first, ...unacked] = decodeRecords(body);
       wallClock.offsetMs += (first?.storeTimestamp ?? 0) + 590_000 - runtime.clock.wallMs();
-      expect(await popper.pop()).toEqual([]);
+      expect(await popClient.pop()).toEqual([]);
       await world.restart();
       await sleep(runtime.clock, 10_000);
-      const again = await popper.pop();
+      const again = await popClient.pop();
       expect(again.map(({ properties }) => properties.get('UNIQ_KEY'))).toEqual(
         unacked.map(({ properties }) => parseProperties(properties).get('UNIQ_KEY')),
       );

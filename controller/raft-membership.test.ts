@@ -50,7 +50,7 @@ class World {
   }
 
   /** Changes the peers of these controllers while they run. */
-  async tell(hosts: readonly Host[], peers: readonly Host[]): Promise<void> {
+  async setPeers(hosts: readonly Host[], peers: readonly Host[]): Promise<void> {
     const { code } = controllerRequests.UPDATE_CONTROLLER_CONFIG;
     const value = peers.map(({ name }) => `${name}-${name}:9878`).join(';');
     const body = Buffer.from(`controllerDLegerPeers=${value}\n`);
@@ -69,10 +69,10 @@ test('a group grows and shrinks while it works', async () => {
   world.start(first, [first]);
   await world.simulation.run(1000);
   world.start(second, [first, second]);
-  await world.tell([first], [first, second]);
+  await world.setPeers([first], [first, second]);
   expect(await world.state(second)).toEqual({ voters: 'n0,n1', leader: 'n0' });
   world.start(third, world.hosts);
-  await world.tell([first, second], world.hosts);
+  await world.setPeers([first, second], world.hosts);
   expect(await world.state(third)).toEqual({ voters: 'n0,n1,n2', leader: 'n0' });
 
   first.kill();
@@ -80,7 +80,7 @@ test('a group grows and shrinks while it works', async () => {
   expect((await world.state(third)).leader).toMatch(/n[12]/);
   first.restart();
   await world.simulation.run(3000);
-  await world.tell(world.hosts, [first, second]);
+  await world.setPeers(world.hosts, [first, second]);
   expect((await world.state(first)).voters).toBe('n0,n1');
 });
 

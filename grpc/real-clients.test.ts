@@ -12,7 +12,7 @@ import { nodeClock, nodeRuntime } from '../runtime/node/mod.ts';
 import { Service } from './fixtures/service.ts';
 import { message } from './fixtures/wire.ts';
 
-const PATIENCE = { timeout: 50_000 };
+const POLLING = { timeout: 50_000 };
 const same = (bytes: Buffer) => bytes;
 const text = (content: string) => [Buffer.from(content)];
 const large = (bytes: number) => Buffer.alloc(bytes, 'abcdefg');
@@ -140,7 +140,7 @@ describe('a grpc-js client sees the same as from a grpc-js server:', () => {
     expect(ours.code).toBe(code);
     expect(ours).toEqual(await ask(clientOf(await bound, options?.isGzip), name, sent, options));
     await expect
-      .poll(() => service.server.counts, PATIENCE)
+      .poll(() => service.server.counts, POLLING)
       .toMatchObject({ openCalls: 0, protocolErrors: 0 });
   });
 });
@@ -159,14 +159,14 @@ test('a grpc-js call survives draining', async () => {
   const { port, service } = await startOurs();
   const client = clientOf(port);
   const outcome = ask(client, 'Hold', text(''));
-  await expect.poll(() => service.calls.length, PATIENCE).toBe(1);
+  await expect.poll(() => service.calls.length, POLLING).toBe(1);
   service.server.drain();
   await expect
-    .poll(() => client.getChannel().getConnectivityState(false), PATIENCE)
+    .poll(() => client.getChannel().getConnectivityState(false), POLLING)
     .toBe(grpc.connectivityState.IDLE);
   service.calls[0]?.end();
   expect((await outcome).code).toBe(0);
-  await expect.poll(() => service.server.counts.connections, PATIENCE).toBe(0);
+  await expect.poll(() => service.server.counts.connections, POLLING).toBe(0);
 });
 
 async function openSession(settings: Settings = {}): Promise<ClientHttp2Session> {

@@ -1,4 +1,4 @@
-export { type PopFields, type PoppedMessage, Popper } from './clients/pop-client.ts';
+export { PopClient, type PopFields, type PoppedMessage } from './clients/pop-client.ts';
 export type { WallClock } from './core/clock.ts';
 export type { History } from './core/history.ts';
 export type { DiskFaults } from './disk/stored-disk.ts';

@@ -131,7 +131,7 @@ describe('the records of a batch', () => {
     const from = logOffset(driven.output.logEnd);
     driven.append({ body: 'b' });
     driven.append({ body: 'c' });
-    driven.store.takeBack(from);
+    driven.store.rollBack(from);
     driven.put({ body: 'd' });
     expect(driven.output).toMatchObject({ logOffset: from, queueOffset: 1 });
     expect(driven.served()).toEqual(['orders/0/0 a', 'orders/0/1 d']);

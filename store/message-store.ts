@@ -190,11 +190,11 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   /** Undoes the appends of this turn from `from` on, for instance of half a batch. */
-  takeBack(from: LogOffset): void {
+  rollBack(from: LogOffset): void {
     const { log, dispatch } = this.parts;
     assert(from >= log.writtenEnd && from <= log.appendedEnd, `${from} to be staged`);
-    dispatch.takeBack(from);
-    log.takeBack(from);
+    dispatch.rollBack(from);
+    log.rollBack(from);
   }
 
   /**
@@ -225,7 +225,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { copier, dispatch, log, observers } = this.parts;
     assert(this.records.isBoundary(offset), `a record at ${offset} to cut the log at`);
     copier.register();
-    dispatch.takeBack(log.writtenEnd);
+    dispatch.rollBack(log.writtenEnd);
     log.dropStaged();
     truncate(this.parts, this.#writeBehind, offset);
     this.#confirmOffset = Math.min(this.#confirmOffset, offset);
@@ -335,7 +335,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       this.#housekeeping.onFailure(requireDiskError(error));
       copier.register();
       const from = log.writtenEnd;
-      dispatch.takeBack(from);
+      dispatch.rollBack(from);
       log.dropStaged();
       observers.lost(from);
       return;

@@ -81,11 +81,11 @@ export class StoredMessages {
   }
 
   /** Whether the queue's entry matches the log. If not, starts its repair; ask again later. */
-  isSound(queue: ConsumeQueue, offset: number): boolean {
+  isIntact(queue: ConsumeQueue, offset: number): boolean {
     const { repair } = this.parts;
-    const isSound = repair.isSound(queue, offset);
-    if (!isSound) repair.request(queue, offset);
-    return isSound;
+    const isIntact = repair.isIntact(queue, offset);
+    if (!isIntact) repair.request(queue, offset);
+    return isIntact;
   }
 
   /** Starts the repair of the queue's entries from `first` to `end`, which do not match the log. */

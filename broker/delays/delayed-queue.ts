@@ -21,7 +21,7 @@ import { ElapsedDelay } from './elapsed-delay.ts';
 export interface DelayedQueueParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isSound'>;
+  readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isIntact'>;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly sent: SendCounts;
@@ -116,7 +116,7 @@ export class DelayedQueue {
     const message = this.#reader.find(logOffset);
     const destination = message && this.#destinationOf(this.#reader.properties);
     if (message === undefined || destination === undefined) {
-      if (!this.#isSound(offset)) return false;
+      if (!this.#isIntact(offset)) return false;
       log.warn('Skipped a delayed message that is missing or names no topic', { logOffset });
       this.#passOver();
       return true;
@@ -136,16 +136,16 @@ export class DelayedQueue {
   }
 
   /** Returns false if the queue is damaged at this offset; its repair is then started. */
-  #isSound(offset: number): boolean {
+  #isIntact(offset: number): boolean {
     const { delayTopic, store } = this.#parts;
-    return store.isSound(delayTopic.queueOf(this.#level), offset);
+    return store.isIntact(delayTopic.queueOf(this.#level), offset);
   }
 
   /** Skips an entry without a message; returns false if the queue must be repaired first. */
   #skipLost(): boolean {
-    const isSound = this.#isSound(this.#next);
-    if (isSound) this.#passOver();
-    return isSound;
+    const isIntact = this.#isIntact(this.#next);
+    if (isIntact) this.#passOver();
+    return isIntact;
   }
 
   #passOver(): void {

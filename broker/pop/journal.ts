@@ -43,7 +43,7 @@ export function journalQueue(store: MessageStore): ConsumeQueue {
 export function hasSoundEnd(store: MessageStore): boolean {
   if (!store.topicNames.has(POP_JOURNAL_TOPIC)) return true;
   const queue = journalQueue(store);
-  return queue.maxOffset === queue.minOffset || store.isSound(queue, queue.maxOffset - 1);
+  return queue.maxOffset === queue.minOffset || store.isIntact(queue, queue.maxOffset - 1);
 }
 
 /** Whether the committed offsets include all records of the journal. */
@@ -102,7 +102,7 @@ export class Journal {
     const queue = journalQueue(store);
     let pauseAt = this.#changesLeft - ITEMS_PER_RECORD;
     for (let offset = Math.max(last.from, queue.minOffset); offset < queue.maxOffset; offset++) {
-      while (!store.isSound(queue, offset)) yield 'wait';
+      while (!store.isIntact(queue, offset)) yield 'wait';
       for (const entry of findRecord(store, offset)?.entries ?? []) {
         applyEntry(this.#state, entry);
         this.#changesLeft -= Math.max(1, entry.checkpoints.length);
@@ -248,7 +248,7 @@ export class Journal {
     const json = `{"from":${from},"neededFrom":${neededFrom},"notesEnd":${notesEnd},"entries":${formatEntries(items)}}`;
     if (storeOwn(this.#parts, topic, json, NO_BODY) !== 'stored') return false;
     // The append may have caused a failed write, which lost messages that this record relies on.
-    if (this.#isClosed) intake.takeBack(intake.output.logOffset);
+    if (this.#isClosed) intake.rollBack(intake.output.logOffset);
     return !this.#isClosed;
   }
 

@@ -71,7 +71,7 @@ function withGroups(body: (world: World) => Promise<void>): Promise<void> {
     await world.setQueues(8);
     await world.send('abc');
     const popOne = (consumerGroup: string) =>
-      world.popper.texts({ consumerGroup, maxMsgNums: 1, invisibleTime: HOUR_MS });
+      world.popClient.texts({ consumerGroup, maxMsgNums: 1, invisibleTime: HOUR_MS });
     await body({
       ...world,
       pop,
@@ -134,11 +134,11 @@ test('between two slices of offsets, slaves wait for the journal and it does not
   }));
 
 test('a pop between two slices of notes has its note before its offset is committed', () =>
-  withGroups(async ({ broker, pop, popAll, popper, until }) => {
+  withGroups(async ({ broker, pop, popAll, popClient, until }) => {
     const notes = broker.store.topic(TIMER_TOPIC).queue(0);
     await popAll();
     await until(() => notes.nextOffset > 0);
-    const late = popper.texts({ consumerGroup: 'g0', invisibleTime: HOUR_MS });
+    const late = popClient.texts({ consumerGroup: 'g0', invisibleTime: HOUR_MS });
     await until(() => pop.parts.offsets.find('orders', 'g0', 0) === 3);
     expect(notes.maxOffset).toBe(GROUPS.length + 1);
     expect(await late).toEqual(['b', 'c']);
@@ -210,9 +210,9 @@ test('a new master copies the offsets and loads the queues in slices', () =>
 
 test('after a group is deleted, waiting pops are checked in slices, and its own pop ends', () =>
   withGroups(async (world) => {
-    const { ask, pop, popper, wait } = world;
+    const { ask, pop, popClient, wait } = world;
     const waiting = GROUPS.map((consumerGroup) =>
-      popper.ask({ consumerGroup, queueId: 1, pollTime: 10_000 }),
+      popClient.ask({ consumerGroup, queueId: 1, pollTime: 10_000 }),
     );
     await wait(3000);
     const work = new Work(world).watch(pop, 'requireSession');

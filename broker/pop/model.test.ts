@@ -30,7 +30,7 @@ class Model {
   async pop(n: number): Promise<void> {
     const visible = [...this.#open].filter(([, { tick }]) => tick <= this.#tick);
     const ticks = 1 + (n % 2);
-    const popped = await this.#world.popper.pop({ maxMsgNums: n, invisibleTime: msOf(ticks) });
+    const popped = await this.#world.popClient.pop({ maxMsgNums: n, invisibleTime: msOf(ticks) });
     assert.lengthOf(popped, Math.min(n, visible.length));
     for (const valid of popped) {
       assert.isAtMost(this.#open.get(valid.text)?.tick ?? Number.NaN, this.#tick);
@@ -42,7 +42,7 @@ class Model {
 
   async ack(n: number): Promise<void> {
     const chosen = this.#deliveries.filter((_, index) => (index + n) % 3 !== 0).slice(-n);
-    await this.#world.popper.ackAll(chosen);
+    await this.#world.popClient.ackAll(chosen);
     for (const message of chosen) if (this.#isValid(message)) this.#open.delete(message.text);
   }
 
@@ -50,7 +50,7 @@ class Model {
     const message = this.#deliveries.at(-1 - (n % 5));
     if (message === undefined) return;
     const ticks = 1 + (n % 3);
-    const valid = await this.#world.popper.change(message, msOf(ticks));
+    const valid = await this.#world.popClient.change(message, msOf(ticks));
     if (!this.#isValid(message)) return;
     this.#open.set(valid.text, { tick: this.#tick + ticks, pops: valid.retries + 1, valid });
     this.#deliveries.push(valid);

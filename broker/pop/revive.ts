@@ -51,7 +51,7 @@ export class Revive {
     if (offset < queue.minOffset || offset >= queue.maxOffset) {
       return this.#copy(checkpoint, offset, undefined);
     }
-    if (store.isSound(queue, offset)) {
+    if (store.isIntact(queue, offset)) {
       return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
     }
     // Its queue is being repaired. It waits in a new checkpoint, so that other messages need not wait.

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/mod.ts';
 import { readText, replaceFile } from '../../runtime/mod.ts';
 import { pullHeader, STORE, sendHeader, withBroker } from '../../test/fakes/broker-world.ts';
-import { type PopWorld, popperOf, type Three, withPop } from '../../test/fakes/pop-world.ts';
+import { type PopWorld, popClientOf, type Three, withPop } from '../../test/fakes/pop-world.ts';
 import { backUp, restore } from '../mod.ts';
 import { findLastRecord } from './journal.ts';
 
@@ -25,11 +25,11 @@ async function committed({ ask }: PopWorld, key = 'orders@g'): Promise<number | 
 
 test('revive notes have the format of RocketMQ, and its progress stays before open checkpoints', () =>
   withPop(['reviveQueueNum=1'], async (world) => {
-    const { ask, popper, send, wait } = world;
+    const { ask, popClient, send, wait } = world;
     await send('abc');
-    const [a] = (await popper.pop()) as Three;
+    const [a] = (await popClient.pop()) as Three;
     await wait(1000);
-    await popper.ack(a);
+    await popClient.ack(a);
     await wait(8900);
     expect(await committed(world, `${REVIVE}@${REVIVE_GROUP}`)).toBeUndefined();
     await wait(5000);
@@ -53,13 +53,13 @@ test('revive notes have the format of RocketMQ, and its progress stays before op
   }));
 
 test('order locks and request modes are saved in the files of RocketMQ', () =>
-  withPop([], async ({ ask, popper, restart, runtime, send }) => {
+  withPop([], async ({ ask, popClient, restart, runtime, send }) => {
     const mode = '{"consumerGroup":"g","mode":"POP","popShareQueueNum":3,"topic":"orders"}';
     await ask('SET_MESSAGE_REQUEST_MODE', {}, Buffer.from(mode));
     await send('abc');
-    await popper.pop({ order: true, maxMsgNums: 1, invisibleTime: 0 });
-    const [a] = (await popper.pop({ order: true, attemptId: 'abc' })) as Three;
-    await popper.ack(a);
+    await popClient.pop({ order: true, maxMsgNums: 1, invisibleTime: 0 });
+    const [a] = (await popClient.pop({ order: true, attemptId: 'abc' })) as Three;
+    await popClient.ack(a);
     await restart();
     const pt = a.handle.popMs;
     const file = (name: string) => readText(runtime.disk, `${STORE}/config/${name}.json`);
@@ -73,10 +73,10 @@ test('order locks and request modes are saved in the files of RocketMQ', () =>
 
 test('an offset is committed only when its checkpoint is confirmed', () =>
   withPop([], async (world) => {
-    const { broker, popper, send, wait } = world;
+    const { broker, popClient, send, wait } = world;
     await send('ab');
     broker.store.confirmBy(() => 0);
-    await popper.pop();
+    await popClient.pop();
     await wait(3000);
     expect(await committed(world)).toBeUndefined();
     broker.store.confirmBy(({ writtenEnd }) => writtenEnd);
@@ -85,9 +85,9 @@ test('an offset is committed only when its checkpoint is confirmed', () =>
   }));
 
 test('checkpoints that a Java master wrote after ours are taken over, and bad ones are skipped', () =>
-  withPop([], async ({ broker, popper, runtime, send, wait }) => {
+  withPop([], async ({ broker, popClient, runtime, send, wait }) => {
     await send('abc');
-    await popper.ackAll(await popper.pop());
+    await popClient.ackAll(await popClient.pop());
     const pt = runtime.clock.wallMs();
     const note = { bm: 1, c: 'g', it: 5000, n: 2, pt, q: 0, so: 0, t: 'orders' };
     const notes = [note, { ...note, q: -1 }, { ...note, so: 99, n: 2 ** 30 }, 'nonsense'];
@@ -99,7 +99,7 @@ test('checkpoints that a Java master wrote after ours are taken over, and bad on
     );
     broker.role.become(1);
     broker.role.become(0);
-    expect(await popper.texts({ pollTime: 6000 })).toEqual(['b']);
+    expect(await popClient.texts({ pollTime: 6000 })).toEqual(['b']);
   }));
 
 test('producers cannot send to the journal', () =>
@@ -116,15 +116,15 @@ test(
   'a start reads only the end of the journal, which has all open checkpoints',
   { timeout: 60_000 },
   () =>
-    withPop([], async ({ broker, popper, progress, restart, send, wait }) => {
+    withPop([], async ({ broker, popClient, progress, restart, send, wait }) => {
       await send('a'.repeat(600));
       for (let count = 0; count < 600; count++) {
-        await popper.pop({ maxMsgNums: 1, invisibleTime: 3_600_000 });
+        await popClient.pop({ maxMsgNums: 1, invisibleTime: 3_600_000 });
       }
       await wait(610_000);
       expect(findLastRecord(broker.store)?.from).toBeGreaterThan(600);
       await restart();
-      expect(await popper.pop()).toEqual([]);
+      expect(await popClient.pop()).toEqual([]);
       expect(await progress()).toEqual({ lag: 600, inflight: 600 });
     }),
 );
@@ -133,15 +133,15 @@ test('retention keeps a message until it is acknowledged', { timeout: 60_000 }, 
   const hours = Array.from({ length: 24 }, (_, hour) => hour).join(';');
   return withPop(
     ['fileReservedTime=0', `deleteWhen=${hours}`, 'mappedFileSizeCommitLog=65536'],
-    async ({ popper, restart, send, wait }) => {
+    async ({ popClient, restart, send, wait }) => {
       await send('a');
       await send(Array(20).fill('o'.repeat(10_000)), { topic: 'others' });
-      await popper.pop({ invisibleTime: 700_000 });
+      await popClient.pop({ invisibleTime: 700_000 });
       const { store } = await restart();
       await wait(701_000);
-      const again = await popper.pop();
+      const again = await popClient.pop();
       expect(again).toMatchObject([{ text: 'a' }]);
-      await popper.ackAll(again);
+      await popClient.ackAll(again);
       await wait(620_000);
       expect(store.minOffset).toBeGreaterThan(0);
     },
@@ -150,9 +150,9 @@ test('retention keeps a message until it is acknowledged', { timeout: 60_000 }, 
 
 test.each([0, 6000])('a backup has the pops and acknowledgements of %i ms before', async (ms) => {
   const chunks: Buffer[] = [];
-  await withPop([], async ({ popper, runtime, send, wait }) => {
+  await withPop([], async ({ popClient, runtime, send, wait }) => {
     await send('abc');
-    await popper.ackAll((await popper.pop()).slice(1));
+    await popClient.ackAll((await popClient.pop()).slice(1));
     await wait(ms);
     for (const chunk of backUp(runtime.disk, STORE)) chunks.push(Buffer.from(chunk));
   });
@@ -162,7 +162,7 @@ test.each([0, 6000])('a backup has the pops and acknowledgements of %i ms before
   await withBroker(
     [],
     async (world) => {
-      expect(await popperOf(world).pop({ pollTime: 30_000 })).toMatchObject([
+      expect(await popClientOf(world).pop({ pollTime: 30_000 })).toMatchObject([
         { text: 'a', retries: 1 },
       ]);
     },
@@ -174,10 +174,10 @@ test.each([0, 6000])('a backup has the pops and acknowledgements of %i ms before
 });
 
 test.each([false, true])('a reset replaces what is in flight (ordered: %s)', (order) =>
-  withPop([], async ({ ask, popper, restart, send, wait }) => {
+  withPop([], async ({ ask, popClient, restart, send, wait }) => {
     await send('abc');
-    await popper.pop({ order });
-    const waiting = popper.pop({ order, pollTime: 2000 });
+    await popClient.pop({ order });
+    const waiting = popClient.pop({ order, pollTime: 2000 });
     await wait(300);
     await ask('INVOKE_BROKER_TO_RESET_OFFSET', {
       ...queue,
@@ -187,32 +187,32 @@ test.each([false, true])('a reset replaces what is in flight (ordered: %s)', (or
       isForce: true,
     });
     expect(await waiting).toMatchObject([{ text: 'b' }, { text: 'c' }]);
-    await popper.ackAll(await waiting);
+    await popClient.ackAll(await waiting);
     await restart();
-    expect(await popper.pop({ order, pollTime: 30_000 })).toEqual([]);
+    expect(await popClient.pop({ order, pollTime: 30_000 })).toEqual([]);
   }),
 );
 
 test('a group that pulls in between goes on from its committed offset', () =>
-  withPop([], async ({ ask, popper, restart, send, wait }) => {
+  withPop([], async ({ ask, popClient, restart, send, wait }) => {
     await send('abc');
-    await popper.pop({ maxMsgNums: 1 });
+    await popClient.pop({ maxMsgNums: 1 });
     await wait(1000);
     await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 2 });
     await restart();
-    expect(await popper.texts()).toEqual(['c']);
+    expect(await popClient.texts()).toEqual(['c']);
   }));
 
 test.each([
   ['DELETE_TOPIC_IN_BROKER', { topic: 'orders' }, 17, 'x'],
   ['DELETE_SUBSCRIPTIONGROUP', { groupName: 'g', cleanOffset: true }, 26, 'abx'],
 ] as const)('%s ends polls and removes checkpoints and retries', (name, header, code, texts) =>
-  withPop([], async ({ ask, popper, restart, send, wait }) => {
+  withPop([], async ({ ask, popClient, restart, send, wait }) => {
     await send('ab');
-    const [a] = (await popper.pop()) as Three;
-    await popper.change(a, 0);
-    await popper.pop({ pollTime: 1000 });
-    const waiting = popper.ask({ pollTime: 5000 });
+    const [a] = (await popClient.pop()) as Three;
+    await popClient.change(a, 0);
+    await popClient.pop({ pollTime: 1000 });
+    const waiting = popClient.ask({ pollTime: 5000 });
     await wait(1000);
     await ask(name, header);
     expect((await waiting).code).toBe(code);
@@ -220,22 +220,22 @@ test.each([
     await restart();
     await send('x');
     await wait(20_000);
-    expect((await popper.texts()).join('')).toBe(texts);
+    expect((await popClient.texts()).join('')).toBe(texts);
   }),
 );
 
 test('the broker tells how many messages POP groups still need, apart from its notes', () =>
-  withPop([], async ({ ask, broker, popper, send, wait }) => {
+  withPop([], async ({ ask, broker, popClient, send, wait }) => {
     const info = async () =>
       JSON.parse((await ask('GET_BROKER_RUNTIME_INFO', {})).body.toString()).table;
     await send('abcd');
-    await popper.ackAll(await popper.pop({ maxMsgNums: 1 }));
+    await popClient.ackAll(await popClient.pop({ maxMsgNums: 1 }));
     await wait(1000);
     expect(broker.store.topic(TIMER_TOPIC).queue(0).maxOffset).toBe(0);
-    const popped = await popper.pop({ maxMsgNums: 2 });
+    const popped = await popClient.pop({ maxMsgNums: 2 });
     await wait(1000);
     expect(await info()).toMatchObject({ popUnackedMessages: '3' });
-    await popper.ackAll(popped);
+    await popClient.ackAll(popped);
     await wait(1000);
     expect(await info()).toMatchObject({
       popUnackedMessages: '1',
@@ -245,9 +245,9 @@ test('the broker tells how many messages POP groups still need, apart from its n
   }));
 
 test('without a writable log a reset is refused, and a deleted topic still starts anew', () =>
-  withPop([], async ({ ask, broker, popper, restart, send, wait }) => {
+  withPop([], async ({ ask, broker, popClient, restart, send, wait }) => {
     await send('abc');
-    await popper.ackAll(await popper.pop());
+    await popClient.ackAll(await popClient.pop());
     await wait(1000);
     broker.store.fence(true);
     const reset = { ...queue, group: 'g', offset: 1, timestamp: 0, isForce: true };
@@ -256,18 +256,18 @@ test('without a writable log a reset is refused, and a deleted topic still start
     await restart();
     await wait(1000);
     await send('vwxyz');
-    expect(await popper.pop()).toHaveLength(5);
+    expect(await popClient.pop()).toHaveLength(5);
   }));
 
 test(
   'an order lock outlasts the commit of a pull, but not a day without consumers',
   { timeout: 60_000 },
   () =>
-    withPop([], async ({ ask, broker, popper, send, wait, wallClock }) => {
+    withPop([], async ({ ask, broker, popClient, send, wait, wallClock }) => {
       await send('ab');
-      await popper.pop({ order: true });
+      await popClient.pop({ order: true });
       await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 1 });
-      expect(await popper.pop({ order: true })).toEqual([]);
+      expect(await popClient.pop({ order: true })).toEqual([]);
       const { writtenEnd } = broker.store;
       wallClock.offsetMs += 86_400_000;
       await wait(610_000);
@@ -276,9 +276,9 @@ test(
 );
 
 test('an offset that RocketMQ has set back counts more than the journal', () =>
-  withPop([], async ({ broker, popper, restart, runtime, send }) => {
+  withPop([], async ({ broker, popClient, restart, runtime, send }) => {
     await send('abc');
-    await popper.ackAll(await popper.pop());
+    await popClient.ackAll(await popClient.pop());
     // A note without the timer shows that RocketMQ was here.
     await send(['{}'], { topic: REVIVE });
     await broker.close();
@@ -293,25 +293,25 @@ test('an offset that RocketMQ has set back counts more than the journal', () =>
       consumerOffsetTable.encode({ ...table, offsetTable }).toString(),
     );
     await restart();
-    expect(await popper.texts()).toEqual(['b', 'c']);
+    expect(await popClient.texts()).toEqual(['b', 'c']);
   }));
 
 test('a damaged queue delays only its own retries, and commits during a load count', () =>
-  withPop([], async ({ ask, broker, popper, send, wait }) => {
+  withPop([], async ({ ask, broker, popClient, send, wait }) => {
     await send('a', { queueId: 1 });
-    await popper.pop({ invisibleTime: 1000 });
+    await popClient.pop({ invisibleTime: 1000 });
     await send('b');
-    await popper.pop({ invisibleTime: 2000 });
-    const isSound = vi
-      .spyOn(broker.store, 'isSound')
+    await popClient.pop({ invisibleTime: 2000 });
+    const isIntact = vi
+      .spyOn(broker.store, 'isIntact')
       .mockImplementation(({ queueId }) => queueId === 0);
-    expect(await popper.texts({ pollTime: 3000 })).toEqual(['b']);
-    isSound.mockReturnValue(false);
+    expect(await popClient.texts({ pollTime: 3000 })).toEqual(['b']);
+    isIntact.mockReturnValue(false);
     broker.role.become(1);
     broker.role.become(0);
     await wait(100);
     await ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 0 });
-    isSound.mockRestore();
-    expect(await popper.pop()).toMatchObject([{ text: 'b', retries: 0 }]);
-    expect(await popper.texts({ pollTime: 6000 })).toEqual(['a']);
+    isIntact.mockRestore();
+    expect(await popClient.pop()).toMatchObject([{ text: 'b', retries: 0 }]);
+    expect(await popClient.texts({ pollTime: 6000 })).toEqual(['a']);
   }));

@@ -80,7 +80,7 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
     input.extraProperties = extra;
     input.scansExtraProperties = true;
     const status = intake.append(topic);
-    if (status !== 'stored' && firstLogOffset !== undefined) intake.takeBack(firstLogOffset);
+    if (status !== 'stored' && firstLogOffset !== undefined) intake.rollBack(firstLogOffset);
     requirePutOk(status, config);
     takeUniqueKey(parts);
     if (firstLogOffset === undefined) firstOffset = output.queueOffset;

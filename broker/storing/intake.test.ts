@@ -11,7 +11,7 @@ import { SendCounts } from './send-counts.ts';
 
 const at = (offset: number): LogOffset => offset as LogOffset;
 
-/** A log written up to 100; records the offsets given to `takeBack`. */
+/** A log written up to 100; records the offsets given to `rollBack`. */
 class Log implements SendLog {
   readonly writtenEnd = at(100);
   readonly appendedEnd: LogOffset;
@@ -33,12 +33,12 @@ class Log implements SendLog {
     throw new Error('No batch begins here');
   }
 
-  takeBack(from: LogOffset): void {
+  rollBack(from: LogOffset): void {
     this.takenBack.push(from);
   }
 }
 
-/** Undoes half a batch that began at `from`; returns the offsets given to the log's `takeBack`. */
+/** Undoes half a batch that began at `from`; returns the offsets given to the log's `rollBack`. */
 function undone(from: number, appendedEnd: number): Promise<number[]> {
   return simulated(1, ({ clock }) => {
     const log = new Log(appendedEnd);
@@ -54,7 +54,7 @@ function undone(from: number, appendedEnd: number): Promise<number[]> {
       sendTimeout: () => ({ timeoutMs: 5000, code: 10 }),
       schedule: () => undefined,
     });
-    intake.takeBack(at(from));
+    intake.rollBack(at(from));
     return Promise.resolve(log.takenBack);
   });
 }

@@ -37,7 +37,7 @@ const LOST = 'service not available now: the message could not be written';
 /** The part of the store that sends need. */
 export type SendLog = Pick<
   MessageStore,
-  'append' | 'appendedEnd' | 'commit' | 'keepTogether' | 'takeBack' | 'writtenEnd'
+  'append' | 'appendedEnd' | 'commit' | 'keepTogether' | 'rollBack' | 'writtenEnd'
 >;
 
 /** The timeout of waiting sends and the code that they are then answered with. */
@@ -145,7 +145,7 @@ export class Intake {
   /** Undoes the last `append`, which nobody was told about. */
   undo(topic: Topic): void {
     const { isSharded, logEnd, logOffset } = this.output;
-    this.#log.takeBack(logOffset);
+    this.#log.rollBack(logOffset);
     this.#counts.takenBack(topic, logEnd - logOffset, isSharded);
   }
 
@@ -167,11 +167,11 @@ export class Intake {
   }
 
   /** Removes the first part of a batch, which begins at `from` and is not acknowledged. */
-  takeBack(from: LogOffset): void {
+  rollBack(from: LogOffset): void {
     const { writtenEnd, appendedEnd } = this.#log;
     assert(from >= writtenEnd, 'a batch of which nothing is written');
     // After a failed write the log has already dropped it.
-    if (from < appendedEnd) this.#log.takeBack(from);
+    if (from < appendedEnd) this.#log.rollBack(from);
   }
 
   /**

@@ -103,7 +103,7 @@ export function storeTogether(intake: Intake, messages: readonly WholeMessage[])
   for (const message of messages) {
     const status = storeMessage(intake, message);
     if (status !== 'stored') {
-      if (first !== undefined) intake.takeBack(first);
+      if (first !== undefined) intake.rollBack(first);
       return status;
     }
     first ??= intake.output.logOffset;

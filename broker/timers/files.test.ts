@@ -157,7 +157,7 @@ describe('the timer wheel', () => {
         for (const [slotMs, all] of units) {
           const added = all.slice(before.get(slotMs)?.length ?? 0);
           for (const one of added.toReversed()) {
-            wheel.takeBack(slotMs, all[all.indexOf(one) - 1] ?? -1, 1);
+            wheel.rollBack(slotMs, all[all.indexOf(one) - 1] ?? -1, 1);
           }
         }
         expect(wheel.sum).toBe(sum);

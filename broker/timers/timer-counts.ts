@@ -62,7 +62,7 @@ export class TimerCounts {
   }
 
   /** The arrival of a message was undone: it will arrive again. */
-  takeBack(topicHash: number, change: number): void {
+  rollBack(topicHash: number, change: number): void {
     const count = this.#byHash.get(topicHash);
     if (count !== undefined) this.#change(count, -change);
   }

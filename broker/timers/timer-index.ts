@@ -18,7 +18,7 @@ import type { TimerWheel } from './timer-wheel.ts';
 
 export interface TimerIndexParts {
   readonly log: Log;
-  readonly store: Pick<MessageStore, 'findRecord' | 'isSound' | 'topic' | 'writtenEnd'>;
+  readonly store: Pick<MessageStore, 'findRecord' | 'isIntact' | 'topic' | 'writtenEnd'>;
   readonly wheel: TimerWheel;
   readonly timerLog: TimerLog;
   readonly precisionMs: number;
@@ -150,7 +150,7 @@ export class TimerIndex {
   }
 
   /** Removes the messages from `queueOffset` on; `follow` reads them again. */
-  *takeBack(queueOffset: number): Generator<void> {
+  *rollBack(queueOffset: number): Generator<void> {
     const { queue } = this;
     const first = Math.max(queueOffset, queue.minOffset);
     if (first >= this.next) return;
@@ -170,8 +170,8 @@ export class TimerIndex {
         return;
       }
       if (unit.logOffset < logOffset) break;
-      wheel.takeBack(unit.slotMs, unit.previous, changeOf(unit.flags));
-      timerCounts.takeBack(unit.topicHash, changeOf(unit.flags));
+      wheel.rollBack(unit.slotMs, unit.previous, changeOf(unit.flags));
+      timerCounts.rollBack(unit.topicHash, changeOf(unit.flags));
       end = position;
       if (count % REMOVED_AT_ONCE === 0) yield;
     }
@@ -192,7 +192,7 @@ export class TimerIndex {
     for (let left = count; left > 0 && this.next < queue.maxOffset; left--) {
       const record = this.#readNextRecord(queue);
       // Otherwise the entry stands for a message that was lost with a part of the log.
-      if (record === undefined && !store.isSound(queue, this.next)) return false;
+      if (record === undefined && !store.isIntact(queue, this.next)) return false;
       if (record !== undefined && !this.#follow(record, arrived)) return false;
       this.next++;
     }

@@ -94,7 +94,7 @@ export class TimerWheel {
   }
 
   /** Undoes the last `add` to a slot; `previous` is the unit before it. */
-  takeBack(slotMs: number, previous: number, change: number): void {
+  rollBack(slotMs: number, previous: number, change: number): void {
     if (this.#find(slotMs) < 0) return;
     const page = this.#changing(slotMs);
     const at = this.#placeOf(slotMs);

@@ -336,7 +336,7 @@ export class Timers {
     yield* this.#index.removeLost();
     // What is not certain is done again.
     this.#progress.goBack();
-    yield* this.#index.takeBack(this.#progress.now.queueOffset);
+    yield* this.#index.rollBack(this.#progress.now.queueOffset);
     this.#delivery.begin();
   }
 

@@ -76,7 +76,7 @@ describe('what is planned', () => {
     const { quiet } = planOf(exampleObserved([exampleGroup(0, { settings })]), keys);
     expect(quiet).toEqual([
       {
-        kind: 'TellSettings',
+        kind: 'SendSettings',
         unit: 'it-0-0',
         isRepair: false,
         address: '10.0.0.1:10911',
@@ -89,7 +89,7 @@ describe('what is planned', () => {
     const settings = { brokerPermission: '6', traceOn: 'false' };
     const pod = examplePod('it-0', { ip: 'fd00::7' });
     const { quiet } = planOf(exampleObserved([exampleGroup(0, { pod, settings })]), keys);
-    expect(quiet).toMatchObject([{ kind: 'TellSettings', address: '[fd00::7]:10911' }]);
+    expect(quiet).toMatchObject([{ kind: 'SendSettings', address: '[fd00::7]:10911' }]);
   });
 
   test('keys that the annotation names are not changed', () => {
@@ -97,7 +97,7 @@ describe('what is planned', () => {
     const brokerSet = exampleSet({ groups: 1 }, unmanaged);
     const settings = { brokerPermission: '6', traceOn: 'false' };
     const { quiet } = planOf(exampleObserved([exampleGroup(0, { settings })], { brokerSet }), keys);
-    expect(quiet.filter(({ kind }) => kind === 'TellSettings')).toEqual([]);
+    expect(quiet.filter(({ kind }) => kind === 'SendSettings')).toEqual([]);
   });
 
   test('a key that is refused keeps its value, and is named with the reason', () => {

@@ -14,7 +14,7 @@ export interface KubeErrorFacts {
   /** The delay that it asked for. */
   readonly retryAfterMs?: number | undefined;
   /** The message of the API server; absent if it did not answer. */
-  readonly said?: string | undefined;
+  readonly serverMessage?: string | undefined;
 }
 
 /** A call that failed, or whose outcome is unknown. */
@@ -24,13 +24,13 @@ export class KubeError extends Error {
   readonly reason: string;
   readonly retryAfterMs?: number;
   /** The message without the request, for people who do not know the API. */
-  readonly said: string;
+  readonly serverMessage: string;
 
   constructor(message: string, facts: KubeErrorFacts, options?: ErrorOptions) {
     super(message, options);
     this.status = facts.status;
     this.reason = facts.reason;
-    this.said = facts.said ?? message;
+    this.serverMessage = facts.serverMessage ?? message;
     if (facts.retryAfterMs !== undefined) this.retryAfterMs = facts.retryAfterMs;
   }
 }

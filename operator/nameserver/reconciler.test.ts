@@ -143,7 +143,7 @@ describe('name servers', () => {
 });
 
 describe('a name server without a pod', () => {
-  const tell = (reason: string, note: string, regarding: object, index = 0): void => {
+  const addEvent = (reason: string, note: string, regarding: object, index = 0): void => {
     const eventTime = new Date(kube.nowMs - index * 60_000).toISOString();
     const metadata = { name: `event-${index}` };
     const event = { apiVersion: 'events.k8s.io/v1', kind: 'Event', metadata };
@@ -154,7 +154,7 @@ describe('a name server without a pod', () => {
     put();
     await look();
     const uid = kube.find(resources.statefulSets, SET)?.metadata.uid;
-    tell('FailedCreate', 'exceeded quota: small', { uid });
+    addEvent('FailedCreate', 'exceeded quota: small', { uid });
     const status = await look();
     expect(conditionOf(status, 'Stalled')?.reason).toBe('QuotaExceeded');
     expect(conditionOf(status, 'Ready')?.message).toContain(
@@ -164,7 +164,7 @@ describe('a name server without a pod', () => {
 
   const refuse = (): void => {
     const uid = kube.find(resources.statefulSets, SET)?.metadata.uid;
-    tell('FailedCreate', 'pod is forbidden: no such runtime class', { uid });
+    addEvent('FailedCreate', 'pod is forbidden: no such runtime class', { uid });
   };
   const stalledBy = async () => conditionOf(await look(), 'Stalled')?.reason;
 
@@ -192,7 +192,7 @@ describe('a name server without a pod', () => {
     await serve();
     kube.nowMs += 3_600_000;
     for (let index = 0; index < 5; index++) {
-      tell('Evicted', 'low on disk', { name: `${SET}-0`, uid: `pod-${index}` }, index);
+      addEvent('Evicted', 'low on disk', { name: `${SET}-0`, uid: `pod-${index}` }, index);
     }
     expect(conditionOf(await look(), 'Stalled')).toBeUndefined();
     kube.delete(resources.pods, `${SET}-0`);

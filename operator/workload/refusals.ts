@@ -32,7 +32,7 @@ export function findApiProblem(error: unknown, what: string): ApiProblem | undef
     return { reason: 'ForeignObject', message: error.message };
   }
   if (!(error instanceof KubeError)) return undefined;
-  const { status, said: message } = error;
+  const { status, serverMessage: message } = error;
   if (status === 403 && isQuota(message)) return { reason: 'QuotaExceeded', message };
   if (status === 403) return { reason: 'Forbidden', message };
   if (status === 422 || status === 400 || isUntyped(message)) {

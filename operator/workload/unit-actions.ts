@@ -9,13 +9,13 @@ import { deletePod, forceDeletePod } from './rolling-update/delete-pod.ts';
 import type { ForceDeletePod } from './rolling-update/lost-pod.ts';
 import type { DeletePod } from './rolling-update/plan.ts';
 import { type ConfigurableProcess, markPod, sendSettings } from './settings/act.ts';
-import type { MarkPod, TellSettings } from './settings/live-settings.ts';
+import type { MarkPod, SendSettings } from './settings/live-settings.ts';
 import type { ObservedUnit } from './unit.ts';
 import { changeClaim, recreateSet } from './volumes/act.ts';
 import { type GuardClaim, guardClaim } from './volumes/guard.ts';
 import type { ChangeClaim, OrphanStatefulSet } from './volumes/plan.ts';
 
-export type QuietUnitAction = ChangeClaim | GuardClaim | MarkPod | TellSettings;
+export type QuietUnitAction = ChangeClaim | GuardClaim | MarkPod | SendSettings;
 
 /** Removes something that clients may be using: at most one per reconcile. */
 export type DisruptiveUnitAction = DeletePod | ForceDeletePod | OrphanStatefulSet;
@@ -38,7 +38,7 @@ export async function actOnUnit(action: UnitAction, acting: UnitActing): Promise
     case 'GuardClaim':
       await guardClaim(context, object, action);
       return NO_REFUSALS;
-    case 'TellSettings': {
+    case 'SendSettings': {
       const process = acting.processAt(action.address);
       return { ...NO_REFUSALS, settings: await sendSettings(context, object, action, process) };
     }

@@ -29,7 +29,7 @@ export interface PoppedMessage {
   readonly handle: PopHandle;
 }
 
-export class Popper {
+export class PopClient {
   readonly #call: Call;
   readonly #usual: RequestHeader<typeof brokerRequests, 'POP_MESSAGE'>;
 

@@ -5,7 +5,7 @@
 import { RemotingClient } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
 import { send } from './clients.ts';
-import { type PoppedMessage, Popper } from './pop-client.ts';
+import { PopClient, type PoppedMessage } from './pop-client.ts';
 
 const INVISIBLE_MS = 1500;
 
@@ -37,16 +37,16 @@ class Group {
       invisibleTime: INVISIBLE_MS,
       pollTime: 1000,
     };
-    const popper = new Popper((request) => client.call(broker, request), usual);
+    const popClient = new PopClient((request) => client.call(broker, request), usual);
     for (;;) {
       try {
-        const messages = await popper.pop({ maxMsgNums: 1 + random.below(16) });
+        const messages = await popClient.pop({ maxMsgNums: 1 + random.below(16) });
         this.#check(messages);
         await sleep(
           clock,
           messages.length === 0 ? 100 : random.below(random.below(4) === 0 ? 500 : 10),
         );
-        await this.#work(runtime, popper, messages);
+        await this.#work(runtime, popClient, messages);
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
         await sleep(clock, 100);
@@ -82,7 +82,7 @@ class Group {
 
   async #work(
     { clock, random }: Runtime,
-    popper: Popper,
+    popClient: PopClient,
     messages: readonly PoppedMessage[],
   ): Promise<void> {
     const count = random.below(6) === 0 ? random.below(messages.length + 1) : messages.length;
@@ -91,7 +91,7 @@ class Group {
       this.finished.add(message.text);
       this.#places.add(placeOf(message));
     }
-    if (count > 0 && (await popper.ackAll(done)) === 0) {
+    if (count > 0 && (await popClient.ackAll(done)) === 0) {
       const nowMs = clock.wallMs();
       const inTime = done.filter(({ handle }) => nowMs < handle.popMs + INVISIBLE_MS);
       for (const { text } of inTime.filter(isOnlyCopy)) this.#ackedMs.set(text, nowMs);
@@ -99,7 +99,7 @@ class Group {
     if (random.below(2) === 0) return;
     for (const message of messages.slice(count)) {
       this.#invisible.delete(message.text);
-      await popper.change(message, random.below(300));
+      await popClient.change(message, random.below(300));
     }
   }
 }

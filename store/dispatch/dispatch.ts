@@ -73,7 +73,7 @@ export class Dispatch {
   }
 
   /** Forgets the pending messages that end after `offset` and takes back their queue offsets. */
-  takeBack(offset: number): void {
+  rollBack(offset: number): void {
     for (;;) {
       const reference = this.pending.popAfter(offset);
       if (reference === undefined) return;

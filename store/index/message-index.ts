@@ -76,11 +76,11 @@ export class MessageIndex {
   isAt(mark: IndexMark | undefined): boolean {
     const newest = this.#files.at(-1);
     if (newest === undefined || mark === undefined) return newest === mark;
-    const isSound = this.#files.every((file, place) => {
+    const isIntact = this.#files.every((file, place) => {
       const next = this.#files[place + 1];
       return next === undefined || file.isValidBefore(next);
     });
-    return isSound && newest.name === mark.name && newest.copyHeader().equals(mark.header);
+    return isIntact && newest.name === mark.name && newest.copyHeader().equals(mark.header);
   }
 
   get endOffset(): number {

@@ -162,7 +162,7 @@ export class CommitLog {
   }
 
   /** Removes the records appended in this turn from `offset` on. */
-  takeBack(offset: number): void {
+  rollBack(offset: number): void {
     assert(offset >= this.#writtenEnd, `${offset} to be behind what was written`);
     this.#cut(offset);
   }

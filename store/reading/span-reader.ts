@@ -42,13 +42,13 @@ export class SpanReader {
     for (let span = 0; span < spans; span++) {
       this.#log.lend(starts[span] as number, lengths[span] as number, lent);
     }
-    if (!lent.isFromFiles || isSound(read, lent)) return lent;
+    if (!lent.isFromFiles || isIntact(read, lent)) return lent;
     lent.giveBack();
     return undefined;
   }
 }
 
-function isSound(read: QueueRead, { buffers }: ZeroCopyBytes): boolean {
+function isIntact(read: QueueRead, { buffers }: ZeroCopyBytes): boolean {
   let index = 0;
   for (let span = 0; span < read.spans; span++) {
     let from = read.starts[span] as number;

@@ -45,7 +45,7 @@ export function truncate(
   offset: LogOffset,
 ): void {
   const { dispatch, extents, log } = parts;
-  dispatch.takeBack(offset);
+  dispatch.rollBack(offset);
   if (offset < dispatch.end) cutDerived(parts, writeBehind, offset);
   // The extents may be ahead of the checkpoint, if a crash came between the two writes.
   else if (offset < (extents.log?.end ?? 0)) writeBehind.finishNow();

@@ -47,7 +47,7 @@ export class BatchRepair {
   }
 
   /** Whether the log has the message of the entry, or it is gone. */
-  isSound(queue: BatchQueue, offset: number): boolean {
+  isIntact(queue: BatchQueue, offset: number): boolean {
     const run = new QueueEntries();
     queue.entries(offset, 1, run);
     if (run.count === 0) return false;

@@ -24,7 +24,8 @@ test('an entry that is damaged while the store runs is detected and soon repaire
   await driven.open();
   const [queue] = driven.store.queuesOf('orders') as [ConsumeQueue];
   driven.write('consumequeue/orders/0/00000000000000000000', Buffer.alloc(60), 40);
-  const sound = (): boolean[] => [0, 2, 4, 30].map((offset) => driven.store.isSound(queue, offset));
+  const sound = (): boolean[] =>
+    [0, 2, 4, 30].map((offset) => driven.store.isIntact(queue, offset));
   expect(sound()).toEqual([true, false, false, true]);
   await driven.pass(100);
   expect(sound()).toEqual([true, true, true, true]);

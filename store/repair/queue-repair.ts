@@ -50,7 +50,7 @@ export class QueueRepair {
   }
 
   /** Whether the entry matches the message in the log, or its message is gone. */
-  isSound(queue: SimpleQueue, offset: number): boolean {
+  isIntact(queue: SimpleQueue, offset: number): boolean {
     if (offset >= queue.damagedFrom && offset < queue.damagedEnd) return false;
     const run = new QueueEntries();
     queue.entries(offset, 1, run);

@@ -15,10 +15,10 @@ export class Repairs {
   }
 
   /** Whether the entry matches the message in the log, or its message is gone. */
-  isSound(queue: ConsumeQueue, offset: number): boolean {
+  isIntact(queue: ConsumeQueue, offset: number): boolean {
     return queue instanceof BatchQueue
-      ? this.#batches.isSound(queue, offset)
-      : this.#simple.isSound(queue as SimpleQueue, offset);
+      ? this.#batches.isIntact(queue, offset)
+      : this.#simple.isIntact(queue as SimpleQueue, offset);
   }
 
   /**

@@ -6,11 +6,11 @@ import { sleep } from '../../runtime/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { BROKER_AT } from './broker-world.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
-import { popperOf } from './pop-world.ts';
+import { popClientOf } from './pop-world.ts';
 
 let groups = 0;
 const newGroup = (world: OptionWorld) =>
-  popperOf(world, { consumerGroup: `g${groups++}`, maxMsgNums: 1 });
+  popClientOf(world, { consumerGroup: `g${groups++}`, maxMsgNums: 1 });
 
 async function send20(world: OptionWorld): Promise<void> {
   for (let count = 0; count < 20; count++) await world.send();
@@ -22,8 +22,10 @@ const taken = (given: readonly string[], to: string, after: number): Experiment 
   prepare: send20,
   to,
   look: async (world) => {
-    const popper = newGroup(world);
-    const pops = await Promise.all(Array.from({ length: 20 }, () => popper.pop({ initMode: 1 })));
+    const popClient = newGroup(world);
+    const pops = await Promise.all(
+      Array.from({ length: 20 }, () => popClient.pop({ initMode: 1 })),
+    );
     return pops.flat().length;
   },
   before: 20,
@@ -36,10 +38,10 @@ const retried = (to: string, after: unknown): Experiment => ({
   prepare: send20,
   to,
   look: async (world) => {
-    const popper = newGroup(world);
-    await popper.pop({ invisibleTime: 0 });
+    const popClient = newGroup(world);
+    await popClient.pop({ invisibleTime: 0 });
     await sleep(world.runtime.clock, 1000);
-    const [next] = await popper.pop();
+    const [next] = await popClient.pop();
     return [next?.handle.retry, next?.topic === 'orders'];
   },
   before: [1, true],
@@ -101,7 +103,7 @@ export const popExperiments: Readonly<Record<string, Experiment>> = {
     to: 'false',
     look: async (world) => {
       await world.send({ topic: '%RETRY%g_orders' });
-      return (await popperOf(world).pop({ queueId: 1 })).length;
+      return (await popClientOf(world).pop({ queueId: 1 })).length;
     },
     before: 1,
     after: 0,

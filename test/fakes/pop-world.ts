@@ -1,7 +1,7 @@
 /** A simulated broker with the topic `orders` of two queues, and a POP consumer of the group `g`. */
 import { consumeStats } from '../../protocol/bodies/mod.ts';
 import { assert, sleep } from '../../runtime/mod.ts';
-import { type PopFields, type PoppedMessage, Popper } from '../../simulation/mod.ts';
+import { PopClient, type PopFields, type PoppedMessage } from '../../simulation/mod.ts';
 import { BROKER_AT, type BrokerWorld, sendHeader, withBroker } from './broker-world.ts';
 
 export type PopWorld = BrokerWorld & ReturnType<typeof toolsOf>;
@@ -18,14 +18,14 @@ export function withPop(
   });
 }
 
-export function popperOf({ client }: Pick<BrokerWorld, 'client'>, usual?: PopFields): Popper {
-  return new Popper((request) => client.call(BROKER_AT, request), usual);
+export function popClientOf({ client }: Pick<BrokerWorld, 'client'>, usual?: PopFields): PopClient {
+  return new PopClient((request) => client.call(BROKER_AT, request), usual);
 }
 
 function toolsOf(world: BrokerWorld) {
   const { ask, runtime } = world;
   return {
-    popper: popperOf(world),
+    popClient: popClientOf(world),
     wait: (ms: number) => sleep(runtime.clock, ms),
     restart: async () => {
       const broker = await world.restart();

@@ -59,7 +59,7 @@ export class StaticTopic {
   /** Creates a logical queue on each of the brokers, with ids from 0 on. */
   async create(...brokers: readonly string[]): Promise<void> {
     for (const [id, bname] of brokers.entries()) this.#queues.set(id, [this.#newPart(bname, 0, 0)]);
-    for (const broker of new Set(brokers)) await this.#tell(broker);
+    for (const broker of new Set(brokers)) await this.#sendMapping(broker);
   }
 
   /** Moves a logical queue to another broker. */
@@ -69,17 +69,17 @@ export class StaticTopic {
     const next = this.#newPart(to, old.gen + 1, -1);
     this.#queues.set(id, [...parts, next]);
     this.#epoch++;
-    await this.#tell(to);
-    await this.#tell(old.bname);
+    await this.#sendMapping(to);
+    await this.#sendMapping(old.bname);
     const stats = await this.ask(old.bname, 'GET_TOPIC_STATS_INFO', { topic: TOPIC });
     const ends = [...topicStatsTable.decode(stats.body).offsetTable];
     const [, end] = ends.find(([queue]) => queue.queueId === old.queueId) ?? [];
     const logicOffset = old.logicOffset + (end?.maxOffset ?? 0) + BLOCK;
     this.#queues.set(id, [...parts, { ...next, logicOffset }]);
-    await this.#tell(to);
+    await this.#sendMapping(to);
   }
 
-  async #tell(broker: string): Promise<void> {
+  async #sendMapping(broker: string): Promise<void> {
     const answer = await this.map(broker, this.#epoch);
     if (answer.code !== 0) throw new Error(answer.remark);
   }

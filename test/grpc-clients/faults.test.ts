@@ -8,7 +8,7 @@ import { Scratch } from '../processes/scratch.ts';
 import { Cluster, ENDPOINT } from './cluster.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
 import { findOvertaken, Ledger } from './ledger.ts';
-import { PATIENCE, Topic } from './topic.ts';
+import { POLLING, Topic } from './topic.ts';
 
 const TYPES = ['NORMAL', 'FIFO'] as const;
 const ROUNDS = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 3) : 1;
@@ -68,8 +68,8 @@ test('the simple consumer of every library goes on with a new proxy', async () =
   );
   await cluster.restartProxies('SIGKILL');
   for (const topic of topics) {
-    await vi.waitFor(() => topic.send('after'), PATIENCE);
-    await vi.waitFor(() => topic.consume('after'), PATIENCE);
+    await vi.waitFor(() => topic.send('after'), POLLING);
+    await vi.waitFor(() => topic.consume('after'), POLLING);
     expect(topic.bodies).toEqual(['after']);
   }
 });

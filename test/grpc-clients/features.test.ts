@@ -9,7 +9,7 @@ import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { Driver, LANGUAGES, type Language } from './driver.ts';
 import { type Feature, features } from './features.ts';
-import { PATIENCE, Topic } from './topic.ts';
+import { POLLING, Topic } from './topic.ts';
 
 const SERVERS = { nameServer: '127.0.42.1:9876', broker: '127.0.42.2:10911' };
 const PROXY = '127.0.42.3:8081';
@@ -44,11 +44,11 @@ beforeAll(async () => {
     using names = await Wire.connect(nameServer);
     await vi.waitFor(
       () => names.success({ code: GET_ROUTE, fields: { topic: 'DefaultCluster' } }),
-      PATIENCE,
+      POLLING,
     );
     await open
       .use(peer(['proxy', '--listen', PROXY], { folder, nameServer }))
-      .seen(/successfully/, PATIENCE.timeout);
+      .seen(/successfully/, POLLING.timeout);
   } else {
     open.use(await startBroker(place));
     open.use(

@@ -10,7 +10,7 @@ const GET_ROUTE = 105;
 const UPDATE_GROUP = 200;
 /** The shortest invisible time that a proxy accepts by default. */
 export const INVISIBLE_SECONDS = 10;
-export const PATIENCE = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
+export const POLLING = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
 
 export interface TopicPlan {
   readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION';
@@ -62,7 +62,7 @@ export class Topic {
       fields: {},
       body: Buffer.from(JSON.stringify(settings)),
     });
-    await vi.waitFor(() => names.success({ code: GET_ROUTE, fields: { topic: name } }), PATIENCE);
+    await vi.waitFor(() => names.success({ code: GET_ROUTE, fields: { topic: name } }), POLLING);
     return new Topic(driver, servers, name);
   }
 
@@ -123,9 +123,9 @@ export class Topic {
   /** Repeats `step` until the condition holds. */
   async until(
     isDone: () => boolean | Promise<boolean>,
-    step: () => Promise<unknown> = () => sleep(PATIENCE.interval),
+    step: () => Promise<unknown> = () => sleep(POLLING.interval),
   ): Promise<void> {
-    for (const deadline = performance.now() + PATIENCE.timeout; !(await isDone()); await step()) {
+    for (const deadline = performance.now() + POLLING.timeout; !(await isDone()); await step()) {
       this.#driver.requireRunning();
       if (performance.now() < deadline) continue;
       const last = this.got

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect } from 'vitest';
-import { type PopFields, type PoppedMessage, Popper } from '../../simulation/mod.ts';
+import { PopClient, type PopFields, type PoppedMessage } from '../../simulation/mod.ts';
 import type { Three } from '../fakes/pop-world.ts';
 import type { Wire } from '../processes/wire.ts';
 import { createTopic, send } from './pending.ts';
@@ -22,14 +22,14 @@ export async function leavePops(wire: Wire, topic: string, soonMs: number): Prom
   await createTopic(wire, topic);
   for (const n of [0, 1, 2, 3]) await send(wire, topic, { n });
   const begin = async (group: string, invisibleTime: number): Promise<Three> => {
-    const popper = popperOf(wire, topic, group);
-    const three = (await popper.pop({
+    const popClient = popClientOf(wire, topic, group);
+    const three = (await popClient.pop({
       bornTime: Date.now(),
       maxMsgNums: 3,
       invisibleTime,
     })) as Three;
     expect(shown(three)).toEqual(['0', '1', '2']);
-    expect(await popper.ack(three[0])).toBe(0);
+    expect(await popClient.ack(three[0])).toBe(0);
     return three;
   };
   const [, second] = await begin('brief', soonMs);
@@ -40,17 +40,17 @@ export async function leavePops(wire: Wire, topic: string, soonMs: number): Prom
   };
   // Gantry writes an early acknowledgement into the checkpoint, and a later one as a note of its own.
   await sleep(1000);
-  expect(await popperOf(wire, topic, 'brief').ackAll([second])).toBe(0);
+  expect(await popClientOf(wire, topic, 'brief').ackAll([second])).toBe(0);
   return left;
 }
 
 export async function finishPops(wire: Wire, left: LeftPops): Promise<void> {
-  const ordered = popperOf(wire, left.topic, 'ordered');
+  const ordered = popClientOf(wire, left.topic, 'ordered');
   expect((await ordered.ask({ bornTime: Date.now(), pollTime: 500 })).code).toBe(210);
   for (const group of ['plain', 'ordered'] as const) {
-    const popper = popperOf(wire, left.topic, group);
-    expect(await popper.ack(left[group][1])).toBe(0);
-    await popper.change(left[group][2], 0);
+    const popClient = popClientOf(wire, left.topic, group);
+    expect(await popClient.ack(left[group][1])).toBe(0);
+    await popClient.change(left[group][2], 0);
   }
   for (const group of ['plain', 'ordered', 'brief']) {
     expect([group, ...(await consume(wire, left.topic, group, 2))]).toEqual([
@@ -70,18 +70,18 @@ export async function expectFinished(wire: Wire, { topic }: LeftPops): Promise<v
 
 /** Pops and acknowledges until there were `count` messages and then an empty answer. */
 async function consume(wire: Wire, topic: string, group: string, count: number): Promise<string[]> {
-  const popper = popperOf(wire, topic, group);
+  const popClient = popClientOf(wire, topic, group);
   const all: PoppedMessage[] = [];
   for (const deadline = performance.now() + 90_000; performance.now() < deadline; ) {
-    const popped = await popper.pop({ bornTime: Date.now(), pollTime: 500 });
-    for (const message of popped) await popper.ack(message);
+    const popped = await popClient.pop({ bornTime: Date.now(), pollTime: 500 });
+    for (const message of popped) await popClient.ack(message);
     all.push(...popped);
     if (popped.length === 0 && all.length >= count) break;
   }
   return shown(all).toSorted();
 }
 
-function popperOf(wire: Wire, topic: string, consumerGroup: string): Popper {
+function popClientOf(wire: Wire, topic: string, consumerGroup: string): PopClient {
   const usual: PopFields = {
     topic,
     consumerGroup,
@@ -89,7 +89,7 @@ function popperOf(wire: Wire, topic: string, consumerGroup: string): Popper {
     invisibleTime: HOUR_MS,
     pollTime: 20_000,
   };
-  return new Popper((request) => wire.call(request), usual);
+  return new PopClient((request) => wire.call(request), usual);
 }
 
 function shown(messages: readonly PoppedMessage[]): string[] {

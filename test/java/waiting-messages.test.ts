@@ -14,7 +14,7 @@ const HEART_BEAT = 34;
 const CHECK_TRANSACTION_STATE = 39;
 const RECALL_MESSAGE = 370;
 const TOPIC = 'Waiting';
-const PATIENCE = { timeout: 60_000, interval: 200 };
+const POLLING = { timeout: 60_000, interval: 200 };
 const CHECK_MS = 2000;
 
 function placeIn(folder: string): BrokerPlace {
@@ -42,7 +42,7 @@ async function answerChecks(address: string, count: number): Promise<unknown[]> 
     const checks = wire.requests.filter(({ code }) => code === CHECK_TRANSACTION_STATE);
     return new Map(checks.map(({ fields }) => [fields['msgId'], fields]));
   };
-  await expect.poll(() => newest().size, PATIENCE).toBeGreaterThanOrEqual(count);
+  await expect.poll(() => newest().size, POLLING).toBeGreaterThanOrEqual(count);
   for (const { offsetMsgId = '', tranStateTableOffset = '' } of newest().values()) {
     await endHalf(wire, TOPIC, { msgId: offsetMsgId, queueOffset: tranStateTableOffset }, COMMIT);
   }
@@ -69,14 +69,14 @@ test.each([
     // Java notes ended transactions some seconds later.
     const ended = async () =>
       (await pull(before, 'RMQ_SYS_TRANS_OP_HALF_TOPIC')).map(({ body }) => body).join('');
-    await expect.poll(ended, PATIENCE).toBe('1,2,');
+    await expect.poll(ended, POLLING).toBe('1,2,');
     await first.process.stop('SIGTERM');
 
     await using second = await to(place);
     expect(await answerChecks(second.address, 1)).toEqual([open]);
     using after = await Wire.connect(second.address);
     await expect
-      .poll(async () => (await pull(after, TOPIC)).map(keyOf), PATIENCE)
+      .poll(async () => (await pull(after, TOPIC)).map(keyOf), POLLING)
       .toEqual([committed, open]);
   },
 );
@@ -104,7 +104,7 @@ async function observe(start: typeof startBroker) {
     await send(wire, TOPIC, { TIMER_DELIVER_MS: Date.now() + 10_000, size: 3 }),
   ];
   await expect
-    .poll(async () => (await pull(wire, TOPIC)).length, PATIENCE)
+    .poll(async () => (await pull(wire, TOPIC)).length, POLLING)
     .toBeGreaterThanOrEqual(4);
   const shown = (records: DecodedRecord[]) =>
     records

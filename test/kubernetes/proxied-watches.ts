@@ -30,7 +30,7 @@ export class ProxiedWatches {
   }
 
   /** Sends this line to all watches as if it came from the server. */
-  tell(line: string): void {
+  inject(line: string): void {
     for (const { response } of this.#open) response.write(`${line}\n`);
   }
 

@@ -75,7 +75,7 @@ export function errorOf(request: Asked, response: ApiResponse): KubeError {
     : said;
   const retryAfterMs = findRetryAfterMs(response, status);
   return new KubeError(`${sentence(request)}: ${message}`, {
-    said: message,
+    serverMessage: message,
     status: response.status,
     reason: typeof status.reason === 'string' ? status.reason : reasonOf(response.status),
     ...(retryAfterMs === undefined ? {} : { retryAfterMs }),

@@ -8,7 +8,7 @@ import { annotations, ROLE_LABEL } from '../../../manifest/mod.ts';
 import type { Refused, Settings } from '../../admin/mod.ts';
 import { type Context, type KubeObject, resources } from '../../kube/mod.ts';
 import { report } from '../events.ts';
-import type { MarkPod, TellSettings } from './live-settings.ts';
+import type { MarkPod, SendSettings } from './live-settings.ts';
 
 /** A process whose settings can be changed and read. */
 export interface ConfigurableProcess {
@@ -20,7 +20,7 @@ export interface ConfigurableProcess {
 export async function sendSettings(
   context: Pick<Context, 'events'>,
   owner: KubeObject,
-  { kind: action, unit, changes, isRepair }: TellSettings,
+  { kind: action, unit, changes, isRepair }: SendSettings,
   process: ConfigurableProcess,
 ): Promise<ReadonlyMap<string, string>> {
   const refused = await update(process, changes);

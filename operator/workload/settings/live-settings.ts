@@ -12,8 +12,8 @@ import type { Settings } from '../../admin/mod.ts';
 import type { PodFacts } from '../pod-facts.ts';
 
 /** Sends a process the settings in which it differs. `kind` appears in events, so it must stay. */
-export interface TellSettings {
-  readonly kind: 'TellSettings';
+export interface SendSettings {
+  readonly kind: 'SendSettings';
   readonly unit: string;
   readonly address: string;
   readonly changes: Settings;
@@ -43,7 +43,7 @@ export interface AskedUnit {
 }
 
 export interface SettingsPlan {
-  readonly actions: readonly (TellSettings | MarkPod)[];
+  readonly actions: readonly (SendSettings | MarkPod)[];
   /** Hash of all settings that the process should have, for the annotation of its pod. */
   readonly hash: string;
 }
@@ -62,12 +62,12 @@ export function planUnitSettings(
   const hash = hashSettings(properties, options);
   const changes = wanted.filter(([key, value]) => key in shown && shown[key] !== value);
   const isRepair = pod.configApplied === hash;
-  const updates: TellSettings[] =
+  const updates: SendSettings[] =
     changes.length === 0
       ? []
       : [
           {
-            kind: 'TellSettings',
+            kind: 'SendSettings',
             unit: name,
             address,
             changes: Object.fromEntries(changes),

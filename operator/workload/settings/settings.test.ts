@@ -38,7 +38,7 @@ describe('the settings sent to a process', () => {
       fc.property(anySettings, anySettings, (properties, shown: Settings) => {
         const wanted = keys.liveSettings(properties);
         const [told] = planUnitSettings(unit(shown), properties, options).actions;
-        const changes = told?.kind === 'TellSettings' ? told.changes : {};
+        const changes = told?.kind === 'SendSettings' ? told.changes : {};
         expect({ ...shown, ...changes }).toEqual(
           Object.fromEntries(Object.keys(shown).map((key) => [key, wanted[key]])),
         );
@@ -66,7 +66,7 @@ describe('the settings sent to a process', () => {
     expect(planUnitSettings(unit({ hours: '5' }, marked), properties, options).actions).toEqual([]);
     expect(
       planUnitSettings(unit({ hours: '6' }, marked), properties, options).actions,
-    ).toMatchObject([{ kind: 'TellSettings', isRepair: true }]);
+    ).toMatchObject([{ kind: 'SendSettings', isRepair: true }]);
   });
 
   test('leave out keys that somebody else manages', () => {
@@ -96,7 +96,7 @@ describe('sending settings to a process', () => {
     },
   });
   const told = {
-    kind: 'TellSettings',
+    kind: 'SendSettings',
     unit: 'it-0',
     address: '',
     changes: { hours: '5', traceOn: 'false' },

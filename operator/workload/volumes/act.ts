@@ -28,7 +28,7 @@ export async function changeClaim(
     return [];
   } catch (error) {
     if (!(error instanceof KubeError) || ![403, 422].includes(error.status)) throw error;
-    const why = error.said;
+    const why = error.serverMessage;
     report(context, owner, { reason: 'VolumeExpansionFailed', action: kind, message: why });
     return [{ reason: reasonOf(why), message: why }];
   }

@@ -40,14 +40,14 @@ export class Connection implements Disposable {
     });
   }
 
-  /** Waits `patienceMs` for an answer; does not wait after a oneway request. */
-  async ask(request: Command, patienceMs: number): Promise<Outcome> {
+  /** Waits `timeoutMs` for an answer; does not wait after a oneway request. */
+  async ask(request: Command, timeoutMs: number): Promise<Outcome> {
     if (this.#isClosed) return 'connection closed';
     this.#socket.write(encodeCommand(request));
     if (isOneway(request)) return 'no answer';
     const { promise, resolve } = Promise.withResolvers<Outcome>();
     this.#waiting.set(request.opaque, resolve);
-    const timer = setTimeout(() => resolve('no answer'), patienceMs);
+    const timer = setTimeout(() => resolve('no answer'), timeoutMs);
     const outcome = await promise;
     clearTimeout(timer);
     this.#waiting.delete(request.opaque);

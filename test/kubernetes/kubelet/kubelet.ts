@@ -40,7 +40,7 @@ const watchedPaths = {
 
 type WatchedName = keyof typeof watchedPaths;
 
-const LOOK_PERIOD_MS = 1_000;
+const SYNC_PERIOD_MS = 1_000;
 
 export class Kubelet {
   readonly #options: KubeletOptions;
@@ -51,7 +51,7 @@ export class Kubelet {
   readonly #machines = new Map<string, Machine>();
   readonly #stop = new AbortController();
   readonly #timers: NodeJS.Timeout[] = [];
-  #looking: Promise<void> | undefined;
+  #syncing: Promise<void> | undefined;
   #isDirty = false;
 
   constructor(options: KubeletOptions) {
@@ -61,7 +61,7 @@ export class Kubelet {
     this.#provisioner = new Provisioner(api, node, join(folder, node, 'volumes'));
     this.#watched = new Map(
       Object.entries(watchedPaths).map(([name, path]) => {
-        return [name as WatchedName, new Watched(api, path, () => this.#look())];
+        return [name as WatchedName, new Watched(api, path, () => this.#sync())];
       }),
     );
   }
@@ -74,14 +74,14 @@ export class Kubelet {
       [...this.#watched.values()].map((watched) => watched.start(this.#stop.signal)),
     );
     this.#every(HEARTBEAT_MS, () => this.#node.beat());
-    this.#every(LOOK_PERIOD_MS, () => Promise.resolve(this.#look()));
+    this.#every(SYNC_PERIOD_MS, () => Promise.resolve(this.#sync()));
   }
 
   /** Ends its pods cleanly and reports nothing more. */
   async stop(): Promise<void> {
     this.#stop.abort();
     for (const timer of this.#timers) clearInterval(timer);
-    await this.#looking;
+    await this.#syncing;
     await Promise.all([...this.#runners.values()].map((runner) => runner.stop()));
   }
 
@@ -90,22 +90,22 @@ export class Kubelet {
     this.#timers.push(timer);
   }
 
-  #look(): void {
+  #sync(): void {
     this.#isDirty = true;
-    if (this.#looking !== undefined || this.#stop.signal.aborted) return;
-    this.#looking = this.#lookUntilClean().finally(() => {
-      this.#looking = undefined;
+    if (this.#syncing !== undefined || this.#stop.signal.aborted) return;
+    this.#syncing = this.#syncUntilClean().finally(() => {
+      this.#syncing = undefined;
     });
   }
 
-  async #lookUntilClean(): Promise<void> {
+  async #syncUntilClean(): Promise<void> {
     while (this.#isDirty && !this.#stop.signal.aborted) {
       this.#isDirty = false;
-      await this.#lookOnce();
+      await this.#syncOnce();
     }
   }
 
-  async #lookOnce(): Promise<void> {
+  async #syncOnce(): Promise<void> {
     const pods = this.#all('pods');
     const mine = pods.filter(({ spec }) => spec.nodeName === this.#options.node);
     const steps = [

@@ -125,7 +125,7 @@ test('watches hear twice, late, of their expiry, or are cut', async () => {
 
   const told = heard(3);
   await expect.poll(() => proxy.watches.paths).toEqual([path]);
-  proxy.watches.tell('{"type":"NEWS"}');
+  proxy.watches.inject('{"type":"NEWS"}');
   expect((await told).toSorted()).toEqual(['ADDED', 'DELETED', 'NEWS']);
   await expect.poll(() => proxy.watches.paths).toEqual([]);
 

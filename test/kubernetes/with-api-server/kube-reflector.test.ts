@@ -147,7 +147,7 @@ test('a version that is too old, told in either way, ends in a list that finds w
   await put('anew', '1');
   await until(() => changes.length === 2);
   refuse({ status: 410 });
-  proxy.watches.tell(JSON.stringify({ type: 'ERROR', object: statusObject(410) }));
+  proxy.watches.inject(JSON.stringify({ type: 'ERROR', object: statusObject(410) }));
   await remove('gone');
   await remove('anew');
   await put('anew', '2');
@@ -183,8 +183,8 @@ test('an event that comes twice, or late, is no news', async () => {
   await put('twice', '2');
   await until(() => changes.length === 2);
   const late = { type: 'ADDED', object: first };
-  proxy.watches.tell(JSON.stringify(late));
-  proxy.watches.tell(JSON.stringify({ type: 'DELETED', object: first }));
+  proxy.watches.inject(JSON.stringify(late));
+  proxy.watches.inject(JSON.stringify({ type: 'DELETED', object: first }));
   await put('next', '1');
   await until(() => changes.length === 3);
   expect(changes).toEqual(['Added twice', 'Modified twice', 'Added next']);

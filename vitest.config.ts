@@ -28,6 +28,8 @@ const common = {
 const inProcess = {
   ...common,
   isolate: false,
+  // They make much short-lived garbage.
+  execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
   testTimeout: byForm({ quick: 120_000, gate: 300_000, long: 3_600_000 }),
 };
 

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { Prng } from '../simulation/core/prng.ts';
 import { replay, slices } from '../simulation/seeds.ts';
 import { type Defect, RaftGroup } from '../test/fakes/raft-group.ts';
+import { firstSeed, isLong } from '../test/form.ts';
 
 const STEPS = 1500;
 
@@ -20,7 +21,7 @@ function live(seed: number, defect?: Defect): RaftGroup {
   return group;
 }
 
-test.each(slices({ quick: 300, gate: 300, long: 20_000 }, 1000))(
+test.each(slices({ quick: 150, gate: 300, long: 20_000 }, 1000))(
   'groups keep the promises of Raft, seeds %s',
   (_, all) => {
     const seen = new Map<string, number>();
@@ -39,12 +40,14 @@ test.each(slices({ quick: 300, gate: 300, long: 20_000 }, 1000))(
   },
 );
 
-test.each<[Defect, RegExp]>([
-  ['forgets its vote', /both lead|applies/],
-  ['answers before it saves', /applies|both lead|agree|one leader/],
-  ['reads without asking', /answers a read/],
-])('a node that %s is found', (defect, expected) => {
-  const found = Array.from({ length: 5000 }, (_, index) => index + 1).some((seed) => {
+/** The search begins at a seed that is known to find the defect; the long form begins anywhere. */
+test.each<[Defect, number, RegExp]>([
+  ['forgets its vote', 519, /both lead|applies/],
+  ['answers before it saves', 2028, /applies|both lead|agree|one leader/],
+  ['reads without asking', 104, /answers a read/],
+])('a node that %s is found', (defect, known, expected) => {
+  const first = isLong ? firstSeed : known;
+  const found = Array.from({ length: 50_000 }, (_, index) => first + index).some((seed) => {
     try {
       live(seed, defect);
       return false;

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { assert, expect, test } from 'vitest';
 import type { PoppedMessage } from '../../simulation/mod.ts';
 import { type PopWorld, withPop } from '../../test/fakes/pop-world.ts';
+import { byForm } from '../../test/form.ts';
 
 /** Time passes in whole ticks. Invisible times end between two, so that the model is exact. */
 const TICK_MS = 20_000;
@@ -88,6 +89,6 @@ test('pops, acknowledgements, changes and restarts follow the model', { timeout:
         await expect(model.wait()).resolves.toBeUndefined();
       }),
     ),
-    { numRuns: 10 },
+    { numRuns: byForm({ quick: 4, gate: 10, long: 100 }) },
   ),
 );

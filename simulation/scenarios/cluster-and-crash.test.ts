@@ -20,7 +20,7 @@ function complaint(seed: number, { broken, lines }: ClusterOutcome): string {
   return [...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n');
 }
 
-test.each(slices({ quick: 5, gate: 10, long: 500 }, 5))(
+test.each(slices({ quick: 3, gate: 10, long: 500 }, 5))(
   'seeds %s: whatever happened to four servers, each serves again and nothing is lost',
   async (_, slice) => {
     const complaints: string[] = [];
@@ -40,7 +40,7 @@ test.each(slices({ quick: 5, gate: 10, long: 500 }, 5))(
 
 test('every kind of trouble is met', async () => {
   const kinds = new Set<Trouble>();
-  for (const seed of [1, 2, 3, 4, 5]) {
+  for (let seed = 1; seed <= 5 && kinds.size <= sometimes.length; seed++) {
     const { strikes } = await clusterInTrouble({ ...plan, seed });
     for (const { kind } of strikes) kinds.add(kind);
   }

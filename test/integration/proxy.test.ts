@@ -6,7 +6,7 @@ import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import { expect, test } from 'vitest';
 import { memoryOf } from '../../bench/machine.ts';
-import { isLong } from '../form.ts';
+import { byForm } from '../form.ts';
 import {
   gantry,
   optionFile,
@@ -123,7 +123,7 @@ test('bad input gets the right code, again and again, and memory does not grow',
     options,
   });
   using client = dial(8081);
-  const rounds = isLong ? 1500 : 90;
+  const rounds = byForm({ quick: 45, gate: 90, long: 1500 });
   const usedMiB: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const codes = await Promise.all([

@@ -6,7 +6,12 @@ export {
   type NewMaster,
   previewHandOver,
 } from './brokers/hand-over.ts';
-export type { BrokerProcess, BrokerSelection, ClusterSelection } from './brokers/selection.ts';
+export {
+  type BrokerProcess,
+  type BrokerSelection,
+  type ClusterSelection,
+  requireMasters,
+} from './brokers/selection.ts';
 export {
   type BrokerSettings,
   type ChangedBroker,

@@ -45,14 +45,14 @@ const cleaning = (given: readonly string[], to: string): Experiment => ({
   given: [...roomy, 'cleanResourceInterval=60000', ...given],
   prepare: (world) => world.fill(),
   to,
-  look: (world) => world.isCleaned(),
+  observe: (world) => world.isCleaned(),
   before: false,
   after: true,
 });
 /** A limit that these tests never reach, so the change is checked in the store's options. */
 const limit = (name: 'bytesOnDisk' | 'messagesOnDisk', to: string, before: number): Experiment => ({
   to,
-  look: ({ options }) => options.readLimits[name],
+  observe: ({ options }) => options.readLimits[name],
   before,
   after: Number(to),
 });
@@ -94,13 +94,13 @@ const experiments: Readonly<Record<string, Experiment>> = {
     given: ['namesrvAddr=one:9876'],
     prepare: (world) => nameServers(world, ['one', 'two']),
     to: 'two:9876',
-    look: (world) => registeredWith(world),
+    observe: (world) => registeredWith(world),
     before: ['one'],
     after: ['two'],
   },
   channelExpiredTimeout: {
     to: '1000',
-    look: async (world) => {
+    observe: async (world) => {
       await world.beat('a');
       await sleep(world.runtime.clock, 15_000);
       return (await world.ask('GET_CONSUMER_LIST_BY_GROUP', { consumerGroup: 'consumers' })).code;
@@ -111,26 +111,26 @@ const experiments: Readonly<Record<string, Experiment>> = {
   brokerPermission: {
     to: '2',
     prepare: (world) => world.send(),
-    look: (world) => world.pull(),
+    observe: (world) => world.pull(),
     before: 0,
     after: 16,
   },
   autoCreateTopicEnable: {
     to: 'false',
-    look: (world) => world.send({ topic: `new${topics++}` }),
+    observe: (world) => world.send({ topic: `new${topics++}` }),
     before: 0,
     after: 17,
   },
   autoCreateSubscriptionGroup: {
     to: 'false',
     prepare: (world) => world.send(),
-    look: (world) => world.pull({ consumerGroup: `new${topics++}` }),
+    observe: (world) => world.pull({ consumerGroup: `new${topics++}` }),
     before: 0,
     after: 26,
   },
   validateSystemTopicWhenUpdateTopic: {
     to: 'false',
-    look: async (world) => {
+    observe: async (world) => {
       return (await world.ask('DELETE_TOPIC_IN_BROKER', { topic: 'SELF_TEST_TOPIC' })).code;
     },
     before: 29,
@@ -140,7 +140,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
     given: [...elected, 'controllerAddr=nowhere:9878'],
     prepare: (world) => startController(world),
     to: 'n0:9878',
-    look: async (world) => {
+    observe: async (world) => {
       await sleep(world.runtime.clock, 2000);
       return world.send();
     },
@@ -151,7 +151,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
     given: elected,
     prepare: (world) => startController(world),
     to: '2',
-    look: async (world) => {
+    observe: async (world) => {
       await sleep(world.runtime.clock, 1000);
       return world.send();
     },
@@ -168,19 +168,19 @@ const experiments: Readonly<Record<string, Experiment>> = {
       world.simulation.network.partition(replica.name, world.host.name);
     },
     to: 'false',
-    look: (world) => world.send(),
+    observe: (world) => world.send(),
     before: 12,
     after: 0,
   },
   maxMessageSize: {
     to: '2048',
-    look: (world) => world.send({}, Buffer.alloc(3000)),
+    observe: (world) => world.send({}, Buffer.alloc(3000)),
     before: 0,
     after: 13,
   },
   storeReplyMessageEnable: {
     to: 'false',
-    look: async (world) => {
+    observe: async (world) => {
       const topic = 'DefaultCluster_REPLY_TOPIC';
       const properties = `${PROPERTY.REPLY_TO_CLIENT}\u0001nobody\u0002`;
       const header = sendHeader({ topic, properties });
@@ -193,7 +193,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
   longPollingEnable: {
     to: 'false',
     prepare: (world) => world.send(),
-    look: (world) => world.waitedSeconds(),
+    observe: (world) => world.waitedSeconds(),
     before: 9,
     after: 1,
   },
@@ -201,36 +201,36 @@ const experiments: Readonly<Record<string, Experiment>> = {
     given: ['longPollingEnable=false'],
     prepare: (world) => world.send(),
     to: '3000',
-    look: (world) => world.waitedSeconds(),
+    observe: (world) => world.waitedSeconds(),
     before: 1,
     after: 3,
   },
   enablePropertyFilter: {
     to: 'true',
     prepare: (world) => world.send(),
-    look: (world) => world.pull({ expressionType: 'SQL92', subscription: 'a IS NULL' }),
+    observe: (world) => world.pull({ expressionType: 'SQL92', subscription: 'a IS NULL' }),
     before: 1,
     after: 0,
   },
   rejectTransactionMessage: {
     to: 'true',
-    look: (world) => world.send({ properties: `${PROPERTY.TRANSACTION}\u0001true\u0002` }),
+    observe: (world) => world.send({ properties: `${PROPERTY.TRANSACTION}\u0001true\u0002` }),
     before: 0,
     after: 16,
   },
-  transactionTimeOut: { to: '3600000', look: isAskedFor, before: true, after: false },
-  transactionCheckInterval: { to: '3600000', look: isAskedFor, before: true, after: false },
-  transactionCheckMax: { to: '0', look: isAskedFor, before: true, after: false },
+  transactionTimeOut: { to: '3600000', observe: isAskedFor, before: true, after: false },
+  transactionCheckInterval: { to: '3600000', observe: isAskedFor, before: true, after: false },
+  transactionCheckMax: { to: '0', observe: isAskedFor, before: true, after: false },
   litePullMessageEnable: {
     to: 'false',
     prepare: (world) => world.send(),
-    look: async (world) => (await world.ask('LITE_PULL_MESSAGE', pullHeader())).code,
+    observe: async (world) => (await world.ask('LITE_PULL_MESSAGE', pullHeader())).code,
     before: 0,
     after: 16,
   },
   notifyConsumerIdsChangedEnable: {
     to: 'false',
-    look: async (world) => {
+    observe: async (world) => {
       world.told.length = 0;
       await world.ask('UNREGISTER_CLIENT', { clientID: 'a', consumerGroup: 'consumers' });
       await world.beat('a');
@@ -243,14 +243,14 @@ const experiments: Readonly<Record<string, Experiment>> = {
   maxTransferBytesOnMessageInMemory: {
     to: '2048',
     prepare: send20,
-    look: (world) => world.pulled(),
+    observe: (world) => world.pulled(),
     before: 20,
     after: 1,
   },
   maxTransferCountOnMessageInMemory: {
     to: '5',
     prepare: send20,
-    look: (world) => world.pulled(),
+    observe: (world) => world.pulled(),
     before: 20,
     after: 5,
   },
@@ -260,34 +260,34 @@ const experiments: Readonly<Record<string, Experiment>> = {
     given: ['maxTransferCountOnMessageInDisk=8'],
     to: '0',
     prepare: send20,
-    look: (world) => world.pulled(),
+    observe: (world) => world.pulled(),
     before: 20,
     after: 8,
   },
-  coldDataFlowControlEnable: { given: old, prepare: send20, to: 'true', look: waits, ...held },
+  coldDataFlowControlEnable: { given: old, prepare: send20, to: 'true', observe: waits, ...held },
   cgColdReadThreshold: {
     given: [...old, 'coldDataFlowControlEnable=true', 'cgColdReadThreshold=1000000'],
     prepare: send20,
     to: '1',
-    look: waits,
+    observe: waits,
     ...held,
   },
   globalColdReadThreshold: {
     given: [...old, 'coldDataFlowControlEnable=true', 'cgColdReadThreshold=1000000'],
     prepare: send20,
     to: '1',
-    look: waits,
+    observe: waits,
     ...held,
   },
   dataReadAheadEnable: {
     to: 'false',
-    look: ({ options }) => options.readsAhead,
+    observe: ({ options }) => options.readsAhead,
     before: true,
     after: false,
   },
   idempotenceWindow: {
     to: '1000',
-    look: async (world) => {
+    observe: async (world) => {
       const first = await sendOnce(world);
       await sleep(world.runtime.clock, 3000);
       return (await sendOnce(world)) === first;
@@ -298,14 +298,14 @@ const experiments: Readonly<Record<string, Experiment>> = {
   defaultQueryMaxNum: {
     to: '1',
     prepare: sendKeys,
-    look: (world) => world.found(true),
+    observe: (world) => world.found(true),
     before: 3,
     after: 1,
   },
   maxMsgsNumBatch: {
     to: '2',
     prepare: sendKeys,
-    look: (world) => world.found(false),
+    observe: (world) => world.found(false),
     before: 3,
     after: 2,
   },
@@ -317,7 +317,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
       world.host.diskFaults.syncUsMax = 8_000_001;
     },
     to: '30000',
-    look: (world) => world.send(),
+    observe: (world) => world.send(),
     before: 10,
     after: 0,
   },
@@ -329,7 +329,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
   ),
   timerMaxDelaySec: {
     to: '5',
-    look: (world) => world.send({ properties: 'TIMER_DELAY_SEC\u000110\u0002' }),
+    observe: (world) => world.send({ properties: 'TIMER_DELAY_SEC\u000110\u0002' }),
     before: 0,
     after: 13,
   },
@@ -344,7 +344,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
       await world.send();
     },
     to: 'true',
-    look: async (world) => {
+    observe: async (world) => {
       await world.ask('CONSUMER_SEND_MSG_BACK', { offset: 0, group: 'g', delayLevel: 0 });
       return (await world.ask('GET_MAX_OFFSET', { topic: TIMER_TOPIC, queueId: 0 })).fields[
         'offset'
@@ -356,7 +356,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
   requestGatheringMicros: {
     given: ['requestGatheringMicros=5000'],
     to: '0',
-    look: async (world) => {
+    observe: async (world) => {
       const pauses: number[] = [];
       world.runtime.clock.block = (ms) => void pauses.push(ms);
       for (let count = 0; count < 500; count++) await world.send();
@@ -368,7 +368,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
   recallMessageEnable: {
     prepare: (world) => world.send(),
     to: 'true',
-    look: async (world) =>
+    observe: async (world) =>
       (await world.ask('RECALL_MESSAGE', { topic: 'orders', recallHandle: 'x' })).code,
     before: 16,
     after: 604,
@@ -378,7 +378,7 @@ const experiments: Readonly<Record<string, Experiment>> = {
   diskSpaceWarningLevelRatio: {
     given: [...roomy, 'diskSpaceCleanForciblyRatio=35', 'cleanFileForciblyEnable=false'],
     to: '36',
-    look: async (world) => {
+    observe: async (world) => {
       await sleep(world.runtime.clock, 15_000);
       return world.send();
     },
@@ -394,7 +394,7 @@ test('the table has all live options and no others', () => {
 
 describe('a change by request takes effect at once:', () => {
   test.each(Object.entries(experiments))('%s', async (name, experiment) => {
-    const { given = [], prepare, to, look, before, after } = experiment;
+    const { given = [], prepare, to, observe, before, after } = experiment;
     const simulation = new Simulation(1);
     // Other data uses 8 of the 20 MiB.
     const host = simulation.host('broker', { diskBytes: 20 * MiB });
@@ -406,11 +406,11 @@ describe('a change by request takes effect at once:', () => {
       const broker = await startBroker(runtime, config);
       const world = new World(simulation, host, runtime, optionsOf(config, runtime));
       await prepare?.(world);
-      expect(await look(world)).toEqual(before);
+      expect(await observe(world)).toEqual(before);
       const { code } = brokerRequests.UPDATE_BROKER_CONFIG;
       const change = Buffer.from(`${name}=${to}\n`);
       expect(await world.client.call(BROKER_AT, { code, body: change })).toMatchObject({ code: 0 });
-      expect(await look(world)).toEqual(after);
+      expect(await observe(world)).toEqual(after);
       await world.client.close();
       await broker.close();
     };

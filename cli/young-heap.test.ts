@@ -6,12 +6,12 @@ function youngMiB(flags: readonly string[]): number {
   const code = `
     import { getHeapSpaceStatistics } from 'node:v8';
     import { limitYoungHeap } from '${new URL('young-heap.ts', import.meta.url).href}';
-    let look = () => {};
-    limitYoungHeap({ every: (_, run) => (look = run) });
+    let check = () => {};
+    limitYoungHeap({ every: (_, run) => (check = run) });
     const kept = [];
     for (let count = 0; count < 5e6; count++) {
       kept[count % 1e6] = { count };
-      if (count % 1e4 === 0) look();
+      if (count % 1e4 === 0) check();
     }
     const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
     process.stdout.write(String(young.space_size / 2 ** 20));`;

@@ -15,7 +15,7 @@ const at = (offset: number): LogOffset => offset as LogOffset;
 class Log implements SendLog {
   readonly writtenEnd = at(100);
   readonly appendedEnd: LogOffset;
-  readonly takenBack: number[] = [];
+  readonly rolledBack: number[] = [];
 
   constructor(appendedEnd: number) {
     this.appendedEnd = at(appendedEnd);
@@ -34,7 +34,7 @@ class Log implements SendLog {
   }
 
   rollBack(from: LogOffset): void {
-    this.takenBack.push(from);
+    this.rolledBack.push(from);
   }
 }
 
@@ -55,7 +55,7 @@ function undone(from: number, appendedEnd: number): Promise<number[]> {
       schedule: () => undefined,
     });
     intake.rollBack(at(from));
-    return Promise.resolve(log.takenBack);
+    return Promise.resolve(log.rolledBack);
   });
 }
 

@@ -146,7 +146,7 @@ export class Intake {
   undo(topic: Topic): void {
     const { isSharded, logEnd, logOffset } = this.output;
     this.#log.rollBack(logOffset);
-    this.#counts.takenBack(topic, logEnd - logOffset, isSharded);
+    this.#counts.rolledBack(topic, logEnd - logOffset, isSharded);
   }
 
   /** Call this after appending a record that holds `messages` messages. */

@@ -42,7 +42,7 @@ export class SendCounts {
   }
 
   /** Undoes `stored` and `sent`. */
-  takenBack(topic: Topic, bytes: number, isSharded: boolean): void {
+  rolledBack(topic: Topic, bytes: number, isSharded: boolean): void {
     this.messages--;
     this.bytes -= bytes;
     topic.messagesIn--;

@@ -6,7 +6,7 @@ import { FakeCluster } from '../../test/fakes/cluster.ts';
 import { FakeInvocation } from '../../test/fakes/invocation.ts';
 import type { OutputForm } from '../output.ts';
 import { changeConfig, showConfig } from './brokers/settings.ts';
-import { listCluster } from './brokers/status.ts';
+import { listCluster, showBrokers } from './brokers/status.ts';
 import { showProgress } from './groups/progress.ts';
 import { queryMessages, viewMessage } from './messages/search.ts';
 import { showTime } from './times.ts';
@@ -190,3 +190,14 @@ describe('messages', () => {
       await expect(nowhere).rejects.toMatchObject({ name: 'TopicNotFound' });
     }));
 });
+
+test('`broker status` fails if only slaves are left, and `cluster list` shows them', () =>
+  simulated(1, async (runtime) => {
+    await using cluster = await FakeCluster.start(runtime, 1, 1);
+    const invocation = new FakeInvocation(runtime, cluster.nameServers);
+    await expect(showBrokers(invocation, {})).rejects.toMatchObject({
+      exit: 'NotFound',
+      message: expect.stringContaining('No master is there now') as string,
+    });
+    await expect(listCluster(invocation)).resolves.toBeUndefined();
+  }));

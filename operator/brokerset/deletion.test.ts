@@ -55,17 +55,17 @@ const putSet = (name: string, metadata: object = {}): void => {
 const findSet = () =>
   kube.find<KubeObject & { status: BrokerSetStatus }>(resources.brokerSets, 'it');
 
-const look = async (): Promise<BrokerSetStatus> => {
+const reconcileOnce = async (): Promise<BrokerSetStatus> => {
   await reconciler.reconcile(findSet() as never, kube.context);
   return findSet()?.status ?? {};
 };
 
 const serve = async (): Promise<void> => {
-  await look();
+  await reconcileOnce();
   playSet(kube, 'it-0');
-  for (let count = 0; count < 2; count++) await look();
+  for (let count = 0; count < 2; count++) await reconcileOnce();
   playSet(kube, 'it-0');
-  await look();
+  await reconcileOnce();
 };
 
 /** Another set of the cluster, with one broker. */
@@ -107,7 +107,7 @@ describe('a set that is deleted while its cluster lives', () => {
     expect(findSet()?.metadata.finalizers).toEqual(['gantrymq.io/drain']);
     stored = [{ queueId: 0, offsetMin: 0, offsetMax: 7, consumerOffsets: new Map([['g', 3]]) }];
     remove();
-    const status = await look();
+    const status = await reconcileOnce();
     const message = 'it-0 stays: 4 messages of "t": group g has not read them';
     expect(status.phase).toBe('Deleting');
     expect(conditionOf(status, 'Ready')).toMatchObject({ reason: 'Deleting', message });
@@ -120,21 +120,21 @@ describe('a set that is deleted while its cluster lives', () => {
     putOther();
     await serve();
     remove();
-    await look();
-    const closing = await look();
+    await reconcileOnce();
+    const closing = await reconcileOnce();
     expect(conditionOf(closing, 'Reconciling')).toMatchObject({ reason: 'Draining' });
     expect(settings.get(OWN)?.['brokerPermission']).toBe('4');
-    await look();
+    await reconcileOnce();
     kube.nowMs += SETTLE_MS;
-    expect((await look()).groupStatus?.[0]?.drain?.step).toBe('Stopping');
-    await look();
+    expect((await reconcileOnce()).groupStatus?.[0]?.drain?.step).toBe('Stopping');
+    await reconcileOnce();
     expect(kube.find(resources.statefulSets, 'it-0')?.spec).toMatchObject({ replicas: 0 });
     kube.delete(resources.pods, 'it-0-0');
     isRouted = false;
-    for (let count = 0; count < 2; count++) await look();
+    for (let count = 0; count < 2; count++) await reconcileOnce();
     expect(findSet()).toBeDefined();
     expect(kube.find(resources.configMaps, 'it-0')).toBeUndefined();
-    await look();
+    await reconcileOnce();
     expect(findSet()).toBeUndefined();
     expect(kube.find(resources.claims, 'data-it-0-0')?.metadata.annotations).toMatchObject({
       'gantrymq.io/drained-at': expect.any(String),
@@ -145,7 +145,7 @@ describe('a set that is deleted while its cluster lives', () => {
     putOwned();
     await serve();
     remove();
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'DrainBlocked')).toMatchObject({
       reason: 'LastGroup',
       message: 'it-0 stays: no other group of the cluster takes messages',
@@ -157,7 +157,7 @@ describe('a set that is deleted while its cluster lives', () => {
     putOther();
     await serve();
     remove();
-    await look();
+    await reconcileOnce();
     expect(findSet()).toBeDefined();
   });
 });
@@ -167,13 +167,13 @@ describe('a set is removed at once', () => {
     putOwned();
     await serve();
     remove();
-    await look();
+    await reconcileOnce();
     const annotations = { 'gantrymq.io/delete-without-drain': 'true' };
     kube.put({
       ...findSet(),
       metadata: { ...findSet()?.metadata, name: 'it', annotations },
     } as never);
-    await look();
+    await reconcileOnce();
     expect(findSet()).toBeUndefined();
   });
 
@@ -190,7 +190,7 @@ describe('a set is removed at once', () => {
     await serve();
     remove();
     kube.delete(resources.rocketMQClusters, 'c');
-    await look();
+    await reconcileOnce();
     expect(findSet()).toBeUndefined();
   });
 
@@ -205,19 +205,19 @@ describe('a set is removed at once', () => {
         metadata: { ...findSet()?.metadata, name: 'it', finalizers },
       } as never);
       remove();
-      await look();
+      await reconcileOnce();
       expect(findSet()?.metadata.finalizers).toEqual([finalizer]);
     },
   );
 
   test('when none of its objects was ever created', async () => {
     putOwned();
-    await look();
+    await reconcileOnce();
     for (const { metadata } of kube.context.caches.of(resources.configMaps).all()) {
       kube.delete(resources.configMaps, metadata.name);
     }
     remove();
-    await look();
+    await reconcileOnce();
     expect(findSet()).toBeUndefined();
   });
 });

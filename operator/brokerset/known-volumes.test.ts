@@ -9,22 +9,22 @@ const newClaim = exampleClaim('it-0', { uid: 'new', createdAtMs: NOW_MS - 60_000
 const was = (...volumes: string[]) => ({ index: 0, name: 'it-0', members: [], volumes });
 const empty = exampleFacts({ offsetMax: 0, oldestMessageMs: NOW_MS });
 
-const look = (facts: Parameters<typeof exampleGroup>[1], seen = '') =>
+const volumesOf = (facts: Parameters<typeof exampleGroup>[1], seen = '') =>
   knownVolumes(exampleGroup(0, facts), { 'gantrymq.io/loss-seen': seen });
 
 describe('a group', () => {
   test('has a known volume once it has messages', () => {
-    expect(look({ brokers: [{ facts: empty }] })).toEqual({ uids: [] });
-    expect(look({})).toEqual({ uids: [OLD] });
+    expect(volumesOf({ brokers: [{ facts: empty }] })).toEqual({ uids: [] });
+    expect(volumesOf({})).toEqual({ uids: [OLD] });
   });
 
   test('that does not answer keeps what is known', () => {
-    expect(look({ answers: undefined, was: was('a') })).toEqual({ uids: ['a'] });
+    expect(volumesOf({ answers: undefined, was: was('a') })).toEqual({ uids: ['a'] });
   });
 
   test('says that it began with an empty volume until a person has seen it', () => {
     const facts = { claims: [newClaim], was: was(OLD), brokers: [{ facts: empty }] };
-    const { uids, loss } = look(facts);
+    const { uids, loss } = volumesOf(facts);
     expect(uids).toEqual([OLD]);
     expect(loss).toEqual({
       reason: 'Emptied',
@@ -32,13 +32,13 @@ describe('a group', () => {
         'it-0 began with an empty volume at 1970-01-12T13:45:40Z: all messages that it had are lost. When you have seen this, annotate the BrokerSet with gantrymq.io/loss-seen=new',
     });
     const later = { brokers: [{ facts: exampleFacts({ oldestMessageMs: NOW_MS - 1000 }) }] };
-    expect(look({ ...facts, ...later }).loss).toBeDefined();
-    expect(look(facts, 'other, new')).toEqual({ uids: ['new'] });
+    expect(volumesOf({ ...facts, ...later }).loss).toBeDefined();
+    expect(volumesOf(facts, 'other, new')).toEqual({ uids: ['new'] });
   });
 
   test('says nothing about a volume that was restored', () => {
     const facts = { claims: [newClaim], was: was(OLD), brokers: [{ facts: exampleFacts() }] };
-    expect(look(facts)).toEqual({ uids: ['new'] });
+    expect(volumesOf(facts)).toEqual({ uids: ['new'] });
   });
 
   test('loses nothing while one of its brokers keeps its volume', () => {

@@ -55,7 +55,7 @@ const mark = (metadata: object): void => {
   kube.put({ ...object, metadata: { name: 'it', ...metadata } } as never);
 };
 
-const look = async (): Promise<BrokerSetStatus> => {
+const reconcileOnce = async (): Promise<BrokerSetStatus> => {
   const object = kube.find(resources.brokerSets, 'it');
   await reconciler.reconcile(object as never, kube.context);
   return kube.find<KubeObject & { status: BrokerSetStatus }>(resources.brokerSets, 'it')
@@ -63,12 +63,12 @@ const look = async (): Promise<BrokerSetStatus> => {
 };
 
 const serve = async (): Promise<BrokerSetStatus> => {
-  await look();
+  await reconcileOnce();
   playSet(kube, 'it-0');
-  await look();
-  await look();
+  await reconcileOnce();
+  await reconcileOnce();
   playSet(kube, 'it-0');
-  return look();
+  return reconcileOnce();
 };
 
 const conditionOf = ({ conditions = [] }: BrokerSetStatus, type: string) =>
@@ -85,7 +85,7 @@ beforeEach(() => {
 describe('a broker set', () => {
   test('is ready once its broker answers and is routed, and then nothing more is written', async () => {
     putSet();
-    const first = await look();
+    const first = await reconcileOnce();
     expect(first.phase).toBe('Creating');
     const status = await serve();
     expect(status).toMatchObject({
@@ -97,13 +97,13 @@ describe('a broker set', () => {
     expect(conditionOf(status, 'ConfigApplied')?.status).toBe('True');
     expect(kube.events).toContain('Ready: 1 of 1 groups take messages');
     const before = kube.writes.length;
-    await look();
+    await reconcileOnce();
     expect(kube.writes.slice(before)).toEqual([]);
   });
 
   test('knows its broker by the name of its pod: labels may be copied', async () => {
     putSet();
-    await look();
+    await reconcileOnce();
     const names = { 'gantrymq.io/broker-group': 'it-0', 'gantrymq.io/broker-set': 'it' };
     kube.put({
       apiVersion: 'v1',
@@ -111,7 +111,7 @@ describe('a broker set', () => {
       metadata: { name: 'a-copy', labels: { ...names, 'controller-revision-hash': 'old' } },
       status: { podIP: '10.0.0.1', conditions: [{ type: 'Ready', status: 'True' }] },
     } as never);
-    expect((await look()).masters).toBeUndefined();
+    expect((await reconcileOnce()).masters).toBeUndefined();
     const status = await serve();
     expect(status.masters).toBe('it-0-0');
     expect(conditionOf(status, 'Reconciling')?.status).not.toBe('True');
@@ -122,14 +122,14 @@ describe('a broker set', () => {
 
   test('that asks for what comes later is stalled with the reason, and changes nothing', async () => {
     putSet({ uncleanElection: 'Manual' });
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Stalled')?.reason).toBe('NotImplemented');
     expect(kube.writes).toEqual(['status brokersets shop/it']);
   });
 
   test('waits for the Controller that it refers to', async () => {
     putSet({ replicas: 3, controllers: { ref: { name: 'it' } } });
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Ready')?.message).toContain('Controller "it" does not exist');
     expect(kube.find(resources.statefulSets, 'it-0')).toBeUndefined();
   });
@@ -139,13 +139,13 @@ describe('a broker set', () => {
     const message = 'statefulsets.apps "it-0" is forbidden: exceeded quota: small';
     const error = new KubeError(message, { status: 403, reason: 'Forbidden' });
     kube.refusal = { plural: 'statefulsets', error };
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Stalled')).toMatchObject({ reason: 'QuotaExceeded', message });
   });
 
   test('says why Kubernetes cannot create its pod, until the pod is created', async () => {
     putSet();
-    await look();
+    await reconcileOnce();
     const { uid } = kube.find(resources.statefulSets, 'it-0')?.metadata ?? { uid: '' };
     const note = 'create Claim data-it-0-0 failed error: forbidden: exceeded quota: small';
     const putEvent = (name: string, reason: string, second: number): void => {
@@ -160,14 +160,14 @@ describe('a broker set', () => {
       } as never);
     };
     putEvent('a', 'FailedCreate', 1);
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Stalled')).toMatchObject({
       reason: 'QuotaExceeded',
       message: note,
     });
     expect(conditionOf(status, 'Ready')?.message).toBe(`it-0 has no pod: ${note}`);
     putEvent('b', 'SuccessfulCreate', 2);
-    expect(conditionOf(await look(), 'Stalled')).toBeUndefined();
+    expect(conditionOf(await reconcileOnce(), 'Stalled')).toBeUndefined();
   });
 
   test.each(['nameServers', 'controllers'] as const)(
@@ -189,12 +189,12 @@ describe('a broker set', () => {
       plural: 'configmaps',
       error: new KubeError('no answer', { status: 0, reason: 'Timeout' }),
     };
-    await expect(look()).rejects.toThrow('no answer');
+    await expect(reconcileOnce()).rejects.toThrow('no answer');
     expect(kube.writes).toContain('status brokersets shop/it');
     expect(kube.find(resources.services, 'it-0')).toBeDefined();
     expect(kube.find(resources.statefulSets, 'it-0'), 'without its file').toBeUndefined();
     kube.refusal = undefined;
-    await look();
+    await reconcileOnce();
     expect(kube.find(resources.statefulSets, 'it-0')).toBeDefined();
   });
 
@@ -204,7 +204,7 @@ describe('a broker set', () => {
     putSet({ config: { traceOn: 'false', fileReservedTimeX: '1' } });
     refusedKey = 'traceOn';
     settings['diskMaxUsedSpaceRatio'] = '1';
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Stalled')).toMatchObject({
       reason: 'InvalidConfig',
       message: expect.stringContaining('config.traceOn: traceOn is not liked'),
@@ -216,16 +216,16 @@ describe('a broker set', () => {
     putSet();
     await serve();
     putSet({ config: { threads: '8' } });
-    const told = await look();
+    const told = await reconcileOnce();
     expect(told.observedGeneration).toBe(2);
     expect(conditionOf(told, 'Reconciling')).toMatchObject({
       reason: 'Applying',
       message: 'StatefulSet it-0 was just changed',
     });
-    const unseen = await look();
+    const unseen = await reconcileOnce();
     expect(conditionOf(unseen, 'Reconciling')?.message).toContain('newest template of it-0');
     playSet(kube, 'it-0');
-    expect(conditionOf(await look(), 'Reconciling')?.reason).toBe('RollingUpdate');
+    expect(conditionOf(await reconcileOnce(), 'Reconciling')?.reason).toBe('RollingUpdate');
   });
 
   test('is reconciling while its objects could not be written', async () => {
@@ -236,7 +236,7 @@ describe('a broker set', () => {
       error: new KubeError('no answer', { status: 0, reason: 'Timeout' }),
     };
     putSet({ config: { threads: '8' } });
-    await expect(look()).rejects.toThrow('no answer');
+    await expect(reconcileOnce()).rejects.toThrow('no answer');
     const { status } = kube.find(resources.brokerSets, 'it') as { status: BrokerSetStatus };
     expect(conditionOf(status, 'Reconciling')?.message).toContain('no answer');
   });
@@ -245,17 +245,17 @@ describe('a broker set', () => {
     putSet();
     await serve();
     putSet({ config: { traceOn: 'false' } });
-    expect(conditionOf(await look(), 'Reconciling')?.reason).toBe('ApplyingConfig');
-    expect(conditionOf(await look(), 'Reconciling')?.reason).toBe('ApplyingConfig');
+    expect(conditionOf(await reconcileOnce(), 'Reconciling')?.reason).toBe('ApplyingConfig');
+    expect(conditionOf(await reconcileOnce(), 'Reconciling')?.reason).toBe('ApplyingConfig');
     playSet(kube, 'it-0');
-    expect(conditionOf(await look(), 'Reconciling')).toBeUndefined();
+    expect(conditionOf(await reconcileOnce(), 'Reconciling')).toBeUndefined();
   });
 
   test('is not ready while the disk of its broker is full', async () => {
     putSet();
     await serve();
     store = { isWritable: false, diskUsed: 0.97 };
-    const ready = conditionOf(await look(), 'Ready');
+    const ready = conditionOf(await reconcileOnce(), 'Ready');
     expect([ready?.status, ready?.message]).toEqual([
       'False',
       'it-0 refuses messages: the disk of claim data-it-0-0 is 97 % full. Raise storage.size, or keep messages for a shorter time',
@@ -271,17 +271,19 @@ describe('a broker set', () => {
       kube.put({ ...claim, metadata: { ...claim?.metadata, deletionTimestamp } } as never);
     };
     remove();
-    expect(conditionOf(await look(), 'VolumesReady')?.reason).toBe('BeingDeleted');
+    expect(conditionOf(await reconcileOnce(), 'VolumesReady')?.reason).toBe('BeingDeleted');
     expect(kube.events.filter((event) => event.startsWith('VolumeBeingDeleted'))).toHaveLength(1);
     putSet({ config: { threads: '8' } });
-    await look();
+    await reconcileOnce();
     playSet(kube, 'it-0');
     remove();
-    await look();
-    expect((await look()).gates).toEqual(['VolumeKept']);
+    await reconcileOnce();
+    expect((await reconcileOnce()).gates).toEqual(['VolumeKept']);
     expect(kube.find(resources.pods, 'it-0-0')).toBeDefined();
     putSet({ suspend: true });
-    expect(conditionOf(await look(), 'Reconciling')?.message).toContain('is being deleted');
+    expect(conditionOf(await reconcileOnce(), 'Reconciling')?.message).toContain(
+      'is being deleted',
+    );
     expect(kube.find(resources.statefulSets, 'it-0')).toMatchObject({ spec: { replicas: 1 } });
   });
 
@@ -301,12 +303,12 @@ describe('a broker set', () => {
     await serve();
     const pod = kube.find(resources.pods, 'it-0-0');
     putSet({ config: { threads: '8' } });
-    await look();
+    await reconcileOnce();
     playSet(kube, 'it-0');
-    const announced = await look();
+    const announced = await reconcileOnce();
     expect(conditionOf(announced, 'AvailabilityRisk')?.status).toBe('True');
     expect(kube.find(resources.pods, 'it-0-0')?.metadata.uid).toBe(pod?.metadata.uid);
-    const rolled = await look();
+    const rolled = await reconcileOnce();
     expect(kube.find(resources.pods, 'it-0-0')).toBeUndefined();
     expect(rolled.groupStatus?.[0]?.operation).toMatchObject({ kind: 'Roll', pod: 'it-0-0' });
     const budget = kube.find(resources.disruptionBudgets, 'it-0');
@@ -318,27 +320,27 @@ describe('a broker set', () => {
     await serve();
     const set = kube.find(resources.statefulSets, 'it-0');
     putSet({ storage: { size: '40Gi' } });
-    await look();
+    await reconcileOnce();
     expect(kube.find(resources.claims, 'data-it-0-0')?.spec).toMatchObject({
       resources: { requests: { storage: '40Gi' } },
     });
-    const noted = await look();
+    const noted = await reconcileOnce();
     expect(noted.groupStatus?.[0]?.pendingRecreate).toEqual({ uid: set?.metadata.uid });
-    await look();
+    await reconcileOnce();
     expect(kube.find(resources.statefulSets, 'it-0')).toBeUndefined();
     expect(kube.find(resources.pods, 'it-0-0')).toBeDefined();
-    await look();
+    await reconcileOnce();
     expect(kube.find(resources.statefulSets, 'it-0')?.metadata.uid).not.toBe(set?.metadata.uid);
   });
 
   test('changes nothing while it is paused or being deleted', async () => {
     putSet();
     mark({ annotations: { 'gantrymq.io/paused': 'true' } });
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Paused')?.reason).toBe('ByAnnotation');
     expect(kube.writes).toEqual(['status brokersets shop/it']);
     mark({ deletionTimestamp: '2026-01-01T00:00:00Z' });
-    await look();
+    await reconcileOnce();
     expect(kube.writes).toHaveLength(1);
   });
 });

@@ -40,7 +40,7 @@ const put = (spec: object = {}): void => {
   } as never);
 };
 
-const look = async (): Promise<ControllerStatus> => {
+const reconcileOnce = async (): Promise<ControllerStatus> => {
   const object = kube.find(resources.controllers, 'it');
   await reconciler.reconcile(object as never, kube.context);
   return kube.find<KubeObject & { status: ControllerStatus }>(resources.controllers, 'it')
@@ -48,10 +48,10 @@ const look = async (): Promise<ControllerStatus> => {
 };
 
 const serve = async (): Promise<ControllerStatus> => {
-  await look();
+  await reconcileOnce();
   playSet(kube, SET);
-  await look();
-  return look();
+  await reconcileOnce();
+  return reconcileOnce();
 };
 
 const conditionOf = ({ conditions = [] }: ControllerStatus, type: string) =>
@@ -71,7 +71,7 @@ describe('controllers', () => {
     expect(status).toMatchObject({ phase: 'Ready', leader: `${SET}-0`, term: 7 });
     expect(status.members).toHaveLength(3);
     const before = kube.writes.length;
-    await look();
+    await reconcileOnce();
     expect(kube.writes.slice(before)).toEqual([]);
   });
 
@@ -88,7 +88,7 @@ describe('controllers', () => {
     const reconciling = conditionOf(await serve(), 'Reconciling');
     expect(reconciling?.message).toBe(`without a vote yet: ${SET}-2`);
     voters = ['n0', 'n1', 'n2'];
-    expect(conditionOf(await look(), 'Reconciling')).toBeUndefined();
+    expect(conditionOf(await reconcileOnce(), 'Reconciling')).toBeUndefined();
   });
 
   test('are replaced while all others answer, the leader last', async () => {
@@ -96,11 +96,11 @@ describe('controllers', () => {
     await serve();
     put({ electionTimeout: '700ms' });
     silent = '10.0.0.3:9878';
-    await look();
+    await reconcileOnce();
     playSet(kube, SET);
-    expect((await look()).gates).toEqual(['ReplicasInSync']);
+    expect((await reconcileOnce()).gates).toEqual(['ReplicasInSync']);
     silent = undefined;
-    await look();
+    await reconcileOnce();
     expect(kube.find(resources.pods, `${SET}-0`)).toBeDefined();
     expect(kube.find(resources.pods, `${SET}-1`)).toBeUndefined();
   });

@@ -40,7 +40,7 @@ const put = (spec: object = {}): void => {
   } as never);
 };
 
-const look = async (): Promise<NameServerStatus> => {
+const reconcileOnce = async (): Promise<NameServerStatus> => {
   const object = kube.find(resources.nameServers, 'it');
   await reconciler.reconcile(object as never, kube.context);
   return kube.find<KubeObject & { status: NameServerStatus }>(resources.nameServers, 'it')
@@ -48,10 +48,10 @@ const look = async (): Promise<NameServerStatus> => {
 };
 
 const serve = async (): Promise<NameServerStatus> => {
-  await look();
+  await reconcileOnce();
   playSet(kube, SET);
-  await look();
-  return look();
+  await reconcileOnce();
+  return reconcileOnce();
 };
 
 const conditionOf = ({ conditions = [] }: NameServerStatus, type: string) =>
@@ -69,7 +69,7 @@ beforeEach(() => {
 describe('name servers', () => {
   test('are ready when all of them answer, and then nothing more is written', async () => {
     put();
-    expect((await look()).phase).toBe('Creating');
+    expect((await reconcileOnce()).phase).toBe('Creating');
     const status = await serve();
     expect(status).toMatchObject({ phase: 'Ready', readyReplicas: 2, updatedReplicas: 2 });
     expect(status.addresses).toEqual([
@@ -78,7 +78,7 @@ describe('name servers', () => {
     ]);
     expect(conditionOf(status, 'ConfigApplied')?.status).toBe('True');
     const before = kube.writes.length;
-    await look();
+    await reconcileOnce();
     expect(kube.writes.slice(before)).toEqual([]);
   });
 
@@ -86,7 +86,7 @@ describe('name servers', () => {
     put();
     await serve();
     put({ config: { enableAllTopicList: 'false' } });
-    await look();
+    await reconcileOnce();
     expect([...settings.values()]).toEqual([
       { enableAllTopicList: 'false' },
       { enableAllTopicList: 'false' },
@@ -98,18 +98,18 @@ describe('name servers', () => {
     await serve();
     put({ config: { scanNotActiveBrokerInterval: '4000' } });
     settings.delete('10.0.0.2:9876');
-    await look();
+    await reconcileOnce();
     playSet(kube, SET);
-    const held = await look();
+    const held = await reconcileOnce();
     expect(conditionOf(held, 'Reconciling')?.message).toContain('OtherNameServersHealthy');
     expect(kube.find(resources.pods, `${SET}-0`)).toBeDefined();
 
     settings.set('10.0.0.2:9876', { enableAllTopicList: 'true' });
-    const rolling = await look();
+    const rolling = await reconcileOnce();
     expect(kube.find(resources.pods, `${SET}-0`)).toBeUndefined();
     expect(kube.find(resources.pods, `${SET}-1`)).toBeDefined();
     expect(rolling.operation).toMatchObject({ kind: 'Roll', pod: `${SET}-0` });
-    await look();
+    await reconcileOnce();
     expect(kube.find(resources.pods, `${SET}-1`)).toBeDefined();
   });
 
@@ -120,7 +120,7 @@ describe('name servers', () => {
     put({ storage: { size: '2Gi' } });
     // One round for each claim, one for the note in the status, one for the set.
     for (let round = 0; round < 5; round++) {
-      await look();
+      await reconcileOnce();
       for (const ordinal of [0, 1]) grown(`data-${SET}-${ordinal}`);
     }
     expect(kube.find(resources.statefulSets, SET)?.metadata.uid).not.toBe(set?.metadata.uid);
@@ -129,16 +129,16 @@ describe('name servers', () => {
 
   test('report problems of their spec, of a config key, or of their pods', async () => {
     put({ replicas: 99 });
-    expect(conditionOf(await look(), 'Stalled')?.reason).toBe('InvalidSpec');
+    expect(conditionOf(await reconcileOnce(), 'Stalled')?.reason).toBe('InvalidSpec');
     put({ config: { scanNotActiveBrokerInterval: 'often' } });
-    expect(conditionOf(await look(), 'Stalled')).toMatchObject({
+    expect(conditionOf(await reconcileOnce(), 'Stalled')).toMatchObject({
       reason: 'InvalidConfig',
       message: expect.stringContaining('config.scanNotActiveBrokerInterval'),
     });
     const error = new KubeError('spec.template: Invalid', { status: 422, reason: 'Invalid' });
     kube.refusal = { plural: 'statefulsets', error };
     put({ pod: { env: [{ value: 'nameless' }] } });
-    expect(conditionOf(await look(), 'Stalled')?.reason).toBe('InvalidPodOptions');
+    expect(conditionOf(await reconcileOnce(), 'Stalled')?.reason).toBe('InvalidPodOptions');
   });
 });
 
@@ -152,10 +152,10 @@ describe('a name server without a pod', () => {
 
   test('says why Kubernetes cannot create it', async () => {
     put();
-    await look();
+    await reconcileOnce();
     const uid = kube.find(resources.statefulSets, SET)?.metadata.uid;
     addEvent('FailedCreate', 'exceeded quota: small', { uid });
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Stalled')?.reason).toBe('QuotaExceeded');
     expect(conditionOf(status, 'Ready')?.message).toContain(
       `${SET}-0 has no pod: exceeded quota: small`,
@@ -166,11 +166,11 @@ describe('a name server without a pod', () => {
     const uid = kube.find(resources.statefulSets, SET)?.metadata.uid;
     addEvent('FailedCreate', 'pod is forbidden: no such runtime class', { uid });
   };
-  const stalledBy = async () => conditionOf(await look(), 'Stalled')?.reason;
+  const stalledBy = async () => conditionOf(await reconcileOnce(), 'Stalled')?.reason;
 
   test('is not stalled by the refusal of a template that was corrected', async () => {
     put({ pod: { runtimeClassName: 'other' } });
-    await look();
+    await reconcileOnce();
     refuse();
     expect(await stalledBy()).toBe('PodRefused');
     put();
@@ -194,9 +194,9 @@ describe('a name server without a pod', () => {
     for (let index = 0; index < 5; index++) {
       addEvent('Evicted', 'low on disk', { name: `${SET}-0`, uid: `pod-${index}` }, index);
     }
-    expect(conditionOf(await look(), 'Stalled')).toBeUndefined();
+    expect(conditionOf(await reconcileOnce(), 'Stalled')).toBeUndefined();
     kube.delete(resources.pods, `${SET}-0`);
-    expect(conditionOf(await look(), 'Stalled')).toMatchObject({
+    expect(conditionOf(await reconcileOnce(), 'Stalled')).toMatchObject({
       reason: 'Evicted',
       message: expect.stringMatching(/^pod it-nameserver-0 was evicted 5 times .*: low on disk$/),
     });

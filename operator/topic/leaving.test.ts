@@ -220,7 +220,7 @@ class Broker {
     this.#noteRoute();
   }
 
-  look(): void {
+  reconcileOnce(): void {
     const there = this.perm === undefined ? ('none' as const) : { ...wanted, perm: this.perm };
     const found = this.isSilent ? undefined : there;
     const stored = this.isSilent ? undefined : contents(this.max, this.offsets);
@@ -259,7 +259,7 @@ test('whatever happens, no message is removed before all groups have read it, an
       const one = new Broker();
       for (const what of events) {
         one.happen(what);
-        one.look();
+        one.reconcileOnce();
       }
       one.isSilent = false;
       for (let round = 0; round < 5; round++) {
@@ -267,7 +267,7 @@ test('whatever happens, no message is removed before all groups have read it, an
         for (const group of ['billing', 'audit'] as const) {
           one.happen({ kind: 'read', group, count: 100 });
         }
-        one.look();
+        one.reconcileOnce();
       }
       expect(one).toMatchObject({ perm: undefined, before: [], lost: 0 });
     }),
@@ -279,6 +279,6 @@ test('the property above would notice a loss: removing an unread message is coun
   const one = new Broker();
   one.perm = 0;
   one.before = [{ name: 'a', step: 'Removing', since: LONG_AGO }];
-  one.look();
+  one.reconcileOnce();
   expect(one.lost).toBeGreaterThan(0);
 });

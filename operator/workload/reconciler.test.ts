@@ -124,7 +124,7 @@ const put = (annotations: object = {}): void => {
   } as never);
 };
 
-const look = async (): Promise<Status> => {
+const reconcileOnce = async (): Promise<Status> => {
   const options = { keys: keyTable(schema), images: 'gantry' };
   await reconcileWorkload(plain, live, kube.context, options);
   live = kube.find(resources.nameServers, 'it') ?? live;
@@ -143,7 +143,7 @@ beforeEach(() => {
 
 describe('every kind of workload', () => {
   test('is described by its units', async () => {
-    const status = await look();
+    const status = await reconcileOnce();
     expect(status).toMatchObject({ replicas: 2, readyReplicas: 2, updatedReplicas: 2 });
     expect(conditionOf(status, 'Ready')?.status).toBe('True');
     expect(conditionOf(status, 'Reconciling')).toBeUndefined();
@@ -154,7 +154,7 @@ describe('every kind of workload', () => {
     const pod = examplePod('a', { isReady: false });
     const outdated = examplePod('b', { revision: 'old' });
     units = [exampleUnit('a', { pod, node: 'Gone' }), exampleUnit('b', { pod: outdated })];
-    const status = await look();
+    const status = await reconcileOnce();
     expect(done).toMatchObject([{ kind: 'ForceDeletePod', pod: 'a-0' }]);
     expect(conditionOf(status, 'Ready')?.message).toBe('pod a-0 is not ready');
     expect(conditionOf(status, 'Reconciling')?.reason).toBe('Repairing');
@@ -163,22 +163,26 @@ describe('every kind of workload', () => {
   test('replaces one outdated pod and notes which, unless changes are paused', async () => {
     units = units.map((unit) => ({ ...unit, pod: examplePod(unit.name, { revision: 'old' }) }));
     put({ 'gantrymq.io/paused': 'true' });
-    expect(conditionOf(await look(), 'Paused')?.status).toBe('True');
+    expect(conditionOf(await reconcileOnce(), 'Paused')?.status).toBe('True');
     expect(done).toEqual([]);
     put();
-    expect((await look()).operation).toMatchObject({ kind: 'Roll', pod: 'a-0', attempt: 1 });
+    expect((await reconcileOnce()).operation).toMatchObject({
+      kind: 'Roll',
+      pod: 'a-0',
+      attempt: 1,
+    });
     expect(done).toMatchObject([{ kind: 'DeletePod', pod: 'a-0' }]);
   });
 
   test('says why a pod cannot be created, and which foreign objects have its names', async () => {
     const absent = { pod: undefined, creationFailure: 'exceeded quota: small' };
     units = [exampleUnit('a', absent)];
-    const status = await look();
+    const status = await reconcileOnce();
     expect(conditionOf(status, 'Ready')?.message).toBe('a has no pod: exceeded quota: small');
     expect(conditionOf(status, 'Stalled')?.reason).toBe('QuotaExceeded');
     const foreign = { reason: 'ForeignObject', message: 'it is of another' } as const;
     units = [exampleUnit('a', { pod: undefined, foreign })];
-    expect(conditionOf(await look(), 'Stalled')?.message).toBe('it is of another');
+    expect(conditionOf(await reconcileOnce(), 'Stalled')?.message).toBe('it is of another');
   });
 });
 

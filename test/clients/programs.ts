@@ -4,7 +4,7 @@ import { Running } from '../processes/running.ts';
 
 const CLIENT = fileURLToPath(new URL('client', import.meta.url));
 /** Clients refresh routes every half minute, some of them twice before they consume. */
-const PATIENCE_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 export type Language = 'go' | 'python' | 'node';
 
@@ -48,7 +48,7 @@ export class Receiver implements AsyncDisposable {
   /** Resolves when `text` has arrived, with all received texts, sorted and without duplicates. */
   async received(...texts: readonly string[]): Promise<readonly string[]> {
     for (const text of texts) {
-      await this.#process.seen(new RegExp(`^got ${text}$`, 'm'), PATIENCE_MS);
+      await this.#process.seen(new RegExp(`^got ${text}$`, 'm'), TIMEOUT_MS);
     }
     return this.all;
   }
@@ -59,7 +59,7 @@ export class Receiver implements AsyncDisposable {
   }
 
   async started(): Promise<void> {
-    await this.#process.seen(/^started$/m, PATIENCE_MS);
+    await this.#process.seen(/^started$/m, TIMEOUT_MS);
   }
 
   /** Leaves its group like an application that ends. */

@@ -43,7 +43,7 @@ export function brokerAccess(brokers: ReadonlyMap<string, FakeBroker>): Partial<
   /** Undefined if the broker does not answer. */
   const answering = (address: string): FakeBroker | undefined =>
     broker(address).isSilent ? undefined : broker(address);
-  const look = <T>(address: string, find: (one: FakeBroker) => T | undefined) => {
+  const findOn = <T>(address: string, find: (one: FakeBroker) => T | undefined) => {
     const one = answering(address);
     return Promise.resolve(one === undefined ? undefined : (find(one) ?? ('none' as const)));
   };
@@ -56,12 +56,12 @@ export function brokerAccess(brokers: ReadonlyMap<string, FakeBroker>): Partial<
       const { name, clusterName } = one;
       return Promise.resolve({ brokerName: name, brokerClusterName: clusterName });
     },
-    findTopic: (address, topic) => look(address, ({ topics }) => topics.get(topic)),
-    findTopicContents: (address, topic) => look(address, ({ contents }) => contents.get(topic)),
+    findTopic: (address, topic) => findOn(address, ({ topics }) => topics.get(topic)),
+    findTopicContents: (address, topic) => findOn(address, ({ contents }) => contents.get(topic)),
     putTopic: (address, topic) => change(address, ({ topics }) => topics.set(topic.topic, topic)),
     removeTopic: (address, topic) => change(address, ({ topics }) => topics.delete(topic)),
     forgetTopic: () => Promise.resolve('done'),
-    findGroup: (address, group) => look(address, ({ groups }) => groups.get(group)),
+    findGroup: (address, group) => findOn(address, ({ groups }) => groups.get(group)),
     putGroup: (address, group) => change(address, ({ groups }) => groups.set(group.group, group)),
     removeGroup: (address, group) => change(address, ({ groups }) => groups.delete(group)),
   };

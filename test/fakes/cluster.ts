@@ -40,7 +40,7 @@ const HOST = '127.0.0.1';
 const NAME_SERVER_PORT = 9876;
 const BROKER_PORT = 10_911;
 /** How often a waiting pull checks for messages. */
-const LOOK_MS = 20;
+const POLL_MS = 20;
 
 type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
 
@@ -250,7 +250,7 @@ export class FakeBroker {
       queue.length === queueOffset &&
       !connection.closed &&
       this.#runtime.clock.monotonicMs() < endMs;
-    while (mayWait()) await sleep(this.#runtime.clock, LOOK_MS);
+    while (mayWait()) await sleep(this.#runtime.clock, POLL_MS);
     const found = queue.slice(queueOffset, queueOffset + maxMsgNums);
     const nextBeginOffset = Math.min(queue.length, queueOffset + found.length);
     const offsets = { suggestWhichBrokerId: 0, minOffset: 0, maxOffset: queue.length };
@@ -286,17 +286,19 @@ export class FakeCluster implements AsyncDisposable {
   readonly asked: Command[] = [];
   readonly #runtime: Runtime;
   readonly #servers = new Map<string, RemotingServer>();
+  readonly #brokerId: number;
 
-  private constructor(runtime: Runtime, brokers: number) {
+  private constructor(runtime: Runtime, brokers: number, brokerId: number) {
     this.#runtime = runtime;
+    this.#brokerId = brokerId;
     this.brokers = Array.from(
       { length: brokers },
       (_item, place) => new FakeBroker(runtime, place),
     );
   }
 
-  static async start(runtime: Runtime, brokers = 1): Promise<FakeCluster> {
-    const cluster = new FakeCluster(runtime, brokers);
+  static async start(runtime: Runtime, brokers = 1, brokerId = 0): Promise<FakeCluster> {
+    const cluster = new FakeCluster(runtime, brokers, brokerId);
     await cluster.#listen(cluster.nameServers, nameServerRequests, cluster.#nameServer());
     for (const broker of cluster.brokers) await cluster.startBroker(broker);
     return cluster;
@@ -341,7 +343,7 @@ export class FakeCluster implements AsyncDisposable {
   #nameServer(): Partial<Handlers<typeof nameServerRequests>> {
     const clusters = new Map([['c', this.brokers.map(({ name }) => name)]]);
     const brokerDatas = this.brokers.map(({ name, address }) => ({
-      brokerAddrs: new Map([[0, address]]),
+      brokerAddrs: new Map([[this.#brokerId, address]]),
       brokerName: name,
       cluster: 'c',
       enableActingMaster: false,

@@ -20,7 +20,7 @@ export interface Experiment {
   readonly given?: readonly string[];
   readonly prepare?: (world: OptionWorld) => Promise<unknown>;
   readonly to: string;
-  readonly look: (world: OptionWorld) => unknown;
+  readonly observe: (world: OptionWorld) => unknown;
   readonly before: unknown;
   readonly after: unknown;
 }

@@ -40,7 +40,11 @@ export async function showBrokers(
   invocation: Invocation,
   selection: admin.BrokerSelection,
 ): Promise<void> {
-  const brokers = await withConnection(invocation, (it) => admin.describeBrokers(it, selection));
+  const brokers = await withConnection(invocation, async (connection) => {
+    // Health checks read the exit code: without any master, the cluster takes no message.
+    await admin.requireMasters(connection);
+    return await admin.describeBrokers(connection, selection);
+  });
   invocation.print(rowsText(invocation.form, brokers.map(statusRow), statusColumns));
 }
 

@@ -52,7 +52,7 @@ function live(): LiveServers<NameServerStatus> {
 }
 
 /** The plan and the status while the pods in `silent` do not answer. */
-async function look(silent: readonly string[] = []) {
+async function observeOnce(silent: readonly string[] = []) {
   const observed = await observeServers(live(), manifest, kube.context, {
     component,
     setName: workloadName(manifest),
@@ -80,15 +80,15 @@ async function look(silent: readonly string[] = []) {
 }
 
 test('wanted servers without pods are named, and the status says that they are being made', async () => {
-  const { observed, status, ready } = await look();
+  const { observed, status, ready } = await observeOnce();
   expect(observed.servers.map(({ name }) => name)).toEqual(['it-nameserver-0', 'it-nameserver-1']);
   expect([status.phase, ready?.reason]).toEqual(['Creating', 'Creating']);
 });
 
 test('servers are ready when all of them answer', async () => {
   playSet(kube, workloadName(manifest));
-  expect((await look()).ready?.message).toBe('2 of 2 servers answer');
-  const { ready } = await look(['it-nameserver-1']);
+  expect((await observeOnce()).ready?.message).toBe('2 of 2 servers answer');
+  const { ready } = await observeOnce(['it-nameserver-1']);
   expect(ready?.message).toBe('pod it-nameserver-1 does not answer the operator');
 });
 
@@ -96,8 +96,8 @@ test('an outdated pod is replaced only while another server answers', async () =
   playSet(kube, workloadName(manifest));
   const set = kube.find(resources.statefulSets, workloadName(manifest));
   kube.put({ ...set, status: { observedGeneration: 99, updateRevision: 'next' } } as never);
-  const { plan, status } = await look();
+  const { plan, status } = await observeOnce();
   expect(plan.disruptive).toMatchObject({ kind: 'DeletePod', pod: 'it-nameserver-0' });
   expect(status).toMatchObject({ phase: 'Updating', operation: { pod: 'it-nameserver-0' } });
-  expect((await look(['it-nameserver-1'])).plan.disruptive).toBeUndefined();
+  expect((await observeOnce(['it-nameserver-1'])).plan.disruptive).toBeUndefined();
 });

@@ -34,7 +34,7 @@ import org.apache.rocketmq.common.message.MessageExt;
  */
 public final class FaultLedger {
   private static final int SENDERS = 4;
-  private static final long PAUSE_MS = 50, PATIENCE_MS = 75_000, NUMBERS = 1_000_000_000L;
+  private static final long PAUSE_MS = 50, TIMEOUT_MS = 75_000, NUMBERS = 1_000_000_000L;
 
   /** By the number of the message, where its acknowledgement says that it is. */
   private static final Map<Long, Long> acknowledged = new ConcurrentHashMap<>();
@@ -134,7 +134,7 @@ public final class FaultLedger {
     usual.join();
     prompt.join();
     lastDelivery = System.currentTimeMillis();
-    while (lost() > 0 && System.currentTimeMillis() - lastDelivery < PATIENCE_MS) pause(250);
+    while (lost() > 0 && System.currentTimeMillis() - lastDelivery < TIMEOUT_MS) pause(250);
     consumer.shutdown();
     acknowledged.entrySet().stream()
         .filter(e -> !e.getKey().equals(delivered.get(e.getValue())))

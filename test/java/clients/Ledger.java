@@ -72,7 +72,7 @@ public final class Ledger {
   }
 
   /** A push consumer that loses a race during its start only asks for queues 20 to 30 s later. */
-  private static final long FIRST_PATIENCE_NS = 60_000_000_000L, PATIENCE_NS = 10_000_000_000L;
+  private static final long FIRST_TIMEOUT_NS = 60_000_000_000L, TIMEOUT_NS = 10_000_000_000L;
 
   /** Consumes until every recorded message has arrived, or none has arrived for ten seconds. */
   private static void consume(String namesrv, String topic) throws Exception {
@@ -91,7 +91,7 @@ public final class Ledger {
             });
     consumer.start();
     while (!consumed.containsAll(acknowledged)
-        && System.nanoTime() - last.get() < (consumed.isEmpty() ? FIRST_PATIENCE_NS : PATIENCE_NS))
+        && System.nanoTime() - last.get() < (consumed.isEmpty() ? FIRST_TIMEOUT_NS : TIMEOUT_NS))
       pause(50);
     consumer.shutdown();
   }

@@ -5,7 +5,7 @@ import type { Command } from '../../../protocol/mod.ts';
 import { Connection, type Outcome } from './connection.ts';
 import { commandOf, describeStep, plainStep, type Step } from './steps.ts';
 
-const PATIENCE_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 const LOOK_AGAIN_MS = [1, 5, 20, 80, 320, 1280];
 
 /**
@@ -66,7 +66,7 @@ export class Player implements Disposable {
   }
 
   #ask(step: Step): Promise<Outcome> {
-    return this.#connection.ask(this.#commandOf(step), PATIENCE_MS);
+    return this.#connection.ask(this.#commandOf(step), TIMEOUT_MS);
   }
 
   #commandOf(step: Step): Command {

@@ -57,7 +57,7 @@ spec: { clusterRef: { name: orders, namespace: default }, ${spec} }
   }
 
   /** Makes the operator check an object now, not only after five minutes. */
-  look(plural: Plural, name: string): Promise<KubeObject> {
+  requestReconcile(plural: Plural, name: string): Promise<KubeObject> {
     return this.world.patch(plural, name, {
       metadata: { annotations: { look: String(Date.now()) } },
     });

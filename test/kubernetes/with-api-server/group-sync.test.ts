@@ -16,7 +16,7 @@ afterAll(() => cluster[Symbol.asyncDispose]());
 const onBrokers = (group: string) =>
   cluster.each((broker) => cluster.access.findGroup(broker, group));
 const ready = (name: string) => world.awaitReady('consumergroups', name);
-const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 30_000, interval: 100 });
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000, interval: 100 });
 
 const usual = {
   group: 'GID_billing',
@@ -35,7 +35,7 @@ test('a group is made on every broker group, and kept as its spec says', async (
   const [one = '', other = ''] = cluster.brokers;
   await cluster.access.putGroup(one, { ...usual, consumeEnabled: false });
   await cluster.access.removeGroup(other, 'GID_billing');
-  await cluster.look('consumergroups', 'billing');
+  await cluster.requestReconcile('consumergroups', 'billing');
   await eventually(() => onBrokers('GID_billing')).toEqual([usual, usual]);
   await world.patch('consumergroups', 'billing', { spec: { consume: { orderly: true } } });
   const orderly = { ...usual, consumeOrderly: true };

@@ -90,7 +90,7 @@ const valueOf = async (name: string) =>
   (await others.client().find<ConfigMap>(configMaps, inDefault(name)))?.data?.['value'];
 
 const writes = () => proxy.seen.filter((request) => !request.startsWith('GET '));
-const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 20_000, interval: 20 });
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 20_000, interval: 20 });
 
 test('children are made, mended when somebody changes them, and go when they are not wanted', async () => {
   await putTopic('mended', { a: '1', b: '1' });

@@ -20,7 +20,7 @@ const onBrokers = (topic: string) =>
 const ready = (name: string, namespace?: string) => world.awaitReady('topics', name, namespace);
 const stalled = (name: string, reason: string, namespace?: string) =>
   world.awaitCondition('topics', name, { type: 'Stalled', status: 'True', reason }, namespace);
-const eventually = <T>(look: () => T) => expect.poll(look, { timeout: 30_000, interval: 100 });
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000, interval: 100 });
 
 const settings = (topic: string, queues: number) => ({
   topic,
@@ -55,7 +55,7 @@ test('it follows its spec; what somebody else changes or removes on a broker is 
   const [one = '', other = ''] = cluster.brokers;
   await cluster.access.putTopic(one, settings('First_Topic', 2));
   await cluster.access.removeTopic(other, 'First_Topic');
-  await cluster.look('topics', 'first');
+  await cluster.requestReconcile('topics', 'first');
   await eventually(() => onBrokers('First_Topic')).toMatchObject([changed, changed]);
   await eventually(() => world.server.kubectl(['get', 'events'])).toContain('DriftRepaired');
 });
@@ -64,7 +64,7 @@ test('one that is as it should be is not written to', async () => {
   await ready('first');
   // The status may still be written after the repair above.
   await eventually(() => world.changesIn(2000)).toEqual([]);
-  await cluster.look('topics', 'first');
+  await cluster.requestReconcile('topics', 'first');
   expect(await world.changesIn(2000)).toEqual([]);
 });
 
@@ -101,7 +101,7 @@ test('one that is not managed is left as it is', async () => {
   });
   await world.awaitCondition('topics', 'same', { type: 'Ready', reason: 'Unmanaged' });
   await cluster.each((broker) => cluster.access.putTopic(broker, settings('same', 5)));
-  await cluster.look('topics', 'same');
+  await cluster.requestReconcile('topics', 'same');
   expect(await world.changesIn(1500)).toEqual([]);
   expect(await onBrokers('same')).toMatchObject([{ readQueues: 5 }, { readQueues: 5 }]);
 });
@@ -191,7 +191,7 @@ test("a topic leaves a broker set after its last message there, or stays as nobo
     message: expect.stringContaining('messages'),
   });
   await world.server.kubectl(write);
-  await cluster.look('topics', 'moves');
+  await cluster.requestReconcile('topics', 'moves');
   await eventually(() => onSide('moves')).toBe('none');
   await eventually(() => cluster.condition('topics', 'moves', 'Reconciling')).toBeUndefined();
   expect(await onBrokers('moves')).toMatchObject([{ perm: 6 }, { perm: 6 }]);

@@ -87,6 +87,31 @@ test('a replica that receives the log in blocks of any size has the same log and
   await fc.assert(property, { numRuns: 40 });
 });
 
+test('a replica that learns of batches late loses no message that was not yet confirmed', async () => {
+  const anySingles = fc.array(fc.record({ ...anyContent, topic: fc.constant('bundles') }), {
+    maxLength: 6,
+  });
+  const parts = [anySingles, anySingles, anySingles] as const;
+  const property = fc.asyncProperty(...parts, fc.nat(100), async (first, second, third, waitMs) => {
+    const [master, replica] = [await opened(), await opened()];
+    master.store.useBatches('bundles');
+    master.put(...first);
+    let confirmed: number = master.store.writtenEnd;
+    replica.store.confirmBy(() => confirmed);
+    master.put(...second);
+    replicate(master, replica, 5000);
+    replica.store.useBatches('bundles');
+    await replica.pass(waitMs);
+    master.put(...third);
+    replicate(master, replica, 5000);
+    confirmed = master.store.writtenEnd;
+    replica.store.confirm();
+    await replica.pass(100);
+    expect(replica.served()).toEqual(master.served());
+  });
+  await fc.assert(property, { numRuns: 20 });
+});
+
 test('queues are right when more is written before a commit than memory holds', async () => {
   const options = { commitLogFileBytes: 1024 * 1024, tailBytes: 16 * 1024 * 1024 };
   const [master, replica] = [new DrivenStore(options), new DrivenStore(options)];

@@ -95,6 +95,13 @@ export class PendingRing {
     this.#keyCounts[place] = (this.#keyCounts[place] as number) + 1;
   }
 
+  /** Moves all messages of one queue to another. */
+  redirect(from: number, to: number): void {
+    for (let entry = this.#head; entry < this.#tail; entry++) {
+      if (this.#queues[entry & this.#mask] === from) this.#queues[entry & this.#mask] = to;
+    }
+  }
+
   /** Whether any message has the key, perhaps without looking at the newest one. */
   hasKey(hash: number, exceptNewest = false): boolean {
     const keys = this.#keys;

@@ -36,6 +36,11 @@ export class QueueTable {
     return queue;
   }
 
+  /** The pending messages of a removed queue go to the queue that replaces it. */
+  redirect(from: ConsumeQueue, to: ConsumeQueue): void {
+    this.#pending.redirect(from.reference, to.reference);
+  }
+
   /** Called when a queue is removed. Pending messages may still refer to it. */
   release({ reference }: ConsumeQueue): void {
     this.#released.push({ reference, atCount: this.#pending.addedCount });

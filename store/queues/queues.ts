@@ -113,15 +113,19 @@ export class Queues {
   useBatches(name: string): void {
     if (this.hasBatches(name)) return;
     const former = this.#names.has(name) ? this.queuesOf(name) : [];
-    const ends = former.map(({ queueId, nextOffset }) => ({ queueId, end: nextOffset }));
+    const ends = former.map((queue) => ({ old: queue, end: queue.maxOffset }));
     this.remove(name);
     this.#deps.extents.forget(name);
     this.#batchTopics.add(name);
-    for (const { queueId, end } of ends) {
-      const queue = this.topic(name).queue(queueId);
-      if (end === 0) continue;
-      queue.leaveHole(end);
-      this.onDamage(queue, 0, end);
+    for (const { old, end } of ends) {
+      const queue = this.topic(name).queue(old.queueId);
+      if (end > 0) {
+        queue.leaveHole(end);
+        this.onDamage(queue, 0, end);
+      }
+      // The repair reads only the confirmed log. Later messages come from the pending ring.
+      this.#table.redirect(old, queue);
+      queue.nextOffset = old.nextOffset;
     }
   }
 

@@ -101,7 +101,7 @@ export default defineConfig({
           include: ['test/{java,clients,grpc-clients,chaos}/**/*.test.ts'],
           // These tests mostly wait for timers. The long forms measure outages, so they run alone.
           maxConcurrency: 100,
-          maxWorkers: byForm({ quick: 3, gate: 3, long: 1 }),
+          maxWorkers: byForm({ quick: 4, gate: 4, long: 1 }),
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },

@@ -4,12 +4,14 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 /** The slowest files of each project. A new clone has no record of earlier runs. */
 const LONGEST: readonly string[] = [
   'test/integration/local-cluster.test.ts',
-  'test/java/waiting-messages.test.ts',
   'test/java/static-topics.test.ts',
-  'test/grpc-clients/faults.test.ts',
-  'test/java/mqadmin/mqadmin.test.ts',
   'test/java/send-receive.test.ts',
-  'test/java/stores.test.ts',
+  'test/java/replication.test.ts',
+  'test/java/mqadmin/mqadmin.test.ts',
+  'test/java/takeover.test.ts',
+  'test/java/waiting-messages.test.ts',
+  'test/java/compare/compare.test.ts',
+  'test/java/idempotence.test.ts',
   'test/kubernetes/campaigns/crash-points.test.ts',
   'test/kubernetes/campaigns/generated-specs.test.ts',
   'test/kubernetes/with-api-server/replicated-group.test.ts',

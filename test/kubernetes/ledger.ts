@@ -124,7 +124,7 @@ export class Ledger implements AsyncDisposable {
   }
 
   async #send(sender: number): Promise<void> {
-    const { topic, periodMs = 5 } = this.#options;
+    const { topic, periodMs = 15 } = this.#options;
     for (let count = 0; !this.#isOver; count++) {
       const id = `${sender}-${count}`;
       const fromMs = Date.now();

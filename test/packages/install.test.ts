@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { isLong } from '../form.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { cloneInto, run } from './clone.ts';
@@ -32,7 +33,10 @@ const forms = {
   git: () => Promise.resolve(`git+file://${clone}`),
 } as const;
 
-describe.each(Object.entries(forms))('what comes by %s', (form, source) => {
+/** To install from git, npm installs all tools and builds, which takes minutes. */
+const tried = Object.entries(forms).filter(([form]) => isLong || form !== 'git');
+
+describe.each(tried)('what comes by %s', (form, source) => {
   const folder = join(scratch.path, form.replace(' ', '-'));
 
   beforeAll(async () => {

@@ -3,9 +3,11 @@
  * configure it, and what users do there with kubectl, helm, and clients that can resolve the
  * cluster's names.
  */
+import assert from 'node:assert/strict';
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { definitions } from '../../../manifest/mod.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import type { KubeObject } from '../kube-api.ts';
@@ -20,6 +22,20 @@ export const OPERATOR_CHART = join(ROOT, 'charts/gantry-operator');
 export const CLUSTER_CHART = join(ROOT, 'charts/gantry-cluster');
 
 const BROKERS = 'app.kubernetes.io/component=broker';
+
+/** Group and plural for the names that `kubectl` takes. Polling with `kubectl` costs too much. */
+const RESOURCES = new Map<string, readonly [string, string]>([
+  ['pod', ['/api/v1', 'pods']],
+  ['pods', ['/api/v1', 'pods']],
+  ['pvc', ['/api/v1', 'persistentvolumeclaims']],
+  ['sts', ['/apis/apps/v1', 'statefulsets']],
+  ['deployment', ['/apis/apps/v1', 'deployments']],
+  ['events.events.k8s.io', ['/apis/events.k8s.io/v1', 'events']],
+  ['role', ['/apis/rbac.authorization.k8s.io/v1', 'roles']],
+  ...Object.values(definitions).map(
+    ({ shortName, plural }) => [shortName, ['/apis/gantrymq.io/v1alpha1', plural]] as const,
+  ),
+]);
 
 /** Allows for both cores being heavily overloaded. */
 export const SLOW_MS = 180_000;
@@ -61,13 +77,17 @@ export class Namespace {
     return this.nodes.kubectl(['-n', this.name, 'apply', '-f', '-'], manifest);
   }
 
-  async require(kind: string, name: string): Promise<KubeObject> {
-    return JSON.parse(await this.kubectl('get', kind, name, '-o', 'json')) as KubeObject;
+  require(kind: string, name: string): Promise<KubeObject> {
+    return this.nodes.api.read(`${this.#pathOf(kind)}/${name}`);
   }
 
-  async list(kind: string, labels = ''): Promise<readonly KubeObject[]> {
-    const text = await this.kubectl('get', kind, '-l', labels, '-o', 'json');
-    return (JSON.parse(text) as { items: KubeObject[] }).items;
+  list(kind: string, labels = ''): Promise<readonly KubeObject[]> {
+    return this.nodes.api.list(`${this.#pathOf(kind)}?labelSelector=${encodeURIComponent(labels)}`);
+  }
+
+  #pathOf(kind: string): string {
+    const [group, plural] = RESOURCES.get(kind) ?? assert.fail(`RESOURCES lacks "${kind}"`);
+    return `${group}/namespaces/${this.name}/${plural}`;
   }
 
   async patch(kind: string, name: string, patch: object): Promise<void> {
@@ -84,9 +104,8 @@ export class Namespace {
     await until(
       async () => {
         // A StatefulSet is absent for a moment when the operator creates it again.
-        const text = await this.kubectl('get', kind, name, '-o', 'json', '--ignore-not-found');
-        if (text.trim() === '') return false;
-        last = JSON.parse(text) as KubeObject;
+        last = await this.nodes.api.find(`${this.#pathOf(kind)}/${name}`);
+        if (last === undefined) return false;
         const { observedGeneration = last.metadata.generation } = last['status'] ?? {};
         return observedGeneration === last.metadata.generation && (await isSo(last));
       },

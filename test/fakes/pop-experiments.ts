@@ -21,7 +21,7 @@ const taken = (given: readonly string[], to: string, after: number): Experiment 
   given,
   prepare: send20,
   to,
-  look: async (world) => {
+  observe: async (world) => {
     const popClient = newGroup(world);
     const pops = await Promise.all(
       Array.from({ length: 20 }, () => popClient.pop({ initMode: 1 })),
@@ -37,7 +37,7 @@ const retried = (to: string, after: unknown): Experiment => ({
   given: ['popFromRetryProbability=100'],
   prepare: send20,
   to,
-  look: async (world) => {
+  observe: async (world) => {
     const popClient = newGroup(world);
     await popClient.pop({ invisibleTime: 0 });
     await sleep(world.runtime.clock, 1000);
@@ -51,7 +51,7 @@ const retried = (to: string, after: unknown): Experiment => ({
 const polling: Experiment = {
   prepare: send20,
   to: '0',
-  look: async (world) => (await newGroup(world).ask({ queueId: 1, pollTime: 500 })).code,
+  observe: async (world) => (await newGroup(world).ask({ queueId: 1, pollTime: 500 })).code,
   before: 210,
   after: 209,
 };
@@ -74,7 +74,7 @@ const assigned = (to: string, after: string): Experiment => ({
     }
   },
   to,
-  look: async (world) => {
+  observe: async (world) => {
     const asked = assignmentRequest.encode({
       clientId: 'a',
       consumerGroup: 'g',
@@ -101,7 +101,7 @@ export const popExperiments: Readonly<Record<string, Experiment>> = {
     given: ['enableRetryTopicV2=true'],
     prepare: send20,
     to: 'false',
-    look: async (world) => {
+    observe: async (world) => {
       await world.send({ topic: '%RETRY%g_orders' });
       return (await popClientOf(world).pop({ queueId: 1 })).length;
     },

@@ -33,8 +33,10 @@ const isStopped = (pid: number): boolean => readProcessFile(pid, 'stat')?.includ
 
 /** Whether a test has stopped the process during our pause: the second SIGSTOP stays pending. */
 function isStoppedTwice(pid: number): boolean {
+  // Ask this first: before the process has stopped, the pending signal may be our own.
+  if (!isStopped(pid)) return false;
   const pending = /^ShdPnd:\s+(\w+)/m.exec(readProcessFile(pid, 'status') ?? '')?.[1] ?? '0';
-  return isStopped(pid) && (BigInt(`0x${pending}`) & SIGSTOP_BIT) !== 0n;
+  return (BigInt(`0x${pending}`) & SIGSTOP_BIT) !== 0n;
 }
 
 function signal(pid: number, name: NodeJS.Signals): void {

@@ -133,7 +133,7 @@ export class MessageKinds {
       this.#kindOf(body) !== 'rolled back' && this.#kindOf(body) !== 'recalled';
     const repeated = repeatedIn(orders.map(({ body }) => body));
     return {
-      acknowledged: this.#counts(),
+      acknowledged: this.counts(),
       lost: [
         ...bodies.filter((body) => isWanted(body) && !seen.has(body)),
         ...[...this.#returned]
@@ -156,7 +156,8 @@ export class MessageKinds {
     };
   }
 
-  #counts(): KindsOutcome['acknowledged'] {
+  /** How many messages of each kind were acknowledged so far. */
+  counts(): KindsOutcome['acknowledged'] {
     const count = (kind: Kind): number =>
       [...this.#acknowledged.values()].filter((message) => message.kind === kind).length;
     const counts = Object.fromEntries(kinds.map((kind) => [kind, count(kind)]));

@@ -1,6 +1,6 @@
 /** Sets up what `MessageKinds` needs beyond plain topics: batch queues, a static topic, a retry policy. */
 import { topicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
-import { brokerRequests } from '../../protocol/mod.ts';
+import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import { READERS } from './clients.ts';
 
@@ -32,6 +32,10 @@ export async function createSpecialTopics(
     header: { ...header, topic: STATIC_TOPIC, force: true },
     body: mappingOf(brokerName, queues),
   });
+  // A broker refuses `queue.type` for a topic that exists, such as after a lost answer.
+  const { code } = brokerRequests.GET_TOPIC_CONFIG;
+  const existing = await client.call(broker, { code, fields: { topic: BATCH_TOPIC } });
+  if (existing.code === responseCodes.SUCCESS) return;
   await client.request(broker, brokerRequests.UPDATE_AND_CREATE_TOPIC, {
     header: { ...header, topic: BATCH_TOPIC, attributes: '+queue.type=BatchCQ' },
   });

@@ -29,6 +29,11 @@ async function account(broker: string, kill: () => Promise<void>) {
   const messages = new MessageKinds();
   messages.start(runtime, { broker, ...LOAD });
   for (let count = 0; count < KILLS; count++) {
+    // However slow the machine is, each kill finds new messages of every kind.
+    const before = Object.values(messages.counts());
+    const fewestNew = (): number =>
+      Math.min(...Object.values(messages.counts()).map((now, kind) => now - (before[kind] ?? 0)));
+    await expect.poll(fewestNew).toBeGreaterThan(1);
     await sleep(PAUSE_MS * (0.5 + Math.random()));
     await kill();
   }
@@ -61,7 +66,6 @@ test(
         broker = await startBroker(place);
       });
       expect(outcome).toMatchObject(expected);
-      expect(Math.min(...Object.values(outcome.acknowledged))).toBeGreaterThan(KILLS);
     } finally {
       await broker.process.stop('SIGKILL');
     }
@@ -84,7 +88,6 @@ test(
       await cluster.heal();
     });
     expect(outcome).toMatchObject(expected);
-    expect(Math.min(...Object.values(outcome.acknowledged))).toBeGreaterThan(KILLS);
   },
   LIMIT_MS,
 );

@@ -12,11 +12,13 @@ Misc._Misc__LOCAL_IP = "127.0.0.1"
 
 producers, consumers, transactions, received = {}, {}, {}, {}
 output = threading.Lock()
+# With PYTHONUNBUFFERED, sys.stdout loses the rest of a long write that a signal interrupts.
+stdout = open(sys.stdout.fileno(), "w", encoding="utf-8", closefd=False)
 
 
 def say(*words):
     with output:
-        print(">", *words, flush=True)
+        print(">", *words, file=stdout, flush=True)
 
 
 def report(event, view):

@@ -87,29 +87,58 @@ test('a replica that receives the log in blocks of any size has the same log and
   await fc.assert(property, { numRuns: 40 });
 });
 
-test('a replica that learns of batches late loses no message that was not yet confirmed', async () => {
-  const anySingles = fc.array(fc.record({ ...anyContent, topic: fc.constant('bundles') }), {
-    maxLength: 6,
-  });
-  const parts = [anySingles, anySingles, anySingles] as const;
-  const property = fc.asyncProperty(...parts, fc.nat(100), async (first, second, third, waitMs) => {
+const anySingles = fc.array(fc.record({ ...anyContent, topic: fc.constant('bundles') }), {
+  maxLength: 6,
+});
+
+/** What a replica receives before and after it learns a topic's type, and what happens between. */
+const anyLateType = fc.record({
+  confirmed: anySingles,
+  isCheckpointed: fc.boolean(),
+  unconfirmed: anySingles,
+  waitMs: fc.constantFrom(0, 100),
+  isKilled: fc.boolean(),
+  later: anySingles,
+});
+
+test('a replica that learns of batches late loses no message, and can take over', async () => {
+  const property = fc.asyncProperty(anyLateType, async (plan) => {
     const [master, replica] = [await opened(), await opened()];
     master.store.useBatches('bundles');
-    master.put(...first);
-    let confirmed: number = master.store.writtenEnd;
-    replica.store.confirmBy(() => confirmed);
-    master.put(...second);
+    master.put({ topic: 'orders' }, ...plan.confirmed);
+    const visible = master.served();
+    let confirmOffset: number = master.store.writtenEnd;
+    const confirmBy = (): number => confirmOffset;
     replicate(master, replica, 5000);
+    if (plan.isCheckpointed) await replica.reopen();
+    replica.store.confirmBy(confirmBy);
+    master.put(...plan.unconfirmed);
+    replicate(master, replica, 5000);
+
     replica.store.useBatches('bundles');
-    await replica.pass(waitMs);
-    master.put(...third);
+    if (plan.waitMs > 0) await replica.pass(plan.waitMs);
+    if (plan.isKilled) {
+      replica.kill();
+      (await replica.open({ confirmBy })).useBatches('bundles');
+    }
+    master.put(...plan.later);
     replicate(master, replica, 5000);
-    confirmed = master.store.writtenEnd;
+    await replica.pass(100);
+    // A start that finds a queue without its entries dispatches pending messages early.
+    if (!plan.isKilled) expect(replica.served()).toEqual(visible);
+
+    confirmOffset = Number.POSITIVE_INFINITY;
     replica.store.confirm();
+    const next = [0, 1, 2].map((queueId) => ({ topic: 'bundles', queueId, body: 'next' }));
+    for (const driven of [master, replica]) driven.put(...next);
+    await replica.pass(100);
+    expect(replica.served()).toEqual(master.served());
+    replica.kill();
+    await replica.open();
     await replica.pass(100);
     expect(replica.served()).toEqual(master.served());
   });
-  await fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 40 });
 });
 
 test('queues are right when more is written before a commit than memory holds', async () => {

@@ -113,11 +113,13 @@ export class Queues {
   useBatches(name: string): void {
     if (this.hasBatches(name)) return;
     const former = this.#names.has(name) ? this.queuesOf(name) : [];
-    const ends = former.map((queue) => ({ old: queue, end: queue.maxOffset }));
+    // Read before the removal, which resets the next offset.
+    const ends = former.map((old) => ({ old, end: old.maxOffset, next: old.nextOffset }));
+    // The extents stay: after a crash before the repair, they show that entries are missing.
+    for (const old of former) this.#deps.extents.note(old);
     this.remove(name);
-    this.#deps.extents.forget(name);
     this.#batchTopics.add(name);
-    for (const { old, end } of ends) {
+    for (const { old, end, next } of ends) {
       const queue = this.topic(name).queue(old.queueId);
       if (end > 0) {
         queue.leaveHole(end);
@@ -125,7 +127,7 @@ export class Queues {
       }
       // The repair reads only the confirmed log. Later messages come from the pending ring.
       this.#table.redirect(old, queue);
-      queue.nextOffset = old.nextOffset;
+      queue.nextOffset = next;
     }
   }
 

@@ -84,19 +84,23 @@ go_from_module() {
   echo "$folder/bin"
 }
 
+installed_rust() { cargo --version 2>/dev/null | cut -d' ' -f2; }
+
 need_rust() {
   command -v cc >/dev/null || need_packages gcc libc6-dev
-  is_at_least "$(cargo --version 2>/dev/null | cut -d' ' -f2)" "$rust_version" && return
+  is_at_least "$(installed_rust)" "$rust_version" && return
   if has_conda; then
     local programs
     programs=$(conda_programs "rust>=$rust_version")
     export PATH=$programs:$PATH
-  elif apt-cache show cargo-web >/dev/null 2>&1; then
-    # Debian 12 has its current Rust under this name.
-    need_packages cargo-web
   else
-    need_packages cargo
+    apt-get update -qq
+    # Debian 12 has its current Rust under this name.
+    if apt-cache show cargo-web >/dev/null 2>&1; then need_packages cargo-web; else need_packages cargo; fi
   fi
+  is_at_least "$(installed_rust)" "$rust_version" && return
+  echo "install: Rust $rust_version or newer is needed, but cargo is $(installed_rust); use rustup or micromamba" >&2
+  exit 2
 }
 
 need_java() {

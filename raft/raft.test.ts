@@ -21,7 +21,7 @@ function live(seed: number, defect?: Defect): RaftGroup {
   return group;
 }
 
-test.each(slices({ quick: 150, gate: 300, long: 20_000 }, 1000))(
+test.each(slices({ quick: 300, gate: 300, long: 20_000 }, 1000))(
   'groups keep the promises of Raft, seeds %s',
   (_, all) => {
     const seen = new Map<string, number>();

@@ -125,7 +125,8 @@ test('a replica that learns of batches late loses no message, and can take over'
     replicate(master, replica, 5000);
     await replica.pass(100);
     // A start that finds a queue without its entries dispatches pending messages early.
-    if (!plan.isKilled) expect(replica.served()).toEqual(visible);
+    const shown = replica.served().filter((line) => !plan.isKilled || visible.includes(line));
+    expect(shown).toEqual(visible);
 
     confirmOffset = Number.POSITIVE_INFINITY;
     replica.store.confirm();
@@ -213,4 +214,38 @@ test('a replica that is cut below where it started gives queue offsets like its 
   replicate(master, replica, 1000);
   for (const driven of [master, replica]) driven.put({ topic: 'orders', body: 'next' });
   expect(replica.served()).toEqual(master.served());
+});
+
+test('a replica that is killed after a topic was created again with batches serves the new topic', async () => {
+  const [master, replica] = [await opened(), await opened()];
+  const numbered = (bodies: string) => bodies.split('').map((body) => ({ topic: 'bundles', body }));
+  master.put(...numbered('abcde'));
+  replicate(master, replica, 5000);
+  await replica.pass(11_000);
+  master.store.removeTopic('bundles');
+  master.store.useBatches('bundles');
+  master.put(...numbered('1'));
+  replicate(master, replica, 5000);
+  replica.store.useBatches('bundles');
+  await replica.pass(1000);
+  replica.kill();
+  (await replica.open()).useBatches('bundles');
+  await replica.pass(200);
+  master.put(...numbered('234567'));
+  replicate(master, replica, 5000);
+  await replica.pass(100);
+  expect(replica.served()).toEqual(master.served());
+});
+
+test('messages that were cut from the log do not come back after two restarts', async () => {
+  const replica = await opened();
+  replica.put({ body: 'a' });
+  const end = replica.store.writtenEnd;
+  replica.put({ body: 'b' }, { body: 'c', queueId: 1 });
+  replica.store.truncate(end);
+  await replica.reopen();
+  // It has the size of "b", so it ends where "c" began.
+  replica.put({ body: 'd' });
+  await replica.reopen();
+  expect(replica.served()).toEqual(['orders/0/0 a', 'orders/0/1 d']);
 });

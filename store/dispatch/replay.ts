@@ -59,6 +59,7 @@ export class Replay {
     const isQueued = messages > 0 && hasQueueOffset(record.sysFlag);
     if (isQueued && record.logOffset >= this.#queuesEnd) {
       const queue = topic.queue(record.queueId);
+      if (record.queueOffset === 0) this.#forgetFormerTopic(queue, record);
       if (queue.nextOffset === record.queueOffset || this.#fit(queue, record)) {
         queue.nextOffset += messages;
         reference = queue.reference;
@@ -75,6 +76,12 @@ export class Replay {
     if (messages > 1 && reference !== NO_QUEUE) {
       this.#parts.dispatch.pending.repeat(messages - 1);
     }
+  }
+
+  /** A queue begins after the extents were taken: its extent is that of a deleted topic. */
+  #forgetFormerTopic(queue: ConsumeQueue, { logOffset }: ScannedRecord): void {
+    const { extents } = this.#parts;
+    if (logOffset >= (extents.log?.end ?? 0)) extents.restart(queue);
   }
 
   #topicOf(record: ScannedRecord): StoredTopic {

@@ -71,7 +71,8 @@ export class CommitLog {
     this.#appendedEnd = end;
     this.#writtenEnd = end;
     this.#flushedEnd = end;
-    this.#staleEnd = end;
+    // The log may have been cut before the last stop.
+    this.#staleEnd = Math.max(end, segments.end);
   }
 
   get minOffset(): LogOffset {

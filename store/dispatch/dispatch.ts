@@ -72,7 +72,7 @@ export class Dispatch {
     while (this.pending.popAfter(-1) !== undefined);
   }
 
-  /** Forgets the pending messages that end after `offset` and takes back their queue offsets. */
+  /** Forgets the pending messages that end after `offset` and frees their queue offsets. */
   rollBack(offset: number): void {
     for (;;) {
       const reference = this.pending.popAfter(offset);

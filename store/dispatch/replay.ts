@@ -78,7 +78,7 @@ export class Replay {
     }
   }
 
-  /** A queue begins after the extents were taken: its extent is that of a deleted topic. */
+  /** If offset 0 is newer than the checkpoint, the queue's extent belongs to a deleted topic. */
   #forgetFormerTopic(queue: ConsumeQueue, { logOffset }: ScannedRecord): void {
     const { extents } = this.#parts;
     if (logOffset >= (extents.log?.end ?? 0)) extents.restart(queue);

@@ -39,7 +39,7 @@ export class PendingRing {
   }
 
   /**
-   * `addedCount`: all messages ever added, without those taken back. `takenCount`: those of them
+   * `addedCount`: all messages ever added, without those undone. `takenCount`: those of them
    * that have left the ring.
    */
   get addedCount(): number {

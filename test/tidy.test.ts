@@ -157,13 +157,13 @@ describe('each check can fail:', () => {
       'store/a.test.ts:2 uses skip: a test runs or is not there',
     ],
     [
-      'an address of two tests',
+      'a subnet of two tests',
       tidy.addresses,
       [
         ...file('test/a.test.ts', "const A = '127.0.99.1:9876';\n"),
-        ...file('test/b.test.ts', "const B = ['127.0.99.2:9876', '127.0.99.1:9876'];\n"),
+        ...file('test/b.test.ts', "const B = '127.0.99.' + octet;\n"),
       ],
-      'test/b.test.ts and test/a.test.ts both listen on 127.0.99.1:9876',
+      'test/b.test.ts and test/a.test.ts both use the subnet 127.0.99',
     ],
     [
       'a dead link',

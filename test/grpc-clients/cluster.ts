@@ -8,11 +8,11 @@ import { Wire } from '../processes/wire.ts';
 import { startBalancer } from './balancer.ts';
 import type { Servers, Topic } from './topic.ts';
 
-const NAME_SERVER = '127.0.42.11:9876';
-const CONTROLLER = '127.0.42.12:9878';
-const BROKERS = ['127.0.42.13:10911', '127.0.42.14:10911'];
-const PROXIES = ['127.0.42.15:8081', '127.0.42.16:8081'];
-export const ENDPOINT = '127.0.42.17:8081';
+const NAME_SERVER = '127.0.46.11:9876';
+const CONTROLLER = '127.0.46.12:9878';
+const BROKERS = ['127.0.46.13:10911', '127.0.46.14:10911'];
+const PROXIES = ['127.0.46.15:8081', '127.0.46.16:8081'];
+export const ENDPOINT = '127.0.46.17:8081';
 const GET_ALL_TOPICS = 21;
 const GET_ALL_GROUPS = 201;
 

@@ -7,9 +7,9 @@ import { startBroker, startNameServer, startProxy } from '../processes/gantry.ts
 import { peer } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const NAME_SERVER = '127.0.42.31:9876';
-const BROKER = '127.0.42.32:10911';
-const PROXY_HOSTS = ['127.0.42.33', '127.0.42.34'];
+const NAME_SERVER = '127.0.44.31:9876';
+const BROKER = '127.0.44.32:10911';
+const PROXY_HOSTS = ['127.0.44.33', '127.0.44.34'];
 
 /** Features of SendReceive, the slowest first. */
 const features = [

@@ -14,8 +14,8 @@ import { Wire } from '../processes/wire.ts';
 import { Driver } from './driver.ts';
 import { Topic } from './topic.ts';
 
-const SERVERS = { nameServer: '127.0.42.21:9876', broker: '127.0.42.22:10911' };
-const PROXY = '127.0.42.23:8081';
+const SERVERS = { nameServer: '127.0.45.21:9876', broker: '127.0.45.22:10911' };
+const PROXY = '127.0.45.23:8081';
 const QUERY_CONSUMER_OFFSET = 14;
 const BATCH_COUNT = 1000;
 

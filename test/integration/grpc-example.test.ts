@@ -4,8 +4,8 @@ import { gantry } from '../processes/gantry.ts';
 import { runGrpcExample } from '../processes/grpc-example.ts';
 import { LocalCluster } from '../processes/local-cluster.ts';
 
-const NAME_SERVER = '127.0.61.40:19876';
-const PROXY = '127.0.61.40:18081';
+const NAME_SERVER = '127.0.63.40:19876';
+const PROXY = '127.0.63.40:18081';
 
 test('the example sends and receives at the endpoint that `up` prints', async () => {
   await using cluster = await LocalCluster.up(NAME_SERVER);

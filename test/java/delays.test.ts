@@ -16,7 +16,7 @@ const TOPIC = 'Later';
 test('who has the store when a message is due delivers it, once', async () => {
   using scratch = new Scratch();
   const place: BrokerPlace = {
-    address: '127.0.21.3:10911',
+    address: '127.0.18.3:10911',
     folder: scratch.path,
     // The delay is longer than a broker needs to stop.
     options: { ...settingsOf('clean'), brokerName: 'broker-a', messageDelayLevel: '15s 1h' },

@@ -8,8 +8,8 @@ import { startJavaBroker } from '../processes/java.ts';
 import { send, served } from '../processes/numbered-messages.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const CONTROLLER = '127.0.23.8:9878';
-const NAME_SERVER = '127.0.23.9:9876';
+const CONTROLLER = '127.0.16.8:9878';
+const NAME_SERVER = '127.0.16.9:9876';
 const FILE_BYTES = 1_048_576;
 
 test('either takes over from the other, and their logs are the same', async () => {
@@ -18,7 +18,7 @@ test('either takes over from the other, and their logs are the same', async () =
   await using _controller = startController(CONTROLLER, `${scratch.path}/controller`);
   const master = (inSync: number) => waitForMaster(CONTROLLER, 'broker-a', inSync);
   const place = (name: string, octet: number): BrokerPlace => ({
-    address: `127.0.23.${octet}:10911`,
+    address: `127.0.16.${octet}:10911`,
     folder: `${scratch.path}/${name}`,
     nameServer: NAME_SERVER,
     options: {

@@ -15,14 +15,14 @@ test.each([
   ['java', 'gantry'],
 ] as const)('a %s master has a %s slave that serves the same messages', async (master, slave) => {
   using scratch = new Scratch();
-  const nameServer = '127.0.22.9:9876';
+  const nameServer = '127.0.17.9:9876';
   await using _names = await startNameServer(nameServer, `${scratch.path}/names`);
   const place = (
     name: string,
     octet: number,
     options: Readonly<Record<string, string | number>>,
   ) => ({
-    address: `127.0.22.${octet}:10911`,
+    address: `127.0.17.${octet}:10911`,
     folder: `${scratch.path}/${name}`,
     nameServer,
     options: { brokerName: 'broker-a', mappedFileSizeCommitLog: 1_048_576, ...options },

@@ -20,7 +20,7 @@ const SOON_SECONDS = 30;
 test('waiting messages, popped ones and batches are not lost by a stay with Gantry', async () => {
   using scratch = new Scratch();
   const place: BrokerPlace = {
-    address: '127.0.21.9:10911',
+    address: '127.0.20.9:10911',
     folder: scratch.path,
     options: { ...settingsOf('pending'), brokerName: 'broker-a' },
   };

@@ -28,7 +28,7 @@ function placeIn(folder: string): BrokerPlace {
     transactionCheckInterval: CHECK_MS,
     transactionCheckMax: 1000,
   };
-  return { address: '127.0.21.19:10911', folder, options };
+  return { address: '127.0.19.19:10911', folder, options };
 }
 
 const keyOf = ({ properties }: DecodedRecord) => parseProperties(properties).get('UNIQ_KEY');

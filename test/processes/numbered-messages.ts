@@ -10,8 +10,6 @@ const SEND_MESSAGE_V2 = 310;
 const SYSTEM_BUSY = 2;
 const TOPIC = 'Copied';
 const BODY_BYTES = 10_000;
-/** A Java slave asks for its master's topics once a minute, and a busy one can miss the answer. */
-const SERVED_MS = 210_000;
 
 type Broker = Pick<BrokerProcess, 'address'>;
 
@@ -40,7 +38,7 @@ export async function served({ address }: Broker, last: string): Promise<string[
   using wire = await Wire.connect(address);
   const found: string[] = [];
   let queueOffset = 0;
-  for (const deadline = performance.now() + SERVED_MS; found.at(-1) !== last; ) {
+  for (const deadline = performance.now() + 120_000; found.at(-1) !== last; ) {
     const { body, code, fields } = await wire.call({
       code: PULL_MESSAGE,
       fields: pullFields(TOPIC, 0, queueOffset),

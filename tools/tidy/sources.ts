@@ -97,16 +97,19 @@ export const wholeTests: Rule = eachFile('.test.ts', ({ path, text }) => {
   });
 });
 
-/** Test files run side by side. Addresses of 127.0.0 are left out: they belong to simulated hosts. */
+/**
+ * Test files run side by side, so each has its own subnets. The rule does not compare whole
+ * addresses, because tests compute them. 127.0.0 is left out: it belongs to simulated hosts.
+ */
 export const addresses: Rule = (files) => {
   const owners = new Map<string, string>();
   return files.flatMap(({ path, text }) => {
-    if (!isTest(path)) return [];
-    const served = new Set(text.match(/127\.0\.[1-9]\d*\.\d+:\d+/g));
-    return [...served].flatMap((address) => {
-      const owner = owners.get(address);
-      owners.set(address, owner ?? path);
-      return owner === undefined ? [] : [`${path} and ${owner} both listen on ${address}`];
+    if (!path.startsWith('test/') || !path.endsWith('.ts')) return [];
+    const subnets = new Set(text.match(/\b127\.(?!0\.0\.)\d+\.\d+/g));
+    return [...subnets].flatMap((subnet) => {
+      const owner = owners.get(subnet);
+      owners.set(subnet, owner ?? path);
+      return owner === undefined ? [] : [`${path} and ${owner} both use the subnet ${subnet}`];
     });
   });
 };

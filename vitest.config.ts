@@ -4,19 +4,31 @@
  */
 import { join } from 'node:path';
 import { defineConfig } from 'vitest/config';
-import { byForm, form } from './test/form.ts';
+import { byForm } from './test/form.ts';
 import { LongestFirst } from './test/longest-first.ts';
 import { layers } from './tools/architecture.ts';
 
 // Workers and the programs that they start keep compiled code between runs.
 process.env['NODE_COMPILE_CACHE'] ??= join(import.meta.dirname, 'node_modules/.cache/gantry');
 
+const hasCoverage = process.argv.includes('--coverage');
 const components = layers.flat().join(',');
 /** Each runs the simulation of a whole cluster until it finds a defect that was put into the code. */
 const plantedDefects = `{${components}}/**/planted-defects.test.ts`;
 
+/** Slow files that a form leaves to the other forms. */
+const leftOut = byForm({
+  quick: [plantedDefects, 'test/integration/local-cluster.test.ts'],
+  gate: [
+    'test/kubernetes/campaigns/fifty-clusters.test.ts',
+    'test/kubernetes/with-api-server/{api-server,kubelet}.test.ts',
+    'test/kubernetes/with-nodes/backup.test.ts',
+  ],
+  long: [],
+});
+
 const common = {
-  exclude: ['dist/**', 'node_modules/**', '.gantry/**'],
+  exclude: ['dist/**', 'node_modules/**', '.gantry/**', ...leftOut],
   setupFiles: ['test/seeded.ts'],
   // Node runs the sources as they are, which is faster than through Vite. No test mocks a module.
   experimental: { viteModuleRunner: false, nodeLoader: false },
@@ -81,7 +93,8 @@ export default defineConfig({
         test: {
           ...inProcess,
           name: 'simulation',
-          include: ['simulation/**/*.test.ts', ...(form === 'quick' ? [] : [plantedDefects])],
+          // With coverage they take more than twice as long, and add little to it.
+          include: hasCoverage ? [] : ['simulation/**/*.test.ts', plantedDefects],
         },
       },
       {

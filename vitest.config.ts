@@ -18,7 +18,11 @@ const plantedDefects = `{${components}}/**/planted-defects.test.ts`;
 
 /** Slow files that a form leaves to the other forms. */
 const leftOut = byForm({
-  quick: [plantedDefects, 'test/integration/local-cluster.test.ts'],
+  quick: [
+    plantedDefects,
+    'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
+    'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group}.test.ts',
+  ],
   gate: [
     'test/kubernetes/campaigns/fifty-clusters.test.ts',
     'test/kubernetes/with-api-server/{api-server,kubelet}.test.ts',

@@ -161,9 +161,9 @@ describe('each check can fail:', () => {
       tidy.addresses,
       [
         ...file('test/a.test.ts', "const A = '127.0.99.1:9876';\n"),
-        ...file('test/b.test.ts', "const B = '127.0.99.' + octet;\n"),
+        ...file('cli/b.test.ts', "const B = '127.0.99.' + octet;\n"),
       ],
-      'test/b.test.ts and test/a.test.ts both use the subnet 127.0.99',
+      'cli/b.test.ts and test/a.test.ts both use the subnet 127.0.99',
     ],
     [
       'a dead link',

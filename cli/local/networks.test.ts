@@ -32,7 +32,7 @@ const service = {
 } as unknown as Rendered;
 const place = (some: readonly Pod[], surroundings: NetworkOptions): Networks =>
   allocate(placesOf(some, [service]), surroundings);
-const prefix = fc.constantFrom(undefined, '127.70.1');
+const prefix = fc.constantFrom(undefined, '127.70.2');
 
 const listeners = (networks: Networks): string[] =>
   Object.values(networks).flatMap(({ host, address, ports }) => {
@@ -65,8 +65,8 @@ test('a pod keeps its place whatever comes and goes around it', () => {
 
 test('addresses of another kind of machine are given anew', () => {
   const before = place([pod('b-0')], { prefix: undefined, firstPort: 20_000, before: {} });
-  const after = place([pod('b-0')], { prefix: '127.70.1', firstPort: 20_000, before });
-  expect(after['b-0']?.address).toBe('127.70.1.1');
+  const after = place([pod('b-0')], { prefix: '127.70.2', firstPort: 20_000, before });
+  expect(after['b-0']?.address).toBe('127.70.2.1');
 });
 
 test('places of different folders are apart, and below what clients are given', () => {

@@ -3,7 +3,7 @@ import type { Pod } from './pods.ts';
 import { exposeProxy } from './proxy-address.ts';
 
 const host = '127.0.0.1';
-const OWN = '127.70.1.3';
+const OWN = '127.70.3.3';
 const pods = [{ name: 'it', role: 'proxy' }] as Pod[];
 const networks = { it: { address: OWN, host: OWN, ports: { 8080: 8080, 8081: 8081 } } };
 const usual: Parameters<typeof exposeProxy>[2] = {

@@ -104,7 +104,8 @@ export const wholeTests: Rule = eachFile('.test.ts', ({ path, text }) => {
 export const addresses: Rule = (files) => {
   const owners = new Map<string, string>();
   return files.flatMap(({ path, text }) => {
-    if (!path.startsWith('test/') || !path.endsWith('.ts')) return [];
+    const isHelper = path.startsWith('test/') && path.endsWith('.ts');
+    if (!isTest(path) && !isHelper) return [];
     const subnets = new Set(text.match(/\b127\.(?!0\.0\.)\d+\.\d+/g));
     return [...subnets].flatMap((subnet) => {
       const owner = owners.get(subnet);

@@ -16,7 +16,7 @@ import { Flusher } from './log/flusher.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
 import type { StoreObserver } from './observers.ts';
 import { openParts, type StoreParts, type StoreRuntime } from './opening.ts';
-import { alignQueues, findMisaligned } from './queues/alignment.ts';
+import { alignQueues, findMisaligned, findUndecided } from './queues/alignment.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import { RawLog } from './raw-log.ts';
 import { clear, truncate } from './recovery/truncation.ts';
@@ -257,13 +257,18 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /**
    * Gives the topic's queues the `ends`, by queue id, that they had on the master at the confirmed
-   * log offset `at`. Without any, the topic was deleted there. Throws `DiskError`.
+   * log offset `at`. Without any, the topic was deleted there. Returns false if a queue must be
+   * repaired first; ask again later. Throws `DiskError`.
    */
-  alignQueues(name: string, ends: ReadonlyMap<number, number>, at: number): void {
+  alignQueues(name: string, ends: ReadonlyMap<number, number>, at: number): boolean {
     assert(at < this.#confirmOffset, 'a confirmed record to align queues with');
-    if (ends.size === 0 && !this.topicNames.has(name)) return;
+    if (ends.size === 0 && !this.topicNames.has(name)) return true;
     this.parts.copier.register();
+    const undecided = findUndecided(this.parts, { name, ends, at });
+    for (const queue of undecided) this.parts.repair.request(queue, queue.maxOffset - 1);
+    if (undecided.length > 0) return false;
     if (!alignQueues(this.parts, { name, ends, at })) this.removeTopic(name);
+    return true;
   }
 
   /** The queues that `alignQueues` would change. Throws `DiskError`. */

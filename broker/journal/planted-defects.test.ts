@@ -35,7 +35,7 @@ const defects: readonly (readonly [string, EventName, RegExp, () => Disposable])
     'replicas do not align their queues',
     'disk replaced after the retention',
     /end is/,
-    () => replace(MessageStore.prototype, 'alignQueues', () => noop),
+    () => replace(MessageStore.prototype, 'alignQueues', () => () => true),
   ],
   [
     'senders do not wait for replicas',

@@ -91,8 +91,7 @@ export class QueueChanges {
       if (place.logOffset >= store.confirmOffset) {
         return !isDeletion && store.misalignedQueues(topic, ends, at).length === 0;
       }
-      store.alignQueues(topic, ends, at);
-      return true;
+      return store.alignQueues(topic, ends, at);
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       log.warn('Cannot change the queues of a topic; trying again', { topic, error });

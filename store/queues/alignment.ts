@@ -13,6 +13,8 @@ export interface AlignmentParts {
   readonly extents: Extents;
   readonly dispatch: { readonly end: number; readonly pending: PendingRing };
   readonly repair: { isIntact(queue: ConsumeQueue, offset: number): boolean };
+  /** The entries of all messages from `start` on were made since the store was opened. */
+  readonly recovered: { readonly start: number };
 }
 
 export interface QueueEnds {
@@ -38,29 +40,43 @@ export function alignQueues(parts: AlignmentParts, wanted: QueueEnds): boolean {
 }
 
 /** The queues that `alignQueues` would change. Throws `DiskError`. */
-export function findMisaligned(
-  parts: AlignmentParts,
-  { name, ends, at }: QueueEnds,
-): ConsumeQueue[] {
-  const { queues } = parts;
+export function findMisaligned(parts: AlignmentParts, wanted: QueueEnds): ConsumeQueue[] {
+  // A later message has set its queue right: it has its own queue offset.
+  return findDifferent(parts, wanted).filter((queue) => !mayHaveLater(parts, queue, wanted.at));
+}
+
+/** The queues that must be repaired before they can be aligned. Throws `DiskError`. */
+export function findUndecided(parts: AlignmentParts, wanted: QueueEnds): ConsumeQueue[] {
+  return findDifferent(parts, wanted).filter((queue) => isUndecided(parts, queue, wanted.at));
+}
+
+function findDifferent({ queues }: AlignmentParts, { name, ends }: QueueEnds): ConsumeQueue[] {
   for (const queueId of ends.keys()) queues.topic(name).queue(queueId);
-  return queues.queuesOf(name).filter((queue) => {
-    const end = ends.get(queue.queueId) ?? 0;
-    const differs = end === 0 ? queue.nextOffset > 0 : queue.nextOffset < end;
-    // A later message has set its queue right: it has its own queue offset.
-    return differs && !mayHaveLater(parts, queue, at);
+  return queues.queuesOf(name).filter(({ nextOffset, queueId }) => {
+    const end = ends.get(queueId) ?? 0;
+    return end === 0 ? nextOffset > 0 : nextOffset < end;
   });
 }
 
-function mayHaveLater(
-  { dispatch, repair }: AlignmentParts,
-  queue: ConsumeQueue,
-  at: number,
-): boolean {
+function mayHaveLater(parts: AlignmentParts, queue: ConsumeQueue, at: number): boolean {
+  const { dispatch } = parts;
   const { maxOffset, minOffset, nextOffset } = queue;
   if (nextOffset > maxOffset) {
     return dispatch.end > at || dispatch.pending.hasAfter(queue.reference, at);
   }
   if (minOffset === maxOffset) return false;
-  return queue.lastRecord > at || !repair.isIntact(queue, maxOffset - 1);
+  return queue.lastRecord > at || isUndecided(parts, queue, at);
+}
+
+/** Whether the last entry is damaged, and its message may be later than `at`. */
+function isUndecided(
+  { recovered, repair }: AlignmentParts,
+  queue: ConsumeQueue,
+  at: number,
+): boolean {
+  const { maxOffset, minOffset, nextOffset, topic } = queue;
+  if (nextOffset > maxOffset || minOffset === maxOffset) return false;
+  // A later message would have a new entry. But a damaged queue of batches takes no new entries.
+  if (at >= recovered.start && !topic.hasBatches) return false;
+  return !repair.isIntact(queue, maxOffset - 1);
 }

@@ -173,6 +173,8 @@ export class SimpleQueue extends ConsumeQueue {
     this.#files.removeAll();
     this.#setEnd(next);
     this.#min = next;
+    this.damagedFrom = Number.POSITIVE_INFINITY;
+    this.damagedEnd = 0;
     if (next > 0) this.#files.begin(next);
   }
 

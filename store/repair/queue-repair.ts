@@ -102,7 +102,14 @@ export class QueueRepair {
   };
 
   #step(): void {
+    for (const [key, { bounds, queue }] of this.#ranges) {
+      if (!queue.isRemoved && queue.damagedEnd >= bounds.end) continue;
+      // The topic was deleted, or its queue restarted: what the scan has found is void.
+      this.#ranges.delete(key);
+      this.#waiting.add(queue);
+    }
     if (this.#ranges.size === 0) this.#begin();
+    if (this.#ranges.size === 0) return;
     const until = Math.min(this.#end, this.#position + SLICE_BYTES);
     const { log, logger } = this.#parts;
     const start = Math.max(this.#position, log.minOffset);
@@ -148,7 +155,6 @@ export class QueueRepair {
     for (const [key, range] of this.#ranges) {
       const { queue, bounds, lost, found } = range;
       this.#ranges.delete(key);
-      if (queue.isRemoved) continue;
       range.finish();
       queue.damagedFrom = Number.POSITIVE_INFINITY;
       queue.damagedEnd = 0;

@@ -120,7 +120,7 @@ function assemble(
     clock,
     client,
     group: config.controllerDLegerGroup,
-    members: () => [...node.members, ...wanted()],
+    members: () => [...wanted(), ...node.members],
   });
   const machine = {
     apply: (data: Buffer) => groups.apply(JSON.parse(data.toString()) as Command),

@@ -22,6 +22,11 @@ describe('the next step to the wanted controllers', () => {
     expect(nextMembers([a, learner], [a, b, c], knows('b'))).toEqual([a, b]);
   });
 
+  test('takes over a new address first', () => {
+    const moved = { id: 'b', address: 'elsewhere:9878' };
+    expect(nextMembers([a, b], [a, moved, c], knows())).toEqual([a, moved]);
+  });
+
   test('removes one at a time, the leader last', () => {
     expect(nextMembers([a, b, c], [c], knows())).toEqual([a, c]);
     expect(nextMembers([a, c], [c], knows())).toEqual([c]);

@@ -3,7 +3,7 @@
  * while the leader runs, for instance by `mqadmin updateControllerConfig`.
  *
  * One member is added or removed at a time. A new member is a learner, without a vote, until it has
- * caught up.
+ * caught up. A member whose address has changed keeps its vote.
  */
 import { type Member, type RaftNode, RaftRefusal } from '../raft/mod.ts';
 import type { Log } from '../runtime/mod.ts';
@@ -63,6 +63,11 @@ export function nextMembers(
   { ownId, isCaughtUp }: LeaderView,
 ): readonly Member[] | undefined {
   const isWanted = ({ id }: Member): boolean => wanted.some((peer) => peer.id === id);
+  const addressOf = ({ address, id }: Member): string =>
+    wanted.find((peer) => peer.id === id)?.address ?? address;
+  if (members.some((member) => member.address !== addressOf(member))) {
+    return members.map((member) => ({ ...member, address: addressOf(member) }));
+  }
   const learner = members.find((member) => member.isLearner === true && isWanted(member));
   if (learner !== undefined) {
     if (!isCaughtUp(learner.id)) return undefined;

@@ -20,7 +20,7 @@ export interface RaftTransportParts {
   readonly clock: Clock;
   readonly client: Pick<RemotingClient, 'disconnect' | 'notify'>;
   readonly group: string;
-  /** The configured members and the current members of the group. */
+  /** The configured members, whose addresses count first, and the current members of the group. */
   readonly members: () => readonly Member[];
 }
 

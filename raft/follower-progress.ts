@@ -10,6 +10,8 @@
  */
 export type FollowerState = 'probing' | 'streaming' | 'installing';
 
+const DOUBTS_MAX = 16;
+
 export class FollowerProgress {
   state: FollowerState = 'probing';
   /** The last index that the follower is known to have stored. */
@@ -20,6 +22,8 @@ export class FollowerProgress {
   sentCommit = 0;
   /** The newest round it answered. */
   round = 0;
+  /** Rejections in a row of entries that it had accepted. */
+  #doubts = 0;
   /** Whether the follower has lost data that the group may rely on. */
   isBehind = false;
   /** Whether the follower has answered since the leader's last quorum check. */
@@ -39,6 +43,7 @@ export class FollowerProgress {
   onDataLost(next: number): void {
     this.state = 'probing';
     this.match = 0;
+    this.#doubts = 0;
     this.next = next;
     this.#inFlight = [];
   }
@@ -63,6 +68,7 @@ export class FollowerProgress {
 
   onAccepted(index: number): void {
     this.match = Math.max(this.match, index);
+    this.#doubts = 0;
     this.#inFlight = this.#inFlight.filter((last) => last > index);
     if (this.state === 'installing' && this.match < this.next - 1) return;
     if (this.state !== 'streaming') {
@@ -78,7 +84,11 @@ export class FollowerProgress {
    * appends, which may arrive late, change nothing.
    */
   onRejected(previousIndex: number, candidate: number): void {
-    if (previousIndex <= this.match) return;
+    if (previousIndex <= this.match) {
+      // So many are not late answers: the follower runs on an old copy of its disk.
+      if (++this.#doubts === DOUBTS_MAX) this.onDataLost(Math.min(previousIndex, candidate));
+      return;
+    }
     if (this.state === 'probing' && previousIndex !== this.next - 1) return;
     if (this.state === 'installing') return;
     this.state = 'probing';

@@ -49,7 +49,10 @@ export class Controllers {
   /** Sends a oneway request to all controllers, so that each knows which brokers are alive. */
   broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
-    for (const address of this.#addresses()) {
+    const addresses = new Set(this.#addresses().map((address) => formatAddress(address)));
+    // A controller that has just joined may lead before `controllerAddr` names it.
+    if (this.#leader !== undefined) addresses.add(this.#leader);
+    for (const address of addresses) {
       for (const client of [this.#client, this.#steadyClient]) {
         client.notify(address, { code: row.code, fields }).catch(() => undefined);
       }

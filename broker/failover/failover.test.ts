@@ -221,6 +221,20 @@ test('a master whose disk is full lets a replica with room take over', async () 
   expect(await world.master()).not.toBe(first);
 });
 
+test('a master whose syncs do not end lets a replica take over', async () => {
+  const world = new World();
+  for (const name of ['a', 'b', 'c']) world.add(name, ['flushDiskType=SYNC_FLUSH']);
+  await world.simulation.run(12_000);
+  const first = await world.master();
+  const faults = world.brokers.get(first)?.diskFaults;
+  if (faults !== undefined) faults.syncUsMin = faults.syncUsMax = 600_000_000;
+  await world.send(first).catch(() => undefined);
+  await world.simulation.run(4000);
+  const next = await world.master();
+  expect(next).not.toBe(first);
+  expect((await world.send(next)).code).toBe(responseCodes.SUCCESS);
+});
+
 test('a new master keeps senders waiting until a replica follows it', async () => {
   const world = new World();
   for (const name of ['a', 'b', 'c']) world.add(name, ['minInSyncReplicas=2']);

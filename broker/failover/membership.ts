@@ -36,7 +36,7 @@ import { SyncStateSetUpdater } from './sync-state-set-updater.ts';
 /** Time between two checks of the other brokers of the group. */
 const CHECK_MS = 25;
 const REGISTER_RETRY_MS = 300;
-const FULL_DISK_RETRY_MS = 10_000;
+const BAD_DISK_RETRY_MS = 10_000;
 
 export interface MembershipParts {
   readonly runtime: Runtime;
@@ -77,6 +77,8 @@ export class Membership {
   /** It had a role when the controllers stopped knowing it, and has no new one yet. */
   #isDetached = false;
   #isSyncing = false;
+  #flushedEnd = 0;
+  #stalledMs = 0;
   #nextHandOverMs = 0;
   #isStopped = false;
   /** The last warning about the controllers, while it still holds. */
@@ -307,7 +309,8 @@ export class Membership {
   #checkGroup(): void {
     const { replication, role, store } = this.#parts;
     if (role.isMaster) {
-      if (!store.isWritable) this.#handOverFullDisk();
+      if (!store.isWritable) this.#handOverBadDisk('full');
+      else if (this.#isDiskStalled()) this.#handOverBadDisk('stalled');
       this.#syncStateSetUpdater.update();
       replication.replicas.announce(store.confirmOffset, CHECK_MS);
     }
@@ -325,18 +328,31 @@ export class Membership {
     return this.#parts.role.isMaster ? this.#syncStateSetUpdater.isAlone : !this.#master.answers;
   }
 
-  /** Hands over, because a replica may still have free disk space. */
-  #handOverFullDisk(): void {
+  /** Whether senders wait for the disk, and no sync has ended for as long as they wait. */
+  #isDiskStalled(): boolean {
+    const { config, store } = this.#parts;
+    if (config.flushDiskType !== 'SYNC_FLUSH') return false;
+    const { flushedEnd, writtenEnd } = store;
+    const isWaiting = flushedEnd < writtenEnd && flushedEnd === this.#flushedEnd;
+    this.#flushedEnd = flushedEnd;
+    // Checks are counted, so that a pause of the process is not taken for one of the disk.
+    this.#stalledMs = isWaiting ? this.#stalledMs + CHECK_MS : 0;
+    return this.#stalledMs >= config.syncFlushTimeout;
+  }
+
+  /** Hands over, because the disk of a replica may still work. */
+  #handOverBadDisk(fault: 'full' | 'stalled'): void {
     const { clock, log } = this.#parts.runtime;
     // The replicas of a new master are not in sync yet.
     const { ownId, syncStateSet } = this.#parts.replication;
     if (syncStateSet.members.length < 2 || clock.monotonicMs() < this.#nextHandOverMs) return;
-    this.#nextHandOverMs = clock.monotonicMs() + FULL_DISK_RETRY_MS;
+    this.#nextHandOverMs = clock.monotonicMs() + BAD_DISK_RETRY_MS;
+    if (fault === 'stalled') log.warn('The disk does not answer: another broker should take over');
     // In the order of the ids, so that two full brokers do not keep the role between them.
     const ids = syncStateSet.members.toSorted((one, other) => one - other);
     void this.handOver(ids.find((id) => id > ownId) ?? ids[0]).catch((error: unknown) => {
       if (!(error instanceof Failure)) throw error;
-      log.warn('No other broker takes over from this one, whose disk is full', {
+      log.warn(`No other broker takes over from this one, whose disk is ${fault}`, {
         reason: error.message,
       });
     });

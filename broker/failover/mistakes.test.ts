@@ -259,3 +259,31 @@ test('a group changes its timerPrecisionMs when its timed messages are delivered
   await group.simulation.run(3000);
   expect(await group.send('orders')).toBe(1);
 });
+
+test('a group serves while a controller leads that `controllerAddr` does not name', async () => {
+  const group = await Group.ofThree();
+  const others = group.controllers.filter((host) => host !== group.leader);
+  const addresses = others.map(({ name }) => `${name}:9878`).join(';');
+  await group.configure(group.brokers, [`controllerAddr=${addresses}`]);
+  await group.simulation.run(10_000);
+  expect(await group.send('orders')).toBe(0);
+  group.master.kill();
+  await group.simulation.run(5000);
+  expect(await group.send('orders')).toBe(1);
+});
+
+test('a controller on an old copy of its disk catches up, and helps to elect a master', async () => {
+  const group = await Group.ofThree();
+  const [old, other] = group.controllers.filter((host) => host !== group.leader) as [Host, Host];
+  const snapshot = old.snapshot();
+  await group.handOverTo(group.roles[1]);
+  await group.heal();
+  old.kill();
+  old.replaceDisk(snapshot);
+  group.startController(old);
+  await group.simulation.run(10_000);
+  other.kill();
+  group.master.kill();
+  await group.simulation.run(5000);
+  expect(await group.send('orders')).toBe(0);
+});

@@ -1,9 +1,12 @@
 /** A proxy whose clients are too many, or do not read. */
 import { expect, test } from 'vitest';
+import { brokerRequests } from '../protocol/mod.ts';
 import { SharedLimits } from '../remoting/mod.ts';
+import { sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { Clients } from './clients/clients.ts';
 import { LargeTopics } from './cluster/large-topics.ts';
+import { Relay } from './relay/relay.ts';
 
 test('the connection with the most clients makes room for those of others', () =>
   simulated(1, ({ clock }) => {
@@ -42,4 +45,45 @@ test('only topics with large answers are refused, and only while memory is short
     topics.noteAnswer('large', Buffer.alloc(10));
     expect(ask('large', true)).not.toThrow();
     return Promise.resolve();
+  }));
+
+test('clients that have left make room for new ones', () =>
+  simulated(1, ({ clock }) => {
+    const parts = { clock, cluster: {} as never, noteRefusal: () => undefined };
+    const clients = new Clients({ ...parts, silenceMsMax: 60_000, bytesMax: 50_000 });
+    const touch = (id: string) => clients.touch(id, { remote: { host: id, port: 1 } } as never);
+    const calls = Array.from('abc', (id) => {
+      const call = { end: () => undefined, onCancel: () => undefined };
+      touch(id).attach(call as never, {} as never);
+      return call;
+    });
+    expect(() => touch('d')).toThrow('50000 bytes for all clients');
+    calls[1]?.onCancel();
+    touch('d');
+    expect(Array.from(clients.all, ({ id }) => id)).toEqual(['a', 'c', 'd']);
+    clients.close();
+    return Promise.resolve();
+  }));
+
+test('long polls of all remoting clients have a bound, with room for modest clients', () =>
+  simulated(1, async ({ clock }) => {
+    const never = () => new Promise(() => undefined);
+    const cluster = {
+      masters: { call: never, requireAddress: never },
+      largeTopics: { requireRoom: () => undefined },
+      newRemotingOfClient: never,
+    };
+    const parts = { clock, config: {}, cluster, callLog: { record: () => undefined } };
+    const relay = new Relay(parts as never, 200 * 4096);
+    const fields = { bname: 'a', topic: 'orders', suspendTimeoutMillis: '15000', sysFlag: '2' };
+    const poll = { code: brokerRequests.PULL_MESSAGE.code, flag: 0, fields, body: Buffer.alloc(0) };
+    const openAfter = async (polls: number): Promise<number> => {
+      const connection = { openRequests: 0, serves: () => true, onClose: never, send: never };
+      for (let count = 0; count < polls; count++) {
+        relay.dispatch(poll as never, connection as never);
+        await sleep(clock, 1);
+      }
+      return connection.openRequests;
+    };
+    expect([await openAfter(1000), await openAfter(20)]).toEqual([300, 20]);
   }));

@@ -48,6 +48,7 @@ export class Client {
 
   get remoting(): RemotingClient {
     return (this.#remoting ??= this.#cluster.newRemotingOfClient({
+      mayRead: () => !this.#cluster.largeTopics.hasWaiting,
       onRequest: (command, connection) => this.commands.serve(command, connection),
     }));
   }
@@ -72,6 +73,12 @@ export class Client {
 
   get isAlive(): boolean {
     return this.telemetry !== undefined || this.#clock.monotonicMs() - this.seenMs < ALIVE_MS;
+  }
+
+  /** Whether it has no open call, and has ended its session here or is silent. */
+  get hasLeft(): boolean {
+    if (this.telemetry !== undefined || this.receives.size > 0) return false;
+    return this.settings !== undefined || !this.isAlive;
   }
 
   /** The latest stream is the one that gets commands. */

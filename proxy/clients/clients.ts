@@ -2,7 +2,8 @@
  * The gRPC clients of this proxy, by id. A client is removed when it terminates or times out.
  *
  * Bound: their memory is estimated and charged to the connection that brought their settings. Above the
- * bound, the connection with the largest share loses its oldest clients.
+ * bound, clients that have left are removed. Then the connection with the largest share loses its
+ * oldest clients.
  */
 import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
@@ -104,6 +105,11 @@ export class Clients {
       gone;
       gone = shares.findOffender(charge.owner)
     ) {
+      const left = this.#clients.values().find((other) => other !== client && other.hasLeft);
+      if (left !== undefined) {
+        this.remove(left);
+        continue;
+      }
       const reason = `the proxy has ${shares.bytesMax} bytes for all clients, and those of this connection need ${shares.bytesOf(gone)}`;
       this.#parts.noteRefusal('clients', { remote: gone, reason });
       if (gone === charge.owner) {

@@ -9,6 +9,7 @@ import {
   message,
   ProxiedCluster,
   RECEIVE,
+  type ReceivedMessage,
   receive,
   send,
   TOPIC,
@@ -277,4 +278,26 @@ test('retries from before a group became ordered are still counted', () =>
     await cluster.sleep(60_000);
     for (let round = 0; round < 5; round++) await receive(client, LONG);
     expect(await receive(client, DEAD_LETTERS)).toHaveLength(1);
+  }));
+
+const SMALL_PROXY = {
+  proxyMemoryBytes: 512 * 1024 * 1024,
+  brokerSettings: ['mappedFileSizeCommitLog=8388608', 'maxMessageSize=4194304'],
+};
+
+test('a large message reaches many waiting groups at its first attempt', () =>
+  ProxiedCluster.run(SMALL_PROXY, async (cluster, producer) => {
+    const receives: Promise<ReceivedMessage[]>[] = [];
+    for (let count = 0; count < 80; count++) {
+      const name = `group${count}`;
+      await cluster.putGroup({ groupName: name });
+      receives.push(receive(await cluster.connect(name), { ...LONG, group: { name } }));
+    }
+    await cluster.sleep(500);
+    const large = { ...message('large'), body: Buffer.alloc(1_000_000) };
+    expect(codeOf(await send(producer, large))).toBe('OK');
+    const attempts = (await Promise.all(receives)).map(([first]) => {
+      return first?.systemProperties.deliveryAttempt;
+    });
+    expect(attempts).toEqual(receives.map(() => 1));
   }));

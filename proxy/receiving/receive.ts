@@ -52,6 +52,7 @@ const BROKER_EARLY_MS = 50;
 /** How long a broker may take beyond the polling time. */
 const ANSWER_MS_MAX = 6000;
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+const LARGE_BYTES = 256 * 1024;
 const NOTHING_FOUND: readonly number[] = [
   responseCodes.POLLING_TIMEOUT,
   responseCodes.PULL_NOT_FOUND,
@@ -68,6 +69,11 @@ export async function receive(
   try {
     const group = await parts.cluster.group(asked.group, asked.topic);
     const popped = await pop(parts, asked, group.consumeMessageOrderly);
+    // An answer without memory would be dropped, and its messages would lose an attempt.
+    const isLarge = bytesOf(popped) > LARGE_BYTES;
+    while (isLarge && call.isOpen && call.isCrowded) {
+      await parts.cluster.largeTopics.wait(parts.clock);
+    }
     const exhausted = exhaustedOf(popped, group);
     const wanted = popped.filter((message) => {
       const settled = settleUnwanted(parts, asked, message, exhausted.includes(message));
@@ -79,6 +85,10 @@ export async function receive(
   } finally {
     asked.client.receives.delete(call);
   }
+}
+
+function bytesOf(popped: readonly Popped[]): number {
+  return popped.reduce((sum, { record }) => sum + record.body.length, 0);
 }
 
 function check(

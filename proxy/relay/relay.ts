@@ -23,6 +23,10 @@ interface RelayParts {
 
 /** For each connection. */
 const OPEN_REQUESTS_MAX = 4096;
+/** The memory of an open request without its body, estimated. */
+const REQUEST_BYTES = 4096;
+/** Long polls have memory of their own, this many times that of other requests. */
+const POLL_FACTOR = 2;
 /** Clients after 5.3.1 connect again and repeat a request that is answered with GO_AWAY. */
 const GO_AWAY_VERSION = 476;
 
@@ -35,8 +39,9 @@ export class Relay implements Dispatcher {
   readonly #parts: RelayParts;
   readonly #openBytesMax: number;
   #openBytes = 0;
+  #openPolls = 0;
 
-  /** `openBytesMax` bounds the bodies of all requests that wait for brokers. */
+  /** `openBytesMax` bounds the memory of all requests that wait for brokers. */
   constructor(parts: RelayParts, openBytesMax: number) {
     this.#openBytesMax = openBytesMax;
     this.#parts = parts;
@@ -51,12 +56,14 @@ export class Relay implements Dispatcher {
     const startMs = clock.monotonicMs();
     const counted = pollingMsOf(command) === 0 ? 1 : 0;
     this.openRequests += counted;
+    this.#openPolls += 1 - counted;
     connection.openRequests++;
     this.#openBytes += command.body.length;
     void this.#serve(command, connection)
       .catch(outcomeOf)
       .then((outcome) => {
         this.openRequests -= counted;
+        this.#openPolls -= 1 - counted;
         connection.openRequests--;
         this.#openBytes -= command.body.length;
         if (outcome !== undefined) answer(command, outcome, connection);
@@ -79,7 +86,7 @@ export class Relay implements Dispatcher {
         ` request type ${command.code} not supported on this port of the proxy`,
       );
     }
-    if (connection.openRequests > OPEN_REQUESTS_MAX || this.#openBytes > this.#openBytesMax) {
+    if (!this.#hasRoom(command, connection)) {
       throw new Failure('SystemBusy', 'Cannot serve the request now: too many wait for brokers');
     }
     if (this.state !== 'open' && command.version >= GO_AWAY_VERSION && !isOneway(command)) {
@@ -94,6 +101,16 @@ export class Relay implements Dispatcher {
       command,
       session: this.#sessionOf(connection),
     });
+  }
+
+  #hasRoom(command: Command, { openRequests }: ServerConnection): boolean {
+    const bytes = this.#openBytes + this.openRequests * REQUEST_BYTES;
+    if (openRequests > OPEN_REQUESTS_MAX || bytes > this.#openBytesMax) return false;
+    if (pollingMsOf(command) === 0) return true;
+    const pollsMax = (POLL_FACTOR * this.#openBytesMax) / REQUEST_BYTES;
+    // The last quarter is for connections with less than their share.
+    const isModest = openRequests * this.sessions.size <= pollsMax / 2;
+    return this.#openPolls <= (isModest ? pollsMax : (pollsMax * 3) / 4);
   }
 
   #sessionOf(connection: ServerConnection): Session {

@@ -18,6 +18,7 @@ export interface ProxiedOptions {
   readonly brokers?: number;
   readonly brokerSettings?: readonly string[];
   readonly proxySettings?: readonly string[];
+  readonly proxyMemoryBytes?: number;
 }
 
 export const TOPIC = { name: 'orders' };
@@ -110,7 +111,8 @@ export class ProxiedCluster {
     return [...(family?.samples() ?? [])].map(({ labels, value }) => ({ ...labels, value }));
   }
 
-  async #start({ brokerSettings = [], proxySettings = [] }: ProxiedOptions): Promise<GrpcClient> {
+  async #start(options: ProxiedOptions): Promise<GrpcClient> {
+    const { brokerSettings = [], proxyMemoryBytes: memoryBytes, proxySettings = [] } = options;
     const names = `namesrvAddr=${NAME_SERVER}`;
     this.nameServer.start(nameServerProgram(this.nameServer));
     await this.sleep(100);
@@ -118,11 +120,13 @@ export class ProxiedCluster {
       host.start(brokerProgram(host, [names, ...SMALL_FILES, ...brokerSettings]));
     }
     for (const [index, host] of this.proxyHosts.entries()) {
-      host.start(
-        proxyProgram(host, [names, ...proxySettings], (proxy) => {
-          this.proxies[index] = proxy;
-        }),
-      );
+      const program = proxyProgram(host, [names, ...proxySettings], (proxy) => {
+        this.proxies[index] = proxy;
+      });
+      host.start((runtime) => {
+        if (memoryBytes !== undefined) Object.assign(runtime.disk, { memoryBytes });
+        return program(runtime);
+      });
     }
     await this.sleep(1000);
     await this.putTopic(TOPIC.name, 'MIXED');

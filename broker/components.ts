@@ -33,7 +33,7 @@ import { TimerTable } from './journal/timer-table.ts';
 import { sizesOf } from './message-sizes.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { Metadata } from './metadata/metadata.ts';
-import { tableLimit } from './metadata/table-limit.ts';
+import { groupLimit, tableLimit } from './metadata/table-limit.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
 import { OtherBrokers } from './other-brokers.ts';
@@ -219,8 +219,8 @@ function openTables({ runtime, config, store, noteRefusal, schedule }: Base) {
   const topics = new Topics(wallMs, store, tableLimit('topicsMax', limits));
   const mappings = new QueueMappings(wallMs, topics);
   const mayCreate = (): boolean => config.autoCreateSubscriptionGroup;
-  const groups = new SubscriptionGroups(wallMs, mayCreate, tableLimit('consumerGroupsMax', limits));
   const offsets = new ConsumerOffsets(wallMs);
+  const groups = new SubscriptionGroups(wallMs, mayCreate, groupLimit(limits, clock, offsets));
   const delays = new DelayProgress(wallMs);
   const timerCounts = new TimerCounts(wallMs);
   const modes = new RequestModes();

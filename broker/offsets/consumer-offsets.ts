@@ -48,6 +48,13 @@ export class ConsumerOffsets {
     return this.#version;
   }
 
+  /** The number of committed offsets. It visits each pair of a topic and a group. */
+  count(): number {
+    let count = 0;
+    for (const { size } of this.#committed.values()) count += size;
+    return count;
+  }
+
   commit(topic: string, group: string, queueId: number, offset: number): void {
     const key = keyOf(topic, group);
     const former = this.#committed.get(key)?.get(queueId);

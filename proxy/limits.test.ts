@@ -48,7 +48,7 @@ test('only topics with large answers are refused, and only while memory is short
   }));
 
 test('clients that have left make room for new ones', () =>
-  simulated(1, ({ clock }) => {
+  simulated(1, async ({ clock }) => {
     const parts = { clock, cluster: {} as never, noteRefusal: () => undefined };
     const clients = new Clients({ ...parts, silenceMsMax: 60_000, bytesMax: 50_000 });
     const touch = (id: string) => clients.touch(id, { remote: { host: id, port: 1 } } as never);
@@ -59,10 +59,10 @@ test('clients that have left make room for new ones', () =>
     });
     expect(() => touch('d')).toThrow('50000 bytes for all clients');
     calls[1]?.onCancel();
+    await sleep(clock, 300);
     touch('d');
     expect(Array.from(clients.all, ({ id }) => id)).toEqual(['a', 'c', 'd']);
     clients.close();
-    return Promise.resolve();
   }));
 
 test('long polls of all remoting clients have a bound, with room for modest clients', () =>

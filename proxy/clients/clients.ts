@@ -15,6 +15,8 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { Client } from './client.ts';
 
 const SWEEPS = 8;
+/** The least time between two searches for clients that have left. */
+const SEARCH_MS = 250;
 /** Estimates, without the texts. A client has its calls and a connection to a broker. */
 const CLIENT_BYTES = 16_384;
 const TOPIC_BYTES = 300;
@@ -39,6 +41,7 @@ export class Clients {
   readonly #charges = new Map<Client, Charge>();
   readonly #shares: Shares<string>;
   readonly #timer: Timer;
+  #nextSearchMs = 0;
   #isClosed = false;
 
   constructor(parts: ClientsParts) {
@@ -100,16 +103,12 @@ export class Clients {
     this.#clients.set(client.id, client);
     this.#charges.set(client, charge);
     shares.add(charge.owner, charge.bytes);
+    if (shares.findOffender(charge.owner) !== undefined) this.#removeLeft(client);
     for (
       let gone = shares.findOffender(charge.owner);
       gone;
       gone = shares.findOffender(charge.owner)
     ) {
-      const left = this.#clients.values().find((other) => other !== client && other.hasLeft);
-      if (left !== undefined) {
-        this.remove(left);
-        continue;
-      }
       const reason = `the proxy has ${shares.bytesMax} bytes for all clients, and those of this connection need ${shares.bytesOf(gone)}`;
       this.#parts.noteRefusal('clients', { remote: gone, reason });
       if (gone === charge.owner) {
@@ -118,6 +117,13 @@ export class Clients {
       }
       this.#endOldestOf(gone);
     }
+  }
+
+  #removeLeft(newcomer: Client): void {
+    const nowMs = this.#parts.clock.monotonicMs();
+    if (nowMs < this.#nextSearchMs) return;
+    this.#nextSearchMs = nowMs + SEARCH_MS;
+    for (const client of this.all) if (client !== newcomer && client.hasLeft) this.remove(client);
   }
 
   #endOldestOf(owner: string): void {

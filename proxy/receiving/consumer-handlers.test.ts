@@ -288,13 +288,13 @@ const SMALL_PROXY = {
 test('a large message reaches many waiting groups at its first attempt', () =>
   ProxiedCluster.run(SMALL_PROXY, async (cluster, producer) => {
     const receives: Promise<ReceivedMessage[]>[] = [];
-    for (let count = 0; count < 80; count++) {
+    for (let count = 0; count < 24; count++) {
       const name = `group${count}`;
       await cluster.putGroup({ groupName: name });
       receives.push(receive(await cluster.connect(name), { ...LONG, group: { name } }));
     }
     await cluster.sleep(500);
-    const large = { ...message('large'), body: Buffer.alloc(1_000_000) };
+    const large = { ...message('large'), body: Buffer.alloc(4_000_000) };
     expect(codeOf(await send(producer, large))).toBe('OK');
     const attempts = (await Promise.all(receives)).map(([first]) => {
       return first?.systemProperties.deliveryAttempt;

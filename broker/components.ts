@@ -273,6 +273,9 @@ function createStoring(
   return { admission, answer, sent, intake };
 }
 
+/** A lock needs a tenth of this. */
+const MEMORY_PER_LOCK = 2048;
+
 function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): ClientParts {
   const { clock, disk } = runtime;
   const { topics, groups, locks } = tables;
@@ -281,7 +284,19 @@ function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): 
   const producers = new Producers();
   const bytesMax = bufferBytesMaxOf(disk);
   const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });
-  return { clock, config, topics, groups, consumers, producers, memory, locks };
+  const locksMax = Math.floor(disk.memoryBytes / MEMORY_PER_LOCK);
+  return {
+    clock,
+    config,
+    topics,
+    groups,
+    consumers,
+    producers,
+    memory,
+    locks,
+    locksMax,
+    noteRefusal,
+  };
 }
 
 type Delivery = ReturnType<typeof createDelivery>;

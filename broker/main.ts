@@ -11,11 +11,13 @@
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
 import { brokerRequests, loadNativeCrc32 } from '../protocol/mod.ts';
 import {
+  bufferBytesMaxOf,
   connectionsMaxOf,
   dispatcher,
   type FastHandler,
   RemotingServer,
   serverTlsOf,
+  WaitingBodies,
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, parseAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
@@ -110,7 +112,7 @@ export async function startBroker(
     groupPort = await serveGroup(parts, server);
   } catch (error) {
     // After a clean close of the store, the next start does not apply the journal again.
-    if (parts.journal.isOn) parts.tables.metadata.stop();
+    if (parts.journal.isOn && !parts.tables.metadata.stop()) parts.store.requireRecovery();
     await parts.store.close();
     throw error;
   }
@@ -186,7 +188,10 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
       tls: serverTlsOf(runtime, config),
     },
     {
-      dispatcher: dispatcher(runtime, brokerRequests, handlers, { onDone: timeOthers(metrics) }),
+      dispatcher: dispatcher(runtime, brokerRequests, handlers, {
+        onDone: timeOthers(metrics),
+        waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), parts.noteRefusal),
+      }),
       fast,
       beforeAnswers: () => makeSafe(parts),
       afterAnswers: () => confirm(parts),

@@ -29,6 +29,8 @@ export interface Frame {
 }
 
 export interface FrameSink {
+  /** While it is true, no further frame is read. */
+  readonly mustWait: boolean;
   onFrame(frame: Frame): void;
   /** The buffers of the frames so far are about to be overwritten. */
   onInputEnd(): void;
@@ -72,10 +74,10 @@ export class FrameReader {
     this.#sink = sink;
   }
 
-  /** Throws a `ConnectionError`. */
-  push(input: Buffer): void {
+  /** Returns how many bytes it has taken: all, unless the sink must wait. Throws a `ConnectionError`. */
+  push(input: Buffer): number {
     let at = this.#partialBytes > 0 ? this.#completePartial(input) : this.#readPreface(input);
-    while (input.length - at >= FRAME_HEAD_BYTES) {
+    while (input.length - at >= FRAME_HEAD_BYTES && !this.#sink.mustWait) {
       const end = at + frameBytesAt(input, at);
       if (end > input.length) break;
       this.#read(input, at, end);
@@ -83,11 +85,12 @@ export class FrameReader {
     }
     this.#sink.onInputEnd();
     this.#frame.buffer = NO_BYTES;
-    if (at === input.length) return;
+    if (at === input.length || this.#sink.mustWait) return at;
     if (this.#partial === NO_BYTES) {
       this.#partial = Buffer.allocUnsafeSlow(FRAME_HEAD_BYTES + PAYLOAD_BYTES_MAX);
     }
     this.#partialBytes = input.copy(this.#partial, 0, at);
+    return input.length;
   }
 
   #readPreface(input: Buffer): number {

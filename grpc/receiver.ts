@@ -124,7 +124,7 @@ export class Receiver {
     } else if (bytes > this.#messageBytesMax) {
       stream.abort(
         RESOURCE_EXHAUSTED,
-        `Expected a message of at most ${this.#messageBytesMax} bytes, is ${bytes}`,
+        `The message is too large: expected at most ${this.#messageBytesMax} bytes, is ${bytes}`,
       );
     }
     return stream.isOpen;
@@ -159,7 +159,7 @@ export class Receiver {
       if (error instanceof RangeError) {
         stream.abort(
           RESOURCE_EXHAUSTED,
-          `Expected a message of at most ${this.#messageBytesMax} bytes after decompression`,
+          `The message is too large: expected at most ${this.#messageBytesMax} bytes after decompression`,
         );
       } else stream.abort(INTERNAL, `Cannot decompress a gzip message: ${String(error)}`);
       return undefined;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Clock, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
+import { OWN_CALLS, TURN_CALLS } from './call-turns.ts';
 import { OPENING, RawClient } from './fixtures/raw-client.ts';
 import { Service } from './fixtures/service.ts';
 import { data, frame, headers, int32, lastData, message, unary } from './fixtures/wire.ts';
@@ -54,6 +55,31 @@ describe('calls', () => {
         [undefined, Infinity],
       ]);
       expect(calls[1]?.metadata).toBe(calls[0]?.metadata);
+    }));
+
+  test('that arrive by the thousand take turns, and a client with a few does not wait for them', () =>
+    serve({}, async (flooder, { server, calls }, clock) => {
+      const [second, modest] = [
+        await RawClient.open(clock, server),
+        await RawClient.open(clock, server),
+      ];
+      const flood = Array.from({ length: 1000 }, (_, at) => unary(2 * at + 1, '/t/Hold', `${at}`));
+      flooder.send(...flood);
+      second.send(...flood.slice(0, 500));
+      second.send(...flood.slice(500));
+      expect(calls.length).toBeLessThanOrEqual(TURN_CALLS + OWN_CALLS);
+      const before = calls.length;
+      modest.send(...flood.slice(0, OWN_CALLS));
+      expect(calls).toHaveLength(before + OWN_CALLS);
+      expect([flooder, second, modest].map(({ isPaused }) => isPaused)).toEqual([
+        true,
+        true,
+        false,
+      ]);
+
+      await flooder.exchange();
+      expect(calls).toHaveLength(2000 + OWN_CALLS);
+      expect([flooder.isPaused, second.isPaused]).toEqual([false, false]);
     }));
 
   test('end at their deadline, each at its own', () =>

@@ -14,6 +14,7 @@ import {
   type Timer,
 } from '../runtime/mod.ts';
 import type { Method } from './call.ts';
+import { CallTurns } from './call-turns.ts';
 import { HeaderNames } from './header-names.ts';
 import { OutputBudget } from './output-budget.ts';
 import { Receiver } from './receiver.ts';
@@ -66,6 +67,7 @@ export class GrpcServer {
       names: new HeaderNames(options.metadataNames),
       receiver: new Receiver(messageBytesMax, { freeBytes }),
       outputBudget: new OutputBudget(runtime.clock, freeBytes),
+      turns: new CallTurns(runtime.clock),
       onEvicted: (remote) => options.onDropped?.('grpcResponses', remote),
       counts: this.counts,
       onProtocolError: (remote, reason) => {

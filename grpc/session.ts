@@ -7,6 +7,7 @@
  */
 import type { Address, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
+import { OWN_CALLS, type Waiting } from './call-turns.ts';
 import { type Frame, FrameReader, type FrameSink } from './frame-reader.ts';
 import { FrameWriter } from './frame-writer.ts';
 import {
@@ -37,7 +38,9 @@ export interface SessionOwner {
   onEnd(): void;
 }
 
-export class Session implements ConnectionEvents, FrameSink {
+export class Session implements ConnectionEvents, FrameSink, Waiting {
+  mustWait = false;
+
   readonly #parts: SharedParts;
   readonly #connection: Connection;
   readonly #owner: SessionOwner;
@@ -45,6 +48,9 @@ export class Session implements ConnectionEvents, FrameSink {
   readonly #writer: FrameWriter;
   readonly #streams: Streams;
   #drainTimer: Timer | undefined;
+  /** The rest of a read, which waits for a later turn. */
+  #unread: Buffer = NO_BYTES;
+  #callsOfRead = 0;
   #isPaused = false;
   #hasEnded = false;
   #hasCalled = false;
@@ -72,14 +78,12 @@ export class Session implements ConnectionEvents, FrameSink {
   onData(bytes: Buffer): void {
     if (this.#hasEnded) return;
     this.#sweepsWithoutInput = 0;
-    try {
-      this.#reader.push(bytes);
-    } catch (error) {
-      if (!(error instanceof ConnectionError)) throw error;
-      this.#parts.onProtocolError(this.#streams.remote, error.message);
-      this.#closeWith(error.code, error.message);
-    }
-    this.#advance();
+    if (this.#unread.length > 0) this.#unread = Buffer.concat([this.#unread, bytes]);
+    else this.#read(bytes, true);
+  }
+
+  readOn(): void {
+    if (!this.#hasEnded) this.#read(this.#unread, false);
   }
 
   onDrain(): void {
@@ -161,7 +165,29 @@ export class Session implements ConnectionEvents, FrameSink {
     this.#streams.resetStalled(SWEEPS);
   }
 
+  #read(bytes: Buffer, isBorrowed: boolean): void {
+    this.#unread = NO_BYTES;
+    this.#callsOfRead = 0;
+    this.mustWait = false;
+    try {
+      const taken = this.#reader.push(bytes);
+      if (taken < bytes.length) {
+        const rest = bytes.subarray(taken);
+        this.#unread = isBorrowed ? Buffer.from(rest) : rest;
+        this.#parts.turns.wait(this);
+      }
+    } catch (error) {
+      if (!(error instanceof ConnectionError)) throw error;
+      this.#parts.onProtocolError(this.#streams.remote, error.message);
+      this.#closeWith(error.code, error.message);
+    }
+    this.#advance();
+  }
+
   #onHeaders(frame: Frame): void {
+    const { turns } = this.#parts;
+    turns.countCall();
+    this.mustWait = ++this.#callsOfRead > OWN_CALLS && turns.isFull;
     this.#sweepsWithoutCalls = 0;
     if (!this.#hasCalled) {
       this.#hasCalled = true;
@@ -203,7 +229,7 @@ export class Session implements ConnectionEvents, FrameSink {
       this.#end();
       return;
     }
-    const isFull = this.#writer.unsentBytes > PAUSE_BYTES;
+    const isFull = this.#writer.unsentBytes > PAUSE_BYTES || this.#unread.length > 0;
     if (isFull === this.#isPaused) return;
     this.#isPaused = isFull;
     if (isFull) this.#connection.pause();

@@ -7,6 +7,7 @@
  */
 import type { Address, Clock } from '../runtime/mod.ts';
 import { GRPC_STATUS, type Method } from './call.ts';
+import type { CallTurns } from './call-turns.ts';
 import { Deadlines } from './deadlines.ts';
 import type { Frame } from './frame-reader.ts';
 import type { FrameWriter } from './frame-writer.ts';
@@ -34,6 +35,7 @@ export interface SharedParts {
   readonly names: HeaderNames;
   readonly receiver: Receiver;
   readonly outputBudget: OutputBudget;
+  readonly turns: CallTurns;
   readonly counts: { openCalls: number };
   readonly onEvicted: (remote: Address) => void;
   readonly onProtocolError: (remote: Address, reason: string) => void;

@@ -7,6 +7,7 @@ import { simulated } from '../simulation/mod.ts';
 import { Clients } from './clients/clients.ts';
 import { LargeTopics } from './cluster/large-topics.ts';
 import { Relay } from './relay/relay.ts';
+import { SendLimit } from './sending/send-limit.ts';
 
 test('the connection with the most clients makes room for those of others', () =>
   simulated(1, ({ clock }) => {
@@ -87,3 +88,19 @@ test('long polls of all remoting clients have a bound, with room for modest clie
     };
     expect([await openAfter(1000), await openAfter(20)]).toEqual([300, 20]);
   }));
+
+test('a producer whose messages wait leaves room for those of others', () => {
+  const refused: string[] = [];
+  const limit = new SendLimit(1000, 1e9, (name) => refused.push(name));
+  const [stuck, other] = [
+    { host: 'stuck', port: 1 },
+    { host: 'other', port: 1 },
+  ];
+  const admitted = Array.from({ length: 750 + 64 }, () => limit.admit(stuck, 1, 10));
+  expect(() => limit.admit(stuck, 1, 10)).toThrow('at most 1000 messages');
+  limit.release(limit.admit(other, 100, 1000), 100, 1000);
+  expect(() => limit.admit(other, 200, 2000)).toThrow('at most 1000 messages');
+  limit.release(admitted.at(-1), 1, 10);
+  limit.admit(stuck, 1, 10);
+  expect(refused).toEqual(['grpcSends', 'grpcSends']);
+});

@@ -27,6 +27,7 @@ import { ReceiptHandleRenewal } from './receiving/receipt-handle-renewal.ts';
 import { Settlement } from './receiving/settlement.ts';
 import { Relay } from './relay/relay.ts';
 import { producerHandlers } from './sending/producer-handlers.ts';
+import { SendLimit } from './sending/send-limit.ts';
 import { Sender } from './sending/sender.ts';
 import { METADATA_NAMES, Service } from './service.ts';
 import { Health } from './standard/health.ts';
@@ -105,7 +106,8 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
       silenceMsMax: config.channelExpiredTimeout,
       bytesMax: Math.floor(memoryBytes * CLIENTS_MEMORY_SHARE),
     }),
-    sender: new Sender(clock, cluster, config, bufferBytes),
+    sender: new Sender(clock, cluster),
+    sendLimit: new SendLimit(config.grpcProducerThreadQueueCapacity, bufferBytes, noteRefusal),
     leases: new ReceiptHandleRenewal(clock, config, settlement),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
@@ -137,7 +139,7 @@ async function listen({ runtime, config, relay, grpc, connectionsMax }: Parts) {
   const address = { host, port: config.remotingListenPort };
   const server = await RemotingServer.listen(
     runtime,
-    { address, connectionsMax, tls: serverTlsOf(runtime, config) },
+    { address, connectionsMax, acceptsFirst: true, tls: serverTlsOf(runtime, config) },
     { dispatcher: relay, http2: (connection, remote) => grpc.accept(connection, remote) },
   );
   try {

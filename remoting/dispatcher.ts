@@ -18,11 +18,14 @@ import type { Runtime } from '../runtime/mod.ts';
 import { answer, refusalOf } from './answer.ts';
 import type { Outgoing } from './command-to-send.ts';
 import { type Answer, type Handler, type Handlers, NO_ANSWER } from './handler.ts';
+import type { WaitingBodies } from './limits/waiting-bodies.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 const OPEN_REQUESTS_MAX = 4096;
 
 export interface DispatchHooks {
+  /** For a server whose requests have large bodies. */
+  readonly waitingBodies?: WaitingBodies;
   /** Called after every request with its response code, also for oneway requests. */
   readonly onDone?: (
     name: string,
@@ -99,14 +102,19 @@ class TableDispatcher implements Dispatcher {
       finish(refusalOf(refusal));
       return;
     }
-    const result = this.#call(entry, command, connection);
+    const { waitingBodies } = this.#hooks;
+    const bytes = command.body.length;
+    const result =
+      waitingBodies?.refusalOf(connection, bytes) ?? this.#call(entry, command, connection);
     if (!(result instanceof Promise)) {
       finish(result);
       return;
     }
     connection.openRequests++;
+    waitingBodies?.count(connection, bytes);
     void result.then((outcome) => {
       connection.openRequests--;
+      waitingBodies?.count(connection, -bytes);
       finish(outcome);
     });
   }

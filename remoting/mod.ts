@@ -20,6 +20,7 @@ export {
 } from './limits/limits.ts';
 export { type NoteRefusal, refusalMetrics, refusalsOf } from './limits/refusals.ts';
 export { SharedLimits } from './limits/shared-limits.ts';
+export { WaitingBodies } from './limits/waiting-bodies.ts';
 export { NameServerClient } from './name-server-client.ts';
 export { RemoteRefusal } from './remote-refusal.ts';
 export {

@@ -41,6 +41,7 @@ export class ServerConnection extends BudgetedChannel {
   isAdmitted = false;
   /** Requests of this client that are still open after the turn in which they arrived. */
   openRequests = 0;
+  waitingBodyBytes = 0;
   readonly recentRequests: ClientRequests = new ClientRequests();
 
   #protectedRequests = 0;

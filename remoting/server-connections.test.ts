@@ -4,6 +4,7 @@ import { sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { toCommand } from './command-to-send.ts';
 import { ADDRESS, listen, moment, Peer } from './fixtures/peer.ts';
+import { WaitingBodies } from './limits/waiting-bodies.ts';
 import type { ServerConnection } from './server-connection.ts';
 
 const { GET_KV_CONFIG, GET_BROKER_CLUSTER_INFO } = nameServerRequests;
@@ -55,6 +56,33 @@ describe('RemotingServer and its connections', () => {
       await sleep(runtime.clock, 20_000);
       expect(handled).toBe(200);
       expect(peer.received).toHaveLength(200);
+    }));
+
+  test('refuses bodies while too many wait, first those of the clients that have some', () =>
+    simulated(9, async (runtime) => {
+      const saved = Promise.withResolvers<object>();
+      const refusals: string[] = [];
+      const waitingBodies = new WaitingBodies(400_000, (limit) => refusals.push(limit));
+      const handlers = { GET_BROKER_CLUSTER_INFO: () => saved.promise };
+      await listen(runtime, { handlers, hooks: { waitingBodies } });
+      const send = async (count: number, bytes: number): Promise<Peer> => {
+        const peer = await Peer.connect(runtime);
+        const request = { code: GET_BROKER_CLUSTER_INFO.code, body: Buffer.alloc(bytes) };
+        for (let at = 0; at < count; at++) peer.write(encodeCommand(toCommand(request, at, 0)));
+        await sleep(runtime.clock, 1000);
+        return peer;
+      };
+      const peers = [
+        await send(6, 90_000),
+        await send(1, 90_000),
+        await send(1, 90_000),
+        await send(1, 100),
+      ];
+      expect(peers.map(({ received }) => received.length)).toEqual([2, 0, 1, 0]);
+      expect(peers[0]?.received[0]?.remark).toContain('those of this connection need 360000');
+      expect(refusals).toHaveLength(3);
+      saved.resolve({});
+      expect((await send(4, 90_000)).received.map(({ code }) => code)).toEqual([0, 0, 0, 0]);
     }));
 
   test('a second listener serves its codes and refuses the others', () =>

@@ -35,6 +35,7 @@ import {
 import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { Gathering } from './gathering.ts';
+import { ConnectionBursts } from './limits/connection-bursts.ts';
 import {
   bufferBytesMaxOf,
   connectionsMaxOf,
@@ -70,6 +71,8 @@ export interface ServerOptions {
   readonly bufferBytesMax?: number;
   /** How long requests may wait for others, so that fewer turns handle them; by default 0. */
   readonly gatheringMs?: () => number;
+  /** For a server whose new clients cause much work: a burst of them is accepted, and then read. */
+  readonly acceptsFirst?: boolean;
   /** Accepts TLS connections. If it is absent, they are refused. */
   readonly tls?: ServerTls | undefined;
 }
@@ -129,6 +132,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   readonly #parts: ServerParts;
   readonly #limits: ChannelLimits;
   readonly #connectionLimit: ConnectionLimit<ServerConnection>;
+  readonly #bursts: ConnectionBursts | undefined;
   readonly #budget: MemoryBudget;
   readonly #accepted: AcceptedParts;
   readonly #turn: Turn;
@@ -152,6 +156,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     const { connectionsMax = connectionsMaxOf(runtime.disk) } = options;
     const { bufferBytesMax = bufferBytesMaxOf(runtime.disk) } = options;
     this.#connectionLimit = new ConnectionLimit(connectionsMax);
+    this.#bursts = options.acceptsFirst === true ? new ConnectionBursts(runtime.clock) : undefined;
     this.#budget = new MemoryBudget(runtime.clock, bufferBytesMax);
     this.#limitWarning = new SampledWarning(runtime, 'Closed connections at a limit');
     this.#accepted = {
@@ -212,6 +217,9 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     }
     const silent = this.#connectionLimit.add(client);
     if (silent !== undefined) this.#dropForRoom(silent);
+    // A full server closes silent connections, so it must see who is silent.
+    if (this.#connectionLimit.hasRoom) this.#bursts?.add(connection);
+    else this.#bursts?.resumeAll();
     this.counts.connectionsAccepted++;
     this.#connections.add(client);
     this.counts.connections = this.#connections.size;

@@ -29,6 +29,7 @@ export class StreamConnection implements Connection {
   #error: Error | undefined;
   /** Closed locally: the owner gets only `onClose` from now on. */
   #closed = false;
+  #isPaused = false;
   #drainAwaited = false;
   #linger: Timer | undefined;
 
@@ -44,10 +45,10 @@ export class StreamConnection implements Connection {
     stream.on('close', () => this.#onClose());
   }
 
-  /** Sets the callbacks and begins to read. */
+  /** Sets the callbacks and begins to read, unless the connection is paused. */
   start(events: ConnectionEvents): void {
     this.#events = events;
-    startReading(this.#stream);
+    if (!this.#isPaused) startReading(this.#stream);
   }
 
   handTo(events: ConnectionEvents): void {
@@ -79,10 +80,12 @@ export class StreamConnection implements Connection {
   }
 
   pause(): void {
+    this.#isPaused = true;
     if (!this.#closed) this.#stream.pause();
   }
 
   resume(): void {
+    this.#isPaused = false;
     if (!this.#closed) this.#stream.resume();
   }
 

@@ -32,16 +32,22 @@ export interface TopicLag {
   readonly lastTimestamp: number;
 }
 
+const GROUPS_AT_ONCE = 32;
+
 /** All groups except the brokers' internal groups, sorted by name. */
 export async function listGroups(connection: Connection): Promise<GroupSummary[]> {
   const masters = await lookUpMasters(connection);
   const groups: GroupSummary[] = [];
-  for (const group of await groupNames(masters)) {
-    connection.onProgress(`Asking for ${group}`);
+  const summarise = async (group: string): Promise<GroupSummary> => {
     const { lag, tps, queues } = await readGroupLag(connection, group);
     const members = distinctMembers(await readConnections(masters, group)).length;
     const topics = new Set(queues.map(({ topic }) => topic).filter((name) => !isRetryTopic(name)));
-    groups.push({ group, topics: [...topics], members, lag, tps });
+    return { group, topics: [...topics], members, lag, tps };
+  };
+  const names = await groupNames(masters);
+  for (let at = 0; at < names.length; at += GROUPS_AT_ONCE) {
+    connection.onProgress(`Asking for ${names[at]}`);
+    groups.push(...(await Promise.all(names.slice(at, at + GROUPS_AT_ONCE).map(summarise))));
   }
   return groups;
 }

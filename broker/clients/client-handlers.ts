@@ -11,7 +11,7 @@ import {
   lockRequest,
 } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure, PERMISSION, retryTopic } from '../../protocol/mod.ts';
-import type { Handlers, Request } from '../../remoting/mod.ts';
+import type { Handlers, NoteRefusal, Request } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { requireExpression } from '../filters/required-expression.ts';
@@ -34,6 +34,8 @@ export interface ClientParts {
   readonly producers: Producers;
   readonly memory: MemberMemory;
   readonly locks: QueueLocks;
+  readonly locksMax: number;
+  readonly noteRefusal: NoteRefusal;
 }
 
 type Names =
@@ -81,7 +83,12 @@ export function clientHandlers(parts: ClientParts): Pick<Handlers<typeof brokerR
 
     LOCK_BATCH_MQ: ({ body }) => {
       const { consumerGroup, clientId, mqSet } = lockRequest.decode(body);
-      const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId);
+      // Real consumers join their group first. Half of the table is kept for them.
+      const allowed = parts.locksMax / (consumers.find(consumerGroup) === undefined ? 2 : 1);
+      const lockOKMQSet = locks.lock(consumerGroup, mqSet, clientId, allowed);
+      if (locks.size >= allowed && lockOKMQSet.length < mqSet.length) {
+        parts.noteRefusal('queueLocks', { consumerGroup, allowed });
+      }
       return { body: lockAnswer.encode({ lockOKMQSet }) };
     },
 

@@ -21,6 +21,7 @@ export class QueueLocks {
   readonly #clock: Clock;
   readonly #groups = new Map<string, Map<string, Lock>>();
   #isPaused = false;
+  #size = 0;
   isUnsaved = false;
   onChange: OnChange = () => undefined;
 
@@ -28,20 +29,30 @@ export class QueueLocks {
     this.#clock = clock;
   }
 
+  get size(): number {
+    return this.#size;
+  }
+
   /**
    * Locks the queues that are free, expired or already held by `owner`; returns all that `owner`
-   * now holds of them.
+   * now holds of them. The table does not grow beyond `sizeMax`.
    */
-  lock(group: string, queues: readonly MessageQueue[], owner: string): MessageQueue[] {
+  lock(
+    group: string,
+    queues: readonly MessageQueue[],
+    owner: string,
+    sizeMax = Number.POSITIVE_INFINITY,
+  ): MessageQueue[] {
     const now = this.#clock.monotonicMs();
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
-    this.#groups.set(group, locks);
     const held = new Map<string, MessageQueue>();
     for (const queue of queues) {
       const key = keyOf(queue);
       const lock = locks.get(key);
       if (lock !== undefined && lock.owner !== owner && !isExpired(lock, now)) continue;
-      locks.set(key, { owner, renewedMs: now });
+      if (lock === undefined && this.#size >= sizeMax) continue;
+      if (lock === undefined) this.#size++;
+      this.#groups.set(group, locks.set(key, { owner, renewedMs: now }));
       if (lock?.owner !== owner) this.#changed(group, key, true);
       held.set(key, queue);
     }
@@ -54,6 +65,7 @@ export class QueueLocks {
     for (const queue of queues) {
       if (locks.get(keyOf(queue))?.owner !== owner) continue;
       locks.delete(keyOf(queue));
+      this.#size--;
       this.#changed(group, keyOf(queue), false);
     }
     if (locks.size === 0) this.#groups.delete(group);
@@ -94,6 +106,7 @@ export class QueueLocks {
   setOwner(fullKey: string, owner: string | undefined): void {
     const [group, key] = JSON.parse(fullKey) as [string, string];
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
+    this.#size += Number(owner !== undefined) - Number(locks.has(key));
     if (owner === undefined) locks.delete(key);
     else this.#groups.set(group, locks.set(key, { owner, renewedMs: this.#clock.monotonicMs() }));
     this.isUnsaved = true;
@@ -118,6 +131,7 @@ export class QueueLocks {
       for (const [key, lock] of locks) {
         if (!this.#isPaused && isExpired(lock, now)) {
           locks.delete(key);
+          this.#size--;
           this.#changed(group, key, false);
         }
         if (++visited % LOCKS_A_TURN === 0) await endOfTurn(this.#clock);

@@ -10,6 +10,7 @@ import type { Clients } from '../clients/clients.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
 import { type OutgoingMessage, toOutgoing } from './outgoing-message.ts';
+import type { SendLimit } from './send-limit.ts';
 import type { Sender, SendResult } from './sender.ts';
 
 interface ProducerParts {
@@ -18,6 +19,7 @@ interface ProducerParts {
   readonly cluster: Cluster;
   readonly clients: Clients;
   readonly sender: Sender;
+  readonly sendLimit: SendLimit;
 }
 
 /** These calls share their connection with those of other clients, so they must stay small. */
@@ -80,12 +82,12 @@ async function send(
   request: Request<'SendMessage'>,
   context: CallContext,
 ): Promise<Response<'SendMessage'>> {
-  const { sender, clients, cluster } = parts;
+  const { sender, sendLimit, clients, cluster } = parts;
   const messages = outgoingOf(parts, request, context);
   const first = messages[0] as OutgoingMessage;
   let bytes = 0;
   for (const { body, properties } of messages) bytes += body.length + properties.length;
-  sender.admit(messages.length, bytes);
+  const admitted = sendLimit.admit(context.call.remote, messages.length, bytes);
   try {
     const topic =
       cluster.findTopicFor(first.topic, first.type) ??
@@ -97,7 +99,7 @@ async function send(
         : await sendBatch(messages, (message) => sender.send(topic, message, context));
     return { status: overallStatus(entries), entries };
   } finally {
-    sender.release(messages.length, bytes);
+    sendLimit.release(admitted, messages.length, bytes);
   }
 }
 

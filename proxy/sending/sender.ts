@@ -2,8 +2,6 @@
  * Chooses the queue for a message and sends it. If the broker is unavailable, the message goes to
  * another one; a message with a message group (FIFO) waits for the new master of the same broker
  * group.
- *
- * Bound: `grpcProducerThreadQueueCapacity` messages and at most `BYTES_MAX` at a time.
  */
 import { responseCodes } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
@@ -14,7 +12,6 @@ import { formatTransactionId } from '../api/transaction-id.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { type Caller, isUnavailable } from '../cluster/masters.ts';
 import type { Queue, Topic } from '../cluster/topic.ts';
-import type { ProxyConfig } from '../config.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import { SendConnections, type Stored } from './send-connections.ts';
 
@@ -26,8 +23,6 @@ export interface SendResult {
   readonly recallHandle?: string | undefined;
 }
 
-const BYTES_MAX = 128 * 1024 * 1024;
-
 /** After these answers a new route may have another queue. */
 const STALE_ROUTE_CODES: ReadonlySet<number> = new Set([
   responseCodes.NO_PERMISSION,
@@ -38,35 +33,12 @@ const STALE_ROUTE_CODES: ReadonlySet<number> = new Set([
 export class Sender {
   readonly #clock: Clock;
   readonly #cluster: Cluster;
-  readonly #capacity: number;
-  readonly #bytesMax: number;
   readonly #connections: SendConnections;
-  #messages = 0;
-  #bytes = 0;
 
-  constructor(clock: Clock, cluster: Cluster, config: ProxyConfig, bufferBytes: number) {
-    this.#bytesMax = Math.min(BYTES_MAX, bufferBytes);
+  constructor(clock: Clock, cluster: Cluster) {
     this.#clock = clock;
     this.#cluster = cluster;
-    this.#capacity = config.grpcProducerThreadQueueCapacity;
     this.#connections = new SendConnections(clock, cluster);
-  }
-
-  /** Counts the messages of a call, until `release`. Throws if there is no room for them. */
-  admit(messages: number, bytes: number): void {
-    if (this.#messages + messages > this.#capacity || this.#bytes + bytes > this.#bytesMax) {
-      throw new StatusError(
-        'TOO_MANY_REQUESTS',
-        `Cannot send now: at most ${this.#capacity} messages and ${this.#bytesMax} bytes may wait for brokers`,
-      );
-    }
-    this.#messages += messages;
-    this.#bytes += bytes;
-  }
-
-  release(messages: number, bytes: number): void {
-    this.#messages -= messages;
-    this.#bytes -= bytes;
   }
 
   /** A failure is the status of the result. */

@@ -23,6 +23,11 @@ export class ConnectionLimit<C extends Counted> {
     this.max = max;
   }
 
+  /** False a while before silent connections must make room. */
+  get hasRoom(): boolean {
+    return this.#admitted + this.#silent.size < this.max;
+  }
+
   /** Returns the silent connection that must make room for this one, if any. */
   add(connection: C): C | undefined {
     const isFull = this.#admitted + this.#silent.size >= this.max + SPARE;

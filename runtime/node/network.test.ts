@@ -1,6 +1,7 @@
 import { createServer, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
-import type { ConnectionEvents, ListenAddress } from '../network.ts';
+import type { Connection, ConnectionEvents, ListenAddress } from '../network.ts';
 import { startReading } from '../stream-connection.ts';
 import { readBorrowed } from './borrowed-input.ts';
 import { nodeNetwork } from './network.ts';
@@ -123,4 +124,23 @@ test('on Linux two can share an address if both say so', async () => {
   expect(shared).toBe(isLinux ? 'shared' : 'AddressInUse');
   expect(await codeOf(first.address)).toBe('AddressInUse');
   await first.close();
+});
+
+test('a connection that is paused when it is accepted is read only after it is resumed', async () => {
+  const accepted = Promise.withResolvers<Connection>();
+  const received: string[] = [];
+  const listener = await network.listen(LOOPBACK, (connection) => {
+    connection.pause();
+    accepted.resolve(connection);
+    return quiet({ onData: (bytes) => received.push(bytes.toString()) });
+  });
+  const client = await network.dial(listener.address, quiet(), 1_000);
+  client.write(Buffer.from('early'));
+  const served = await accepted.promise;
+  await sleep(50);
+  expect(received).toEqual([]);
+  served.resume();
+  await expect.poll(() => received).toEqual(['early']);
+  client.destroy();
+  await listener.close();
 });

@@ -1,0 +1,53 @@
+/**
+ * Keeps turns of the event loop short when calls arrive faster than they can be served. Connections
+ * that bring many calls at once then take turns, and those with a few calls do not wait for them.
+ */
+import type { Clock } from '../runtime/mod.ts';
+
+/** A turn is full when this many calls have begun. */
+export const TURN_CALLS = 256;
+/** Each read may begin this many calls, even in a full turn. */
+export const OWN_CALLS = 16;
+/** A waiting connection keeps the rest of one read. Beyond this many, reads are served whole. */
+const WAITING_MAX = 128;
+
+export interface Waiting {
+  readOn(): void;
+}
+
+export class CallTurns {
+  readonly #clock: Clock;
+  readonly #waiting: Waiting[] = [];
+  #calls = 0;
+  #isScheduled = false;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  get isFull(): boolean {
+    return this.#calls >= TURN_CALLS && this.#waiting.length < WAITING_MAX;
+  }
+
+  countCall(): void {
+    this.#calls++;
+    this.#schedule();
+  }
+
+  wait(connection: Waiting): void {
+    this.#waiting.push(connection);
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    this.#clock.endOfTurn(this.#endTurn);
+  }
+
+  readonly #endTurn = (): void => {
+    this.#isScheduled = false;
+    this.#calls = 0;
+    while (this.#calls < TURN_CALLS && this.#waiting.length > 0) this.#waiting.shift()?.readOn();
+  };
+}

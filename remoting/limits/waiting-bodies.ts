@@ -1,0 +1,42 @@
+/** Bounds the bodies of the requests that wait for their handlers, such as sends to a new topic. */
+import { responseCodes } from '../../protocol/mod.ts';
+import { type Address, formatAddress } from '../../runtime/mod.ts';
+import type { Outgoing } from '../command-to-send.ts';
+import type { NoteRefusal } from './refusals.ts';
+
+/** A body of this size is taken from any connection that has none waiting. */
+const SMALL_BYTES = 8192;
+
+interface Client {
+  readonly remote: Address;
+  waitingBodyBytes: number;
+}
+
+export class WaitingBodies {
+  readonly #bytesMax: number;
+  readonly #noteRefusal: NoteRefusal;
+  #bytes = 0;
+
+  constructor(bytesMax: number, noteRefusal: NoteRefusal) {
+    this.#bytesMax = bytesMax;
+    this.#noteRefusal = noteRefusal;
+  }
+
+  /** The last quarter is for connections that have no body waiting. */
+  refusalOf({ remote, waitingBodyBytes }: Client, bytes: number): Outgoing | undefined {
+    if (bytes === 0 || this.#bytes <= (this.#bytesMax * 3) / 4) return undefined;
+    const hasRoom = bytes <= SMALL_BYTES || this.#bytes <= this.#bytesMax;
+    if (waitingBodyBytes === 0 && hasRoom) return undefined;
+    this.#noteRefusal('waitingRequests', { remote: formatAddress(remote), waitingBodyBytes });
+    return {
+      code: responseCodes.SYSTEM_BUSY,
+      remark: `[OVERLOAD]system busy: the server has ${this.#bytesMax} bytes for requests that wait, and those of this connection need ${waitingBodyBytes}`,
+    };
+  }
+
+  /** `bytes` is negative when the request has ended. */
+  count(client: Client, bytes: number): void {
+    this.#bytes += bytes;
+    client.waitingBodyBytes += bytes;
+  }
+}

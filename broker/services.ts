@@ -48,7 +48,10 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
         metadata.settle();
         metadata.start(config.flushConsumerOffsetInterval);
       },
-      stop: () => metadata.stop(),
+      stop: () => {
+        // After a clean stop, the next start does not apply the journal again.
+        if (!metadata.stop() && journal.isOn) store.requireRecovery();
+      },
     },
     journal: { after: ['metadata'], start: () => journal.start(), stop: () => journal.stop() },
     statistics: {

@@ -168,6 +168,21 @@ describe('on a disk that is full', () => {
     expect(driven.served()).toEqual([...served, `orders/0/${served.length} c`]);
   });
 
+  test.each(['a stop', 'a crash'])('what a failed write has left is gone after %s', async (end) => {
+    const driven = await opened();
+    driven.put({ body: 'a' });
+    await driven.pass(1000);
+    const { writtenEnd } = driven.store;
+    driven.host.diskFaults.full = true;
+    // The first fits into its page, and the second does not.
+    driven.append({ body: 'b' });
+    driven.put({ body: 'c'.repeat(5000) });
+    driven.host.diskFaults.full = false;
+    if (end === 'a crash') driven.kill();
+    await (end === 'a crash' ? driven.open() : driven.reopen());
+    expect([driven.store.writtenEnd, driven.served()]).toEqual([writtenEnd, ['orders/0/0 a']]);
+  });
+
   test('a store opens, serves its messages, and accepts new ones when there is space', async () => {
     const driven = await opened({ cleanIntervalMs: 100 });
     for (let count = 0; count < 30; count++) driven.put({ body: `m${count}`.padEnd(500) });

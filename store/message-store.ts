@@ -62,6 +62,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   #isFenced = false;
   #isClosed = false;
   #isDeclined = false;
+  #needsRecovery = false;
 
   /**
    * Opens the store in `options.folder`, which is created if missing. Throws `StoreError` and
@@ -314,9 +315,19 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     this.#housekeeping.addUser(user);
   }
 
+  /** While the disk fills up, files are removed early only before the offset that `limit` returns. */
+  limitForcedCleaning(limit: () => number): void {
+    this.#housekeeping.limitForcedCleaning(limit);
+  }
+
   /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
   clean(isRequested = false): void {
-    this.#housekeeping.clean(isRequested);
+    if (!this.#isClosed) this.#housekeeping.clean(isRequested);
+  }
+
+  /** Something could not be saved. The next start counts as one after a crash. */
+  requireRecovery(): void {
+    this.#needsRecovery = true;
   }
 
   /** Closes a store that the broker refuses to serve. For the next start, `wasOurs` is false. */
@@ -350,7 +361,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       this.confirm();
       // If something is unconfirmed, the next start must scan the log again.
       const isWhole = isSwept && isFinished && this.#confirmOffset === log.writtenEnd;
-      if (isWhole) await removeAbort(runtime.disk, options.folder);
+      if (isWhole && !this.#needsRecovery) await removeAbort(runtime.disk, options.folder);
     } catch (error) {
       runtime.log.error('Cannot close the store properly: the next start recovers it', {
         error: requireDiskError(error),
@@ -382,6 +393,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       const from = log.writtenEnd;
       dispatch.rollBack(from);
       log.dropStaged();
+      if (!log.markFailedWrite()) this.requireRecovery();
       observers.lost(from);
       return;
     }

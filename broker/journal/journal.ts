@@ -145,7 +145,7 @@ export class MetadataJournal {
     if (this.isOn) this.#applyConfirmed();
     const isDurable =
       tables.delays.isSettled && this.#queueChanges.lastDeletion < store.checkpointEnd;
-    if (this.isOn && isDurable) metadata.journalOffset = this.#doneOffset;
+    if (this.isOn && isDurable) metadata.journalOffsetAtStop = this.#doneOffset;
   }
 
   /** The log offset of the oldest record that a start would apply; or infinite. */

@@ -76,6 +76,9 @@ const ordersCodec: TableCodec<OrderInfoTable> = {
 };
 
 export class Metadata {
+  /** Becomes `journalOffset` in `stop`, if all other files can be saved. */
+  journalOffsetAtStop: number | undefined;
+
   readonly #runtime: Pick<Runtime, 'clock' | 'log'>;
   readonly #topics: TableFile<TopicConfigTable>;
   /** Topics, their mappings, and groups, saved when they change. */
@@ -93,6 +96,7 @@ export class Metadata {
     | TableFile<OrderInfoTable>
     | TableFile<LockOwners>
   )[];
+  readonly #offsetsFile: TableFile<ConsumerOffsetTable>;
   readonly #offsetsTable: MetadataTables['offsets'];
   /** Whether a version of `consumerOffset.json` could be read. */
   #hasOffsets = false;
@@ -130,6 +134,7 @@ export class Metadata {
     this.#offsetsTable = offsets;
     const delaysFile = open('delayOffset.json', delayOffsetTable, delays);
     const offsetsFile = open(OFFSETS_FILE, this.#offsetsCodec(), offsets);
+    this.#offsetsFile = offsetsFile;
     this.#journalled = [...this.#settings, delaysFile, offsetsFile];
     this.#offsets = [
       delaysFile,
@@ -232,16 +237,22 @@ export class Metadata {
     void this.#saveSettings();
   }
 
-  /** Saves everything. */
-  stop(): void {
+  /** Saves everything. Returns false if the disk refuses. */
+  stop(): boolean {
     this.#isStopped = true;
     this.#timer?.cancel();
     this.#retry?.cancel();
-    const failed = [...this.#settings, ...this.#offsets]
-      .map((file) => file.saveNow())
-      .find((error) => error !== undefined);
+    const errors = [...this.#settings, ...this.#offsets]
+      .filter((file) => file !== this.#offsetsFile)
+      .map((file) => file.saveNow());
+    const isSaved = errors.every((error) => error === undefined);
+    if (isSaved && this.journalOffsetAtStop !== undefined) {
+      this.journalOffset = this.journalOffsetAtStop;
+    }
+    const failed = [...errors, this.#offsetsFile.saveNow()].find((error) => error !== undefined);
     if (failed === undefined) this.#damage.forget();
     this.#settleWaiting(this.#waiting.splice(0), failed);
+    return failed === undefined;
   }
 
   #offsetsCodec(): TableCodec<ConsumerOffsetTable> {

@@ -228,6 +228,18 @@ export const events = {
     await requireService();
   },
 
+  async 'disk of a replica fills up, and it is restarted'({ cluster, requireService }) {
+    const [, replica] = roles(cluster);
+    replica.diskFaults.full = true;
+    await wait(cluster, 20, 1500);
+    if (cluster.simulation.prng.chance(2, 3)) await cluster.stop(replica);
+    replica.kill();
+    replica.diskFaults.full = false;
+    await requireService();
+    await cluster.heal();
+    await cluster.handOverTo(replica);
+  },
+
   async 'controllers lose their data'({ cluster }) {
     loseControllers(cluster);
     await wait(cluster, 1, 2000);

@@ -14,6 +14,7 @@ import { assert, DiskError } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import { BlockCache } from './block-cache.ts';
 import { LogPrefetcher, type MemoryLimit } from './log-prefetcher.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
@@ -160,6 +161,20 @@ export class CommitLog {
   dropStaged(): void {
     this.#staleEnd = Math.max(this.#staleEnd, this.#appendedEnd);
     this.#cut(this.#writtenEnd);
+  }
+
+  /** Hides what a failed write has left in the file. Returns false if the disk refuses that too. */
+  markFailedWrite(): boolean {
+    const end = this.#writtenEnd;
+    if (!this.segments.has(end)) return true;
+    try {
+      this.#markEnd(end);
+    } catch (error) {
+      requireDiskError(error);
+      return false;
+    }
+    this.#unsynced.add(this.segments.startFor(end));
+    return true;
   }
 
   /** Removes the records appended in this turn from `offset` on. */

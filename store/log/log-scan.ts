@@ -40,7 +40,7 @@ export interface ScanOptions {
   /** Below this offset, invalid bytes are damage: they are reported and skipped. */
   readonly validEnd?: number;
   readonly onDamage?: (from: number, end: number) => void;
-  /** The end of the log may have been cut by a power failure. */
+  /** The end of the log may have been cut by a power failure or a full disk. */
   readonly mayBeTorn?: boolean;
 }
 
@@ -66,7 +66,7 @@ export class ScannedRecord {
    * Whether the last sector was never written. It then contains zeros, and no checksum covers it.
    */
   get isTorn(): boolean {
-    const sectorBytes = this.end % SECTOR_BYTES;
+    const sectorBytes = this.end % SECTOR_BYTES || SECTOR_BYTES;
     const { buffer, propertiesEnd, propertiesStart } = this;
     // Without properties a record ends with their length, two bytes of zeros.
     const zeros = propertiesEnd > propertiesStart ? 0 : 2;

@@ -72,7 +72,8 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
     confirmOffset,
-    mayBeTorn: mode === 'afterCrash',
+    // Version 0.1 stops normally after a write that a full disk has cut.
+    mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
   };
   const recovered = start === undefined ? rebuild(parts, scan) : replay(parts, start, scan);
   extendToExtents(parts);

@@ -50,6 +50,10 @@ export class Housekeeping {
     this.#retention.addUser(user);
   }
 
+  limitForcedCleaning(limit: () => number): void {
+    this.#retention.forcedLimit = limit;
+  }
+
   /** Checks the disk and removes expired files. `isRequested`: requested by an administrator. */
   clean(isRequested = false): void {
     this.#parts.log.trim();

@@ -8,7 +8,8 @@
  *
  * An expired file stays while somebody still needs its messages: delayed ones that are not yet due,
  * open transactions, replicas that are copying it. (RocketMQ removes it and loses them.) When the
- * disk fills up, the file is removed anyway, and a warning says who needed it.
+ * disk fills up, the file is removed anyway, and a warning says who needed it. The owner of the
+ * store may limit such forced removals.
  *
  * If the disk refuses a removal, this is logged and counted, and the next pass tries again. Other
  * queues and new messages are not affected.
@@ -64,6 +65,8 @@ export class Retention {
   /** Who needs the oldest file, which has expired. */
   #keptFor: RetentionHold | undefined;
   options: RetentionOptions;
+  /** A full disk is no reason to remove the log from this offset on. Asked only when it fills up. */
+  forcedLimit: () => number = () => Number.POSITIVE_INFINITY;
   #isCorrecting = false;
   /** The current pass over the queues had a failure; the next pass repeats it. */
   #hasFailed = false;
@@ -135,11 +138,13 @@ export class Retention {
   }
 
   #mayRemoveFirst(isForcible: boolean): boolean {
-    const { keepFrom, log } = this.#parts;
+    const { guard, keepFrom, log } = this.#parts;
     const { segments } = log;
     const next = segments.start + segments.fileBytes;
     if (segments.count < 2 || next > Math.min(keepFrom(), log.flushedEnd)) return false;
-    return (isForcible || this.#hasExpired(next)) && !this.#isKept(next);
+    const isTight = guard.ratio > guard.levels.cleanForciblyRatio || guard.isFull;
+    const needsRoom = isTight && next <= this.forcedLimit();
+    return ((isForcible && needsRoom) || this.#hasExpired(next)) && !this.#isKept(next, !needsRoom);
   }
 
   /** Whether all messages before `next`, the start of a file, are old enough. */
@@ -154,10 +159,9 @@ export class Retention {
   }
 
   /** Whether the file before `next` is still needed. Logs that once. */
-  #isKept(next: number): boolean {
-    const { guard, logger } = this.#parts;
+  #isKept(next: number, isRoom: boolean): boolean {
+    const { logger } = this.#parts;
     const user = this.#users.find(({ neededFrom }) => neededFrom() < next);
-    const isRoom = guard.ratio <= guard.levels.cleanForciblyRatio && !guard.isFull;
     if (user !== undefined && user !== this.#keptFor) {
       const facts = { neededBy: user.name, before: next };
       if (isRoom) logger.info('Expired messages stay, because they are still needed', facts);

@@ -1,0 +1,59 @@
+/** A group with controllers in which one disk fills up, on simulated hosts. */
+import { expect, test } from 'vitest';
+import type { Host } from '../../simulation/mod.ts';
+import { Group } from '../../test/fakes/group-world.ts';
+
+/** Restarts the brokers with disks whose usage the returned map sets, in percent. */
+async function withDiskUsage(group: Group): Promise<Map<Host, number>> {
+  const usage = new Map<Host, number>();
+  for (const host of group.brokers) {
+    await group.stop(host);
+    host.start((runtime) => {
+      runtime.disk.space = () => ({
+        totalBytes: 100e9,
+        freeBytes: (100 - (usage.get(host) ?? 1)) * 1e9,
+      });
+      return group.programOf(host)(runtime);
+    });
+    await group.heal();
+  }
+  return usage;
+}
+
+test('a replica removes files early only when its master has removed them', async () => {
+  const group = await Group.ofThree();
+  const usage = await withDiskUsage(group);
+  const [master, tight] = group.roles;
+  const starts = () => group.roles.map((host) => group.brokerOn(host)?.store.minOffset);
+  for (let count = 0; count < 20; count++) await group.send('orders', 30_000);
+  usage.set(tight, 87);
+  await group.simulation.run(70_000);
+  expect(starts()).toEqual([0, 0, 0]);
+
+  usage.set(master, 87);
+  await group.simulation.run(30_000);
+  const [start] = starts();
+  expect(start).toBeGreaterThan(0);
+  expect(starts()).toEqual([start, start, 0]);
+});
+
+test('a replica that stops on a full disk keeps the changes that it could not save', async () => {
+  const group = await Group.ofThree();
+  const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
+  for (let count = 0; count < 3; count++) await group.send('orders');
+  await group.simulation.run(11_000);
+  const [master, full] = group.roles;
+  full.diskFaults.full = true;
+  await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'readers' });
+  await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 2 });
+  await group.simulation.run(50);
+  expect(group.brokerOn(full)?.store.writtenEnd).toBe(group.brokerOn(master)?.store.writtenEnd);
+  await group.stop(full);
+  full.diskFaults.full = false;
+  // Without a master, no snapshot can bring the changes again.
+  for (const host of group.brokers) host.kill();
+  group.start(full);
+  await group.simulation.run(1000);
+  const answer = await group.answerOf('QUERY_CONSUMER_OFFSET', queue, undefined, full);
+  expect(answer?.fields['offset']).toBe('2');
+});

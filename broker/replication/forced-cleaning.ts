@@ -1,0 +1,55 @@
+/**
+ * Decides how much of its log a broker in a group with elections may remove early, when its disk
+ * fills up. Only the master decides that. A replica may be elected, so it keeps whatever its master
+ * has; without room for that, it stops copying.
+ */
+import { kvTable } from '../../protocol/bodies/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { type Address, NetworkError } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+
+export class ForcedCleaning {
+  readonly #client: RemotingClient;
+  readonly #store: MessageStore;
+  #master: Address | undefined;
+  /** The log before this offset may be removed early. */
+  #limit = 0;
+  #isAsking = false;
+
+  constructor(client: RemotingClient, store: MessageStore) {
+    this.#client = client;
+    this.#store = store;
+    store.limitForcedCleaning(() => {
+      if (this.#master !== undefined && !this.#isAsking) void this.#ask(this.#master);
+      return this.#limit;
+    });
+  }
+
+  lead(): void {
+    this.#master = undefined;
+    this.#limit = Number.POSITIVE_INFINITY;
+  }
+
+  follow(master: Address | undefined): void {
+    this.#master = master;
+    this.#limit = 0;
+  }
+
+  /** After a failure, the next check of the disk asks again. */
+  async #ask(master: Address): Promise<void> {
+    this.#isAsking = true;
+    try {
+      const { GET_BROKER_RUNTIME_INFO: row } = brokerRequests;
+      const { body } = await this.#client.request(master, row, { header: {} });
+      const start = Number(kvTable.decode(body).table.get('commitLogMinOffset'));
+      if (master !== this.#master || !(start > this.#limit)) return;
+      this.#limit = start;
+      this.#store.clean();
+    } catch (error) {
+      if (!(error instanceof RemoteRefusal || error instanceof NetworkError)) throw error;
+    } finally {
+      this.#isAsking = false;
+    }
+  }
+}

@@ -146,7 +146,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       delivered,
       otherBrokers,
       delivery,
-      sending: createSending(base, core),
+      sending: createSending(base, core, delivery),
       pulling: createPulling(base, core),
       statistics: new Statistics(clock, (key) => totals(counted, key)),
       largeBodies: new LargeBodies(clock),
@@ -302,7 +302,10 @@ function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): 
 type Delivery = ReturnType<typeof createDelivery>;
 
 /** The parts that hold messages back and deliver them later. They run on a master only. */
-function createDelivery({ runtime, config, store, metrics, schedule }: Base, core: Core) {
+function createDelivery(
+  { runtime, config, store, metrics, noteRefusal, schedule }: Base,
+  core: Core,
+) {
   const { clock, log, random } = runtime;
   const { timers, delivered, otherBrokers } = core;
   const { topics, mappings, groups, offsets, orders, timerCounts } = core.tables;
@@ -335,6 +338,8 @@ function createDelivery({ runtime, config, store, metrics, schedule }: Base, cor
       timerTopic,
       answer,
       metrics,
+      memoryBytes: runtime.disk.memoryBytes,
+      noteRefusal,
       host,
     }),
     lateMessages: new LateMessages({ clock, log, topics, mappings, otherBrokers, offsets, store }),
@@ -361,7 +366,11 @@ function createDelivery({ runtime, config, store, metrics, schedule }: Base, cor
   };
 }
 
-function createSending(base: Base, { tables, group, storing, clients }: Core): SendingParts {
+function createSending(
+  base: Base,
+  { tables, group, storing, clients }: Core,
+  { transactions }: Delivery,
+): SendingParts {
   const { runtime, config, store, metrics } = base;
   const { clock, random } = runtime;
   const { topics, groups, metadata, delayTopic, timerTopic } = tables;
@@ -377,6 +386,7 @@ function createSending(base: Base, { tables, group, storing, clients }: Core): S
     metadata,
     delayTopic,
     timerTopic,
+    transactions,
     admission,
     answer,
     intake,

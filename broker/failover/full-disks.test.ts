@@ -1,5 +1,6 @@
 /** A group with controllers in which one disk fills up, on simulated hosts. */
 import { expect, test } from 'vitest';
+import { HALF_TOPIC, responseCodes } from '../../protocol/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { Group } from '../../test/fakes/group-world.ts';
 
@@ -56,4 +57,32 @@ test('a replica that stops on a full disk keeps the changes that it could not sa
   await group.simulation.run(1000);
   const answer = await group.answerOf('QUERY_CONSUMER_OFFSET', queue, undefined, full);
   expect(answer?.fields['offset']).toBe('2');
+});
+
+test('a commit that a full disk has refused is not acknowledged with an earlier one', async () => {
+  const group = await Group.ofThree();
+  const [master, ...replicas] = group.roles;
+  const commitOf = async (key: string, bytes: number) => {
+    const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001p\u0002UNIQ_KEY\u0001${key}\u0002`;
+    const sent = await group.simulation.settle(group.sendSoon('orders', properties, 4, bytes));
+    const tranStateTableOffset = Number(sent?.fields['queueOffset']);
+    const halves = group.brokerOn(master)?.store.topic(HALF_TOPIC).queue(0);
+    const commitLogOffset = halves?.logOffsetOf(tranStateTableOffset) ?? -1;
+    const fields = { producerGroup: 'p', commitOrRollback: 8, msgId: key };
+    return { ...fields, tranStateTableOffset, commitLogOffset };
+  };
+  const commits = [await commitOf('small', 1), await commitOf('large', 10_000)] as const;
+  for (const host of replicas) host.pause(100);
+  const first = group.askSoon('END_TRANSACTION', commits[0]);
+  await group.simulation.run(20);
+  master.diskFaults.full = true;
+  const second = group.askSoon('END_TRANSACTION', commits[1]);
+  await group.simulation.run(20);
+  master.diskFaults.full = false;
+  await group.simulation.settle(first);
+  expect((await group.simulation.settle(second))?.code).toBe(responseCodes.SYSTEM_BUSY);
+
+  await group.simulation.run(3000);
+  for (const commit of commits) expect(await group.codeOf('END_TRANSACTION', commit)).toBe(0);
+  expect(await group.send('orders')).toBe(2);
 });

@@ -9,6 +9,8 @@ import type { MetadataJournal } from './journal.ts';
 
 /** Replicas that have just started join within this time. The operator waits two seconds. */
 const REPLICAS_WAIT_MS = 1500;
+/** A master whose disk is full hands over within this time, if a replica can take over. */
+const HAND_OVER_MS = 1500;
 const POLL_MS = 10;
 
 type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
@@ -46,14 +48,20 @@ export interface SafeAnswerParts {
 
 type Kind = (typeof changes)[keyof typeof changes];
 
+interface FullDisk {
+  /** When a request first found the disk full. */
+  sinceMs: number | undefined;
+}
+
 export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers): BrokerHandlers {
   const { hasElections, journal, role } = parts;
+  const disk: FullDisk = { sinceMs: undefined };
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof typeof changes] as Handler;
     const answer: Handler = (request) => {
       const hasSlave = role.isMaster && journal.isOn;
       const waits = hasElections || (kind === 'admin' && hasSlave);
-      return waits ? answerWhenSafe(parts, kind, () => handler(request)) : handler(request);
+      return waits ? answerWhenSafe(parts, disk, kind, () => handler(request)) : handler(request);
     };
     return [name, answer] as const;
   });
@@ -62,6 +70,7 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
 
 async function answerWhenSafe(
   parts: SafeAnswerParts,
+  disk: FullDisk,
   kind: Kind,
   run: () => unknown,
 ): Promise<unknown> {
@@ -76,13 +85,16 @@ async function answerWhenSafe(
   }
   const before = role.changes;
   const answer = await run();
+  const isRenewal = kind === 'lock' && !journal.hasUnsafeLocks;
+  const isFull = (): boolean => kind !== 'admin' && role.isMaster && !store.isWritable;
+  if (kind !== 'admin') disk.sinceMs = isFull() ? (disk.sinceMs ?? clock.monotonicMs()) : undefined;
+  const handOverEndMs = (disk.sinceMs ?? 0) + HAND_OVER_MS;
+  while (!isRenewal && isFull() && clock.monotonicMs() < handOverEndMs) await sleep(clock, POLL_MS);
   if (role.changes !== before) {
     throw new Failure('ServiceNotAvailable', 'The change may be undone: the master has changed');
   }
   // Consumers must go on when the disks are full. The journal gets their changes later.
-  const isFull = kind !== 'admin' && role.isMaster && !store.isWritable;
-  const isRenewal = kind === 'lock' && !journal.hasUnsafeLocks;
-  if (!isFull && !isRenewal) await journal.safe();
+  if (!isFull() && !isRenewal) await journal.safe();
   return answer;
 }
 

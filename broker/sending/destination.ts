@@ -17,6 +17,7 @@ import type { TimedDestination, TimerTopic } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { isHalf, routeHalf } from '../transactions/half-topic.ts';
+import type { Transactions } from '../transactions/transactions.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 
 export interface DestinationParts {
@@ -24,6 +25,7 @@ export interface DestinationParts {
   readonly topics: Topics;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
+  readonly transactions: Pick<Transactions, 'requireRoom'>;
 }
 
 interface SendFlags {
@@ -47,7 +49,10 @@ export function destinationOf(
   requireNoBatch(properties);
   if (!hasLevel) parts.timerTopic.require(properties);
   properties.delete(STRIPPED);
-  if (isTransactional) return routeHalf(parts, target, properties);
+  if (isTransactional) {
+    parts.transactions.requireRoom(target.topic.name);
+    return routeHalf(parts, target, properties);
+  }
   if (hasLevel) for (const name of TIMES) properties.delete(name);
   return parts.timerTopic.route(target, properties) ?? parts.delayTopic.route(target, properties);
 }

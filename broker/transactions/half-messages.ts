@@ -111,6 +111,11 @@ export class HalfMessages {
     }
   }
 
+  /** The number of open half messages, copies included. */
+  get size(): number {
+    return this.#open.size;
+  }
+
   /** The number of open transactions of each topic that had any; copies are not counted. */
   get openByTopic(): ReadonlyMap<string, number> {
     return this.#openByTopic;

@@ -381,3 +381,23 @@ test('a decision that comes while a check stores its message again is not acknow
     expect(await textsIn(world)).toEqual(['paid']);
   });
 });
+
+test('a topic with too many open transactions gets no more, and other topics do', () =>
+  withBroker(
+    ['autoCreateTopicEnable=true', 'topicsMax=100'],
+    async (world) => {
+      const send = (topic: string) => {
+        const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001producers\u0002';
+        const header = sendHeader({ topic, sysFlag: PREPARED, properties });
+        return world.ask('SEND_MESSAGE', header, Buffer.from('x'));
+      };
+      const halves = [];
+      for (let count = 0; count < 96; count++) halves.push(await sendHalf(world, `${count}`));
+      expect((await send('orders')).remark).toContain('topic orders has 96 open ones');
+      expect((await send('other')).code).toBe(0);
+      for (const half of halves.slice(0, 2)) await end(world, half, ROLLBACK);
+      expect((await send('orders')).code).toBe(0);
+    },
+    1,
+    (disk) => void Object.assign(disk, { memoryBytes: 128 * 2048 }),
+  ));

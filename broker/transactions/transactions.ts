@@ -8,6 +8,7 @@
 
 import {
   type DecodedRecord,
+  Failure,
   formatProperties,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,
@@ -18,6 +19,7 @@ import {
   SYS_FLAG,
   TRANSACTION_EXPIRED_TOPIC,
 } from '../../protocol/mod.ts';
+import type { NoteRefusal } from '../../remoting/mod.ts';
 import type { Clock, Log, Random, Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { Producers } from '../clients/producers.ts';
@@ -58,6 +60,8 @@ export interface TransactionParts {
   readonly timerTopic: TimerTopic;
   readonly answer: SendAnswer;
   readonly metrics: BrokerMeter;
+  readonly memoryBytes: number;
+  readonly noteRefusal: NoteRefusal;
   /** Address of this broker, which is the sender of its own messages. */
   readonly host: DecodedRecord['storeHost'];
 }
@@ -66,6 +70,8 @@ type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
 /** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;
+/** An open transaction needs a fifth of this. */
+const MEMORY_PER_TRANSACTION = 2048;
 const HOUR_MS = 3_600_000;
 
 export class Transactions {
@@ -78,9 +84,9 @@ export class Transactions {
   #isRunning = false;
   /** Number of appends that may still be lost. */
   #unsafe = 0;
-  /** Number of appends whose result is known, and the requests that wait for a higher one. */
-  #results = 0;
-  readonly #waiting: { readonly results: number; readonly resolve: (isSafe: boolean) => void }[] =
+  /** Number of appends so far, and the requests that wait for one of them. */
+  #appends = 0;
+  readonly #waiting: { readonly append: number; readonly resolve: (isSafe: boolean) => void }[] =
     [];
   /**
    * Progress that is saved when `appends` more appends are safe. Under load, `#unsafe` is never 0.
@@ -90,7 +96,7 @@ export class Transactions {
   #round: MapIterator<HalfMessage> | undefined;
   /** Kept after its note is added, because the log may lose that. */
   #unnoted: UnnotedCommit | undefined;
-  /** End of the former master's notes that are not confirmed yet; 0 once all are read. */
+  /** End of the notes that were not confirmed at the last load; 0 once all are read. */
   #unreadNotesEnd = 0;
   /** The queue offset after the last half message that this broker has stored again. */
   #copiesEnd = 0;
@@ -113,8 +119,7 @@ export class Transactions {
   start(): void {
     this.#isRunning = true;
     this.#halves.load();
-    const { maxOffset, nextOffset } = this.#notes;
-    this.#unreadNotesEnd = nextOffset > maxOffset ? nextOffset : 0;
+    this.#awaitNotes();
     this.#unnoted = this.#halves.mayHaveOpen ? findUnnotedCommit(this.#parts.store) : undefined;
     // Not at once, because the store may still be changing its role.
     if (this.#unnoted !== undefined) this.#parts.clock.endOfTurn(() => this.#catchUp());
@@ -165,13 +170,29 @@ export class Transactions {
     const { maxOffset, nextOffset } = this.#notes;
     if (this.#unsafe === 0) return Promise.resolve(maxOffset >= nextOffset);
     const { promise, resolve } = Promise.withResolvers<boolean>();
-    this.#waiting.push({ results: this.#results + this.#unsafe, resolve });
+    this.#waiting.push({ append: this.#appends, resolve });
     return promise;
   }
 
   /** The number of open transactions by topic, for the metrics. */
   get open(): ReadonlyMap<string, number> {
     return this.#halves.openByTopic;
+  }
+
+  /** Throws a `Failure` if there is no memory for another open transaction in `topic`. */
+  requireRoom(topic: string): void {
+    const { memoryBytes, noteRefusal } = this.#parts;
+    const { openByTopic, size } = this.#loaded;
+    const allowed = Math.floor(memoryBytes / MEMORY_PER_TRANSACTION);
+    // The last quarter is for topics with few.
+    if (size < (allowed * 3) / 4) return;
+    const inTopic = openByTopic.get(topic) ?? 0;
+    if (size < allowed && inTopic < allowed / 64) return;
+    noteRefusal('openTransactions', { topic, inTopic, allowed });
+    throw new Failure(
+      'SystemBusy',
+      `Cannot begin a transaction: topic ${topic} has ${inTopic} open ones, and this broker has memory for ${allowed} in all. Producers must commit them or roll them back`,
+    );
   }
 
   /** Whether the transaction of a message in the half topic has not ended yet. */
@@ -198,6 +219,12 @@ export class Transactions {
 
   get #notes(): ConsumeQueue {
     return this.#parts.store.topic(OPERATION_HALF_TOPIC).queue(0);
+  }
+
+  /** A load reads only confirmed notes, and takes the transactions of the others for open. */
+  #awaitNotes(): void {
+    const { maxOffset, nextOffset } = this.#notes;
+    this.#unreadNotesEnd = nextOffset > maxOffset ? nextOffset : 0;
   }
 
   /**
@@ -263,16 +290,20 @@ export class Transactions {
     const { intake } = this.#parts;
     if (storeTogether(intake, messages) !== 'stored') return false;
     const { logOffset, queueOffset } = intake.output;
+    const append = ++this.#appends;
     this.#unsafe++;
     intake.whenStored((result) => {
       this.#unsafe--;
-      this.#results++;
-      while (this.#waiting[0]?.results === this.#results) {
-        this.#waiting.shift()?.resolve(result === 'stored');
-      }
+      // A failed write is reported before the results of earlier appends, which wait for replicas.
+      const last = this.#unsafe === 0 ? this.#appends : append;
+      if (result !== 'stored') for (const { resolve } of this.#waiting.splice(0)) resolve(false);
+      while ((this.#waiting[0]?.append ?? Infinity) <= last) this.#waiting.shift()?.resolve(true);
       onResult?.(result === 'stored' ? { logOffset, queueOffset } : undefined);
       // The state includes changes that the log has lost.
-      if (result === 'lost') this.#mustReload = true;
+      if (result === 'lost') {
+        this.#mustReload = true;
+        this.#awaitNotes();
+      }
       if (result !== 'stored') this.#unsaved = undefined;
       if (this.#isRunning) this.#saveProgress();
     });

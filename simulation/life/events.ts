@@ -240,6 +240,17 @@ export const events = {
     await cluster.handOverTo(replica);
   },
 
+  async 'disk of the master fills up while its replicas are slow'({ cluster, requireService }) {
+    const [master, ...replicas] = roles(cluster);
+    for (const host of replicas) host.pause(cluster.simulation.prng.between(50, 400));
+    await wait(cluster, 1, 100);
+    master.diskFaults.full = true;
+    await wait(cluster, 20, 1500);
+    master.diskFaults.full = false;
+    await cluster.heal();
+    await requireService();
+  },
+
   async 'controllers lose their data'({ cluster }) {
     loseControllers(cluster);
     await wait(cluster, 1, 2000);

@@ -7,7 +7,8 @@ import type { Host } from '../../simulation/mod.ts';
 
 export class Group extends Cluster {
   #target = '';
-  readonly #client = new GroupClient(this.simulation.host('client').boot(), () => [this.#target]);
+  readonly #runtime = this.simulation.host('client').boot();
+  readonly #client = new GroupClient(this.#runtime, () => [this.#target]);
 
   static async ofThree(): Promise<Group> {
     const group = new Group(1);
@@ -27,19 +28,28 @@ export class Group extends Cluster {
   }
 
   /** Lets no time pass. */
-  sendSoon(topic: string, properties = '', sysFlag = 0) {
+  sendSoon(topic: string, properties = '', sysFlag = 0, bytes = 1) {
     this.#target = `${this.master.name}:10911`;
-    return this.#client.attemptSend(topic, 'x', { properties, sysFlag });
+    const bornTimestamp = this.#runtime.clock.wallMs();
+    return this.#client.attemptSend(topic, 'x'.repeat(bytes), {
+      properties,
+      sysFlag,
+      bornTimestamp,
+    });
   }
 
   async codeOf(...request: Parameters<Group['answerOf']>) {
     return (await this.answerOf(...request))?.code;
   }
 
-  answerOf(name: keyof typeof brokerRequests, fields: Fields, body?: object, host = this.master) {
+  answerOf(...request: Parameters<Group['askSoon']>) {
+    return this.simulation.settle(this.askSoon(...request));
+  }
+
+  /** Lets no time pass. */
+  askSoon(name: keyof typeof brokerRequests, fields: Fields, body?: object, host = this.master) {
     this.#target = `${host.name}:10911`;
-    const answer = this.#client.ask(name, fields, body && JSON.stringify(body));
-    return this.simulation.settle(answer);
+    return this.#client.ask(name, fields, body && JSON.stringify(body));
   }
 
   /** All messages so far expire. */

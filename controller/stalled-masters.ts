@@ -35,12 +35,7 @@ export class StalledMasters {
     const { eligible, requiredCopies } = safetyOf(group);
     if (eligible.length === 0) this.#servedEpochs.set(brokerName, group.masterEpoch);
     const others = alive.filter(({ brokerId }) => brokerId !== masterId);
-    const certain = others.filter(
-      ({ brokerId, logState }) => eligible.includes(brokerId) && logState === 'complete',
-    );
-    // Brokers that have restarted cannot catch up with a master that they do not reach.
-    const best = eligible.length === 0 ? '' : chooseSafely({ group, alive: others, waitedMs: 0 });
-    const candidates = certain.length > 0 || typeof best === 'string' ? certain : [best];
+    const candidates = eligible.length === 0 ? [] : candidatesOf(group, alive, others);
     if (candidates.length === 0 || others.length < requiredCopies) {
       this.#stalls.delete(brokerName);
       return undefined;
@@ -69,4 +64,23 @@ export class StalledMasters {
     }
     return Math.min(WAIT_MS_MAX, WAIT_MS * 2 ** (attempts - 1));
   }
+}
+
+/** The brokers beside the master that have every confirmed record. */
+function candidatesOf(
+  group: BrokerGroup,
+  alive: readonly Heartbeat[],
+  others: readonly Heartbeat[],
+): readonly Heartbeat[] {
+  const eligible = others.filter(({ brokerId }) => safetyOf(group).eligible.includes(brokerId));
+  const certain = eligible.filter(({ logState }) => logState === 'complete');
+  if (certain.length > 0) return certain;
+  // Brokers that have restarted cannot catch up with a master that they do not reach.
+  const best = chooseSafely({ group, alive: others, waitedMs: 0 });
+  if (typeof best !== 'string') return [best];
+  // A master whose full disk refuses its epoch still shows how long a complete log is.
+  if (alive.some(({ isMaster }) => isMaster)) return [];
+  const whole = chooseSafely({ group, alive, waitedMs: 0 });
+  if (typeof whole === 'string' || whole.epoch < 0) return [];
+  return eligible.filter((it) => it.epoch === whole.epoch && it.maxOffset >= whole.maxOffset);
 }

@@ -86,3 +86,36 @@ test('a commit that a full disk has refused is not acknowledged with an earlier 
   for (const commit of commits) expect(await group.codeOf('END_TRANSACTION', commit)).toBe(0);
   expect(await group.send('orders')).toBe(2);
 });
+
+test('a broker with the same log replaces an elected one whose disk refuses the epoch', async () => {
+  const group = await Group.ofThree();
+  const [master, full, away] = group.roles;
+  await group.stop(away);
+  await group.simulation.run(3000);
+  await group.send('orders');
+  await group.simulation.run(6000);
+  full.diskFaults.full = true;
+  master.kill();
+  await group.simulation.run(300);
+  for (const host of [master, away]) group.start(host);
+  await group.simulation.run(3000);
+  expect(await group.send('orders')).toBe(1);
+});
+
+test('a full broker that is elected removes nothing while another one can take over', async () => {
+  const group = await Group.ofThree();
+  const [master, ...others] = group.roles;
+  const [full] = others.toSorted((one, other) => group.idOf(one) - group.idOf(other)) as [Host];
+  for (let count = 0; count < 20; count++) await group.send('orders', 30_000);
+  await group.simulation.run(11_000);
+  full.diskFaults.full = true;
+  await group.simulation.run(11_000);
+  const store = group.brokerOn(full)?.store;
+  master.kill();
+  await group.simulation.run(2000, () => group.state?.masterId === group.idOf(full));
+  await group.simulation.run(100);
+  store?.clean();
+  group.start(master);
+  await group.simulation.run(20_000);
+  expect([store?.minOffset, await group.send('orders')]).toEqual([0, 20]);
+});

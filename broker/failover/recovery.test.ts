@@ -40,6 +40,9 @@ test('consumers go on when all disks are full, and the group serves when there i
   master.diskFaults.full = true;
   await group.send('orders', 30_000);
   await group.simulation.run(11_000);
+  // The first commit waits for a hand-over.
+  await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...commit, commitOffset: 0 });
+  await group.simulation.run(1500);
   expect(await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...commit, commitOffset: 1 })).toBe(
     SUCCESS,
   );

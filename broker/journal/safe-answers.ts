@@ -74,7 +74,7 @@ async function answerWhenSafe(
   kind: Kind,
   run: () => unknown,
 ): Promise<unknown> {
-  const { admission, clock, journal, role, store } = parts;
+  const { admission, clock, journal, role } = parts;
   const untilMs = clock.monotonicMs() + REPLICAS_WAIT_MS;
   const mustWait = (): boolean =>
     kind === 'admin' && role.isMaster && admission.whyUnsafe !== undefined;
@@ -86,16 +86,27 @@ async function answerWhenSafe(
   const before = role.changes;
   const answer = await run();
   const isRenewal = kind === 'lock' && !journal.hasUnsafeLocks;
-  const isFull = (): boolean => kind !== 'admin' && role.isMaster && !store.isWritable;
-  if (kind !== 'admin') disk.sinceMs = isFull() ? (disk.sinceMs ?? clock.monotonicMs()) : undefined;
-  const handOverEndMs = (disk.sinceMs ?? 0) + HAND_OVER_MS;
-  while (!isRenewal && isFull() && clock.monotonicMs() < handOverEndMs) await sleep(clock, POLL_MS);
+  const needsCopy = kind === 'admin' || (!isRenewal && !(await staysFull(parts, disk)));
   if (role.changes !== before) {
     throw new Failure('ServiceNotAvailable', 'The change may be undone: the master has changed');
   }
-  // Consumers must go on when the disks are full. The journal gets their changes later.
-  if (!isFull() && !isRenewal) await journal.safe();
+  if (needsCopy) await journal.safe();
   return answer;
+}
+
+/**
+ * Whether this master has a full disk, and no replica takes over. Consumers must go on then. The
+ * journal gets their changes later.
+ */
+async function staysFull(
+  { clock, role, store }: SafeAnswerParts,
+  disk: FullDisk,
+): Promise<boolean> {
+  const isFull = (): boolean => role.isMaster && !store.isWritable;
+  disk.sinceMs = isFull() ? (disk.sinceMs ?? clock.monotonicMs()) : undefined;
+  const untilMs = (disk.sinceMs ?? 0) + HAND_OVER_MS;
+  while (isFull() && clock.monotonicMs() < untilMs) await sleep(clock, POLL_MS);
+  return isFull();
 }
 
 function findRefusal(

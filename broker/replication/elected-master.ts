@@ -61,7 +61,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     );
     this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store.facts().wasCrash);
     this.#loneEpochs = new LoneEpochs(runtime.disk, config.storePathRootDir, this.epochs);
-    this.#forcedCleaning = new ForcedCleaning(this.client, store);
+    this.#forcedCleaning = new ForcedCleaning(runtime.clock, this.client, store);
     this.epochAtStart = this.epochs.last?.epoch ?? -1;
     // After a power cut the log may end before epochs that it had reached.
     this.epochs.cutAt(store.writtenEnd + 1);

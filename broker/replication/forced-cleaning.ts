@@ -6,27 +6,41 @@
 import { kvTable } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
-import { type Address, NetworkError } from '../../runtime/mod.ts';
+import { type Address, type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 
+/** A new master with a full disk first tries to hand over. */
+const HAND_OVER_MS = 5000;
+/** If it is elected again within this time, no other broker has done better. */
+const SAME_FAULT_MS = 60_000;
+
 export class ForcedCleaning {
+  readonly #clock: Clock;
   readonly #client: RemotingClient;
   readonly #store: MessageStore;
   #master: Address | undefined;
   /** The log before this offset may be removed early. */
   #limit = 0;
   #isAsking = false;
+  #electedMs = Number.NEGATIVE_INFINITY;
+  #waitsUntilMs = 0;
 
-  constructor(client: RemotingClient, store: MessageStore) {
+  constructor(clock: Clock, client: RemotingClient, store: MessageStore) {
+    this.#clock = clock;
     this.#client = client;
     this.#store = store;
     store.limitForcedCleaning(() => {
       if (this.#master !== undefined && !this.#isAsking) void this.#ask(this.#master);
-      return this.#limit;
+      return this.#master === undefined && clock.monotonicMs() < this.#waitsUntilMs
+        ? 0
+        : this.#limit;
     });
   }
 
   lead(): void {
+    const nowMs = this.#clock.monotonicMs();
+    if (nowMs - this.#electedMs > SAME_FAULT_MS) this.#waitsUntilMs = nowMs + HAND_OVER_MS;
+    this.#electedMs = nowMs;
     this.#master = undefined;
     this.#limit = Number.POSITIVE_INFINITY;
   }

@@ -294,10 +294,7 @@ export class Transactions {
     this.#unsafe++;
     intake.whenStored((result) => {
       this.#unsafe--;
-      // A failed write is reported before the results of earlier appends, which wait for replicas.
-      const last = this.#unsafe === 0 ? this.#appends : append;
-      if (result !== 'stored') for (const { resolve } of this.#waiting.splice(0)) resolve(false);
-      while ((this.#waiting[0]?.append ?? Infinity) <= last) this.#waiting.shift()?.resolve(true);
+      this.#answerWaiting(append, result === 'stored');
       onResult?.(result === 'stored' ? { logOffset, queueOffset } : undefined);
       // The state includes changes that the log has lost.
       if (result === 'lost') {
@@ -308,6 +305,12 @@ export class Transactions {
       if (this.#isRunning) this.#saveProgress();
     });
     return true;
+  }
+
+  /** A failed write is reported before the results of earlier appends, which wait for replicas. */
+  #answerWaiting(append: number, isSafe: boolean): void {
+    const last = isSafe && this.#unsafe > 0 ? append : this.#appends;
+    while ((this.#waiting[0]?.append ?? Infinity) <= last) this.#waiting.shift()?.resolve(isSafe);
   }
 
   /** While appends are unsafe, call it exactly once for each result. */

@@ -119,3 +119,25 @@ test('a full broker that is elected removes nothing while another one can take o
   await group.simulation.run(20_000);
   expect([store?.minOffset, await group.send('orders')]).toEqual([0, 20]);
 });
+
+test('each time the disk of a master fills up, a first commit waits for the hand-over', async () => {
+  const group = await Group.ofThree();
+  const [master, ...replicas] = group.roles;
+  await group.send('orders');
+  for (const consumerGroup of ['first', 'second']) {
+    await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: consumerGroup });
+    for (const host of replicas) host.pause(200);
+    void group.sendSoon('orders');
+    await group.simulation.run(10);
+    master.diskFaults.full = true;
+    void group.sendSoon('orders', '', 0, 30_000);
+    await group.simulation.run(10);
+    const commit = { consumerGroup, topic: 'orders', queueId: 0, commitOffset: 1 };
+    expect(await group.codeOf('UPDATE_CONSUMER_OFFSET', commit)).toBe(
+      responseCodes.SERVICE_NOT_AVAILABLE,
+    );
+    master.diskFaults.full = false;
+    await group.simulation.run(11_000);
+    await group.handOverTo(master);
+  }
+});

@@ -49,13 +49,13 @@ export interface SafeAnswerParts {
 type Kind = (typeof changes)[keyof typeof changes];
 
 interface FullDisk {
-  /** When a request first found the disk full. */
-  sinceMs: number | undefined;
+  /** When a request first found the disk full, and the `changes` of the role then. */
+  since: { readonly ms: number; readonly changes: number } | undefined;
 }
 
 export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers): BrokerHandlers {
   const { hasElections, journal, role } = parts;
-  const disk: FullDisk = { sinceMs: undefined };
+  const disk: FullDisk = { since: undefined };
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof typeof changes] as Handler;
     const answer: Handler = (request) => {
@@ -103,8 +103,10 @@ async function staysFull(
   disk: FullDisk,
 ): Promise<boolean> {
   const isFull = (): boolean => role.isMaster && !store.isWritable;
-  disk.sinceMs = isFull() ? (disk.sinceMs ?? clock.monotonicMs()) : undefined;
-  const untilMs = (disk.sinceMs ?? 0) + HAND_OVER_MS;
+  if (!isFull() || disk.since?.changes !== role.changes) disk.since = undefined;
+  if (!isFull()) return false;
+  disk.since ??= { ms: clock.monotonicMs(), changes: role.changes };
+  const untilMs = disk.since.ms + HAND_OVER_MS;
   while (isFull() && clock.monotonicMs() < untilMs) await sleep(clock, POLL_MS);
   return isFull();
 }

@@ -9,8 +9,8 @@ import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Address, type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 
-/** A new master with a full disk first tries to hand over. */
-const HAND_OVER_MS = 5000;
+/** A new master with a full disk first tries to hand over, twice if necessary. */
+const HAND_OVER_MS = 15_000;
 /** If it is elected again within this time, no other broker has done better. */
 const SAME_FAULT_MS = 60_000;
 

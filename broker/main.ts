@@ -183,6 +183,7 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
     {
       address: { host, port },
       idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
+      acceptsFirst: true,
       // Senders that wait for the disk or for slaves need several turns, and would wait in each.
       gatheringMs: () => (intake.waiting > 0 ? 0 : config.requestGatheringMicros / 1000),
       tls: serverTlsOf(runtime, config),

@@ -273,7 +273,7 @@ function createStoring(
   return { admission, answer, sent, intake };
 }
 
-/** A lock needs a tenth of this. */
+/** The limit is one lock for this much memory. A lock needs far less. */
 const MEMORY_PER_LOCK = 2048;
 
 function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): ClientParts {

@@ -11,7 +11,7 @@ import type { MessageStore } from '../../store/mod.ts';
 
 /** A new master with a full disk first tries to hand over, twice if necessary. */
 const HAND_OVER_MS = 15_000;
-/** If it is elected again within this time, no other broker has done better. */
+/** A broker that is elected again within this time does not wait again: all disks may be full. */
 const SAME_FAULT_MS = 60_000;
 
 export class ForcedCleaning {

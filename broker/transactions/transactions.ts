@@ -70,7 +70,7 @@ type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
 /** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;
-/** An open transaction needs a fifth of this. */
+/** The limit is one open transaction for this much memory. Each needs about 400 bytes. */
 const MEMORY_PER_TRANSACTION = 2048;
 const HOUR_MS = 3_600_000;
 
@@ -221,7 +221,7 @@ export class Transactions {
     return this.#parts.store.topic(OPERATION_HALF_TOPIC).queue(0);
   }
 
-  /** A load reads only confirmed notes, and takes the transactions of the others for open. */
+  /** Decisions wait for unconfirmed notes: a load does not see them, so a commit could repeat. */
   #awaitNotes(): void {
     const { maxOffset, nextOffset } = this.#notes;
     this.#unreadNotesEnd = nextOffset > maxOffset ? nextOffset : 0;

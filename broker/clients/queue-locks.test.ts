@@ -68,3 +68,14 @@ test('a full table renews its locks, and grants new ones when others have ended'
   await locks.dropExpired();
   expect(locks.size).toBe(0);
 });
+
+test('the renewal of an expired lock is a change that replicas must copy', () => {
+  const { locks, pass } = locksAt();
+  const urgencies: boolean[] = [];
+  locks.onChange = (_, isUrgent) => void urgencies.push(isUrgent);
+  for (const ms of [0, 59_000, 61_000]) {
+    pass(ms);
+    locks.lock('g', [queue(0)], 'a');
+  }
+  expect(urgencies).toEqual([true, true]);
+});

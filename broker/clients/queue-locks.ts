@@ -53,7 +53,8 @@ export class QueueLocks {
       if (lock === undefined && this.#size >= sizeMax) continue;
       if (lock === undefined) this.#size++;
       this.#groups.set(group, locks.set(key, { owner, renewedMs: now }));
-      if (lock?.owner !== owner) this.#changed(group, key, true);
+      // After a long pause of this broker, another master may have given an expired lock away.
+      if (lock?.owner !== owner || isExpired(lock, now)) this.#changed(group, key, true);
       held.set(key, queue);
     }
     return [...held.values()];

@@ -11,6 +11,8 @@ import {
 import { type Address, formatAddress, NetworkError } from '../../runtime/mod.ts';
 
 const ASK_MS = 1000;
+/** After this time, a request whose answer was lost can no longer take effect. */
+export const UNSURE_MS = 5000;
 
 export type Members = NonNullable<ReturnType<BrokerReplicas['replicasInfoTable']['get']>>;
 

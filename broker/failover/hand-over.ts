@@ -1,12 +1,13 @@
 /** A master lets a replica take its place, without losing a message. */
-import { Failure } from '../../protocol/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
+import { Failure, responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import type { ElectedMasterReplication } from '../replication/elected-master.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
-import { requireExpected } from './controllers.ts';
+import { requireExpected, UNSURE_MS } from './controllers.ts';
 
 /** How long the replicas may take to catch up. */
 const CATCH_UP_MS_MAX = 3000;
@@ -17,35 +18,83 @@ export interface HandOverParts {
   readonly store: MessageStore;
   readonly replication: ElectedMasterReplication;
   readonly role: Pick<BrokerRole, 'isMaster'>;
-  readonly journal: Pick<MetadataJournal, 'flush' | 'isFlushed'>;
+  readonly journal: () => Pick<MetadataJournal, 'flush' | 'isFlushed'>;
   /** Refuses messages while the broker hands over. */
   readonly admission: Pick<Admission, 'handOver'>;
   /** Asks the controllers to elect the broker with this id. */
   readonly elect: (brokerId: number) => Promise<void>;
 }
 
+interface Attempt {
+  readonly successor: number;
+  /** A state of the group that is requested from this time on shows the result. */
+  knownFromMs: number;
+}
+
 /**
- * Makes a member of the SyncStateSet the master: `wanted`, if it is given. This broker accepts no
- * messages meanwhile. Resolves with the id of the new master. After a `Failure`, this broker stays
- * the master.
+ * While a successor may be elected, nothing is acknowledged without its copy, whatever the durability.
+ * That can outlast the attempt, because an election whose answer was late may still take effect.
  */
-export async function handOver(parts: HandOverParts, wanted?: number): Promise<number> {
-  const { admission, elect, role, runtime } = parts;
-  const successor = requireSuccessor(parts, wanted);
-  admission.handOver(true);
-  try {
-    await waitForReplicas(parts);
-    await elect(successor);
-    if (role.isMaster) throw new Failure('ElectMasterFailed', 'Cannot hand over: not elected');
-    runtime.log.info('Handed over', { successor });
-    return successor;
-  } catch (error) {
-    if (error instanceof Failure) throw error;
-    const { message } = requireExpected(error);
-    throw new Failure('ElectMasterFailed', `Cannot hand over: ${message}`, { cause: error });
-  } finally {
-    admission.handOver(false);
+export class HandOver {
+  readonly #parts: HandOverParts;
+  #attempts: readonly Attempt[] = [];
+
+  constructor(parts: HandOverParts) {
+    this.#parts = parts;
   }
+
+  /**
+   * Makes a member of the SyncStateSet the master: `wanted`, if it is given. This broker accepts no
+   * messages meanwhile. Resolves with the id of the new master, or rejects with a `Failure`.
+   */
+  async run(wanted?: number): Promise<number> {
+    const { admission, elect, role, runtime } = this.#parts;
+    const successor = requireSuccessor(this.#parts, wanted);
+    const attempt = { successor, knownFromMs: Number.POSITIVE_INFINITY };
+    let isUnsure = false;
+    this.#keep([...this.#attempts, attempt]);
+    admission.handOver(true);
+    try {
+      await waitForReplicas(this.#parts);
+      await elect(successor);
+      if (role.isMaster) throw new Failure('ElectMasterFailed', 'Cannot hand over: not elected');
+      runtime.log.info('Handed over', { successor });
+      return successor;
+    } catch (error) {
+      if (error instanceof Failure) throw error;
+      const { message } = requireExpected(error);
+      isUnsure = mayTakeEffect(error);
+      const reason = isUnsure ? `${message}; the election may still take effect` : message;
+      throw new Failure('ElectMasterFailed', `Cannot hand over: ${reason}`, { cause: error });
+    } finally {
+      if (isUnsure) attempt.knownFromMs = runtime.clock.monotonicMs() + UNSURE_MS;
+      else this.#keep(this.#attempts.filter((other) => other !== attempt));
+      admission.handOver(false);
+    }
+  }
+
+  /** This broker has followed a state of the group that it requested at `askedMs`. */
+  settle(askedMs: number): void {
+    this.#keep(this.#attempts.filter(({ knownFromMs }) => askedMs < knownFromMs));
+  }
+
+  /** This broker was elected again. */
+  forget(): void {
+    this.#keep([]);
+  }
+
+  #keep(attempts: readonly Attempt[]): void {
+    if (attempts.length === this.#attempts.length) return;
+    this.#attempts = attempts;
+    this.#parts.replication.awaitSuccessors(attempts.map(({ successor }) => successor));
+  }
+}
+
+/** False if the request for an election reached no leader, or if the leader decided against it. */
+function mayTakeEffect(error: unknown): boolean {
+  if (error instanceof NetworkError) return error.code !== 'Refused';
+  const { CONTROLLER_ELECT_MASTER_FAILED: failed } = responseCodes;
+  return error instanceof RemoteRefusal && error.code !== failed;
 }
 
 function requireSuccessor({ replication, role }: HandOverParts, wanted?: number): number {
@@ -60,7 +109,8 @@ function requireSuccessor({ replication, role }: HandOverParts, wanted?: number)
 
 /** Waits until every member of the SyncStateSet has the whole log of this broker. */
 async function waitForReplicas(parts: HandOverParts): Promise<void> {
-  const { journal, replication, runtime, store } = parts;
+  const { replication, runtime, store } = parts;
+  const journal = parts.journal();
   // A full disk is a reason to hand over, and takes no more records.
   if (!journal.isFlushed && store.isWritable) {
     journal.flush();

@@ -31,7 +31,7 @@ import { Controllers, requireExpected } from './controllers.ts';
 import { FollowedMaster } from './followed-master.ts';
 import { ForcedCleaning } from './forced-cleaning.ts';
 import { type GroupState, stateOf } from './group-state.ts';
-import { handOver } from './hand-over.ts';
+import { HandOver } from './hand-over.ts';
 import { recordSource } from './record-source.ts';
 import { SyncStateSetUpdater } from './sync-state-set-updater.ts';
 
@@ -59,7 +59,7 @@ export interface MembershipPorts {
   readonly onAssigned: () => void;
   /** The group has a new master, which may be this broker. */
   readonly onMaster: () => void;
-  /** This broker can reach neither the controllers nor the other brokers of its group. */
+  /** This broker can reach neither the controllers nor enough brokers of its group. */
   readonly onCutOff: () => void;
 }
 
@@ -74,6 +74,7 @@ export class Membership {
   readonly #master: FollowedMaster;
   readonly #syncStateSetUpdater: SyncStateSetUpdater;
   readonly #forcedCleaning: ForcedCleaning;
+  readonly #handOver: HandOver;
   readonly #timers: Timer[] = [];
   #masterEpoch = -1;
   #ignoredEpoch = -1;
@@ -90,7 +91,7 @@ export class Membership {
   #isCutOff = false;
 
   constructor(parts: MembershipParts) {
-    const { admission, config, replication, runtime, store } = parts;
+    const { admission, config, journal, replication, role, runtime, store } = parts;
     this.#parts = parts;
     this.#client = new RemotingClient(runtime, { connectTimeoutMs: 500 });
     this.#steadyClient = new RemotingClient(runtime, { connectTimeoutMs: 500 });
@@ -102,7 +103,7 @@ export class Membership {
       config,
       store,
       replication,
-      role: parts.role,
+      role,
       controllers: this.#controllers,
       address: formatAddress(parts.address),
       masterEpoch: () => this.#masterEpoch,
@@ -115,6 +116,15 @@ export class Membership {
       admission,
       controllers: this.#controllers,
       onRefused: () => this.#syncWithControllers(),
+    });
+    this.#handOver = new HandOver({
+      runtime,
+      store,
+      replication,
+      admission,
+      role,
+      journal,
+      elect: (id) => this.#elect(id),
     });
     store.rawLog.repairFrom(
       recordSource({
@@ -216,12 +226,9 @@ export class Membership {
     );
   }
 
-  /** Lets a replica that is in sync become the master; see `handOver`. */
+  /** Lets a replica that is in sync become the master; see `HandOver`. */
   handOver(wanted?: number): Promise<number> {
-    const { admission, replication, role, runtime, store } = this.#parts;
-    const elect = (id: number): Promise<void> => this.#elect(id);
-    const journal = this.#parts.journal();
-    return handOver({ runtime, store, replication, role, admission, journal, elect }, wanted);
+    return this.#handOver.run(wanted);
   }
 
   /** Returns false if the disk refuses. The next state from the controllers leads here again. */
@@ -245,6 +252,8 @@ export class Membership {
     const { masterEpoch } = state;
     runtime.log.info('This broker is the master', { masterEpoch, logEnd: store.writtenEnd });
     this.#syncStateSetUpdater.begin(masterEpoch, state);
+    this.#handOver.forget();
+    this.#reachesControllers = true;
     // The last copy of the old master's table may be older than its messages.
     if (!journal().isOn) restoreTopics(topics, store, runtime.log);
     topics.beginEpoch(masterEpoch);
@@ -319,6 +328,7 @@ export class Membership {
     this.follow(state);
     if (state.masterId === undefined) await this.#elect();
     this.#syncStateSetUpdater.settle(askedMs, state.syncStateSetEpoch);
+    this.#handOver.settle(askedMs);
   }
 
   /** Elects any replica that is in sync, or only `successor`. */
@@ -346,7 +356,7 @@ export class Membership {
       replication.replicas.announce(store.confirmOffset, CHECK_MS);
     }
     this.#registration.reportChanges();
-    const isCutOff = this.hasRole && !this.#reachesControllers && this.#isAlone;
+    const isCutOff = this.hasRole && !this.#reachesControllers && this.#lacksOthers;
     if (isCutOff === this.#isCutOff) return;
     this.#isCutOff = isCutOff;
     if (!isCutOff) return;
@@ -354,9 +364,10 @@ export class Membership {
     this.#parts.ports.onCutOff();
   }
 
-  /** Whether the group has other brokers, and none of them answers. */
-  get #isAlone(): boolean {
-    return this.#parts.role.isMaster ? this.#syncStateSetUpdater.isAlone : !this.#master.answers;
+  /** Whether this master reaches too few replicas, or this replica does not reach its master. */
+  get #lacksOthers(): boolean {
+    const { isMaster } = this.#parts.role;
+    return isMaster ? this.#syncStateSetUpdater.isInMinority : !this.#master.answers;
   }
 
   /** Whether senders wait for the disk, and no sync has ended for as long as they wait. */

@@ -1,6 +1,7 @@
 /** A group with controllers after restores, lost disks and full disks, on simulated hosts. */
 import { expect, test } from 'vitest';
 import { PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
+import { quorumOf } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { Group } from '../../test/fakes/group-world.ts';
@@ -8,6 +9,11 @@ import { Writer } from '../journal/writer.ts';
 import { MasterLink } from '../replication/master-link.ts';
 
 const { SUCCESS } = responseCodes;
+
+function lockAt(group: Group, host: Host) {
+  const lock = { consumerGroup: 'readers', clientId: 'one', mqSet: [{ topic: 'orders' }] };
+  return group.codeOf('LOCK_BATCH_MQ', {}, lock, host);
+}
 
 test('a new master does not restart a quiet queue while its snapshot is not confirmed', async () => {
   const group = await Group.ofThree();
@@ -216,8 +222,7 @@ test('a lock outlasts the restart of all brokers', async () => {
 test('a master that is cut off renews no lock', async () => {
   const group = await Group.ofThree();
   const [master, ...replicas] = group.roles;
-  const lock = { consumerGroup: 'readers', clientId: 'one', mqSet: [{ topic: 'orders' }] };
-  const renew = () => group.codeOf('LOCK_BATCH_MQ', {}, lock, master);
+  const renew = () => lockAt(group, master);
   await group.send('orders');
   expect(await renew()).toBe(SUCCESS);
   for (const { name } of [...replicas, ...group.controllers]) {
@@ -226,6 +231,34 @@ test('a master that is cut off renews no lock', async () => {
   // A consumer gives a lock up 30 s after its last renewal, and the next master waits 60 s.
   await group.simulation.run(25_000);
   expect(await renew()).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
+});
+
+test('a master that keeps one of four replicas, and no controller, renews no lock', async () => {
+  const group = new Group(1);
+  group.durability = quorumOf(5);
+  group.grow(5);
+  await group.heal();
+  const [master, near, ...far] = group.roles;
+  await group.send('orders');
+  expect(await lockAt(group, master)).toBe(SUCCESS);
+  for (const { name } of [...far, ...group.controllers]) {
+    for (const host of [master, near]) group.simulation.network.partition(host.name, name);
+  }
+  await group.simulation.run(25_000);
+  expect(await lockAt(group, master)).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
+});
+
+test('a master without replicas in sync renews locks only while it reaches a controller', async () => {
+  const group = await Group.ofThree();
+  const [master, ...replicas] = group.roles;
+  await group.send('orders');
+  expect(await lockAt(group, master)).toBe(SUCCESS);
+  for (const host of replicas) host.kill();
+  await group.simulation.run(10_000);
+  expect(await lockAt(group, master)).toBe(SUCCESS);
+  for (const { name } of group.controllers) group.simulation.network.partition(master.name, name);
+  await group.simulation.run(25_000);
+  expect(await lockAt(group, master)).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
 });
 
 test('a slave refuses changes and locks', async () => {

@@ -11,11 +11,9 @@ import type { BrokerConfig } from '../config.ts';
 import type { ElectedMasterReplication } from '../replication/elected-master.ts';
 import { SyncStateSetPolicy } from '../replication/sync-state-set.ts';
 import type { Admission } from '../storing/admission.ts';
-import type { Controllers } from './controllers.ts';
+import { type Controllers, UNSURE_MS } from './controllers.ts';
 
 const RETRY_MS = 100;
-/** After this time, a request whose answer was lost can no longer take effect. */
-const UNSURE_MS = 5000;
 
 export interface SyncStateSetUpdaterParts {
   readonly runtime: Runtime;
@@ -57,9 +55,11 @@ export class SyncStateSetUpdater {
     this.#parts = parts;
   }
 
-  /** Whether the set has other members, and none of them is caught up. */
-  get isAlone(): boolean {
-    return this.#caughtUpCount === 1 && this.#parts.replication.syncStateSet.members.length > 1;
+  /** Whether so few brokers are caught up that the others may serve with another master. */
+  get isInMinority(): boolean {
+    const { config, replication } = this.#parts;
+    const count = this.#caughtUpCount;
+    return count < config.minInSyncReplicas || 2 * count <= replication.syncStateSet.members.length;
   }
 
   /** This broker was elected. */

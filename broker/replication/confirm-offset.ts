@@ -4,7 +4,8 @@
  * consumer has seen.
  *
  * - On the master, it is the shortest log among the SyncStateSet and the replicas that are about to
- *   join it. It stands still while the set is too small. Without `allAckInSyncStateSet` there is no such limit, and no such guarantee.
+ *   join it. It stands still while the set is too small. Without `allAckInSyncStateSet`, only the
+ *   successor in a hand-over limits it.
  * - A slave uses the master's confirm offset, which comes with each frame of the log.
  * - A broker that has no role yet confirms nothing new.
  *
@@ -22,6 +23,7 @@ export interface ConfirmOffsetParts {
 }
 
 export class ConfirmOffset {
+  successors: readonly number[] = [];
   readonly #parts: ConfirmOffsetParts;
   /** True from the start, so that nothing is confirmed before this broker has a role. */
   #isFollowing = true;
@@ -35,7 +37,7 @@ export class ConfirmOffset {
   get limit(): number {
     if (this.#isFollowing) return this.#confirmedByMaster;
     const { config, heldByAll, syncStateSet } = this.#parts;
-    if (!config.allAckInSyncStateSet) return Number.POSITIVE_INFINITY;
+    if (!config.allAckInSyncStateSet) return heldByAll(this.successors);
     const { awaited, hasEligibleReplicas, members } = syncStateSet;
     const isEnough = members.length >= config.minInSyncReplicas && !hasEligibleReplicas;
     return isEnough ? heldByAll(awaited) : 0;

@@ -123,7 +123,13 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
 
   override get isSync(): boolean {
     const { allAckInSyncStateSet, inSyncReplicas } = this.parts.config;
-    return allAckInSyncStateSet || inSyncReplicas > 1;
+    return allAckInSyncStateSet || inSyncReplicas > 1 || this.#confirmOffset.successors.length > 0;
+  }
+
+  /** Acknowledgements and consumers wait for the brokers to which this one may be handing over. */
+  awaitSuccessors(ids: readonly number[]): void {
+    this.#confirmOffset.successors = ids;
+    this.recheckWaiting();
   }
 
   /** Ignored: a name server may still know a former master. */
@@ -160,7 +166,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     const { allAckInSyncStateSet, inSyncReplicas } = this.parts.config;
     return allAckInSyncStateSet
       ? this.#confirmOffset.limit
-      : this.replicas.heldBy(inSyncReplicas - 1);
+      : Math.min(this.replicas.heldBy(inSyncReplicas - 1), this.#confirmOffset.limit);
   }
 
   protected override get confirmLimit(): number {

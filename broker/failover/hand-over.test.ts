@@ -1,0 +1,79 @@
+/** A planned hand-over in a group whose senders do not wait for replicas. */
+import { expect, test } from 'vitest';
+import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
+import { ASYNC } from '../../simulation/life/cluster.ts';
+import type { Fields } from '../../simulation/life/group-client.ts';
+import type { Host } from '../../simulation/mod.ts';
+import { sendHeader } from '../../test/fakes/broker-world.ts';
+import { Group } from '../../test/fakes/group-world.ts';
+
+const { SUCCESS } = responseCodes;
+const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
+
+async function asyncGroup(): Promise<Group> {
+  const group = new Group(1);
+  group.durability = ASYNC;
+  group.grow(3);
+  await group.heal();
+  await group.send('orders');
+  await group.codeOf('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, { groupName: 'readers' });
+  return group;
+}
+
+/** Resolves with whether the master reports success. */
+function askToHandOver(group: Group, successor: Host): Promise<boolean> {
+  const fields = { brokerId: String(group.idOf(successor)) };
+  return group.ask(group.master, { code: brokerRequests.HAND_OVER.code, fields });
+}
+
+/** Returns when the master has asked slow controllers for the election. No replica copies more. */
+async function beginSlowHandOver(group: Group) {
+  const [master, successor, other] = group.roles;
+  for (const { diskFaults } of group.controllers) {
+    diskFaults.syncUsMin = diskFaults.syncUsMax = 1_400_000;
+  }
+  const answer = askToHandOver(group, successor);
+  await group.simulation.run(100);
+  for (const { diskFaults } of group.controllers) diskFaults.syncUsMin = diskFaults.syncUsMax = 100;
+  for (const { name } of [successor, other]) group.simulation.network.partition(master.name, name);
+  const leads = () => group.brokerOn(successor)?.role.isMaster === true;
+  return { answer, master, hasEnded: () => group.require('the successor leads', leads) };
+}
+
+test('a first commit during a hand-over is not acknowledged without a copy', async () => {
+  const group = await asyncGroup();
+  const { hasEnded } = await beginSlowHandOver(group);
+  const code = await group.codeOf('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 1 });
+  await hasEnded();
+  expect(code).not.toBe(SUCCESS);
+});
+
+test('during a hand-over, consumers get no delayed message that the successor lacks', async () => {
+  const group = await asyncGroup();
+  await group.send('orders', 1, 'DELAY\u00011\u0002');
+  await group.simulation.run(500);
+  const { master } = await beginSlowHandOver(group);
+  await group.simulation.run(800);
+  const { confirmOffset, writtenEnd } = group.brokerOn(master)?.store ?? {};
+  expect(confirmOffset).toBeLessThan(writtenEnd ?? 0);
+});
+
+test('while a late election may take effect, no message is acknowledged without a copy', async () => {
+  const group = await asyncGroup();
+  const { answer, master, hasEnded } = await beginSlowHandOver(group);
+  expect(await group.simulation.settle(answer)).toBe(false);
+  const code = await group.codeOf('SEND_MESSAGE', sendHeader() as Fields, {}, master);
+  await hasEnded();
+  expect(code).not.toBe(SUCCESS);
+});
+
+test('after a hand-over whose request was lost, senders soon stop waiting for the successor', async () => {
+  const group = await asyncGroup();
+  const [master, successor] = group.roles;
+  for (const host of group.controllers) host.pause(5000);
+  expect(await group.simulation.settle(askToHandOver(group, successor))).toBe(false);
+  for (const host of [...group.controllers, successor]) host.kill();
+  for (const host of group.controllers) host.restart();
+  await group.simulation.run(12_000);
+  expect([group.master, await group.send('orders')]).toEqual([master, 1]);
+});

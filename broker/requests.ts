@@ -50,6 +50,7 @@ export function handlersOf(
   const safety = {
     clock: runtime.clock,
     journal,
+    metadata: parts.tables.metadata,
     admission: storing.admission,
     store,
     role,

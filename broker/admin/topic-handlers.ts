@@ -101,8 +101,10 @@ function changes(parts: TopicParts) {
       }
       requireNoSystemTopic(config, topic);
       // An earlier attempt may have removed only the settings.
-      if (found === undefined) parts.removeQueues(topic);
-      else {
+      if (found === undefined) {
+        parts.offsets.forgetTopic(topic);
+        parts.removeQueues(topic);
+      } else {
         topics.remove(topic);
         parts.forgetTopic(found);
       }

@@ -89,7 +89,11 @@ export class MetadataJournal {
     this.#savedOffset = this.#advanceSavedOffset();
     for (const name of tableNames) {
       tables[name].watch((key, isUrgent) => {
-        if (!this.isOn || this.#reader.isApplying) return;
+        if (this.#reader.isApplying) return;
+        if (!this.isOn) {
+          if (isUrgent && name === 'offsets' && this.#isMaster) parts.metadata.noteUrgentOffsets();
+          return;
+        }
         writer.note(name, key, isUrgent);
         if (isUrgent) this.#wake();
         else if (this.#isMaster) this.#batch ??= parts.clock.after(BATCH_MS, this.flush);

@@ -3,6 +3,7 @@ import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { Metadata } from '../metadata/metadata.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { MetadataJournal } from './journal.ts';
@@ -40,11 +41,12 @@ const changes = {
 export interface SafeAnswerParts {
   readonly clock: Clock;
   readonly journal: MetadataJournal;
+  readonly metadata: Pick<Metadata, 'saved' | 'urgentOffsets'>;
   readonly admission: Admission;
   readonly store: Pick<MessageStore, 'isWritable' | 'writtenEnd'>;
   readonly role: Pick<BrokerRole, 'isMaster' | 'changes'>;
   readonly hasElections: boolean;
-  /** Whether this broker reaches neither the controllers nor the other brokers of its group. */
+  /** Whether this broker reaches neither the controllers nor enough brokers of its group. */
   readonly isCutOff: () => boolean;
 }
 
@@ -63,11 +65,25 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
     const answer: Handler = (request) => {
       const hasSlave = role.isMaster && journal.isOn;
       const waits = hasElections || (kind === 'admin' && hasSlave);
-      return waits ? answerWhenSafe(parts, disk, kind, () => handler(request)) : handler(request);
+      const run = () => answerWhenSaved(parts, kind, () => handler(request));
+      return waits ? answerWhenSafe(parts, disk, kind, run) : run();
     };
     return [name, answer] as const;
   });
   return { ...handlers, ...Object.fromEntries(wrapped) };
+}
+
+/** Without a journal, only the file keeps a change of offsets. */
+function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => unknown): unknown {
+  const before = metadata.urgentOffsets;
+  const save = (answer: unknown): unknown => {
+    if (metadata.urgentOffsets === before) return answer;
+    // Consumers must go on while the disk is full.
+    const saved = kind === 'admin' ? metadata.saved() : metadata.saved().catch(() => undefined);
+    return saved.then(() => answer);
+  };
+  const answer = run();
+  return answer instanceof Promise ? answer.then(save) : save(answer);
 }
 
 async function answerWhenSafe(

@@ -240,6 +240,35 @@ test('a change that cannot be saved is refused, and saved when there is space ag
   });
 });
 
+test('without replicas, a change of offsets that is no step forward is on disk when it is answered', async () => {
+  await withBroker([], async ({ ask, runtime }) => {
+    const saved = () => {
+      const file = read(runtime.disk, `${STORE}/config/consumerOffset.json`);
+      const { offsetTable } = consumerOffsetTable.decode(file);
+      return Object.fromEntries([...offsetTable].map(([key, queues]) => [key, queues.get(0)]));
+    };
+    const [topic, queueId] = ['orders', 0];
+    for (let count = 0; count < 3; count++) {
+      await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));
+    }
+    for (const groupName of ['one', 'two']) {
+      const group = { ...subscriptionGroupConfig.fallback(), groupName };
+      await ask('UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, subscriptionGroupConfig.encode(group));
+    }
+    await ask('UPDATE_CONSUMER_OFFSET', { consumerGroup: 'one', topic, queueId, commitOffset: 3 });
+    expect(saved()).toEqual({ 'orders@one': 3 });
+    await ask('CLONE_GROUP_OFFSET', { srcGroup: 'one', destGroup: 'two', topic, offline: true });
+    expect(saved()).toEqual({ 'orders@one': 3, 'orders@two': 3 });
+    const reset = { topic, group: 'one', timestamp: 0, isForce: true, queueId, offset: 1 };
+    await ask('INVOKE_BROKER_TO_RESET_OFFSET', reset);
+    expect(saved()).toEqual({ 'orders@one': 1, 'orders@two': 3 });
+    await ask('DELETE_SUBSCRIPTIONGROUP', { groupName: 'two', cleanOffset: true });
+    expect(saved()).toEqual({ 'orders@one': 1 });
+    await ask('DELETE_TOPIC_IN_BROKER', { topic });
+    expect(saved()).toEqual({});
+  });
+});
+
 test('a message is accepted only after its topic is on disk', async () => {
   await withBroker([], async ({ ask, disk, restart }) => {
     const send = async (name: 'SEND_MESSAGE' | 'SEND_MESSAGE_V2') =>

@@ -3,7 +3,8 @@
  *
  * Topics and groups are saved when they change. One save includes all changes made before it began,
  * and callers of `saved` continue when their change is on disk. Consumer offsets and the progress
- * of delayed messages are saved every few seconds. All saves run in the background, so that a large
+ * of delayed messages are saved every few seconds, or with the topics after `noteUrgentOffsets`.
+ * All saves run in the background, so that a large
  * table does not block requests.
  *
  * A failed save is repeated at the next change and every second. Callers of `saved` get the error,
@@ -109,6 +110,8 @@ export class Metadata {
   /** Set while a failed save waits for its repetition. */
   #retry: Timer | undefined;
   #isSaving = false;
+  #urgentOffsets = 0;
+  #savedUrgentOffsets = 0;
   #isStopped = false;
   readonly #waiting: PromiseWithResolvers<void>[] = [];
 
@@ -198,15 +201,19 @@ export class Metadata {
 
   /** Resolves when the present offsets are on disk; rejects with a `DiskError`. */
   async saveOffsets(): Promise<void> {
-    const watches = this.#offsets.map((file) => file.watch());
-    while (!this.#isStopped && !watches.every((isSaved) => isSaved())) {
-      const changed = this.#offsets.filter((file) => file.isUnsaved);
-      const errors = await Promise.all(changed.map((file) => file.save()));
-      const failed = errors.find((error) => error !== undefined);
-      if (failed !== undefined) throw failed;
-      // A save that began earlier is still running.
-      if (changed.length === 0) await sleep(this.#runtime.clock, POLL_MS);
-    }
+    const failed = await this.#saveOffsets();
+    if (failed !== undefined) throw failed;
+  }
+
+  /** Offsets have changed so that consumers would skip messages without it, and no journal has it. */
+  noteUrgentOffsets(): void {
+    this.#urgentOffsets++;
+    this.#schedule();
+  }
+
+  /** The number of such changes so far. */
+  get urgentOffsets(): number {
+    return this.#urgentOffsets;
   }
 
   /** Starts to save offsets every `periodMs`. */
@@ -229,7 +236,9 @@ export class Metadata {
   /** Starts to save changed topics and groups. Called once a turn; cheap if nothing changed. */
   settle(): void {
     if (this.#isSaving || this.#isStopped) return;
-    const changed = this.#settings.some((file) => file.isUnsaved);
+    const changed =
+      this.#urgentOffsets > this.#savedUrgentOffsets ||
+      this.#settings.some((file) => file.isUnsaved);
     if (!changed && this.#waiting.length === 0) return;
     // The last save failed a moment ago: wait for the retry timer, unless a caller of `saved`
     // waits.
@@ -278,7 +287,8 @@ export class Metadata {
     this.#retry?.cancel();
     this.#retry = undefined;
     const changed = this.#settings.filter((file) => file.isUnsaved);
-    const errors = await Promise.all(changed.map((file) => file.save()));
+    const saves = [...changed.map((file) => file.save()), this.#saveUrgentOffsets()];
+    const errors = await Promise.all(saves);
     this.#isSaving = false;
     const failed = errors.find((error) => error !== undefined);
     if (failed !== undefined && !this.#isStopped) {
@@ -290,6 +300,27 @@ export class Metadata {
     // Handles changes made during the save, and the answers of the callers that continue now.
     this.#schedule();
     this.#settleWaiting(waiting, failed);
+  }
+
+  async #saveUrgentOffsets(): Promise<DiskError | undefined> {
+    const count = this.#urgentOffsets;
+    if (count === this.#savedUrgentOffsets) return undefined;
+    const failed = await this.#saveOffsets();
+    if (failed === undefined) this.#savedUrgentOffsets = count;
+    return failed;
+  }
+
+  async #saveOffsets(): Promise<DiskError | undefined> {
+    const watches = this.#offsets.map((file) => file.watch());
+    while (!this.#isStopped && !watches.every((isSaved) => isSaved())) {
+      const changed = this.#offsets.filter((file) => file.isUnsaved);
+      const errors = await Promise.all(changed.map((file) => file.save()));
+      const failed = errors.find((error) => error !== undefined);
+      if (failed !== undefined) return failed;
+      // A save that began earlier is still running.
+      if (changed.length === 0) await sleep(this.#runtime.clock, POLL_MS);
+    }
+    return undefined;
   }
 
   #settleWaiting(

@@ -49,12 +49,13 @@ export class QueueLocks {
     for (const queue of queues) {
       const key = keyOf(queue);
       const lock = locks.get(key);
-      if (lock !== undefined && lock.owner !== owner && !isExpired(lock, now)) continue;
+      const isFree = lock === undefined || isExpired(lock, now);
+      if (!isFree && lock.owner !== owner) continue;
       if (lock === undefined && this.#size >= sizeMax) continue;
       if (lock === undefined) this.#size++;
       this.#groups.set(group, locks.set(key, { owner, renewedMs: now }));
       // After a long pause of this broker, another master may have given an expired lock away.
-      if (lock?.owner !== owner || isExpired(lock, now)) this.#changed(group, key, true);
+      if (isFree) this.#changed(group, key, true);
       held.set(key, queue);
     }
     return [...held.values()];

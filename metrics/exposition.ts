@@ -18,7 +18,7 @@ import { writeMetrics } from './text.ts';
 /** Series per part. One may take a tenth of a millisecond if its value is read from the log. */
 const PART_SERIES = 200;
 /** Each write costs a compressor a round trip to its thread. */
-const WRITE_BYTES = 256 * 1024;
+const WRITE_BYTES = 1024 * 1024;
 const NOTHING = Buffer.alloc(0);
 
 export interface Exposition {

@@ -188,7 +188,7 @@ function write(output: Writable, bytes: Buffer): Promise<void> {
 
 /** The fastest level already makes a page twenty times smaller. */
 function compressing(response: ServerResponse): Writable {
-  const gzip = process.getBuiltinModule('node:zlib').createGzip({ level: 1 });
+  const gzip = process.getBuiltinModule('node:zlib').createGzip({ level: 1, chunkSize: 65_536 });
   response.once('close', () => gzip.destroy());
   gzip.pipe(response);
   return gzip;

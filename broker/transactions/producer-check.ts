@@ -1,4 +1,8 @@
-/** Asks a producer how a transaction ended. It answers with END_TRANSACTION. */
+/**
+ * Asks a producer how a transaction ended. It answers with END_TRANSACTION.
+ *
+ * Each check carries its whole message, so checks go out only as fast as producers read them.
+ */
 import {
   clientRequests,
   type DecodedRecord,
@@ -9,13 +13,15 @@ import {
   parseIp,
   parseProperties,
 } from '../../protocol/mod.ts';
-import type { Random } from '../../runtime/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
+import type { Clock, Random } from '../../runtime/mod.ts';
 import type { Member } from '../clients/consumers.ts';
 import type { Producers } from '../clients/producers.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 
 interface CheckParts {
+  readonly clock: Clock;
   readonly random: Random;
   readonly config: BrokerConfig;
   readonly producers: Producers;
@@ -25,15 +31,67 @@ interface CheckParts {
 /** A sender that does not decide has no preference in later checks. */
 const SENDER_CHECKS_MAX = 2;
 
-/** Nothing happens if no producer of the group is connected. */
-export function askProducer(
-  { answer, config, producers, random }: CheckParts,
+/** The next checks wait while more than this is being stored, or is unsent to a producer. */
+const PENDING_BYTES_MAX = 1_048_576;
+const READ_MS_MAX = 1000;
+/** A producer with more unsent output is not asked. Twice as much would end its connection. */
+const UNSENT_BYTES_MAX = 8_388_608;
+
+export class ProducerChecks {
+  readonly #parts: CheckParts;
+  #storingBytes = 0;
+  /** The producers that were asked last and have much to read. */
+  readonly #readers = new Set<ServerConnection>();
+  #readUntilMs = 0;
+
+  constructor(parts: CheckParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether further checks must wait for earlier ones. */
+  mustWait(): boolean {
+    const isLate = this.#parts.clock.monotonicMs() > this.#readUntilMs;
+    for (const reader of this.#readers) {
+      if (isLate || reader.waitingBytes <= PENDING_BYTES_MAX) this.#readers.delete(reader);
+    }
+    return this.#readers.size > 0 || this.#storingBytes > PENDING_BYTES_MAX;
+  }
+
+  /** Whether there are producers to ask, but none of them can take a check now. */
+  areAllBusy(half: DecodedRecord, properties: PropertyLookup): boolean {
+    const members = findBest(this.#parts.producers, half, properties);
+    return members.length > 0 && !members.some(canTakeCheck);
+  }
+
+  /** Counts a message until its copy is stored; `bytes` is negative then. */
+  countStoring(bytes: number): void {
+    this.#storingBytes += bytes;
+  }
+
+  /** Nothing happens if no producer of the group is connected. */
+  ask(half: DecodedRecord): void {
+    const { clock, producers, random } = this.#parts;
+    const properties = parseProperties(half.properties);
+    const members = findBest(producers, half, properties).filter(canTakeCheck);
+    const member = members.length > 0 ? members[random.below(members.length)] : undefined;
+    if (member === undefined) return;
+    sendCheck(this.#parts, member, half, properties);
+    if (member.connection.waitingBytes <= PENDING_BYTES_MAX) return;
+    this.#readers.add(member.connection);
+    this.#readUntilMs = clock.monotonicMs() + READ_MS_MAX;
+  }
+}
+
+function canTakeCheck({ connection }: Member): boolean {
+  return connection.waitingBytes <= UNSENT_BYTES_MAX;
+}
+
+function sendCheck(
+  { answer, config }: CheckParts,
+  member: Member,
   half: DecodedRecord,
+  properties: PropertyLookup,
 ): void {
-  const properties = parseProperties(half.properties);
-  const members = findBest(producers, half, properties);
-  const member = members.length > 0 ? members[random.below(members.length)] : undefined;
-  if (member === undefined) return;
   const key = properties.get(PROPERTY.UNIQUE_KEY) ?? '';
   const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
   const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID) ?? 0);

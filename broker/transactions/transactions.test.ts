@@ -436,3 +436,18 @@ test('a producer that sends one message again and again without a decision is to
     await end(world, half, ROLLBACK);
     await sendHalf(world, 'same');
   }));
+
+test('checks of large messages go out as fast as the producer reads, and each one arrives', () =>
+  withBroker([...quick, 'mappedFileSizeCommitLog=8388608'], async (world) => {
+    const producer = new Producer(world.runtime);
+    await producer.join();
+    for (let count = 0; count < 24; count++) {
+      const properties = `TRAN_MSG\u0001true\u0002PGROUP\u0001producers\u0002UNIQ_KEY\u0001${count}\u0002`;
+      const bornTimestamp = world.runtime.clock.wallMs();
+      const header = sendHeader({ sysFlag: PREPARED, properties, bornTimestamp });
+      await world.ask('SEND_MESSAGE', header, Buffer.alloc(1_000_000));
+    }
+    await sleep(world.runtime.clock, 3500);
+    expect(new Set(producer.asked.map(({ fields }) => fields['msgId'])).size).toBe(24);
+    await producer.leave();
+  }));

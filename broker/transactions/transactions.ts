@@ -42,7 +42,7 @@ import {
   topicOf,
 } from './half-messages.ts';
 import { ownTopic } from './half-topic.ts';
-import { askProducer } from './producer-check.ts';
+import { ProducerChecks } from './producer-check.ts';
 import { type CountEnd, countEnds, type Decision } from './transaction-counts.ts';
 import { findUnnotedCommit, type UnnotedCommit } from './unnoted-commit.ts';
 
@@ -73,6 +73,9 @@ type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
 /** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;
+/** The same in bytes, and the time until the next attempt while earlier checks are on their way. */
+const ROUND_BYTES = 1_048_576;
+const WAIT_MS = 5;
 /** The limit is one open transaction for this much memory. Each needs about 400 bytes. */
 const MEMORY_PER_TRANSACTION = 2048;
 /** Repeated sends of one message end together, in one record. */
@@ -83,6 +86,9 @@ export class Transactions {
   readonly #parts: TransactionParts;
   readonly #loaded: HalfMessages;
   readonly #countEnd: CountEnd;
+  readonly #checks: ProducerChecks;
+  /** The size of the messages that were read for checks in this turn. */
+  #readBytes = 0;
   /** The log has lost something that `#loaded` still counts on. */
   #mustReload = false;
   #timer: Timer | undefined;
@@ -110,6 +116,7 @@ export class Transactions {
     this.#parts = parts;
     this.#loaded = new HalfMessages(parts.store, parts.offsets);
     this.#countEnd = countEnds(parts.metrics);
+    this.#checks = new ProducerChecks(parts);
   }
 
   /** Reloads once however many appends were lost: a full disk loses many together. */
@@ -360,6 +367,8 @@ export class Transactions {
     const { clock, config } = this.#parts;
     const nowMs = clock.wallMs();
     let nextMs = this.#catchUp() ? 0 : config.transactionTimeOut;
+    if (nextMs === 0 && this.#checks.mustWait()) nextMs = WAIT_MS;
+    this.#readBytes = 0;
     // Also in the middle of a round, so that it never goes on with what the log has lost.
     const halves = this.#halves;
     const round = (this.#round ??= halves.all());
@@ -371,9 +380,8 @@ export class Transactions {
         nextMs = config.transactionCheckInterval;
         // A former master may not have saved its last progress, which then delays the retention.
         if (this.#unsafe === 0) this.#saveProgress();
-      } else if (!this.#checkOne(half, nowMs)) {
-        nextMs = config.transactionTimeOut;
-      }
+      } else if (!this.#checkOne(half, nowMs)) nextMs = config.transactionTimeOut;
+      else if (this.#readBytes > ROUND_BYTES) break;
     }
     this.#checkIn(nextMs);
   }
@@ -388,6 +396,7 @@ export class Transactions {
       this.#halves.forget(half.queueOffset);
       return true;
     }
+    this.#readBytes += message.body.length + message.properties.length;
     const properties = parseProperties(message.properties);
     const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
     if (checks === 0 && nowMs - half.storeTimestamp < immunityMs(properties)) return true;
@@ -398,6 +407,8 @@ export class Transactions {
       return this.#end(this.#halves.copiesOf(half.key), [{ ...message, topic, queueId: 0 }]);
     }
     properties.set(PROPERTY.TRANSACTION_CHECK_TIMES, String(checks + 1));
+    // A check that cannot be sent must not count.
+    if (this.#checks.areAllBusy(message, properties)) return true;
     return this.#ask(half, message, Buffer.from(formatProperties(properties)));
   }
 
@@ -408,11 +419,15 @@ export class Transactions {
   #ask(half: HalfMessage, message: DecodedRecord, properties: Buffer): boolean {
     const topic = ownTopic(this.#parts.topics, HALF_TOPIC);
     // A producer that answers at once must find the copy in its queue.
+    const bytes = message.body.length + properties.length;
     const isStored = this.#store([{ ...message, topic, properties }], (place) => {
-      if (place !== undefined) askProducer(this.#parts, { ...message, ...place, properties });
+      this.#checks.countStoring(-bytes);
+      if (place !== undefined) this.#checks.ask({ ...message, ...place, properties });
     });
-    if (isStored) this.#replace([half.queueOffset]);
-    return isStored;
+    if (!isStored) return false;
+    this.#checks.countStoring(bytes);
+    this.#replace([half.queueOffset]);
+    return true;
   }
 
   /** The message that was stored last takes the place of these copies. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests } from '../protocol/mod.ts';
 import { SharedLimits } from '../remoting/mod.ts';
-import { sleep } from '../runtime/mod.ts';
+import { type Clock, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { Clients } from './clients/clients.ts';
@@ -68,20 +68,54 @@ test('clients that have left make room for new ones', () =>
     clients.close();
   }));
 
+const never = () => new Promise(() => undefined);
+
+function relayWithoutAnswers(clock: Clock, bytesMax: number, refusals: string[] = []): Relay {
+  const cluster = {
+    masters: { call: never, requireAddress: never },
+    largeTopics: { requireRoom: () => undefined },
+    newRemotingOfClient: never,
+  };
+  const noteRefusal = (limit: string) => refusals.push(limit);
+  const parts = { clock, config: {}, cluster, callLog: { record: () => undefined }, noteRefusal };
+  return new Relay(parts as never, bytesMax);
+}
+
+function relayedClient() {
+  const counts = { openRequests: 0, waitingBodyBytes: 0 };
+  const remote = { host: 'client', port: 1 };
+  return { ...counts, remote, serves: () => true, onClose: never, send: never };
+}
+
+test('sends to a broker that hangs leave memory for other brokers, and for modest clients', () =>
+  simulated(1, async ({ clock }) => {
+    const refusals: string[] = [];
+    const relay = relayWithoutAnswers(clock, 64 * 65_536, refusals);
+    const takenOf = async (n: string, sends: number, client = relayedClient()): Promise<number> => {
+      const before = client.openRequests;
+      const { code } = brokerRequests.SEND_MESSAGE_V2;
+      const send = { code, flag: 0, fields: { n }, body: Buffer.alloc(65_536 - 4096) };
+      for (let count = 0; count < sends; count++) {
+        relay.dispatch(send as never, client as never);
+        await sleep(clock, 1);
+      }
+      return client.openRequests - before;
+    };
+    const flooding = relayedClient();
+    expect(await takenOf('hung', 100, flooding)).toBe(48);
+    const others = [await takenOf('hung', 9), await takenOf('hung', 9), await takenOf('hung', 9)];
+    expect(others).toEqual([4, 4, 0]);
+    expect(await takenOf('healthy', 8, flooding)).toBe(8);
+    expect(new Set(refusals)).toEqual(new Set(['relayedRequests']));
+  }));
+
 test('long polls of all remoting clients have a bound, with room for modest clients', () =>
   simulated(1, async ({ clock }) => {
-    const never = () => new Promise(() => undefined);
-    const cluster = {
-      masters: { call: never, requireAddress: never },
-      largeTopics: { requireRoom: () => undefined },
-      newRemotingOfClient: never,
-    };
-    const parts = { clock, config: {}, cluster, callLog: { record: () => undefined } };
-    const relay = new Relay(parts as never, 200 * 4096);
+    const relay = relayWithoutAnswers(clock, 200 * 4096);
     const fields = { bname: 'a', topic: 'orders', suspendTimeoutMillis: '15000', sysFlag: '2' };
     const poll = { code: brokerRequests.PULL_MESSAGE.code, flag: 0, fields, body: Buffer.alloc(0) };
     const openAfter = async (polls: number): Promise<number> => {
-      const connection = { openRequests: 0, serves: () => true, onClose: never, send: never };
+      const connection = relayedClient();
       for (let count = 0; count < polls; count++) {
         relay.dispatch(poll as never, connection as never);
         await sleep(clock, 1);

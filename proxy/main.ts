@@ -101,6 +101,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     config,
     cluster,
     settlement,
+    noteRefusal,
     clients: new Clients({
       clock,
       cluster,

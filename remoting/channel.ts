@@ -3,7 +3,7 @@
  * matches answers to the requests that were sent on it. Both sides may send requests.
  *
  * Bounds: while more than `outputBytesMax` of output waits, input is neither handled nor read. A
- * peer that leaves `DISCONNECT_FACTOR` times as much unread is disconnected. Only this side's own
+ * peer that leaves `DISCONNECT_FACTOR` times as much unread is disconnected. Only a server's own
  * requests and notices can add up to that much.
  */
 import {
@@ -124,6 +124,10 @@ export abstract class Channel extends Outbox {
     return this.#calls.size > 0;
   }
 
+  protected awaitsAnswer(opaque: number): boolean {
+    return this.#calls.has(opaque);
+  }
+
   /** Both addresses, for log lines. */
   get facts(): Facts {
     return { remote: formatAddress(this.remote), local: formatAddress(this.local) };
@@ -136,6 +140,11 @@ export abstract class Channel extends Outbox {
       this.destroy();
       return;
     }
+    this.put(command);
+  }
+
+  /** Adds a command to the output, however much waits there. */
+  protected put(command: Command): void {
     const frame = this.#encode(command);
     if (frame === undefined) return;
     if (frame.length >= LENT_FRAME_BYTES) {

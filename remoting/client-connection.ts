@@ -1,8 +1,14 @@
-/** A client's connection to one server. */
-import { type Command, decodeCommand, isResponse } from '../protocol/mod.ts';
+/**
+ * A client's connection to one server. While much output waits, further commands wait in a queue,
+ * in their order and without a copy.
+ */
+import { type Command, decodeCommand, isOneway, isResponse } from '../protocol/mod.ts';
 import type { Connection } from '../runtime/mod.ts';
 import { BudgetedChannel, type BudgetedParts } from './limits/budgeted-channel.ts';
 import type { Turn } from './turn.ts';
+
+/** A server that leaves this many commands in the queue is disconnected. */
+const QUEUED_MAX = 100_000;
 
 /** The interface through which a connection calls its client. */
 export interface ClientConnectionOwner {
@@ -14,8 +20,14 @@ export interface ClientConnectionOwner {
   onEnd(connection: ClientConnection): void;
 }
 
+interface Queued {
+  readonly command: Command;
+  readonly left: PromiseWithResolvers<void>;
+}
+
 export class ClientConnection extends BudgetedChannel {
   readonly #owner: ClientConnectionOwner;
+  readonly #queue: Queued[] = [];
 
   constructor(
     connection: Connection,
@@ -27,8 +39,30 @@ export class ClientConnection extends BudgetedChannel {
     this.#owner = owner;
   }
 
+  /** Resolves when the commands that are in the queue now have left it; undefined if there are none. */
+  get queueEnd(): Promise<void> | undefined {
+    return this.#queue.at(-1)?.left.promise;
+  }
+
+  override send(command: Command): void {
+    if (this.closed) return;
+    if (this.#queue.length === 0 && this.waitingBytes <= this.outputBytesMax) this.put(command);
+    else if (this.#queue.length === QUEUED_MAX) this.destroy();
+    else this.#queue.push({ command, left: Promise.withResolvers() });
+  }
+
+  override close(): void {
+    this.#dequeue(Number.POSITIVE_INFINITY);
+    super.close();
+  }
+
   override evict(): void {
     this.destroy();
+  }
+
+  protected override emptied(): void {
+    super.emptied();
+    if (this.#queue.length > 0) this.#dequeue(this.outputBytesMax);
   }
 
   protected override onFrame(buffer: Buffer, start: number, end: number): void {
@@ -49,6 +83,20 @@ export class ClientConnection extends BudgetedChannel {
 
   protected override onEnd(): void {
     this.budget?.remove(this);
+    this.#dequeue(Number.POSITIVE_INFINITY);
     this.#owner.onEnd(this);
+  }
+
+  #dequeue(bytesMax: number): void {
+    let count = 0;
+    for (const { command, left } of this.#queue) {
+      if (this.waitingBytes > bytesMax) break;
+      const isWanted =
+        isOneway(command) || isResponse(command) || this.awaitsAnswer(command.opaque);
+      if (isWanted && !this.closed) this.put(command);
+      left.resolve();
+      count++;
+    }
+    this.#queue.splice(0, count);
   }
 }

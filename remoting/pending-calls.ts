@@ -36,6 +36,10 @@ export class PendingCalls {
     return this.#calls.size;
   }
 
+  has(opaque: number): boolean {
+    return this.#calls.has(opaque);
+  }
+
   /** An id for the next request; signed 32 bits, as Java's counter. */
   nextOpaque(): number {
     this.#opaque = (this.#opaque + 1) | 0;

@@ -27,6 +27,28 @@ const echo: Partial<Handlers<Table>> = {
 };
 
 describe('RemotingClient', () => {
+  test('sends any amount at once, in its order, also if it is closed before all has left', () =>
+    simulated(1, async (runtime) => {
+      const seen: number[] = [];
+      const server = await listen(runtime, {
+        GET_BROKER_CLUSTER_INFO: ({ body }) => {
+          seen.push(body[0] ?? -1);
+          return {};
+        },
+      });
+      const client = new RemotingClient(runtime, { callTimeoutMs: 60_000 });
+      const { code } = GET_BROKER_CLUSTER_INFO;
+      const numbers = Array.from({ length: 24 }, (_item, index) => index);
+      const requests = numbers.map((index) => ({ code, body: Buffer.alloc(1_000_000, index) }));
+      await Promise.all(requests.map((request) => client.call(ADDRESS, request)));
+      const connection = await client.connect(ADDRESS);
+      for (const request of requests) connection.notify(request);
+      await client.close();
+      await sleep(runtime.clock, 5000);
+      expect(seen).toEqual([...numbers, ...numbers]);
+      await server.close();
+    }));
+
   test('matches answers to calls whatever their order, on one connection', () =>
     simulated(1, async (runtime) => {
       const server = await listen(runtime, {

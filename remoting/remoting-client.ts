@@ -124,6 +124,7 @@ export class RemotingClient implements AsyncDisposable {
   async notify(address: string | Address, request: Outgoing): Promise<void> {
     const connection = await this.connect(address);
     connection.notify(request);
+    await connection.queueEnd;
   }
 
   connect(address: string | Address): Promise<ClientConnection> {

@@ -3,15 +3,16 @@ import { type Command, Failure, isOneway, responseCodeName } from '../../protoco
 import {
   answer,
   type Dispatcher,
+  type NoteRefusal,
   type Outgoing,
   type ServerConnection,
 } from '../../remoting/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import { outcomeOf } from '../api/status.ts';
 import type { CallLog } from '../call-log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
-import { relayedRequests } from './requests.ts';
+import { brokerNameOf, relayedRequests } from './requests.ts';
 import { type HeartbeatMemory, pollingMsOf, requireForwardable, Session } from './session.ts';
 
 interface RelayParts {
@@ -19,12 +20,15 @@ interface RelayParts {
   readonly config: ProxyConfig;
   readonly cluster: Cluster;
   readonly callLog: CallLog;
+  readonly noteRefusal: NoteRefusal;
 }
 
 /** For each connection. */
 const OPEN_REQUESTS_MAX = 4096;
 /** The memory of an open request without its body, estimated. */
 const REQUEST_BYTES = 4096;
+/** A connection whose open requests need no more than this may use a reserve. */
+const MODEST_BYTES = 262_144;
 /** Long polls have memory of their own, this many times that of other requests. */
 const POLL_FACTOR = 2;
 /** Clients after 5.3.1 connect again and repeat a request that is answered with GO_AWAY. */
@@ -39,7 +43,9 @@ export class Relay implements Dispatcher {
   readonly #parts: RelayParts;
   readonly #openBytesMax: number;
   readonly #heartbeatMemory: HeartbeatMemory;
+  /** The memory of open requests, in all and by the broker that they name. */
   #openBytes = 0;
+  readonly #openBytesByBroker = new Map<string, number>();
   #openPolls = 0;
 
   /** `openBytesMax` bounds the memory of all requests that wait for brokers. */
@@ -60,14 +66,15 @@ export class Relay implements Dispatcher {
     this.openRequests += counted;
     this.#openPolls += 1 - counted;
     connection.openRequests++;
-    this.#openBytes += command.body.length;
+    const bytes = command.body.length + counted * REQUEST_BYTES;
+    this.#count(command, connection, bytes);
     void this.#serve(command, connection)
       .catch(outcomeOf)
       .then((outcome) => {
         this.openRequests -= counted;
         this.#openPolls -= 1 - counted;
         connection.openRequests--;
-        this.#openBytes -= command.body.length;
+        this.#count(command, connection, -bytes);
         if (outcome !== undefined) answer(command, outcome, connection);
         const code = outcome?.code ? responseCodeName(outcome.code) : 'OK';
         callLog.record(relayedRequests.get(command.code)?.name ?? 'UNKNOWN', startMs, {
@@ -89,6 +96,8 @@ export class Relay implements Dispatcher {
       );
     }
     if (!this.#hasRoom(command, connection)) {
+      const remote = formatAddress(connection.remote);
+      this.#parts.noteRefusal('relayedRequests', { remote, broker: brokerNameOf(command) });
       throw new Failure('SystemBusy', 'Cannot serve the request now: too many wait for brokers');
     }
     if (this.state !== 'open' && command.version >= GO_AWAY_VERSION && !isOneway(command)) {
@@ -105,9 +114,28 @@ export class Relay implements Dispatcher {
     });
   }
 
-  #hasRoom(command: Command, { openRequests }: ServerConnection): boolean {
-    const bytes = this.#openBytes + this.openRequests * REQUEST_BYTES;
-    if (openRequests > OPEN_REQUESTS_MAX || bytes > this.#openBytesMax) return false;
+  #count(command: Command, connection: ServerConnection, bytes: number): void {
+    if (bytes === 0) return;
+    const name = brokerNameOf(command);
+    const ofBroker = (this.#openBytesByBroker.get(name) ?? 0) + bytes;
+    if (ofBroker === 0) this.#openBytesByBroker.delete(name);
+    else this.#openBytesByBroker.set(name, ofBroker);
+    this.#openBytes += bytes;
+    connection.waitingBodyBytes += bytes;
+  }
+
+  /** Neither a broker that hangs nor a client that floods may take the memory of the others. */
+  #hasMemory(command: Command, { waitingBodyBytes }: ServerConnection): boolean {
+    const used = this.#openBytes / this.#openBytesMax;
+    if (used <= 3 / 4) return true;
+    const ofBroker = this.#openBytesByBroker.get(brokerNameOf(command)) ?? 0;
+    if (ofBroker <= this.#openBytesMax / 8) return used <= 1;
+    return used <= 7 / 8 && waitingBodyBytes <= MODEST_BYTES;
+  }
+
+  #hasRoom(command: Command, connection: ServerConnection): boolean {
+    const { openRequests } = connection;
+    if (openRequests > OPEN_REQUESTS_MAX || !this.#hasMemory(command, connection)) return false;
     if (pollingMsOf(command) === 0) return true;
     const pollsMax = (POLL_FACTOR * this.#openBytesMax) / REQUEST_BYTES;
     // The last quarter is for connections with less than their share.

@@ -81,6 +81,11 @@ export const relayedRequests: ReadonlyMap<
     .map(([name, { code }]) => [code, { name, serve: SPECIAL[name] ?? toNamed }]),
 );
 
+/** The broker that a request names; empty if it names none. */
+export function brokerNameOf({ fields }: Command): string {
+  return fields['bname'] ?? fields['n'] ?? '';
+}
+
 /** The route of the name servers, with the proxy's address for every broker. */
 async function route({ cluster, config, connection, command }: Relayed): Promise<Outgoing> {
   const { topic, acceptStandardJsonOnly } =
@@ -151,7 +156,7 @@ function toOwnerOfQueues(request: Relayed): ReturnType<Serve> {
 
 async function toNamed(
   request: Relayed,
-  brokerName = request.command.fields['bname'] ?? request.command.fields['n'],
+  brokerName = brokerNameOf(request.command),
 ): ReturnType<Serve> {
   const { cluster, connection, session, command } = request;
   const name = brokerName || (await onlyBroker(cluster));

@@ -147,3 +147,36 @@ test.each(['PULL_MESSAGE', 'POP_MESSAGE'] as const)(
     return withBroker(['mappedFileSizeCommitLog=8388608'], run, 1, small);
   },
 );
+
+test.each(['PULL_MESSAGE', 'POP_MESSAGE'] as const)(
+  'one message for hundreds of waiting requests %s goes out in parts that fit the buffer memory',
+  (name) => {
+    const small = (disk: Disk) => void Object.assign(disk, { memoryBytes: 512 * MiB });
+    const run = async ({ ask, runtime }: BrokerWorld): Promise<void> => {
+      await ask('SEND_MESSAGE', sendHeader({ queueId: 1 }), body);
+      const { code, request } = brokerRequests[name];
+      const pull = { sysFlag: 6, suspendTimeoutMillis: 20_000 };
+      const pop = { invisibleTime: 60_000, pollTime: 20_000, bornTime: 0, initMode: 0 };
+      let sentBytes = 0;
+      const answers = Array.from({ length: 400 }, async (_, at) => {
+        await using client = new RemotingClient(runtime, { callTimeoutMs: 30_000 });
+        const header = { ...pullHeader({ consumerGroup: `group-${at}`, ...pull }), ...pop };
+        const fields = request.encode(header as never);
+        let answer = await client.call(BROKER_AT, { code, fields });
+        while (answer.code === 215) {
+          await sleep(runtime.clock, 100);
+          answer = await client.call(BROKER_AT, { code, fields });
+        }
+        sentBytes += answer.body.length;
+        return answer.code;
+      });
+      await sleep(runtime.clock, 1000);
+      await ask('SEND_MESSAGE', sendHeader(), Buffer.alloc(250_000));
+      await sleep(runtime.clock, 80);
+      expect(sentBytes).toBeGreaterThan(32 * MiB);
+      expect(sentBytes).toBeLessThanOrEqual(64 * MiB);
+      expect(new Set(await Promise.all(answers))).toEqual(new Set([0]));
+    };
+    return withBroker(['mappedFileSizeCommitLog=8388608'], run, 1, small);
+  },
+);

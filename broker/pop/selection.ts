@@ -130,6 +130,7 @@ export class Selection {
     query.queue = stored;
     query.offset = next;
     query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));
+    query.bytesMax = this.#options.bytesMax?.() ?? Number.POSITIVE_INFINITY;
     query.matches = filter.matches;
     query.accepts = filter.accepts;
     const records = this.#findMatch(stored) ? this.#copy(stored) : undefined;
@@ -188,7 +189,7 @@ export class Selection {
 
   #copy(stored: ConsumeQueue): Buffer | undefined {
     if (this.bytes > 0 && this.bytes + read.bytes > JOINED_BYTES_MAX) return undefined;
-    if (this.bytes + read.bytes > (this.#options.bytesMax?.() ?? Infinity)) {
+    if (this.bytes + read.bytes > query.bytesMax) {
       this.#retryAfter(AGAIN_MS);
       return undefined;
     }

@@ -272,6 +272,7 @@ export class ActivePull extends HeldPull {
         this.#waitForRepair(nextOffset);
         return;
       }
+      connection.countAnswer(read.bytes);
     }
     offsets.notePulled(topic, group, queueId, nextOffset);
     delivered.pulled(topic, group, read);

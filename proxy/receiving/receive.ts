@@ -60,7 +60,7 @@ const BROKER_EARLY_MS = 50;
 /** How long a broker may take beyond the polling time. */
 const ANSWER_MS_MAX = 6000;
 const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
-const LARGE_BYTES = 256 * 1024;
+const LARGE_BYTES = 64 * 1024;
 const INFLATION_GUESS = 32;
 /** An answer pauses when inflating has made it this much larger. */
 const INFLATED_STEP_BYTES = 1024 * 1024;

@@ -2,10 +2,12 @@
 import type { Connection } from '../../runtime/mod.ts';
 import { Channel, type ChannelParts } from '../channel.ts';
 import type { Turn } from '../turn.ts';
-import type { Holder, MemoryBudget } from './memory-budget.ts';
+import { COUNTED_BYTES_MIN, type Holder, type MemoryBudget } from './memory-budget.ts';
 
 /** A larger frame is read only when the budget has room for all of it. */
 const LARGE_FRAME_BYTES = 262_144;
+/** The same for answers that are passed on: thousands of clients may get one at the same moment. */
+const LARGE_PASSED_FRAME_BYTES = 65_536;
 /** A whole frame counts as progress of the peer, and so does this much of a frame. */
 const PROGRESS_BYTES = 65_536;
 
@@ -49,12 +51,18 @@ export abstract class BudgetedChannel extends Channel implements Holder {
 
   /** An answer that can be put off should not be larger than this now. */
   get answerBytesMax(): number {
-    return this.isCrowded ? LARGE_FRAME_BYTES : Number.POSITIVE_INFINITY;
+    if (!this.isCrowded) return Number.POSITIVE_INFINITY;
+    return this.budget?.isNearlyFull === true ? COUNTED_BYTES_MIN : LARGE_FRAME_BYTES;
+  }
+
+  /** Counts an answer in the output now, because one turn may answer thousands of clients. */
+  countAnswer(bytes: number): void {
+    if (bytes > COUNTED_BYTES_MIN) this.budget?.update(this, false);
   }
 
   /** Counts the memory of an answer that is not sent before `ready`. */
   countUntil<T>(ready: Promise<T>, bytes: number): Promise<T> {
-    if (bytes <= LARGE_FRAME_BYTES) return ready;
+    if (bytes <= COUNTED_BYTES_MIN) return ready;
     this.#promisedBytes += bytes;
     this.budget?.update(this, true);
     return ready.finally(() => {
@@ -90,7 +98,8 @@ export abstract class BudgetedChannel extends Channel implements Holder {
     const hasRead = this.#progressBytes >= PROGRESS_BYTES;
     if (hasRead) this.#progressBytes = 0;
     const { unfinishedBytes } = this.cutter;
-    const isNew = unfinishedBytes > LARGE_FRAME_BYTES && this.#largeFrame === 'none';
+    const largeBytes = this.#mayRead === undefined ? LARGE_FRAME_BYTES : LARGE_PASSED_FRAME_BYTES;
+    const isNew = unfinishedBytes > largeBytes && this.#largeFrame === 'none';
     if (isNew && !budget.ask(this, unfinishedBytes)) {
       this.#largeFrame = 'waiting';
       this.connection.pause();

@@ -3,13 +3,13 @@
  *
  * Above half of the bound the server slows clients down. Large requests wait unread, the smallest
  * first; a client gets no more answers than it reads; and clients that have stalled are dropped.
- * Above three quarters, large answers are put off. Above the whole bound, those that have held the
- * most for the longest time are dropped.
+ * Above three quarters, large answers are put off, and above seven eighths all but small ones. Above
+ * the whole bound, those that have held the most for the longest time are dropped.
  */
 import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
 
 /** Smaller buffers are not counted: the limit of connections bounds them. */
-const COUNTED_BYTES_MIN = 8192;
+export const COUNTED_BYTES_MIN = 8192;
 const STALL_MS = 1000;
 /** One large message may go to many clients at once. It counts for each, but is in memory once. */
 const READ_MS = 250;
@@ -70,6 +70,11 @@ export class MemoryBudget {
   /** Whether large answers should be put off. */
   get isCrowded(): boolean {
     return this.usedBytes > (this.#bytesMax * 3) / 4;
+  }
+
+  /** Whether all answers that count should be put off. */
+  get isNearlyFull(): boolean {
+    return this.usedBytes > (this.#bytesMax * 7) / 8;
   }
 
   /** Call it when the buffers of `holder` may have changed. */

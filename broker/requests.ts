@@ -51,11 +51,12 @@ export function handlersOf(
     clock: runtime.clock,
     journal,
     metadata: parts.tables.metadata,
+    locks: parts.clients.locks,
     admission: storing.admission,
     store,
     role,
     hasElections,
-    isCutOff: () => parts.group.membership?.isCutOff === true,
+    mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
   };
   return withSafeAnswers(safety, {
     ...producerHandlers(parts),

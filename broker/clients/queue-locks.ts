@@ -15,6 +15,8 @@ const LOCKS_A_TURN = 2000;
 interface Lock {
   owner: string;
   renewedMs: number;
+  /** The number of the grant; 0 if this broker has not made it. */
+  grant: number;
 }
 
 export class QueueLocks {
@@ -22,6 +24,9 @@ export class QueueLocks {
   readonly #groups = new Map<string, Map<string, Lock>>();
   #isPaused = false;
   #size = 0;
+  #grants = 0;
+  #safeGrants = 0;
+  #lastGrantHeld = 0;
   isUnsaved = false;
   onChange: OnChange = () => undefined;
 
@@ -31,6 +36,16 @@ export class QueueLocks {
 
   get size(): number {
     return this.#size;
+  }
+
+  /** Whether all locks that the last `lock` returned were granted before the last `noteAllSafe`. */
+  get wasRenewal(): boolean {
+    return this.#lastGrantHeld <= this.#safeGrants;
+  }
+
+  /** The replicas know all owners. */
+  noteAllSafe(): void {
+    this.#safeGrants = this.#grants;
   }
 
   /**
@@ -46,14 +61,19 @@ export class QueueLocks {
     const now = this.#clock.monotonicMs();
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
     const held = new Map<string, MessageQueue>();
+    this.#lastGrantHeld = 0;
     for (const queue of queues) {
       const key = keyOf(queue);
       const lock = locks.get(key);
       const isFree = lock === undefined || isExpired(lock, now);
       if (!isFree && lock.owner !== owner) continue;
-      if (lock === undefined && this.#size >= sizeMax) continue;
-      if (lock === undefined) this.#size++;
-      this.#groups.set(group, locks.set(key, { owner, renewedMs: now }));
+      if (lock === undefined) {
+        if (this.#size >= sizeMax) continue;
+        this.#size++;
+      }
+      const grant = isFree ? ++this.#grants : lock.grant;
+      this.#lastGrantHeld = Math.max(this.#lastGrantHeld, grant);
+      this.#groups.set(group, locks.set(key, { owner, renewedMs: now, grant }));
       // After a long pause of this broker, another master may have given an expired lock away.
       if (isFree) this.#changed(group, key, true);
       held.set(key, queue);
@@ -109,8 +129,9 @@ export class QueueLocks {
     const [group, key] = JSON.parse(fullKey) as [string, string];
     const locks = this.#groups.get(group) ?? new Map<string, Lock>();
     this.#size += Number(owner !== undefined) - Number(locks.has(key));
+    const renewedMs = this.#clock.monotonicMs();
     if (owner === undefined) locks.delete(key);
-    else this.#groups.set(group, locks.set(key, { owner, renewedMs: this.#clock.monotonicMs() }));
+    else this.#groups.set(group, locks.set(key, { owner, renewedMs, grant: 0 }));
     this.isUnsaved = true;
   }
 

@@ -174,6 +174,11 @@ export class Membership {
     return this.#isCutOff;
   }
 
+  /** Whether the group may have another master, of which this one cannot learn. */
+  get mayBeDeposed(): boolean {
+    return !this.#reachesControllers && this.#syncStateSetUpdater.mayHaveRival;
+  }
+
   start(): void {
     const { clock } = this.#parts.runtime;
     const { brokerHeartbeatInterval, syncBrokerMetadataPeriod } = this.#parts.config;

@@ -1,7 +1,7 @@
 /** A group with controllers after restores, lost disks and full disks, on simulated hosts. */
 import { expect, test } from 'vitest';
 import { PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
-import { quorumOf } from '../../simulation/life/cluster.ts';
+import { ASYNC, quorumOf } from '../../simulation/life/cluster.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { Group } from '../../test/fakes/group-world.ts';
@@ -248,6 +248,19 @@ test('a master that keeps one of four replicas, and no controller, renews no loc
   expect(await lockAt(group, master)).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
 });
 
+test('with Async, a master that reaches no controller and lacks one replica renews no lock', async () => {
+  const group = await Group.ofThree();
+  await group.changeDurability(ASYNC);
+  const [master, near, far] = group.roles;
+  await group.send('orders');
+  expect(await lockAt(group, master)).toBe(SUCCESS);
+  for (const { name } of [far, ...group.controllers]) {
+    for (const host of [master, near]) group.simulation.network.partition(host.name, name);
+  }
+  await group.simulation.run(25_000);
+  expect(await lockAt(group, master)).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
+});
+
 test('a master without replicas in sync renews locks only while it reaches a controller', async () => {
   const group = await Group.ofThree();
   const [master, ...replicas] = group.roles;
@@ -259,6 +272,20 @@ test('a master without replicas in sync renews locks only while it reaches a con
   for (const { name } of group.controllers) group.simulation.network.partition(master.name, name);
   await group.simulation.run(25_000);
   expect(await lockAt(group, master)).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
+});
+
+test('a lock that cannot be copied does not stop the renewal of others', async () => {
+  const group = await Group.ofThree();
+  const [master, ...replicas] = group.roles;
+  const other = { consumerGroup: 'others', clientId: 'two', mqSet: [{ topic: 'orders' }] };
+  await group.send('orders');
+  expect(await lockAt(group, master)).toBe(SUCCESS);
+  for (const host of replicas) host.kill();
+  await group.simulation.run(5000);
+  for (let count = 0; count < 2; count++) {
+    expect(await group.codeOf('LOCK_BATCH_MQ', {}, other)).not.toBe(SUCCESS);
+    expect(await lockAt(group, master)).toBe(SUCCESS);
+  }
 });
 
 test('a slave refuses changes and locks', async () => {

@@ -55,11 +55,18 @@ export class SyncStateSetUpdater {
     this.#parts = parts;
   }
 
-  /** Whether so few brokers are caught up that the others may serve with another master. */
+  /** Whether fewer brokers are caught up than a send needs, or at most half of the set. */
   get isInMinority(): boolean {
     const { config, replication } = this.#parts;
     const count = this.#caughtUpCount;
     return count < config.minInSyncReplicas || 2 * count <= replication.syncStateSet.members.length;
+  }
+
+  /** Whether the brokers that are missing could serve with another master, as one can with `Async`. */
+  get mayHaveRival(): boolean {
+    const { config, replication } = this.#parts;
+    const missing = replication.syncStateSet.members.length - this.#caughtUpCount;
+    return this.isInMinority || missing >= config.minInSyncReplicas;
   }
 
   /** This broker was elected. */

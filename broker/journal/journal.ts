@@ -91,7 +91,8 @@ export class MetadataJournal {
       tables[name].watch((key, isUrgent) => {
         if (this.#reader.isApplying) return;
         if (!this.isOn) {
-          if (isUrgent && name === 'offsets' && this.#isMaster) parts.metadata.noteUrgentOffsets();
+          const isSavedLate = name === 'offsets' || name === 'locks';
+          if (isUrgent && isSavedLate && this.#isMaster) parts.metadata.noteUrgentOffsets();
           return;
         }
         writer.note(name, key, isUrgent);
@@ -255,7 +256,7 @@ export class MetadataJournal {
     if (this.#isMaster && this.isOn) {
       this.#writer.noteDeletion(topic);
       this.#wake();
-    } else this.#parts.store.removeTopic(topic);
+    } else this.#parts.store.removeTopicForGood(topic);
   }
 
   /** Resolves when all changes are safe, except for the last batch of commits. See `WaitingRequests`. */

@@ -3,6 +3,7 @@ import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, sleep } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import type { QueueLocks } from '../clients/queue-locks.ts';
 import type { Metadata } from '../metadata/metadata.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
@@ -12,6 +13,7 @@ import type { MetadataJournal } from './journal.ts';
 const REPLICAS_WAIT_MS = 1500;
 /** A master whose disk is full hands over within this time, if a replica can take over. */
 const HAND_OVER_MS = 1500;
+const CHECKPOINT_WAIT_MS = 30_000;
 const POLL_MS = 10;
 
 type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
@@ -43,11 +45,12 @@ export interface SafeAnswerParts {
   readonly journal: MetadataJournal;
   readonly metadata: Pick<Metadata, 'saved' | 'urgentOffsets'>;
   readonly admission: Admission;
-  readonly store: Pick<MessageStore, 'isWritable' | 'writtenEnd'>;
+  readonly store: Pick<MessageStore, 'hasUnsafeRemovals' | 'isWritable' | 'writtenEnd'>;
+  readonly locks: Pick<QueueLocks, 'noteAllSafe' | 'wasRenewal'>;
   readonly role: Pick<BrokerRole, 'isMaster' | 'changes'>;
   readonly hasElections: boolean;
-  /** Whether this broker reaches neither the controllers nor enough brokers of its group. */
-  readonly isCutOff: () => boolean;
+  /** Whether the group may have another master, of which this one cannot learn. */
+  readonly mayBeDeposed: () => boolean;
 }
 
 type Kind = (typeof changes)[keyof typeof changes];
@@ -65,7 +68,8 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
     const answer: Handler = (request) => {
       const hasSlave = role.isMaster && journal.isOn;
       const waits = hasElections || (kind === 'admin' && hasSlave);
-      const run = () => answerWhenSaved(parts, kind, () => handler(request));
+      const change = () => answerWhenSaved(parts, kind, () => handler(request));
+      const run = name.startsWith('DELETE_') ? () => answerWhenRemoved(parts, change) : change;
       return waits ? answerWhenSafe(parts, disk, kind, run) : run();
     };
     return [name, answer] as const;
@@ -73,7 +77,7 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   return { ...handlers, ...Object.fromEntries(wrapped) };
 }
 
-/** Without a journal, only the file keeps a change of offsets. */
+/** Without a journal, only a file keeps a change of offsets or locks. */
 function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => unknown): unknown {
   const before = metadata.urgentOffsets;
   const save = (answer: unknown): unknown => {
@@ -86,13 +90,29 @@ function answerWhenSaved({ metadata }: SafeAnswerParts, kind: Kind, run: () => u
   return answer instanceof Promise ? answer.then(save) : save(answer);
 }
 
+/** Without a journal, only a checkpoint keeps the messages of a deleted topic from coming back. */
+async function answerWhenRemoved(
+  { clock, store }: SafeAnswerParts,
+  run: () => unknown,
+): Promise<unknown> {
+  const answer = await run();
+  const untilMs = clock.monotonicMs() + CHECKPOINT_WAIT_MS;
+  while (store.hasUnsafeRemovals) {
+    if (clock.monotonicMs() > untilMs) {
+      throw new Failure('ServiceNotAvailable', 'The deletion is not on disk yet: ask again');
+    }
+    await sleep(clock, POLL_MS);
+  }
+  return answer;
+}
+
 async function answerWhenSafe(
   parts: SafeAnswerParts,
   disk: FullDisk,
   kind: Kind,
   run: () => unknown,
 ): Promise<unknown> {
-  const { admission, clock, journal, role } = parts;
+  const { admission, clock, journal, locks, role } = parts;
   const untilMs = clock.monotonicMs() + REPLICAS_WAIT_MS;
   const mustWait = (): boolean =>
     kind === 'admin' && role.isMaster && admission.whyUnsafe !== undefined;
@@ -102,8 +122,10 @@ async function answerWhenSafe(
     throw new Failure('ServiceNotAvailable', `Cannot make the change: ${refusal}`);
   }
   const before = role.changes;
-  const answer = await run();
-  const isRenewal = kind === 'lock' && !journal.hasUnsafeLocks;
+  if (!journal.hasUnsafeLocks) locks.noteAllSafe();
+  const result = run();
+  const isRenewal = kind === 'lock' && (locks.wasRenewal || !journal.hasUnsafeLocks);
+  const answer = await result;
   const needsCopy = kind === 'admin' || (!isRenewal && !(await staysFull(parts, disk)));
   if (role.changes !== before) {
     throw new Failure('ServiceNotAvailable', 'The change may be undone: the master has changed');
@@ -130,13 +152,13 @@ async function staysFull(
 }
 
 function findRefusal(
-  { admission, isCutOff, journal, role, store }: SafeAnswerParts,
+  { admission, mayBeDeposed, journal, role, store }: SafeAnswerParts,
   kind: Kind,
 ): string | undefined {
   if (kind === 'commit') return undefined;
   if (!role.isMaster) return 'this broker is a slave, ask its master';
   // The next master gives the lock to another consumer when it has run out there.
-  if (kind === 'lock' && isCutOff()) return 'this broker is cut off from its group';
+  if (kind === 'lock' && mayBeDeposed()) return 'this broker is cut off from its group';
   // An empty master that is alone may lead only because the controllers have lost their data.
   if (kind === 'lock') return store.writtenEnd === 0 ? admission.whyUnsafe : undefined;
   return journal.isOn && !store.isWritable ? 'the disk is full' : admission.whyUnsafe;

@@ -205,7 +205,7 @@ export class Metadata {
     if (failed !== undefined) throw failed;
   }
 
-  /** Offsets have changed so that consumers would skip messages without it, and no journal has it. */
+  /** Offsets or locks have a change that a crash must not undo, and no journal has it. */
   noteUrgentOffsets(): void {
     this.#urgentOffsets++;
     this.#schedule();

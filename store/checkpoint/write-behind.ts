@@ -69,6 +69,9 @@ export class WriteBehind {
   #nextPassMs = 0;
   /** Log offset in the checkpoint. */
   #durable: number;
+  /** Rounds follow each other without a pause until a synced checkpoint has this log offset. */
+  #wantedEnd = 0;
+  #syncedEnd: number;
   #isSyncing = false;
   #isStopped = false;
 
@@ -78,6 +81,7 @@ export class WriteBehind {
     this.#dirtyFiles = new DirtyFiles(parts);
     this.#roundEndMs = parts.clock.monotonicMs();
     this.#durable = parts.checkpoint.point?.logOffset ?? -1;
+    this.#syncedEnd = this.#durable;
   }
 
   /** Log offset up to which a start after a crash relies on the files. */
@@ -90,6 +94,19 @@ export class WriteBehind {
     if (this.#timer === undefined && !this.#isSyncing && !this.#isStopped) {
       this.#arm(WRITE_DELAY_MS);
     }
+  }
+
+  /** Makes a checkpoint at `logOffset` or later as soon as possible. */
+  hurry(logOffset: number): void {
+    this.#wantedEnd = logOffset;
+    if (this.#isSyncing) return;
+    this.#timer?.cancel();
+    this.#arm(SLICE_DELAY_MS);
+  }
+
+  get isHurrying(): boolean {
+    // The log may have been cut meanwhile.
+    return Math.max(0, this.#syncedEnd) < Math.min(this.#wantedEnd, this.#parts.log.appendedEnd);
   }
 
   /** Cancels the current round, because its recorded state is no longer valid. */
@@ -130,6 +147,7 @@ export class WriteBehind {
     this.#dirtyFiles.syncNow();
     this.#save({ ...mark, logOffset: dispatch.end });
     syncOrEnd(() => checkpoint.syncNow());
+    this.#syncedEnd = this.#durable;
   }
 
   /**
@@ -183,7 +201,8 @@ export class WriteBehind {
     const newBytes = dispatch.end - this.#durable;
     const dueBytes = Math.max(ROUND_BYTES, ROUND_BYTES_PER_QUEUE * dispatch.dirty.length);
     const dueMs = Math.max(this.#roundEndMs + this.#intervalMs, this.#nextPassMs);
-    return newBytes >= dueBytes || (newBytes !== 0 && clock.monotonicMs() >= dueMs);
+    const isTime = this.isHurrying || clock.monotonicMs() >= dueMs;
+    return newBytes >= dueBytes || (newBytes !== 0 && isTime);
   }
 
   #beginPass(): void {
@@ -249,6 +268,8 @@ export class WriteBehind {
       this.#isSyncing = false;
       this.#round = undefined;
       this.#roundEndMs = clock.monotonicMs();
+      this.#syncedEnd = mark.logOffset;
+      if (!this.isHurrying) this.#wantedEnd = 0;
       if (dispatch.end !== mark.logOffset) this.onDispatched();
     });
   }

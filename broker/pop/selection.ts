@@ -130,7 +130,7 @@ export class Selection {
     query.queue = stored;
     query.offset = next;
     query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));
-    query.bytesMax = this.#options.bytesMax?.() ?? Number.POSITIVE_INFINITY;
+    query.bytesMax = this.#bytesMax;
     query.matches = filter.matches;
     query.accepts = filter.accepts;
     const records = this.#findMatch(stored) ? this.#copy(stored) : undefined;
@@ -145,6 +145,10 @@ export class Selection {
     this.bytes += read.bytes;
     if (read.isFarBehind) this.#readAhead();
     return nextOffset;
+  }
+
+  get #bytesMax(): number {
+    return this.#options.bytesMax?.() ?? Number.POSITIVE_INFINITY;
   }
 
   /** A repeated attempt takes no more from a queue than before, to have room for its other queues. */

@@ -37,7 +37,7 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
   return table({
     // It passes clients on to the master until the very end.
     groupPort: { after: [], stop: () => groupPort?.close() },
-    store: { after: ['groupPort'], stop: () => store.close() },
+    store: { after: ['groupPort'], stop: () => store.close(() => replication.onLastSync()) },
     // Their last save waits until the store has synced the delivered messages.
     timerFiles: { after: ['store'], start: () => timers?.open(), stop: () => timers?.close() },
     replicationClient: { after: ['store'], stop: () => replication.close() },

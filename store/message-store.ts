@@ -363,9 +363,9 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /**
    * Writes and syncs everything, so that the next start has nothing to recover, unless recovery is
-   * quicker.
+   * quicker. `onSynced` is called when the log is on disk, while the store is still locked.
    */
-  async close(): Promise<void> {
+  async close(onSynced?: () => void): Promise<void> {
     if (this.#isClosed) return;
     this.commit();
     this.#isClosed = true;
@@ -379,6 +379,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     try {
       // Confirm everything first, so that the next start has nothing to scan.
       log.syncNow();
+      onSynced?.();
       this.confirm();
       const isFinished = this.#isDeclined || this.#writeBehind.shouldFinish;
       if (isFinished) this.#writeBehind.finishNow();

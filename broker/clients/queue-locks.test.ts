@@ -79,3 +79,12 @@ test('the renewal of an expired lock is a change that replicas must copy', () =>
   }
   expect(urgencies).toEqual([true, true]);
 });
+
+test('a replica ignores an unlock, because its master does not learn of it', () => {
+  const { locks } = locksAt();
+  locks.lock('g', [queue(0)], 'a');
+  locks.pause();
+  locks.unlock('g', [queue(0)], 'a');
+  locks.resume();
+  expect(locks.lock('g', [queue(0)], 'b')).toEqual([]);
+});

@@ -83,7 +83,7 @@ export class QueueLocks {
 
   unlock(group: string, queues: readonly MessageQueue[], owner: string): void {
     const locks = this.#groups.get(group);
-    if (locks === undefined) return;
+    if (locks === undefined || this.#isPaused) return;
     for (const queue of queues) {
       if (locks.get(keyOf(queue))?.owner !== owner) continue;
       locks.delete(keyOf(queue));

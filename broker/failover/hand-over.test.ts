@@ -77,3 +77,17 @@ test('after a hand-over whose request was lost, senders soon stop waiting for th
   await group.simulation.run(12_000);
   expect([group.master, await group.send('orders')]).toEqual([master, 1]);
 });
+
+test.each([0, 1])('a hand-over passes over replica %d if it is frozen', async (place) => {
+  const group = await asyncGroup();
+  const { master } = group;
+  const replicas = group.brokers.filter((host) => host !== master);
+  replicas[place]?.pause(60_000);
+  await group.send('orders');
+  await group.simulation.run(500);
+  const answer = group.ask(master, { code: brokerRequests.HAND_OVER.code });
+  expect([await group.simulation.settle(answer), group.master]).toEqual([
+    true,
+    replicas[1 - place],
+  ]);
+});

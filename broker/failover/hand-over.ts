@@ -98,8 +98,11 @@ function mayTakeEffect(error: unknown): boolean {
 }
 
 function requireSuccessor({ replication, role }: HandOverParts, wanted?: number): number {
-  const { syncStateSet, ownId } = replication;
-  const successor = syncStateSet.members.find((id) => id !== ownId && (wanted ?? id) === id);
+  const { ownId, replicas, syncStateSet } = replication;
+  // A replica that is behind may be frozen.
+  const [successor] = syncStateSet.members
+    .filter((id) => id !== ownId && (wanted ?? id) === id)
+    .sort((one, other) => replicas.endOf(other) - replicas.endOf(one));
   if (role.isMaster && successor !== undefined) return successor;
   let reason = `in sync are brokers ${syncStateSet.members.join(', ')}`;
   if (!role.isMaster) reason = 'this is a slave';

@@ -287,3 +287,21 @@ test('a controller on an old copy of its disk catches up, and helps to elect a m
   await group.simulation.run(5000);
   expect(await group.send('orders')).toBe(0);
 });
+
+test('two brokers serve after all three were stopped under load, and their machines restarted', async () => {
+  const group = await Group.ofThree();
+  const [master, one, other] = group.roles;
+  const offset = await group.send('orders');
+  // Each broker stops with a message that is not confirmed.
+  for (const host of [one, other]) {
+    void group.sendSoon('orders');
+    await group.stop(host);
+  }
+  void group.sendSoon('orders');
+  await group.simulation.run(5);
+  await group.stop(master);
+  for (const host of group.brokers) host.crash();
+  for (const host of [master, other]) group.start(host);
+  await group.simulation.run(5000);
+  expect(await group.send('orders')).toBeGreaterThan(offset ?? 0);
+});

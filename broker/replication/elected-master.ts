@@ -60,7 +60,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     store.confirmBy((log) =>
       Math.min(this.#confirmOffset.limit, isSynced ? log.flushedEnd : log.writtenEnd),
     );
-    this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store.facts().wasCrash);
+    this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     // Like a broker without tables, it is elected only if no other can be. It copies the log again.
     if (store.facts().lacksFirstFiles) this.#trust.noteLostTables();
     this.#loneEpochs = new LoneEpochs(runtime.disk, config.storePathRootDir, this.epochs);
@@ -100,6 +100,10 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
   /** The last epoch that other brokers may know too. Controllers must not be behind it. */
   get sharedEpoch(): number {
     return this.#loneEpochs.rankBefore?.epoch ?? this.epochs.last?.epoch ?? -1;
+  }
+
+  override onLastSync(): void {
+    this.#trust.noteStop(this.parts.store.writtenEnd);
   }
 
   onTablesLost(): void {

@@ -29,7 +29,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
       );
     }
     if (config.brokerRole !== 'ASYNC_MASTER') {
-      this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store.facts().wasCrash);
+      this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     }
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && this.#trust?.isRestored !== true;
     this.mayLackTail = this.isSync && !hasSyncedAll && this.#trust?.state === 'mayLackTail';
@@ -52,6 +52,10 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     if (log !== undefined && haMasterAddress === '') this.logReceiver.follow(log);
     // A connection that began without this address brings no metadata.
     if (isOther && haMasterAddress !== '') this.logReceiver.reconnect();
+  }
+
+  override onLastSync(): void {
+    this.#trust?.noteStop(this.parts.store.writtenEnd);
   }
 
   protected override onFollowing(): void {

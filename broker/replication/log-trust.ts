@@ -3,14 +3,17 @@
  * it has written; a machine that stops does. `gantry-boot` has the boot id of the last start, or `lost`
  * from a start after such a stop until the broker has caught up with a master. For the same time it
  * has `tables` after a start with damaged metadata, and while a log is copied whose beginning has
- * expired, and `restored` after a start without this file, which a backup does not contain.
+ * expired, and `restored` after a start without this file, which a backup does not contain. A stop
+ * writes `synced` and the end of the log: the store may still need a recovery, but has lost nothing.
  */
 import type { LogState } from '../../protocol/mod.ts';
 import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
 
 const LOST = 'lost';
 const TABLES = 'tables';
 const RESTORED = 'restored';
+const syncedUpTo = (end: number): string => `synced ${end}`;
 
 export class LogTrust {
   readonly #disk: Disk;
@@ -20,15 +23,16 @@ export class LogTrust {
   /** Such a log may lack even records that were synced. */
   readonly isRestored: boolean;
 
-  constructor(disk: Disk, storeFolder: string, wasCrash: boolean) {
+  constructor(disk: Disk, storeFolder: string, store: Pick<MessageStore, 'facts' | 'writtenEnd'>) {
+    const { wasCrash } = store.facts();
     this.#disk = disk;
     this.#path = `${storeFolder}/gantry-boot`;
     const saved = readText(disk, this.#path);
-    const isSameBoot = saved !== '' && saved === disk.bootId;
+    const isKept =
+      saved === syncedUpTo(store.writtenEnd) || (saved !== '' && saved === disk.bootId);
     this.#lacksTables = saved === TABLES;
     this.isRestored = saved === RESTORED || (wasCrash && saved === '');
-    const isLost =
-      saved === LOST || this.#lacksTables || this.isRestored || (wasCrash && !isSameBoot);
+    const isLost = saved === LOST || this.#lacksTables || this.isRestored || (wasCrash && !isKept);
     this.#state = isLost ? 'mayLackTail' : 'restarted';
     this.#save(saved);
   }
@@ -58,11 +62,20 @@ export class LogTrust {
     if (this.#state === 'complete') this.#state = 'restarted';
   }
 
+  /** The broker stops, and its log is on disk up to its end. */
+  noteStop(end: number): void {
+    if (this.#state !== 'mayLackTail') this.#write(syncedUpTo(end));
+  }
+
   #save(saved: string): void {
     const loss = this.#lacksTables ? TABLES : this.isRestored ? RESTORED : LOST;
     const text = this.#state === 'mayLackTail' ? loss : this.#disk.bootId;
+    if (text !== saved) this.#write(text);
+  }
+
+  #write(text: string): void {
     try {
-      if (text !== saved) replaceFile(this.#disk, this.#path, text);
+      replaceFile(this.#disk, this.#path, text);
     } catch (error) {
       // A broker must start on a full disk. With the old text, the next crash counts as a loss.
       if (!(error instanceof DiskError)) throw error;

@@ -118,6 +118,7 @@ export abstract class MasterSlaveReplication implements Replication {
   abstract readonly mayLackTail: boolean;
   abstract get isSync(): boolean;
   abstract onRegistered(master: MasterAddresses): void;
+  abstract onLastSync(): void;
 
   /** The log offset up to which all slaves that senders wait for have the log. */
   protected abstract get replicatedEnd(): number;

@@ -41,5 +41,7 @@ export interface Replication {
   replicaFacts(): ReplicaFacts[];
   /** A name server has answered a registration with the master that it knows. */
   onRegistered(master: MasterAddresses): void;
+  /** The broker stops, and its whole log is on disk. */
+  onLastSync(): void;
   close(): Promise<void>;
 }

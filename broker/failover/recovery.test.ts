@@ -186,6 +186,31 @@ test('a commit is answered only when the next master would have it', async () =>
   expect(await group.send('payments')).toBe(1);
 });
 
+test('a commit just after a crash of all brokers is not acknowledged unseen', async () => {
+  const group = await Group.ofThree();
+  const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002';
+  const sent = await group.simulation.settle(group.sendSoon('payments', properties, 4));
+  const commitLogOffset = Number.parseInt(sent?.fields['msgId']?.slice(-16) ?? '', 16);
+  const end = { producerGroup: 'payers', tranStateTableOffset: 0, commitOrRollback: 8, msgId: '' };
+  const commit = () => group.codeOf('END_TRANSACTION', { ...end, commitLogOffset });
+  // The half message is before the last checkpoint, and its copy from the last check after it.
+  await group.simulation.run(15_000);
+  for (const host of group.brokers) host.kill();
+  for (const host of group.brokers) {
+    for (const { name } of group.brokers.filter((other) => other !== host)) {
+      group.simulation.network.partition(host.name, name);
+    }
+    group.start(host);
+  }
+  await group.simulation.run(5000, () =>
+    group.brokers.some((it) => group.brokerOn(it)?.role.isMaster),
+  );
+  expect(await commit()).not.toBe(SUCCESS);
+  await group.heal();
+  while ((await commit()) !== SUCCESS) await group.simulation.run(10);
+  expect(await group.send('payments')).toBe(1);
+});
+
 test('a running consumer does not undo a reset after all brokers have restarted', async () => {
   const group = await Group.ofThree();
   const place = { topic: 'orders', queueId: 0, consumerGroup: 'readers' };

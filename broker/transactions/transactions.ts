@@ -109,7 +109,7 @@ export class Transactions {
   #unnoted: UnnotedCommit | undefined;
   /** End of the notes that were not confirmed at the last load; 0 once all are read. */
   #unreadNotesEnd = 0;
-  /** The queue offset after the last half message that this broker has stored again. */
+  /** The queue offset after the last half message that may be a copy of an earlier one. */
   #copiesEnd = 0;
 
   constructor(parts: TransactionParts) {
@@ -132,6 +132,8 @@ export class Transactions {
     this.#isRunning = true;
     this.#halves.load();
     this.#awaitNotes();
+    // An earlier process, or another master, may have stored copies that are not confirmed yet.
+    this.#copiesEnd = this.#parts.store.topic(HALF_TOPIC).queue(0).nextOffset;
     this.#unnoted = this.#halves.mayHaveOpen ? findUnnotedCommit(this.#parts.store) : undefined;
     // Not at once, because the store may still be changing its role.
     if (this.#unnoted !== undefined) this.#parts.clock.endOfTurn(() => this.#catchUp());

@@ -1,4 +1,4 @@
-/** A planned hand-over in a group whose senders do not wait for replicas. */
+/** Planned hand-overs, most of them in a group whose senders do not wait for replicas. */
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { ASYNC } from '../../simulation/life/cluster.ts';
@@ -90,4 +90,16 @@ test.each([0, 1])('a hand-over passes over replica %d if it is frozen', async (p
     true,
     replicas[1 - place],
   ]);
+});
+
+test('a replica can take over although the controllers learn a moment later that it is complete', async () => {
+  const group = await Group.ofThree();
+  const [, fresh] = group.roles;
+  const replication = group.brokerOn(fresh)?.replication ?? {};
+  Object.defineProperty(replication, 'logState', { value: 'mayLackTail', configurable: true });
+  await group.simulation.run(50);
+  const answer = askToHandOver(group, fresh);
+  await group.simulation.run(100);
+  Reflect.deleteProperty(replication, 'logState');
+  expect(await group.simulation.settle(answer)).toBe(true);
 });

@@ -12,6 +12,9 @@ import { requireExpected, UNSURE_MS } from './controllers.ts';
 /** How long the replicas may take to catch up. */
 const CATCH_UP_MS_MAX = 3000;
 const POLL_MS = 2;
+/** A replica that has just joined tells the controllers within this time that its log is complete. */
+const REPORT_MS_MAX = 500;
+const ELECT_AGAIN_MS = 25;
 
 export interface HandOverParts {
   readonly runtime: Runtime;
@@ -48,7 +51,7 @@ export class HandOver {
    * messages meanwhile. Resolves with the id of the new master, or rejects with a `Failure`.
    */
   async run(wanted?: number): Promise<number> {
-    const { admission, elect, role, runtime } = this.#parts;
+    const { admission, role, runtime } = this.#parts;
     const successor = requireSuccessor(this.#parts, wanted);
     const attempt = { successor, knownFromMs: Number.POSITIVE_INFINITY };
     let isUnsure = false;
@@ -56,7 +59,7 @@ export class HandOver {
     admission.handOver(true);
     try {
       await waitForReplicas(this.#parts);
-      await elect(successor);
+      await electSoon(this.#parts, successor);
       if (role.isMaster) throw new Failure('ElectMasterFailed', 'Cannot hand over: not elected');
       runtime.log.info('Handed over', { successor });
       return successor;
@@ -90,11 +93,27 @@ export class HandOver {
   }
 }
 
+async function electSoon({ elect, runtime: { clock } }: HandOverParts, id: number): Promise<void> {
+  const untilMs = clock.monotonicMs() + REPORT_MS_MAX;
+  for (;;) {
+    try {
+      await elect(id);
+      return;
+    } catch (error) {
+      if (!isDeclined(error) || clock.monotonicMs() >= untilMs) throw error;
+    }
+    await sleep(clock, ELECT_AGAIN_MS);
+  }
+}
+
+function isDeclined(error: unknown): boolean {
+  const { CONTROLLER_ELECT_MASTER_FAILED: failed } = responseCodes;
+  return error instanceof RemoteRefusal && error.code === failed;
+}
+
 /** False if the request for an election reached no leader, or if the leader decided against it. */
 function mayTakeEffect(error: unknown): boolean {
-  if (error instanceof NetworkError) return error.code !== 'Refused';
-  const { CONTROLLER_ELECT_MASTER_FAILED: failed } = responseCodes;
-  return error instanceof RemoteRefusal && error.code !== failed;
+  return error instanceof NetworkError ? error.code !== 'Refused' : !isDeclined(error);
 }
 
 function requireSuccessor({ replication, role }: HandOverParts, wanted?: number): number {

@@ -455,7 +455,8 @@ async function groupsOf(group: Group): Promise<string | undefined> {
 test('a broker with a new disk does not say that a group has no offset', async () => {
   const group = await Group.ofThree();
   const [master, replaced] = group.roles;
-  const queue = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
+  // Every broker has this topic, so it could also name the start of the queue.
+  const queue = { consumerGroup: 'readers', topic: 'TBW102', queueId: 0 };
   replaced.kill();
   replaced.replaceDisk();
   group.simulation.network.partition(master.name, replaced.name);

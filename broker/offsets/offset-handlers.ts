@@ -46,16 +46,16 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
       const committed = offsets.find(topic, consumerGroup, queueId);
       if (committed !== undefined && committed >= 0) return { header: { offset: committed } };
+      // A client would repeat the whole queue, or start at its end and skip messages.
+      if (parts.isCatchingUp()) {
+        throw new Failure('ServiceNotAvailable', 'This broker is catching up: ask the master');
+      }
       // If a group has no offset for a queue whose first message still exists, it starts there.
       // So it does in an empty queue: a client that asked for the end later would skip the messages
       // that come in between. Otherwise the client decides where to start.
       const queue = setZeroIfNotFound === false ? undefined : queueOf(header);
       if (queue !== undefined && (queue.minOffset <= 0 || queue.minOffset === queue.maxOffset)) {
         return { header: { offset: Math.max(0, queue.minOffset) } };
-      }
-      // A client would start at the end, and skip what its group has not read.
-      if (parts.isCatchingUp()) {
-        throw new Failure('ServiceNotAvailable', 'This broker is catching up: ask the master');
       }
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },

@@ -172,8 +172,9 @@ export class KubeApi implements Disposable {
   #send(
     method: string,
     path: string,
-    { body, type, signal }: { body?: object; type?: string; signal?: AbortSignal } = {},
+    content: { body?: object; type?: string; signal?: AbortSignal } = {},
   ): Promise<IncomingMessage> {
+    const { body, type, signal } = content;
     const { server, token } = this.access;
     const text = body === undefined ? '' : JSON.stringify(body);
     const headers = {
@@ -192,7 +193,16 @@ export class KubeApi implements Disposable {
           { method, headers, agent: this.#agent, ...(signal && { signal }) },
           resolve,
         );
-    outgoing.once('error', reject);
+    let hasAnswer = false;
+    outgoing.once('response', () => {
+      hasAnswer = true;
+    });
+    outgoing.once('error', (error: NodeJS.ErrnoException) => {
+      // The server may close an idle connection just when it is used again.
+      const wasIdle = outgoing.reusedSocket && error.code === 'ECONNRESET' && !hasAnswer;
+      if (wasIdle) resolve(this.#send(method, path, content));
+      else reject(error);
+    });
     outgoing.end(text);
     return promise;
   }

@@ -175,13 +175,12 @@ async function consumeMany(cluster: SimulatedCluster, count: number): Promise<vo
     Buffer.from(JSON.stringify({ topicConfigList })),
   );
   await cluster.ask('GET_SUBSCRIPTIONGROUP_CONFIG', { group });
-  for (const topic of names) {
-    await cluster.ask('UPDATE_CONSUMER_OFFSET', {
-      consumerGroup: group,
-      topic,
-      queueId: 0,
-      commitOffset: 0,
-    });
+  // First commits that come together share one save of the offsets.
+  for (let first = 0; first < count; first += 2000) {
+    const headers = names
+      .slice(first, first + 2000)
+      .map((topic) => ({ consumerGroup: group, topic, queueId: 0, commitOffset: 0 }));
+    await cluster.askAll('UPDATE_CONSUMER_OFFSET', headers);
   }
 }
 

@@ -63,6 +63,18 @@ export class SimulatedCluster {
     return this.simulation.settle(this.client.call(this.at, { code, fields, body }), 600_000);
   }
 
+  /** Sends the requests at once. */
+  askAll<N extends Extract<keyof Requests, string>>(
+    name: N,
+    headers: readonly RequestHeader<Requests, N>[],
+  ): Promise<Command[]> {
+    const { code, request } = brokerRequests[name];
+    const calls = headers.map((header) =>
+      this.client.call(this.at, { code, fields: request.encode(header as never) }),
+    );
+    return this.simulation.settle(Promise.all(calls), 600_000);
+  }
+
   send(body: Buffer = Buffer.from('hello')): Promise<Command> {
     return this.ask('SEND_MESSAGE', sendHeader(), body);
   }

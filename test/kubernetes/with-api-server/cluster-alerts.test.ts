@@ -13,9 +13,13 @@ test('every alert about a cluster has its situation, and there is no other', () 
   expect(Object.keys(situations).toSorted()).toEqual(clusterAlertNames.toSorted());
 });
 
-test.each(Object.entries(situations))('%s', async (alert, play) => {
-  expect(await firedIn(await play())).toContain(alert);
-});
+test.each(Object.entries(situations))(
+  '%s',
+  async (alert, play) => {
+    expect(await firedIn(await play())).toContain(alert);
+  },
+  300_000,
+);
 
 test('a cluster that serves causes no alert', async () => {
   expect(await firedIn(await ordinaryCluster())).toEqual([]);

@@ -291,17 +291,19 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
    * Like `removeTopic`, if no record of the log says so. Recovery would bring back the messages
    * after the checkpoint, so the next one is made at once.
    */
-  removeTopicForGood(name: string): void {
+  removeTopicDurably(name: string): void {
     const { checkpointEnd } = this;
     const isRecent = (queue: ConsumeQueue): boolean =>
       queue.nextOffset > queue.maxOffset || queue.lastRecord >= checkpointEnd;
-    if (this.topic(name).openQueues().some(isRecent)) this.#writeBehind.hurry(this.appendedEnd);
+    if (this.topic(name).openQueues().some(isRecent)) {
+      this.#writeBehind.requestCheckpoint(this.appendedEnd);
+    }
     this.removeTopic(name);
   }
 
   /** Whether a crash could still bring back messages of such a topic. */
   get hasUnsafeRemovals(): boolean {
-    return this.#writeBehind.isHurrying;
+    return this.#writeBehind.isCheckpointRequested;
   }
 
   // Housekeeping

@@ -59,7 +59,7 @@ export class HandOver {
     admission.handOver(true);
     try {
       await waitForReplicas(this.#parts);
-      await electSoon(this.#parts, successor);
+      await electWithRetries(this.#parts, successor);
       if (role.isMaster) throw new Failure('ElectMasterFailed', 'Cannot hand over: not elected');
       runtime.log.info('Handed over', { successor });
       return successor;
@@ -93,7 +93,10 @@ export class HandOver {
   }
 }
 
-async function electSoon({ elect, runtime: { clock } }: HandOverParts, id: number): Promise<void> {
+async function electWithRetries(
+  { elect, runtime: { clock } }: HandOverParts,
+  id: number,
+): Promise<void> {
   const untilMs = clock.monotonicMs() + REPORT_MS_MAX;
   for (;;) {
     try {

@@ -169,13 +169,18 @@ test('timed messages that are due while a replica hangs are delivered afterwards
   expect(await group.send('later')).toBe(1);
 });
 
-test('a commit is answered only when the next master would have it', async () => {
-  const group = await Group.ofThree();
+/** Returns the function that commits it. */
+async function beginTransaction(group: Group) {
   const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002';
   const sent = await group.simulation.settle(group.sendSoon('payments', properties, 4));
   const commitLogOffset = Number.parseInt(sent?.fields['msgId']?.slice(-16) ?? '', 16);
   const end = { producerGroup: 'payers', tranStateTableOffset: 0, commitOrRollback: 8, msgId: '' };
-  const commit = () => group.codeOf('END_TRANSACTION', { ...end, commitLogOffset });
+  return () => group.codeOf('END_TRANSACTION', { ...end, commitLogOffset });
+}
+
+test('a commit is answered only when the next master would have it', async () => {
+  const group = await Group.ofThree();
+  const commit = await beginTransaction(group);
   const [master, ...replicas] = group.roles;
   for (const { name } of replicas) group.simulation.network.partition(master.name, name);
   expect([await commit(), await commit()]).not.toContain(SUCCESS);
@@ -188,11 +193,7 @@ test('a commit is answered only when the next master would have it', async () =>
 
 test('a commit just after a crash of all brokers is not acknowledged unseen', async () => {
   const group = await Group.ofThree();
-  const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001payers\u0002';
-  const sent = await group.simulation.settle(group.sendSoon('payments', properties, 4));
-  const commitLogOffset = Number.parseInt(sent?.fields['msgId']?.slice(-16) ?? '', 16);
-  const end = { producerGroup: 'payers', tranStateTableOffset: 0, commitOrRollback: 8, msgId: '' };
-  const commit = () => group.codeOf('END_TRANSACTION', { ...end, commitLogOffset });
+  const commit = await beginTransaction(group);
   // The half message is before the last checkpoint, and its copy from the last check after it.
   await group.simulation.run(15_000);
   for (const host of group.brokers) host.kill();

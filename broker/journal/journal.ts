@@ -256,7 +256,7 @@ export class MetadataJournal {
     if (this.#isMaster && this.isOn) {
       this.#writer.noteDeletion(topic);
       this.#wake();
-    } else this.#parts.store.removeTopicForGood(topic);
+    } else this.#parts.store.removeTopicDurably(topic);
   }
 
   /** Resolves when all changes are safe, except for the last batch of commits. See `WaitingRequests`. */

@@ -4,8 +4,7 @@
  * Topics and groups are saved when they change. One save includes all changes made before it began,
  * and callers of `saved` continue when their change is on disk. Consumer offsets and the progress
  * of delayed messages are saved every few seconds, or with the topics after `noteUrgentOffsets`.
- * All saves run in the background, so that a large
- * table does not block requests.
+ * All saves run in the background, so that a large table does not block requests.
  *
  * A failed save is repeated at the next change and every second. Callers of `saved` get the error,
  * so that their request is not answered as successful.

@@ -33,6 +33,7 @@ const SENDER_CHECKS_MAX = 2;
 
 /** The next checks wait while more than this is being stored, or is unsent to a producer. */
 const PENDING_BYTES_MAX = 1_048_576;
+/** How long they wait for a producer that does not read. */
 const READ_MS_MAX = 1000;
 /** A producer with more unsent output is not asked. Twice as much would end its connection. */
 const UNSENT_BYTES_MAX = 8_388_608;

@@ -73,8 +73,9 @@ type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
 
 /** Maximum number of half messages to check in one turn of the event loop. */
 const ROUND_MESSAGES = 256;
-/** The same in bytes, and the time until the next attempt while earlier checks are on their way. */
+/** The same limit in bytes. */
 const ROUND_BYTES = 1_048_576;
+/** Time until the next attempt while earlier checks are not sent yet. */
 const WAIT_MS = 5;
 /** The limit is one open transaction for this much memory. Each needs about 400 bytes. */
 const MEMORY_PER_TRANSACTION = 2048;

@@ -97,14 +97,14 @@ export class WriteBehind {
   }
 
   /** Makes a checkpoint at `logOffset` or later as soon as possible. */
-  hurry(logOffset: number): void {
+  requestCheckpoint(logOffset: number): void {
     this.#wantedEnd = logOffset;
     if (this.#isSyncing) return;
     this.#timer?.cancel();
     this.#arm(SLICE_DELAY_MS);
   }
 
-  get isHurrying(): boolean {
+  get isCheckpointRequested(): boolean {
     // The log may have been cut meanwhile.
     return Math.max(0, this.#syncedEnd) < Math.min(this.#wantedEnd, this.#parts.log.appendedEnd);
   }
@@ -201,7 +201,7 @@ export class WriteBehind {
     const newBytes = dispatch.end - this.#durable;
     const dueBytes = Math.max(ROUND_BYTES, ROUND_BYTES_PER_QUEUE * dispatch.dirty.length);
     const dueMs = Math.max(this.#roundEndMs + this.#intervalMs, this.#nextPassMs);
-    const isTime = this.isHurrying || clock.monotonicMs() >= dueMs;
+    const isTime = this.isCheckpointRequested || clock.monotonicMs() >= dueMs;
     return newBytes >= dueBytes || (newBytes !== 0 && isTime);
   }
 
@@ -269,7 +269,7 @@ export class WriteBehind {
       this.#round = undefined;
       this.#roundEndMs = clock.monotonicMs();
       this.#syncedEnd = mark.logOffset;
-      if (!this.isHurrying) this.#wantedEnd = 0;
+      if (!this.isCheckpointRequested) this.#wantedEnd = 0;
       if (dispatch.end !== mark.logOffset) this.onDispatched();
     });
   }

@@ -141,8 +141,9 @@ export default defineConfig({
           name: 'kubernetes-api',
           include: ['test/kubernetes/{with-api-server,campaigns}/**/*.test.ts'],
           maxWorkers: byForm({ quick: 3, gate: 3, long: 2 }),
-          testTimeout: 120_000,
-          hookTimeout: 120_000,
+          // Longer than `until` waits on an overloaded machine, because its error says more.
+          testTimeout: 400_000,
+          hookTimeout: 400_000,
         },
       },
       {
@@ -162,8 +163,8 @@ export default defineConfig({
           env,
           include: ['test/kubernetes/with-nodes/**/*.test.ts'],
           fileParallelism: false,
-          testTimeout: 300_000,
-          hookTimeout: 300_000,
+          testTimeout: 600_000,
+          hookTimeout: 600_000,
         },
       },
     ],

@@ -13,9 +13,11 @@ const LONGEST: readonly string[] = [
   'test/java/compare/compare.test.ts',
   'test/java/idempotence.test.ts',
   'test/kubernetes/campaigns/crash-points.test.ts',
-  'test/kubernetes/campaigns/generated-specs.test.ts',
   'test/kubernetes/with-api-server/replicated-group.test.ts',
   'test/kubernetes/with-api-server/kubectl-plugin.test.ts',
+  'test/kubernetes/with-api-server/cluster-alerts.test.ts',
+  // It starts five clusters at once, so it does not start together with other files.
+  'test/kubernetes/campaigns/generated-specs.test.ts',
   'test/kubernetes/with-api-server/brokerset-pending.test.ts',
   'test/kubernetes/with-api-server/crd-age.test.ts',
 ];

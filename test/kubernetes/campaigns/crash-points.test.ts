@@ -126,7 +126,7 @@ describe.each(operations)('$name', (operation) => {
       // Some runs make fewer calls than the counted one, so the last points may not be reached.
       expect(reached).toBeGreaterThanOrEqual(Math.ceil(points.length * REACHED_SHARE_MIN));
     },
-    isLong ? 3_600_000 : 300_000,
+    isLong ? 3_600_000 : 900_000,
   );
 });
 

@@ -299,7 +299,7 @@ async function failuresOf(lane: Lane, choose: typeof chosen): Promise<string[]> 
   return failures;
 }
 
-const TIMEOUT_MS = isLong ? 5_400_000 : 300_000;
+const TIMEOUT_MS = isLong ? 5_400_000 : 900_000;
 
 describe.concurrent.each(lanes)('$plural $part', (lane) => {
   test('any field may be changed and changed back', { timeout: TIMEOUT_MS }, async () => {

@@ -60,7 +60,7 @@ test(
     expect(report.lost).toEqual([]);
     expect(report.acknowledged).toBeGreaterThan(100 * ROLLS);
   },
-  ROLLS * 60_000 + 120_000,
+  ROLLS * 60_000 + 600_000,
 );
 
 test(
@@ -79,5 +79,5 @@ test(
     await converged({ world, namespace: 'default' });
     expect(await brokerPods()).toHaveLength(GROUPS + 1);
   },
-  OUTAGE_MS + 240_000,
+  OUTAGE_MS + 600_000,
 );

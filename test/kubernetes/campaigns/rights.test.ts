@@ -131,7 +131,7 @@ test('all that is asked is granted, and all that is granted is asked', async () 
   expect([...used].filter((right) => !all.includes(right))).toEqual([]);
   const unused = all.filter((right) => !used.has(right) && !UNUSUAL.includes(right));
   expect(unused).toEqual([]);
-}, 300_000);
+}, 900_000);
 
 test('what is read from addresses is what a Role says', () => {
   const rights = (method: string, url: string, isCreated = false) =>

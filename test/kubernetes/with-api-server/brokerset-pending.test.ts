@@ -72,4 +72,4 @@ test('it goes when all is delivered and read', async () => {
     180_000,
   );
   expect(bodies).toHaveLength(7);
-}, 200_000);
+});

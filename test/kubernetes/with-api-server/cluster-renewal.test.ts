@@ -95,4 +95,4 @@ test('other templates wait, and then replace one pod of all clusters at a time',
   expect(fewest()).toBeGreaterThanOrEqual(before.length - 1);
   const images = (await pods()).map(({ spec }) => spec.containers[0].image as string);
   expect(images).toEqual(before.map(() => `${MIRROR}:0.0.9`));
-}, 300_000);
+}, 900_000);

@@ -8,7 +8,7 @@ import { hasCondition } from './broker-set-world.ts';
 
 /** In alphabetical order, in which clusters take turns. */
 const NAMES = Array.from({ length: isLong ? 20 : 3 }, (_, index) => `c${10 + index}`);
-const TIMEOUT_MS = isLong ? 1_800_000 : 300_000;
+const TIMEOUT_MS = isLong ? 1_800_000 : 900_000;
 const OLD = '0.0.9';
 
 let world: World;

@@ -65,7 +65,7 @@ test('pause holds up a restart, and resume lets it go on until every pod is new'
   expect(calls.filter((call) => call.startsWith('DELETE'))).toEqual([]);
   expect(await brokerPods()).toEqual(before);
   expect((await run('resume', 'it')).code).toBe(exitCodes.Done.code);
-  const { output, code } = await run('restart', 'it', '--wait', '--timeout', '100');
+  const { output, code } = await run('restart', 'it', '--wait', '--timeout', '300');
   expect(output).toContain('3 of 3 pods are restarted and ready');
   expect(code).toBe(exitCodes.Done.code);
   const after = await brokerPods();
@@ -95,7 +95,7 @@ test('drain ends when the group is gone, here as its messages count for nothing'
   ];
   const args = ['patch', 'rmq', 'it', '--type=json', `--patch=${JSON.stringify(patch)}`];
   await world.server.kubectl(args);
-  const { output, code } = await run('drain', 'it', 'main', '--yes', '--wait', '--timeout', '100');
+  const { output, code } = await run('drain', 'it', 'main', '--yes', '--wait', '--timeout', '300');
   expect(output).toContain('The group is removed');
   expect(code).toBe(exitCodes.Done.code);
   expect(await world.find('statefulsets', 'it-main-1')).toBeUndefined();

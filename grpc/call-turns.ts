@@ -1,6 +1,6 @@
 /**
  * Keeps turns of the event loop short when calls arrive faster than they can be served. Connections
- * that bring many calls at once then take turns, and those with a few calls do not wait for them.
+ * that bring many calls or much data at once then take turns, and the others do not wait for them.
  */
 import type { Clock } from '../runtime/mod.ts';
 
@@ -8,6 +8,8 @@ import type { Clock } from '../runtime/mod.ts';
 export const TURN_CALLS = 256;
 /** Each read may begin this many calls, even in a full turn. */
 export const OWN_CALLS = 16;
+/** This much of a large request counts like a call. */
+export const CALL_BYTES = 8192;
 /** A waiting connection keeps the rest of one read. Beyond this many, reads are served whole. */
 const WAITING_MAX = 128;
 
@@ -29,8 +31,8 @@ export class CallTurns {
     return this.#calls >= TURN_CALLS && this.#waiting.length < WAITING_MAX;
   }
 
-  countCall(): void {
-    this.#calls++;
+  countCalls(count: number): void {
+    this.#calls += count;
     this.#schedule();
   }
 

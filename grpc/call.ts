@@ -17,7 +17,10 @@ export const GRPC_STATUS = {
 export interface Method {
   /** The client sends any number of messages. Otherwise it sends exactly one. */
   readonly isClientStream: boolean;
-  /** A whole message, uncompressed. Its bytes are valid only until this returns. */
+  /**
+   * A whole message, uncompressed. If it fits into a frame of 16 KiB, its bytes are valid only until
+   * this returns. A larger one is never overwritten.
+   */
   onMessage(call: Call, buffer: Buffer, start: number, end: number): void;
   /** The client has ended its stream of messages. Without this function, the call ends with OK. */
   onLastMessage?(call: Call): void;

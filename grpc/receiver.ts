@@ -7,6 +7,7 @@
  * largest unfinished message fails.
  */
 import { gunzipSync } from 'node:zlib';
+import type { Address } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import { GRPC_STATUS } from './call.ts';
 import { MESSAGE_HEAD_BYTES } from './frames.ts';
@@ -17,12 +18,14 @@ const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 export class Receiver {
   readonly #messageBytesMax: number;
   readonly #budget: Budget;
+  readonly #onEvicted: (remote: Address) => void;
   /** Streams whose `request` may point into the current read. */
   readonly #borrowers: Stream[] = [];
   /** Streams with an `input`. */
   readonly #holders = new Set<Stream>();
 
-  constructor(messageBytesMax: number, budget: Budget) {
+  constructor(messageBytesMax: number, budget: Budget, onEvicted: (remote: Address) => void) {
+    this.#onEvicted = onEvicted;
     this.#messageBytesMax = messageBytesMax;
     this.#budget = budget;
   }
@@ -106,6 +109,7 @@ export class Receiver {
         .values()
         .reduce((one, other) => (sizeOf(other.input) > sizeOf(one.input) ? other : one), stream);
       this.release(largest);
+      this.#onEvicted(largest.remote);
       abortForMemory(largest);
       if (largest === stream) return false;
     }

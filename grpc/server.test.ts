@@ -4,7 +4,7 @@ import { simulated } from '../simulation/mod.ts';
 import { OWN_CALLS, TURN_CALLS } from './call-turns.ts';
 import { OPENING, RawClient } from './fixtures/raw-client.ts';
 import { Service } from './fixtures/service.ts';
-import { data, frame, headers, int32, lastData, message, unary } from './fixtures/wire.ts';
+import { cut, data, frame, headers, int32, lastData, message, unary } from './fixtures/wire.ts';
 import { FLAG, FRAME, INT31_MAX, SETTING, STREAMS_MAX } from './frames.ts';
 import type { GrpcServerOptions } from './server.ts';
 import { encodeSetting } from './settings.ts';
@@ -80,6 +80,17 @@ describe('calls', () => {
       await flooder.exchange();
       expect(calls).toHaveLength(2000 + OWN_CALLS);
       expect([flooder.isPaused, second.isPaused]).toEqual([false, false]);
+    }));
+
+  test('with much data take turns too, and a small one does not wait for them', () =>
+    serve({ messageBytesMax: 4e6 }, async (large, { server, calls }, clock) => {
+      const small = await RawClient.open(clock, server);
+      const frames = cut(message(Buffer.alloc(4e6)), [16_384]).map((part) => data(1, part));
+      large.send(headers(1, '/t/Hold'), ...frames, lastData(1));
+      small.send(unary(1, '/t/Hold'));
+      expect([calls.length, large.isPaused, small.isPaused]).toEqual([1, true, false]);
+      await large.exchange();
+      expect([calls.length, large.isPaused]).toEqual([2, false]);
     }));
 
   test('end at their deadline, each at its own', () =>
@@ -192,6 +203,15 @@ describe('bounds', () => {
       expect(await client.exchange(lastData(3, small.subarray(8000)))).toContain('3 status 0');
       expect(await other.exchange()).toEqual(['3 status 8', '3 reset 0']);
     }));
+
+  test('a request that fails for memory is reported', async () => {
+    const limits: string[] = [];
+    await serve({ budgetBytes: 5000, onDropped: (limit) => limits.push(limit) }, async (client) => {
+      const begun = data(1, Buffer.of(0), int32(900_000), Buffer.alloc(10_000));
+      await client.exchange(headers(1, '/t/Echo'), begun);
+    });
+    expect(limits).toEqual(['grpcRequests']);
+  });
 
   test('responses wait for a peer that does not read, until the budget is used up', () =>
     serve({ budgetBytes: 3e6 }, async (client, { cancelled }) => {

@@ -39,8 +39,11 @@ export interface GrpcServerOptions {
   readonly idleMs: number;
   /** For the connections that have made a call. */
   readonly connectionsMax?: number;
-  /** Called for each connection that is closed at that limit, and each call that loses its responses. */
-  readonly onDropped?: (limit: 'grpcConnections' | 'grpcResponses', remote: Address) => void;
+  /** Called for each connection that is closed at that limit, and each call that fails for memory. */
+  readonly onDropped?: (
+    limit: 'grpcConnections' | 'grpcRequests' | 'grpcResponses',
+    remote: Address,
+  ) => void;
   /** The size of each memory budget. By default 256 MiB, or two of the largest messages. */
   readonly budgetBytes?: number;
 }
@@ -65,7 +68,9 @@ export class GrpcServer {
       clock: runtime.clock,
       methods: options.methods,
       names: new HeaderNames(options.metadataNames),
-      receiver: new Receiver(messageBytesMax, { freeBytes }),
+      receiver: new Receiver(messageBytesMax, { freeBytes }, (remote) =>
+        options.onDropped?.('grpcRequests', remote),
+      ),
       outputBudget: new OutputBudget(runtime.clock, freeBytes),
       turns: new CallTurns(runtime.clock),
       onEvicted: (remote) => options.onDropped?.('grpcResponses', remote),

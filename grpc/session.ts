@@ -7,7 +7,7 @@
  */
 import type { Address, Connection, ConnectionEvents, Timer } from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
-import { OWN_CALLS, type Waiting } from './call-turns.ts';
+import { CALL_BYTES, OWN_CALLS, type Waiting } from './call-turns.ts';
 import { type Frame, FrameReader, type FrameSink } from './frame-reader.ts';
 import { FrameWriter } from './frame-writer.ts';
 import {
@@ -99,6 +99,7 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     if (this.#hasEnded) return;
     switch (frame.type) {
       case FRAME.DATA:
+        if (frame.payloadBytes >= CALL_BYTES) this.#countCalls(frame.payloadBytes / CALL_BYTES);
         this.#streams.onData(frame);
         break;
       case FRAME.HEADERS:
@@ -184,10 +185,15 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     this.#advance();
   }
 
-  #onHeaders(frame: Frame): void {
+  #countCalls(count: number): void {
     const { turns } = this.#parts;
-    turns.countCall();
-    this.mustWait = ++this.#callsOfRead > OWN_CALLS && turns.isFull;
+    turns.countCalls(count);
+    this.#callsOfRead += count;
+    this.mustWait = this.#callsOfRead > OWN_CALLS && turns.isFull;
+  }
+
+  #onHeaders(frame: Frame): void {
+    this.#countCalls(1);
     this.#sweepsWithoutCalls = 0;
     if (!this.#hasCalled) {
       this.#hasCalled = true;

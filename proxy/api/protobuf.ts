@@ -79,11 +79,18 @@ export const float = kind<number>(
   (writer, value) => writer.float(value),
 );
 
-export const bytes = kind<Buffer>(
-  'bytes',
-  Buffer.alloc(0),
-  (reader) => Buffer.from(reader.buffer.subarray(reader.advance(reader.varint()), reader.at)),
-  (writer, value) => writer.bytes(value),
+/** The gRPC server never overwrites a message of this size, because it spans frames. */
+const KEPT_BYTES_MIN = 256 * 1024;
+
+/** A copy, unless the value is large and makes up most of its message. */
+function readBytes(reader: WireReader): Buffer {
+  const { buffer } = reader;
+  const value = buffer.subarray(reader.advance(reader.varint()), reader.at);
+  return value.length > Math.max(KEPT_BYTES_MIN, buffer.length / 2) ? value : Buffer.from(value);
+}
+
+export const bytes = kind<Buffer>('bytes', Buffer.alloc(0), readBytes, (writer, value) =>
+  writer.bytes(value),
 );
 
 /** Texts go into the headers of requests to brokers, where a character may take six bytes. */

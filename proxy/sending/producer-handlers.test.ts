@@ -18,6 +18,8 @@ const withProperties = (...pairs: [string, string][]): SentMessage => ({
 });
 const half = (id: string): SentMessage => message(id, { messageType: MESSAGE_TYPE.TRANSACTION });
 
+const LARGE_FILES = ['mappedFileSizeCommitLog=16777216', 'maxMessageSize=4194304'];
+
 const refused: readonly (readonly [string, ...SentMessage[]])[] = [
   ['MESSAGE_CORRUPTED'],
   ['MESSAGE_CORRUPTED', message('good'), { ...bad({}), topic: { name: 'other' } }],
@@ -210,4 +212,30 @@ test('sends avoid a frozen broker after a second', () =>
       await cluster.sleep(1100);
       expect(codeOf(await send(client, ...sixteen))).toBe('OK');
     }
+  }));
+
+test('large messages arrive whole, on their own connection unless they have a message group', () =>
+  ProxiedCluster.run({ brokerSettings: LARGE_FILES }, async (cluster, client) => {
+    const stored = new Map<string, { body: Buffer; bornHost: string }>();
+    await cluster.consumer({
+      nameServers: 'names:9876',
+      group: 'readers',
+      subscriptions: { [TOPIC.name]: '*' },
+      onMessage: (one) => void stored.set(one.body.toString('latin1', 0, 1), one),
+    });
+    await cluster.sleep(3000);
+    const sent = [
+      message('s'),
+      { ...message('g', { messageGroup: 'one' }), body: Buffer.alloc(1e6, 'g') },
+      { ...message('a'), body: Buffer.alloc(1e6, 'a') },
+      { ...message('b'), body: Buffer.alloc(1e6, 'b') },
+    ];
+    await Promise.all(sent.map((one) => send(client, one)));
+    await cluster.sleep(3000);
+    const [small, grouped, first, second] = sent.map(({ body, systemProperties }) => {
+      const one = stored.get(systemProperties?.messageId ?? '');
+      expect(body && one?.body.equals(body)).toBe(true);
+      return one?.bornHost;
+    });
+    expect([grouped === small, first === small, first === second]).toEqual([true, false, true]);
   }));

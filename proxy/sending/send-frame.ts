@@ -22,6 +22,8 @@ const BINARY_HEADER = 1 << 24;
 const FIELD_PREFIX_BYTES = 7;
 /** Enough for everything but the topic, the properties and the body. */
 const FIXED_BYTES_MAX = 256;
+/** A larger body is sent from where it is. */
+const COPIED_BYTES_MAX = 65_536;
 
 const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
 
@@ -42,13 +44,14 @@ const START = new Piece(
 const views = new ViewCache();
 
 export function writeSend(
-  outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd'>,
+  outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend'>,
   { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
   queueId: number,
   opaque: number,
 ): void {
+  const copiedBytes = body.length > COPIED_BYTES_MAX ? 0 : body.length;
   const start = outbox.reserve(
-    FIXED_BYTES_MAX + topic.length + 3 * properties.length + body.length,
+    FIXED_BYTES_MAX + topic.length + 3 * properties.length + copiedBytes,
   );
   const { output } = outbox;
   const view = views.of(output);
@@ -58,12 +61,13 @@ export function writeSend(
   at = putNumber(view, at, KEY.sysFlag, sysFlag);
   at = putNumber(view, at, KEY.bornTimestamp, bornMs);
   at = endField(view, at, KEY.properties, putText(output, at + FIELD_PREFIX_BYTES, properties));
-  output.set(body, at);
   view.setInt32(start, at + body.length - start - 4);
   view.setInt32(start + 4, BINARY_HEADER | (at - start - HEADER_AT));
   view.setInt32(start + OPAQUE_AT, opaque);
   view.setInt32(start + FIELDS_AT - 4, at - start - FIELDS_AT);
-  outbox.outputEnd = at + body.length;
+  outbox.outputEnd = at + copiedBytes;
+  if (copiedBytes === body.length) output.set(body, at);
+  else outbox.lend([body]);
 }
 
 function putNumber(view: DataView, start: number, key: number, value: number): number {

@@ -30,20 +30,26 @@ const STALE_ROUTE_CODES: ReadonlySet<number> = new Set([
   responseCodes.INVALID_PARAMETER,
 ]);
 
+/** Larger messages have their own connection to a broker, so that small ones do not wait for them. */
+const SMALL_BYTES_MAX = 256 * 1024;
+
 export class Sender {
   readonly #clock: Clock;
   readonly #cluster: Cluster;
-  readonly #connections: SendConnections;
+  readonly #forSmall: SendConnections;
+  readonly #forLarge: SendConnections;
 
   constructor(clock: Clock, cluster: Cluster) {
     this.#clock = clock;
     this.#cluster = cluster;
-    this.#connections = new SendConnections(clock, cluster);
+    this.#forSmall = new SendConnections(clock, cluster);
+    this.#forLarge = new SendConnections(clock, cluster);
   }
 
   /** A failure is the status of the result. */
   async send(known: Topic, message: OutgoingMessage, caller: Caller): Promise<SendResult> {
     const { masters, topics } = this.#cluster;
+    const connections = this.#connectionsFor(message);
     for (let failedMs: number | undefined; ; ) {
       let queue: Queue | undefined;
       try {
@@ -51,10 +57,12 @@ export class Sender {
           failedMs === undefined ? known : await topics.fresh(known.name),
           message,
         );
-        const connection = this.#findConnection(queue) ?? (await this.#connect(queue));
+        const connection =
+          this.#findConnection(connections, queue) ??
+          (await connections.connect(await masters.requireAddress(queue.brokerName)));
         // A client that has given up may have sent later messages, which this one must not follow.
         if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
-        return resultOf(message, queue, await this.#connections.send(connection, message, queue));
+        return resultOf(message, queue, await connections.send(connection, message, queue));
       } catch (error) {
         this.#noteFailure(queue, error);
         const isStaleRoute = queue === undefined || isStaleRouteError(error);
@@ -66,17 +74,21 @@ export class Sender {
     }
   }
 
-  close(): Promise<void> {
-    return this.#connections.close();
+  async close(): Promise<void> {
+    await Promise.all([this.#forSmall.close(), this.#forLarge.close()]);
   }
 
-  #findConnection({ brokerName }: Queue): ClientConnection | undefined {
+  /** The messages of a message group share one connection, which keeps their order. */
+  #connectionsFor({ body, group }: OutgoingMessage): SendConnections {
+    return body.length > SMALL_BYTES_MAX && group === '' ? this.#forLarge : this.#forSmall;
+  }
+
+  #findConnection(
+    connections: SendConnections,
+    { brokerName }: Queue,
+  ): ClientConnection | undefined {
     const address = this.#cluster.masters.findAddress(brokerName);
-    return address === undefined ? undefined : this.#connections.find(address);
-  }
-
-  async #connect({ brokerName }: Queue): Promise<ClientConnection> {
-    return this.#connections.connect(await this.#cluster.masters.requireAddress(brokerName));
+    return address === undefined ? undefined : connections.find(address);
   }
 
   #noteFailure(queue: Queue | undefined, error: unknown): void {

@@ -37,9 +37,8 @@ export function exposition(metrics: MetricsRegistry): Exposition {
     print: async function* () {
       const page = new PageBuffer();
       page.addText(await registry.metrics());
-      let count = 0;
-      for (const _ of writeMetrics(metrics, page)) {
-        if (++count % PART_SERIES === 0) yield page.length < WRITE_BYTES ? NOTHING : page.take();
+      for (const _ of writeMetrics(metrics, page, PART_SERIES)) {
+        yield page.length < WRITE_BYTES ? NOTHING : page.take();
       }
       yield page.take();
     },

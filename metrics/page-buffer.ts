@@ -4,18 +4,39 @@
  */
 const INITIAL_BYTES = 16 * 1024;
 const ASCII_END = 0x80;
-const [NEWLINE, QUOTE, ZERO, EQUALS, BACKSLASH] = [0x0a, 0x22, 0x30, 0x3d, 0x5c];
+const [NEWLINE, QUOTE, ZERO, BACKSLASH] = [0x0a, 0x22, 0x30, 0x5c];
 /** UTF-8 has at most three bytes for a code unit, and an escape has two. */
 const BYTES_PER_UNIT_MAX = 3;
 
+const WORD_BYTES = 8;
+
+/** A text that many lines have. It is kept as doubles, the widest values that V8 moves inline. */
+export class FixedText {
+  readonly words: number[] = [];
+  readonly bytes: number;
+
+  constructor(text: string) {
+    this.bytes = Buffer.byteLength(text);
+    const padded = Buffer.alloc(this.bytes + WORD_BYTES);
+    padded.write(text);
+    // The bits of a NaN may change, but no UTF-8 text reads as one in this byte order.
+    for (let at = 0; at < this.bytes; at += WORD_BYTES) this.words.push(padded.readDoubleLE(at));
+  }
+}
+
 export class PageBuffer {
   #buffer = Buffer.allocUnsafeSlow(INITIAL_BYTES);
+  #view = new DataView(this.#buffer.buffer);
+  #capacity = INITIAL_BYTES;
   length = 0;
 
-  addBytes(bytes: Uint8Array): void {
-    this.#reserve(bytes.length);
-    this.#buffer.set(bytes, this.length);
-    this.length += bytes.length;
+  addFixed({ words, bytes }: FixedText): void {
+    this.#reserve(bytes);
+    const view = this.#view;
+    for (let index = 0, at = this.length; index < words.length; index++, at += WORD_BYTES) {
+      view.setFloat64(at, words[index] as number, true);
+    }
+    this.length += bytes;
   }
 
   /** For short texts, where a loop is faster than a call of Node. */
@@ -32,16 +53,13 @@ export class PageBuffer {
     this.length += all < ASCII_END ? text.length : buffer.write(text, start);
   }
 
-  /** Adds `name="value"` after the separator. Names are ASCII. */
-  addLabel(separator: number, name: string, value: string): void {
-    this.#reserve(name.length + BYTES_PER_UNIT_MAX * value.length + 4);
+  /** Adds the start of a label, its value and the closing quote. */
+  addLabel(labelStart: FixedText, value: string): void {
+    this.addFixed(labelStart);
+    this.#reserve(BYTES_PER_UNIT_MAX * value.length + 1);
     const buffer = this.#buffer;
-    let end = this.length;
-    buffer[end++] = separator;
-    for (let at = 0; at < name.length; at++) buffer[end++] = name.charCodeAt(at);
-    buffer[end++] = EQUALS;
-    buffer[end++] = QUOTE;
-    const start = end;
+    const start = this.length;
+    let end = start;
     for (let at = 0; at < value.length; at++) {
       const code = value.charCodeAt(at);
       if (code <= QUOTE || code === BACKSLASH || code >= ASCII_END) {
@@ -86,11 +104,17 @@ export class PageBuffer {
     return bytes;
   }
 
+  /** Also keeps room for the rest of a last word. */
   #reserve(bytes: number): void {
-    if (this.length + bytes <= this.#buffer.length) return;
-    const larger = Buffer.allocUnsafeSlow(2 * (this.length + bytes));
+    if (this.length + bytes + WORD_BYTES > this.#capacity) this.#grow(bytes);
+  }
+
+  #grow(bytes: number): void {
+    this.#capacity = 2 * (this.length + bytes);
+    const larger = Buffer.allocUnsafeSlow(this.#capacity);
     this.#buffer.copy(larger, 0, 0, this.length);
     this.#buffer = larger;
+    this.#view = new DataView(larger.buffer);
   }
 }
 

@@ -1,24 +1,36 @@
 /** Our series in the text format of Prometheus. */
 
 import type { Reading } from './meter.ts';
-import { escaped, type PageBuffer } from './page-buffer.ts';
+import { escaped, FixedText, type PageBuffer } from './page-buffer.ts';
 import type { Family, MetricsRegistry } from './registry.ts';
 import type { HistogramSeries } from './series.ts';
 
-const [COMMA, BRACE] = [0x2c, 0x7b];
+/** A label of the first line of a metric. Most lines have the same name, and many the same value. */
+interface FirstLabel {
+  readonly name: string;
+  readonly value: string;
+  /** From the separator to the opening quote, and to the closing one. */
+  readonly start: FixedText;
+  readonly whole: FixedText;
+}
 
 /**
- * Yields after each series, because a broker with many topics has a hundred thousand. It also yields
- * after work that produced no line.
+ * Yields after each part, because a broker with many topics has a hundred thousand series. Work that
+ * produced no line counts like a series.
  */
-export function* writeMetrics(registry: MetricsRegistry, page: PageBuffer): Generator<void, void> {
+export function* writeMetrics(
+  registry: MetricsRegistry,
+  page: PageBuffer,
+  partSeries = 1,
+): Generator<void, void> {
+  let count = 0;
   for (const family of registry.families()) {
     const { name, kind, doc } = family;
     const lines = new FamilyLines(family, registry.labels, page);
     page.addText(`\n# HELP ${name} ${doc.replaceAll('\\', '\\\\')}\n# TYPE ${name} ${kind}\n`);
     for (const reading of family.steps()) {
       if (reading !== undefined) lines.write(reading);
-      yield;
+      if (++count % partSeries === 0) yield;
     }
   }
 }
@@ -26,32 +38,35 @@ export function* writeMetrics(registry: MetricsRegistry, page: PageBuffer): Gene
 /** Prepares the pieces that the lines of one metric have in common. */
 class FamilyLines {
   readonly #page: PageBuffer;
-  readonly #name: Buffer;
+  readonly #name: FixedText;
   /** All labels of a series that has none of its own. */
-  readonly #alone: Buffer;
+  readonly #alone: FixedText;
   /** The end of a line's labels, with the space before its value. */
-  readonly #end: Buffer;
+  readonly #endText: string;
+  readonly #end: FixedText;
   /** The same for each bucket of a histogram. */
-  #bucketEnds: readonly Buffer[] | undefined;
+  #bucketEnds: readonly FixedText[] | undefined;
+  readonly #firstLabels: FirstLabel[] = [];
 
   constructor({ name, labels }: Family, shared: Reading['labels'], page: PageBuffer) {
     // Prometheus drops the whole page if a line has a label twice.
     const others = Object.entries(shared).filter(([label]) => !labels.includes(label));
     const text = others.map(([label, value]) => `${label}="${escaped(value)}"`).join(',');
     this.#page = page;
-    this.#name = Buffer.from(name);
-    this.#alone = Buffer.from(text === '' ? ' ' : `{${text}} `);
-    this.#end = Buffer.from(text === '' ? '} ' : `,${text}} `);
+    this.#name = new FixedText(name);
+    this.#alone = new FixedText(text === '' ? ' ' : `{${text}} `);
+    this.#endText = text === '' ? '} ' : `,${text}} `;
+    this.#end = new FixedText(this.#endText);
   }
 
   write({ labels, value }: Reading): void {
     const page = this.#page;
-    page.addBytes(this.#name);
+    page.addFixed(this.#name);
     if (typeof value !== 'number') {
       this.#writeHistogram(labels, value);
       return;
     }
-    page.addBytes(this.#writeLabels(labels) ? this.#end : this.#alone);
+    page.addFixed(this.#writeLabels(labels) ? this.#end : this.#alone);
     page.addValue(value);
   }
 
@@ -59,22 +74,21 @@ class FamilyLines {
   #writeHistogram(labels: Reading['labels'], series: HistogramSeries): void {
     const page = this.#page;
     const { counts, sum } = series;
-    const start = page.length - this.#name.length;
+    const start = page.length - this.#name.bytes;
     page.addText('_bucket');
     const labelsStart = page.length;
     const hasLabels = this.#writeLabels(labels);
     const labelsEnd = page.length;
-    this.#bucketEnds ??= Array.from(counts, (_, at) =>
-      Buffer.concat([
-        Buffer.from(`${hasLabels ? ',' : '{'}le="${series.boundText(at)}"`),
-        this.#end,
-      ]),
+    this.#bucketEnds ??= Array.from(
+      counts,
+      (_, at) =>
+        new FixedText(`${hasLabels ? ',' : '{'}le="${series.boundText(at)}"${this.#endText}`),
     );
     let total = 0;
     for (let place = 0; place < counts.length; place++) {
       total += counts[place] ?? 0;
       if (place > 0) page.repeat(start, labelsEnd);
-      page.addBytes(this.#bucketEnds[place] as Buffer);
+      page.addFixed(this.#bucketEnds[place] as FixedText);
       page.addValue(total);
     }
     this.#writeTotal('_sum', sum, labelsStart, labelsEnd);
@@ -83,20 +97,30 @@ class FamilyLines {
 
   #writeTotal(suffix: string, value: number, labelsStart: number, labelsEnd: number): void {
     const page = this.#page;
-    page.addBytes(this.#name);
+    page.addFixed(this.#name);
     page.addText(suffix);
     page.repeat(labelsStart, labelsEnd);
-    page.addBytes(labelsEnd > labelsStart ? this.#end : this.#alone);
+    page.addFixed(labelsEnd > labelsStart ? this.#end : this.#alone);
     page.addValue(value);
   }
 
   /** Begins the labels of a line, if the series has any. */
   #writeLabels(labels: Reading['labels']): boolean {
-    let separator = BRACE;
-    for (const label in labels) {
-      this.#page.addLabel(separator, label, labels[label] ?? '');
-      separator = COMMA;
+    let place = 0;
+    for (const name in labels) {
+      const value = labels[name] ?? '';
+      let first = this.#firstLabels[place];
+      if (first?.name !== name) first = this.#firstLabels[place] = firstLabel(place, name, value);
+      if (first.value === value) this.#page.addFixed(first.whole);
+      else this.#page.addLabel(first.start, value);
+      place++;
     }
-    return separator === COMMA;
+    return place > 0;
   }
+}
+
+function firstLabel(place: number, name: string, value: string): FirstLabel {
+  const start = `${place === 0 ? '{' : ','}${name}="`;
+  const whole = new FixedText(`${start}${escaped(value)}"`);
+  return { name, value, start: new FixedText(start), whole };
 }

@@ -2,15 +2,15 @@
  * Cuts the DATA of streams into gRPC messages and gives them to their methods.
  *
  * A method that takes one message gets it when the request has ended, so a request with two
- * messages has no effect. A message is copied only if it spans frames, or if the end of its request
- * comes in a later read. All copies share one budget. When it is used up, the call with the
+ * messages has no effect. A message is copied only if it spans frames, if the end of its request
+ * comes in a later read, or if it waits for decompression. All copies share one budget. When it is used up, the call with the
  * largest unfinished message fails.
  */
-import { gunzipSync } from 'node:zlib';
-import type { Address } from '../runtime/mod.ts';
+import type { Address, Clock } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import { GRPC_STATUS } from './call.ts';
 import { MESSAGE_HEAD_BYTES } from './frames.ts';
+import { GzipTurns, gunzip, SMALL_BYTES_MAX, statedSizeOf } from './gzip.ts';
 import type { Stream } from './stream.ts';
 
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
@@ -18,16 +18,26 @@ const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 export class Receiver {
   readonly #messageBytesMax: number;
   readonly #budget: Budget;
+  readonly #gzipTurns: GzipTurns;
   readonly #onEvicted: (remote: Address) => void;
   /** Streams whose `request` may point into the current read. */
   readonly #borrowers: Stream[] = [];
   /** Streams with an `input`. */
   readonly #holders = new Set<Stream>();
 
-  constructor(messageBytesMax: number, budget: Budget, onEvicted: (remote: Address) => void) {
+  constructor(
+    clock: Clock,
+    messageBytesMax: number,
+    budget: Budget,
+    onEvicted: (remote: Address) => void,
+  ) {
     this.#onEvicted = onEvicted;
     this.#messageBytesMax = messageBytesMax;
     this.#budget = budget;
+    this.#gzipTurns = new GzipTurns(clock, (stream) => {
+      const { request, requestStart, isOpen } = stream;
+      return isOpen && request ? this.#decompress(stream, contentAt(request, requestStart)) : 0;
+    });
   }
 
   receive(stream: Stream, buffer: Buffer, start: number, end: number): void {
@@ -63,6 +73,7 @@ export class Receiver {
 
   release(stream: Stream): void {
     if (stream.input !== undefined) this.#holders.delete(stream);
+    if (stream.isGzip) this.#gzipTurns.remove(stream);
     stream.input?.release();
     stream.input = undefined;
     stream.request = undefined;
@@ -72,7 +83,7 @@ export class Receiver {
   copyBorrowed(): void {
     for (let stream = this.#borrowers.pop(); stream !== undefined; stream = this.#borrowers.pop()) {
       const { request, requestStart } = stream;
-      if (request === undefined) continue;
+      if (request === undefined || stream.input !== undefined) continue;
       const end = requestStart + framedBytesAt(request, requestStart);
       const input = new ByteQueue(this.#budget);
       stream.input = input;
@@ -145,30 +156,41 @@ export class Receiver {
   }
 
   #deliver(stream: Stream, buffer: Buffer, at: number): void {
-    this.release(stream);
-    const start = at + MESSAGE_HEAD_BYTES;
-    const end = at + framedBytesAt(buffer, at);
     if (buffer[at] === 0) {
-      stream.method.onMessage(stream, buffer, start, end);
+      this.release(stream);
+      const end = at + framedBytesAt(buffer, at);
+      stream.method.onMessage(stream, buffer, at + MESSAGE_HEAD_BYTES, end);
       return;
     }
-    const message = this.#decompress(stream, buffer.subarray(start, end));
-    if (message !== undefined) stream.method.onMessage(stream, message, 0, message.length);
+    const compressed = contentAt(buffer, at);
+    const statedBytes = statedSizeOf(compressed);
+    const isLarge = statedBytes > SMALL_BYTES_MAX && statedBytes <= this.#messageBytesMax;
+    // The messages of a client stream must keep their order.
+    if (!isLarge || stream.method.isClientStream) this.#decompress(stream, compressed);
+    else if (!this.#gzipTurns.add(stream, statedBytes)) this.#onEvicted(stream.remote);
+    else if (stream.input === undefined) this.#borrowers.push(stream);
   }
 
-  #decompress(stream: Stream, compressed: Buffer): Buffer | undefined {
-    try {
-      return gunzipSync(compressed, { maxOutputLength: this.#messageBytesMax });
-    } catch (error) {
-      if (error instanceof RangeError) {
-        stream.abort(
-          RESOURCE_EXHAUSTED,
-          `The message is too large: expected at most ${this.#messageBytesMax} bytes after decompression`,
-        );
-      } else stream.abort(INTERNAL, `Cannot decompress a gzip message: ${String(error)}`);
-      return undefined;
+  /** Returns the size of the message, or the limit if there is none. */
+  #decompress(stream: Stream, compressed: Buffer): number {
+    this.release(stream);
+    const bytesMax = this.#messageBytesMax;
+    const message = gunzip(compressed, bytesMax);
+    if (message === 'too large') {
+      const reason = `The message is too large: expected at most ${bytesMax} bytes after decompression`;
+      stream.abort(RESOURCE_EXHAUSTED, reason);
+    } else if (message instanceof Error) {
+      stream.abort(INTERNAL, `Cannot decompress a gzip message: ${String(message)}`);
+    } else {
+      stream.method.onMessage(stream, message, 0, message.length);
+      return message.length;
     }
+    return bytesMax;
   }
+}
+
+function contentAt(buffer: Buffer, at: number): Buffer {
+  return buffer.subarray(at + MESSAGE_HEAD_BYTES, at + framedBytesAt(buffer, at));
 }
 
 function framedBytesAt(buffer: Buffer, at: number): number {

@@ -1,3 +1,4 @@
+import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { type Clock, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
@@ -91,6 +92,26 @@ describe('calls', () => {
       expect([calls.length, large.isPaused, small.isPaused]).toEqual([1, true, false]);
       await large.exchange();
       expect([calls.length, large.isPaused]).toEqual([2, false]);
+    }));
+
+  test('that grow large by decompression take turns, the smallest first', () =>
+    serve({ messageBytesMax: 4e6 }, async (client, { calls }, clock) => {
+      const sizes = [3e6, 2e6, 4e6, 100];
+      client.send(
+        ...sizes.flatMap((size, at) => [
+          headers(2 * at + 1, '/t/Echo', { 'grpc-encoding': 'gzip', 'x-id': `${size}` }),
+          lastData(2 * at + 1, message(gzipSync(Buffer.alloc(size, 'abc')), 1)),
+        ]),
+        cancel(5),
+      );
+      const served = () => calls.map(({ metadata }) => Number(metadata[0]));
+      expect(served()).toEqual([100]);
+      await sleep(clock, 1.5);
+      expect(served()).toEqual([100, 2e6]);
+      await sleep(clock, 10);
+      expect(served()).toEqual([100, 2e6, 3e6]);
+      await client.exchange(initialWindow(1e9), grow(0, 1e9));
+      expect(client.dataOf(1).equals(message(Buffer.alloc(3e6, 'abc')))).toBe(true);
     }));
 
   test('end at their deadline, each at its own', () =>

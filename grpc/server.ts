@@ -68,7 +68,7 @@ export class GrpcServer {
       clock: runtime.clock,
       methods: options.methods,
       names: new HeaderNames(options.metadataNames),
-      receiver: new Receiver(messageBytesMax, { freeBytes }, (remote) =>
+      receiver: new Receiver(runtime.clock, messageBytesMax, { freeBytes }, (remote) =>
         options.onDropped?.('grpcRequests', remote),
       ),
       outputBudget: new OutputBudget(runtime.clock, freeBytes),

@@ -222,6 +222,12 @@ export abstract class Channel extends Outbox {
     this.connection.close();
   }
 
+  /** Serves no further frame until `readOn`, or until new output has been sent. */
+  pause(): void {
+    this.#paused = true;
+    this.connection.pause();
+  }
+
   override readOn(): void {
     if (this.#ending || !this.#paused) return;
     this.#paused = false;
@@ -295,8 +301,7 @@ export abstract class Channel extends Outbox {
   #takeNextShare(): boolean {
     this.#framesLeft = FRAMES_A_SHARE;
     if (!this.turn.isLong) return true;
-    this.#paused = true;
-    this.connection.pause();
+    this.pause();
     this.turn.yield(this);
     return false;
   }
@@ -304,8 +309,7 @@ export abstract class Channel extends Outbox {
   #mayReadOn(): boolean {
     if (this.#paused || this.#ending) return false;
     if (this.waitingBytes <= this.outputBytesMax) return true;
-    this.#paused = true;
-    this.connection.pause();
+    this.pause();
     return false;
   }
 }

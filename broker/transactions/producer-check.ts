@@ -73,7 +73,9 @@ export class ProducerChecks {
   ask(half: DecodedRecord): void {
     const { clock, producers, random } = this.#parts;
     const properties = parseProperties(half.properties);
-    const members = findBest(producers, half, properties).filter(canTakeCheck);
+    const best = findBest(producers, half, properties);
+    // The check is counted already, and others may have gone out while its copy was stored.
+    const members = best.filter(best.some(canTakeCheck) ? canTakeCheck : canTakeCountedCheck);
     const member = members.length > 0 ? members[random.below(members.length)] : undefined;
     if (member === undefined) return;
     sendCheck(this.#parts, member, half, properties);
@@ -85,6 +87,10 @@ export class ProducerChecks {
 
 function canTakeCheck({ connection }: Member): boolean {
   return connection.waitingBytes <= UNSENT_BYTES_MAX;
+}
+
+function canTakeCountedCheck({ connection }: Member): boolean {
+  return connection.waitingBytes <= 2 * UNSENT_BYTES_MAX;
 }
 
 function sendCheck(

@@ -32,8 +32,11 @@ interface Target {
 export type FindChecker = (topic: string) => Call | undefined;
 
 const REPLY_MS_MAX = 5000;
-/** A client that does not read gets no further commands. Brokers check a transaction again. */
-const UNSENT_BYTES_MAX = 16 * 1024 * 1024;
+/** While a client has more than this to read, its checks wait in their brokers. */
+const UNSENT_BYTES_MAX = 1024 * 1024;
+const LOOK_MS = 10;
+/** A client with more than this to read is asked no question that has a time limit. */
+const ASKED_BYTES_MAX = 16 * 1024 * 1024;
 
 const { CHECK_TRANSACTION_STATE, GET_CONSUMER_RUNNING_INFO, CONSUME_MESSAGE_DIRECTLY } =
   clientRequests;
@@ -52,7 +55,7 @@ export class BrokerRequests {
   }
 
   serve(command: Command, broker: ClientConnection): void {
-    void this.#bodyFor(command)
+    void this.#bodyFor(command, broker)
       .then((body) => ({ code: responseCodes.SUCCESS, body }), outcomeOf)
       .then((outcome) => answer(command, outcome, broker));
   }
@@ -62,7 +65,7 @@ export class BrokerRequests {
     this.#waiting.get((reply.threadStackTrace ?? reply.verifyMessageResult)?.nonce ?? '')?.(reply);
   }
 
-  async #bodyFor(command: Command): Promise<Buffer | undefined> {
+  async #bodyFor(command: Command, broker: ClientConnection): Promise<Buffer | undefined> {
     if (command.code === GET_CONSUMER_RUNNING_INFO.code) return this.#runningInfo(command);
     if (command.code === CONSUME_MESSAGE_DIRECTLY.code) return this.#consume(command);
     if (command.code !== CHECK_TRANSACTION_STATE.code) {
@@ -77,11 +80,24 @@ export class BrokerRequests {
     const message = messageIn(command);
     const topic = message.topic?.name ?? '';
     // In a MIXED topic the broker may have chosen a producer that ignores checks.
-    const checker = this.#client.transactionTopics.has(topic)
-      ? undefined
-      : this.#findChecker(topic);
-    this.#send({ recoverOrphanedTransactionCommand: { message, transactionId } }, checker);
+    const { transactionTopics, telemetry } = this.#client;
+    const checker =
+      (transactionTopics.has(topic) ? telemetry : this.#findChecker(topic)) ?? telemetry;
+    if (checker === undefined) return undefined;
+    send(checker, { recoverOrphanedTransactionCommand: { message, transactionId } });
+    if (isBehind(checker)) {
+      broker.pause();
+      this.#resumeLater(broker, checker);
+    }
     return undefined;
+  }
+
+  /** A broker gives a transaction up after some checks, so each one that it sends must arrive. */
+  #resumeLater(broker: ClientConnection, checker: Call): void {
+    this.#clock.after(LOOK_MS, () => {
+      if (isBehind(checker) && !broker.closed) this.#resumeLater(broker, checker);
+      else broker.readOn();
+    });
   }
 
   async #runningInfo({ fields }: Command): Promise<Buffer> {
@@ -124,17 +140,23 @@ export class BrokerRequests {
       reject(new Failure('ConsumerTimedOut', `The client did not reply within ${REPLY_MS_MAX} ms`));
     });
     this.#waiting.set(nonce, resolve);
-    this.#send(commandOf(nonce));
+    const { telemetry } = this.#client;
+    if (telemetry !== undefined && telemetry.unsentBytes <= ASKED_BYTES_MAX) {
+      send(telemetry, commandOf(nonce));
+    }
     return promise.finally(() => {
       timer.cancel();
       this.#waiting.delete(nonce);
     });
   }
+}
 
-  #send(command: Response<'Telemetry'>, telemetry = this.#client.telemetry): void {
-    if (telemetry === undefined || telemetry.unsentBytes > UNSENT_BYTES_MAX) return;
-    respond(telemetry, calls.Telemetry.response, { status: OK, ...command });
-  }
+function send(telemetry: Call, command: Response<'Telemetry'>): void {
+  respond(telemetry, calls.Telemetry.response, { status: OK, ...command });
+}
+
+function isBehind({ isOpen, unsentBytes }: Call): boolean {
+  return isOpen && unsentBytes > UNSENT_BYTES_MAX;
 }
 
 function messageIn({ body }: Command) {

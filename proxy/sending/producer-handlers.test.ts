@@ -239,3 +239,21 @@ test('large messages arrive whole, on their own connection unless they have a me
     });
     expect([grouped === small, first === small, first === second]).toEqual([true, false, true]);
   }));
+
+test('a producer that reads slowly is asked about each transaction before it is given up', () =>
+  ProxiedCluster.run(
+    { brokerSettings: [...LARGE_FILES, 'transactionCheckMax=1'] },
+    async (cluster, client) => {
+      const settings = { clientType: CLIENT_TYPE.PRODUCER, publishing: { topics: [TOPIC] } };
+      const { responses } = client.open('Telemetry', { settings });
+      const ids = Array.from({ length: 40 }, (_, at) => `m${at}`);
+      for (const id of ids) await send(client, { ...half(id), body: Buffer.alloc(1e6) });
+      client.setReading(false);
+      await cluster.sleep(45_000);
+      client.setReading(true);
+      await cluster.sleep(45_000);
+      const checks = responses.flatMap((one) => one.recoverOrphanedTransactionCommand ?? []);
+      const asked = checks.map(({ message: one }) => one.systemProperties.messageId);
+      expect(asked.toSorted()).toEqual(ids.toSorted());
+    },
+  ));

@@ -103,6 +103,12 @@ export class GrpcClient {
     return response ?? (calls[name].response.fallback as ResponseOf<N>);
   }
 
+  /** Plays a client whose link is slow. */
+  setReading(isReading: boolean): void {
+    if (isReading) this.#connection?.resume();
+    else this.#connection?.pause();
+  }
+
   close(): void {
     this.isGone = true;
     this.#connection?.destroy();

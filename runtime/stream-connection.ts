@@ -30,6 +30,7 @@ export class StreamConnection implements Connection {
   /** Closed locally: the owner gets only `onClose` from now on. */
   #closed = false;
   #isPaused = false;
+  #isHeld = false;
   #drainAwaited = false;
   #linger: Timer | undefined;
 
@@ -86,7 +87,15 @@ export class StreamConnection implements Connection {
 
   resume(): void {
     this.#isPaused = false;
-    if (!this.#closed) this.#stream.resume();
+    if (!this.#closed && !this.#isHeld) this.#stream.resume();
+  }
+
+  /** Like `pause` and `resume`, for the network itself. It reads while neither has stopped it. */
+  hold(isHeld: boolean): void {
+    this.#isHeld = isHeld;
+    if (this.#closed || this.#isPaused) return;
+    if (isHeld) this.#stream.pause();
+    else this.#stream.resume();
   }
 
   close(): void {

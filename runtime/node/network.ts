@@ -12,6 +12,7 @@ import {
   NetworkError,
 } from '../network.ts';
 import type { StreamConnection } from '../stream-connection.ts';
+import { AcceptTurns } from './accept-turns.ts';
 import { borrowedInput, readBorrowed } from './borrowed-input.ts';
 import { networkError } from './network-errors.ts';
 import { socketConnection } from './socket-connection.ts';
@@ -23,17 +24,23 @@ const BACKLOG = 1024;
 const WARNING_MS = 10_000;
 
 export function nodeNetwork(log: Log): Network {
-  return { listen: (address, accept) => listen(address, accept, log), dial };
+  const turns = new AcceptTurns({ now: () => performance.now(), endOfTurn: setImmediate });
+  return { listen: (address, accept) => listen(address, accept, log, turns), dial };
 }
 
 function listen(
   { host, isShared, port }: ListenAddress,
   accept: (connection: Connection) => ConnectionEvents,
   log: Log,
+  turns: AcceptTurns,
 ): Promise<Listener> {
   const server = createServer({ noDelay: true, pauseOnConnect: true }, (accepted) => {
-    const socket = readBorrowed(accepted, (bytes) => connection.input(bytes));
+    const socket = readBorrowed(accepted, (bytes) => {
+      connection.input(bytes);
+      turns.noteInput(connection);
+    });
     const connection = socketConnection(socket);
+    turns.noteAccepted();
     connection.start(accept(connection));
   });
   return new Promise((resolve, reject) => {

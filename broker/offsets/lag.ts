@@ -107,7 +107,11 @@ export class Lags {
 
   *#measure(leaveOut: () => void): Generator<Step, void> {
     const { consumers, offsets } = this.#parts;
+    // A group may leave and join again between two steps, and a page must have each series once.
+    const measured = new Set<string>();
     for (const { name, subscriptions } of consumers.all()) {
+      if (measured.has(name)) continue;
+      measured.add(name);
       const topics = offsets.topicsOf(name);
       const wanted =
         subscriptions.size === 0
@@ -116,16 +120,16 @@ export class Lags {
       yield undefined;
       yield* this.#lagsOf(name, wanted, true);
     }
-    yield* this.#withoutMembers(leaveOut);
+    yield* this.#withoutMembers(measured, leaveOut);
   }
 
-  *#withoutMembers(leaveOut: () => void): Generator<Step, void> {
+  *#withoutMembers(measured: ReadonlySet<string>, leaveOut: () => void): Generator<Step, void> {
     const { consumers, groups, offsets } = this.#parts;
     const left = consumers.left();
     let count = 0;
     for (const group of eachOnce([...left.keys()].toReversed(), [...offsets.groups()])) {
       yield undefined;
-      if (isSystemGroup(group) || consumers.find(group) !== undefined) continue;
+      if (isSystemGroup(group) || measured.has(group)) continue;
       if (groups.peek(group) === undefined) continue;
       const subscribed = left.get(group);
       const topics = offsets

@@ -19,6 +19,8 @@ export type AdminErrorCode =
   | 'TopicExists'
   /** `names` holds the group. */
   | 'GroupExists'
+  /** `names` holds the user. */
+  | 'UserExists'
   | 'OffsetOutOfRange'
   /** A broker has `useServerSideResetOffset=false`. */
   | 'ClientSideReset'

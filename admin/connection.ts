@@ -7,7 +7,7 @@
  * returns plain data, and `apply…` takes that data. A preview may hold addresses that `apply…`
  * connects to, so a server must keep its previews itself and never accept one from a user.
  */
-import { Admin, BrokerInspector, DirectAdmin, MessageSearch } from '../client/mod.ts';
+import { Admin, BrokerInspector, DirectAdmin, MessageSearch, UserAdmin } from '../client/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 64 };
@@ -28,6 +28,7 @@ export interface Connection {
   /** Reads the queues, members and statistics of one broker, given its address. */
   readonly inspector: BrokerInspector;
   readonly search: MessageSearch;
+  readonly users: UserAdmin;
   /**
    * Receives the current step of a long operation, such as `Reading orders`. To follow a single
    * operation, give it `{ ...connection, onProgress }`.
@@ -44,6 +45,7 @@ export function connect(
     admin: Admin.start(runtime, { nameServers }),
     direct: DirectAdmin.start(runtime, LIMITS),
     inspector: BrokerInspector.start(runtime, LIMITS),
+    users: UserAdmin.start(runtime, LIMITS),
     search: MessageSearch.start(runtime, { nameServers }),
   };
   return {

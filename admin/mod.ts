@@ -12,6 +12,7 @@ export {
   type NewMaster,
   previewHandOver,
 } from './brokers/hand-over.ts';
+export { lookUpMasters, type Masters } from './brokers/masters.ts';
 export {
   type BrokerProcess,
   type BrokerSelection,
@@ -138,3 +139,12 @@ export {
   type TransactionCount,
   type TransactionState,
 } from './transactions/open-transactions.ts';
+export {
+  type AccessVerdict,
+  checkAccess,
+  createUser,
+  listRules,
+  listUsers,
+  type RuleRow,
+  type UserRow,
+} from './users/users.ts';

@@ -17,30 +17,18 @@ import { DeliveryCounts } from './clients/delivery-counts.ts';
 import { HeldMemory } from './clients/held-memory.ts';
 import { MemberMemory } from './clients/member-memory.ts';
 import { Producers } from './clients/producers.ts';
-import { QueueLocks } from './clients/queue-locks.ts';
 import { RebalanceNotices } from './clients/rebalance-notices.ts';
-import { RequestModes } from './clients/request-modes.ts';
-import { SubscriptionGroups } from './clients/subscription-groups.ts';
 import { SubscriptionRefresh } from './clients/subscription-refresh.ts';
 import type { BrokerConfig } from './config.ts';
-import { delayLevelsOf } from './delays/delay-levels.ts';
-import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayService } from './delays/delay-service.ts';
-import { DelayTopic } from './delays/delay-topic.ts';
 import type { MembershipPorts } from './failover/membership.ts';
 import { Duplicates } from './idempotence/duplicates.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { TimerTable } from './journal/timer-table.ts';
 import { sizesOf } from './message-sizes.ts';
-import { HeapGuard } from './metadata/heap-guard.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
-import { Metadata } from './metadata/metadata.ts';
-import { queueLimit, tableLimit } from './metadata/table-limit.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
-import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
-import { OffsetLimit } from './offsets/offset-limit.ts';
 import { OtherBrokers } from './other-brokers.ts';
-import { OrderTable } from './pop/order-table.ts';
 import { PopService } from './pop/pop-service.ts';
 import { ColdReads } from './pulling/cold-reads.ts';
 import { KnownTerms } from './pulling/known-terms.ts';
@@ -55,18 +43,14 @@ import { BornHosts } from './sending/born-hosts.ts';
 import type { SendingParts } from './sending/parts.ts';
 import { UniqueKeys } from './sending/unique-keys.ts';
 import { LateMessages } from './static-topics/late-messages.ts';
-import { QueueMappings } from './static-topics/queue-mappings.ts';
 import { storeOptions } from './store-options.ts';
 import { Admission } from './storing/admission.ts';
 import { Intake } from './storing/intake.ts';
 import { SendAnswer } from './storing/send-answer.ts';
 import { SendCounts } from './storing/send-counts.ts';
-import { TimerCounts } from './timers/timer-counts.ts';
-import { TimerTopic } from './timers/timer-topic.ts';
+import { openTables } from './tables.ts';
 import { Timers } from './timers/timers.ts';
 import { predefinedTopics } from './topics/predefined.ts';
-import { restoreTopics } from './topics/restore-topics.ts';
-import { Topics } from './topics/topics.ts';
 import { Transactions } from './transactions/transactions.ts';
 
 export type BrokerParts = Awaited<ReturnType<typeof openParts>>;
@@ -154,7 +138,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       sending: createSending(base, core, delivery),
       pulling: createPulling(base, core),
       statistics: new Statistics(clock, (key) => totals(counted, key)),
-      largeBodies: new LargeBodies(clock),
+      largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {
     await store.decline();
@@ -200,6 +184,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
     schedule,
     tables: {
       ...copied,
+      users: tables.users,
       timers: new TimerTable(timers),
       locks: group.replication.hasElections ? clients.locks : undefined,
     },
@@ -213,48 +198,6 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
     clients,
     delivered: new DeliveryCounts(),
     otherBrokers: new OtherBrokers(runtime, config),
-  };
-}
-
-/** The tables that are stored in the metadata files, and the topics in which messages wait. */
-function openTables({ runtime, config, store, noteRefusal, schedule }: Base) {
-  const { clock, log } = runtime;
-  const wallMs = (): number => clock.wallMs();
-  const heap = new HeapGuard(clock, runtime.disk);
-  const limits = { clock, config, heap, memoryBytes: runtime.disk.memoryBytes, noteRefusal };
-  const topicLimits = { topics: tableLimit('topicsMax', limits), queues: queueLimit(limits) };
-  const topics = new Topics(wallMs, store, topicLimits);
-  const mappings = new QueueMappings(wallMs, topics);
-  const mayCreate = (): boolean => config.autoCreateSubscriptionGroup;
-  const offsets = new ConsumerOffsets(wallMs);
-  const offsetLimit = new OffsetLimit(limits, offsets);
-  const groupsMax = tableLimit('consumerGroupsMax', limits);
-  const groups = new SubscriptionGroups(wallMs, mayCreate, (size, name, creator) => {
-    groupsMax(size, name, creator);
-    if (creator === 'firstUse') offsetLimit.requireRoomForGroup(name);
-  });
-  const delays = new DelayProgress(wallMs);
-  const timerCounts = new TimerCounts(wallMs);
-  const modes = new RequestModes();
-  const orders = new OrderTable();
-  const locks = new QueueLocks(clock);
-  const saved = { topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
-  const metadata = new Metadata(
-    { runtime, folder: `${config.storePathRootDir}/config`, schedule },
-    { ...saved, locks: config.enableControllerMode ? locks : undefined },
-  );
-  metadata.load();
-  // Existing topics keep the settings of the operator.
-  const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
-  topics.putAll(missing);
-  if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
-  return {
-    ...saved,
-    locks,
-    metadata,
-    offsetLimit,
-    delayTopic: new DelayTopic(topics, delayLevelsOf(config)),
-    timerTopic: new TimerTopic({ clock, config, topics }),
   };
 }
 

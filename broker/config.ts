@@ -3,10 +3,12 @@
  * unchanged. Where a default differs, the option's row says why.
  */
 import {
+  accessOptions,
   addresses,
   brokerElsewhere,
   bytes,
   type ConfigOf,
+  checkAccess,
   checkTls,
   everyRole,
   flag,
@@ -372,6 +374,7 @@ const brokerOptions = {
   ...idempotence,
   ...electing,
   ...tlsOptions,
+  ...accessOptions,
   ...everyRole,
 } as const;
 
@@ -384,6 +387,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
   variables: { NAMESRV_ADDR: 'namesrvAddr' },
   check: (config) => [
     ...checkTls(config),
+    ...checkAccess(config),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),

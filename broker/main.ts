@@ -8,6 +8,7 @@
  * queues and index and wake consumers.
  */
 
+import { ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
 import { brokerRequests, loadNativeCrc32 } from '../protocol/mod.ts';
 import {
@@ -15,7 +16,9 @@ import {
   connectionsMaxOf,
   dispatcher,
   type FastHandler,
+  plainOf,
   RemotingServer,
+  secured,
   serverTlsOf,
   WaitingBodies,
 } from '../remoting/mod.ts';
@@ -38,6 +41,7 @@ import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
 import { withStoredNames } from './stored-names.ts';
 import { fastEnd } from './transactions/fast-end.ts';
+import { brokerAccess } from './users/broker-access.ts';
 
 export interface BrokerOptions {
   /**
@@ -77,11 +81,12 @@ const DEPOSED = 'service not available now: this broker is no longer the master'
  * The broker then registers with name servers; `ready` returns true when that is done.
  */
 export async function startBroker(
-  runtime: Runtime,
+  machine: Runtime,
   asked: BrokerConfig,
   { configFile, given }: BrokerOptions = {},
 ): Promise<Broker> {
-  const config = given === undefined ? asked : withStoredNames(runtime, asked, given);
+  const config = given === undefined ? asked : withStoredNames(machine, asked, given);
+  const runtime = secured(machine, config, ownCredentialsOf(config));
   const registry = new MetricsRegistry({
     cluster: config.brokerClusterName,
     node_type: 'broker',
@@ -187,8 +192,17 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
       // Senders that wait for the disk or for slaves need several turns, and would wait in each.
       gatheringMs: () => (intake.waiting > 0 ? 0 : config.requestGatheringMicros / 1000),
       tls: serverTlsOf(runtime, config),
+      isProxySender: proxySendersOf(config),
     },
     {
+      access: brokerAccess({
+        clock,
+        log: runtime.log,
+        config,
+        metrics,
+        store,
+        users: parts.tables.users,
+      }),
       dispatcher: dispatcher(runtime, brokerRequests, handlers, {
         onDone: timeOthers(metrics),
         waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), parts.noteRefusal),
@@ -219,7 +233,8 @@ async function serveGroup(
   { config, group: { membership, role }, noteRefusal, runtime }: BrokerParts,
   server: RemotingServer,
 ): Promise<GroupPort | undefined> {
-  const { clock, disk, log, network } = runtime;
+  // It passes on the bytes of clients, who do their own handshakes.
+  const { clock, disk, log, network } = plainOf(runtime);
   const { bindAddress: host, groupListenPort: port } = config;
   const groupAddress = parseAddress(config.groupAddress);
   if (membership === undefined) return undefined;

@@ -1,5 +1,6 @@
 /** The metrics of a broker, with RocketMQ's names and labels, so that its dashboards work. */
 
+import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, histogram, type Meter } from '../metrics/mod.ts';
 import { limitMetrics, refusalMetrics, requestMetrics } from '../remoting/mod.ts';
 
@@ -158,6 +159,7 @@ export const brokerMetrics = {
     'Bytes of the log whose messages cannot be found by key yet, because a lost index is being built.',
   ),
   ...limitMetrics,
+  ...accessMetrics,
   ...refusalMetrics,
   gantry_remoting_connections: gauge('Number of open connections.'),
   gantry_remoting_malformed_total: counter('Connections closed because of malformed input.'),

@@ -7,7 +7,6 @@
 import { type TopicRouteData, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests } from '../protocol/mod.ts';
 import {
-  clientTlsOf,
   RemoteRefusal,
   RemotingClient,
   type Reply,
@@ -72,9 +71,7 @@ export class OtherBrokers {
   }
 
   #open(): RemotingClient {
-    return (this.#client ??= new RemotingClient(this.#runtime, {
-      tls: clientTlsOf(this.#runtime, this.#config),
-    }));
+    return (this.#client ??= new RemotingClient(this.#runtime));
   }
 
   async #find(brokerName: string, topic: string): Promise<string> {

@@ -36,6 +36,7 @@ import { logicalOffsetHandlers } from './static-topics/offset-handlers.ts';
 import { timerHandlers } from './timers/timer-handlers.ts';
 import { endHandlers } from './transactions/end-handler.ts';
 import { resumeHandlers } from './transactions/resume-handler.ts';
+import { userHandlers } from './users/user-handlers.ts';
 
 export type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
 
@@ -154,6 +155,7 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
         if (store.topicNames.has(name) && !isSystemTopic(name)) parts.journal.removeQueues(name);
       },
     }),
+    ...userHandlers({ config, users: parts.tables.users, metadata }),
     ...staticTopicHandlers({ clock, config, topics, mappings, metadata, lateMessages, store }),
     ...groupHandlers({
       groups,

@@ -1,3 +1,4 @@
+export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
@@ -32,6 +33,7 @@ export type {
   TopicConsumeStats,
 } from './admin/inspector-answers.ts';
 export { type KeyQuery, MessageSearch } from './admin/message-search.ts';
+export { UserAdmin, type UserSettings } from './admin/user-admin.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export type { StartFrom } from './consumer/queue-consumer.ts';
 export { Reader, type ReaderOptions } from './consumer/reader.ts';
@@ -60,4 +62,4 @@ export {
 export { Producer, type ProducerOptions, type SendOptions } from './producer/producer.ts';
 export type { ClientOptions } from './session/options.ts';
 export type { BrokerRoute, QueueRoute, TopicRoute } from './session/route.ts';
-export { withTls } from './session/start-arguments.ts';
+export { withCredentials, withTls } from './session/start-arguments.ts';

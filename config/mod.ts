@@ -1,3 +1,4 @@
+export { accessOptions, checkAccess } from './access-options.ts';
 export { changeSettings } from './change-settings.ts';
 export { ConfigError, type Problem } from './config-error.ts';
 export { everyRole } from './every-role.ts';

@@ -13,7 +13,7 @@ export const tlsOptions = {
       says: '`permissive` with a certificate, else `disabled`',
       of: (known) => (isServing(known) ? 'permissive' : 'disabled'),
     },
-    doc: 'Whether clients cannot, may or must use TLS. TLS and plain connections share a port. The replication port of a broker never uses TLS.',
+    doc: 'Whether clients cannot, may or must use TLS. TLS and plain connections share a port. It also applies to the replication port of a broker.',
   }),
   'tls.server.certPath': text({
     ...pem,
@@ -35,7 +35,7 @@ export const tlsOptions = {
   }),
   useTLS: flag({
     fallback: false,
-    doc: 'Whether this server calls others, such as name servers, by TLS. A broker always calls controllers and its master without TLS.',
+    doc: 'Whether this server calls others, such as name servers, by TLS. A broker falls back to plain connections for controllers and its master, unless it also has `tls.server.mode=enforcing` and `tls.client.authServer=true`.',
   }),
   'tls.client.authServer': flag({
     fallback: false,

@@ -3,7 +3,9 @@
  * `controller.conf` works unchanged. Where a default differs, the option's row says why.
  */
 import {
+  accessOptions,
   type ConfigOf,
+  checkAccess,
   checkTls,
   controllerElsewhere,
   everyRole,
@@ -91,7 +93,13 @@ const electing = {
   }),
 };
 
-const controllerOptions = { ...group, ...electing, ...tlsOptions, ...everyRole } as const;
+const controllerOptions = {
+  ...group,
+  ...electing,
+  ...tlsOptions,
+  ...accessOptions,
+  ...everyRole,
+} as const;
 
 export type ControllerConfig = ConfigOf<typeof controllerOptions>;
 
@@ -99,7 +107,7 @@ export const controllerSchema: Schema<typeof controllerOptions> = {
   role: 'controller',
   options: controllerOptions,
   elsewhere: controllerElsewhere,
-  check: checkTls,
+  check: (config) => [...checkTls(config), ...checkAccess(config)],
   // Only checked at the start: a running controller may be removed from the peers.
   checkAtStart: ({ controllerDLegerPeers, controllerDLegerSelfId }) => {
     const isKnown = peersOf(controllerDLegerPeers).some(({ id }) => id === controllerDLegerSelfId);

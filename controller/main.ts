@@ -4,16 +4,17 @@
  * requests. No message passes through controllers: without them brokers keep serving, but cannot
  * change roles.
  */
+import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
 import { MetricsRegistry } from '../metrics/mod.ts';
 import { controllerRequests } from '../protocol/mod.ts';
 import { RaftNode } from '../raft/mod.ts';
 import {
   BUFFER_BYTES_MIN,
-  clientTlsOf,
   dispatcher,
   observeLimits,
   RemotingClient,
   RemotingServer,
+  secured,
   serverTlsOf,
   timeRequests,
 } from '../remoting/mod.ts';
@@ -57,15 +58,15 @@ export interface Controller extends AsyncDisposable {
 
 /** Resolves once it listens. Rejects with a `NetworkError`, or a `DiskError` for its state. */
 export async function startController(
-  runtime: Runtime,
+  machine: Runtime,
   config: ControllerConfig,
   { configFile, registry = new MetricsRegistry() }: ControllerOptions = {},
 ): Promise<Controller> {
+  const runtime = secured(machine, config, ownCredentialsOf(config));
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
   const client = new RemotingClient(runtime, {
     connectTimeoutMs: CONNECT_TIMEOUT_MS,
-    tls: clientTlsOf(runtime, config),
   });
   const parts = assemble(runtime, config, client, configFile);
   const { elections, groups, node, membership } = parts;
@@ -189,8 +190,11 @@ async function listen(
     bufferBytesMax: BUFFER_BYTES_MIN,
     idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
     tls: serverTlsOf(runtime, config),
+    isProxySender: proxySendersOf(config),
   };
+  const { clock, log } = runtime;
   return RemotingServer.listen(runtime, options, {
+    access: configuredAccess({ clock, log, metrics: meter, settings: config }, controllerRequests),
     dispatcher: dispatcher(runtime, controllerRequests, handlers, { onDone: timeRequests(meter) }),
     onClosed: (connection) => {
       // Connections that this controller closes say nothing about the brokers.

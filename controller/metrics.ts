@@ -1,4 +1,5 @@
 /** The metrics of a controller. */
+import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, type MetricsRegistry, meter } from '../metrics/mod.ts';
 import { limitMetrics, requestMetrics } from '../remoting/mod.ts';
 import type { ControllerParts } from './parts.ts';
@@ -6,6 +7,7 @@ import type { ControllerParts } from './parts.ts';
 export const controllerMetrics = {
   ...requestMetrics,
   ...limitMetrics,
+  ...accessMetrics,
   gantry_controller_leader: gauge('Whether this controller leads: 1 or 0.'),
   gantry_controller_term: gauge('The term of the leading controller. It grows with each election.'),
   gantry_controller_log_bytes: gauge('Size of the file with the state and its latest changes.'),

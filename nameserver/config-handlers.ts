@@ -2,7 +2,7 @@
 import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
 import { kvTable } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
-import type { Handlers } from '../remoting/mod.ts';
+import { type Handlers, TurnQueue } from '../remoting/mod.ts';
 import { nameServerSchema } from './config.ts';
 import type { NameServerParts } from './parts.ts';
 
@@ -23,11 +23,17 @@ export function configHandlers(
   | 'GET_NAMESRV_CONFIG'
 > {
   const { kv, config } = parts;
+  // Each change writes and syncs the whole file.
+  const changes = new TurnQueue<Record<string, never>>(parts.clock, () => 1);
+  const save = (change: () => void) =>
+    changes.run(() => {
+      change();
+      return {};
+    });
   return {
     PUT_KV_CONFIG: ({ header: { namespace, key, value } }) => {
       requireKey(namespace, key);
-      kv.put(namespace, key, value);
-      return {};
+      return save(() => kv.put(namespace, key, value));
     },
 
     GET_KV_CONFIG: ({ header: { namespace, key } }) => {
@@ -39,8 +45,7 @@ export function configHandlers(
 
     DELETE_KV_CONFIG: ({ header: { namespace, key } }) => {
       requireKey(namespace, key);
-      kv.delete(namespace, key);
-      return {};
+      return save(() => kv.delete(namespace, key));
     },
 
     GET_KVLIST_BY_NAMESPACE: ({ header: { namespace } }) => {

@@ -3,7 +3,9 @@
  * `namesrv.conf` works unchanged.
  */
 import {
+  accessOptions,
   type ConfigOf,
+  checkAccess,
   checkTls,
   everyRole,
   flag,
@@ -118,6 +120,7 @@ const nameServerOptions = {
   ...liveness,
   ...answers,
   ...tlsOptions,
+  ...accessOptions,
   ...everyRole,
 } as const;
 
@@ -127,5 +130,5 @@ export const nameServerSchema: Schema<typeof nameServerOptions> = {
   role: 'nameserver',
   options: nameServerOptions,
   elsewhere: nameServerElsewhere,
-  check: checkTls,
+  check: (config) => [...checkTls(config), ...checkAccess(config)],
 };

@@ -2,15 +2,16 @@
  * A name server: brokers register with it, and clients ask it for routes. Several name servers run
  * side by side without knowing each other; each gets all its data from the brokers.
  */
+import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
 import { MetricsRegistry } from '../metrics/mod.ts';
 import { nameServerRequests } from '../protocol/mod.ts';
 import {
   BUFFER_BYTES_MIN,
-  clientTlsOf,
   dispatcher,
   observeLimits,
   RemotingClient,
   RemotingServer,
+  secured,
   serverTlsOf,
   timeRequests,
 } from '../remoting/mod.ts';
@@ -48,13 +49,13 @@ export interface NameServer extends AsyncDisposable {
 
 /** Resolves once it listens. Rejects with a `NetworkError`, or if its files cannot be read. */
 export async function startNameServer(
-  runtime: Runtime,
+  machine: Runtime,
   config: NameServerConfig,
   { configFile, registry = new MetricsRegistry() }: NameServerOptions = {},
 ): Promise<NameServer> {
+  const runtime = secured(machine, config, ownCredentialsOf(config));
   const client = new RemotingClient(runtime, {
     connectTimeoutMs: NOTICE_TIMEOUT_MS,
-    tls: clientTlsOf(runtime, config),
   });
   const parts = assemble(runtime, config, client, configFile);
   const meter = nameServerMeter(registry);
@@ -126,8 +127,14 @@ async function listen(
     bufferBytesMax: BUFFER_BYTES_MIN,
     idleMs: serverChannelMaxIdleTimeSeconds * 1000,
     tls: serverTlsOf(runtime, parts.config),
+    isProxySender: proxySendersOf(parts.config),
   };
+  const { clock, log } = runtime;
   return RemotingServer.listen(runtime, options, {
+    access: configuredAccess(
+      { clock, log, metrics: meter, settings: parts.config },
+      nameServerRequests,
+    ),
     dispatcher: dispatcher(runtime, nameServerRequests, handlers, { onDone: timeRequests(meter) }),
     onClosed: (connection) => liveness.onClosed(connection),
   });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { showAccessMetrics } from '../access/mod.ts';
 import { MetricsRegistry } from '../metrics/mod.ts';
 import { ONEWAY_FLAG } from '../protocol/mod.ts';
 import { observeLimits, timeRequests } from '../remoting/mod.ts';
@@ -15,6 +16,7 @@ test('every metric of the table is shown, with what it counted', () => {
     malformedFrames: 2,
     bytesIn: 0,
   };
+  showAccessMetrics(shown);
   observeLimits(shown, { bufferBytes: 0, dropped: { connections: 0, memory: 0 } });
   observe(shown, new Routes({ deleteTopicWithBrokerRegistration: false }), { counts });
   const onDone = timeRequests(shown);

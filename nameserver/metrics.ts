@@ -1,4 +1,5 @@
 /** The metrics of a name server. */
+import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, type MetricsRegistry, meter } from '../metrics/mod.ts';
 import { limitMetrics, type RemotingServer, requestMetrics } from '../remoting/mod.ts';
 import type { Routes } from './routes.ts';
@@ -6,6 +7,7 @@ import type { Routes } from './routes.ts';
 export const nameServerMetrics = {
   ...requestMetrics,
   ...limitMetrics,
+  ...accessMetrics,
   gantry_nameserver_brokers: gauge('Brokers that are registered.'),
   gantry_nameserver_topics: gauge('Topics that have a route.'),
   gantry_nameserver_brokers_expired_total: counter('Brokers taken out because they went silent.'),

@@ -1,7 +1,7 @@
 /** Handles requests for routes, and requests of tools that change routes. */
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
-import { type Handlers, type Request, TurnCache } from '../remoting/mod.ts';
+import { type Handlers, type Request, TurnCache, TurnQueue } from '../remoting/mod.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
 import type { NameServerParts } from './parts.ts';
 import { findRoute, routeData, withActingMasters, withinZone } from './route-answer.ts';
@@ -15,6 +15,7 @@ import {
 
 type Table = typeof nameServerRequests;
 
+const LIST_BYTES_A_TURN = 4 * 1024 * 1024;
 const FAQ = '\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.';
 
 export function routeHandlers(
@@ -35,9 +36,12 @@ export function routeHandlers(
 > {
   const { routes, config } = parts;
   const lists = new TurnCache(parts.clock);
-  const shared = (key: string, names: () => readonly string[]) => ({
-    body: lists.of(key, () => topicListAnswer(names()).body),
-  });
+  const queue = new TurnQueue<{ body: Buffer }>(
+    parts.clock,
+    ({ body }) => body.length / LIST_BYTES_A_TURN,
+  );
+  const shared = (key: string, names: () => readonly string[]) =>
+    queue.run(() => ({ body: lists.of(key, () => topicListAnswer(names()).body) }));
   const units = (kind: UnitKind) => () => {
     requireEnabled(config.enableTopicList);
     return shared(kind, () => unitTopics(routes, kind));
@@ -62,9 +66,8 @@ export function routeHandlers(
 
     GET_ALL_TOPIC_LIST_FROM_NAMESERVER: ({ header: { topicSeq = 0, maxTopicNum = 0 } }) => {
       requireEnabled(config.enableAllTopicList);
-      const names = routes.topics.keys();
-      if (maxTopicNum <= 0) return shared('all', () => [...names]);
-      const page = [...names.drop(Math.max(0, topicSeq)).take(maxTopicNum)];
+      if (maxTopicNum <= 0) return shared('all', () => [...routes.topics.keys()]);
+      const page = [...routes.topics.keys().drop(Math.max(0, topicSeq)).take(maxTopicNum)];
       return { ...topicListAnswer(page), header: { totalTopicNum: routes.topics.size } };
     },
 

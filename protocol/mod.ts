@@ -50,6 +50,15 @@ export {
   type WireFields,
 } from './frames/command-header.ts';
 export { JAVA, type LanguageName, languageCode, languageName } from './frames/language.ts';
+export {
+  ACCESS_KEY,
+  type Credentials,
+  isSignedWith,
+  isTextSignedWith,
+  SIGNATURE,
+  signatureOf,
+  signed,
+} from './frames/signature.ts';
 export { versionName, versionNumber } from './frames/versions.ts';
 export {
   type Json,
@@ -67,7 +76,7 @@ export {
   WHOLE_BATCH,
 } from './messages/batch.ts';
 export { compress, decompress } from './messages/compression.ts';
-export { formatIp, type Host, hostBytes, parseIp } from './messages/host.ts';
+export { findIp, formatIp, type Host, hostBytes, parseIp } from './messages/host.ts';
 export {
   offsetMessageId,
   parseOffsetMessageId,

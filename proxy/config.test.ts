@@ -28,7 +28,7 @@ test.each([
   ['[]', 'expected a JSON object'],
   ['{\n"grpcServerPorts": 1}', /rmq-proxy.json:2.*did you mean "grpcServerPort"/],
   ['{"grpcServerPort": {}}', 'grpcServerPort is "{}"'],
-  ['{"authenticationEnabled": true}', 'not here yet'],
+  ['{"authenticationEnabled": true}', 'innerClientAuthenticationCredentials'],
   ['{"tlsTestModeEnable": false}', 'expected a certificate'],
   ['{"metricCollectorMode": "on"}', 'metricCollectorAddress'],
 ])('%j is refused', (text, message) => {

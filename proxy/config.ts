@@ -1,8 +1,10 @@
 /** Every option of a proxy, with RocketMQ's names and units, so that an `rmq-proxy.json` works. */
 import {
+  accessOptions,
   addresses,
   bytes,
   type ConfigOf,
+  checkAccess,
   checkTls,
   type DefaultInputs,
   everyRole,
@@ -218,7 +220,23 @@ const tls = {
   },
 };
 
-const proxyOptions = { ...identity, ...network, ...sending, ...receiving, ...tls, ...everyRole };
+const access = {
+  ...accessOptions,
+  enableAclRpcHookForClusterMode: flag({
+    fallback: false,
+    doc: 'Signs calls of brokers with `innerClientAuthenticationCredentials` even without `authenticationEnabled`. Every client of the proxy then has the rights of that user.',
+  }),
+};
+
+const proxyOptions = {
+  ...identity,
+  ...network,
+  ...sending,
+  ...receiving,
+  ...tls,
+  ...access,
+  ...everyRole,
+};
 
 export type ProxyConfig = ConfigOf<typeof proxyOptions>;
 
@@ -229,6 +247,7 @@ export const proxySchema: Schema<typeof proxyOptions> = {
   elsewhere: proxyElsewhere,
   variables: { NAMESRV_ADDR: 'namesrvAddr' },
   check: (config) => [
+    ...checkAccess(config),
     // In test mode no certificate file is needed.
     ...checkTls(config.tlsTestModeEnable ? { ...config, 'tls.server.mode': 'disabled' } : config),
     ...(config.metricCollectorMode === 'on' && config.metricCollectorAddress.length === 0

@@ -2,6 +2,7 @@
  * A proxy: serves gRPC and remoting clients and talks remoting to name servers and brokers. It stores
  * nothing. This is the composition root.
  */
+import { ownCredentialsOf, proxySendersOf, showAccessMetrics } from '../access/mod.ts';
 import { GrpcServer } from '../grpc/mod.ts';
 import { MetricsRegistry, meter, parseLabels } from '../metrics/mod.ts';
 import {
@@ -11,9 +12,11 @@ import {
   RemotingServer,
   refusalsOf,
   SharedLimits,
+  secured,
   serverTlsOf,
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
+import { ACCESS_METADATA_NAMES, ProxyAccess } from './access.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { ignoreFailure } from './api/status.ts';
 import { CallLog } from './call-log.ts';
@@ -54,7 +57,9 @@ const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 10;
 
 /** Resolves when the proxy listens; rejects with a `NetworkError` or a `TlsError`. */
-export async function startProxy(runtime: Runtime, config: ProxyConfig): Promise<RunningProxy> {
+export async function startProxy(machine: Runtime, config: ProxyConfig): Promise<RunningProxy> {
+  const signs = config.enableAclRpcHookForClusterMode || config.authenticationEnabled;
+  const runtime = secured(machine, config, signs ? ownCredentialsOf(config) : undefined);
   const registry = new MetricsRegistry({
     cluster: config.proxyClusterName,
     node_type: 'proxy',
@@ -125,17 +130,14 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     leases: new ReceiptHandleRenewal(clock, config, settlement, noteRefusal),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
-  const handlers = {
-    ...routeHandlers(parts),
-    ...clientHandlers(parts),
-    ...producerHandlers(parts),
-    ...consumerHandlers(parts),
-  };
-  const service = new Service(clock, handlers, parts.callLog);
+  const access = config.authenticationEnabled
+    ? new ProxyAccess(runtime, config, cluster, metrics)
+    : undefined;
+  const service = new Service(clock, handlersOf(parts), parts.callLog, access);
   const health = new Health();
   const grpc = new GrpcServer(runtime, {
     methods: new Map([...service.methods, ...health.methods, ...reflectionMethods()]),
-    metadataNames: METADATA_NAMES,
+    metadataNames: [...METADATA_NAMES, ...(access ? ACCESS_METADATA_NAMES : [])],
     // A message is copied once, when it is decoded.
     messageBytesMax: Math.min(config.grpcMaxInboundMessageSize, Math.floor(bufferBytes / 2)),
     budgetBytes: bufferBytes,
@@ -143,8 +145,24 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     onDropped: (limit, remote) => noteRefusal(limit, { remote: formatAddress(remote) }),
     idleMs: config.grpcClientIdleTimeMills,
   });
-  const relay = new Relay(parts, bufferBytes);
+  const relay = new Relay(parts, bufferBytes, access);
   return { ...parts, runtime, metrics, service, health, grpc, relay, connectionsMax };
+}
+
+type PartsOf<F extends (parts: never) => unknown> = Parameters<F>[0];
+
+function handlersOf(
+  parts: PartsOf<typeof routeHandlers> &
+    PartsOf<typeof clientHandlers> &
+    PartsOf<typeof producerHandlers> &
+    PartsOf<typeof consumerHandlers>,
+) {
+  return {
+    ...routeHandlers(parts),
+    ...clientHandlers(parts),
+    ...producerHandlers(parts),
+    ...consumerHandlers(parts),
+  };
 }
 
 /** One server accepts on both ports, and hands connections that speak HTTP/2 to gRPC. */
@@ -153,7 +171,13 @@ async function listen({ runtime, config, relay, grpc, connectionsMax }: Parts) {
   const address = { host, port: config.remotingListenPort };
   const server = await RemotingServer.listen(
     runtime,
-    { address, connectionsMax, acceptsFirst: true, tls: serverTlsOf(runtime, config) },
+    {
+      address,
+      connectionsMax,
+      acceptsFirst: true,
+      tls: serverTlsOf(runtime, config),
+      isProxySender: proxySendersOf(config),
+    },
     { dispatcher: relay, http2: (connection, remote) => grpc.accept(connection, remote) },
   );
   try {
@@ -217,6 +241,7 @@ function observe(parts: Parts, server: RemotingServer): void {
     { labels: { protocol: 'remoting' }, value: ofRemoting },
   ];
   observeLimits(metrics, server);
+  showAccessMetrics(metrics);
   metrics.rocketmq_proxy_up.labelled({ proxy_mode: config.proxyMode.toLowerCase() }).set(1);
   metrics.gantry_proxy_connections.observe(() =>
     byProtocol(grpc.counts.connections, server.counts.connections),

@@ -1,4 +1,5 @@
 /** The metrics of a proxy. RocketMQ's proxy has only the first one. */
+import { accessMetrics } from '../access/mod.ts';
 import { counter, gauge, histogram, type Meter } from '../metrics/mod.ts';
 import { limitMetrics, refusalMetrics } from '../remoting/mod.ts';
 
@@ -7,6 +8,7 @@ const clientLabels = ['protocol', 'type', 'language', 'version'] as const;
 export const proxyMetrics = {
   rocketmq_proxy_up: gauge('1 while the proxy runs.', ['proxy_mode']),
   ...limitMetrics,
+  ...accessMetrics,
   ...refusalMetrics,
   gantry_proxy_clients: gauge('Connected clients.', clientLabels),
   gantry_proxy_connections: gauge('Open connections of clients.', ['protocol']),

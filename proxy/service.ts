@@ -5,6 +5,7 @@
 import { type Call, GRPC_STATUS, type Method } from '../grpc/mod.ts';
 import { MalformedFrame } from '../protocol/mod.ts';
 import type { Clock } from '../runtime/mod.ts';
+import type { ProxyAccess } from './access.ts';
 import {
   type CallContext,
   type CallName,
@@ -43,8 +44,10 @@ export class Service {
   openCalls = 0;
   readonly #clock: Clock;
   readonly #callLog: CallLog;
+  readonly #access: ProxyAccess | undefined;
 
-  constructor(clock: Clock, handlers: Handlers, callLog: CallLog) {
+  constructor(clock: Clock, handlers: Handlers, callLog: CallLog, access: ProxyAccess | undefined) {
+    this.#access = access;
     this.#clock = clock;
     this.#callLog = callLog;
     for (const name of Object.keys(calls) as CallName[]) {
@@ -85,7 +88,10 @@ export class Service {
     this.openCalls++;
     try {
       this.#admit(clientId);
-      reply = await row.handler(readRequest(), {
+      const request = readRequest();
+      const checked = this.#access?.checkCall(row.name, request as never, call);
+      reply = await row.handler(request, {
+        clientFields: checked instanceof Promise ? await checked : checked,
         call,
         clientId,
         deadlineMs: startMs + call.timeoutMs,

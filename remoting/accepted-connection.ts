@@ -28,6 +28,7 @@ export interface AcceptedParts {
   readonly clock: Clock;
   /** Without it, TLS is refused. */
   readonly tls: ServerTls | undefined;
+  readonly isProxySender: (peer: Address) => boolean;
   /** Without it, HTTP/2 is refused. */
   readonly http2: Http2Acceptor | undefined;
   /** The connection of this channel now belongs to the HTTP/2 server. */
@@ -103,7 +104,8 @@ export class AcceptedConnection implements ConnectionEvents {
       return;
     }
     this.#isProxied = true;
-    if (header.source !== undefined) this.#channel.remote = header.source;
+    const isTrusted = this.#parts.isProxySender(this.#connection.remote);
+    if (isTrusted && header.source !== undefined) this.#channel.remote = header.source;
     this.#detectProtocol(bytes.subarray(header.bytes));
   }
 

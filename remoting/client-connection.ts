@@ -2,7 +2,14 @@
  * A client's connection to one server. While much output waits, further commands wait in a queue,
  * in their order and without a copy.
  */
-import { type Command, decodeCommand, isOneway, isResponse } from '../protocol/mod.ts';
+import {
+  type Command,
+  type Credentials,
+  decodeCommand,
+  isOneway,
+  isResponse,
+  signed,
+} from '../protocol/mod.ts';
 import type { Connection } from '../runtime/mod.ts';
 import { BudgetedChannel, type BudgetedParts } from './limits/budgeted-channel.ts';
 import type { Turn } from './turn.ts';
@@ -26,6 +33,8 @@ interface Queued {
 }
 
 export class ClientConnection extends BudgetedChannel {
+  /** With these it signs its requests. */
+  readonly credentials: Credentials | undefined;
   readonly #owner: ClientConnectionOwner;
   readonly #queue: Queued[] = [];
 
@@ -33,9 +42,10 @@ export class ClientConnection extends BudgetedChannel {
     connection: Connection,
     turn: Turn,
     owner: ClientConnectionOwner,
-    parts: BudgetedParts,
+    parts: BudgetedParts & { readonly credentials?: Credentials | undefined },
   ) {
     super(connection, turn, parts);
+    this.credentials = parts.credentials;
     this.#owner = owner;
   }
 
@@ -58,6 +68,13 @@ export class ClientConnection extends BudgetedChannel {
 
   override evict(): void {
     this.destroy();
+  }
+
+  protected override put(command: Command): void {
+    const { credentials } = this;
+    super.put(
+      credentials === undefined || isResponse(command) ? command : signed(command, credentials),
+    );
   }
 
   protected override emptied(): void {

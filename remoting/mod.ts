@@ -20,6 +20,8 @@ export {
 } from './limits/limits.ts';
 export { type NoteRefusal, refusalMetrics, refusalsOf } from './limits/refusals.ts';
 export { SharedLimits } from './limits/shared-limits.ts';
+export { TurnCache } from './limits/turn-cache.ts';
+export { TurnQueue } from './limits/turn-queue.ts';
 export { WaitingBodies } from './limits/waiting-bodies.ts';
 export { NameServerClient } from './name-server-client.ts';
 export { RemoteRefusal } from './remote-refusal.ts';
@@ -33,6 +35,14 @@ export {
 } from './remoting-client.ts';
 export { requestMetrics, requestSeries, timeRequests } from './request-times.ts';
 export {
+  overTls,
+  plainOf,
+  secured,
+  signing,
+  withinGroup,
+} from './secured-runtime.ts';
+export {
+  type AccessCheck,
   type FastHandler,
   RemotingServer,
   type ServerCounts,
@@ -40,6 +50,6 @@ export {
   type ServerParts,
 } from './server.ts';
 export type { ListenerOptions, ServerConnection } from './server-connection.ts';
-export { clientTls, overTls, type TlsOptions } from './tls-client.ts';
+export { clientTls, type TlsOptions } from './tls-client.ts';
+export { type ServerTls, serveTls } from './tls-server.ts';
 export { clientTlsOf, serverTlsOf } from './tls-settings.ts';
-export { TurnCache } from './turn-cache.ts';

@@ -19,7 +19,8 @@ import { ClientConnection, type ClientConnectionOwner } from './client-connectio
 import type { Outgoing } from './command-to-send.ts';
 import type { SharedLimits } from './limits/shared-limits.ts';
 import { RemoteRefusal } from './remote-refusal.ts';
-import { type ClientTls, overTls } from './tls-client.ts';
+import { credentialsOf, overTls } from './secured-runtime.ts';
+import type { ClientTls } from './tls-client.ts';
 import { Turn } from './turn.ts';
 
 const SWEEPS = 8;
@@ -59,8 +60,8 @@ export interface CallOptions {
 export interface TypedRequest<Q> extends CallOptions {
   readonly header: Q;
   readonly body?: Buffer;
-  /** Fields beside the header, such as signatures. */
-  readonly fields?: Readonly<Record<string, string>>;
+  /** Fields beside the header. */
+  readonly fields?: Readonly<Record<string, string>> | undefined;
   /** Codes that are outcomes besides success; any other rejects with a `RemoteRefusal`. */
   readonly outcomes?: readonly number[];
   /** Completes "Cannot …" when it is refused. */
@@ -236,7 +237,14 @@ export class RemotingClient implements AsyncDisposable {
     }
     const { mayRead, sharedLimits } = this.#options;
     const budget = sharedLimits?.budget;
-    const parts = { clock: this.#runtime.clock, limits: this.#limits, budget, mayRead };
+    const credentials = credentialsOf(this.#runtime);
+    const parts = {
+      clock: this.#runtime.clock,
+      limits: this.#limits,
+      budget,
+      mayRead,
+      credentials,
+    };
     const client = new ClientConnection(connection, this.#turn, this.#ownerOf(key), parts);
     life.client = client;
     connection.handTo(client.events);

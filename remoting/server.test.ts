@@ -1,11 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import {
-  decodeCommand,
-  encodeCommand,
-  Failure,
-  isOneway,
-  nameServerRequests,
-} from '../protocol/mod.ts';
+import { encodeCommand, Failure, isOneway, nameServerRequests } from '../protocol/mod.ts';
 import { AssertionError, DiskError, sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { toCommand } from './command-to-send.ts';
@@ -137,8 +131,7 @@ describe('RemotingServer', () => {
       const asked: number[] = [];
       const served: string[] = [];
       await listen(runtime, {
-        access: (buffer, start, end) => {
-          const { code, fields } = decodeCommand(Buffer.from(buffer.subarray(start, end)));
+        access: ({ code, fields }) => {
           asked.push(code);
           return fields['key'] === 'mine' ? undefined : new Failure('NoPermission', 'not yours');
         },

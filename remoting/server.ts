@@ -12,6 +12,7 @@
 
 import {
   ANSWER_FLAG,
+  type Command,
   decodeCommand,
   type Failure,
   type HeaderScan,
@@ -78,6 +79,8 @@ export interface ServerOptions {
   readonly acceptsFirst?: boolean;
   /** Accepts TLS connections. If it is absent, they are refused. */
   readonly tls?: ServerTls | undefined;
+  /** Whether the PROXY header of a peer counts. If it is absent, all do. */
+  readonly isProxySender?: (peer: Address) => boolean;
 }
 
 /** Serves a request from its bytes. False: it has done nothing, and the dispatcher serves it. */
@@ -87,21 +90,13 @@ export type FastHandler = (
   connection: ServerConnection,
 ) => boolean;
 
-/**
- * Why a client may not make a request; undefined: it may. The request is the frame
- * `buffer[start, end)`, valid during the call.
- */
-export type AccessCheck = (
-  buffer: Buffer,
-  start: number,
-  end: number,
-  connection: ServerConnection,
-) => Failure | undefined;
+/** Why a client may not make a request; undefined: it may. The body is valid during the call. */
+export type AccessCheck = (command: Command, remote: Address) => Failure | undefined;
 
 export interface ServerParts {
   readonly dispatcher: Dispatcher;
   /** Asked once for each request, before any handler. Absent: everything is allowed. */
-  readonly access?: AccessCheck;
+  readonly access?: AccessCheck | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
@@ -165,6 +160,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     this.#accepted = {
       clock: runtime.clock,
       tls: options.tls,
+      isProxySender: options.isProxySender ?? (() => true),
       http2: parts.http2,
       release: (connection) => this.#forget(connection),
       refuse: (connection, reason) => this.#refuse(connection, reason),
@@ -330,7 +326,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     let refusal: Failure | undefined;
     let isAsked = false;
     if (scan.scan(buffer, start, end) && (scan.flag & ANSWER_FLAG) === 0) {
-      refusal = access?.(buffer, start, end, connection);
+      refusal = access?.(decodeCommand(buffer.subarray(start, end)), connection.remote);
       isAsked = true;
       if (refusal === undefined && this.#serveFast(connection, scan, buffer)) return;
     }
@@ -340,7 +336,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       connection.settle(command);
       return;
     }
-    if (!isAsked) refusal = access?.(buffer, start, end, connection);
+    if (!isAsked) refusal = access?.(command, connection.remote);
     this.#parts.dispatcher.dispatch(command, connection, refusal);
   }
 

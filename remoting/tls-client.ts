@@ -50,20 +50,8 @@ export function clientTls(options: TlsOptions): ClientTls {
   return { certificates: { context }, serverName, verifiesServer };
 }
 
-/** A copy of `runtime` that dials every connection with TLS. */
-export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
-  const { network } = runtime;
-  return {
-    ...runtime,
-    network: {
-      listen: (address, accept) => network.listen(address, accept),
-      dial: (address, events, timeoutMs) => dialTls(runtime, address, { events, timeoutMs }, tls),
-    },
-  };
-}
-
 /** As `network.dial`, with the handshake inside of `timeoutMs`. */
-async function dialTls(
+export async function dialTls(
   { network, clock }: Pick<Runtime, 'network' | 'clock'>,
   address: Address,
   { events, timeoutMs }: { readonly events: ConnectionEvents; readonly timeoutMs: number },

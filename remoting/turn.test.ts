@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../runtime/mod.ts';
+import { TurnCache } from './limits/turn-cache.ts';
 import { type Flushable, Turn, type TurnHooks } from './turn.ts';
-import { TurnCache } from './turn-cache.ts';
 
 /** Ends of turns when the test says so. */
 class Ends implements Pick<Clock, 'endOfTurn'> {

@@ -40,7 +40,8 @@ export function requestsPage(ofBroker: StateOf): string {
   return page('Requests', [
     'Every request of the remoting protocol: its code, who may be asked, and the fields of its header',
     'both ways. A field with `?` may be left out; `name=key` is called `key` on the wire. *Here* says',
-    'whether this version serves it. If not, it is answered like an unknown code.',
+    'whether this version serves it. If not, it is answered like an unknown code. With authorization,',
+    'a user *needs* that action on each topic and group of the request, or else on the cluster.',
     ...tables.flatMap(([heading, requests, stateOf]) => [
       '',
       `## ${heading}`,
@@ -53,16 +54,20 @@ export function requestsPage(ofBroker: StateOf): string {
 function requestTable(requests: RequestTable, stateOf?: StateOf): readonly string[] {
   const rows = Object.entries(requests)
     .toSorted(([, left], [, right]) => left.code - right.code)
-    .map(([name, { code: number, doc, servedBy, request, response, oneway }]) => [
+    .map(([name, { code: number, doc, servedBy, actions, request, response, oneway }]) => [
       String(number),
       `${code(name)}: ${doc}${oneway === true ? ' Never answered.' : ''}`,
       ...(stateOf === undefined ? [] : [stateOf(name)]),
       servedBy.join(', '),
+      actions?.join(' or ') ?? '',
       fields(request),
       fields(response),
     ]);
   const here = stateOf === undefined ? [] : ['Here'];
-  return table(['Code', 'Request', ...here, 'Served by', 'Header', 'Header of the answer'], rows);
+  return table(
+    ['Code', 'Request', ...here, 'Served by', 'Needs', 'Header', 'Header of the answer'],
+    rows,
+  );
 }
 
 function fields({ rows }: HeaderCodec<unknown>): string {

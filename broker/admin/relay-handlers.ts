@@ -3,7 +3,14 @@
  * client and returns its answer.
  */
 import { consumerStatus } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, type Command, clientRequests, Failure } from '../../protocol/mod.ts';
+import {
+  ACCESS_KEY,
+  type brokerRequests,
+  type Command,
+  clientRequests,
+  Failure,
+  SIGNATURE,
+} from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
@@ -94,8 +101,10 @@ async function ask(
   { code, fields, body }: Relayed,
   timeoutMs: number,
 ): Promise<Command> {
+  // The consumer could use the signature of the administrator.
+  const { [ACCESS_KEY]: _user, [SIGNATURE]: _signature, ...unsigned } = fields;
   try {
-    return await member.connection.call({ code, fields, body }, timeoutMs);
+    return await member.connection.call({ code, fields: unsigned, body }, timeoutMs);
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;
     throw new Failure(

@@ -7,7 +7,7 @@
  * senders wait for replicas that follow the new master.
  */
 import { controllerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
-import { RemoteRefusal, RemotingClient } from '../../remoting/mod.ts';
+import { RemoteRefusal, RemotingClient, withinGroup } from '../../remoting/mod.ts';
 import {
   type Address,
   assert,
@@ -93,8 +93,9 @@ export class Membership {
   constructor(parts: MembershipParts) {
     const { admission, config, journal, replication, role, runtime, store } = parts;
     this.#parts = parts;
-    this.#client = new RemotingClient(runtime, { connectTimeoutMs: 500 });
-    this.#steadyClient = new RemotingClient(runtime, { connectTimeoutMs: 500 });
+    const inGroup = withinGroup(runtime, config);
+    this.#client = new RemotingClient(inGroup, { connectTimeoutMs: 500 });
+    this.#steadyClient = new RemotingClient(inGroup, { connectTimeoutMs: 500 });
     const clients = { client: this.#client, steadyClient: this.#steadyClient };
     this.#controllers = new Controllers(clients, () => config.controllerAddr);
     this.#master = new FollowedMaster({ clock: runtime.clock, client: this.#client, replication });

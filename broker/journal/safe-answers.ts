@@ -15,6 +15,7 @@ const REPLICAS_WAIT_MS = 1500;
 const HAND_OVER_MS = 1500;
 const CHECKPOINT_WAIT_MS = 30_000;
 const POLL_MS = 10;
+const COPIED = 'Nothing was changed: this slave copies the users of its master';
 
 type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
 type Handler = (request: never) => unknown;
@@ -36,6 +37,12 @@ const changes = {
   SET_MESSAGE_REQUEST_MODE: 'admin',
   INVOKE_BROKER_TO_RESET_OFFSET: 'admin',
   CLONE_GROUP_OFFSET: 'admin',
+  AUTH_CREATE_USER: 'admin',
+  AUTH_UPDATE_USER: 'admin',
+  AUTH_DELETE_USER: 'admin',
+  AUTH_CREATE_ACL: 'admin',
+  AUTH_UPDATE_ACL: 'admin',
+  AUTH_DELETE_ACL: 'admin',
   LOCK_BATCH_MQ: 'lock',
   UPDATE_CONSUMER_OFFSET: 'commit',
 } as const satisfies { readonly [N in keyof BrokerHandlers]: string };
@@ -66,6 +73,8 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof typeof changes] as Handler;
     const answer: Handler = (request) => {
+      // mqadmin sends a change of users to all brokers, and stops at the first refusal.
+      if (name.startsWith('AUTH_') && !role.isMaster && journal.isOn) return { remark: COPIED };
       const hasSlave = role.isMaster && journal.isOn;
       const waits = hasElections || (kind === 'admin' && hasSlave);
       const change = () => answerWhenSaved(parts, kind, () => handler(request));

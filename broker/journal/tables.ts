@@ -8,6 +8,7 @@ import type { OnChange } from '../metadata/recent-changes.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { QueueMappings } from '../static-topics/queue-mappings.ts';
 import type { Topics } from '../topics/topics.ts';
+import type { Users } from '../users/users.ts';
 import type { TimerTable } from './timer-table.ts';
 
 /** In the order of a record. */
@@ -19,6 +20,7 @@ export const tableNames = [
   'modes',
   'offsets',
   'locks',
+  'users',
 ] as const;
 export type TableName = (typeof tableNames)[number];
 
@@ -40,6 +42,7 @@ export interface TableParts {
   readonly mappings: QueueMappings;
   readonly groups: SubscriptionGroups;
   readonly modes: RequestModes;
+  readonly users: Users;
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
   readonly timers: TimerTable;
@@ -52,7 +55,7 @@ export interface TableParts {
 }
 
 export function tablesOf(parts: TableParts): Tables {
-  const { groups, offsets, delays, timers } = parts;
+  const { groups, offsets, delays, timers, users } = parts;
   return {
     timers,
     topics: topicsTable(parts),
@@ -63,6 +66,12 @@ export function tablesOf(parts: TableParts): Tables {
       keys: () => delays.appendedLevels().values().map(String),
       get: (level) => delays.appended(Number(level)),
       set: (level, offset = 0) => delays.adopt(Number(level), offset),
+    },
+    users: {
+      watch: (onChange) => void (users.onChange = onChange),
+      keys: () => users.stored.keys(),
+      get: (name) => users.stored.get(name),
+      set: (name, user) => users.set(name, user),
     },
     groups: {
       watch: (onChange) => void (groups.changes.onChange = onChange),

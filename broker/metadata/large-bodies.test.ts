@@ -7,7 +7,7 @@ const numbers = (count: number): number[] => Array.from({ length: count }, (_, a
 /** Bodies whose parts count as work. `done` has those that are finished. */
 function countedBodies() {
   const turns = new Turns();
-  const bodies = new LargeBodies(turns.clock);
+  const bodies = new LargeBodies(turns.clock, () => undefined);
   const done: Buffer[] = [];
   function* partsOf(count: number): Generator<Buffer> {
     for (const number of numbers(count)) {
@@ -44,12 +44,12 @@ test('a body of ten mebibytes is ready in two seconds, even if each turn takes 3
   expect(turns.nowMs).toBeLessThan(2000);
 });
 
-test('at most 64 bodies wait, and none is lost', async () => {
+test('at most 64 bodies wait, and a further one is refused unless it is small', async () => {
   const { turns, done, ask } = countedBodies();
-  const finished: number[] = [];
-  await turns.count(
-    () => numbers(70).map(() => ask(10)),
-    () => finished.push(done.length),
-  );
-  expect([finished[0], finished.at(-1)]).toEqual([6, 70]);
+  await turns.count(() => {
+    for (const _ of numbers(64)) ask(10);
+    expect(() => ask(10)).toThrow('64 large ones wait');
+    ask(1);
+  });
+  expect(done).toHaveLength(65);
 });

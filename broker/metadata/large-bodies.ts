@@ -3,8 +3,10 @@
  * bodies wait in a queue, so a turn of the event loop does not get longer when many clients ask at
  * once.
  *
- * Bound: `WAITING_MAX` bodies. For each further one, the oldest is finished at once.
+ * Bound: `WAITING_MAX` bodies. Further ones of clients are refused.
  */
+import { Failure } from '../../protocol/mod.ts';
+import type { NoteRefusal } from '../../remoting/mod.ts';
 import { assert, type Clock } from '../../runtime/mod.ts';
 
 /** A body that waits holds a snapshot of its table, about a mebibyte. */
@@ -27,15 +29,18 @@ interface Unfinished {
 
 export class LargeBodies {
   readonly #clock: Clock;
+  readonly #noteRefusal: NoteRefusal | undefined;
   readonly #waiting: Unfinished[] = [];
 
-  constructor(clock: Clock) {
+  /** Without `noteRefusal` the bodies are the broker's own, and none is refused. */
+  constructor(clock: Clock, noteRefusal?: NoteRefusal) {
+    this.#noteRefusal = noteRefusal;
     this.#clock = clock;
   }
 
   /**
    * Resolves with all parts in one buffer. A body of one part does not wait for others. A `pause`
-   * ends a step of work that has no part yet.
+   * ends a step of work that has no part yet. Throws a `Failure` if too many wait.
    */
   join(parts: Iterable<Buffer | 'pause'>): Promise<Buffer> {
     const { promise, resolve } = Promise.withResolvers<Buffer>();
@@ -45,9 +50,11 @@ export class LargeBodies {
   }
 
   #enqueue(body: Unfinished): void {
+    if (this.#waiting.length >= WAITING_MAX && this.#noteRefusal !== undefined) {
+      this.#noteRefusal('largeLists', { allowed: WAITING_MAX });
+      throw new Failure('SystemBusy', `Cannot make the list now: ${WAITING_MAX} large ones wait`);
+    }
     if (this.#waiting.push(body) === 1) this.#clock.endOfTurn(() => this.#continue());
-    const oldest = this.#waiting.length > WAITING_MAX ? this.#waiting.shift() : undefined;
-    if (oldest !== undefined) advance(oldest, Number.POSITIVE_INFINITY);
   }
 
   #continue(): void {

@@ -28,6 +28,8 @@ import {
   timerMetrics,
   topicConfigTable,
   topicQueueMappingTable,
+  type UserTable,
+  userTable,
 } from '../../protocol/bodies/mod.ts';
 import { type DiskError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { StoreError } from '../../store/mod.ts';
@@ -51,6 +53,7 @@ export interface MetadataTables {
   readonly delays: Saved<DelayOffsetTable>;
   readonly timerCounts: Saved<TimerMetrics>;
   readonly modes: Saved<RequestModeTable>;
+  readonly users: Saved<UserTable>;
   readonly orders: Saved<OrderInfoTable>;
   /** Undefined if they are not saved. */
   readonly locks: Saved<LockOwners> | undefined;
@@ -87,6 +90,7 @@ export class Metadata {
     | TableFile<TopicQueueMappingTable>
     | TableFile<SubscriptionGroupTable>
     | TableFile<RequestModeTable>
+    | TableFile<UserTable>
   )[];
   /** Offsets, saved every few seconds. */
   readonly #offsets: readonly (
@@ -102,6 +106,9 @@ export class Metadata {
   #hasOffsets = false;
   /** The files that every broker with a metadata journal has. */
   readonly #journalled: readonly Pick<TableFile<unknown>, 'ensure' | 'isLost'>[];
+  /** It exists only after the first change of users. */
+  readonly #usersFile: TableFile<UserTable>;
+  #hadUsers = false;
   #journalOffset: number | undefined;
   readonly #damage: DamageNote;
   readonly #schedule: () => void;
@@ -127,17 +134,19 @@ export class Metadata {
     const topicsParts = { clock, disk, log, takeChange: () => topics.takeChange() };
     const topicsFile = new TopicsFile(topicsParts, fileOf('topics.json', topicConfigTable));
     this.#topics = new TableFile(topics, topicsFile, runtime.log);
-    this.#settings = [
+    this.#usersFile = open('gantry-users.json', userTable, tables.users);
+    const always = [
       this.#topics,
       open('topicQueueMapping.json', mappingsCodec, mappings),
       open('subscriptionGroup.json', subscriptionGroupTable, groups),
       open('messageRequestMode.json', requestModeTable, tables.modes),
     ];
+    this.#settings = [...always, this.#usersFile];
     this.#offsetsTable = offsets;
     const delaysFile = open('delayOffset.json', delayOffsetTable, delays);
     const offsetsFile = open(OFFSETS_FILE, this.#offsetsCodec(), offsets);
     this.#offsetsFile = offsetsFile;
-    this.#journalled = [...this.#settings, delaysFile, offsetsFile];
+    this.#journalled = [...always, delaysFile, offsetsFile];
     this.#offsets = [
       delaysFile,
       offsetsFile,
@@ -182,7 +191,9 @@ export class Metadata {
   /** Whether the files were made from the journal, or may have been, and one of them is damaged. */
   get lacksJournalled(): boolean {
     if (!this.#hasOffsets || this.#damage.has(OFFSETS_FILE)) return true;
-    const isDamaged = this.#damage.has() || this.#journalled.some(({ isLost }) => isLost);
+    const lacksUsers = this.#hadUsers && this.#usersFile.isLost;
+    const isDamaged =
+      lacksUsers || this.#damage.has() || this.#journalled.some(({ isLost }) => isLost);
     return this.#journalOffset !== undefined && isDamaged;
   }
 
@@ -268,12 +279,14 @@ export class Metadata {
       decode: (bytes) => {
         const table = consumerOffsetTable.decode(bytes);
         this.#journalOffset = table.journalOffset;
+        this.#hadUsers = table.hasUsers === true;
         this.#hasOffsets = true;
         return table;
       },
       encodeInParts: (table) =>
         consumerOffsetTable.encodeInParts({
           ...table,
+          hasUsers: this.#usersFile.isWhole || undefined,
           journalOffset: this.#journalOffset,
           pendingResets: this.#offsetsTable.pendingResets,
         }),

@@ -14,6 +14,10 @@ export const replicating = {
     },
     doc: 'Port on which a master sends its log to its slaves.',
   }),
+  replicationPortOpen: flag({
+    fallback: false,
+    doc: "Whether anybody may copy the log from `haListenPort`, even with authentication or enforced TLS. RocketMQ's replicas need it. The log holds all messages and passwords.",
+  }),
   haMasterAddress: text({
     fallback: '',
     pattern: /^(?:\S+:\d{1,5})?$/,

@@ -13,7 +13,7 @@ import {
   type TopicConfig,
 } from '../../protocol/bodies/mod.ts';
 import { crc32, nameServerRequests, PERMISSION } from '../../protocol/mod.ts';
-import { clientTlsOf, RemotingClient } from '../../remoting/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime, type Timer } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { noVersion } from '../metadata/data-version.ts';
@@ -71,9 +71,7 @@ export class Registration {
   constructor(parts: RegistrationParts) {
     this.#parts = parts;
     this.#bodies = new LargeBodies(parts.runtime.clock);
-    this.#client = new RemotingClient(parts.runtime, {
-      tls: clientTlsOf(parts.runtime, parts.config),
-    });
+    this.#client = new RemotingClient(parts.runtime);
     for (const address of parts.config.namesrvAddr) this.#add(address);
     parts.topics.listen((changed) => {
       const names = changed.map(({ name }) => name);

@@ -29,7 +29,7 @@ export const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 
 export interface LogReceiverParts extends MasterLinkParts {
   readonly log: Log;
-  readonly network: Network;
+  readonly dial: Network['dial'];
   readonly config: BrokerConfig;
   /**
    * Called before each connection; false: this log and the master's do not belong together. It must
@@ -108,7 +108,7 @@ export class LogReceiver {
   }
 
   async #dial(master: Address, isWanted: () => boolean): Promise<void> {
-    const { log, network } = this.#parts;
+    const { log, dial } = this.#parts;
     const facts = { master: formatAddress(master) };
     const link = new MasterLink(this.#parts, (reason) => {
       if (this.#link === link) this.#link = undefined;
@@ -125,7 +125,7 @@ export class LogReceiver {
         this.#tryAgain(REFUSED_RETRY_MS);
         return;
       }
-      const connection = await network.dial(master, link, DIAL_MS);
+      const connection = await dial(master, link, DIAL_MS);
       if (!isWanted()) {
         connection.destroy();
         return;

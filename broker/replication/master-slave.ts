@@ -9,7 +9,7 @@ import {
   type ResponseHeader,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { RemotingClient, serverTlsOf, withinGroup } from '../../remoting/mod.ts';
 import {
   type Address,
   assert,
@@ -32,6 +32,7 @@ import type { MasterConnection } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';
 import type { MasterProtocol, ReplicaProtocol } from './protocols.ts';
+import { type Offer, ReplicaGate, replicaDialer } from './replica-gate.ts';
 import { type ReplicaFacts, Replicas } from './replicas.ts';
 import type { Replication } from './replication.ts';
 import { sharedOptionsOf } from './shared-options.ts';
@@ -67,6 +68,8 @@ export abstract class MasterSlaveReplication implements Replication {
   readonly #metadataCopy: MetadataCopy;
   /** Where the master serves clients. */
   #master: Address | undefined;
+  /** Of the master's last answer. */
+  #offer: Offer = {};
   protected isSlave = false;
   #acknowledgedEnd = 0;
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
@@ -79,15 +82,18 @@ export abstract class MasterSlaveReplication implements Replication {
 
   constructor(parts: ReplicationParts) {
     const { config, runtime, store, tables } = parts;
-    const { clock, disk, log, network } = runtime;
+    const { clock, disk, log, network, random } = runtime;
     this.parts = parts;
-    this.client = new RemotingClient(runtime, { frameBytesMax: TABLE_BYTES_MAX });
+    this.client = new RemotingClient(withinGroup(runtime, config), {
+      frameBytesMax: TABLE_BYTES_MAX,
+    });
     this.epochs = new Epochs(disk, `${config.storePathRootDir}/epochFileCheckpoint`);
     this.exit = new GroupExit(disk, config.storePathRootDir, this.epochs);
     this.replicas = new Replicas({
       clock,
       log,
       network,
+      gate: new ReplicaGate({ clock, log, random, config, tls: serverTlsOf(runtime, config) }),
       config,
       store,
       protocol: () => this.replicaProtocol(),
@@ -97,7 +103,7 @@ export abstract class MasterSlaveReplication implements Replication {
     this.logReceiver = new LogReceiver({
       clock,
       log,
-      network,
+      dial: replicaDialer(runtime, config, () => this.#offer),
       config,
       store,
       prepare: (isWanted) => this.#prepare(isWanted),
@@ -257,13 +263,19 @@ export abstract class MasterSlaveReplication implements Replication {
     if (confirmsMore || this.#safeEnd > this.#acknowledgedEnd) this.recheckWaiting();
   }
 
+  offer(): Offer {
+    return this.replicas.offer();
+  }
+
   /** Resolves with whether this log can follow the master's. */
   async #prepare(isWanted: () => boolean): Promise<boolean> {
     const { journal } = this.parts;
     const master = this.#master;
+    this.#offer = {};
     if (master === undefined) return true;
     const prepared = await this.#askMaster(master, false);
     if (!isWanted()) return false;
+    this.#offer = prepared ?? {};
     if (prepared === undefined) journal().switchOff();
     this.#metadataCopy.follow(prepared === undefined ? master : undefined);
     if (!(await this.#fitLog(master, prepared ?? {}, isWanted))) return false;

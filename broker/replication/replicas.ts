@@ -1,9 +1,18 @@
 /** The master's side of replication: the connected replicas, and how much of the log each has. */
-import type { Address, Clock, Listener, Log, Network, Timer } from '../../runtime/mod.ts';
+import type {
+  Address,
+  Clock,
+  Connection,
+  Listener,
+  Log,
+  Network,
+  Timer,
+} from '../../runtime/mod.ts';
 import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { CLOSED, LogSender, type SentLog } from './log-sender.ts';
 import type { ReplicaProtocol } from './protocols.ts';
+import type { Offer, ReplicaGate } from './replica-gate.ts';
 
 const TICK_MS = 1000;
 /** Connections that do not follow the log yet. One more replaces the oldest. */
@@ -13,6 +22,7 @@ export interface ReplicasParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly network: Network;
+  readonly gate: ReplicaGate;
   readonly config: BrokerConfig;
   readonly store: SentLog;
   /** Called for each connection. */
@@ -37,11 +47,18 @@ export interface ReplicaFacts {
 export class Replicas {
   readonly #parts: ReplicasParts;
   readonly #senders = new Set<LogSender>();
+  readonly #strangers: SampledWarning;
   #listener: Promise<Listener | undefined> | undefined;
   #timer: Timer | undefined;
 
   constructor(parts: ReplicasParts) {
     this.#parts = parts;
+    this.#strangers = new SampledWarning(parts, CLOSED);
+  }
+
+  /** What a replica needs to connect. */
+  offer(): Offer {
+    return this.#parts.gate.offer();
   }
 
   start(): void {
@@ -58,6 +75,7 @@ export class Replicas {
     this.#timer?.cancel();
     void this.#listener?.then((listener) => listener?.close());
     this.#listener = undefined;
+    this.#parts.gate.closeOpenings();
     for (const sender of this.#senders) sender.end('this broker is no longer their master');
   }
 
@@ -132,30 +150,34 @@ export class Replicas {
     oldest.end(`${NEWCOMERS_MAX} connections have not begun to follow the log`);
   }
 
+  #add(connection: Connection): LogSender {
+    const { clock, config, log, onEnd, onReport, protocol, store } = this.#parts;
+    this.#makeRoom();
+    const sender = new LogSender(connection, {
+      clock,
+      log,
+      strangers: this.#strangers,
+      store,
+      protocol: protocol(),
+      fileBytes: config.mappedFileSizeCommitLog,
+      frameBytes: () => config.haTransferBatchSize,
+      onReport,
+      onEnd: () => {
+        this.#senders.delete(sender);
+        onEnd();
+      },
+    });
+    this.#senders.add(sender);
+    return sender;
+  }
+
   /** If the port is taken, the broker continues without it: most brokers have no replicas. */
   async #listen(address: Address): Promise<Listener | undefined> {
-    const { clock, config, log, network, onEnd, onReport, protocol, store } = this.#parts;
-    const strangers = new SampledWarning({ clock, log }, CLOSED);
+    const { gate, log, network } = this.#parts;
     try {
-      return await network.listen(address, (connection) => {
-        this.#makeRoom();
-        const sender = new LogSender(connection, {
-          clock,
-          log,
-          strangers,
-          store,
-          protocol: protocol(),
-          fileBytes: config.mappedFileSizeCommitLog,
-          frameBytes: () => config.haTransferBatchSize,
-          onReport,
-          onEnd: () => {
-            this.#senders.delete(sender);
-            onEnd();
-          },
-        });
-        this.#senders.add(sender);
-        return sender;
-      });
+      return await network.listen(address, (connection) =>
+        gate.accept(connection, (admitted) => this.#add(admitted)),
+      );
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       log.warn('Cannot listen for replicas: this broker has none until `haListenPort` is free', {

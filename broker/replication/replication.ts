@@ -10,6 +10,7 @@ import type { RoleService } from '../role.ts';
 import type { SendTimeout } from '../storing/intake.ts';
 import type { Epoch } from './epochs.ts';
 import type { MasterConnection } from './master-link.ts';
+import type { Offer } from './replica-gate.ts';
 import type { ReplicaFacts } from './replicas.ts';
 
 export interface Replication {
@@ -19,6 +20,8 @@ export interface Replication {
   onTablesLost?(): void;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
+  /** What a replica needs for the replication port. */
+  offer(): Offer;
   /** How long senders wait at present, and the response code that they get after that time. */
   readonly sendTimeout: SendTimeout;
   /** Sends the log to slaves. Runs while this broker is the master. */

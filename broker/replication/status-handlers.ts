@@ -55,9 +55,8 @@ export function replicationStatusHandlers({
       }
       requireSameOptions(config, options);
       const snapshot = needsSnapshot || !journal.isOn ? await journal.writeSnapshot() : undefined;
-      return {
-        header: { minOffset: store.minOffset, mayLackTail: replication.mayLackTail, ...snapshot },
-      };
+      const facts = { minOffset: store.minOffset, mayLackTail: replication.mayLackTail };
+      return { header: { ...facts, ...snapshot, ...replication.offer() } };
     },
 
     COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {

@@ -8,6 +8,7 @@ import { groupCommands } from './groups/commands.ts';
 import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
 import { topicCommands } from './topics/commands.ts';
 import { transactionCommands } from './transactions/commands.ts';
+import { aclCommands, userCommands } from './users/commands.ts';
 
 export const adminCommands: CommandTable = {
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },
@@ -26,6 +27,11 @@ export const adminCommands: CommandTable = {
     commands: transactionCommands,
   },
   delayed: { doc: 'messages that wait for their time', commands: delayedCommands },
+  user: {
+    doc: 'users; GANTRY_ACCESS_KEY and GANTRY_SECRET_KEY sign every command',
+    commands: userCommands,
+  },
+  acl: { doc: 'access rules of users', commands: aclCommands },
 };
 
 export function addAdmin(gantry: Command): void {

@@ -15,6 +15,7 @@ const ERRORS: Readonly<Record<AdminErrorCode, readonly [ExitName, Advice?]>> = {
   UnknownSetting: ['NotFound', () => ': without names, all are shown'],
   TopicExists: ['Failed', updateAdvice('topic')],
   GroupExists: ['Failed', updateAdvice('group')],
+  UserExists: ['Failed', updateAdvice('user')],
   OffsetOutOfRange: ['Usage', () => '. --queue moves one queue alone'],
   ClientSideReset: [
     'Rejected',
@@ -53,6 +54,6 @@ export async function withConnection<T>(
   }
 }
 
-function updateAdvice(kind: 'topic' | 'group'): Advice {
+function updateAdvice(kind: 'topic' | 'group' | 'user'): Advice {
   return ([name], gantry) => `: change it with \`${gantry} admin ${kind} update ${name}\``;
 }

@@ -1,7 +1,7 @@
 /** Runs a command of `gantry admin` in a terminal. */
 import { readFileSync } from 'node:fs';
 import { isTopicMissing } from '../../admin/mod.ts';
-import { withTls } from '../../client/mod.ts';
+import { withCredentials, withTls } from '../../client/mod.ts';
 import type { Facts, Log, Runtime, Timer } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { CommandError } from '../command-error.ts';
@@ -87,7 +87,7 @@ class TerminalInvocation implements Invocation {
   constructor(nameServers: readonly string[], { output, tls }: ConnectionOptions) {
     this.nameServers = nameServers;
     this.form = output;
-    const runtime = nodeRuntime({ log: noteLog((text) => this.note(text)) });
+    const runtime = signedIn(nodeRuntime({ log: noteLog((text) => this.note(text)) }));
     this.runtime = tls === undefined ? runtime : withTls(runtime, { trusted: readPem(tls) });
     process.stdout.on('error', (error: NodeJS.ErrnoException) => {
       // The reader of the output, such as `head`, has read enough.
@@ -133,6 +133,15 @@ class TerminalInvocation implements Invocation {
     if (text === undefined) return;
     this.#quiet = this.runtime.clock.after(QUIET_MS, () => this.#progress.wait(text));
   }
+}
+
+/** Variables, because other users of the machine can see the arguments of a process. */
+function signedIn(runtime: Runtime): Runtime {
+  const { GANTRY_ACCESS_KEY: accessKey, GANTRY_SECRET_KEY: secretKey } = process.env;
+  if (accessKey && secretKey) return withCredentials(runtime, { accessKey, secretKey });
+  if (!accessKey && !secretKey) return runtime;
+  const expected = 'both GANTRY_ACCESS_KEY and GANTRY_SECRET_KEY, or neither';
+  throw new CommandError('Usage', `Cannot sign in: expected ${expected}`);
 }
 
 function readPem(file: string): string {

@@ -2,10 +2,12 @@
  * Calls many processes over a limited number of connections. Among the connections without a
  * running call, the least recently used one is closed first.
  */
+import type { Credentials } from '../../protocol/mod.ts';
 import {
   clientTls,
   RemotingClient,
   type Reply,
+  signing,
   type TlsOptions,
   type TypedRequest,
   type TypedRow,
@@ -18,6 +20,8 @@ export interface DirectAdminOptions {
   readonly connectionsMax: number;
   /** Connects by TLS; `{}` trusts the same authorities as Node. */
   readonly tls?: TlsOptions;
+  /** The user that signs every request. */
+  readonly credentials?: Credentials;
   readonly log?: Log;
 }
 
@@ -27,8 +31,14 @@ export class DirectCalls {
   /** Number of running calls by address, the least recently used address first. */
   readonly #running = new Map<string, number>();
 
-  constructor(runtime: Runtime, { connectionsMax, tls, ...timeouts }: DirectAdminOptions) {
-    this.#remoting = new RemotingClient(runtime, { ...timeouts, tls: tls && clientTls(tls) });
+  constructor(
+    runtime: Runtime,
+    { connectionsMax, credentials, tls, ...timeouts }: DirectAdminOptions,
+  ) {
+    this.#remoting = new RemotingClient(signing(runtime, credentials), {
+      ...timeouts,
+      tls: tls && clientTls(tls),
+    });
     this.#connectionsMax = connectionsMax;
   }
 

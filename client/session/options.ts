@@ -1,5 +1,5 @@
 /** The options of every kind of client. */
-import { Failure } from '../../protocol/mod.ts';
+import { type Credentials, Failure } from '../../protocol/mod.ts';
 import type { TlsOptions } from '../../remoting/mod.ts';
 import {
   type Address,
@@ -18,6 +18,8 @@ export interface ClientOptions {
   readonly instanceName?: string;
   /** Connects to name servers and brokers by TLS; `{}` trusts the same authorities as Node. */
   readonly tls?: TlsOptions;
+  /** The user that signs every request. */
+  readonly credentials?: Credentials;
   /** Timeout of every request that does not set a longer one. */
   readonly requestTimeoutMs?: number;
   /** How often the routes in use are refreshed. */

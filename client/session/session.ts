@@ -17,7 +17,7 @@ import {
   uniqueKeys,
   VERSION,
 } from '../../protocol/mod.ts';
-import { clientTls, RemoteRefusal, RemotingClient } from '../../remoting/mod.ts';
+import { clientTls, RemoteRefusal, RemotingClient, signing } from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import { NameServers } from './name-servers.ts';
 import { type ClientOptions, nameServerList } from './options.ts';
@@ -60,7 +60,7 @@ export class Session {
     this.runtime = runtime;
     this.#parts = parts;
     this.clientId = `${host}@${instanceName}`;
-    this.remoting = new RemotingClient(runtime, {
+    this.remoting = new RemotingClient(signing(runtime, options.credentials), {
       callTimeoutMs: requestTimeoutMs,
       tls: options.tls && clientTls(options.tls),
       onRequest: (command, connection) => {

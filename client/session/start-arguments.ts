@@ -2,7 +2,9 @@
  * The arguments that start a client: its options, after an optional `Runtime` to share, such as
  * that of a server or a simulation. Applications omit it and use this machine.
  */
-import { clientTls, overTls, type TlsOptions } from '../../remoting/mod.ts';
+
+import type { Credentials } from '../../protocol/mod.ts';
+import { clientTls, overTls, signing, type TlsOptions } from '../../remoting/mod.ts';
 import type { Log, Runtime } from '../../runtime/mod.ts';
 import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
 
@@ -19,4 +21,9 @@ export function withRuntime<T extends { readonly log?: Log }>(
 /** A `Runtime` whose clients connect by TLS, whatever their options say. */
 export function withTls(runtime: Runtime, options: TlsOptions): Runtime {
   return overTls(runtime, clientTls(options));
+}
+
+/** A `Runtime` whose clients sign their requests, unless their options name other credentials. */
+export function withCredentials(runtime: Runtime, credentials: Credentials): Runtime {
+  return signing(runtime, credentials);
 }

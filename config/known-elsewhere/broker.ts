@@ -11,10 +11,8 @@ import { atDefault } from './lists.ts';
 import { tlsElsewhere } from './tls.ts';
 
 const refused = {
-  ...atDefault('authentication and authorization are not here yet', {
+  ...atDefault('plain_acl.yml is not read: set authenticationEnabled and authorizationEnabled', {
     aclEnable: 'false',
-    authenticationEnabled: 'false',
-    authorizationEnabled: 'false',
   }),
   ...tlsElsewhere,
   ...atDefault('the DLedger commit log is not supported: replicated groups have a controller', {
@@ -34,7 +32,7 @@ const refused = {
 };
 
 const unsupported = {
-  ...atDefault('authentication and authorization are not here yet', {
+  ...atDefault('plain_acl.yml is not read: create its users with `gantry admin user create`', {
     migrateAuthFromV1Enabled: 'false',
   }),
   ...atDefault('every replica can be elected', {

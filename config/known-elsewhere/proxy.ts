@@ -5,11 +5,8 @@ import { tlsElsewhere } from './tls.ts';
 
 const refused = {
   ...tlsElsewhere,
-  ...atDefault('authentication and authorization are not here yet', {
+  ...atDefault('plain_acl.yml is not read: set authenticationEnabled and authorizationEnabled', {
     enableACL: 'false',
-    authenticationEnabled: 'false',
-    authorizationEnabled: 'false',
-    enableAclRpcHookForClusterMode: 'false',
   }),
   ...atDefault('name servers are given in namesrvAddr', { namesrvDomain: undefined }),
 };
@@ -28,8 +25,8 @@ const unsupported = {
 const ignored = keyList(`
   aclCacheExpiredSecond aclCacheExpiredSeconds aclCacheMaxNum aclCacheRefreshSecond
   aclCacheRefreshSeconds authConfigPath authenticationMetadataProvider authenticationProvider
-  authenticationStrategy authenticationWhitelist authorizationMetadataProvider authorizationProvider
-  authorizationStrategy authorizationWhitelist channelExpiredInSeconds clusterName configName
+  authenticationStrategy authorizationMetadataProvider authorizationProvider
+  authorizationStrategy channelExpiredInSeconds clusterName configName
   consumerProcessorThreadPoolNums consumerProcessorThreadPoolQueueCapacity contextExpiredInSeconds
   delayLevelTable detectInterval detectTimeout enableGrpcEpoll enablePrintJstack grpcBossLoopNum
   grpcClientManagerThreadPoolNums grpcClientManagerThreadQueueCapacity grpcConsumerThreadPoolNums
@@ -37,8 +34,8 @@ const ignored = keyList(`
   grpcRouteThreadPoolNums grpcRouteThreadQueueCapacity grpcThreadPoolNums
   grpcThreadPoolQueueCapacity grpcTransactionThreadPoolNums grpcTransactionThreadQueueCapacity
   grpcWorkerLoopNum heartbeatSyncerThreadPoolNums heartbeatSyncerThreadPoolQueueCapacity
-  heartbeatSyncerTopicClusterName heartbeatSyncerTopicName initAuthenticationUser
-  innerClientAuthenticationCredentials localProxyConnectTimeoutMs lockTimeoutMsInHandleGroup
+  heartbeatSyncerTopicClusterName heartbeatSyncerTopicName
+  localProxyConnectTimeoutMs lockTimeoutMsInHandleGroup
   longPollingReserveTimeInMillis maxRenewRetryTimes messageDelayLevel metadataThreadPoolNums
   metadataThreadPoolQueueCapacity metricGrpcExporterIntervalInMills metricGrpcExporterTimeOutInMills
   metricLoggingExporterIntervalInMills metricsGrpcExporterHeader metricsGrpcExporterTarget

@@ -250,7 +250,13 @@ const samples: [string, BodyCodec<never>, string][] = [
     bodies.aclInfo,
     '{"policies":[{"entries":[{"actions":["Pub","Sub"],"decision":"Allow","resource":"Topic:*","sourceIps":["10.0.0.0/8"]}],"policyType":"Custom"}],"subject":"User:u"}',
   ],
-  ['aclList', bodies.aclList, '[{"subject":"User:u"}]'],
+  ['aclList', bodies.aclList, '[{"policies":[],"subject":"User:u"}]'],
+  [
+    'storedUser',
+    bodies.storedUser,
+    '{"password":"p","policies":[],"userStatus":"enable","userType":"Normal"}',
+  ],
+  ['userTable', bodies.userTable, '{"users":{}}'],
   [
     'coldReadInfo',
     bodies.coldReadInfo,

@@ -11,6 +11,7 @@ import {
   text,
   whole,
 } from '../codecs/body.ts';
+import { storedUser } from './access.ts';
 import { requestModeSetting } from './clients.ts';
 import { subscriptionGroupConfig } from './groups.ts';
 import { topicConfigAndQueueMapping } from './topics.ts';
@@ -59,6 +60,7 @@ export const journalRecord = body({
   offsets: entriesOf(groupOffsets),
   /** The client that has locked a queue. */
   locks: entriesOf(text),
+  users: entriesOf(storedUser),
   /** Only in snapshots: the next offset of each queue that has had messages, by topic. */
   queueEnds: maybe(tableOf(numberTableOf(whole))),
   endsSnapshot: maybe(bool),

@@ -1,3 +1,4 @@
+export * from './access.ts';
 export * from './clients.ts';
 export * from './groups.ts';
 export * from './journal.ts';

@@ -58,6 +58,8 @@ export type ConsumeStatsList = BodyOf<typeof consumeStatsList>;
 export const consumerOffsetTable = body({
   dataVersion,
   groupTopicMap: maybe(tableOf(listOf(text))),
+  /** Only in Gantry's file: `gantry-users.json` exists. */
+  hasUsers: maybe(bool),
   /** Only in Gantry's file: the saved tables include the metadata journal before this offset. */
   journalOffset: maybe(whole),
   offsetTable: tableOf(numberTableOf(whole)),

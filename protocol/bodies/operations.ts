@@ -6,7 +6,6 @@ import {
   codec,
   listOf,
   maybe,
-  oneOf,
   real,
   tableOf,
   text,
@@ -115,39 +114,6 @@ export type BrokerReplicas = BodyOf<typeof brokerReplicas>;
 
 /** The body of CONTROLLER_GET_SYNC_STATE_DATA. */
 export const brokerNames = codec(listOf(text));
-
-/** In an update, missing members stay unchanged. */
-export const userInfo = body({
-  password: maybe(text),
-  userStatus: maybe(text),
-  userType: maybe(text),
-  username: maybe(text),
-});
-export type UserInfo = BodyOf<typeof userInfo>;
-export const userList = codec(listOf(userInfo));
-
-export const aclInfo = body({
-  policies: maybe(
-    listOf(
-      body({
-        entries: maybe(
-          listOf(
-            body({
-              actions: maybe(listOf(text)),
-              decision: maybe(text),
-              resource: maybe(text),
-              sourceIps: maybe(listOf(text)),
-            }),
-          ),
-        ),
-        policyType: maybe(oneOf(['Custom', 'Default'])),
-      }),
-    ),
-  ),
-  subject: maybe(text),
-});
-export type AclInfo = BodyOf<typeof aclInfo>;
-export const aclList = codec(listOf(aclInfo));
 
 /** How much old data groups may read every few seconds, and what they have read. */
 export const coldReadInfo = body({

@@ -34,7 +34,8 @@ export function parseIp(text: string): Buffer {
   );
 }
 
-function findIp(text: string): Buffer | undefined {
+/** Like `parseIp`; undefined if the text is no address. */
+export function findIp(text: string): Buffer | undefined {
   const mapped = /^::ffff:(\d[\d.]*)$/i.exec(text);
   const dotted = mapped?.[1] ?? text;
   if (dotted.includes(':')) return findIpv6(dotted);

@@ -35,7 +35,7 @@ export const accessRequests = {
   },
   AUTH_GET_USER: {
     code: 3004,
-    doc: 'A user with its password, which proxies need; no body when it is missing.',
+    doc: 'A user; no body when it is missing. Only proxies get its password.',
     servedBy,
     actions: ['get'],
     request: user,

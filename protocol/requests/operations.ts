@@ -166,6 +166,7 @@ export const operationRequests = {
     code: 1008,
     doc: 'The controller tells the members of a group who is the master.',
     servedBy,
+    isRoutine: true,
     actions: ['update'],
     oneway: true,
     request: header({
@@ -191,6 +192,7 @@ export const operationRequests = {
     code: 52_004,
     doc: 'Before a replica connects: the master keeps its metadata in the log, and says where that is.',
     servedBy,
+    isRoutine: true,
     actions: ['update'],
     request: header({
       needsSnapshot: flag,
@@ -204,6 +206,9 @@ export const operationRequests = {
       snapshotEnd: optional(long),
       /** A power cut may have removed messages that it had acknowledged: the slave must keep them. */
       mayLackTail: optional(flag),
+      /** For the replication port: see `broker/replication/replica-gate.ts`. */
+      ticket: optional(text),
+      takesTls: optional(flag),
     }),
   },
   /** Only in Gantry. */
@@ -211,6 +216,7 @@ export const operationRequests = {
     code: 52_005,
     doc: 'A record of a given epoch, for a broker whose log is damaged; an empty body if there is none.',
     servedBy,
+    isRoutine: true,
     actions: ['update'],
     request: header({ offset: long, epoch: int, epochStart: long }),
     response: header({}),

@@ -25,8 +25,10 @@ export interface RequestRow {
   readonly code: number;
   readonly doc: string;
   readonly servedBy: readonly Server[];
-  /** Checked for each topic and group in the header, or for the cluster if there are none. */
+  /** Checked for each topic and group in the header, or for the cluster if there are none. Absent: open to all. */
   readonly actions?: readonly Action[];
+  /** Servers send it to each other all the time, so the audit log leaves it out. */
+  readonly isRoutine?: boolean;
   /** The sender never wants an answer. */
   readonly oneway?: boolean;
   readonly request: HeaderCodec<unknown>;

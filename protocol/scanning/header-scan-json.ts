@@ -254,7 +254,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
       // Nearly all keys have one letter and no space after it. Reads past `end` are detected later.
       keyStarts[index] = p;
       keyEnds[index] = p + 1;
-      letters[byte & 127] = base + index;
+      letters[byte] = base + index;
       p += 3;
     } else {
       while (p < end && isPlain((byte = b[p] as number))) p++;
@@ -263,7 +263,7 @@ function fieldsEnd(scan: JsonHeader, b: Buffer, open: number, end: number): numb
       if (p < 0) return UNSUPPORTED;
       keyStarts[index] = keyStart;
       keyEnds[index] = p;
-      if (p - keyStart === 1) letters[(b[keyStart] as number) & 127] = base + index;
+      if (p - keyStart === 1) letters[b[keyStart] as number] = base + index;
       if (b[++p] !== COLON) p = skipSpace(b, p, end);
       if (b[p++] !== COLON) return UNSUPPORTED;
     }

@@ -104,7 +104,7 @@ export class HeaderScan extends ScannedFields {
       valueStarts[index] = valueStart;
       valueEnds[index] = p;
       escaped[index] = 0;
-      if (keyBytes === 1) this.letters[(b[keyStart] as number) & 127] = this.base + index;
+      if (keyBytes === 1) this.letters[b[keyStart] as number] = this.base + index;
       index++;
     }
     this.fieldCount = index;

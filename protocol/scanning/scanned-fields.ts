@@ -6,7 +6,7 @@
 /** The complete decoder handles headers with more fields. */
 export const SCANNED_FIELDS_MAX = 64;
 
-const LETTERS = 128;
+const LETTERS = 256;
 
 export class ScannedFields {
   fieldCount = 0;

@@ -7,7 +7,6 @@ import {
 } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import {
-  clientTlsOf,
   NameServerClient,
   RemotingClient,
   type RemotingClientOptions,
@@ -39,7 +38,6 @@ export class Cluster {
   readonly #runtime: Runtime;
   readonly #sharedLimits: SharedLimits;
   readonly #checksTypes: boolean;
-  readonly #tls: RemotingClientOptions['tls'];
 
   /** `sharedLimits` are for the connections that belong to single clients. */
   constructor(runtime: Runtime, config: ProxyConfig, sharedLimits: SharedLimits) {
@@ -48,7 +46,6 @@ export class Cluster {
     this.#sharedLimits = sharedLimits;
     this.largeTopics = new LargeTopics(sharedLimits);
     this.#checksTypes = config.enableTopicMessageTypeCheck;
-    this.#tls = clientTlsOf(runtime, config);
     this.remoting = this.newRemoting();
     this.nameServers = new NameServerClient(
       this.remoting,
@@ -64,7 +61,7 @@ export class Cluster {
 
   /** Separate connections to the brokers. The caller closes them. */
   newRemoting(options: RemotingClientOptions = {}): RemotingClient {
-    return new RemotingClient(this.#runtime, { ...options, tls: this.#tls });
+    return new RemotingClient(this.#runtime, options);
   }
 
   /** Like `newRemoting`, for one client. */

@@ -58,8 +58,10 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
       }
     },
 
-    async ForwardMessageToDeadLetterQueue(request) {
-      await leases.settle(receiptHandleIn(request), (current) => settlement.deadLetter(current));
+    async ForwardMessageToDeadLetterQueue(request, { clientFields }) {
+      await leases.settle(receiptHandleIn(request), (current) =>
+        settlement.deadLetter(current, clientFields),
+      );
       return { status: OK };
     },
   };

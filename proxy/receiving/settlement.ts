@@ -75,10 +75,14 @@ export class Settlement {
     };
   }
 
-  async deadLetter(receipt: ReceiptHandle): Promise<void> {
+  async deadLetter(
+    receipt: ReceiptHandle,
+    fields?: Readonly<Record<string, string>>,
+  ): Promise<void> {
     const { group, handle, logOffset } = receipt;
     await this.#cluster.request(handle.brokerName, brokerRequests.CONSUMER_SEND_MSG_BACK, {
       what: 'move the message to the dead letters',
+      fields,
       header: {
         group,
         offset: logOffset,

@@ -8,6 +8,7 @@ import {
   type ServerConnection,
 } from '../../remoting/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
+import type { ProxyAccess } from '../access.ts';
 import { outcomeOf } from '../api/status.ts';
 import type { CallLog } from '../call-log.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -41,6 +42,7 @@ export class Relay implements Dispatcher {
   /** Requests that wait for brokers, without long polls. */
   openRequests = 0;
   readonly #parts: RelayParts;
+  readonly #access: ProxyAccess | undefined;
   readonly #openBytesMax: number;
   readonly #heartbeatMemory: HeartbeatMemory;
   /** The memory of open requests, in all and by the broker that they name. */
@@ -49,7 +51,8 @@ export class Relay implements Dispatcher {
   #openPolls = 0;
 
   /** `openBytesMax` bounds the memory of all requests that wait for brokers. */
-  constructor(parts: RelayParts, openBytesMax: number) {
+  constructor(parts: RelayParts, openBytesMax: number, access?: ProxyAccess) {
+    this.#access = access;
     this.#openBytesMax = openBytesMax;
     this.#heartbeatMemory = { freeBytes: openBytesMax / 2 };
     this.#parts = parts;
@@ -105,11 +108,12 @@ export class Relay implements Dispatcher {
     }
     if (this.state === 'closing') throw new Failure('ServiceNotAvailable', 'The proxy is stopping');
     requireForwardable(command);
+    const checked = this.#access?.checkRequest(command, connection.remote) ?? command;
     return row.serve({
       cluster,
       config,
       connection,
-      command,
+      command: checked instanceof Promise ? await checked : checked,
       session: this.#sessionOf(connection),
     });
   }

@@ -37,7 +37,7 @@ export function producerHandlers(
   return {
     SendMessage: (request, context) => send(parts, request, context),
 
-    async EndTransaction(request, { clientId }) {
+    async EndTransaction(request, { clientId, clientFields }) {
       const topic = topicName(request.topic);
       const { brokerName, queueOffset, logOffset } = parseTransactionId(request.transactionId);
       const commitOrRollback = DECISIONS.get(request.resolution);
@@ -45,6 +45,7 @@ export function producerHandlers(
       if (commitOrRollback === undefined) return { status: OK };
       await cluster.request(brokerName, brokerRequests.END_TRANSACTION, {
         what: 'end the transaction',
+        fields: clientFields,
         header: {
           topic,
           producerGroup: topic,

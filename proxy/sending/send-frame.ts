@@ -1,11 +1,14 @@
 /** Writes SEND_MESSAGE_V2 with a binary header (`protocol/frames/header-binary.ts`) into an output. */
 import {
+  ACCESS_KEY,
   brokerRequests,
   encodeCommand,
   JAVA,
   NO_BODY,
   Piece,
   putDecimal,
+  SIGNATURE,
+  signatureOf,
   VERSION,
   ViewCache,
 } from '../../protocol/mod.ts';
@@ -28,6 +31,7 @@ const COPIED_BYTES_MAX = 65_536;
 const KEY = { topic: 0x62, queueId: 0x65, sysFlag: 0x66, bornTimestamp: 0x67, properties: 0x69 };
 
 /** The default topic (`c`) does not exist, so that a send never creates a deleted topic again. */
+const FIXED_FIELDS = { a: 'PROXY', c: '?', d: '1', h: '0' };
 const START = new Piece(
   encodeCommand({
     code: brokerRequests.SEND_MESSAGE_V2.code,
@@ -35,7 +39,7 @@ const START = new Piece(
     version: VERSION,
     opaque: 0,
     flag: 0,
-    fields: { a: 'PROXY', c: '?', d: '1', h: '0' },
+    fields: FIXED_FIELDS,
     body: NO_BODY,
     serialization: 'ROCKETMQ',
   }),
@@ -44,14 +48,18 @@ const START = new Piece(
 const views = new ViewCache();
 
 export function writeSend(
-  outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend'>,
+  outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend' | 'credentials'>,
   { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
   queueId: number,
   opaque: number,
 ): void {
+  const { credentials } = outbox;
   const copiedBytes = body.length > COPIED_BYTES_MAX ? 0 : body.length;
   const start = outbox.reserve(
-    FIXED_BYTES_MAX + topic.length + 3 * properties.length + copiedBytes,
+    FIXED_BYTES_MAX +
+      topic.length +
+      3 * (properties.length + (credentials?.accessKey.length ?? 0)) +
+      copiedBytes,
   );
   const { output } = outbox;
   const view = views.of(output);
@@ -61,6 +69,19 @@ export function writeSend(
   at = putNumber(view, at, KEY.sysFlag, sysFlag);
   at = putNumber(view, at, KEY.bornTimestamp, bornMs);
   at = endField(view, at, KEY.properties, putText(output, at + FIELD_PREFIX_BYTES, properties));
+  if (credentials !== undefined) {
+    const { accessKey, secretKey } = credentials;
+    const numbers = { e: `${queueId}`, f: `${sysFlag}`, g: `${bornMs}` };
+    const fields = {
+      ...FIXED_FIELDS,
+      ...numbers,
+      b: topic,
+      i: properties,
+      [ACCESS_KEY]: accessKey,
+    };
+    at = putNamed(output, at, ACCESS_KEY, accessKey);
+    at = putNamed(output, at, SIGNATURE, signatureOf({ fields, body }, secretKey));
+  }
   view.setInt32(start, at + body.length - start - 4);
   view.setInt32(start + 4, BINARY_HEADER | (at - start - HEADER_AT));
   view.setInt32(start + OPAQUE_AT, opaque);
@@ -68,6 +89,13 @@ export function writeSend(
   outbox.outputEnd = at + copiedBytes;
   if (copiedBytes === body.length) output.set(body, at);
   else outbox.lend([body]);
+}
+
+function putNamed(output: Buffer, start: number, key: string, value: string): number {
+  const lengthAt = putText(output, output.writeInt16BE(key.length, start), key);
+  const end = putText(output, lengthAt + 4, value);
+  output.writeInt32BE(end - lengthAt - 4, lengthAt);
+  return end;
 }
 
 function putNumber(view: DataView, start: number, key: number, value: number): number {

@@ -36,6 +36,8 @@ const writer = new WireWriter();
 export class GrpcClient {
   /** The server has said GOAWAY or closed the connection. */
   isGone = false;
+  /** More metadata of its calls, each shorter than 127 characters. */
+  metadata: Readonly<Record<string, string>> = {};
   readonly #id: string;
   readonly #streams = new Map<number, { onData(bytes: Buffer): void; onEnd(): void }>();
   #connection: Connection | undefined;
@@ -124,6 +126,7 @@ export class GrpcClient {
       'content-type': 'application/grpc',
       te: 'trailers',
       'x-mq-client-id': this.#id,
+      ...this.metadata,
       ...(timeoutMs !== undefined && { 'grpc-timeout': `${timeoutMs}m` }),
     });
     const literal = (text: string): string => String.fromCharCode(text.length) + text;

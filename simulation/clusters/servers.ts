@@ -63,6 +63,7 @@ export function controllerProgram(
   host: Host,
   hosts: readonly Host[],
   onStarted: (controller: Controller) => void = () => undefined,
+  settings: readonly string[] = [],
 ): Main {
   const peers = hosts.map(({ name }) => `${name}-${name}:9878`).join(';');
   const { config } = loadConfig(controllerSchema, {
@@ -71,6 +72,7 @@ export function controllerProgram(
       `controllerDLegerPeers=${peers}`,
       `controllerDLegerSelfId=${host.name}`,
       `controllerStorePath=${HOME}/controller`,
+      ...settings,
     ],
   });
   return async (runtime) => {

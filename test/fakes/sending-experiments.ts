@@ -9,6 +9,17 @@ let names = 0;
 let registrations = 0;
 
 export const sendingExperiments: Readonly<Record<string, Experiment>> = {
+  accessLogOnly: {
+    given: [
+      'authenticationEnabled=true',
+      'innerClientAuthenticationCredentials={"accessKey":"a","secretKey":"b"}',
+      'accessLogOnly=true',
+    ],
+    to: 'false',
+    observe: (world) => world.send(),
+    before: 0,
+    after: 16,
+  },
   traceOn: inEachMessage('TRACE_ON', 'true', 'false'),
   regionId: inEachMessage('MSG_REGION', 'DefaultRegion', 'north'),
   startAcceptSendRequestTimeStamp: {

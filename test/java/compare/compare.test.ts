@@ -35,8 +35,9 @@ const needed = new Set<string>();
 beforeAll(async () => {
   const stateOf = await brokerRequestStates();
   served = {
+    // The Java broker here has no store for users.
     broker: Object.keys(brokerRequests).filter(
-      (name) => !OURS.includes(name) && stateOf(name) === 'yes',
+      (name) => !name.startsWith('AUTH_') && !OURS.includes(name) && stateOf(name) === 'yes',
     ),
     nameserver: Object.keys(nameServerRequests),
   };

@@ -16,6 +16,7 @@ import { refusedCommands } from './refused.ts';
 import { pattern, type Row } from './row.ts';
 import { serverCommands } from './servers.ts';
 import { topicCommands } from './topics.ts';
+import { userCommands } from './users.ts';
 
 /** They run until they are stopped, and have tests of their own. */
 const endless = ['clusterRT', 'startMonitoring'];
@@ -29,7 +30,7 @@ const accepted: readonly Row[] = [
   ...serverCommands,
   ...topicCommands,
   ...groupCommands,
-  ...(isJava ? [] : controllerCommands),
+  ...(isJava ? [] : [...userCommands, ...controllerCommands]),
 ];
 const refused = isJava ? [] : refusedCommands;
 const all = [...accepted, ...refused].map(({ command }) => command);
@@ -113,7 +114,7 @@ test('mqadmin startMonitoring consumes what brokers tell monitors, until it is s
 test('every command of mqadmin has a row', async () => {
   await using tool = run(['mqadmin']);
   const listed = [...(await tool.done()).matchAll(/^ {3}(\w+) /gm)].map(([, name]) => name);
-  const tables = [...accepted, ...controllerCommands, ...refusedCommands];
+  const tables = [...accepted, ...userCommands, ...controllerCommands, ...refusedCommands];
   const tried = tables.map(({ command }) => command.split(' ')[0]);
   expect(new Set([...tried, ...endless, ...local])).toEqual(new Set(listed));
 });

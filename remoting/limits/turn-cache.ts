@@ -2,7 +2,7 @@
  * Shares a large answer among the requests of one turn. No change of that turn has been answered
  * yet, so no client can expect to see it.
  */
-import type { Clock } from '../runtime/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
 
 export class TurnCache {
   readonly #clock: Pick<Clock, 'endOfTurn'>;

@@ -1,0 +1,126 @@
+/**
+ * Decides whether a caller may make a request: first who it is, then what it may do. It knows no
+ * protocol, so that remoting and gRPC get the same decisions.
+ */
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import { Failure } from '../protocol/mod.ts';
+import { type Address, formatAddress } from '../runtime/mod.ts';
+import { Audit, type AuditParts } from './audit.ts';
+import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
+import { type AccessSettings, listOf } from './settings.ts';
+
+export interface Attempt {
+  /** The name of the request, and the name by which whitelists know it. */
+  readonly request: string;
+  readonly listedAs: string;
+  readonly remote: Address;
+  /** The user that it claims to be; empty if it claims none. */
+  readonly userName: string;
+  readonly user: StoredUser | undefined;
+  readonly isSignedWith: (password: string) => boolean;
+  /** Throws a `Failure` if the request is malformed. */
+  readonly needs: () => readonly Need[];
+  /** Whether the request is logged when it is allowed. */
+  readonly isChange: boolean;
+}
+
+export interface GuardParts extends AuditParts {
+  readonly settings: AccessSettings;
+}
+
+const NAME_SHOWN_MAX = 128;
+const RESOURCES_SHOWN_MAX = 20;
+const compiled = new WeakMap<StoredUser, readonly Rule[]>();
+
+export class Guard {
+  readonly #settings: AccessSettings;
+  readonly #audit: Audit;
+  readonly #unauthenticated: ReadonlySet<string>;
+  readonly #unauthorized: ReadonlySet<string>;
+
+  constructor(parts: GuardParts) {
+    const { settings } = parts;
+    this.#settings = settings;
+    this.#audit = new Audit(parts);
+    this.#unauthenticated = new Set(listOf(settings.authenticationWhitelist));
+    this.#unauthorized = new Set(listOf(settings.authorizationWhitelist));
+  }
+
+  /** Why the request is refused; undefined if it is served. */
+  check(attempt: Attempt): Failure | undefined {
+    const { listedAs } = attempt;
+    const stranger = this.#unauthenticated.has(listedAs) ? undefined : whyUnknown(attempt);
+    if (stranger !== undefined) return this.#refuse('authentication', stranger, attempt);
+    const isFree = !this.#settings.authorizationEnabled || this.#unauthorized.has(listedAs);
+    try {
+      const denial = isFree ? undefined : whyDenied(attempt);
+      if (denial !== undefined) return this.#refuse('authorization', denial, attempt);
+      if (attempt.isChange) this.#noteChange(attempt);
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      return this.#settings.accessLogOnly ? undefined : error;
+    }
+  }
+
+  #noteChange(attempt: Attempt): void {
+    const needs = attempt.needs().slice(0, RESOURCES_SHOWN_MAX);
+    const resources = needs.map(({ type, name }) => `${type}:${shown(name)}`);
+    this.#audit.noteChange({ ...factsOf(attempt), resources });
+  }
+
+  #refuse(
+    check: 'authentication' | 'authorization',
+    reason: string,
+    attempt: Attempt,
+  ): Failure | undefined {
+    const { accessLogOnly } = this.#settings;
+    this.#audit.noteRefusal(check, accessLogOnly, { ...factsOf(attempt), reason });
+    if (accessLogOnly) return undefined;
+    const isStranger = check === 'authentication' && attempt.userName !== '';
+    // Only the log says whether the user exists.
+    return new Failure('NoPermission', isStranger ? wrongSignature(attempt.userName) : reason);
+  }
+}
+
+/** The rule that decides what a user needs; without one, it is denied. */
+function findRuleOf(user: StoredUser, need: Need, host: string): Rule | undefined {
+  let rules = compiled.get(user);
+  if (rules === undefined) compiled.set(user, (rules = rulesOf(user.policies)));
+  return findRule(rules, need, host);
+}
+
+/** The texts keep the key words of RocketMQ's, which applications look for. */
+function whyUnknown({ userName, user, isSignedWith }: Attempt): string | undefined {
+  if (userName === '') return 'The request is not signed: username cannot be null.';
+  if (user === undefined) return `User:${shown(userName)} is not found.`;
+  const { password, otherPassword = '', userStatus } = user;
+  if (!isSignedWith(password) && (otherPassword === '' || !isSignedWith(otherPassword))) {
+    return 'The signature is wrong.';
+  }
+  return userStatus === 'enable' ? undefined : `User:${shown(userName)} is disabled.`;
+}
+
+function wrongSignature(userName: string): string {
+  return `Cannot sign in as User:${shown(userName)}: check signature failed. The user is not found or is disabled, or the password is wrong.`;
+}
+
+function whyDenied({ userName, user, needs, remote: { host } }: Attempt): string | undefined {
+  if (user?.userType === 'Super') return undefined;
+  for (const need of needs()) {
+    const rule = user && findRuleOf(user, need, host);
+    if (rule?.isAllowed === true) continue;
+    const why = rule === undefined ? 'no matched policies' : 'the decision is deny';
+    const resource = `${need.type}:${shown(need.name)}`;
+    return `User:${shown(userName)} has no permission to access ${resource} from ${host}, ${why}. It needs ${need.actions.join(' or ')}.`;
+  }
+  return undefined;
+}
+
+function factsOf({ request, userName, remote }: Attempt) {
+  return { request, user: shown(userName), remote: formatAddress(remote) };
+}
+
+function shown(name: string): string {
+  return name.slice(0, NAME_SHOWN_MAX);
+}

@@ -1,0 +1,121 @@
+/** Checks the remoting requests of one table. */
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import {
+  ACCESS_KEY,
+  type Command,
+  Failure,
+  isSignedWith,
+  type RequestRow,
+  type RequestTable,
+} from '../protocol/mod.ts';
+import { type Address, formatAddress, parseAddress } from '../runtime/mod.ts';
+import { showAccessMetrics } from './audit.ts';
+import { type Attempt, Guard, type GuardParts } from './guard.ts';
+import { type NeedContext, needsOf } from './needs.ts';
+import { configuredUsersOf } from './settings.ts';
+
+export interface RemotingGuardParts extends GuardParts, NeedContext {
+  readonly tables: readonly RequestTable[];
+}
+
+type Caller = Pick<Attempt, 'remote' | 'userName' | 'user' | 'isSignedWith'>;
+type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row: RequestRow };
+type FindUser = (name: string) => StoredUser | undefined;
+
+const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
+/** A proxy names its client in these fields, so that a broker checks that client's rules too. */
+const CLIENT_USER = 'gantryClientUser';
+const CLIENT_ADDRESS = 'gantryClientAddress';
+
+export function clientFieldsOf(userName: string, remote: Address): Record<string, string> {
+  return { [CLIENT_USER]: userName, [CLIENT_ADDRESS]: formatAddress(remote) };
+}
+
+export class RemotingGuard {
+  readonly guard: Guard;
+  readonly #context: NeedContext;
+  readonly #rows = new Map<number, Known>();
+
+  constructor(parts: RemotingGuardParts) {
+    this.guard = new Guard(parts);
+    this.#context = parts;
+    for (const [request, row] of parts.tables.flatMap((table) => Object.entries(table))) {
+      const isChange =
+        row.isRoutine !== true && row.actions?.every((one) => CHANGES.has(one)) === true;
+      this.#rows.set(row.code, { request, row, listedAs: String(row.code), isChange });
+    }
+  }
+
+  /** Why the request is refused; undefined if it is served. */
+  check(command: Command, remote: Address, findUser: FindUser): Failure | undefined {
+    const { fields } = command;
+    const signer = findUser(fields[ACCESS_KEY] ?? '');
+    const refusal = this.checkSigner(command, remote, signer);
+    const userName = fields[CLIENT_USER];
+    if (refusal !== undefined || userName === undefined || signer?.userType !== 'Super') {
+      return refusal;
+    }
+    return this.#check(command, {
+      remote: parseAddress(fields[CLIENT_ADDRESS] ?? '') ?? remote,
+      userName,
+      user: findUser(userName),
+      isSignedWith: () => true,
+    });
+  }
+
+  /** The same for the user that has signed the request, whatever client it names. */
+  checkSigner(
+    command: Command,
+    remote: Address,
+    user: StoredUser | undefined,
+  ): Failure | undefined {
+    return this.#check(command, {
+      remote,
+      userName: command.fields[ACCESS_KEY] ?? '',
+      user,
+      isSignedWith: (password) => isSignedWith(command, password),
+    });
+  }
+
+  #check(
+    command: Command,
+    { remote, userName, user, isSignedWith: isSigned }: Caller,
+  ): Failure | undefined {
+    const known = this.#rows.get(command.code);
+    if (known === undefined) {
+      return new Failure('RequestNotSupported', ` request type ${command.code} not supported`);
+    }
+    const { request, row, listedAs, isChange } = known;
+    if (row.actions === undefined) return undefined;
+    const needs = () => needsOf(request, row, command, this.#context);
+    return this.guard.check({
+      request,
+      listedAs,
+      remote,
+      userName,
+      user,
+      isSignedWith: isSigned,
+      needs,
+      isChange,
+    });
+  }
+}
+
+/**
+ * The check of a name server or a controller, which know only the users of their options. So the
+ * requests of applications are open. Undefined if authentication is off.
+ */
+export function configuredAccess(
+  parts: GuardParts,
+  table: RequestTable,
+): ((command: Command, remote: Address) => Failure | undefined) | undefined {
+  showAccessMetrics(parts.metrics);
+  if (!parts.settings.authenticationEnabled) return undefined;
+  const users = configuredUsersOf(parts.settings);
+  const context = { clusterName: '*', topicAt: () => undefined };
+  const guard = new RemotingGuard({ ...parts, ...context, tables: [table] });
+  const ofApplications = Object.values(table).filter(({ servedBy }) => servedBy.includes('proxy'));
+  const open = new Set(ofApplications.map(({ code }) => code));
+  return (command, remote) =>
+    open.has(command.code) ? undefined : guard.check(command, remote, (name) => users.get(name));
+}

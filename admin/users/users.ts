@@ -1,0 +1,112 @@
+/** Users and access rules. Each broker group has its own, so a change goes to every master. */
+import { findRule, needOf, rulesOf } from '../../access/mod.ts';
+import type { UserSettings } from '../../client/mod.ts';
+import type { Policy, PolicyEntry } from '../../protocol/bodies/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import type { Masters } from '../brokers/masters.ts';
+
+export interface UserRow {
+  readonly user: string;
+  readonly type: string;
+  readonly status: string;
+  /** The broker groups that have the user with these settings. */
+  readonly brokers: readonly string[];
+}
+
+export interface RuleRow extends PolicyEntry {
+  readonly user: string;
+  readonly policyType: string;
+  readonly brokers: readonly string[];
+}
+
+export interface AccessQuestion {
+  readonly user: string;
+  readonly action: string;
+  /** Such as `Topic:orders`. */
+  readonly resource: string;
+  /** The IP address of the client. */
+  readonly source: string;
+}
+
+export interface AccessVerdict {
+  readonly broker: string;
+  readonly isAllowed: boolean;
+  readonly reason: string;
+}
+
+export async function listUsers(masters: Masters): Promise<UserRow[]> {
+  return gather(masters, async (address) =>
+    (await masters.users.users(address)).map(
+      ({ username = '', userType = '', userStatus = '' }) => ({
+        user: username,
+        type: userType,
+        status: userStatus,
+      }),
+    ),
+  );
+}
+
+export async function listRules(masters: Masters, user?: string): Promise<RuleRow[]> {
+  const rows = await gather(masters, async (address) =>
+    (await masters.users.rules(address)).flatMap(({ subject, policies }) =>
+      policies.flatMap(({ policyType = 'Custom', entries }) =>
+        entries.map((entry) => ({ user: subject.replace(/^User:/, ''), policyType, ...entry })),
+      ),
+    ),
+  );
+  return rows.filter((row) => user === undefined || row.user === user);
+}
+
+/** Creates the user where it is missing, so that it can be repeated after a failure or a scale-out. */
+export async function createUser(
+  masters: Masters,
+  user: string,
+  settings: UserSettings,
+): Promise<string[]> {
+  const having = (await listUsers(masters)).flatMap((row) =>
+    row.user === user ? row.brokers : [],
+  );
+  const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
+  if (lacking.length === 0) {
+    throw new AdminError('UserExists', `User "${user}" exists already`, { names: [user] });
+  }
+  await Promise.all(
+    lacking.map(({ address }) => masters.users.createUser(address, user, settings)),
+  );
+  return lacking.map(({ brokerName }) => brokerName);
+}
+
+/** What each broker group decides while it enforces the rules. */
+export function checkAccess(masters: Masters, question: AccessQuestion): Promise<AccessVerdict[]> {
+  const need = needOf(question.action, question.resource);
+  return masters.askAll(async ({ address, brokerName: broker }) => {
+    const users = await masters.users.users(address);
+    const user = users.find(({ username }) => username === question.user);
+    const verdict = (isAllowed: boolean, reason: string) => ({ broker, isAllowed, reason });
+    if (user === undefined) return verdict(false, 'there is no such user');
+    if (user.userStatus !== 'enable') return verdict(false, 'the user is disabled');
+    if (user.userType === 'Super') return verdict(true, 'the user is Super');
+    const acls = await masters.users.rules(address);
+    const policies: readonly Policy[] =
+      acls.find(({ subject }) => subject === `User:${question.user}`)?.policies ?? [];
+    const rule = findRule(rulesOf(policies), need, question.source);
+    if (rule === undefined) return verdict(false, 'no rule matches');
+    const { decision, actions, resource } = rule.entry;
+    const kind = rule.isDefault ? 'default rule' : 'rule';
+    return verdict(rule.isAllowed, `the ${kind} ${decision} ${actions.join(',')} on ${resource}`);
+  });
+}
+
+/** Joins the equal rows of all masters. */
+async function gather<T extends object>(
+  masters: Masters,
+  read: (address: string) => Promise<T[]>,
+): Promise<(T & { readonly brokers: string[] })[]> {
+  const all = await masters.askAll(async ({ address, brokerName }) =>
+    (await read(address)).map((row) => ({ row, brokerName })),
+  );
+  const alike = Map.groupBy(all.flat(), ({ row }) => JSON.stringify(row));
+  return [...alike.values()].flatMap((same) =>
+    same[0] === undefined ? [] : { ...same[0].row, brokers: same.map((one) => one.brokerName) },
+  );
+}

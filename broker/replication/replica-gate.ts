@@ -1,0 +1,156 @@
+/**
+ * Decides who may use the replication port, before a byte of the log is sent.
+ *
+ * A replica first asks its master on the remoting port, where requests are checked. The answer says
+ * whether the port takes TLS and, with authentication, has a ticket for one connection. RocketMQ's
+ * replicas know neither, and a RocketMQ master would take a TLS handshake for an offset. So a
+ * replica uses only what its master has offered.
+ */
+import { clientTlsOf, overTls, plainOf, type ServerTls, serveTls } from '../../remoting/mod.ts';
+import {
+  type Clock,
+  type Connection,
+  type ConnectionEvents,
+  formatAddress,
+  type Log,
+  type Network,
+  type Random,
+  type Runtime,
+  SampledWarning,
+} from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+
+export interface GateParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly random: Random;
+  readonly config: BrokerConfig;
+  readonly tls: ServerTls | undefined;
+}
+
+/** What a master offers to a replica. */
+export interface Offer {
+  readonly ticket?: string | undefined;
+  readonly takesTls?: boolean | undefined;
+}
+
+type Admit = (connection: Connection) => ConnectionEvents;
+
+/** Both replication protocols begin with a zero. */
+const [TLS_START, TICKET_START] = [0x16, 0x54];
+const TICKET_BYTES = 1 + 32;
+const TICKET_MS = 60_000;
+const TICKETS_MAX = 256;
+const OPENING_MS_MAX = 10_000;
+/** One more replaces the oldest. */
+const OPENINGS_MAX = 32;
+
+export class ReplicaGate {
+  readonly #parts: GateParts;
+  /** When each runs out. */
+  readonly #tickets = new Map<string, number>();
+  /** Each function ends a connection that has not been admitted yet. */
+  readonly #openings = new Set<(reason: string) => void>();
+  readonly #refusals: SampledWarning;
+
+  constructor(parts: GateParts) {
+    this.#parts = parts;
+    this.#refusals = new SampledWarning(parts, 'Refused a connection to the replication port');
+  }
+
+  offer(): Offer {
+    const { clock, config, random, tls } = this.#parts;
+    const takesTls = tls === undefined ? undefined : true;
+    if (!config.authenticationEnabled) return { takesTls };
+    const [oldest = ''] = this.#tickets.keys();
+    if (this.#tickets.size >= TICKETS_MAX) this.#tickets.delete(oldest);
+    const ticket = String.fromCodePoint(TICKET_START) + random.bytes(16).toString('hex');
+    this.#tickets.set(ticket, clock.monotonicMs() + TICKET_MS);
+    return { takesTls, ticket };
+  }
+
+  /** Calls `admit` when the peer has shown what it must. */
+  accept(connection: Connection, admit: Admit): ConnectionEvents {
+    const { clock, config, tls } = this.#parts;
+    if (tls === undefined && !config.authenticationEnabled) return admit(connection);
+    const leave = (): boolean => {
+      timer.cancel();
+      return this.#openings.delete(refuse);
+    };
+    const refuse = (reason: string): void => {
+      if (leave()) this.#refusals.raise({ remote: formatAddress(connection.remote), reason });
+      connection.destroy();
+    };
+    const timer = clock.after(OPENING_MS_MAX, () => refuse('it is silent'));
+    const [oldest] = this.#openings;
+    if (this.#openings.size >= OPENINGS_MAX) oldest?.(`${OPENINGS_MAX} newer ones wait`);
+    this.#openings.add(refuse);
+    return this.#readOpening(connection, false, { admit, leave, refuse });
+  }
+
+  /** Ends the connections that are not admitted yet. */
+  closeOpenings(): void {
+    for (const refuse of this.#openings) refuse('this broker is no longer the master');
+  }
+
+  #readOpening(connection: Connection, isSecure: boolean, opening: Opening): ConnectionEvents {
+    const { clock, tls } = this.#parts;
+    const { admit, leave, refuse } = opening;
+    let all: Buffer = Buffer.alloc(0);
+    const onData = (bytes: Buffer): void => {
+      all = Buffer.concat([all, bytes]);
+      if (all[0] === TLS_START && tls !== undefined && !isSecure) {
+        const onSecure = (secure: Connection) => this.#readOpening(secure, true, opening);
+        serveTls(connection, all, tls, { clock, offersHttp2: false, onSecure, onFailed: refuse });
+        return;
+      }
+      const ticketBytes = all[0] === TICKET_START ? TICKET_BYTES : 0;
+      if (all.length < ticketBytes) return;
+      const refusal = this.#findRefusal(all.toString('latin1', 0, ticketBytes), isSecure);
+      if (refusal !== undefined) refuse(refusal);
+      else if (leave()) {
+        const events = admit(connection);
+        connection.handTo(events);
+        if (all.length > ticketBytes) events.onData(all.subarray(ticketBytes));
+      }
+    };
+    return { onData, onDrain: () => undefined, onClose: () => void leave() };
+  }
+
+  #findRefusal(ticket: string, isSecure: boolean): string | undefined {
+    const { clock, config, tls } = this.#parts;
+    const isValid = (this.#tickets.get(ticket) ?? 0) > clock.monotonicMs();
+    this.#tickets.delete(ticket);
+    if (config.replicationPortOpen) return undefined;
+    const advice = 'Replicas of RocketMQ need replicationPortOpen=true';
+    if (tls?.isEnforced === true && !isSecure) return `it has no TLS. ${advice}`;
+    if (isValid || !config.authenticationEnabled) return undefined;
+    if (!config.accessLogOnly) return `it has no valid ticket. ${advice}`;
+    this.#parts.log.warn('Would refuse a replica: it has no valid ticket');
+    return undefined;
+  }
+}
+
+interface Opening {
+  readonly admit: Admit;
+  /** False if the connection was admitted or refused before. */
+  readonly leave: () => boolean;
+  readonly refuse: (reason: string) => void;
+}
+
+/** The replica's side. It uses TLS if its master offers it, and it has `useTLS` or enforces TLS. */
+export function replicaDialer(
+  runtime: Runtime,
+  config: BrokerConfig,
+  lastOffer: () => Offer,
+): Network['dial'] {
+  const useTLS = config.useTLS || config['tls.server.mode'] === 'enforcing';
+  const tls = clientTlsOf(runtime, { ...config, useTLS });
+  return async (master, events, timeoutMs) => {
+    const { takesTls, ticket } = lastOffer();
+    const { network } = tls && takesTls === true ? overTls(runtime, tls) : plainOf(runtime);
+    const connection = await network.dial(master, events, timeoutMs);
+    if (ticket !== undefined) connection.write(Buffer.from(ticket, 'latin1'));
+    return connection;
+  };
+}

@@ -1,0 +1,76 @@
+/** Opens the tables that are stored in the metadata files, and the topics in which messages wait. */
+
+import { configuredUsersOf, ownCredentialsOf } from '../access/mod.ts';
+import { type NoteRefusal } from '../remoting/mod.ts';
+import { type Runtime } from '../runtime/mod.ts';
+import type { MessageStore } from '../store/mod.ts';
+import { QueueLocks } from './clients/queue-locks.ts';
+import { RequestModes } from './clients/request-modes.ts';
+import { SubscriptionGroups } from './clients/subscription-groups.ts';
+import type { BrokerConfig } from './config.ts';
+import { delayLevelsOf } from './delays/delay-levels.ts';
+import { DelayProgress } from './delays/delay-progress.ts';
+import { DelayTopic } from './delays/delay-topic.ts';
+import { HeapGuard } from './metadata/heap-guard.ts';
+import { Metadata } from './metadata/metadata.ts';
+import { queueLimit, tableLimit } from './metadata/table-limit.ts';
+import { ConsumerOffsets } from './offsets/consumer-offsets.ts';
+import { OffsetLimit } from './offsets/offset-limit.ts';
+import { OrderTable } from './pop/order-table.ts';
+import { QueueMappings } from './static-topics/queue-mappings.ts';
+import { TimerCounts } from './timers/timer-counts.ts';
+import { TimerTopic } from './timers/timer-topic.ts';
+import { predefinedTopics } from './topics/predefined.ts';
+import { restoreTopics } from './topics/restore-topics.ts';
+import { Topics } from './topics/topics.ts';
+import { Users } from './users/users.ts';
+
+interface TablesParts {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly noteRefusal: NoteRefusal;
+  readonly schedule: () => void;
+}
+
+export function openTables({ runtime, config, store, noteRefusal, schedule }: TablesParts) {
+  const { clock, log } = runtime;
+  const wallMs = (): number => clock.wallMs();
+  const heap = new HeapGuard(clock, runtime.disk);
+  const limits = { clock, config, heap, memoryBytes: runtime.disk.memoryBytes, noteRefusal };
+  const topicLimits = { topics: tableLimit('topicsMax', limits), queues: queueLimit(limits) };
+  const topics = new Topics(wallMs, store, topicLimits);
+  const mappings = new QueueMappings(wallMs, topics);
+  const mayCreate = (): boolean => config.autoCreateSubscriptionGroup;
+  const offsets = new ConsumerOffsets(wallMs);
+  const offsetLimit = new OffsetLimit(limits, offsets);
+  const groupsMax = tableLimit('consumerGroupsMax', limits);
+  const groups = new SubscriptionGroups(wallMs, mayCreate, (size, name, creator) => {
+    groupsMax(size, name, creator);
+    if (creator === 'firstUse') offsetLimit.requireRoomForGroup(name);
+  });
+  const delays = new DelayProgress(wallMs);
+  const timerCounts = new TimerCounts(wallMs);
+  const modes = new RequestModes();
+  const orders = new OrderTable();
+  const locks = new QueueLocks(clock);
+  const users = new Users(configuredUsersOf(config), ownCredentialsOf(config)?.accessKey);
+  const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
+  const metadata = new Metadata(
+    { runtime, folder: `${config.storePathRootDir}/config`, schedule },
+    { ...saved, locks: config.enableControllerMode ? locks : undefined },
+  );
+  metadata.load();
+  // Existing topics keep the settings of the operator.
+  const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
+  topics.putAll(missing);
+  if (!metadata.hasAllTopics) restoreTopics(topics, store, log);
+  return {
+    ...saved,
+    locks,
+    metadata,
+    offsetLimit,
+    delayTopic: new DelayTopic(topics, delayLevelsOf(config)),
+    timerTopic: new TimerTopic({ clock, config, topics }),
+  };
+}

@@ -1,0 +1,253 @@
+/** Requests about users and their access rules. Only the servers' own user ever gets a password. */
+import { choose, policyTypeOf, resourceOf, rulesOf } from '../../access/mod.ts';
+import {
+  type AclInfo,
+  aclInfo,
+  aclList,
+  type Policy,
+  type StoredUser,
+  type UserInfo,
+  userInfo,
+  userList,
+} from '../../protocol/bodies/mod.ts';
+import {
+  ACCESS_KEY,
+  type brokerRequests,
+  type Command,
+  Failure,
+  isSignedWith,
+} from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { SavedTables } from '../metadata/metadata.ts';
+import type { Users } from './users.ts';
+
+export interface UserParts {
+  readonly config: BrokerConfig;
+  readonly users: Users;
+  readonly metadata: SavedTables;
+}
+
+type Table = typeof brokerRequests;
+type UserHandlers = Pick<Handlers<Table>, Extract<keyof Table, `AUTH_${string}`>>;
+
+const SUBJECT = 'User:';
+const NAME = /^[\w.@%|+=-]{1,128}$/;
+const PASSWORD_LENGTH_MAX = 256;
+const USERS_MAX = 10_000;
+/** A user is one entry of a journal record, and a list of all rules must fit a frame. */
+const RULES_BYTES_MAX = { ofUser: 256 * 1024, inAll: 8 * 1024 * 1024 };
+
+export function userHandlers(parts: UserParts): UserHandlers {
+  const { users } = parts;
+  return {
+    AUTH_CREATE_USER: ({ header: { username }, body, command }) => {
+      if (!NAME.test(username)) {
+        const expected = '1 to 128 letters, digits and . _ - @ % | + =';
+        throw new Failure(
+          'InvalidParameter',
+          `Cannot create the user: expected ${expected} as its name`,
+        );
+      }
+      if (users.find(username)) refuse(`create user ${username}`, 'the user is existed');
+      if (users.stored.size >= USERS_MAX) refuse('create the user', `there are ${USERS_MAX}`);
+      const blank = { password: '', userType: 'Normal', userStatus: 'enable', policies: [] };
+      return save(parts, command, username, changed(blank, userInfo.decode(body)));
+    },
+
+    AUTH_UPDATE_USER: ({ header: { username }, body, command }) =>
+      save(parts, command, username, changed(requireUser(users, username), userInfo.decode(body))),
+
+    AUTH_DELETE_USER: ({ header: { username }, command }) =>
+      save(parts, command, username, undefined),
+
+    AUTH_GET_USER: ({ header: { username }, command }) => {
+      const user = users.find(username);
+      if (user === undefined) return {};
+      const { password, otherPassword } = isOwnCall(users, command) ? user : ({} as UserInfo);
+      return { body: userInfo.encode({ ...infoOf(username, user), password, otherPassword }) };
+    },
+
+    AUTH_LIST_USER: ({ header: { filter = '' } }) => ({
+      body: userList.encode(matching(users, filter).map(([name, user]) => infoOf(name, user))),
+    }),
+
+    ...ruleHandlers(parts),
+  };
+}
+
+function ruleHandlers(
+  parts: UserParts,
+): Pick<UserHandlers, Extract<keyof Table, `AUTH_${string}_ACL`>> {
+  const { users } = parts;
+  const put = (request: {
+    readonly header: { readonly subject: string };
+    readonly command: Command;
+  }) => {
+    const name = nameIn(request.header.subject);
+    const user = requireUser(users, name);
+    const added = aclInfo.decode(request.command.body).policies;
+    if (rulesOf(added).length === 0) refuse('change the rules', 'the request has none');
+    const policies = merged([...user.policies, ...added]);
+    requireRoom(users, name, policies);
+    return save(parts, request.command, name, { ...user, policies });
+  };
+  return {
+    AUTH_CREATE_ACL: put,
+    AUTH_UPDATE_ACL: put,
+
+    AUTH_DELETE_ACL: ({ header: { subject, policyType, resource }, command }) => {
+      const name = nameIn(subject);
+      const user = users.find(name);
+      if (!user?.policies.length) refuse(`delete rules of ${subject}`, 'The acl is not exist.');
+      const policies =
+        resource === undefined ? [] : without(user.policies, policyTypeOf(policyType), resource);
+      return save(parts, command, name, { ...user, policies });
+    },
+
+    AUTH_GET_ACL: ({ header: { subject } }) => {
+      const policies = users.find(nameIn(subject))?.policies ?? [];
+      return policies.length === 0 ? {} : { body: aclInfo.encode({ subject, policies }) };
+    },
+
+    AUTH_LIST_ACL: ({ header: { subjectFilter = '', resourceFilter = '' } }) => {
+      const all = matching(users, '').map(
+        ([name, { policies }]): AclInfo => ({
+          subject: SUBJECT + name,
+          policies: filtered(policies, ({ resource }) => resource.includes(resourceFilter)),
+        }),
+      );
+      const found = all.filter(
+        (one) => one.policies.length > 0 && one.subject.includes(subjectFilter),
+      );
+      return { body: aclList.encode(found) };
+    },
+  };
+}
+
+async function save(
+  parts: UserParts,
+  command: Command,
+  name: string,
+  user: StoredUser | undefined,
+): Promise<Record<string, never>> {
+  const { metadata, users } = parts;
+  const what = `change user ${name}`;
+  if (name === users.ownName) refuse(what, 'innerClientAuthenticationCredentials defines it');
+  const before = users.find(name);
+  if (user === undefined && before !== undefined && !users.stored.has(name)) {
+    refuse(what, 'initAuthenticationUser defines it. Disable it, or remove that option');
+  }
+  if (
+    !mayChangeSuperUsers(parts, command) &&
+    [before?.userType, user?.userType].includes('Super')
+  ) {
+    refuse(what, 'only a Super user may create, change or delete a Super user');
+  }
+  users.set(name, user);
+  await metadata.saved();
+  return {};
+}
+
+function mayChangeSuperUsers({ config, users }: UserParts, { fields }: Command): boolean {
+  if (!config.authenticationEnabled || config.accessLogOnly) return true;
+  return users.find(fields[ACCESS_KEY] ?? '')?.userType === 'Super';
+}
+
+/** An empty `otherPassword` removes it. */
+function changed(user: StoredUser, changes: UserInfo): StoredUser {
+  const password = changes.password?.trim() ? changes.password : user.password;
+  const otherPassword = (changes.otherPassword ?? user.otherPassword) || undefined;
+  if (password === '' || [password, otherPassword ?? ''].some(isTooLong)) {
+    refuse('use the password', `expected 1 to ${PASSWORD_LENGTH_MAX} characters`);
+  }
+  return {
+    otherPassword,
+    password,
+    policies: user.policies,
+    userStatus: choose('status', changes.userStatus ?? user.userStatus, ['enable', 'disable']),
+    userType: choose('user type', changes.userType ?? user.userType, ['Normal', 'Super']),
+  };
+}
+
+function isTooLong(password: string): boolean {
+  return password.length > PASSWORD_LENGTH_MAX;
+}
+
+/** One policy of each type, with one rule for each resource: the last one. */
+function merged(policies: readonly Policy[]): Policy[] {
+  const byType = Map.groupBy(policies, ({ policyType }) => policyTypeOf(policyType));
+  return Array.from(byType, ([policyType, ofType]) => {
+    const entries = ofType.flatMap((policy) => policy.entries);
+    const checked = entries.flatMap((entry) => rulesOf([{ entries: [entry] }]));
+    const byResource = new Map(checked.map(({ entry }) => [entry.resource, entry]));
+    return { entries: [...byResource.values()], policyType };
+  }).filter(({ entries }) => entries.length > 0);
+}
+
+function without(policies: readonly Policy[], type: string, resource: string): Policy[] {
+  const removed = resourceOf(resource);
+  return filtered(
+    policies,
+    (entry, policy) => policy.policyType !== type || entry.resource !== removed,
+  );
+}
+
+function filtered(
+  policies: readonly Policy[],
+  isKept: (entry: Policy['entries'][number], policy: Policy) => boolean,
+): Policy[] {
+  return policies
+    .map((policy) => ({ ...policy, entries: policy.entries.filter((one) => isKept(one, policy)) }))
+    .filter(({ entries }) => entries.length > 0);
+}
+
+function requireRoom(users: Users, name: string, policies: readonly Policy[]): void {
+  const { ofUser, inAll } = RULES_BYTES_MAX;
+  const own = JSON.stringify(policies).length;
+  let all = own;
+  for (const [other, user] of users.stored) if (other !== name) all += sizeOf(user);
+  if (own <= ofUser && all <= inAll) return;
+  const reason = `a user may have ${ofUser} bytes of rules, and all users ${inAll}. Use prefixes`;
+  refuse('add the rules', reason);
+}
+
+const sizes = new WeakMap<StoredUser, number>();
+
+function sizeOf(user: StoredUser): number {
+  const size = sizes.get(user) ?? JSON.stringify(user.policies).length;
+  sizes.set(user, size);
+  return size;
+}
+
+/** Checks the signature itself, because authentication may be off. */
+function isOwnCall(users: Users, command: Command): boolean {
+  const name = command.fields[ACCESS_KEY] ?? '';
+  const own = name === users.ownName ? users.find(name) : undefined;
+  return [own?.password, own?.otherPassword].some((one) => one && isSignedWith(command, one));
+}
+
+function matching(users: Users, filter: string): (readonly [string, StoredUser])[] {
+  const names = users.names().filter((name) => name.includes(filter));
+  return names.map((name) => [name, requireUser(users, name)]);
+}
+
+function infoOf(username: string, { userStatus, userType }: StoredUser): UserInfo {
+  return { username, userStatus, userType };
+}
+
+function nameIn(subject: string): string {
+  if (subject.startsWith(SUBJECT)) return subject.slice(SUBJECT.length);
+  throw new Failure(
+    'InvalidParameter',
+    'Cannot use the subject: expected a text such as User:shop',
+  );
+}
+
+function requireUser(users: Users, name: string): StoredUser {
+  return users.find(name) ?? refuse(`find user ${name.slice(0, 128)}`, 'The user is not exist');
+}
+
+function refuse(what: string, reason: string): never {
+  throw new Failure('NoPermission', `Cannot ${what}: ${reason}`);
+}

@@ -1,0 +1,112 @@
+/** The commands for users and access rules. Passwords come from files, never from arguments. */
+import {
+  argument,
+  argumentOf,
+  type CommandTable,
+  choice,
+  command,
+  flag,
+  word,
+} from '../command-table.ts';
+
+const load = () => import('./users.ts');
+
+const user = argument('<user>', 'its name, which clients call their access key');
+const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
+const type = choice('--type <type>', 'a Super user may do everything', ['Normal', 'Super']);
+const resource = argument('<resource>', 'such as Topic:orders, Group:billing*, Cluster:* or *');
+const isDefault = flag('--default', 'a default rule, which counts only if no other rule matches');
+
+export const userCommands: CommandTable = {
+  list: command({
+    doc: 'show the users',
+    options: { cluster },
+    run: async (it, options) => (await load()).showUsers(it, options),
+  }),
+  create: command({
+    doc: 'create a user on all broker groups that lack it',
+    arguments: { user },
+    options: {
+      cluster,
+      type,
+      passwordFile: word(
+        '--password-file <file>',
+        'its password; without it, one is generated and printed',
+      ),
+    },
+    run: async (it, given) => (await load()).create(it, given),
+  }),
+  update: command({
+    doc: 'change a user; what is left out stays',
+    arguments: { user },
+    options: {
+      cluster,
+      type,
+      status: choice('--status <status>', 'whether it may sign in', ['enable', 'disable']),
+      passwordFile: word('--password-file <file>', 'its new password'),
+      otherPasswordFile: word(
+        '--other-password-file <file>',
+        'a second password that is valid too',
+      ),
+      dropOtherPassword: flag('--drop-other-password', 'remove the second password'),
+    },
+    run: async (it, given) => (await load()).update(it, given),
+  }),
+  delete: command({
+    doc: 'delete a user and its rules',
+    arguments: { user },
+    options: { cluster },
+    asks: true,
+    run: async (it, given, consent) => (await load()).remove(it, given, consent),
+  }),
+};
+
+function ruleCommand(decision: 'Allow' | 'Deny') {
+  return command({
+    doc: `${decision.toLowerCase()} actions; replaces the user's rule for the same resource`,
+    arguments: {
+      user,
+      actions: argument(
+        '<actions>',
+        'Pub, Sub, Create, Update, Delete, Get, List or All, with commas',
+      ),
+      resource,
+    },
+    options: {
+      cluster,
+      default: isDefault,
+      from: word(
+        '--from <ranges>',
+        'only for clients in these IP addresses or CIDR ranges, with commas',
+      ),
+    },
+    run: async (it, given) => (await load()).putRule(it, decision, given),
+  });
+}
+
+export const aclCommands: CommandTable = {
+  list: command({
+    doc: 'show the rules',
+    arguments: { user: argumentOf<string | undefined>('[user]', 'only those of this user') },
+    options: { cluster },
+    run: async (it, given) => (await load()).showRules(it, given),
+  }),
+  allow: ruleCommand('Allow'),
+  deny: ruleCommand('Deny'),
+  delete: command({
+    doc: 'delete a rule',
+    arguments: { user, resource },
+    options: { cluster, default: isDefault },
+    run: async (it, given) => (await load()).removeRule(it, given),
+  }),
+  check: command({
+    doc: 'say whether a user may do something, and by which rule',
+    arguments: {
+      user,
+      action: argument('<action>', 'Pub, Sub, Create, Update, Delete, Get or List'),
+      resource: argument('<resource>', 'such as Topic:orders or Group:billing'),
+    },
+    options: { cluster, from: word('--from <address>', 'the IP address of the client') },
+    run: async (it, given) => (await load()).check(it, given),
+  }),
+};

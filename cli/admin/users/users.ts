@@ -1,0 +1,184 @@
+/** `gantry admin user …` and `gantry admin acl …`. */
+import { readFileSync } from 'node:fs';
+import * as admin from '../../../admin/mod.ts';
+import { CommandError } from '../../command-error.ts';
+import type { Consent } from '../command-table.ts';
+import { withConnection } from '../connection.ts';
+import type { Invocation } from '../invocation.ts';
+import { type Columns, jsonText, rowsText, showYesOrNo } from '../rows.ts';
+
+interface Selection {
+  readonly cluster?: string | undefined;
+}
+
+interface UserOptions extends Selection {
+  readonly user: string;
+  readonly type?: string | undefined;
+  readonly status?: string | undefined;
+  readonly passwordFile?: string | undefined;
+  readonly otherPasswordFile?: string | undefined;
+  readonly dropOtherPassword?: boolean | undefined;
+}
+
+interface RuleOptions extends Selection {
+  readonly user: string;
+  readonly resource: string;
+  readonly default?: boolean | undefined;
+  readonly from?: string | undefined;
+}
+
+const PASSWORD_BYTES = 24;
+
+const userColumns: Columns<admin.UserRow> = {
+  USER: ({ user }) => user,
+  TYPE: ({ type }) => type,
+  STATUS: ({ status }) => status,
+  BROKERS: ({ brokers }) => brokers.join(','),
+};
+
+const ruleColumns: Columns<admin.RuleRow> = {
+  USER: ({ user }) => user,
+  DECISION: ({ decision }) => decision,
+  ACTIONS: ({ actions }) => actions.join(','),
+  RESOURCE: ({ resource }) => resource,
+  FROM: ({ sourceIps = [] }) => sourceIps.join(',') || 'anywhere',
+  POLICY: ({ policyType }) => policyType,
+  BROKERS: ({ brokers }) => brokers.join(','),
+};
+
+const verdictColumns: Columns<admin.AccessVerdict> = {
+  BROKER: ({ broker }) => broker,
+  ALLOWED: ({ isAllowed }) => showYesOrNo(isAllowed),
+  BECAUSE: ({ reason }) => reason,
+};
+
+export async function showUsers(invocation: Invocation, selection: Selection): Promise<void> {
+  const users = await withMasters(invocation, selection, admin.listUsers);
+  invocation.print(rowsText(invocation.form, users, userColumns));
+}
+
+export async function create(invocation: Invocation, options: UserOptions): Promise<void> {
+  const { user, type: userType, passwordFile } = options;
+  const given = readPassword(passwordFile);
+  const password = given ?? invocation.runtime.random.bytes(PASSWORD_BYTES).toString('base64url');
+  const brokers = await withMasters(invocation, options, async (masters) => {
+    const isKnown = (await admin.listUsers(masters)).some((row) => row.user === user);
+    // A generated password would differ from that on the other brokers.
+    if (isKnown && given === undefined) {
+      const advice = 'To create it on brokers that lack it, give its password with --password-file';
+      throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
+    }
+    return admin.createUser(masters, user, { password, userType });
+  });
+  invocation.note(`Created user ${user} on ${brokers.join(', ')}`);
+  if (given !== undefined) return;
+  invocation.note('Its password cannot be shown again');
+  invocation.print(invocation.form === 'json' ? jsonText({ user, password }) : password);
+}
+
+export async function update(invocation: Invocation, options: UserOptions): Promise<void> {
+  const { user, type: userType, status: userStatus, dropOtherPassword } = options;
+  const password = readPassword(options.passwordFile);
+  const otherPassword = dropOtherPassword === true ? '' : readPassword(options.otherPasswordFile);
+  const settings = { userType, userStatus, password, otherPassword };
+  await onAll(invocation, options, (users, address) => users.updateUser(address, user, settings));
+  invocation.note(`Changed user ${user}`);
+}
+
+export async function remove(
+  invocation: Invocation,
+  options: UserOptions,
+  consent: Consent,
+): Promise<void> {
+  await consent(`Delete user ${options.user} and its rules`);
+  await onAll(invocation, options, (users, address) => users.deleteUser(address, options.user));
+  invocation.note(`Deleted user ${options.user}`);
+}
+
+export async function showRules(
+  invocation: Invocation,
+  options: Selection & { readonly user?: string | undefined },
+): Promise<void> {
+  const rules = await withMasters(invocation, options, (it) => admin.listRules(it, options.user));
+  invocation.print(rowsText(invocation.form, rules, ruleColumns));
+}
+
+export async function putRule(
+  invocation: Invocation,
+  decision: 'Allow' | 'Deny',
+  options: RuleOptions & { readonly actions: string },
+): Promise<void> {
+  const { user, resource, actions, from } = options;
+  const entry = { decision, resource, actions: actions.split(','), sourceIps: from?.split(',') };
+  const policies = [{ policyType: policyTypeOf(options), entries: [entry] }];
+  await onAll(invocation, options, (users, address) => users.putRules(address, user, policies));
+  invocation.note(`Saved the rule of ${user} for ${resource}`);
+}
+
+export async function removeRule(invocation: Invocation, options: RuleOptions): Promise<void> {
+  const { user, resource } = options;
+  const which = { resource, policyType: policyTypeOf(options) };
+  await withMasters(invocation, options, async (masters) => {
+    const rules = await admin.listRules(masters, user);
+    const found = rules.filter(
+      (one) => one.resource === resource && one.policyType === which.policyType,
+    );
+    if (found.length === 0) {
+      const advice = `\`${invocation.gantry} admin acl list ${user}\` shows its rules`;
+      throw new CommandError('NotFound', `User "${user}" has no such rule: ${advice}`);
+    }
+    const addresses = found.flatMap(({ brokers }) =>
+      brokers.map((brokerName) => masters.addressOf({ brokerName })),
+    );
+    await Promise.all(addresses.map((address) => masters.users.deleteRules(address, user, which)));
+  });
+  invocation.note(`Deleted the rule of ${user} for ${resource}`);
+}
+
+export async function check(
+  invocation: Invocation,
+  options: RuleOptions & { readonly action: string },
+): Promise<void> {
+  const question = { ...options, source: options.from ?? '' };
+  const verdicts = await withMasters(invocation, options, (it) => admin.checkAccess(it, question));
+  if (options.from === undefined) {
+    invocation.note('Without --from, rules for addresses do not match');
+  }
+  invocation.print(rowsText(invocation.form, verdicts, verdictColumns));
+}
+
+function policyTypeOf(options: RuleOptions): string {
+  return options.default === true ? 'Default' : 'Custom';
+}
+
+function withMasters<T>(
+  invocation: Invocation,
+  selection: Selection,
+  body: (masters: admin.Masters) => Promise<T>,
+): Promise<T> {
+  return withConnection(invocation, async (it) => body(await admin.lookUpMasters(it, selection)));
+}
+
+async function onAll(
+  invocation: Invocation,
+  selection: Selection,
+  change: (users: admin.Masters['users'], address: string) => Promise<void>,
+): Promise<void> {
+  await withMasters(invocation, selection, (masters) =>
+    masters.askAll(({ address }) => change(masters.users, address)),
+  );
+}
+
+/** Without the line end that editors add. */
+function readPassword(file: string | undefined): string | undefined {
+  if (file === undefined) return undefined;
+  let password: string;
+  try {
+    password = readFileSync(file, 'utf8').replace(/^\uFEFF|\r?\n$/g, '');
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CommandError('NotFound', `Cannot read the password: ${reason}`, { cause });
+  }
+  if (password.trim() !== '') return password;
+  throw new CommandError('Usage', `Cannot use the password: ${file} is empty`);
+}

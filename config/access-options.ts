@@ -1,0 +1,69 @@
+/** Options for authentication and authorization, with RocketMQ's names where it has them. */
+import { type ConfigOf, flag, secret, text } from './options.ts';
+
+const whitelist = { fallback: '', pattern: /^[\w.,;\s]*$/, expected: 'a list with commas' };
+const RANGE = String.raw`[\da-fA-F.:]+(?:/\d{1,3})?`;
+
+export const accessOptions = {
+  authenticationEnabled: flag({
+    fallback: false,
+    doc: 'Whether requests must be signed by a user. Name servers and controllers check only requests that change something or read settings, and know only the users of their options.',
+  }),
+  authorizationEnabled: flag({
+    fallback: false,
+    doc: 'Whether users that are not `Super` may do only what their rules allow.',
+  }),
+  accessLogOnly: flag({
+    fallback: false,
+    live: true,
+    doc: 'Serves the requests that would be refused, and only logs and counts them.',
+  }),
+  initAuthenticationUser: secret({
+    fallback: '',
+    doc: 'A `Super` user that always exists, as `{"username": "…", "password": "…"}`. A member `otherPassword` is valid too. On a broker, a stored user of that name takes its place.',
+  }),
+  innerClientAuthenticationCredentials: secret({
+    fallback: '',
+    doc: 'The `Super` user with which servers call each other, as `{"accessKey": "…", "secretKey": "…"}`. A member `otherSecretKey` is accepted too. Brokers, name servers and controllers sign even while authentication is off.',
+  }),
+  authenticationWhitelist: text({
+    ...whitelist,
+    doc: 'Requests that need no signature: codes, or names such as `apache.rocketmq.v2.QueryRouteRequest`.',
+  }),
+  authorizationWhitelist: text({ ...whitelist, doc: 'Requests that need no rule, in that form.' }),
+  proxyProtocolSenders: text({
+    fallback: '',
+    pattern: new RegExp(`^(?:${RANGE}(?:[,;\\s]+${RANGE})*)?$`),
+    expected: 'IP addresses or CIDR ranges, with commas',
+    doc: 'The peers whose PROXY header counts as the address of the client: load balancers, and the brokers of a group with `groupListenPort`. Empty: all peers without authentication, and none with it.',
+  }),
+} as const;
+
+const USERS = {
+  initAuthenticationUser: ['username', 'password'],
+  innerClientAuthenticationCredentials: ['accessKey', 'secretKey'],
+} as const;
+
+/** Checks these options; call it from the `check` of a schema. It never repeats a password. */
+export function checkAccess(config: ConfigOf<typeof accessOptions>): string[] {
+  if (!config.authenticationEnabled) {
+    const why = 'authorizationEnabled is "true": expected authenticationEnabled=true too';
+    return config.authorizationEnabled ? [why] : [];
+  }
+  return Object.entries(USERS).flatMap(([option, members]) => {
+    const json = config[option as keyof typeof USERS];
+    const isOptional = option === 'initAuthenticationUser' && json === '';
+    if (isOptional || hasTexts(json, members)) return [];
+    const form = members.map((member) => `"${member}": "…"`).join(', ');
+    return [`authenticationEnabled is "true": expected {${form}} in ${option}`];
+  });
+}
+
+function hasTexts(json: string, members: readonly string[]): boolean {
+  try {
+    const value = JSON.parse(json) as Record<string, unknown> | null;
+    return members.every((name) => typeof value?.[name] === 'string' && value[name] !== '');
+  } catch {
+    return false;
+  }
+}

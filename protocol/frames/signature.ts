@@ -1,0 +1,64 @@
+/**
+ * Signatures of requests, as all RocketMQ clients make them: HMAC-SHA1 over the values of the fields,
+ * sorted by their keys, and the body. The request code and the keys themselves are not signed.
+ */
+import { createHmac, timingSafeEqual } from 'node:crypto';
+import type { Command } from './command.ts';
+
+export interface Credentials {
+  /** The name of a user. */
+  readonly accessKey: string;
+  /** Its password. */
+  readonly secretKey: string;
+}
+
+export const ACCESS_KEY = 'AccessKey';
+export const SIGNATURE = 'Signature';
+
+/** Clients up to 4.9.3 add this field after they have signed. */
+const LATE_FIELD = '_UNIQUE_KEY_QUERY';
+const LATE_FIELD_VERSION_MAX = 399;
+/** Java clients in a zone add these after they have signed. */
+const ZONE_FIELDS: readonly string[] = ['__ZONE_NAME', '__ZONE_MODE'];
+
+type Signed = Pick<Command, 'fields' | 'body'>;
+
+export function signatureOf(
+  { fields, body }: Signed,
+  secretKey: string,
+  unsigned: readonly string[] = [],
+): string {
+  let content = '';
+  for (const key of Object.keys(fields).sort()) {
+    if (key !== SIGNATURE && !unsigned.includes(key)) content += fields[key] ?? '';
+  }
+  return createHmac('sha1', secretKey).update(content).update(body).digest('base64');
+}
+
+/** A copy of the request with the signature of `credentials` in place of any other. */
+export function signed(request: Command, { accessKey, secretKey }: Credentials): Command {
+  const fields: Record<string, string> = { ...request.fields, [ACCESS_KEY]: accessKey };
+  fields[SIGNATURE] = signatureOf({ fields, body: request.body }, secretKey);
+  return { ...request, fields };
+}
+
+export function isSignedWith(request: Command, secretKey: string): boolean {
+  const { fields, version } = request;
+  const given = fields[SIGNATURE] ?? '';
+  if (isSameSecret(given, signatureOf(request, secretKey))) return true;
+  const late = version <= LATE_FIELD_VERSION_MAX ? [...ZONE_FIELDS, LATE_FIELD] : ZONE_FIELDS;
+  if (!late.some((key) => key in fields)) return false;
+  return isSameSecret(given, signatureOf(request, secretKey, late));
+}
+
+/** gRPC clients sign only a text with the time, and send the signature in hexadecimal. */
+export function isTextSignedWith(text: string, signature: string, secretKey: string): boolean {
+  const expected = createHmac('sha1', secretKey).update(text).digest('hex');
+  return isSameSecret(signature.toLowerCase(), expected);
+}
+
+/** Takes the same time wherever the texts differ. */
+function isSameSecret(given: string, expected: string): boolean {
+  const [one, other] = [Buffer.from(given), Buffer.from(expected)];
+  return one.length === other.length && timingSafeEqual(one, other);
+}

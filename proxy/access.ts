@@ -1,0 +1,126 @@
+/** The access check of a proxy, for gRPC calls and for the requests of remoting clients. */
+import { clientFieldsOf, type Need, RemotingGuard, topicNeed } from '../access/mod.ts';
+import type { Call } from '../grpc/mod.ts';
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import {
+  ACCESS_KEY,
+  type Action,
+  brokerRequests,
+  type Command,
+  isTextSignedWith,
+  nameServerRequests,
+} from '../protocol/mod.ts';
+import type { Address, Runtime } from '../runtime/mod.ts';
+import type { CallName, Request } from './api/calls.ts';
+import { ignoreFailure, StatusError } from './api/status.ts';
+import type { Cluster } from './cluster/cluster.ts';
+import { Users } from './cluster/users.ts';
+import type { ProxyConfig } from './config.ts';
+import type { ProxyMeter } from './metrics.ts';
+
+/** They follow the client id in the metadata of a call. */
+export const ACCESS_METADATA_NAMES = ['authorization', 'x-mq-date-time'];
+
+interface Named {
+  readonly name: string;
+}
+
+type Fields = Readonly<Record<string, string>>;
+
+const topic = ({ name }: Named, ...actions: Action[]): Need => topicNeed(name, actions);
+const group = ({ name }: Named): Need => ({ type: 'Group', name, actions: ['sub'] });
+const groupIfAny = (request: { group: Named }): Need[] =>
+  request.group.name === '' ? [] : [group(request.group)];
+const consuming = (request: { group: Named; topic: Named }): Need[] => [
+  group(request.group),
+  topic(request.topic, 'sub'),
+];
+
+const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] } = {
+  QueryRoute: (request) => [topic(request.topic, 'pub', 'sub')],
+  QueryAssignment: consuming,
+  Telemetry: ({ settings: { publishing, subscription } = {} as never }) => [
+    ...(publishing?.topics.map((one) => topic(one, 'pub')) ?? []),
+    ...(subscription === undefined ? [] : [group(subscription.group)]),
+    ...(subscription?.subscriptions.map((one) => topic(one.topic, 'sub')) ?? []),
+  ],
+  Heartbeat: groupIfAny,
+  NotifyClientTermination: groupIfAny,
+  // A request whose messages have different topics is refused later.
+  SendMessage: ({ messages: [first] }) => (first === undefined ? [] : [topic(first.topic, 'pub')]),
+  EndTransaction: (request) => [topic(request.topic, 'pub')],
+  RecallMessage: (request) => [topic(request.topic, 'pub')],
+  ReceiveMessage: (request) => consuming({ ...request, topic: request.messageQueue.topic }),
+  AckMessage: consuming,
+  ChangeInvisibleDuration: consuming,
+  ForwardMessageToDeadLetterQueue: consuming,
+};
+
+const AUTHORIZATION = { user: /\bCredential=([^/,\s]+)/, signature: /\bSignature=([\da-f]+)/i };
+
+export class ProxyAccess {
+  readonly #guard: RemotingGuard;
+  readonly #users: Users;
+  readonly #config: ProxyConfig;
+
+  constructor(runtime: Runtime, config: ProxyConfig, cluster: Cluster, metrics: ProxyMeter) {
+    const { clock, log } = runtime;
+    this.#config = config;
+    this.#users = new Users(clock, config, cluster);
+    this.#guard = new RemotingGuard({
+      clock,
+      log,
+      metrics,
+      settings: config,
+      tables: [brokerRequests, nameServerRequests],
+      clusterName: config.proxyClusterName,
+      topicAt: () => undefined,
+    });
+  }
+
+  /** Returns the fields that name the client to a broker. Throws a `StatusError`. */
+  checkCall<N extends CallName>(
+    name: N,
+    request: Request<N>,
+    call: Call,
+  ): Fields | Promise<Fields> {
+    const [, authorization = '', time = ''] = call.metadata;
+    const userName = AUTHORIZATION.user.exec(authorization)?.[1] ?? '';
+    const signature = AUTHORIZATION.signature.exec(authorization)?.[1] ?? '';
+    return this.#withUser(userName, (user) => {
+      const refusal = this.#guard.guard.check({
+        request: name,
+        listedAs: `apache.rocketmq.v2.${name}${name === 'Telemetry' ? 'Command' : 'Request'}`,
+        remote: call.remote,
+        userName,
+        user,
+        isSignedWith: (password) => time !== '' && isTextSignedWith(time, signature, password),
+        needs: () => needsOfCalls[name](request),
+        isChange: false,
+      });
+      if (refusal !== undefined) throw new StatusError('UNAUTHORIZED', refusal.message);
+      return this.#clientFields(userName, call.remote);
+    });
+  }
+
+  /** Returns the request as a broker must get it. Throws a `Failure`. */
+  checkRequest(command: Command, remote: Address): Command | Promise<Command> {
+    const userName = command.fields[ACCESS_KEY] ?? '';
+    return this.#withUser(userName, (user) => {
+      const refusal = this.#guard.checkSigner(command, remote, user);
+      if (refusal !== undefined) throw refusal;
+      return { ...command, fields: { ...command.fields, ...this.#clientFields(userName, remote) } };
+    });
+  }
+
+  #withUser<T>(name: string, then: (user: StoredUser | undefined) => T): T | Promise<T> {
+    const user = this.#users.find(name);
+    if (!(user instanceof Promise)) return then(user);
+    return (this.#config.accessLogOnly ? user.catch(ignoreFailure) : user).then(then);
+  }
+
+  /** None while nothing is refused here: the brokers may be closed already. */
+  #clientFields(userName: string, remote: Address): Fields {
+    return this.#config.accessLogOnly ? {} : clientFieldsOf(userName, remote);
+  }
+}

@@ -1,0 +1,45 @@
+/** Lets costly requests take turns: when a turn has had its share of them, others wait for a later one. */
+import { Failure } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+
+const WAITING_MAX = 10_000;
+
+export class TurnQueue<T> {
+  readonly #clock: Pick<Clock, 'endOfTurn'>;
+  readonly #shareOf: (result: T) => number;
+  readonly #waiting: (() => void)[] = [];
+  #used = 0;
+  #isScheduled = false;
+
+  /** `shareOf` says which part of a turn a result has used; 1 is all of it. */
+  constructor(clock: Pick<Clock, 'endOfTurn'>, shareOf: (result: T) => number) {
+    this.#clock = clock;
+    this.#shareOf = shareOf;
+  }
+
+  /** In the order of the calls. Throws a `Failure` if too many wait. */
+  run(work: () => T): T | Promise<T> {
+    if (this.#used < 1 && this.#waiting.length === 0) return this.#do(work);
+    if (this.#waiting.length === WAITING_MAX) {
+      throw new Failure('SystemBusy', `Cannot serve the request now: ${WAITING_MAX} like it wait`);
+    }
+    return new Promise((resolve) => {
+      // The inner promise turns an error into a rejection.
+      this.#waiting.push(() => resolve(new Promise<T>((done) => done(this.#do(work)))));
+    });
+  }
+
+  #do(work: () => T): T {
+    if (!this.#isScheduled) this.#clock.endOfTurn(() => this.#nextTurn());
+    this.#isScheduled = true;
+    const result = work();
+    this.#used += this.#shareOf(result);
+    return result;
+  }
+
+  #nextTurn(): void {
+    this.#isScheduled = false;
+    this.#used = 0;
+    while (this.#used < 1 && this.#waiting.length > 0) this.#waiting.shift()?.();
+  }
+}

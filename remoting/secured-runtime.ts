@@ -1,0 +1,94 @@
+/**
+ * Runtimes whose calls are encrypted and signed. A role secures its runtime once, when it starts.
+ * Every `RemotingClient` on that runtime then uses TLS and signs, so no part can forget it.
+ */
+import type { Credentials } from '../protocol/mod.ts';
+import {
+  formatAddress,
+  type Network,
+  NetworkError,
+  type Runtime,
+  SampledWarning,
+} from '../runtime/mod.ts';
+import { type ClientTls, dialTls } from './tls-client.ts';
+import { clientTlsOf, type TlsSettings } from './tls-settings.ts';
+
+interface SecuredNetwork extends Network {
+  /** The network below it. */
+  readonly plain: Network;
+  readonly credentials: Credentials | undefined;
+}
+
+/** A copy of `runtime` that dials every connection with TLS. */
+export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
+  const plain = plainOf(runtime);
+  return changed(runtime, {
+    dial: (address, events, timeoutMs) => dialTls(plain, address, { events, timeoutMs }, tls),
+  });
+}
+
+/** A copy of `runtime` whose clients sign every request. */
+export function signing(runtime: Runtime, credentials: Credentials | undefined): Runtime {
+  return credentials === undefined ? runtime : changed(runtime, { credentials });
+}
+
+/** The runtime of a server. Throws a `TlsError` that says which file is wrong. */
+export function secured(
+  runtime: Runtime,
+  settings: TlsSettings,
+  credentials: Credentials | undefined,
+): Runtime {
+  const tls = clientTlsOf(runtime, settings);
+  return signing(tls === undefined ? runtime : overTls(runtime, tls), credentials);
+}
+
+/**
+ * For a broker's calls of its controllers and its master, which are set up like itself. Unless the
+ * broker both enforces TLS and verifies servers, it calls those that have no TLS without it.
+ */
+export function withinGroup(runtime: Runtime, settings: TlsSettings): Runtime {
+  const isEnforced = settings['tls.server.mode'] === 'enforcing';
+  const tls = clientTlsOf(runtime, { ...settings, useTLS: settings.useTLS || isEnforced });
+  if (tls === undefined) return runtime;
+  const strict = overTls(runtime, tls);
+  if (settings.useTLS && isEnforced && tls.verifiesServer) return strict;
+  const warning = new SampledWarning(runtime, 'Calls a server without TLS: the handshake failed');
+  return changed(runtime, {
+    dial: (address, events, timeoutMs) =>
+      strict.network.dial(address, events, timeoutMs).catch((error: unknown) => {
+        if (!isFailedHandshake(error)) throw error;
+        warning.raise({ server: formatAddress(address), reason: error.message });
+        return plainOf(runtime).network.dial(address, events, timeoutMs);
+      }),
+  });
+}
+
+/** For connections that carry the bytes of others, or that have their own handshake. */
+export function plainOf(runtime: Runtime): Runtime {
+  const { network } = runtime;
+  return isSecured(network) ? { ...runtime, network: network.plain } : runtime;
+}
+
+export function credentialsOf({ network }: Runtime): Credentials | undefined {
+  return isSecured(network) ? network.credentials : undefined;
+}
+
+function changed(runtime: Runtime, changes: Partial<SecuredNetwork>): Runtime {
+  const before = runtime.network;
+  const network: SecuredNetwork = {
+    plain: plainOf(runtime).network,
+    credentials: credentialsOf(runtime),
+    listen: (address, accept) => before.listen(address, accept),
+    dial: (address, events, timeoutMs) => before.dial(address, events, timeoutMs),
+    ...changes,
+  };
+  return { ...runtime, network };
+}
+
+function isSecured(network: Network): network is SecuredNetwork {
+  return 'plain' in network;
+}
+
+function isFailedHandshake(error: unknown): error is NetworkError {
+  return error instanceof NetworkError && (error.code === 'Reset' || error.code === 'Other');
+}

@@ -1,0 +1,315 @@
+import { describe, expect, test } from 'vitest';
+import { Admin, Consumer, Producer } from '../client/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  encodeCommand,
+  parseOffsetMessageId,
+  responseCodes,
+  signed,
+} from '../protocol/mod.ts';
+import { codeOf, message, send } from '../simulation/clusters/proxied-cluster.ts';
+import { STORE } from '../simulation/clusters/servers.ts';
+import {
+  ADMIN,
+  ClosedCluster,
+  ENFORCED_TLS,
+  NAME_SERVER,
+  SERVERS,
+} from './fakes/closed-cluster.ts';
+
+const { SUCCESS, NO_PERMISSION } = responseCodes;
+const { AUTH_GET_USER, AUTH_LIST_USER, CONSUMER_SEND_MSG_BACK, VIEW_MESSAGE_BY_ID } =
+  brokerRequests;
+const offsetOf = ({ fields }: Command) =>
+  String(parseOffsetMessageId(fields['msgId'] ?? '').logOffset);
+
+/** What a port of the master sends to a plain connection after these bytes. */
+async function answerTo(cluster: ClosedCluster, port: number, ...parts: Buffer[]): Promise<Buffer> {
+  const received: Buffer[] = [];
+  const events = {
+    onData: (bytes: Buffer) => void received.push(Buffer.from(bytes)),
+    onDrain() {},
+    onClose() {},
+  };
+  const connection = await cluster.plain.network.dial(
+    { host: cluster.masterHost.name, port },
+    events,
+    1000,
+  );
+  connection.write(Buffer.concat(parts));
+  await cluster.sleep(2000);
+  connection.destroy();
+  return Buffer.concat(received);
+}
+
+function sendFrame(who: typeof ADMIN, topic: string, more: object = {}): Buffer {
+  const fields = { a: 'p', b: topic, c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0', ...more };
+  const header = { code: 310, language: 0, version: 479, opaque: 1, flag: 0, fields };
+  return encodeCommand(
+    signed({ ...header, body: Buffer.from('x'), serialization: 'ROCKETMQ' }, who),
+  );
+}
+
+describe('a closed cluster', () => {
+  test.each([
+    ['without TLS', []],
+    ['with enforced TLS', ENFORCED_TLS],
+  ])('%s serves its users directly and through a proxy, also after a failover', (_name, all) =>
+    ClosedCluster.run({ all }, async (cluster) => {
+      await using admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
+      await admin.putTopic({ topic: 'orders' });
+      const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
+      const billing = await cluster.addUser(
+        'billing',
+        'Allow Sub Topic:orders',
+        'Allow Sub Group:billing',
+      );
+      cluster.masterHost.crash();
+      await cluster.sleep(15_000);
+      const received: string[] = [];
+      const runtime = cluster.runtimeOf(undefined);
+      await using _consumer = await Consumer.start(runtime, {
+        nameServers: NAME_SERVER,
+        credentials: billing,
+        group: 'billing',
+        subscriptions: { orders: '*' },
+        onMessage: ({ body }) => void received.push(body.toString()),
+      });
+      await cluster.sleep(3000);
+      for (const nameServers of [NAME_SERVER, 'proxy:8080']) {
+        await using producer = Producer.start(runtime, { nameServers, credentials: shop });
+        await producer.send({ topic: 'orders', body: nameServers });
+      }
+      expect(codeOf(await send(await cluster.grpcClient(shop), message('gRPC')))).toBe('OK');
+      await cluster.sleep(3000);
+      expect(received.toSorted()).toEqual(['gRPC', NAME_SERVER, 'proxy:8080']);
+      expect((await cluster.send(billing, 'orders')).remark).toContain(
+        'no permission to access Topic:orders',
+      );
+    }),
+  );
+
+  test('keeps its users when all brokers lose power, or lose the file of users', () =>
+    ClosedCluster.run({ brokers: ['flushDiskType=SYNC_FLUSH'] }, async (cluster) => {
+      const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
+      const gone = await cluster.addUser('gone', 'Allow Pub Topic:orders');
+      await cluster.users.deleteUser(cluster.master, 'gone');
+      for (const losesFile of [false, true]) {
+        for (const host of cluster.brokerHosts) {
+          if (losesFile) await cluster.brokers.get(host)?.close();
+          host.crash();
+        }
+        for (const host of cluster.brokerHosts) {
+          if (losesFile) {
+            const { disk } = host.boot();
+            for (const end of ['', '.bak']) {
+              await disk.remove(`${STORE}/config/gantry-users.json${end}`);
+            }
+            disk.syncFolder(`${STORE}/config`);
+            host.kill();
+          }
+          host.restart();
+        }
+        await cluster.sleep(40_000);
+        expect((await cluster.send(shop, 'orders')).code).toBe(SUCCESS);
+        expect((await cluster.send(gone, 'orders')).code).toBe(NO_PERMISSION);
+      }
+    }));
+
+  test('accepts two passwords while one is changed, and none of a disabled user', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const former = await cluster.addUser('shop', 'Allow Pub Topic:*');
+      const next = { ...former, secretKey: 'next' };
+      const codesAfter = async (settings: object): Promise<number[]> => {
+        await cluster.users.updateUser(cluster.master, 'shop', settings);
+        await cluster.sleep(11_000);
+        const codes = (address: string) =>
+          Promise.all(
+            [former, next].map(async (who) => (await cluster.send(who, 'a', address)).code),
+          );
+        const direct = await codes(cluster.master);
+        expect(await codes('proxy:8080')).toEqual(direct);
+        return direct;
+      };
+      expect(await codesAfter({})).toEqual([SUCCESS, NO_PERMISSION]);
+      expect(await codesAfter({ otherPassword: 'next' })).toEqual([SUCCESS, SUCCESS]);
+      expect(await codesAfter({ password: 'next', otherPassword: '' })).toEqual([
+        NO_PERMISSION,
+        SUCCESS,
+      ]);
+      expect(await codesAfter({ userStatus: 'disable' })).toEqual([NO_PERMISSION, NO_PERMISSION]);
+    }));
+
+  test('gives a password only to the servers, and logs none', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const reader = await cluster.addUser('reader', 'Allow All *');
+      const get = { code: AUTH_GET_USER.code, fields: { username: 'reader' } };
+      const bodyOf = async (who: typeof ADMIN, request: typeof get | { code: number }) =>
+        (await cluster.call(who, request)).body.toString();
+      expect(await bodyOf(SERVERS, get)).toContain('reader-password');
+      const shown = [
+        await bodyOf(ADMIN, get),
+        await bodyOf(SERVERS, { code: AUTH_LIST_USER.code }),
+      ];
+      shown.push(await bodyOf(ADMIN, { code: brokerRequests.GET_BROKER_CONFIG.code }));
+      const end = cluster.brokers.get(cluster.masterHost)?.store.writtenEnd ?? 0;
+      const store = cluster.brokers.get(cluster.masterHost)?.store;
+      const offsets = Array.from({ length: end }, (_, at) => at).filter((at) =>
+        store?.findRecord(at),
+      );
+      expect(offsets.length).toBeGreaterThan(1);
+      for (const offset of offsets) {
+        const view = { code: VIEW_MESSAGE_BY_ID.code, fields: { topic: 'a', offset: `${offset}` } };
+        shown.push(await bodyOf(reader, view));
+      }
+      await cluster.send({ ...reader, secretKey: 'wrong-password' }, 'a');
+      const log = JSON.stringify(cluster.simulation.history.lines);
+      expect(log).toMatch(/Allowed a change.*AUTH_CREATE_USER.*Refused a request/);
+      expect([...shown, log].join()).not.toContain('-password');
+    }));
+
+  test('lets only a Super user manage Super users', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const manager = await cluster.addUser('manager', 'Allow All Cluster:*');
+      const change = async (code: number, username: string, settings: object) => {
+        const body = Buffer.from(JSON.stringify(settings));
+        return (await cluster.call(manager, { code, fields: { username }, body })).code;
+      };
+      expect(await change(3001, 'a', { password: 'p' })).toBe(SUCCESS);
+      expect(await change(3001, 'b', { password: 'p', userType: 'Super' })).toBe(NO_PERMISSION);
+      expect(await change(3002, 'manager', { userType: 'Super' })).toBe(NO_PERMISSION);
+      expect(await change(3002, 'admin', { password: 'p' })).toBe(NO_PERMISSION);
+      await expect(cluster.users.deleteUser(cluster.master, 'servers')).rejects.toThrow(
+        'defines it',
+      );
+    }));
+
+  test('does not let a user reach the messages of others by their offsets', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const user = await cluster.addUser('user', 'Allow All Topic:own', 'Allow Sub Group:billing');
+      await cluster.call(ADMIN, {
+        code: 200,
+        body: Buffer.from('{"groupName":"billing","retryQueueNums":1}'),
+      });
+      for (const [topic, code] of [
+        ['own', SUCCESS],
+        ['secret', NO_PERMISSION],
+      ] as const) {
+        const offset = offsetOf(await cluster.send(ADMIN, topic));
+        const view = { code: VIEW_MESSAGE_BY_ID.code, fields: { topic: 'own', offset } };
+        const back = {
+          code: CONSUMER_SEND_MSG_BACK.code,
+          fields: { group: 'billing', offset, delayLevel: '0' },
+        };
+        const answers = [
+          cluster.call(user, view),
+          cluster.call(user, back),
+          cluster.call(user, back, 'proxy:8080'),
+        ];
+        expect((await Promise.all(answers)).map((one) => one.code)).toEqual([code, code, code]);
+      }
+    }));
+
+  test('lets only a producer of its topic end a transaction, also by the topic of checks', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
+      const other = await cluster.addUser('other', 'Allow Pub Topic:bills');
+      await cluster.send(shop, 'orders');
+      const i = 'TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001A\u0002';
+      const sent = {
+        a: 'shop',
+        b: 'orders',
+        c: 'TBW102',
+        d: '1',
+        e: '0',
+        f: '4',
+        g: '1',
+        h: '0',
+        i,
+      };
+      const half = await cluster.call(shop, { code: 310, fields: sent, body: Buffer.from('x') });
+      const fields = {
+        topic: 'RMQ_SYS_TRANS_HALF_TOPIC',
+        producerGroup: 'shop',
+        tranStateTableOffset: '0',
+        commitLogOffset: offsetOf(half),
+        commitOrRollback: '8',
+      };
+      await cluster.sleep(100);
+      expect((await cluster.call(other, { code: 37, fields })).code).toBe(NO_PERMISSION);
+      expect((await cluster.call(shop, { code: 37, fields })).code).toBe(SUCCESS);
+    }));
+
+  test('stores a message in the topic that it has checked', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const user = await cluster.addUser('user', 'Allow Pub Topic:own');
+      await cluster.send(ADMIN, 'own');
+      await cluster.send(ADMIN, 'secret');
+      // A key of one invalid byte, whose low bits are those of the key of the topic.
+      const frame = sendFrame(user, 'own', { '\uFFFD': 'secret' });
+      const at = frame.indexOf('\uFFFD');
+      const odd = Buffer.concat([frame.subarray(0, at), Buffer.of(0xe2), frame.subarray(at + 3)]);
+      odd.writeInt16BE(1, at - 2);
+      for (const length of [0, 4, 25]) odd.writeInt32BE(odd.readInt32BE(length) - 2, length);
+      await answerTo(cluster, 10_911, odd);
+      const store = cluster.brokers.get(cluster.masterHost)?.store;
+      expect(['own', 'secret'].map((topic) => store?.topic(topic).queue(0).nextOffset)).toEqual([
+        2, 1,
+      ]);
+    }));
+
+  test.each([
+    [[], false],
+    [['proxyProtocolSenders=0.0.0.0/0'], true],
+  ])('with %j takes the address of a client from a PROXY header: %s', (brokers, isTaken) =>
+    ClosedCluster.run({ brokers }, async (cluster) => {
+      const user = await cluster.addUser('user', 'Allow Pub Topic:* 192.0.2.0/24');
+      const header = Buffer.from('PROXY TCP4 192.0.2.7 10.0.0.1 5000 10911\r\n');
+      const answer = await answerTo(cluster, 10_911, header, sendFrame(user, 'orders'));
+      expect(answer.includes('msgId')).toBe(isTaken);
+    }),
+  );
+
+  test('with accessLogOnly serves everybody, and logs whom it would refuse', () =>
+    ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+      expect((await cluster.send(undefined, 'orders')).code).toBe(SUCCESS);
+      expect((await cluster.send(undefined, 'orders', 'proxy:8080')).code).toBe(SUCCESS);
+      expect(JSON.stringify(cluster.simulation.history.lines)).toContain('Would refuse a request');
+    }));
+});
+
+describe('the replication port', () => {
+  /** The handshake of a replica with the id 9. */
+  const handshake = Buffer.from('00000001000000000000000000000009', 'hex');
+  const open = ['authenticationEnabled=false', 'authorizationEnabled=false'];
+
+  test.each([
+    [open, [], true],
+    [[], [], false],
+    [[...open, ...ENFORCED_TLS], [], false],
+    [ENFORCED_TLS, ['replicationPortOpen=true'], true],
+    // The controller has no TLS.
+    [[], ENFORCED_TLS, false],
+  ])('with %j and %j serves the replica; a stranger: %s', (all, brokers, isServed) =>
+    ClosedCluster.run({ all, brokers }, async (cluster) => {
+      expect(cluster.brokers.get(cluster.masterHost)?.store.writtenEnd).toBeGreaterThan(0);
+      expect(cluster.isInSync).toBe(true);
+      expect((await answerTo(cluster, 10_912, handshake)).length > 0).toBe(isServed);
+    }),
+  );
+
+  test('takes a ticket once, and no guessed one', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const prepare = {
+        code: brokerRequests.PREPARE_REPLICA.code,
+        fields: { needsSnapshot: 'false' },
+      };
+      const { ticket = '' } = (await cluster.call(SERVERS, prepare)).fields;
+      const served: boolean[] = [];
+      for (const one of [`T${'0'.repeat(32)}`, ticket, ticket]) {
+        served.push((await answerTo(cluster, 10_912, Buffer.from(one), handshake)).length > 0);
+      }
+      expect(served).toEqual([false, true, false]);
+    }));
+});

@@ -1,0 +1,152 @@
+/** A simulated cluster with authentication: a name server, a controller, two brokers and a proxy. */
+import { createHmac } from 'node:crypto';
+import type { Broker } from '../../broker/mod.ts';
+import { UserAdmin } from '../../client/mod.ts';
+import type { PolicyEntry } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
+import { clientTls, type Outgoing, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
+import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
+import { GrpcClient } from '../../simulation/clients/grpc-client.ts';
+import * as servers from '../../simulation/clusters/servers.ts';
+import type { Host, Main } from '../../simulation/host.ts';
+import { Simulation } from '../../simulation/mod.ts';
+import { writeServerFiles } from './certificates.ts';
+
+export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-password' };
+export const SERVERS: Credentials = { accessKey: 'servers', secretKey: 'servers-password' };
+export const NAME_SERVER = 'names:9876';
+
+const CLOSED = [
+  'authenticationEnabled=true',
+  'authorizationEnabled=true',
+  `initAuthenticationUser=${JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey })}`,
+  `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`,
+];
+const CERTIFICATE = ['tls.server.certPath=/tls/server.pem', 'tls.server.keyPath=/tls/server.key'];
+export const ENFORCED_TLS = [...CERTIFICATE, 'tls.server.mode=enforcing', 'useTLS=true'];
+
+export interface ClosedOptions {
+  /** Settings of all servers, and further ones of the brokers. */
+  readonly all?: readonly string[];
+  readonly brokers?: readonly string[];
+}
+
+export class ClosedCluster {
+  readonly simulation = new Simulation(1, { eventsATurn: 64 });
+  readonly brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
+  readonly brokers = new Map<Host, Broker>();
+  /** Of the host on which clients run, without TLS. */
+  readonly plain = this.simulation.host('clients').boot();
+  #runtime = this.plain;
+  readonly #clients = new Map<string, RemotingClient>();
+
+  static run(options: ClosedOptions, body: (it: ClosedCluster) => Promise<void>): Promise<void> {
+    const cluster = new ClosedCluster();
+    const running = cluster.#start(options).then(() => body(cluster));
+    return cluster.simulation.settle(running, 3_600_000);
+  }
+
+  get masterHost(): Host {
+    const host = this.brokerHosts.find(
+      (one) => one.isRunning && this.brokers.get(one)?.role.isMaster,
+    );
+    if (host === undefined) throw new Error('There is no master');
+    return host;
+  }
+
+  get master(): string {
+    return `${this.masterHost.name}:10911`;
+  }
+
+  get users(): UserAdmin {
+    const limits = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 4 };
+    return UserAdmin.start(this.runtimeOf(ADMIN), limits);
+  }
+
+  /** Whether both brokers have the same log. */
+  get isInSync(): boolean {
+    return new Set(Array.from(this.brokers.values(), ({ store }) => store.writtenEnd)).size === 1;
+  }
+
+  runtimeOf(credentials: Credentials | undefined): Runtime {
+    return signing(this.#runtime, credentials);
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return sleep(this.plain.clock, durationMs);
+  }
+
+  /** Each rule is written like `Allow Pub,Sub Topic:orders`, perhaps with addresses after it. */
+  async addUser(name: string, ...rules: string[]): Promise<Credentials> {
+    const secretKey = `${name}-password`;
+    await using users = this.users;
+    await users.createUser(this.master, name, { password: secretKey });
+    const entries = rules.map((rule): PolicyEntry => {
+      const [decision = '', actions = '', resource = '', ...sourceIps] = rule.split(' ');
+      return { decision, actions: actions.split(','), resource, sourceIps };
+    });
+    if (entries.length > 0) await users.putRules(this.master, name, [{ entries }]);
+    return { accessKey: name, secretKey };
+  }
+
+  call(who: Credentials | undefined, request: Outgoing, address = this.master): Promise<Command> {
+    const key = JSON.stringify(who ?? '');
+    const client = this.#clients.get(key) ?? new RemotingClient(this.runtimeOf(who));
+    this.#clients.set(key, client);
+    return client.call(address, request, { timeoutMs: 40_000 });
+  }
+
+  send(who: Credentials | undefined, topic: string, address = this.master): Promise<Command> {
+    const fields = { a: 'shop', b: topic, c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
+    const { code } = brokerRequests.SEND_MESSAGE_V2;
+    return this.call(who, { code, fields, body: Buffer.from(`for ${topic}`) }, address);
+  }
+
+  async grpcClient(who: Credentials | undefined): Promise<GrpcClient> {
+    const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port: 8081 }, 'client');
+    if (who === undefined) return client;
+    const time = '20240101T000000Z';
+    const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');
+    const authorization = `MQv2-HMAC-SHA1 Credential=${who.accessKey}//x, SignedHeaders=x-mq-date-time, Signature=${signature}`;
+    client.metadata = { authorization, 'x-mq-date-time': time };
+    return client;
+  }
+
+  async #start({ all = [], brokers = [] }: ClosedOptions): Promise<void> {
+    const settings = [...CLOSED, ...all];
+    const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
+    const [names, controller, proxy] = ['names', 'controller', 'proxy'].map((name) =>
+      this.simulation.host(name),
+    ) as [Host, Host, Host];
+    if (all.includes('useTLS=true')) {
+      this.#runtime = overTls(this.plain, clientTls({ verifiesServer: false }));
+    }
+    start(names, servers.nameServerProgram(names, settings));
+    start(controller, servers.controllerProgram(controller, [controller], undefined, settings));
+    const group = [
+      'brokerName=group',
+      'enableControllerMode=true',
+      'controllerAddr=controller:9878',
+    ];
+    for (const host of this.brokerHosts) {
+      const own = [...ofClients, ...group, ...servers.SMALL_FILES, ...brokers];
+      start(
+        host,
+        servers.brokerProgram(host, own, (broker) => this.brokers.set(host, broker)),
+      );
+    }
+    start(
+      proxy,
+      servers.proxyProgram(proxy, ofClients, () => undefined),
+    );
+    await this.sleep(15_000);
+  }
+}
+
+function start(host: Host, program: Main): void {
+  host.start((runtime) => {
+    makeDurableFolder(runtime.disk, '/tls');
+    writeServerFiles(runtime, '/tls');
+    return program(runtime);
+  });
+}

@@ -1,0 +1,26 @@
+/** No server opens a port or calls a peer around the code that checks, signs and encrypts. */
+import { expect, test } from 'vitest';
+import { readTree } from '../tools/tree.ts';
+
+const ROLES = ['broker', 'controller', 'nameserver', 'proxy'];
+const sources = readTree().filter(
+  ({ path }) => ROLES.includes(path.split('/')[0] ?? '') && /(?<!\.test)\.ts$/.test(path),
+);
+const filesWith = (pattern: RegExp): string[] =>
+  sources.flatMap(({ path, text }) => (pattern.test(text) ? path : [])).sort();
+const mains = ROLES.map((role) => `${role}/main.ts`);
+
+test('each role secures its runtime, and has one server with an access check', () => {
+  expect(filesWith(/const runtime = secured\(machine, /)).toEqual(mains);
+  expect(filesWith(/RemotingServer\.listen\(/)).toEqual(mains);
+  expect(filesWith(/access: (?:broker|configured)Access\(|new ProxyAccess\(/)).toEqual(mains);
+});
+
+test('only the group port and the replication port use the network themselves', () => {
+  // The first passes connections to the checked server; the second has its gate.
+  const groupPort = 'broker/failover/group-port.ts';
+  const gate = 'broker/replication/replica-gate.ts';
+  expect(filesWith(/network\.listen\(/)).toEqual([groupPort, 'broker/replication/replicas.ts']);
+  expect(filesWith(/network\.dial\(/)).toEqual([groupPort, gate]);
+  expect(filesWith(/plainOf\(/)).toEqual(['broker/main.ts', gate]);
+});

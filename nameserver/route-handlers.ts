@@ -1,7 +1,7 @@
 /** Handles requests for routes, and requests of tools that change routes. */
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
-import { type Handlers, type Request, TurnCache, TurnQueue } from '../remoting/mod.ts';
+import { type Handlers, type Request, TurnQueue } from '../remoting/mod.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
 import type { NameServerParts } from './parts.ts';
 import { findRoute, routeData, withActingMasters, withinZone } from './route-answer.ts';
@@ -15,7 +15,8 @@ import {
 
 type Table = typeof nameServerRequests;
 
-const LIST_BYTES_A_TURN = 4 * 1024 * 1024;
+const LIST_BYTES_A_TURN = 1024 * 1024;
+const KEPT_LISTS_MAX = 8;
 const FAQ = '\nSee https://rocketmq.apache.org/docs/bestPractice/06FAQ for further details.';
 
 export function routeHandlers(
@@ -35,13 +36,7 @@ export function routeHandlers(
   | 'GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST'
 > {
   const { routes, config } = parts;
-  const lists = new TurnCache(parts.clock);
-  const queue = new TurnQueue<{ body: Buffer }>(
-    parts.clock,
-    ({ body }) => body.length / LIST_BYTES_A_TURN,
-  );
-  const shared = (key: string, names: () => readonly string[]) =>
-    queue.run(() => ({ body: lists.of(key, () => topicListAnswer(names()).body) }));
+  const shared = sharedLists(parts);
   const units = (kind: UnitKind) => () => {
     requireEnabled(config.enableTopicList);
     return shared(kind, () => unitTopics(routes, kind));
@@ -84,6 +79,24 @@ export function routeHandlers(
     GET_HAS_UNIT_SUB_TOPIC_LIST: units('subscribed'),
     GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST: units('subscribedOutside'),
   };
+}
+
+/** Whole lists are made once for each state of the routes, and their answers take turns. */
+function sharedLists({ clock, routes }: NameServerParts) {
+  const queue = new TurnQueue<{ body: Buffer }>(
+    clock,
+    ({ body }) => body.length / LIST_BYTES_A_TURN,
+  );
+  const kept = new Map<string, { readonly body: Buffer }>();
+  let version = routes.listVersion;
+  return (key: string, names: () => readonly string[]) =>
+    queue.run(() => {
+      if (version !== routes.listVersion || kept.size > KEPT_LISTS_MAX) kept.clear();
+      version = routes.listVersion;
+      const answer = kept.get(key) ?? topicListAnswer(names());
+      kept.set(key, answer);
+      return answer;
+    });
 }
 
 function route(parts: NameServerParts, request: Request<Table, 'GET_ROUTEINFO_BY_TOPIC'>) {

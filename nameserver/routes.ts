@@ -94,6 +94,9 @@ export class Routes {
   /** Topic → broker name → logical queues on the broker, while the topic has queues there. */
   readonly mappings = new Map<string, Map<string, TopicQueueMappingInfo>>();
 
+  /** Grows whenever a list of topics may have changed. */
+  listVersion = 0;
+
   readonly #rules: RouteRules;
 
   constructor(rules: RouteRules) {
@@ -102,6 +105,7 @@ export class Routes {
 
   register(registration: BrokerRegistration, nowMs: number): RegisterOutcome {
     const { cluster, brokerName, brokerAddr, brokerId, dataVersion } = registration;
+    this.listVersion++;
     const known = this.groups.get(brokerName);
     if (known !== undefined && this.#isStale(known, registration)) {
       this.live.remove(cluster, brokerAddr);
@@ -136,6 +140,7 @@ export class Routes {
 
   /** Removes brokers; returns the groups that lost their lowest id. */
   unregister(brokers: readonly BrokerIdentity[]): MinIdChange[] {
+    this.listVersion++;
     const gone = new Set<string>();
     const reduced = new Set<string>();
     const changes = new Map<string, MinIdChange>();
@@ -189,6 +194,7 @@ export class Routes {
 
   /** Adds or replaces queues of one topic. Does nothing if one of the brokers is unknown. */
   registerTopic(topic: string, queueDatas: readonly QueueData[]): void {
+    this.listVersion++;
     if (queueDatas.length === 0) return;
     if (queueDatas.some(({ brokerName }) => !this.groups.has(brokerName))) return;
     for (const data of queueDatas) this.#setQueues(topic, data);
@@ -196,6 +202,7 @@ export class Routes {
 
   /** Removes a topic from the routes of a cluster, or of all clusters if none is named. */
   deleteTopic(topic: string, cluster?: string): void {
+    this.listVersion++;
     if (cluster === undefined) {
       this.topics.delete(topic);
       this.mappings.delete(topic);

@@ -4,6 +4,7 @@
  */
 
 import { covers, type Difference, type KnownDifference } from './difference.ts';
+import { rareDifferences } from './rare-differences.ts';
 import {
   areSeveral,
   someLeftElsewhere,
@@ -484,6 +485,7 @@ export const knownDifferences: readonly KnownDifference[] = [
     isRare: true,
     place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,
   },
+  ...rareDifferences,
 ];
 
 export function findKnown(difference: Difference): KnownDifference | undefined {

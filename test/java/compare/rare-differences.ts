@@ -1,0 +1,35 @@
+/** Intended differences that occur about once in a long run. */
+import type { KnownDifference } from './difference.ts';
+
+const rows: readonly KnownDifference[] = [
+  {
+    reason: 'A message of a batch without a key gets one, which makes its record larger',
+    requests: ['QUERY_CONSUME_QUEUE'],
+    place: /\.physicSize$/,
+    after: (steps) => steps.some(({ request }) => request === 'SEND_BATCH_MESSAGE'),
+  },
+  {
+    reason: 'Java cannot store a message for a group whose dead-letter topic has a long name',
+    requests: ['CONSUMER_SEND_MSG_BACK'],
+    after: (steps) => (steps.at(-1)?.fields['group']?.length ?? 0) > 110,
+    java: /^MESSAGE_ILLEGAL$/,
+    gantry: 0,
+  },
+  {
+    reason: 'Java fails for all topics once it has an offset whose key lacks a group',
+    requests: ['QUERY_CORRECTION_OFFSET'],
+    java: /^java.lang.ArrayIndexOutOfBoundsException/,
+    gantry: 0,
+  },
+  {
+    reason: 'A popped message can be settled in a queue that is no longer read',
+    requests: ['ACK_MESSAGE', 'CHANGE_MESSAGE_INVISIBLETIME'],
+    java: /^queueId\[\d+\] is illegal/,
+    gantry: /^offset is /,
+  },
+];
+
+export const rareDifferences: readonly KnownDifference[] = rows.map((row) => ({
+  ...row,
+  isRare: true,
+}));

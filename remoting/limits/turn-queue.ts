@@ -3,16 +3,18 @@ import { Failure } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
 const WAITING_MAX = 10_000;
+/** The event loop is free for this time after a share, for example to accept connections. */
+const PAUSE_MS = 2;
 
 export class TurnQueue<T> {
-  readonly #clock: Pick<Clock, 'endOfTurn'>;
+  readonly #clock: Clock;
   readonly #shareOf: (result: T) => number;
   readonly #waiting: (() => void)[] = [];
   #used = 0;
   #isScheduled = false;
 
   /** `shareOf` says which part of a turn a result has used; 1 is all of it. */
-  constructor(clock: Pick<Clock, 'endOfTurn'>, shareOf: (result: T) => number) {
+  constructor(clock: Clock, shareOf: (result: T) => number) {
     this.#clock = clock;
     this.#shareOf = shareOf;
   }
@@ -30,7 +32,9 @@ export class TurnQueue<T> {
   }
 
   #do(work: () => T): T {
-    if (!this.#isScheduled) this.#clock.endOfTurn(() => this.#nextTurn());
+    if (!this.#isScheduled) {
+      this.#clock.endOfTurn(() => this.#clock.after(PAUSE_MS, () => this.#nextTurn()));
+    }
     this.#isScheduled = true;
     const result = work();
     this.#used += this.#shareOf(result);

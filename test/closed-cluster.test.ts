@@ -271,6 +271,16 @@ describe('a closed cluster', () => {
     }),
   );
 
+  test('logs only some of many refusals, and says how many it left out', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      await Promise.all(Array.from({ length: 100 }, () => cluster.send(undefined, 'orders')));
+      await cluster.sleep(1000);
+      await cluster.send(undefined, 'orders');
+      const { sentences, lines } = cluster.simulation.history;
+      expect(sentences.get('Refused a request')).toBe(21);
+      expect(lines.join()).toContain('"leftOut":80');
+    }));
+
   test('with accessLogOnly serves everybody, and logs whom it would refuse', () =>
     ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
       expect((await cluster.send(undefined, 'orders')).code).toBe(SUCCESS);

@@ -63,7 +63,7 @@ test('the features of the Java client work for a user that is not Super', async 
   await admin(`user create app --password-file ${scratch.path}/password`);
   await admin('acl allow app All *');
   const features =
-    'send-batch push lite-pull orderly query-id dlq transaction request-reply pop'.split(' ');
+    'send-batch tags lite-pull orderly query-id dlq transaction request-reply pop'.split(' ');
   const command = ['client', 'SendReceive', nameServerAddress, ...features, '-j', '6'];
   await using client = peer([...command, '--acl', 'app:app-password'], { folder: scratch.path });
   await client.seen(/\d+ passed, \d+ failed/, 240_000);

@@ -166,7 +166,11 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       refuse: (connection, reason) => this.#refuse(connection, reason),
     };
     this.#gathering = new Gathering(runtime.clock, options.gatheringMs ?? (() => 0));
-    const hooks = { ...parts, afterTurn: () => this.#gathering.endTurn() };
+    const hooks = {
+      ...parts,
+      afterTurn: () => this.#gathering.endTurn(),
+      mustBeShort: runtime.network.isAccepting,
+    };
     this.#turn = new Turn(runtime.clock, hooks, TURN_MS_MAX);
     this.#fast = parts.fast ?? new Map();
     this.#warning = new SampledWarning(runtime, 'Closed connections that sent malformed frames');

@@ -1,5 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../runtime/mod.ts';
+import { sleep } from '../runtime/mod.ts';
+import { simulated } from '../simulation/mod.ts';
 import { TurnCache } from './limits/turn-cache.ts';
 import { type Flushable, Turn, type TurnHooks } from './turn.ts';
 
@@ -78,3 +80,13 @@ test('an answer is made once in a turn, and again in the next one', () => {
   ends.run();
   expect(ask('a')).toBe('a2');
 });
+
+test('input that was put off waits while turns must be short', () =>
+  simulated(1, async ({ clock }) => {
+    let shortTurns = 5;
+    const left: number[] = [];
+    const turn = new Turn(clock, { mustBeShort: () => shortTurns-- > 0 });
+    turn.yield({ flush: () => undefined, readOn: () => void left.push(shortTurns) });
+    await sleep(clock, 10);
+    expect(left).toEqual([-1]);
+  }));

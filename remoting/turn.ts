@@ -23,6 +23,8 @@ export interface TurnHooks {
   readonly afterAnswers?: (() => void) | undefined;
   /** All output of the turn has been sent. */
   readonly afterTurn?: (() => void) | undefined;
+  /** While it returns true, every turn counts as long, and input that was put off waits further. */
+  readonly mustBeShort?: (() => boolean) | undefined;
 }
 
 export class Turn {
@@ -64,7 +66,7 @@ export class Turn {
   }
 
   get isLong(): boolean {
-    return this.#clock.monotonicMs() > this.#longFromMs;
+    return this.#clock.monotonicMs() > this.#longFromMs || this.#hooks.mustBeShort?.() === true;
   }
 
   /** `outbox` has paused its input until the next turn. */
@@ -83,7 +85,8 @@ export class Turn {
 
   #finish(): void {
     this.#scheduled = false;
-    if (this.#readingOn.size > 0) {
+    if (this.#readingOn.size > 0 && this.#hooks.mustBeShort?.() === true) this.schedule();
+    else if (this.#readingOn.size > 0) {
       const readingOn = this.#readingOn;
       this.#readingOn = new Set();
       for (const outbox of readingOn) outbox.readOn();

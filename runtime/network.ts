@@ -66,6 +66,8 @@ export interface ListenAddress extends Address {
 }
 
 export interface Network {
+  /** Whether turns of the event loop should be short now, because connections wait to be accepted. */
+  readonly isAccepting?: (() => boolean) | undefined;
   /** Rejects with a `NetworkError`, for instance when the address is in use. */
   listen(
     address: ListenAddress,

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { AcceptTurns } from './accept-turns.ts';
 
 /** Each accepted client costs `readMs` in every turn in which it is read. One is accepted a turn. */
-function acceptBacklog(count: number, readMs: number) {
+function acceptBacklog(count: number, readMs: number, bytes = 100) {
   let nowMs = 0;
   let atEnd: (() => void)[] = [];
   const turns = new AcceptTurns({ now: () => nowMs, endOfTurn: (run) => void atEnd.push(run) });
@@ -12,7 +12,7 @@ function acceptBacklog(count: number, readMs: number) {
     for (const client of clients.filter(({ isHeld }) => !isHeld)) {
       longestWaitMs = Math.max(longestWaitMs, nowMs - client.readAtMs);
       client.readAtMs = nowMs += readMs;
-      turns.noteInput(client);
+      turns.noteInput(client, bytes);
     }
     if (clients.length < count) {
       clients.push({
@@ -40,7 +40,8 @@ test('a backlog of busy clients is accepted in a second, and all are served mean
   expect(held).toEqual([]);
 });
 
-test('no connection is held while turns are short, or for a single new one', () => {
+test('no connection is held while turns are short, for a single new one, or in a large message', () => {
+  expect(acceptBacklog(100, 1, 65_536).holds).toBe(0);
   expect(acceptBacklog(100, 0.001).holds).toBe(0);
   expect(acceptBacklog(1, 50).holds).toBe(0);
 });

@@ -9,6 +9,8 @@
 /** With shorter turns, a full backlog is accepted within a second or two. */
 const LONG_MS = 2;
 const HOLD_MS = { min: 10, max: 100 };
+/** Such a read is likely a part of a large message, which must not wait once for each part. */
+const LARGE_READ_BYTES = 32_768;
 
 export interface Holdable {
   /** Stops and starts reading, whatever its owner wants. */
@@ -42,8 +44,10 @@ export class AcceptTurns {
     this.#clock.endOfTurn(this.#endTurn);
   }
 
-  noteInput(connection: Holdable): void {
-    if (this.#state === 'idle' || this.#state === 'watching') return;
+  readonly isAccepting = (): boolean => this.#state === 'accepting';
+
+  noteInput(connection: Holdable, bytes: number): void {
+    if (this.#state === 'idle' || this.#state === 'watching' || bytes >= LARGE_READ_BYTES) return;
     connection.hold(true);
     this.#held.push(connection);
   }

@@ -25,7 +25,11 @@ const WARNING_MS = 10_000;
 
 export function nodeNetwork(log: Log): Network {
   const turns = new AcceptTurns({ now: () => performance.now(), endOfTurn: setImmediate });
-  return { listen: (address, accept) => listen(address, accept, log, turns), dial };
+  return {
+    listen: (address, accept) => listen(address, accept, log, turns),
+    dial: (address, events, timeoutMs) => dial(address, events, timeoutMs, turns),
+    isAccepting: turns.isAccepting,
+  };
 }
 
 function listen(
@@ -37,7 +41,7 @@ function listen(
   const server = createServer({ noDelay: true, pauseOnConnect: true }, (accepted) => {
     const socket = readBorrowed(accepted, (bytes) => {
       connection.input(bytes);
-      turns.noteInput(connection);
+      turns.noteInput(connection, bytes.length);
     });
     const connection = socketConnection(socket);
     turns.noteAccepted();
@@ -80,12 +84,20 @@ function listenerOf(server: Server, host: string): Listener {
   };
 }
 
-function dial(address: Address, events: ConnectionEvents, timeoutMs: number): Promise<Connection> {
+function dial(
+  address: Address,
+  events: ConnectionEvents,
+  timeoutMs: number,
+  turns: AcceptTurns,
+): Promise<Connection> {
   const action = `connect to ${formatAddress(address)}`;
   return new Promise((resolve, reject) => {
     const socket = new Socket({
       noDelay: true,
-      onread: borrowedInput((bytes) => connection?.input(bytes)),
+      onread: borrowedInput((bytes) => {
+        connection?.input(bytes);
+        if (connection !== undefined) turns.noteInput(connection, bytes.length);
+      }),
     });
     let connection: StreamConnection | undefined;
     const fail = (error: Error): void => {

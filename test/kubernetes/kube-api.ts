@@ -85,9 +85,12 @@ export function readAccess(kubeconfig: string): Access {
 
 export class KubeApi implements Disposable {
   readonly access: Access;
+  readonly #retries: boolean;
   readonly #agent: Agent;
 
-  constructor(kubeconfig: string) {
+  /** `retries`: whether a call is repeated if its reused connection ends without an answer. */
+  constructor(kubeconfig: string, { retries = true } = {}) {
+    this.#retries = retries;
     this.access = readAccess(kubeconfig);
     const { ca, cert, key } = this.access;
     this.#agent = new Agent({ keepAlive: true, ca, cert, key });
@@ -200,7 +203,7 @@ export class KubeApi implements Disposable {
     outgoing.once('error', (error: NodeJS.ErrnoException) => {
       // The server may close an idle connection just when it is used again.
       const wasIdle = outgoing.reusedSocket && error.code === 'ECONNRESET' && !hasAnswer;
-      if (wasIdle) resolve(this.#send(method, path, content));
+      if (wasIdle && this.#retries) resolve(this.#send(method, path, content));
       else reject(error);
     });
     outgoing.end(text);

@@ -14,7 +14,7 @@ let client: KubeApi;
 beforeAll(async () => {
   server = await borrowApiServer();
   proxy = await FaultProxy.start(server.kubeconfig);
-  client = new KubeApi(proxy.kubeconfig());
+  client = new KubeApi(proxy.kubeconfig(), { retries: false });
   // Kubernetes adds this one to each namespace, which must not happen in the middle of a test.
   await server.kubectl(['wait', '--for=create', 'configmap/kube-root-ca.crt', '--timeout=90s']);
 });

@@ -1,4 +1,4 @@
-/** Checks the remoting requests of one table. */
+/** Checks remoting requests by their rows in the tables of requests. */
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,

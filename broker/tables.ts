@@ -1,8 +1,8 @@
 /** Opens the tables that are stored in the metadata files, and the topics in which messages wait. */
 
 import { configuredUsersOf, ownCredentialsOf } from '../access/mod.ts';
-import { type NoteRefusal } from '../remoting/mod.ts';
-import { type Runtime } from '../runtime/mod.ts';
+import type { NoteRefusal } from '../remoting/mod.ts';
+import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
 import { QueueLocks } from './clients/queue-locks.ts';
 import { RequestModes } from './clients/request-modes.ts';

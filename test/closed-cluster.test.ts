@@ -90,6 +90,14 @@ describe('a closed cluster', () => {
     }),
   );
 
+  test('with enforced TLS checks clients on the group port of each broker', () =>
+    ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+      for (const { name } of cluster.brokerHosts) {
+        expect((await cluster.send(ADMIN, 'orders', `${name}:10921`)).code).toBe(SUCCESS);
+        expect((await cluster.send(undefined, 'orders', `${name}:10921`)).code).toBe(NO_PERMISSION);
+      }
+    }));
+
   test('keeps its users when all brokers lose power, or lose the file of users', () =>
     ClosedCluster.run({ brokers: ['flushDiskType=SYNC_FLUSH'] }, async (cluster) => {
       const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');

@@ -21,6 +21,6 @@ test('too many waiting requests are refused', () =>
   simulated(1, async ({ clock }) => {
     const queue = new TurnQueue<number>(clock, () => 1);
     const waiting = Array.from({ length: 10_001 }, async () => queue.run(() => 0));
-    expect(() => queue.run(() => 0)).toThrow('10000 like it wait');
+    expect(() => queue.run(() => 0)).toThrow('10000 similar requests are waiting');
     await Promise.all(waiting);
   }));

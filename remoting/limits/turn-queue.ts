@@ -23,7 +23,10 @@ export class TurnQueue<T> {
   run(work: () => T): T | Promise<T> {
     if (this.#used < 1 && this.#waiting.length === 0) return this.#do(work);
     if (this.#waiting.length === WAITING_MAX) {
-      throw new Failure('SystemBusy', `Cannot serve the request now: ${WAITING_MAX} like it wait`);
+      throw new Failure(
+        'SystemBusy',
+        `Cannot serve the request now: ${WAITING_MAX} similar requests are waiting`,
+      );
     }
     return new Promise((resolve) => {
       // The inner promise turns an error into a rejection.

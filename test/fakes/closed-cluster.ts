@@ -1,4 +1,4 @@
-/** A simulated cluster with authentication: a name server, a controller, two brokers and a proxy. */
+/** A simulated cluster with authentication: a name server, three controllers, two brokers and a proxy. */
 import { createHmac } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
 import { UserAdmin } from '../../client/mod.ts';
@@ -115,18 +115,20 @@ export class ClosedCluster {
   async #start({ all = [], brokers = [] }: ClosedOptions): Promise<void> {
     const settings = [...CLOSED, ...all];
     const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
-    const [names, controller, proxy] = ['names', 'controller', 'proxy'].map((name) =>
-      this.simulation.host(name),
-    ) as [Host, Host, Host];
+    const [names, proxy] = [this.simulation.host('names'), this.simulation.host('proxy')];
+    const controllers = ['controller', 'second', 'third'].map((name) => this.simulation.host(name));
     if (all.includes('useTLS=true')) {
       this.#runtime = overTls(this.plain, clientTls({ verifiesServer: false }));
     }
     start(names, servers.nameServerProgram(names, settings));
-    start(controller, servers.controllerProgram(controller, [controller], undefined, settings));
+    for (const host of controllers) {
+      start(host, servers.controllerProgram(host, controllers, undefined, settings));
+    }
     const group = [
       'brokerName=group',
       'enableControllerMode=true',
-      'controllerAddr=controller:9878',
+      'controllerAddr=controller:9878;second:9878;third:9878',
+      'groupListenPort=10921',
     ];
     for (const host of this.brokerHosts) {
       const own = [...ofClients, ...group, ...servers.SMALL_FILES, ...brokers];

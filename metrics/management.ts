@@ -10,6 +10,8 @@ import type { Exposition } from './exposition.ts';
 import type { MetricsRegistry } from './registry.ts';
 
 const CONNECTIONS_MAX = 64;
+/** How long a scrape works before the process serves others. */
+const TURN_MS = 2;
 /** In `Accept-Encoding`, unless its weight is 0. */
 const GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
@@ -160,17 +162,20 @@ function pageHeaders(type: string, isCompressed: boolean): Record<string, string
   return isCompressed ? { ...headers, 'content-encoding': 'gzip' } : headers;
 }
 
-/** Produces each part in its own turn, as fast as the client reads. Stops if the client is gone. */
+/** Produces the parts in short turns, as fast as the client reads. Stops if the client is gone. */
 async function sendParts(
   response: ServerResponse,
   parts: AsyncIterable<Buffer>,
   isCompressed: boolean,
 ): Promise<void> {
   const output: Writable = isCompressed ? compressing(response) : response;
+  let turnEndMs = performance.now() + TURN_MS;
   for await (const part of parts) {
     if (response.closed) return;
     if (part.length > 0) await write(output, part);
+    if (performance.now() < turnEndMs) continue;
     await new Promise(setImmediate);
+    turnEndMs = performance.now() + TURN_MS;
   }
   output.end();
 }

@@ -39,6 +39,8 @@ export interface GrpcServerOptions {
   readonly idleMs: number;
   /** For the connections that have made a call. */
   readonly connectionsMax?: number;
+  /** The same if all have TLS. */
+  readonly tlsConnectionsMax?: number;
   /** Called for each connection that is closed at that limit, and each call that fails for memory. */
   readonly onDropped?: (
     limit: 'grpcConnections' | 'grpcRequests' | 'grpcResponses',
@@ -80,14 +82,14 @@ export class GrpcServer {
         warning.raise({ remote: formatAddress(remote), reason });
       },
     };
-    this.#limit = new ConnectionLimit(options.connectionsMax ?? 20_000);
+    this.#limit = new ConnectionLimit(options.connectionsMax ?? 20_000, options.tlsConnectionsMax);
     this.#onDropped = options.onDropped;
     this.#sweeps =
       idleMs > 0 ? runtime.clock.every(idleMs / SWEEPS, () => this.#sweep()) : undefined;
   }
 
   /** The result must get all bytes of the connection, from the preface on. */
-  accept(connection: Connection, remote: Address): ConnectionEvents {
+  accept(connection: Connection, remote: Address, hasTls = false): ConnectionEvents {
     if (this.#isClosed) {
       connection.destroy();
       return REFUSED;
@@ -102,7 +104,7 @@ export class GrpcServer {
     });
     this.#sessions.add(session);
     this.counts.connections = this.#sessions.size;
-    this.#drop(this.#limit.add(session));
+    this.#drop(this.#limit.add(session, hasTls));
     if (this.#isDraining) session.drain();
     return session;
   }
@@ -120,10 +122,11 @@ export class GrpcServer {
     for (const session of this.#sessions) session.close();
   }
 
-  #drop(session: Session | undefined): void {
-    if (session === undefined) return;
-    this.#onDropped?.('grpcConnections', session.remote);
-    session.refuse(`The server takes at most ${this.#limit.max} connections`);
+  #drop(sessions: readonly Session[]): void {
+    for (const session of sessions) {
+      this.#onDropped?.('grpcConnections', session.remote);
+      session.refuse(`The server takes ${this.#limit.text}`);
+    }
   }
 
   #sweep(): void {

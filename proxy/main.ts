@@ -14,6 +14,7 @@ import {
   SharedLimits,
   secured,
   serverTlsOf,
+  tlsConnectionsMaxOf,
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
 import { ACCESS_METADATA_NAMES, ProxyAccess } from './access.ts';
@@ -86,16 +87,14 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
 
 function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
   const { clock, random } = runtime;
-  const { memoryBytes, openFilesMax } = runtime.disk;
+  const { memoryBytes } = runtime.disk;
   const bufferBytes = bufferBytesMaxOf(runtime.disk);
-  // Half of the files are for connections to brokers, and a quarter for each protocol.
-  const connectionsMax = connectionsMaxOf(runtime.disk, 1 / 4);
+  const limits = connectionLimitsOf(runtime, config);
   const noteRefusal = refusalsOf(runtime, metrics);
   const toBrokers = new SharedLimits({
     clock,
     noteRefusal,
-    // Each client has one to each of its brokers, so only the files limit them.
-    connectionsMax: connectionsMaxOf({ openFilesMax, memoryBytes: Infinity }, 1 / 2),
+    connectionsMax: limits.toBrokers,
     bufferBytesMax: bufferBytes,
   });
   const cluster = new Cluster(runtime, config, toBrokers);
@@ -141,12 +140,25 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     // A message is copied once, when it is decoded.
     messageBytesMax: Math.min(config.grpcMaxInboundMessageSize, Math.floor(bufferBytes / 2)),
     budgetBytes: bufferBytes,
-    connectionsMax,
+    ...limits.grpc,
     onDropped: (limit, remote) => noteRefusal(limit, { remote: formatAddress(remote) }),
     idleMs: config.grpcClientIdleTimeMills,
   });
   const relay = new Relay(parts, bufferBytes, access);
-  return { ...parts, runtime, metrics, service, health, grpc, relay, connectionsMax };
+  return { ...parts, runtime, metrics, service, health, grpc, relay, limits };
+}
+
+/** Half of the files are for connections to brokers, and a quarter for each protocol. */
+function connectionLimitsOf({ disk }: Runtime, { useTLS }: ProxyConfig) {
+  const connectionsMax = connectionsMaxOf(disk, 1 / 4);
+  // Each client has one to each of its brokers, so only the files limit plain ones.
+  const plain = connectionsMaxOf({ openFilesMax: disk.openFilesMax, memoryBytes: Infinity }, 1 / 2);
+  const ofClients = useTLS ? 1 / 2 : 1;
+  return {
+    grpc: { connectionsMax, tlsConnectionsMax: tlsConnectionsMaxOf(disk, ofClients) },
+    remoting: { connectionsMax, tlsConnectionsMax: tlsConnectionsMaxOf(disk, ofClients / 2) },
+    toBrokers: useTLS ? Math.min(plain, tlsConnectionsMaxOf(disk, 3 / 4)) : plain,
+  };
 }
 
 type PartsOf<F extends (parts: never) => unknown> = Parameters<F>[0];
@@ -166,19 +178,19 @@ function handlersOf(
 }
 
 /** One server accepts on both ports, and hands connections that speak HTTP/2 to gRPC. */
-async function listen({ runtime, config, relay, grpc, connectionsMax }: Parts) {
+async function listen({ runtime, config, relay, grpc, limits }: Parts) {
   const host = config.bindAddress;
   const address = { host, port: config.remotingListenPort };
   const server = await RemotingServer.listen(
     runtime,
     {
       address,
-      connectionsMax,
+      ...limits.remoting,
       acceptsFirst: true,
       tls: serverTlsOf(runtime, config),
       isProxySender: proxySendersOf(config),
     },
-    { dispatcher: relay, http2: (connection, remote) => grpc.accept(connection, remote) },
+    { dispatcher: relay, http2: (...accepted) => grpc.accept(...accepted) },
   );
   try {
     const grpcOnly = { address: { host, port: config.grpcServerPort }, codes: new Set<number>() };

@@ -22,7 +22,11 @@ const TLS_ONLY = 'This server takes connections with TLS only, and this one has 
 const NOTHING = Buffer.alloc(0);
 
 /** Takes a connection over. The result gets all its bytes, from the HTTP/2 preface on. */
-export type Http2Acceptor = (connection: Connection, remote: Address) => ConnectionEvents;
+export type Http2Acceptor = (
+  connection: Connection,
+  remote: Address,
+  hasTls: boolean,
+) => ConnectionEvents;
 
 export interface AcceptedParts {
   readonly clock: Clock;
@@ -31,6 +35,8 @@ export interface AcceptedParts {
   readonly isProxySender: (peer: Address) => boolean;
   /** Without it, HTTP/2 is refused. */
   readonly http2: Http2Acceptor | undefined;
+  /** A handshake begins. */
+  readonly onTls: (channel: ServerConnection) => void;
   /** The connection of this channel now belongs to the HTTP/2 server. */
   readonly release: (channel: ServerConnection) => void;
   /** Records why the connection is about to be closed. */
@@ -117,6 +123,7 @@ export class AcceptedConnection implements ConnectionEvents {
     this.#deadline ??= clock.after(OPENING_MS_MAX, () => {
       this.#fail(`Expected the TLS handshake to be done within ${OPENING_MS_MAX} ms`);
     });
+    this.#parts.onTls(this.#channel);
     serveTls(this.#connection, bytes, tls, {
       clock,
       offersHttp2: this.#parts.http2 !== undefined,
@@ -143,7 +150,7 @@ export class AcceptedConnection implements ConnectionEvents {
     if (this.#parts.tls?.isEnforced === true && !this.#isSecure) throw new MalformedFrame(TLS_ONLY);
     this.#endWaiting();
     this.#parts.release(this.#channel);
-    const events = accept(this.#connection, this.#channel.remote);
+    const events = accept(this.#connection, this.#channel.remote, this.#isSecure);
     this.#connection.handTo(events);
     events.onData(bytes);
   }

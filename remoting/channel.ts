@@ -24,14 +24,15 @@ import {
 } from '../runtime/mod.ts';
 import { type Outgoing, toCommand } from './command-to-send.ts';
 import { FRAME_BYTES_MAX, FrameCutter } from './frame-cutter.ts';
+import { COSTLY_MS, Cost, SMALL_BYTES_MAX } from './limits/request-cost.ts';
 import { Outbox } from './outbox.ts';
 import { PendingCalls } from './pending-calls.ts';
-import type { Turn } from './turn.ts';
+import type { PausedInput, Turn } from './turn.ts';
 
 /** A frame at least this large is lent to the connection instead of copied into the output. */
 const LENT_FRAME_BYTES = 65_536;
 const DISCONNECT_FACTOR = 4;
-/** In a long turn, a connection gets this many frames handled. */
+/** In a long turn, a connection gets this many frames handled, or fewer if they are costly. */
 const FRAMES_A_SHARE = 16;
 
 export interface ChannelLimits {
@@ -54,7 +55,7 @@ export interface ChannelParts {
   readonly limits: ChannelLimits;
 }
 
-export abstract class Channel extends Outbox {
+export abstract class Channel extends Outbox implements PausedInput {
   /** Only the connection may call these. */
   readonly events: ConnectionEvents = {
     onData: (bytes) => this.#onData(bytes),
@@ -65,6 +66,8 @@ export abstract class Channel extends Outbox {
   remote: Address;
   /** Sweeps since something was read or written: counting them needs no clock on the hot path. */
   quietSweeps = 0;
+  /** Set by the handler of a costly frame: the others of its share may have to wait. */
+  isShareUsed = false;
 
   readonly #limits: ChannelLimits;
   protected readonly cutter: FrameCutter;
@@ -72,7 +75,16 @@ export abstract class Channel extends Outbox {
   readonly #onFrame: (buffer: Buffer, start: number, end: number) => boolean;
   #closeListeners: (() => void)[] = [];
   #reads = 0;
-  #framesLeft = FRAMES_A_SHARE;
+  readonly #clock: Clock;
+  readonly #cost = new Cost();
+  /** The expected time for the kind of request that has just arrived. */
+  #kindMs = 0;
+  #shareFrames = 0;
+  #shareStartMs = 0;
+  /** It has waited in the line of its turn, so its next request is not put off for being costly. */
+  #hasWaited = false;
+  /** Requests that `goOn` has put off. No input is handled before them. */
+  #resumed: (() => void)[] | undefined;
   #paused = false;
   /** From `close` or `destroy` on, input is ignored and nothing more is sent. */
   #ending = false;
@@ -85,11 +97,13 @@ export abstract class Channel extends Outbox {
     super(connection, turn);
     this.remote = connection.remote;
     this.#limits = parts.limits;
+    this.#clock = parts.clock;
     this.cutter = new FrameCutter(parts.limits.frameBytesMax);
     this.#calls = new PendingCalls(parts.clock);
     this.#onFrame = (buffer, start, end) => {
       this.onFrame(buffer, start, end);
-      return this.#mayReadOn() && (--this.#framesLeft > 0 || this.#takeNextShare());
+      const hasShareLeft = ++this.#shareFrames < FRAMES_A_SHARE && !this.isShareUsed;
+      return this.#mayReadOn() && (hasShareLeft || this.#takeNextShare());
     };
   }
 
@@ -104,6 +118,15 @@ export abstract class Channel extends Outbox {
 
   protected get outputBytesMax(): number {
     return this.#limits.outputBytesMax;
+  }
+
+  get expectedMs(): number {
+    return Math.max(this.#kindMs, this.#cost.expectedMs);
+  }
+
+  /** Whether its input waits for the server, not for the peer. */
+  protected get isPutOff(): boolean {
+    return this.#paused && this.waitingBytes === 0;
   }
 
   get local(): Address {
@@ -228,9 +251,29 @@ export abstract class Channel extends Outbox {
     this.connection.pause();
   }
 
-  override readOn(): void {
+  /**
+   * Runs the rest of a request that has waited for something. Thousands may end their wait at the
+   * same moment, so they take turns like new ones, and in their order.
+   */
+  goOn<T>(bodyBytes: number, rest: () => T | Promise<T>): T | Promise<T> {
+    this.turn.schedule();
+    if (this.#resumed === undefined && !this.turn.isLongAt(this.#clock.monotonicMs()))
+      return rest();
+    return new Promise((resolve) => {
+      // The inner promise turns an error into a rejection.
+      (this.#resumed ??= []).push(() => resolve(new Promise<T>((done) => done(rest()))));
+      if (this.#resumed.length > 1) return;
+      if (bodyBytes > SMALL_BYTES_MAX) this.#kindMs = COSTLY_MS;
+      this.cutter.holdBack();
+      this.#waitInLine();
+    });
+  }
+
+  readOn(): void {
+    if (this.#resumed !== undefined && !this.#runResumed(this.#resumed)) return;
     if (this.#ending || !this.#paused) return;
     this.#paused = false;
+    this.#hasWaited = true;
     // First, because the frames that were held back may pause it again.
     this.connection.resume();
     this.#cut(undefined);
@@ -272,9 +315,14 @@ export abstract class Channel extends Outbox {
   /** Delivers frames. Without `bytes`, it delivers the frames that were held back. */
   #cut(bytes: Buffer | undefined): void {
     this.turn.schedule();
+    this.#shareStartMs = this.#clock.monotonicMs();
     try {
       if (bytes === undefined) this.cutter.resume(this.#onFrame);
-      else this.cutter.push(bytes, this.#onFrame);
+      else {
+        this.#putOffIfLate(bytes);
+        this.cutter.push(bytes, this.#onFrame);
+      }
+      if (this.#shareFrames > 0) this.#endShare();
       this.onRead(bytes?.length ?? 0);
     } catch (error) {
       this.#closeIfMalformed(error);
@@ -297,13 +345,52 @@ export abstract class Channel extends Outbox {
     this.destroy();
   }
 
-  /** A few clients that never pause must not hold up the others, or the server's heartbeats. */
+  /** Returns whether none is left. */
+  #runResumed(resumed: (() => void)[]): boolean {
+    do resumed.shift()?.();
+    while (resumed.length > 0 && !this.turn.isLongAt(this.#clock.monotonicMs()));
+    if (resumed.length > 0) this.turn.readOn(this);
+    else this.#resumed = undefined;
+    return resumed.length === 0;
+  }
+
+  #putOffIfLate(bytes: Buffer): void {
+    const { turn } = this;
+    if (!turn.isBusyAt(this.#shareStartMs)) return;
+    const start = this.cutter.completedBy(bytes);
+    if (start === undefined) return;
+    this.#kindMs = turn.kindCosts.expectedMsOf(start);
+    if (!turn.isTooLongAt(this.#shareStartMs) && (this.#hasWaited || this.expectedMs === 0)) return;
+    this.cutter.holdBack();
+    this.#waitInLine();
+  }
+
+  /**
+   * A few clients that never pause must not hold up the others, or the server's heartbeats. A costly
+   * one waits before its next request is read, so that this needs no memory meanwhile.
+   */
   #takeNextShare(): boolean {
-    this.#framesLeft = FRAMES_A_SHARE;
-    if (!this.turn.isLong) return true;
-    this.pause();
-    this.turn.yield(this);
+    const nowMs = this.#endShare();
+    if (!(this.expectedMs > 0 ? this.turn.isBusyAt(nowMs) : this.turn.isLongAt(nowMs))) return true;
+    this.#waitInLine();
     return false;
+  }
+
+  /** Returns the present time. */
+  #endShare(): number {
+    const nowMs = this.#clock.monotonicMs();
+    this.#cost.note((nowMs - this.#shareStartMs) / this.#shareFrames);
+    this.#shareFrames = 0;
+    this.#shareStartMs = nowMs;
+    this.#hasWaited = false;
+    this.#kindMs = 0;
+    this.isShareUsed = false;
+    return nowMs;
+  }
+
+  #waitInLine(): void {
+    this.pause();
+    this.turn.readOn(this);
   }
 
   #mayReadOn(): boolean {

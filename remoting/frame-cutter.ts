@@ -46,14 +46,27 @@ export class FrameCutter {
     return hasLength ? this.#frameBytes(this.#side, 0) : 0;
   }
 
+  /** The beginning of the first frame that `bytes` complete, or may; undefined if there is none. */
+  completedBy(bytes: Buffer): Buffer | undefined {
+    const all = this.#sideBytes + bytes.length;
+    if (this.#heldBack || all < PREFIX_BYTES) return undefined;
+    const start = this.#sideBytes === 0 ? bytes : this.#side.subarray(0, this.#sideBytes);
+    return start.length < PREFIX_BYTES || start.readInt32BE(0) + 4 <= all ? start : undefined;
+  }
+
+  /** Delivers no frame until `resume`. */
+  holdBack(): void {
+    this.#heldBack = true;
+  }
+
   /** Allocates the whole of that frame. */
   makeRoom(): void {
     if (this.unfinishedBytes > this.#side.length) this.#grow(this.unfinishedBytes);
   }
 
-  /** Drops all bytes. Returns the unfinished frame without its body, if that much had arrived. */
+  /** Drops all bytes. Returns the first frame without its body, if that much had arrived. */
   abandon(): Buffer | undefined {
-    const hasLength = !this.#heldBack && this.#sideBytes >= PREFIX_BYTES;
+    const hasLength = this.#sideBytes >= PREFIX_BYTES;
     const end = hasLength ? PREFIX_BYTES + (this.#side.readInt32BE(4) & 0xffffff) : Infinity;
     const head = end <= this.#sideBytes ? this.#side.subarray(0, end) : undefined;
     head?.writeInt32BE(end - 4);
@@ -122,7 +135,9 @@ export class FrameCutter {
   #keep(bytes: Buffer, start: number, end: number): void {
     const needed = this.#sideBytes + end - start;
     if (needed > this.#side.length) {
-      this.#grow(Math.max(2 * this.#sideBytes, needed, SIDE_BYTES_MIN));
+      const frameBytes = this.#sideBytes < PREFIX_BYTES ? 0 : this.#side.readInt32BE(0) + 4;
+      const enough = needed <= frameBytes ? frameBytes : Number.POSITIVE_INFINITY;
+      this.#grow(Math.max(Math.min(2 * this.#sideBytes, enough), needed, SIDE_BYTES_MIN));
     }
     bytes.copy(this.#side, this.#sideBytes, start, end);
     this.#sideBytes = needed;

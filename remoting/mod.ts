@@ -17,6 +17,7 @@ export {
   type LimitFacts,
   limitMetrics,
   observeLimits,
+  tlsConnectionsMaxOf,
 } from './limits/limits.ts';
 export { type NoteRefusal, refusalMetrics, refusalsOf } from './limits/refusals.ts';
 export { SharedLimits } from './limits/shared-limits.ts';

@@ -48,7 +48,6 @@ export abstract class Outbox implements Flushable {
 
   /** Nothing can be written any more. */
   protected abstract readonly isDead: boolean;
-  abstract readOn(): void;
   /** Called whenever all written bytes have been sent. */
   protected abstract emptied(): void;
 

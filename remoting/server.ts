@@ -42,8 +42,10 @@ import {
   connectionsMaxOf,
   type DropReason,
   type LimitFacts,
+  tlsConnectionsMaxOf,
 } from './limits/limits.ts';
 import { MemoryBudget } from './limits/memory-budget.ts';
+import { COSTLY_MS } from './limits/request-cost.ts';
 import {
   type ConnectionOwner,
   type ListenerOptions,
@@ -59,7 +61,7 @@ const CLOSE_MS_MAX = 3000;
 /** How long a client of a closed listener may still wait for its answers. */
 const ANSWER_MS = 100;
 
-/** After this time, connections with much input take turns. */
+/** After this time, connections with much or costly input take turns. */
 const TURN_MS_MAX = 50;
 
 export interface ServerOptions {
@@ -71,6 +73,8 @@ export interface ServerOptions {
   readonly outputBytesMax?: number;
   /** By default from the limit of open files. */
   readonly connectionsMax?: number;
+  /** The same if all have TLS; by default from the limit of memory. */
+  readonly tlsConnectionsMax?: number;
   /** For the buffers of all connections; by default from the limit of memory. */
   readonly bufferBytesMax?: number;
   /** How long requests may wait for others, so that fewer turns handle them; by default 0. */
@@ -153,7 +157,8 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     this.#limits = { ...CHANNEL_LIMITS, frameBytesMax, outputBytesMax };
     const { connectionsMax = connectionsMaxOf(runtime.disk) } = options;
     const { bufferBytesMax = bufferBytesMaxOf(runtime.disk) } = options;
-    this.#connectionLimit = new ConnectionLimit(connectionsMax);
+    const { tlsConnectionsMax = tlsConnectionsMaxOf(runtime.disk) } = options;
+    this.#connectionLimit = new ConnectionLimit(connectionsMax, tlsConnectionsMax);
     this.#bursts = options.acceptsFirst === true ? new ConnectionBursts(runtime.clock) : undefined;
     this.#budget = new MemoryBudget(runtime.clock, bufferBytesMax);
     this.#limitWarning = new SampledWarning(runtime, 'Closed connections at a limit');
@@ -162,6 +167,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       tls: options.tls,
       isProxySender: options.isProxySender ?? (() => true),
       http2: parts.http2,
+      onTls: (connection) => this.#count(connection, true),
       release: (connection) => this.#forget(connection),
       refuse: (connection, reason) => this.#refuse(connection, reason),
     };
@@ -219,8 +225,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       client.destroy();
       return client.events;
     }
-    const silent = this.#connectionLimit.add(client);
-    if (silent !== undefined) this.#dropForRoom(silent);
+    this.#count(client, false);
     // A full server closes silent connections, so it must see who is silent.
     if (this.#connectionLimit.hasRoom) this.#bursts?.add(connection);
     else this.#bursts?.resumeAll();
@@ -332,8 +337,12 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     if (scan.scan(buffer, start, end) && (scan.flag & ANSWER_FLAG) === 0) {
       refusal = access?.(decodeCommand(buffer.subarray(start, end)), connection.remote);
       isAsked = true;
-      if (refusal === undefined && this.#serveFast(connection, scan, buffer)) return;
+      if (refusal === undefined && this.#serveFast(connection, scan, buffer)) {
+        this.#turn.kindCosts.note(scan.code, end - start, 0);
+        return;
+      }
     }
+    const startMs = this.#runtime.clock.monotonicMs();
     // A copy: handlers may keep the body beyond this turn.
     const command = decodeCommand(Buffer.from(buffer.subarray(start, end)));
     if (isResponse(command)) {
@@ -342,19 +351,24 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     }
     if (!isAsked) refusal = access?.(command, connection.remote);
     this.#parts.dispatcher.dispatch(command, connection, refusal);
+    const ms = this.#runtime.clock.monotonicMs() - startMs;
+    this.#turn.kindCosts.note(command.code, end - start, ms);
+    connection.isShareUsed = ms >= COSTLY_MS;
+  }
+
+  #count(connection: ServerConnection, hasTls: boolean): void {
+    for (const silent of this.#connectionLimit.add(connection, hasTls)) this.#dropForRoom(silent);
   }
 
   #admit(connection: ServerConnection, frame: Buffer): boolean {
     const leaving = this.#connectionLimit.admit(connection);
-    connection.isAdmitted = leaving !== connection;
-    if (leaving !== undefined) {
-      this.#dropForRoom(leaving, connection.isAdmitted ? undefined : frame);
-    }
+    connection.isAdmitted = !leaving.includes(connection);
+    for (const one of leaving) this.#dropForRoom(one, one === connection ? frame : undefined);
     return connection.isAdmitted;
   }
 
   #dropForRoom(connection: ServerConnection, frame?: Buffer): void {
-    const reason = `the server takes at most ${this.#connectionLimit.max} connections`;
+    const reason = `the server takes ${this.#connectionLimit.text}`;
     if (!connection.closed) this.#drop(connection, 'connections', reason, frame);
     // Only a refused newcomer may linger: it still counts as silent.
     if (frame === undefined) connection.destroy();

@@ -3,7 +3,7 @@ import type { Clock } from '../runtime/mod.ts';
 import { sleep } from '../runtime/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import { TurnCache } from './limits/turn-cache.ts';
-import { type Flushable, Turn, type TurnHooks } from './turn.ts';
+import { type Flushable, type PausedInput, Turn, type TurnHooks } from './turn.ts';
 
 /** Ends of turns when the test says so. */
 class Ends implements Pick<Clock, 'endOfTurn'> {
@@ -29,8 +29,9 @@ function turnOf(ends: Ends, hooks: TurnHooks): Turn {
   return new Turn(ends as unknown as Clock, hooks);
 }
 
-function outbox(name: string, steps: string[]): Flushable {
+function outbox(name: string, steps: string[]): Flushable & PausedInput {
   return {
+    expectedMs: 0,
     flush: () => steps.push(`write ${name}`),
     readOn: () => steps.push(`read ${name}`),
   };
@@ -86,7 +87,7 @@ test('input that was put off waits while turns must be short', () =>
     let shortTurns = 5;
     const left: number[] = [];
     const turn = new Turn(clock, { mustBeShort: () => shortTurns-- > 0 });
-    turn.yield({ flush: () => undefined, readOn: () => void left.push(shortTurns) });
+    turn.readOn({ expectedMs: 0, readOn: () => void left.push(shortTurns) });
     await sleep(clock, 10);
     expect(left).toEqual([-1]);
   }));

@@ -6,12 +6,24 @@
  * written; `afterAnswers` runs (a broker adds the new messages to their queues); the outboxes that
  * it marked are written. One write per connection instead of one per answer is the largest single
  * gain of the send path.
+ *
+ * A turn is bounded in time. When it is long, connections with much or costly input are put off, and
+ * when it is too long, all are. They wait in lines by the cost of their requests, and each line gets
+ * the same time in a turn, so that costly clients delay only each other.
  */
 import type { Clock } from '../runtime/mod.ts';
+import { KindCosts } from './limits/request-cost.ts';
+
+/** The highest expected time of a request in each line. */
+const LINE_MS_MAX = [0, 2, 16, Number.POSITIVE_INFINITY];
 
 export interface Flushable {
   flush(): void;
-  /** Resumes input that was held back because too much output was waiting. */
+}
+
+export interface PausedInput {
+  /** The time that its next request is expected to take; 0 unless that is costly. */
+  readonly expectedMs: number;
   readOn(): void;
 }
 
@@ -30,22 +42,24 @@ export interface TurnHooks {
 export class Turn {
   /** Free output buffers of the smallest size, which all outboxes share. */
   readonly freeOutputs: Buffer[] = [];
+  readonly kindCosts = new KindCosts();
   readonly #clock: Clock;
   readonly #hooks: TurnHooks;
   readonly #end: () => void;
   #marked: Flushable[] = [];
-  #readingOn = new Set<Flushable>();
-  /** They go on only after the event loop has served timers and other connections. */
-  #yielding: Flushable[] = [];
+  readonly #lines = LINE_MS_MAX.map(() => new Set<PausedInput>());
+  #hasWaiting = false;
+  #hasCostlyWaiting = false;
   readonly #msMax: number;
   #longFromMs = Number.POSITIVE_INFINITY;
+  #tooLongFromMs = Number.POSITIVE_INFINITY;
   #scheduled = false;
   /**
    * A hook is running: outboxes that it marks are written in this turn, without scheduling another.
    */
   #isEnding = false;
 
-  /** After `msMax`, a turn is long: connections with much input should `yield`. */
+  /** After `msMax` a turn is long, and after twice that time too long. */
   constructor(clock: Clock, hooks: TurnHooks = {}, msMax = Number.POSITIVE_INFINITY) {
     this.#msMax = msMax;
     this.#clock = clock;
@@ -59,44 +73,74 @@ export class Turn {
     if (!this.#isEnding) this.schedule();
   }
 
-  /** `outbox` has room again: its input goes on in the next turn. */
-  readOn(outbox: Flushable): void {
-    this.#readingOn.add(outbox);
+  /** `input` is paused, and goes on when its line reaches it. */
+  readOn(input: PausedInput): void {
+    const { expectedMs } = input;
+    this.#lines[LINE_MS_MAX.findIndex((ms) => expectedMs <= ms)]?.add(input);
+    this.#hasWaiting = true;
+    this.#hasCostlyWaiting ||= expectedMs > 0;
     this.schedule();
   }
 
-  get isLong(): boolean {
-    return this.#clock.monotonicMs() > this.#longFromMs || this.#hooks.mustBeShort?.() === true;
+  isLongAt(nowMs: number): boolean {
+    return nowMs > this.#longFromMs || this.#hooks.mustBeShort?.() === true;
   }
 
-  /** `outbox` has paused its input until the next turn. */
-  yield(outbox: Flushable): void {
-    this.#yielding.push(outbox);
-    this.schedule();
+  /** Whether no more input may be handled in this turn. */
+  isTooLongAt(nowMs: number): boolean {
+    return nowMs > this.#tooLongFromMs;
+  }
+
+  /** Whether costly requests must wait. */
+  isBusyAt(nowMs: number): boolean {
+    return this.#hasCostlyWaiting || this.isLongAt(nowMs);
   }
 
   /** Schedules the end of this turn, even if there is nothing to write. */
   schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    this.#longFromMs = this.#clock.monotonicMs() + this.#msMax;
+    this.#restartTime();
     this.#clock.endOfTurn(this.#end);
+  }
+
+  #restartTime(): void {
+    this.#longFromMs = this.#clock.monotonicMs() + this.#msMax;
+    this.#tooLongFromMs = this.#longFromMs + this.#msMax;
   }
 
   #finish(): void {
     this.#scheduled = false;
-    if (this.#readingOn.size > 0 && this.#hooks.mustBeShort?.() === true) this.schedule();
-    else if (this.#readingOn.size > 0) {
-      const readingOn = this.#readingOn;
-      this.#readingOn = new Set();
-      for (const outbox of readingOn) outbox.readOn();
-    }
+    if (this.#hasWaiting) this.#serveLines();
     this.#runAndFlush(this.#hooks.beforeAnswers);
     this.#runAndFlush(this.#hooks.afterAnswers);
     this.#hooks.afterTurn?.();
-    if (this.#yielding.length === 0) return;
-    for (const outbox of this.#yielding) this.readOn(outbox);
-    this.#yielding = [];
+  }
+
+  #serveLines(): void {
+    this.schedule();
+    if (this.#hooks.mustBeShort?.() === true) return;
+    const used = this.#lines.filter(({ size }) => size > 0);
+    for (const line of used) this.#serve(line, this.#msMax / used.length);
+    this.#restartTime();
+    const last = this.#lines.findLastIndex(({ size }) => size > 0);
+    this.#hasWaiting = last >= 0;
+    this.#hasCostlyWaiting = last > 0;
+  }
+
+  /** Input that is still unread in the kernel costs its time in the next turn, so it counts now. */
+  #serve(line: Set<PausedInput>, msMax: number): void {
+    const sliceMs = msMax / line.size;
+    let [count, spentMs] = [line.size, 0];
+    for (const input of line) {
+      if (count-- === 0 || spentMs >= msMax) return;
+      const [startMs, { expectedMs }] = [this.#clock.monotonicMs(), input];
+      this.#longFromMs = startMs + sliceMs;
+      this.#tooLongFromMs = Number.POSITIVE_INFINITY;
+      line.delete(input);
+      input.readOn();
+      spentMs += Math.max(expectedMs, this.#clock.monotonicMs() - startMs);
+    }
   }
 
   #runAndFlush(hook: (() => void) | undefined): void {

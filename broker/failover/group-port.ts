@@ -102,11 +102,12 @@ export class GroupPort {
     return relay.client;
   }
 
-  #drop(relay: Relay | undefined): void {
-    if (relay === undefined) return;
-    const facts = { remote: formatAddress(relay.remote), allowed: this.#limit.max };
-    this.#parts.noteRefusal('relayedConnections', facts);
-    relay.close();
+  #drop(relays: readonly Relay[]): void {
+    for (const relay of relays) {
+      const facts = { remote: formatAddress(relay.remote), allowed: this.#limit.max };
+      this.#parts.noteRefusal('relayedConnections', facts);
+      relay.close();
+    }
   }
 }
 

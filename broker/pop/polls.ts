@@ -6,7 +6,7 @@
 import { realTopicOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
-import { SlicedJob, type Slices, visitInSlices } from '../../runtime/mod.ts';
+import { DueWork, SlicedJob, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import { FILTER_BYTES_PER_CHARACTER, type Share } from '../clients/held-memory.ts';
 import type { PopParts } from './parts.ts';
 import { READERS_PER_SLICE } from './state.ts';
@@ -42,6 +42,8 @@ interface Line {
   readonly topics: readonly string[];
   /** The oldest first. */
   readonly polls: Map<Poll, Held>;
+  /** Whether its newest poll may have to examine many messages that it does not want. */
+  hasFilter: boolean;
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }
 
@@ -56,12 +58,14 @@ export class Polls {
   readonly #byTopic = new Map<string, Set<Line>>();
   readonly #byConnection = new Map<ServerConnection, Set<Poll>>();
   readonly #waking: SlicedJob;
+  readonly #filtering: DueWork<Line>;
   #mustWakeAll = false;
   #held = 0;
 
   constructor(parts: PollsParts) {
     this.#parts = parts;
     this.#waking = new SlicedJob(parts.clock);
+    this.#filtering = new DueWork(parts.clock, (line) => this.#wake(line));
   }
 
   get held(): number {
@@ -87,6 +91,7 @@ export class Polls {
     if (share === undefined) return false;
     const line = known ?? this.#addLine(poll);
     line.polls.set(poll, { deadline: clock.after(waitMs, () => this.#giveUp(poll)), share });
+    line.hasFilter = poll.filterLength > '*'.length;
     addTo(this.#byConnection, poll.connection, poll);
     this.#held++;
     this.#setAlarm(line, againMs);
@@ -95,7 +100,11 @@ export class Polls {
 
   wake(topic: string): void {
     const lines = this.#byTopic.get(topic);
-    if (lines !== undefined) for (const line of lines) this.#wake(line);
+    if (lines === undefined) return;
+    for (const line of lines) {
+      if (line.hasFilter) this.#filtering.add(line);
+      else this.#wake(line);
+    }
   }
 
   wakeGroup(topic: string, group: string): void {
@@ -167,6 +176,7 @@ export class Polls {
       group,
       topics,
       polls: new Map(),
+      hasFilter: false,
       alarm: undefined,
     };
     this.#lines.set(line.key, line);

@@ -113,6 +113,10 @@ export class ActivePull extends HeldPull {
     return this.#parameters.connection.closed;
   }
 
+  override get hasFilter(): boolean {
+    return this.#matches !== undefined || this.#accepts !== undefined;
+  }
+
   /** Answers now or starts to wait. After a `DiskError` nothing was sent. */
   start(): void {
     this.#select();

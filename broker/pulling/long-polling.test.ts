@@ -4,6 +4,7 @@ import { HeldPull, LongPolling, type PolledQueue } from './long-polling.ts';
 
 class Pull extends HeldPull {
   isAbandoned = false;
+  hasFilter = false;
   finds = false;
   readonly told: string[] = [];
 

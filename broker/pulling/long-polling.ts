@@ -2,11 +2,11 @@
  * Long polling: pulls that found no message wait here, per queue, until messages arrive or their
  * time is up.
  *
- * New messages in a queue wake its pulls once, at the end of the turn. Deadlines are kept in a
- * coarse timer wheel with a single timer, which runs only while pulls wait. The number and the memory of
+ * New messages in a queue wake its pulls once, at the end of the turn; thousands with filters take
+ * several turns. Deadlines are kept in a coarse timer wheel with a single timer, which runs only while pulls wait. The number and the memory of
  * waiting pulls are bounded; further pulls are answered at once.
  */
-import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
+import { assert, type Clock, DueWork, type Timer } from '../../runtime/mod.ts';
 
 const TICK_MS = 100;
 const SLOTS = 512;
@@ -33,6 +33,8 @@ export abstract class HeldPull {
 
   /** Whether the client no longer needs an answer. */
   abstract get isAbandoned(): boolean;
+  /** Whether it may have to examine many messages that it does not want. */
+  abstract get hasFilter(): boolean;
   /**
    * Called when the queue has new messages. Answers if one of them matches, otherwise returns
    * false.
@@ -49,6 +51,7 @@ export class LongPolling {
   readonly #clock: Clock;
   readonly #heldMax: number;
   readonly #slots: (HeldPull | undefined)[] = Array.from({ length: SLOTS }, () => undefined);
+  readonly #filtering: DueWork<HeldPull>;
   #timer: Timer | undefined;
   /** The last processed tick. */
   #tick = 0;
@@ -58,6 +61,9 @@ export class LongPolling {
   constructor(clock: Clock, heldMax: number) {
     this.#clock = clock;
     this.#heldMax = heldMax;
+    this.#filtering = new DueWork(clock, (pull) => {
+      if (pull.isAbandoned || pull.attempt()) this.#leave(pull);
+    });
   }
 
   get held(): number {
@@ -86,10 +92,13 @@ export class LongPolling {
     queue.waiters = undefined;
     const kept: HeldPull[] = [];
     for (const pull of waiters) {
-      if (pull.isAbandoned || pull.attempt()) this.#remove(pull);
+      if (pull.isAbandoned || (!pull.hasFilter && pull.attempt())) this.#remove(pull);
       else pull.place = kept.push(pull) - 1;
     }
-    if (kept.length > 0) queue.waiters = kept;
+    if (kept.length > 0) {
+      queue.waiters = [...kept];
+      for (const pull of kept) if (pull.hasFilter) this.#filtering.add(pull);
+    }
     this.#rest();
   }
 
@@ -99,6 +108,7 @@ export class LongPolling {
     for (const first of this.#slots) {
       for (let pull = first; pull !== undefined; pull = pull.next) {
         pull.queue.waiters = undefined;
+        this.#filtering.delete(pull);
         if (!pull.isAbandoned) pull.giveUp();
         this.#held--;
       }
@@ -134,6 +144,11 @@ export class LongPolling {
   }
 
   #expire(pull: HeldPull): void {
+    this.#leave(pull);
+    if (!pull.isAbandoned) pull.giveUp();
+  }
+
+  #leave(pull: HeldPull): void {
     this.#remove(pull);
     // The last waiter takes its place, because thousands may expire in one turn.
     const waiters = waitersOf(pull.queue);
@@ -142,7 +157,6 @@ export class LongPolling {
     last.place = pull.place;
     if (last !== pull) waiters[last.place] = last;
     if (waiters.length === 0) pull.queue.waiters = undefined;
-    if (!pull.isAbandoned) pull.giveUp();
   }
 
   /** A deadline further away than one turn of the wheel is checked once in each turn. */
@@ -164,6 +178,7 @@ export class LongPolling {
     if (next !== undefined) next.previous = previous;
     pull.next = undefined;
     pull.previous = undefined;
+    this.#filtering.delete(pull);
     pull.release();
     this.#held--;
   }

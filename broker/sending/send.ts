@@ -71,7 +71,7 @@ function send(
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
   parts.intake.makeRoom();
   const { hold } = parts.admission;
-  if (hold !== undefined) return hold.then(() => send(parts, request, hasWaited));
+  if (hold !== undefined) return hold.then(() => sendAfterWait(parts, request, hasWaited));
   const topic = requireTopic(parts, request);
   if (mustWait(topic, hasWaited)) return sendLater(parts, request, topic);
   const isBatch =
@@ -125,7 +125,15 @@ async function sendLater(
   } finally {
     topic.waitingSends--;
   }
-  return send(parts, request, true);
+  return sendAfterWait(parts, request, true);
+}
+
+function sendAfterWait(
+  parts: SlowSendParts,
+  request: SendRequest,
+  hasWaited: boolean,
+): ReturnType<typeof send> {
+  return request.connection.goOn(request.body.length, () => send(parts, request, hasWaited));
 }
 
 function sendOne(

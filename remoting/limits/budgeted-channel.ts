@@ -38,7 +38,7 @@ export abstract class BudgetedChannel extends Channel implements Holder {
   }
 
   get isBusy(): boolean {
-    return this.cutter.waitingBytes > 0 || this.waitingBytes > 0;
+    return (this.cutter.waitingBytes > 0 && !this.isPutOff) || this.waitingBytes > 0;
   }
 
   get mayRead(): boolean {

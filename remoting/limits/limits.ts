@@ -7,6 +7,8 @@ import { FRAME_BYTES_MAX } from '../frame-cutter.ts';
 const CONNECTIONS_MIN = 20_000;
 /** An idle connection needs a third of this, in the process and in the kernel. */
 const MEMORY_PER_CONNECTION = 16_384;
+/** An idle connection with TLS needs a third of this too. */
+const MEMORY_PER_TLS_CONNECTION = 163_840;
 /** For the store, replication, the management port and calls to other servers. */
 const RESERVED_FILES = 1024;
 /** Enough for a server that carries no messages. */
@@ -23,6 +25,10 @@ export function connectionsMaxOf(
   const reserved = Math.min(RESERVED_FILES, Math.ceil(openFilesMax / 2));
   const byMemory = Math.max(CONNECTIONS_MIN, memoryBytes / MEMORY_PER_CONNECTION);
   return Math.floor(Math.min(byMemory, (openFilesMax - reserved) * fileShare));
+}
+
+export function tlsConnectionsMaxOf({ memoryBytes }: Pick<Disk, 'memoryBytes'>, share = 1): number {
+  return Math.floor((memoryBytes * share) / MEMORY_PER_TLS_CONNECTION);
 }
 
 export function bufferBytesMaxOf({ memoryBytes }: Pick<Disk, 'memoryBytes'>): number {

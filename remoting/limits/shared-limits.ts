@@ -42,7 +42,7 @@ export class SharedLimits {
     noteRefusal('brokerConnections', { address, allowed: connectionsMax });
     const idle = this.#open.values().find(({ hasCalls }) => !hasCalls);
     if (idle === undefined) {
-      const reason = `this process makes at most ${connectionsMax} connections; raise its limit of open files`;
+      const reason = `this process makes at most ${connectionsMax} connections; raise its limit of open files, or with TLS its memory`;
       throw new NetworkError('Other', `Cannot connect to ${address}: ${reason}`);
     }
     this.#open.delete(idle);

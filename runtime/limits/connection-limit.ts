@@ -1,6 +1,8 @@
 /**
  * Decides which connections a full server keeps. A connection counts against the limit from its
  * first request on, so silent ones lock nobody out, and a refused client can be told why.
+ *
+ * A connection with TLS needs ten times the memory of a plain one, so it counts as several.
  */
 import type { Address } from '../network.ts';
 
@@ -12,54 +14,97 @@ interface Counted {
   readonly quietSweeps: number;
 }
 
+/** Keeps the sums exact. */
+const TLS_MAX = 2 ** 24;
+const NONE: readonly never[] = [];
+
 export class ConnectionLimit<C extends Counted> {
-  readonly max: number;
+  readonly #max: number;
+  readonly #tlsMax: number;
   /** The oldest first. */
   readonly #silent = new Set<C>();
   readonly #byHost = new Map<string, Set<C>>();
-  #admitted = 0;
+  readonly #withTls = new Set<C>();
+  /** In these sums, a plain connection counts as `#tlsMax`, and one with TLS as `#max`. */
+  #admittedWeight = 0;
+  #silentWeight = 0;
 
-  constructor(max: number) {
-    this.max = max;
+  /** It takes `max` plain connections, or `tlsMax` with TLS, or a mix of both. */
+  constructor(max: number, tlsMax = max) {
+    this.#max = max;
+    this.#tlsMax = Math.max(1, Math.min(max, tlsMax, TLS_MAX));
+  }
+
+  get max(): number {
+    return this.#max;
+  }
+
+  /** The limit, for a client. */
+  get text(): string {
+    const isLower = this.#withTls.size > 0 && this.#tlsMax < this.#max;
+    return `at most ${this.#max} connections${isLower ? `, or ${this.#tlsMax} with TLS` : ''}`;
   }
 
   /** False a while before silent connections must make room. */
   get hasRoom(): boolean {
-    return this.#admitted + this.#silent.size < this.max;
+    return this.#admittedWeight + this.#silentWeight < this.#capacity;
   }
 
-  /** Returns the silent connection that must make room for this one, if any. */
-  add(connection: C): C | undefined {
-    const isFull = this.#admitted + this.#silent.size >= this.max + SPARE;
-    const [oldest] = isFull ? this.#silent : [];
-    if (oldest !== undefined) this.#silent.delete(oldest);
+  /** Call it again when TLS begins. Returns the silent connections that must make room. */
+  add(connection: C, hasTls = false): readonly C[] {
+    this.remove(connection);
+    if (hasTls) this.#withTls.add(connection);
+    const weight = this.#weightOf(connection);
+    const spare = SPARE * (this.#withTls.size > 0 ? this.#max : this.#tlsMax);
+    const leaving: C[] = [];
+    for (const oldest of this.#silent) {
+      if (this.#admittedWeight + this.#silentWeight + weight <= this.#capacity + spare) break;
+      this.remove(oldest);
+      leaving.push(oldest);
+    }
     this.#silent.add(connection);
-    return oldest;
+    this.#silentWeight += weight;
+    return leaving;
   }
 
   /**
-   * Call it at the first request. Returns the connection that must go, if any: the quietest one of the
-   * host that has the most, or else `connection` itself.
+   * Call it at the first request. Returns the connections that must go: the quietest ones of the
+   * host that has the most, or else `connection` itself, as the last one.
    */
-  admit(connection: C): C | undefined {
+  admit(connection: C): readonly C[] {
     const { host } = connection.remote;
     const own = this.#byHost.get(host) ?? new Set<C>();
-    const leaving = this.#admitted < this.max ? undefined : this.#findLeaving(own.size);
-    if (leaving !== undefined) this.remove(leaving);
-    if (this.#admitted >= this.max) return connection;
-    this.#silent.delete(connection);
+    const weight = this.#weightOf(connection);
+    let leaving: readonly C[] = NONE;
+    while (this.#admittedWeight + weight > this.#capacity) {
+      const next = this.#findLeaving(own.size);
+      leaving = [...leaving, next ?? connection];
+      if (next === undefined) return leaving;
+      this.remove(next);
+    }
+    if (this.#silent.delete(connection)) this.#silentWeight -= weight;
     this.#byHost.set(host, own.add(connection));
-    this.#admitted++;
+    this.#admittedWeight += weight;
     return leaving;
   }
 
   remove(connection: C): void {
-    this.#silent.delete(connection);
+    const weight = this.#weightOf(connection);
+    this.#withTls.delete(connection);
+    if (this.#silent.delete(connection)) this.#silentWeight -= weight;
     const { host } = connection.remote;
     const own = this.#byHost.get(host);
     if (own?.delete(connection) !== true) return;
-    this.#admitted--;
+    this.#admittedWeight -= weight;
     if (own.size === 0) this.#byHost.delete(host);
+  }
+
+  get #capacity(): number {
+    return this.#max * this.#tlsMax;
+  }
+
+  #weightOf(connection: C): number {
+    return this.#withTls.has(connection) ? this.#max : this.#tlsMax;
   }
 
   #findLeaving(ownCount: number): C | undefined {

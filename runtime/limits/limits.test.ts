@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { ConnectionLimit } from './connection-limit.ts';
+import { DueWork } from './due-work.ts';
 import { Shares } from './shares.ts';
 
 test('the host with the most connections gives up its quietest one', () => {
@@ -7,9 +8,9 @@ test('the host with the most connections gives up its quietest one', () => {
   const of = (host: string, quietSweeps = 0) => ({ remote: { host, port: 1 }, quietSweeps });
   const [quiet, own, other, again] = [of('a', 5), of('a'), of('b'), of('b')];
   for (const connection of [of('a'), quiet, of('a')]) limit.admit(connection);
-  expect(limit.admit(own)).toBe(own);
-  expect(limit.admit(other)).toBe(quiet);
-  expect(limit.admit(again)).toBe(again);
+  expect(limit.admit(own)).toEqual([own]);
+  expect(limit.admit(other)).toEqual([quiet]);
+  expect(limit.admit(again)).toEqual([again]);
 });
 
 test('above the bound the largest share must go; among equal ones, that of the newcomer', () => {
@@ -24,4 +25,40 @@ test('above the bound the largest share must go; among equal ones, that of the n
   expect(shares.findOffender('new')).toBe('new');
   shares.set('new', 0);
   expect(shares.findOffender('old')).toBeUndefined();
+});
+
+test('a connection with TLS takes the place of several plain ones, from its handshake on', () => {
+  const limit = new ConnectionLimit(100, 10);
+  const of = (host: string) => ({ remote: { host, port: 1 }, quietSweeps: 0 });
+  const connect = (host: string, hasTls: boolean) => {
+    const connection = of(host);
+    limit.add(connection);
+    limit.add(connection, hasTls);
+    return limit.admit(connection).map(({ remote }) => remote.host);
+  };
+  expect(Array.from({ length: 5 }, () => connect('tls', true)).flat()).toEqual([]);
+  expect(Array.from({ length: 51 }, () => connect('plain', false)).flat()).toEqual(['plain']);
+  expect(connect('new', true)).toEqual(Array.from({ length: 10 }, () => 'plain'));
+  expect(limit.text).toBe('at most 100 connections, or 10 with TLS');
+  const silent = Array.from({ length: 100 }, () => limit.add(of('silent'), true));
+  expect(100 - silent.flat().length).toBeLessThanOrEqual(33);
+});
+
+test('work that has used its share of a turn goes on in the next ones, each item once', () => {
+  let nowMs = 0;
+  const ends: (() => void)[] = [];
+  const done: number[] = [];
+  const clock = { monotonicMs: () => nowMs, endOfTurn: (run: () => void) => void ends.push(run) };
+  const work = new DueWork(clock, (item: number) => {
+    nowMs += 10;
+    done.push(item);
+  });
+  for (const item of [1, 2, 3, 4, 3, 5, 6]) work.add(item);
+  work.delete(5);
+  const turns = [done.splice(0)];
+  for (let end = ends.shift(); end !== undefined; end = ends.shift()) {
+    end();
+    turns.push(done.splice(0));
+  }
+  expect(turns).toEqual([[1, 2], [3, 4], [6]]);
 });

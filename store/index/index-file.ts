@@ -51,6 +51,10 @@ export interface IndexQuery {
   readonly hitsMax: number;
 }
 
+const CHAIN_BLOCK_ENTRIES = 200;
+/** The entries that the running query has read last. */
+const chainBlock = { bytes: Buffer.alloc(CHAIN_BLOCK_ENTRIES * ENTRY_BYTES), first: 0, count: 0 };
+
 export class IndexFile {
   readonly path: string;
   readonly name: string;
@@ -216,9 +220,10 @@ export class IndexFile {
     let number = this.#newestIn(slot);
     let reads = 0;
     this.isDamaged ||= !this.#mayBe(number);
+    chainBlock.count = 0;
     while (number > 0 && this.#mayBe(number) && hits.length < hitsMax && reads < readsMax) {
       reads++;
-      if (!this.#readEntry(number)) break;
+      if (!this.#readInChain(number)) break;
       this.isDamaged ||= !this.#isInChain(slot, number);
       const time = begin + this.#entryView.getInt32(ENTRY.seconds) * 1000;
       if (time < beginMs) break;
@@ -372,6 +377,23 @@ export class IndexFile {
 
   #entryAt(number: number): number {
     return HEADER_BYTES + this.#size.slots * SLOT_BYTES + number * ENTRY_BYTES;
+  }
+
+  /** The entries of a popular key are close to each other, so the ones before it are read too. */
+  #readInChain(number: number): boolean {
+    if (number >= this.#stagedFirst && this.#staged !== undefined) return this.#readEntry(number);
+    const block = chainBlock;
+    if (number < block.first || number >= block.first + block.count) {
+      block.first = Math.max(0, number + 1 - CHAIN_BLOCK_ENTRIES);
+      const wanted = block.bytes.subarray(0, (number + 1 - block.first) * ENTRY_BYTES);
+      block.count = Math.floor(this.#file.read(wanted, this.#entryAt(block.first)) / ENTRY_BYTES);
+      if (number >= block.first + block.count) return false;
+    }
+    const at = (number - block.first) * ENTRY_BYTES;
+    for (let word = 0; word < ENTRY_BYTES; word += 4) {
+      this.#entryView.setInt32(word, block.bytes.readInt32BE(at + word));
+    }
+    return true;
   }
 
   #readEntry(number: number): boolean {

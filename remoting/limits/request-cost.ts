@@ -1,0 +1,63 @@
+/**
+ * Predicts which requests are costly, from the time that earlier ones took: those of the same
+ * connection, and those of the same kind. A pause of the process can make any request look costly,
+ * so only three in a row count.
+ */
+
+/** A request that takes this long is costly. */
+export const COSTLY_MS = 0.5;
+/** A larger request may be a batch of hundreds of messages, so it is of another kind. */
+export const SMALL_BYTES_MAX = 8192;
+const HEADER_START = 8;
+/** Clients write the code first. */
+const JSON_START_BYTES = 24;
+
+export class Cost {
+  readonly #times: [number, number, number] = [0, 0, 0];
+
+  /** The shortest of the last three times; 0 unless that is costly. */
+  get expectedMs(): number {
+    const times = this.#times;
+    const ms = Math.min(times[0], times[1], times[2]);
+    return ms < COSTLY_MS ? 0 : ms;
+  }
+
+  note(ms: number): void {
+    const times = this.#times;
+    times[0] = times[1];
+    times[1] = times[2];
+    times[2] = ms;
+  }
+}
+
+/** It has entries only for kinds whose last request was costly, so unknown codes leave none. */
+export class KindCosts {
+  readonly #costs = new Map<number, Cost>();
+
+  note(code: number, frameBytes: number, ms: number): void {
+    if (ms < COSTLY_MS) {
+      if (this.#costs.size > 0) this.#costs.delete(kindOf(code, frameBytes));
+      return;
+    }
+    const cost = this.#costs.get(kindOf(code, frameBytes)) ?? new Cost();
+    cost.note(ms);
+    this.#costs.set(kindOf(code, frameBytes), cost);
+  }
+
+  /** `start` is the beginning of a frame. */
+  expectedMsOf(start: Buffer): number {
+    if (this.#costs.size === 0 || start.length < HEADER_START + JSON_START_BYTES) return 0;
+    return this.#costs.get(kindOf(codeIn(start), start.readInt32BE(0) + 4))?.expectedMs ?? 0;
+  }
+}
+
+function kindOf(code: number, frameBytes: number): number {
+  return 2 * code + (frameBytes > SMALL_BYTES_MAX ? 1 : 0);
+}
+
+function codeIn(start: Buffer): number {
+  const isJson = start[4] === 0;
+  if (!isJson) return start.readInt16BE(HEADER_START);
+  const text = start.toString('latin1', HEADER_START, HEADER_START + JSON_START_BYTES);
+  return Number(/"code":\s*(\d+)/.exec(text)?.[1]);
+}

@@ -24,7 +24,7 @@ import {
 } from '../runtime/mod.ts';
 import { type Outgoing, toCommand } from './command-to-send.ts';
 import { FRAME_BYTES_MAX, FrameCutter } from './frame-cutter.ts';
-import { COSTLY_MS, Cost, SMALL_BYTES_MAX } from './limits/request-cost.ts';
+import { COSTLY_MS, Cost, kindIn, NO_KIND } from './limits/request-cost.ts';
 import { Outbox } from './outbox.ts';
 import { PendingCalls } from './pending-calls.ts';
 import type { PausedInput, Turn } from './turn.ts';
@@ -66,8 +66,6 @@ export abstract class Channel extends Outbox implements PausedInput {
   remote: Address;
   /** Sweeps since something was read or written: counting them needs no clock on the hot path. */
   quietSweeps = 0;
-  /** Set by the handler of a costly frame: the others of its share may have to wait. */
-  isShareUsed = false;
 
   readonly #limits: ChannelLimits;
   protected readonly cutter: FrameCutter;
@@ -77,8 +75,13 @@ export abstract class Channel extends Outbox implements PausedInput {
   #reads = 0;
   readonly #clock: Clock;
   readonly #cost = new Cost();
-  /** The expected time for the kind of request that has just arrived. */
-  #kindMs = 0;
+  /** The kind of the request that has just arrived in a busy turn. */
+  #nextKind = NO_KIND;
+  /** The last request that was timed. */
+  #lastKind = NO_KIND;
+  #lastMs = 0;
+  #isResumingCostly = false;
+  #isShareUsed = false;
   #shareFrames = 0;
   #shareStartMs = 0;
   /** It has waited in the line of its turn, so its next request is not put off for being costly. */
@@ -102,7 +105,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#calls = new PendingCalls(parts.clock);
     this.#onFrame = (buffer, start, end) => {
       this.onFrame(buffer, start, end);
-      const hasShareLeft = ++this.#shareFrames < FRAMES_A_SHARE && !this.isShareUsed;
+      const hasShareLeft = ++this.#shareFrames < FRAMES_A_SHARE && !this.#isShareUsed;
       return this.#mayReadOn() && (hasShareLeft || this.#takeNextShare());
     };
   }
@@ -121,11 +124,23 @@ export abstract class Channel extends Outbox implements PausedInput {
   }
 
   get expectedMs(): number {
-    return Math.max(this.#kindMs, this.#cost.expectedMs);
+    if (this.#isResumingCostly) return COSTLY_MS;
+    const kindMs = this.turn.kindCosts.expectedMsOf(this.#nextKind);
+    // Requests of one kind may cost much less for this client than for others.
+    const ms = this.#nextKind === this.#lastKind ? Math.min(kindMs, this.#lastMs) : kindMs;
+    return Math.max(ms < COSTLY_MS ? 0 : ms, this.#cost.expectedMs);
+  }
+
+  /** For a frame that may be costly. After a costly one, the rest of the share may have to wait. */
+  noteTime(kind: number, ms: number): void {
+    this.turn.kindCosts.note(kind, ms);
+    this.#lastKind = kind;
+    this.#lastMs = ms;
+    this.#isShareUsed = ms >= COSTLY_MS;
   }
 
   /** Whether its input waits for the server, not for the peer. */
-  protected get isPutOff(): boolean {
+  get isPutOff(): boolean {
     return this.#paused && this.waitingBytes === 0;
   }
 
@@ -255,7 +270,7 @@ export abstract class Channel extends Outbox implements PausedInput {
    * Runs the rest of a request that has waited for something. Thousands may end their wait at the
    * same moment, so they take turns like new ones, and in their order.
    */
-  goOn<T>(bodyBytes: number, rest: () => T | Promise<T>): T | Promise<T> {
+  goOn<T>(mayBeCostly: boolean, rest: () => T | Promise<T>): T | Promise<T> {
     this.turn.schedule();
     if (this.#resumed === undefined && !this.turn.isLongAt(this.#clock.monotonicMs()))
       return rest();
@@ -263,7 +278,7 @@ export abstract class Channel extends Outbox implements PausedInput {
       // The inner promise turns an error into a rejection.
       (this.#resumed ??= []).push(() => resolve(new Promise<T>((done) => done(rest()))));
       if (this.#resumed.length > 1) return;
-      if (bodyBytes > SMALL_BYTES_MAX) this.#kindMs = COSTLY_MS;
+      this.#isResumingCostly = mayBeCostly;
       this.cutter.holdBack();
       this.#waitInLine();
     });
@@ -350,7 +365,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     do resumed.shift()?.();
     while (resumed.length > 0 && !this.turn.isLongAt(this.#clock.monotonicMs()));
     if (resumed.length > 0) this.turn.readOn(this);
-    else this.#resumed = undefined;
+    else [this.#resumed, this.#isResumingCostly] = [undefined, false];
     return resumed.length === 0;
   }
 
@@ -359,7 +374,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     if (!turn.isBusyAt(this.#shareStartMs)) return;
     const start = this.cutter.completedBy(bytes);
     if (start === undefined) return;
-    this.#kindMs = turn.kindCosts.expectedMsOf(start);
+    this.#nextKind = kindIn(start);
     if (!turn.isTooLongAt(this.#shareStartMs) && (this.#hasWaited || this.expectedMs === 0)) return;
     this.cutter.holdBack();
     this.#waitInLine();
@@ -383,8 +398,8 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#shareFrames = 0;
     this.#shareStartMs = nowMs;
     this.#hasWaited = false;
-    this.#kindMs = 0;
-    this.isShareUsed = false;
+    this.#nextKind = NO_KIND;
+    this.#isShareUsed = false;
     return nowMs;
   }
 

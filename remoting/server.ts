@@ -45,7 +45,7 @@ import {
   tlsConnectionsMaxOf,
 } from './limits/limits.ts';
 import { MemoryBudget } from './limits/memory-budget.ts';
-import { COSTLY_MS } from './limits/request-cost.ts';
+import { kindOf } from './limits/request-cost.ts';
 import {
   type ConnectionOwner,
   type ListenerOptions,
@@ -310,7 +310,11 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     onFrame: (connection, buffer, start, end) => this.#onFrame(connection, buffer, start, end),
     onMalformed: (connection, reason) => this.#refuse(connection, reason),
     onEvicted: (connection, bytesMax) => {
-      const reason = `the server has ${bytesMax} bytes for all clients, and this one has held ${connection.heldBytes} for too long`;
+      const { heldBytes, isPutOff } = connection;
+      const why = isPutOff
+        ? `requests arrive faster than it can serve them; that of this one has ${heldBytes}`
+        : `this one has held ${heldBytes} for too long`;
+      const reason = `the server has ${bytesMax} bytes for all clients, and ${why}`;
       this.#drop(connection, 'memory', reason);
     },
     onEnd: (connection) => {
@@ -338,7 +342,8 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       refusal = access?.(decodeCommand(buffer.subarray(start, end)), connection.remote);
       isAsked = true;
       if (refusal === undefined && this.#serveFast(connection, scan, buffer)) {
-        this.#turn.kindCosts.note(scan.code, end - start, 0);
+        const { kindCosts } = this.#turn;
+        if (!kindCosts.isEmpty) kindCosts.note(kindOf(scan.code, end - start), 0);
         return;
       }
     }
@@ -351,9 +356,10 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     }
     if (!isAsked) refusal = access?.(command, connection.remote);
     this.#parts.dispatcher.dispatch(command, connection, refusal);
-    const ms = this.#runtime.clock.monotonicMs() - startMs;
-    this.#turn.kindCosts.note(command.code, end - start, ms);
-    connection.isShareUsed = ms >= COSTLY_MS;
+    connection.noteTime(
+      kindOf(command.code, end - start),
+      this.#runtime.clock.monotonicMs() - startMs,
+    );
   }
 
   #count(connection: ServerConnection, hasTls: boolean): void {

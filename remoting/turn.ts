@@ -76,7 +76,8 @@ export class Turn {
   /** `input` is paused, and goes on when its line reaches it. */
   readOn(input: PausedInput): void {
     const { expectedMs } = input;
-    this.#lines[LINE_MS_MAX.findIndex((ms) => expectedMs <= ms)]?.add(input);
+    const line = this.#lines[LINE_MS_MAX.findIndex((ms) => expectedMs <= ms)];
+    if (!this.#lines.some((one) => one.has(input))) line?.add(input);
     this.#hasWaiting = true;
     this.#hasCostlyWaiting ||= expectedMs > 0;
     this.schedule();
@@ -138,6 +139,11 @@ export class Turn {
       this.#longFromMs = startMs + sliceMs;
       this.#tooLongFromMs = Number.POSITIVE_INFINITY;
       line.delete(input);
+      // The cost of its kind may have become known while it waited.
+      if (expectedMs > 0 && line === this.#lines[0]) {
+        this.readOn(input);
+        continue;
+      }
       input.readOn();
       spentMs += Math.max(expectedMs, this.#clock.monotonicMs() - startMs);
     }

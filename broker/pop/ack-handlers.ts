@@ -41,15 +41,15 @@ interface Change {
 export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequests>, Names> {
   const { parts } = pop;
   return {
-    ACK_MESSAGE: ({ header }) =>
-      pop.serve((session) => {
+    ACK_MESSAGE: ({ header, connection }) =>
+      pop.serve(connection, (session) => {
         const target = requireTarget(parts, session.state, header);
         acknowledge(pop, session.state, target, (offset) => offset === header.offset);
         return whenSafe(parts, session, 'ack', {});
       }),
 
-    BATCH_ACK_MESSAGE: ({ body }) =>
-      pop.serve((session) => {
+    BATCH_ACK_MESSAGE: ({ body, connection }) =>
+      pop.serve(connection, (session) => {
         const { state } = session;
         const acks = body.length === 0 ? [] : batchAck.decode(body).acks;
         if (acks.length === 0) {
@@ -67,8 +67,8 @@ export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequest
         return whenSafe(parts, session, 'ack', {});
       }),
 
-    CHANGE_MESSAGE_INVISIBLETIME: ({ header }) =>
-      pop.serve((session) => {
+    CHANGE_MESSAGE_INVISIBLETIME: ({ header, connection }) =>
+      pop.serve(connection, (session) => {
         const target = requireTarget(parts, session.state, header);
         requireInvisibleTime(parts, header.invisibleTime);
         const change =

@@ -6,8 +6,9 @@
 import { realTopicOf } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Timer } from '../../runtime/mod.ts';
-import { DueWork, SlicedJob, type Slices, visitInSlices } from '../../runtime/mod.ts';
+import { SlicedJob, type Slices, visitInSlices } from '../../runtime/mod.ts';
 import { FILTER_BYTES_PER_CHARACTER, type Share } from '../clients/held-memory.ts';
+import { type FilterKind, FilterTurns } from '../filters/filter-turns.ts';
 import type { PopParts } from './parts.ts';
 import { READERS_PER_SLICE } from './state.ts';
 
@@ -18,6 +19,7 @@ export interface Poll {
   /** If one poll of a line finds nothing, so do the others of its kind. */
   readonly kind: string;
   readonly connection: ServerConnection;
+  readonly filter: FilterKind;
   readonly filterLength: number;
   /**
    * Searches again. If the poll continues: the milliseconds until the next search without a
@@ -42,8 +44,8 @@ interface Line {
   readonly topics: readonly string[];
   /** The oldest first. */
   readonly polls: Map<Poll, Held>;
-  /** Whether its newest poll may have to examine many messages that it does not want. */
-  hasFilter: boolean;
+  /** That of its newest poll. */
+  filter: FilterKind;
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }
 
@@ -58,14 +60,14 @@ export class Polls {
   readonly #byTopic = new Map<string, Set<Line>>();
   readonly #byConnection = new Map<ServerConnection, Set<Poll>>();
   readonly #waking: SlicedJob;
-  readonly #filtering: DueWork<Line>;
+  readonly #filtering: FilterTurns<Line>;
   #mustWakeAll = false;
   #held = 0;
 
   constructor(parts: PollsParts) {
     this.#parts = parts;
     this.#waking = new SlicedJob(parts.clock);
-    this.#filtering = new DueWork(parts.clock, (line) => this.#wake(line));
+    this.#filtering = new FilterTurns(parts.clock, (line) => this.#wake(line));
   }
 
   get held(): number {
@@ -91,7 +93,7 @@ export class Polls {
     if (share === undefined) return false;
     const line = known ?? this.#addLine(poll);
     line.polls.set(poll, { deadline: clock.after(waitMs, () => this.#giveUp(poll)), share });
-    line.hasFilter = poll.filterLength > '*'.length;
+    line.filter = poll.filter;
     addTo(this.#byConnection, poll.connection, poll);
     this.#held++;
     this.#setAlarm(line, againMs);
@@ -100,11 +102,7 @@ export class Polls {
 
   wake(topic: string): void {
     const lines = this.#byTopic.get(topic);
-    if (lines === undefined) return;
-    for (const line of lines) {
-      if (line.hasFilter) this.#filtering.add(line);
-      else this.#wake(line);
-    }
+    if (lines !== undefined) for (const line of lines) this.#wakeInTurn(line);
   }
 
   wakeGroup(topic: string, group: string): void {
@@ -132,10 +130,15 @@ export class Polls {
       this.#mustWakeAll = false;
       yield* visitInSlices(
         [...this.#lines.values()],
-        (line) => this.#wake(line),
+        (line) => this.#wakeInTurn(line),
         READERS_PER_SLICE,
       );
     }
+  }
+
+  #wakeInTurn(line: Line): void {
+    if (line.filter === 'none') this.#wake(line);
+    else this.#filtering.add(line, line.filter, line.topics[0]);
   }
 
   #wake(line: Line): void {
@@ -160,7 +163,7 @@ export class Polls {
     line.alarm?.timer.cancel();
     const timer = clock.after(delayMs, () => {
       line.alarm = undefined;
-      this.#wake(line);
+      this.#wakeInTurn(line);
     });
     line.alarm = { timer, atMs };
   }
@@ -176,7 +179,7 @@ export class Polls {
       group,
       topics,
       polls: new Map(),
-      hasFilter: false,
+      filter: 'none',
       alarm: undefined,
     };
     this.#lines.set(line.key, line);

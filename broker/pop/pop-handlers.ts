@@ -51,10 +51,10 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
     POP_MESSAGE: (request) =>
       isOneway(request.command)
         ? NO_ANSWER
-        : pop.serve(() => poll(pop, request, popSearch(pop, request))),
+        : pop.serve(request.connection, () => poll(pop, request, popSearch(pop, request))),
 
     NOTIFICATION: (request) =>
-      pop.serve(() => {
+      pop.serve(request.connection, () => {
         const { header } = request;
         const options = {
           ...peekOptions(parts, header, 1),
@@ -178,9 +178,12 @@ function poll<T>(
   };
   const kind = `${name} ${queueId} ${order}`;
   const filterLength = 'exp' in header ? (header.exp?.length ?? 0) : 0;
+  const isSql = 'expType' in header && header.expType === 'SQL92';
+  const byTags = filterLength > '*'.length ? 'tags' : 'none';
+  const filter = isSql ? 'properties' : byTags;
   const giveUp = (): void => resolve(search.nothing(false));
   const isHeld = pop.polls.hold(
-    { topic, group, queueId, kind, connection, filterLength, attempt, giveUp },
+    { topic, group, queueId, kind, connection, filter, filterLength, attempt, giveUp },
     waitMs,
     first,
   );

@@ -2,7 +2,9 @@
  * POP as the rest of the broker sees it. A master loads the state when it finds traces of POP in its
  * store, or at the first request; a broker without POP consumers has no state and no timers.
  */
+
 import { Failure, POP_JOURNAL_TOPIC, reviveTopic } from '../../protocol/mod.ts';
+import type { ServerConnection } from '../../remoting/mod.ts';
 import { continueSoon, DiskError, type Timer } from '../../runtime/mod.ts';
 import type { ConsumeQueue, StoredTopic } from '../../store/mod.ts';
 import type { PoppedProgress } from '../offsets/progress.ts';
@@ -120,14 +122,19 @@ export class PopService {
   }
 
   /** Runs a request with the state: at once if it is loaded. */
-  serve<T>(request: (session: Session) => T | Promise<T>): T | Promise<T> {
+  serve<T>(
+    connection: ServerConnection,
+    request: (session: Session) => T | Promise<T>,
+  ): T | Promise<T> {
     this.#load();
     if (this.#loading === undefined) return request(this.requireSession());
     if (this.#loaded === undefined) {
       this.#loaded = Promise.withResolvers();
       this.parts.clock.after(LOAD_WAIT_MS, () => this.#endWait());
     }
-    return this.#loaded.promise.then(() => request(this.requireSession()));
+    return this.#loaded.promise.then(() =>
+      connection.goOn(true, () => request(this.requireSession())),
+    );
   }
 
   /** Throws a `Failure` unless the state may be changed now. */

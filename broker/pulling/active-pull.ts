@@ -12,6 +12,7 @@ import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory, Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
 import type { BrokerConfig } from '../config.ts';
+import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { ColdReads } from './cold-reads.ts';
@@ -113,8 +114,9 @@ export class ActivePull extends HeldPull {
     return this.#parameters.connection.closed;
   }
 
-  override get hasFilter(): boolean {
-    return this.#matches !== undefined || this.#accepts !== undefined;
+  override get filter(): FilterKind {
+    if (this.#accepts !== undefined) return 'properties';
+    return this.#matches === undefined ? 'none' : 'tags';
   }
 
   /** Answers now or starts to wait. After a `DiskError` nothing was sent. */

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest';
 import type { Clock } from '../../runtime/mod.ts';
+import type { FilterKind } from '../filters/filter-turns.ts';
 import { HeldPull, LongPolling, type PolledQueue } from './long-polling.ts';
 
 class Pull extends HeldPull {
   isAbandoned = false;
-  hasFilter = false;
+  filter: FilterKind = 'none';
   finds = false;
   readonly told: string[] = [];
 
@@ -27,9 +28,11 @@ class Pull extends HeldPull {
 /** A clock with a single periodic timer, which runs when the test moves the time. */
 function polling(heldMax = 10) {
   let now = 1000;
+  const ends: (() => void)[] = [];
   const timers = new Set<() => void>();
   const clock = {
     monotonicMs: () => now,
+    endOfTurn: (run: () => void) => void ends.push(run),
     every: (_periodMs: number, run: () => void) => {
       timers.add(run);
       return { cancel: () => timers.delete(run) };
@@ -41,7 +44,13 @@ function polling(heldMax = 10) {
       for (const run of timers) run();
     }
   };
-  return { polls: new LongPolling(clock, heldMax), pass, timers, after: (ms: number) => now + ms };
+  return {
+    polls: new LongPolling(clock, heldMax),
+    pass,
+    timers,
+    ends,
+    after: (ms: number) => now + ms,
+  };
 }
 
 const queue = (): PolledQueue => ({ waiters: undefined });
@@ -146,4 +155,23 @@ test('pulls of one queue that expire in any order leave the others waiting', () 
     ({ told }, at) => told.join() !== (at % 3 === 1 ? 'messages' : 'nothing'),
   );
   expect([wrong.length, polls.held]).toEqual([0, 0]);
+});
+
+test('pulls with slow filters take several turns, and delay no pull with another kind of filter', () => {
+  const { polls, pass, ends, after } = polling();
+  const queue: PolledQueue = { waiters: undefined };
+  const slow = Array.from({ length: 3 }, () => new Pull(queue, after(10_000)));
+  for (const pull of slow) {
+    pull.filter = 'properties';
+    pull.attempt = () => {
+      pass(30);
+      return pull.told.push('messages') > 0;
+    };
+  }
+  const byTag = Object.assign(new Pull(queue, after(10_000)), { filter: 'tags', finds: true });
+  for (const pull of [...slow, byTag]) polls.hold(pull);
+  polls.onArrival(queue);
+  expect([...slow, byTag].map(({ told }) => told.length)).toEqual([1, 0, 0, 1]);
+  while (ends.length > 0) ends.shift()?.();
+  expect([slow.map(({ told }) => told.length), polls.held]).toEqual([[1, 1, 1], 0]);
 });

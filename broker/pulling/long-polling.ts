@@ -6,7 +6,8 @@
  * several turns. Deadlines are kept in a coarse timer wheel with a single timer, which runs only while pulls wait. The number and the memory of
  * waiting pulls are bounded; further pulls are answered at once.
  */
-import { assert, type Clock, DueWork, type Timer } from '../../runtime/mod.ts';
+import { assert, type Clock, type Timer } from '../../runtime/mod.ts';
+import { type FilterKind, FilterTurns } from '../filters/filter-turns.ts';
 
 const TICK_MS = 100;
 const SLOTS = 512;
@@ -33,8 +34,7 @@ export abstract class HeldPull {
 
   /** Whether the client no longer needs an answer. */
   abstract get isAbandoned(): boolean;
-  /** Whether it may have to examine many messages that it does not want. */
-  abstract get hasFilter(): boolean;
+  abstract get filter(): FilterKind;
   /**
    * Called when the queue has new messages. Answers if one of them matches, otherwise returns
    * false.
@@ -51,7 +51,7 @@ export class LongPolling {
   readonly #clock: Clock;
   readonly #heldMax: number;
   readonly #slots: (HeldPull | undefined)[] = Array.from({ length: SLOTS }, () => undefined);
-  readonly #filtering: DueWork<HeldPull>;
+  readonly #filtering: FilterTurns<HeldPull>;
   #timer: Timer | undefined;
   /** The last processed tick. */
   #tick = 0;
@@ -61,7 +61,7 @@ export class LongPolling {
   constructor(clock: Clock, heldMax: number) {
     this.#clock = clock;
     this.#heldMax = heldMax;
-    this.#filtering = new DueWork(clock, (pull) => {
+    this.#filtering = new FilterTurns(clock, (pull) => {
       if (pull.isAbandoned || pull.attempt()) this.#leave(pull);
     });
   }
@@ -92,12 +92,13 @@ export class LongPolling {
     queue.waiters = undefined;
     const kept: HeldPull[] = [];
     for (const pull of waiters) {
-      if (pull.isAbandoned || (!pull.hasFilter && pull.attempt())) this.#remove(pull);
+      if (pull.isAbandoned || (pull.filter === 'none' && pull.attempt())) this.#remove(pull);
       else pull.place = kept.push(pull) - 1;
     }
     if (kept.length > 0) {
       queue.waiters = [...kept];
-      for (const pull of kept) if (pull.hasFilter) this.#filtering.add(pull);
+      for (const pull of kept)
+        if (pull.filter !== 'none') this.#filtering.add(pull, pull.filter, queue);
     }
     this.#rest();
   }
@@ -108,7 +109,7 @@ export class LongPolling {
     for (const first of this.#slots) {
       for (let pull = first; pull !== undefined; pull = pull.next) {
         pull.queue.waiters = undefined;
-        this.#filtering.delete(pull);
+        this.#filtering.delete(pull, pull.queue);
         if (!pull.isAbandoned) pull.giveUp();
         this.#held--;
       }
@@ -178,7 +179,7 @@ export class LongPolling {
     if (next !== undefined) next.previous = previous;
     pull.next = undefined;
     pull.previous = undefined;
-    this.#filtering.delete(pull);
+    this.#filtering.delete(pull, pull.queue);
     pull.release();
     this.#held--;
   }

@@ -91,11 +91,11 @@ export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Na
 
 /** Resolves when the copy is stored safely. No message is in memory while this waits. */
 async function sendBack(parts: SendBackParts, request: SendBack): Promise<void> {
-  let outcome = appendCopy(parts, request);
+  const outcome = appendCopy(parts, request);
   // The topic must be on disk before its first message is stored.
-  while (outcome === 'unsavedTopic') {
+  if (outcome === 'unsavedTopic') {
     await parts.metadata.saved();
-    outcome = appendCopy(parts, request);
+    return request.connection.goOn(true, () => sendBack(parts, request));
   }
   if (outcome === 'noRetries') return;
   const result = await new Promise<StoreResult>((onResult) => parts.intake.whenStored(onResult));

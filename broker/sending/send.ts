@@ -52,6 +52,9 @@ type Table = typeof brokerRequests;
 const UNIT = 1;
 const UNIT_SUBSCRIPTION = 2;
 
+/** A larger body may be a batch of hundreds of messages. */
+const CHEAP_BYTES_MAX = 32_768;
+
 /** Shared by all sends: each is stored, or begins again later, before the next one is read. */
 const sentProperties = new PropertyList();
 
@@ -133,7 +136,9 @@ function sendAfterWait(
   request: SendRequest,
   hasWaited: boolean,
 ): ReturnType<typeof send> {
-  return request.connection.goOn(request.body.length, () => send(parts, request, hasWaited));
+  return request.connection.goOn(request.body.length > CHEAP_BYTES_MAX, () =>
+    send(parts, request, hasWaited),
+  );
 }
 
 function sendOne(

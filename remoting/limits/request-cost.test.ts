@@ -10,6 +10,7 @@ import { Cost } from './request-cost.ts';
 const CHEAP = nameServerRequests.GET_BROKER_CLUSTER_INFO.code;
 const COSTLY = nameServerRequests.GET_ALL_TOPIC_LIST_FROM_NAMESERVER.code;
 const WAITING = nameServerRequests.GET_SYSTEM_TOPIC_LIST_FROM_NS.code;
+const LARGE = { note: 'x'.repeat(20_000) };
 const COSTLY_MS = 10;
 
 /** `turns` has the work of each turn, in milliseconds. */
@@ -33,13 +34,17 @@ async function slowServer(runtime: Runtime) {
   const handlers: Partial<Handlers<typeof nameServerRequests>> = {
     GET_SYSTEM_TOPIC_LIST_FROM_NS: async ({ connection }) => {
       await gate.promise;
-      return connection.goOn(100_000, costly);
+      return connection.goOn(true, costly);
     },
     GET_BROKER_CLUSTER_INFO: () => {
       work.atLastCheap = work.ms;
       return {};
     },
-    GET_ALL_TOPIC_LIST_FROM_NAMESERVER: costly,
+    GET_ALL_TOPIC_LIST_FROM_NAMESERVER: ({ command }) => {
+      if (command.fields['note'] === undefined) return costly();
+      work.atLastCheap = work.ms;
+      return {};
+    },
   };
   await listen(
     { ...runtime, clock: working },
@@ -60,7 +65,8 @@ test('hundreds of clients with costly requests make no turn long, and delay only
       for (const peer of costly) peer.ask(COSTLY);
       await sleep(runtime.clock, 5);
       const askedAtMs = work.ms;
-      good.ask(CHEAP);
+      if (round % 2 === 0) good.ask(COSTLY, LARGE);
+      else good.ask(CHEAP);
       newcomers[round - 1]?.ask(CHEAP);
       await sleep(runtime.clock, 1000);
       expect(work.atLastCheap - askedAtMs).toBeLessThan(1000);

@@ -6,8 +6,8 @@
 
 /** A request that takes this long is costly. */
 export const COSTLY_MS = 0.5;
-/** A larger request may be a batch of hundreds of messages, so it is of another kind. */
-export const SMALL_BYTES_MAX = 8192;
+/** Above this size, requests are of the same kind only within a factor of two. */
+const SMALL_BYTES_MAX = 8192;
 const HEADER_START = 8;
 /** Clients write the code first. */
 const JSON_START_BYTES = 24;
@@ -34,25 +34,35 @@ export class Cost {
 export class KindCosts {
   readonly #costs = new Map<number, Cost>();
 
-  note(code: number, frameBytes: number, ms: number): void {
-    if (ms < COSTLY_MS) {
-      if (this.#costs.size > 0) this.#costs.delete(kindOf(code, frameBytes));
-      return;
-    }
-    const cost = this.#costs.get(kindOf(code, frameBytes)) ?? new Cost();
-    cost.note(ms);
-    this.#costs.set(kindOf(code, frameBytes), cost);
+  get isEmpty(): boolean {
+    return this.#costs.size === 0;
   }
 
-  /** `start` is the beginning of a frame. */
-  expectedMsOf(start: Buffer): number {
-    if (this.#costs.size === 0 || start.length < HEADER_START + JSON_START_BYTES) return 0;
-    return this.#costs.get(kindOf(codeIn(start), start.readInt32BE(0) + 4))?.expectedMs ?? 0;
+  note(kind: number, ms: number): void {
+    if (ms < COSTLY_MS) {
+      this.#costs.delete(kind);
+      return;
+    }
+    const cost = this.#costs.get(kind) ?? new Cost();
+    cost.note(ms);
+    this.#costs.set(kind, cost);
+  }
+
+  expectedMsOf(kind: number): number {
+    return this.#costs.get(kind)?.expectedMs ?? 0;
   }
 }
 
-function kindOf(code: number, frameBytes: number): number {
-  return 2 * code + (frameBytes > SMALL_BYTES_MAX ? 1 : 0);
+export const NO_KIND = -1;
+
+export function kindOf(code: number, frameBytes: number): number {
+  return 32 * code + (32 - Math.clz32(frameBytes / SMALL_BYTES_MAX));
+}
+
+/** `start` is the beginning of a frame. */
+export function kindIn(start: Buffer): number {
+  if (start.length < HEADER_START + JSON_START_BYTES) return NO_KIND;
+  return kindOf(codeIn(start), start.readInt32BE(0) + 4);
 }
 
 function codeIn(start: Buffer): number {

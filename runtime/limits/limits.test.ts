@@ -44,7 +44,7 @@ test('a connection with TLS takes the place of several plain ones, from its hand
   expect(100 - silent.flat().length).toBeLessThanOrEqual(33);
 });
 
-test('work that has used its share of a turn goes on in the next ones, each item once', () => {
+test('work that has used its share of a turn goes on in the next ones, each item once and lane by lane', () => {
   let nowMs = 0;
   const ends: (() => void)[] = [];
   const done: number[] = [];
@@ -53,12 +53,13 @@ test('work that has used its share of a turn goes on in the next ones, each item
     nowMs += 10;
     done.push(item);
   });
-  for (const item of [1, 2, 3, 4, 3, 5, 6]) work.add(item);
-  work.delete(5);
+  for (const item of [1, 2, 3, 4, 3, 5, 6]) work.add(item, 'crowded');
+  work.add(7, 'quiet');
+  work.delete(5, 'crowded');
   const turns = [done.splice(0)];
   for (let end = ends.shift(); end !== undefined; end = ends.shift()) {
     end();
     turns.push(done.splice(0));
   }
-  expect(turns).toEqual([[1, 2], [3, 4], [6]]);
+  expect(turns).toEqual([[1, 2], [3, 7], [4, 6], []]);
 });

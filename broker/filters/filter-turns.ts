@@ -1,0 +1,26 @@
+/**
+ * Lets waiting consumers take turns in examining new messages. Tags are compared much faster than
+ * SQL92 expressions, so consumers wait only for those with the same kind of filter and the same lane.
+ */
+import { type Clock, DueWork } from '../../runtime/mod.ts';
+
+export type FilterKind = 'none' | 'tags' | 'properties';
+
+export class FilterTurns<T> {
+  readonly #byTags: DueWork<T>;
+  readonly #byProperties: DueWork<T>;
+
+  constructor(clock: Clock, examine: (consumer: T) => void) {
+    this.#byTags = new DueWork(clock, examine);
+    this.#byProperties = new DueWork(clock, examine);
+  }
+
+  add(consumer: T, filter: FilterKind, lane: unknown): void {
+    (filter === 'properties' ? this.#byProperties : this.#byTags).add(consumer, lane);
+  }
+
+  delete(consumer: T, lane: unknown): void {
+    this.#byTags.delete(consumer, lane);
+    this.#byProperties.delete(consumer, lane);
+  }
+}

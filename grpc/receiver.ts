@@ -3,10 +3,10 @@
  *
  * A method that takes one message gets it when the request has ended, so a request with two
  * messages has no effect. A message is copied only if it spans frames, if the end of its request
- * comes in a later read, or if it waits for decompression. All copies share one budget. When it is used up, the call with the
- * largest unfinished message fails.
+ * comes in a later read, or if it waits for its turn. All copies share one budget. When it is used
+ * up, the call with the largest unfinished message fails.
  */
-import type { Address, Clock } from '../runtime/mod.ts';
+import { type Address, type Clock, DueWork } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import { GRPC_STATUS } from './call.ts';
 import { MESSAGE_HEAD_BYTES } from './frames.ts';
@@ -15,10 +15,15 @@ import type { Stream } from './stream.ts';
 
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
 
+/** A larger request may be a batch that takes long to decode, so such requests take turns. */
+const CHEAP_BYTES_MAX = 4096;
+
 export class Receiver {
   readonly #messageBytesMax: number;
   readonly #budget: Budget;
   readonly #gzipTurns: GzipTurns;
+  /** Its lanes are the sizes of messages, by powers of two. */
+  readonly #largeTurns: DueWork<Stream>;
   readonly #onEvicted: (remote: Address) => void;
   /** Streams whose `request` may point into the current read. */
   readonly #borrowers: Stream[] = [];
@@ -34,6 +39,9 @@ export class Receiver {
     this.#onEvicted = onEvicted;
     this.#messageBytesMax = messageBytesMax;
     this.#budget = budget;
+    this.#largeTurns = new DueWork(clock, (stream) => {
+      if (stream.request !== undefined) this.#handle(stream, stream.request, stream.requestStart);
+    });
     this.#gzipTurns = new GzipTurns(clock, (stream) => {
       const { request, requestStart, isOpen } = stream;
       return isOpen && request ? this.#decompress(stream, contentAt(request, requestStart)) : 0;
@@ -156,19 +164,27 @@ export class Receiver {
   }
 
   #deliver(stream: Stream, buffer: Buffer, at: number): void {
-    if (buffer[at] === 0) {
-      this.release(stream);
-      const end = at + framedBytesAt(buffer, at);
-      stream.method.onMessage(stream, buffer, at + MESSAGE_HEAD_BYTES, end);
+    const isCompressed = buffer[at] !== 0;
+    const bytes = isCompressed ? statedSizeOf(contentAt(buffer, at)) : framedBytesAt(buffer, at);
+    // The messages of a client stream must keep their order.
+    if (bytes <= CHEAP_BYTES_MAX || stream.method.isClientStream) {
+      this.#handle(stream, buffer, at);
       return;
     }
-    const compressed = contentAt(buffer, at);
-    const statedBytes = statedSizeOf(compressed);
-    const isLarge = statedBytes > SMALL_BYTES_MAX && statedBytes <= this.#messageBytesMax;
-    // The messages of a client stream must keep their order.
-    if (!isLarge || stream.method.isClientStream) this.#decompress(stream, compressed);
-    else if (!this.#gzipTurns.add(stream, statedBytes)) this.#onEvicted(stream.remote);
-    else if (stream.input === undefined) this.#borrowers.push(stream);
+    if (!isCompressed || bytes <= SMALL_BYTES_MAX || bytes > this.#messageBytesMax) {
+      this.#largeTurns.add(stream, Math.clz32(bytes));
+    } else if (!this.#gzipTurns.add(stream, bytes)) this.#onEvicted(stream.remote);
+    if (stream.request !== undefined && stream.input === undefined) this.#borrowers.push(stream);
+  }
+
+  #handle(stream: Stream, buffer: Buffer, at: number): void {
+    if (buffer[at] !== 0) {
+      this.#decompress(stream, contentAt(buffer, at));
+      return;
+    }
+    this.release(stream);
+    const end = at + framedBytesAt(buffer, at);
+    stream.method.onMessage(stream, buffer, at + MESSAGE_HEAD_BYTES, end);
   }
 
   /** Returns the size of the message, or the limit if there is none. */

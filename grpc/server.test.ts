@@ -323,3 +323,22 @@ describe('the end of a connection', () => {
     }),
   );
 });
+
+test('large requests that take long wait for later turns, whole, and a small one does not wait', () =>
+  simulated(1, async (runtime) => {
+    const { clock } = runtime;
+    const served: string[] = [];
+    const onMessage = (_call: unknown, buffer: Buffer, start: number, end: number) =>
+      void served.push(buffer.toString('latin1', start, end));
+    const working = Object.assign(Object.create(clock) as Clock, {
+      monotonicMs: () => 15 * served.length,
+      endOfTurn: (run: () => void) => clock.endOfTurn(run),
+    });
+    const methods = new Map([['/t/Slow', { isClientStream: false, onMessage }]]);
+    const { server } = new Service({ ...runtime, clock: working }, { methods });
+    const texts = [...['a', 'b', 'c', 'd'].map((letter) => letter.repeat(5000)), 'small'];
+    const clients = await Promise.all(texts.map(() => RawClient.open(clock, server)));
+    for (const [at, client] of clients.entries()) client.send(unary(1, '/t/Slow', texts[at]));
+    await sleep(clock, 10);
+    expect(served).toEqual([0, 1, 4, 2, 3].map((at) => texts[at]));
+  }));

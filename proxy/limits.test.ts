@@ -90,11 +90,16 @@ function relayedClient() {
 test('sends to a broker that hangs leave memory for other brokers, and for modest clients', () =>
   simulated(1, async ({ clock }) => {
     const refusals: string[] = [];
-    const relay = relayWithoutAnswers(clock, 64 * 65_536, refusals);
-    const takenOf = async (n: string, sends: number, client = relayedClient()): Promise<number> => {
+    const relay = relayWithoutAnswers(clock, 256 * 65_536, refusals);
+    const takenOf = async (
+      n: string,
+      sends: number,
+      client = relayedClient(),
+      bytes = 65_536 - 4096,
+    ): Promise<number> => {
       const before = client.openRequests;
       const { code } = brokerRequests.SEND_MESSAGE_V2;
-      const send = { code, flag: 0, fields: { n }, body: Buffer.alloc(65_536 - 4096) };
+      const send = { code, flag: 0, fields: { n }, body: Buffer.alloc(bytes) };
       for (let count = 0; count < sends; count++) {
         relay.dispatch(send as never, client as never);
         await sleep(clock, 1);
@@ -102,10 +107,12 @@ test('sends to a broker that hangs leave memory for other brokers, and for modes
       return client.openRequests - before;
     };
     const flooding = relayedClient();
-    expect(await takenOf('hung', 100, flooding)).toBe(48);
-    const others = [await takenOf('hung', 9), await takenOf('hung', 9), await takenOf('hung', 9)];
-    expect(others).toEqual([4, 4, 0]);
-    expect(await takenOf('healthy', 8, flooding)).toBe(8);
+    expect(await takenOf('hung', 300, flooding)).toBe(192);
+    const others: number[] = [];
+    for (let count = 0; count < 30; count++) others.push(await takenOf('hung', 9));
+    expect([others[0], others.at(-1)]).toEqual([3, 0]);
+    expect(await takenOf('hung', 1, relayedClient(), 5)).toBe(1);
+    expect(await takenOf('healthy', 32, flooding)).toBe(32);
     expect(new Set(refusals)).toEqual(new Set(['relayedRequests']));
   }));
 
@@ -144,18 +151,30 @@ test('kept heartbeats have a bound, and their memory is free when the client lea
 
 test('a producer whose messages wait leaves room for those of others', () => {
   const refused: string[] = [];
-  const limit = new CallLimit('grpcSends', 1000, 1e9, (name) => refused.push(name));
+  const limit = new CallLimit('grpcSends', 10_000, 1e9, (name) => refused.push(name));
   const [stuck, other] = [
     { host: 'stuck', port: 1 },
     { host: 'other', port: 1 },
   ];
-  const admitted = Array.from({ length: 750 + 64 }, () => limit.admit(stuck, 1, 10));
-  expect(() => limit.admit(stuck, 1, 10)).toThrow('at most 1000 messages');
+  const admitted = Array.from({ length: 7500 + 64 }, () => limit.admit(stuck, 1, 10));
+  expect(() => limit.admit(stuck, 1, 10)).toThrow('at most 10000 messages');
   limit.release(limit.admit(other, 64, 640), 64, 640);
-  expect(() => limit.admit(other, 65, 650)).toThrow('at most 1000 messages');
+  expect(() => limit.admit(other, 65, 650)).toThrow('at most 10000 messages');
   limit.release(admitted.at(-1), 1, 10);
   limit.admit(stuck, 1, 10);
   expect(refused).toEqual(['grpcSends', 'grpcSends']);
+});
+
+test('neither one huge batch nor hundreds of small ones keep a single message out', () => {
+  for (const count of [10_000, 50, 2]) {
+    const limit = new CallLimit('grpcSends', 10_000, 1e9, () => undefined);
+    const fill = () => {
+      for (let port = 0; port < 10_000; port++)
+        limit.admit({ host: 'batches', port }, count, count);
+    };
+    expect(fill).toThrow('at most 10000 messages');
+    expect(() => limit.admit({ host: 'single', port: 1 }, 1, 1)).not.toThrow();
+  }
 });
 
 test('a group that never acknowledges leaves room for the push consumers of others', () =>

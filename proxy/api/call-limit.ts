@@ -1,6 +1,7 @@
 /**
  * Bounds the sent messages, or the receives, that wait for brokers. The last quarter is for
- * connections with few, so that one client whose broker hangs does not stop the others.
+ * connections with few, so that one client whose broker hangs does not stop the others. The less of it
+ * is free, the fewer count as few, so that hundreds of batches leave room for single messages.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
@@ -9,6 +10,9 @@ import { StatusError } from './status.ts';
 const BYTES_MAX = 128 * 1024 * 1024;
 /** A connection that has this much of the last quarter gets no more. */
 const OWN = { count: 64, bytes: 1_048_576 };
+
+/** A connection may have at most this part of what is free. */
+const SHARE_OF_FREE = { count: 1 / 16, bytes: 1 / 4 };
 
 const kinds = {
   grpcSends: { verb: 'send', noun: 'messages' },
@@ -42,7 +46,7 @@ export class CallLimit {
   /** Counts a call, until `release` gets the result. Throws if there is no room. */
   admit(remote: Address, count: number, bytes: number): Amount | undefined {
     const own = this.requireRoom(remote, count, bytes);
-    this.#add(own, count, bytes);
+    this.#add(own, counted(count, this.#max.count), counted(bytes, this.#max.bytes));
     return own;
   }
 
@@ -50,10 +54,14 @@ export class CallLimit {
   requireRoom(remote: Address, count: number, bytes: number): Amount | undefined {
     const all = this.#all;
     const max = this.#max;
-    const used = Math.max((all.count + count) / max.count, (all.bytes + bytes) / max.bytes);
-    const own = used > 3 / 4 && all.count > 0 ? this.#shareOf(remote) : undefined;
-    const hasMany = own !== undefined && (own.count + count > OWN.count || own.bytes >= OWN.bytes);
-    if (used > 1 || hasMany) {
+    const allCount = all.count + counted(count, max.count);
+    const used = Math.max(
+      allCount / max.count,
+      (all.bytes + counted(bytes, max.bytes)) / max.bytes,
+    );
+    const own = used > 3 / 4 ? this.#shareOf(remote) : undefined;
+    const isTooLarge = count > max.count || bytes > max.bytes;
+    if (used > 1 || isTooLarge || (own !== undefined && this.#hasMany(own, count, bytes))) {
       const { noun, verb } = kinds[this.#kind];
       this.#noteRefusal(this.#kind, { remote: formatAddress(remote) });
       throw new StatusError(
@@ -65,7 +73,18 @@ export class CallLimit {
   }
 
   release(admitted: Amount | undefined, count: number, bytes: number): void {
-    this.#add(admitted, -count, -bytes);
+    this.#add(admitted, -counted(count, this.#max.count), -counted(bytes, this.#max.bytes));
+  }
+
+  #hasMany(own: Amount, count: number, bytes: number): boolean {
+    const [all, max] = [this.#all, this.#max];
+    const countMax = Math.min(OWN.count, (max.count - all.count) * SHARE_OF_FREE.count);
+    const bytesMax = (max.bytes - all.bytes) * SHARE_OF_FREE.bytes;
+    return (
+      own.count + count > Math.max(1, countMax) ||
+      own.bytes >= OWN.bytes ||
+      own.bytes + bytes > bytesMax
+    );
   }
 
   #shareOf(remote: Address): Amount {
@@ -81,4 +100,9 @@ export class CallLimit {
     own.count += count;
     own.bytes += bytes;
   }
+}
+
+/** A single call that needs more does not count against the last quarter. */
+function counted(amount: number, max: number): number {
+  return Math.min(amount, (max * 3) / 4);
 }

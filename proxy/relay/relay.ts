@@ -28,7 +28,7 @@ interface RelayParts {
 const OPEN_REQUESTS_MAX = 4096;
 /** The memory of an open request without its body, estimated. */
 const REQUEST_BYTES = 4096;
-/** A connection whose open requests need no more than this may use a reserve. */
+/** A connection whose open requests need no more than this, and an eighth of what is free, may use a reserve. */
 const MODEST_BYTES = 262_144;
 /** Long polls have memory of their own, this many times that of other requests. */
 const POLL_FACTOR = 2;
@@ -71,13 +71,16 @@ export class Relay implements Dispatcher {
     connection.openRequests++;
     const bytes = command.body.length + counted * REQUEST_BYTES;
     this.#count(command, connection, bytes);
-    void this.#serve(command, connection)
+    const hasRoom = this.#hasRoom(command, connection);
+    // One turn may refuse hundreds, and these must not keep others out.
+    if (!hasRoom) this.#count(command, connection, -bytes);
+    void this.#serve(command, connection, hasRoom)
       .catch(outcomeOf)
       .then((outcome) => {
         this.openRequests -= counted;
         this.#openPolls -= 1 - counted;
         connection.openRequests--;
-        this.#count(command, connection, -bytes);
+        if (hasRoom) this.#count(command, connection, -bytes);
         if (outcome !== undefined) answer(command, outcome, connection);
         const code = outcome?.code ? responseCodeName(outcome.code) : 'OK';
         callLog.record(relayedRequests.get(command.code)?.name ?? 'UNKNOWN', startMs, {
@@ -89,7 +92,11 @@ export class Relay implements Dispatcher {
       });
   }
 
-  async #serve(command: Command, connection: ServerConnection): Promise<Outgoing | undefined> {
+  async #serve(
+    command: Command,
+    connection: ServerConnection,
+    hasRoom: boolean,
+  ): Promise<Outgoing | undefined> {
     const { cluster, config } = this.#parts;
     const row = connection.serves(command.code) ? relayedRequests.get(command.code) : undefined;
     if (row === undefined) {
@@ -98,7 +105,7 @@ export class Relay implements Dispatcher {
         ` request type ${command.code} not supported on this port of the proxy`,
       );
     }
-    if (!this.#hasRoom(command, connection)) {
+    if (!hasRoom) {
       const remote = formatAddress(connection.remote);
       this.#parts.noteRefusal('relayedRequests', { remote, broker: brokerNameOf(command) });
       throw new Failure('SystemBusy', 'Cannot serve the request now: too many wait for brokers');
@@ -134,7 +141,8 @@ export class Relay implements Dispatcher {
     if (used <= 3 / 4) return true;
     const ofBroker = this.#openBytesByBroker.get(brokerNameOf(command)) ?? 0;
     if (ofBroker <= this.#openBytesMax / 8) return used <= 1;
-    return used <= 7 / 8 && waitingBodyBytes <= MODEST_BYTES;
+    const freeBytes = (7 / 8 - used) * this.#openBytesMax;
+    return waitingBodyBytes <= Math.min(MODEST_BYTES, freeBytes / 8);
   }
 
   #hasRoom(command: Command, connection: ServerConnection): boolean {

@@ -51,7 +51,7 @@ export class GzipTurns {
   /** False: too many wait, and the call has failed. */
   add(stream: Stream, statedBytes: number): boolean {
     if (this.#waiting.size === WAITING_MAX) {
-      const reason = `Cannot receive the message now: ${WAITING_MAX} wait for decompression`;
+      const reason = `Cannot read the request now: ${WAITING_MAX} wait for decompression`;
       stream.abort(GRPC_STATUS.RESOURCE_EXHAUSTED, reason);
       return false;
     }

@@ -223,6 +223,6 @@ function sizeOf(input: ByteQueue | undefined): number {
 function abortForMemory(stream: Stream): void {
   stream.abort(
     RESOURCE_EXHAUSTED,
-    'Cannot receive the message now: unfinished messages fill the memory for requests, and this is the largest',
+    'Cannot read the request now: unfinished messages fill the memory for requests, and this is the largest',
   );
 }

@@ -16,7 +16,7 @@ import {
   serverTlsOf,
   tlsConnectionsMaxOf,
 } from '../remoting/mod.ts';
-import { type Address, formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
+import { type Address, DueSteps, formatAddress, type Runtime, sleep } from '../runtime/mod.ts';
 import { ACCESS_METADATA_NAMES, ProxyAccess } from './access.ts';
 import { CallLimit } from './api/call-limit.ts';
 import { ignoreFailure } from './api/status.ts';
@@ -52,6 +52,8 @@ type Parts = ReturnType<typeof makeParts>;
 const CLIENTS_MEMORY_SHARE = 1 / 4;
 /** A waiting receive needs about a quarter of it. */
 const MEMORY_PER_RECEIVE = 16_384;
+/** What a pop counts as when it begins. A full answer takes about three times as long. */
+const POP_MS = 0.2;
 const CONTACT_PAUSE_MS = 500;
 /** Long polls get this long to finish. If one is cut while it takes messages, they stay invisible. */
 const DRAIN_MS = 1000;
@@ -126,6 +128,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
       bufferBytes,
       noteRefusal,
     ),
+    popTurns: new DueSteps(clock, POP_MS),
     leases: new ReceiptHandleRenewal(clock, config, settlement, noteRefusal),
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };

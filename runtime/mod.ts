@@ -15,7 +15,7 @@ export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
-export { DueWork } from './limits/due-work.ts';
+export { DueSteps, DueWork } from './limits/due-work.ts';
 export { Shares } from './limits/shares.ts';
 export type { Facts, Log } from './log.ts';
 export {

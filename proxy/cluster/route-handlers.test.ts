@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { codeOf, GROUP, ProxiedCluster, TOPIC } from '../../simulation/clusters/proxied-cluster.ts';
 import { MESSAGE_TYPE, QUEUE_PERMISSION } from '../api/messages.ts';
+import { routeHandlers } from './route-handlers.ts';
 
 const endpoints = { scheme: 3, addresses: [{ host: 'mq.example.com', port: 443 }] };
 
@@ -51,3 +52,27 @@ test('a consumer is assigned each broker, and a FIFO consumer each queue', () =>
     await cluster.putGroup({ consumeMessageOrderly: true });
     expect([await ids('plain'), await ids(GROUP.name)]).toEqual(['-1-1', '0123456701234567']);
   }));
+
+test('when routes take long, their callers take turns, and that of another topic does not wait for them', async () => {
+  const ends: (() => void)[] = [];
+  const made: string[] = [];
+  const clock = {
+    monotonicMs: () => 10 * made.length,
+    endOfTurn: (run: () => void) => void ends.push(run),
+  };
+  const routeOf = (name: string) => ({
+    type: 'NORMAL',
+    brokers: { flatMap: () => [made.push(name)] },
+  });
+  const cluster = { topics: { fresh: (name: string) => Promise.resolve(routeOf(name)) } };
+  const { QueryRoute } = routeHandlers({ clock, cluster, config: {} } as never);
+  const answers = [...Array.from({ length: 20 }, () => 'wide'), 'other'].map((name) =>
+    QueryRoute(
+      { topic: { name, resourceNamespace: '' }, endpoints } as never,
+      { call: { isOpen: true } } as never,
+    ),
+  );
+  await expect.poll(() => made).toHaveLength(2);
+  while (ends.length > 0) ends.shift()?.();
+  expect([made.indexOf('other'), (await Promise.all(answers)).length]).toEqual([3, 21]);
+});

@@ -3,6 +3,7 @@
  */
 import type { QueueData } from '../../protocol/bodies/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
+import { type Clock, DueSteps } from '../../runtime/mod.ts';
 import type { Handlers } from '../api/calls.ts';
 import { groupName, topicName } from '../api/checks.ts';
 import { type Endpoints, MESSAGE_TYPE, QUEUE_PERMISSION, type Resource } from '../api/messages.ts';
@@ -12,6 +13,7 @@ import type { Cluster } from './cluster.ts';
 import { QUEUES_MAX } from './topic.ts';
 
 interface RouteParts {
+  readonly clock: Clock;
   readonly cluster: Cluster;
   readonly config: ProxyConfig;
 }
@@ -22,11 +24,14 @@ const ADDRESSES_MAX = 32;
 const NAME_LENGTH_MAX = 255;
 
 export function routeHandlers({
+  clock,
   cluster,
   config,
 }: RouteParts): Handlers<'QueryRoute' | 'QueryAssignment'> {
+  // Thousands of clients may wait for one route, and each answer has an object for every queue.
+  const turns = new DueSteps(clock);
   return {
-    async QueryRoute(request) {
+    async QueryRoute(request, { call }) {
       const name = topicName(request.topic);
       const queueOf = queueMaker(config, request);
       const { brokers, type } = await cluster.topics.fresh(name);
@@ -34,27 +39,32 @@ export function routeHandlers({
       const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
         .filter(([known]) => takesAll || known === type)
         .map(([, number]) => number);
-      const messageQueues = brokers.flatMap((broker) =>
-        idsBelow(Math.max(1, broker.readQueueNums, broker.writeQueueNums)).map((id) => ({
-          ...queueOf(broker, id),
-          acceptMessageTypes,
-        })),
-      );
-      return { status: OK, messageQueues };
+      return turns.run(name, () => ({
+        status: OK,
+        messageQueues: (call.isOpen ? brokers : []).flatMap((broker) =>
+          idsBelow(Math.max(1, broker.readQueueNums, broker.writeQueueNums)).map((id) => ({
+            ...queueOf(broker, id),
+            acceptMessageTypes,
+          })),
+        ),
+      }));
     },
 
-    async QueryAssignment(request) {
+    async QueryAssignment(request, { call }) {
       const name = topicName(request.topic);
       const queueOf = queueMaker(config, request);
       const group = await cluster.group(groupName(request.group), name);
       const { brokers } = await cluster.topics.require(name);
       // All members share all queues. A FIFO consumer needs one receive for each queue.
-      const assignments = brokers.filter(isReadable).flatMap((broker) => {
-        const ids = group.consumeMessageOrderly ? idsBelow(broker.readQueueNums) : [ANY_QUEUE];
-        return ids.map((id) => ({ messageQueue: queueOf(broker, id) }));
-      });
-      if (assignments.length === 0) throw notReadable(name);
-      return { status: OK, assignments };
+      const readable = brokers.filter(isReadable);
+      if (readable.length === 0) throw notReadable(name);
+      return turns.run(name, () => ({
+        status: OK,
+        assignments: (call.isOpen ? readable : []).flatMap((broker) => {
+          const ids = group.consumeMessageOrderly ? idsBelow(broker.readQueueNums) : [ANY_QUEUE];
+          return ids.map((id) => ({ messageQueue: queueOf(broker, id) }));
+        }),
+      }));
     },
   };
 }

@@ -11,7 +11,7 @@ import {
   SYS_FLAG,
 } from '../../protocol/mod.ts';
 import { RemoteRefusal } from '../../remoting/mod.ts';
-import type { Clock, Random } from '../../runtime/mod.ts';
+import type { Clock, DueSteps, Random } from '../../runtime/mod.ts';
 import type { CallLimit } from '../api/call-limit.ts';
 import { type CallContext, calls, type Request, type Response, respond } from '../api/calls.ts';
 import { type Filter, filterOf, groupName, topicName } from '../api/checks.ts';
@@ -36,6 +36,8 @@ export interface ConsumerParts {
   readonly settlement: Settlement;
   readonly leases: ReceiptHandleRenewal;
   readonly receiveLimit: CallLimit;
+  /** Bounds the pops that begin in one turn, and so the answers that arrive in the next ones. */
+  readonly popTurns: DueSteps;
 }
 
 /** A checked request. */
@@ -183,7 +185,7 @@ function pollingTime(config: ProxyConfig, askedMs: number | undefined, timeoutMs
 
 async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Promise<Popped[]> {
   const { request, context, client, group, topic, filter } = asked;
-  const brokerName = await chooseBroker(parts, asked);
+  const brokerName = await parts.popTurns.run(group, () => chooseBroker(parts, asked));
   parts.cluster.largeTopics.requireRoom(topic, context.call);
   const attempt = async (address: string): Promise<Popped[]> => {
     if (!context.call.isOpen) return [];

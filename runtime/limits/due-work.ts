@@ -1,7 +1,8 @@
 /**
  * Does a piece of work for each item at once, unless much time has gone into such work already. Then
  * the items wait for later turns, each only once. They wait in lanes, such as topics, and the lanes
- * take turns, so that a crowded one does not delay the others.
+ * take turns, so that a crowded one does not delay the others. Every second item is from a lane that
+ * was empty before, so that hundreds of crowded lanes do not delay a quiet one either.
  */
 import type { Clock } from '../clock.ts';
 
@@ -12,35 +13,59 @@ export class DueWork<T> {
   readonly #work: (item: T) => void;
   /** The lane whose turn is next comes first. None is empty. */
   readonly #lanes = new Map<unknown, Set<T>>();
+  /** The lanes that have had no turn yet, the oldest first. */
+  readonly #fresh = new Set<unknown>();
+  #prefersFresh = false;
+  readonly #leastMs: number;
   #usedMs = 0;
 
-  constructor(clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>, work: (item: T) => void) {
+  /** An item counts as at least `leastMs`, for work that only begins something. */
+  constructor(
+    clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>,
+    work: (item: T) => void,
+    leastMs = 0,
+  ) {
+    this.#leastMs = leastMs;
     this.#clock = clock;
     this.#work = work;
   }
 
+  /** Whether the next item is done at once. */
+  get hasTime(): boolean {
+    return this.#usedMs < SHARE_MS;
+  }
+
   add(item: T, lane: unknown): void {
-    if (this.#usedMs < SHARE_MS) this.#do(item);
-    else this.#lanes.set(lane, (this.#lanes.get(lane) ?? new Set<T>()).add(item));
+    if (this.hasTime) this.#do(item);
+    else if (this.#lanes.get(lane)?.add(item) === undefined) {
+      this.#lanes.set(lane, new Set([item]));
+      this.#fresh.add(lane);
+    }
   }
 
   delete(item: T, lane: unknown): void {
     const items = this.#lanes.size === 0 ? undefined : this.#lanes.get(lane);
-    if (items?.delete(item) === true && items.size === 0) this.#lanes.delete(lane);
+    if (items?.delete(item) !== true || items.size > 0) return;
+    this.#lanes.delete(lane);
+    this.#fresh.delete(lane);
   }
 
   #do(item: T): void {
     const startMs = this.#clock.monotonicMs();
     this.#work(item);
     const before = this.#usedMs;
-    this.#usedMs += this.#clock.monotonicMs() - startMs;
+    this.#usedMs += Math.max(this.#leastMs, this.#clock.monotonicMs() - startMs);
     if (before < SHARE_MS && this.#usedMs >= SHARE_MS) this.#clock.endOfTurn(this.#nextShare);
   }
 
   readonly #nextShare = (): void => {
     this.#usedMs = 0;
-    for (const [lane, items] of this.#lanes) {
-      if (this.#usedMs >= SHARE_MS) return;
+    while (this.hasTime && this.#lanes.size > 0) {
+      this.#prefersFresh = !this.#prefersFresh;
+      const from = this.#prefersFresh && this.#fresh.size > 0 ? this.#fresh : this.#lanes;
+      const lane = from.keys().next().value;
+      const items = this.#lanes.get(lane) as Set<T>;
+      this.#fresh.delete(lane);
       const item = items.values().next().value as T;
       items.delete(item);
       this.#lanes.delete(lane);
@@ -48,4 +73,27 @@ export class DueWork<T> {
       this.#do(item);
     }
   };
+}
+
+/** The same for the steps of calls, which need their results. */
+export class DueSteps {
+  readonly #due: DueWork<() => void>;
+
+  constructor(clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>, leastMs = 0) {
+    this.#due = new DueWork(clock, (step) => step(), leastMs);
+  }
+
+  /** A promise only if the step must wait. */
+  run<T>(lane: unknown, step: () => T): T | Promise<Awaited<T>> {
+    const due = this.#due;
+    if (due.hasTime) {
+      let result: T | undefined;
+      due.add(() => void (result = step()), lane);
+      return result as T;
+    }
+    return new Promise((resolve) => {
+      // The inner promise turns an error into a rejection.
+      due.add(() => resolve(new Promise((done) => done(step() as Awaited<T>))), lane);
+    });
+  }
 }

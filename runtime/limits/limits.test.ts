@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { ConnectionLimit } from './connection-limit.ts';
-import { DueWork } from './due-work.ts';
+import { DueSteps, DueWork } from './due-work.ts';
 import { Shares } from './shares.ts';
 
 test('the host with the most connections gives up its quietest one', () => {
@@ -62,4 +62,28 @@ test('work that has used its share of a turn goes on in the next ones, each item
     turns.push(done.splice(0));
   }
   expect(turns).toEqual([[1, 2], [3, 7], [4, 6], []]);
+});
+
+test('steps that only begin something are counted, and those that wait get their result or error', async () => {
+  const ends: (() => void)[] = [];
+  const steps = new DueSteps({ monotonicMs: () => 0, endOfTurn: (run) => void ends.push(run) }, 10);
+  expect([steps.run('a', () => 1), steps.run('a', () => 2)]).toEqual([1, 2]);
+  const waiting = [steps.run('a', () => 3), steps.run('a', () => JSON.parse('{') as number)];
+  ends.shift()?.();
+  expect(await Promise.allSettled(waiting.map((one) => Promise.resolve(one)))).toMatchObject([
+    { value: 3 },
+    { status: 'rejected' },
+  ]);
+});
+
+test('a quiet lane does not wait for a round of many crowded ones', () => {
+  const ends: (() => void)[] = [];
+  const done: string[] = [];
+  const clock = { monotonicMs: () => 0, endOfTurn: (run: () => void) => void ends.push(run) };
+  const work = new DueWork(clock, (item: string) => void done.push(item), 1);
+  for (let item = 0; item < 1000; item++) work.add(`crowded ${item}`, item % 100);
+  while (done.length < 300) ends.shift()?.();
+  work.add('quiet', 'quiet');
+  while (ends.length > 0) ends.shift()?.();
+  expect([done.indexOf('quiet') < 302, done.length]).toEqual([true, 1001]);
 });

@@ -100,7 +100,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     bufferBytesMax: bufferBytes,
   });
   const cluster = new Cluster(runtime, config, toBrokers);
-  const settlement = new Settlement(clock, cluster, config.enableBatchAck);
+  const settlement = new Settlement(clock, cluster, config.enableBatchAck, noteRefusal);
   const parts = {
     clock,
     random,

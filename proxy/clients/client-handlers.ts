@@ -13,7 +13,7 @@ interface ClientParts {
   readonly config: ProxyConfig;
   readonly cluster: Cluster;
   readonly clients: Clients;
-  readonly leases: { releaseAll(client: Client): Promise<void> };
+  readonly leases: { releaseAll(client: Client): void };
 }
 
 /** The Node client misses settings that arrive before the routes of all its topics, and hangs. */
@@ -64,7 +64,7 @@ export function clientHandlers({
       const client = clients.find(clientId);
       if (client !== undefined) {
         clients.remove(client);
-        void leases.releaseAll(client);
+        leases.releaseAll(client);
       }
       return { status: OK };
     },

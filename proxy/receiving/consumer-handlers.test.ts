@@ -328,3 +328,22 @@ test('a client with too many waiting receives is refused until they end, and oth
     await Promise.all(waiting);
     expect(await codesOf(greedy)).toEqual(['MESSAGE_NOT_FOUND']);
   }));
+
+test('others get all messages of push consumers that shut down together', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const leaving = [];
+    for (const name of ['a', 'b', 'c']) {
+      const one = await cluster.connect(name);
+      one.open('Telemetry', { settings });
+      await send(one, message(name));
+      await receive(one, PUSH);
+      leaving.push(one);
+    }
+    expect(cluster.metric('gantry_proxy_renewed_messages')).toEqual([{ value: 3 }]);
+
+    await Promise.all(leaving.map((one) => one.call('NotifyClientTermination', { group: GROUP })));
+    await cluster.sleep(3000);
+
+    expect(cluster.metric('gantry_proxy_renewed_messages')).toEqual([{ value: 0 }]);
+    expect(await receive(client)).toHaveLength(3);
+  }));

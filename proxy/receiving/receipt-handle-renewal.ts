@@ -20,7 +20,7 @@ const LEASES_MAX = 500_000;
 /** Beyond the limit, this many more are for groups with few, so that one group stops no other. */
 const RESERVE = 50_000;
 const FEW_LEASES = 1000;
-/** The number of parallel requests to each broker. */
+/** The parallel requests of a round of renewals or releases, for each broker. */
 const PARALLEL_REQUESTS_MAX = 256;
 
 interface Lease {
@@ -44,6 +44,9 @@ export class ReceiptHandleRenewal {
   /** A new delivery of a message replaces the lease of the earlier one. */
   readonly #leases = new Map<string, Lease>();
   readonly #countByGroup = new Map<string, number>();
+  readonly #byClient = new WeakMap<Client, Set<Lease>>();
+  /** The leases of clients that have shut down, by broker, while a round of releases is under way. */
+  readonly #released = new Map<string, Lease[]>();
   /** Brokers whose last round of renewals has not ended. */
   readonly #renewing = new Set<string>();
   readonly #timer: Timer;
@@ -80,8 +83,13 @@ export class ReceiptHandleRenewal {
       busy: undefined,
     };
     const key = keyOf(receipt);
-    if (!this.#leases.has(key)) this.#count(receipt.group, 1);
+    const earlier = this.#leases.get(key);
+    if (earlier !== undefined) this.#remove(key, earlier);
+    this.#count(receipt.group, 1);
     this.#leases.set(key, lease);
+    if (this.#byClient.get(client)?.add(lease) === undefined) {
+      this.#byClient.set(client, new Set([lease]));
+    }
   }
 
   /** Calls `settle` with the current form of a client's receipt handle. Success ends the lease. */
@@ -92,11 +100,24 @@ export class ReceiptHandleRenewal {
   }
 
   /** The client has shut down: others get its messages soon. */
-  async releaseAll(client: Client): Promise<void> {
+  releaseAll(client: Client): void {
+    const own = this.#byClient.get(client) ?? [];
+    for (const [broker, leases] of Map.groupBy(own, ({ current }) => current.handle.brokerName)) {
+      const waiting = this.#released.get(broker);
+      if (waiting === undefined) void this.#release(broker, leases);
+      else for (const lease of leases) waiting.push(lease);
+    }
+  }
+
+  /** One round for all clients, which takes in the leases that are added meanwhile. */
+  async #release(broker: string, leases: Lease[]): Promise<void> {
     const release = (current: ReceiptHandle) =>
       this.#settlement.changeInvisibleTime(current, this.#config.invisibleTimeMillisWhenClear);
-    const own = [...this.#leases.values()].filter((lease) => lease.client === client);
-    await this.#forEach(own, (lease) => this.#end(lease, release));
+    this.#released.set(broker, leases);
+    while (leases.length > 0) {
+      await this.#forEach(leases.splice(0), (lease) => this.#end(lease, release));
+    }
+    this.#released.delete(broker);
   }
 
   close(): void {
@@ -104,9 +125,10 @@ export class ReceiptHandleRenewal {
     this.#leases.clear();
   }
 
-  #remove(key: string, { current }: Lease): void {
+  #remove(key: string, lease: Lease): void {
     this.#leases.delete(key);
-    this.#count(current.group, -1);
+    this.#byClient.get(lease.client)?.delete(lease);
+    this.#count(lease.current.group, -1);
   }
 
   #count(group: string, change: number): void {

@@ -10,9 +10,11 @@ import {
   type PopHandle,
   realTopicOf,
 } from '../../protocol/mod.ts';
+import type { NoteRefusal, Reply, TypedRequest, TypedRow } from '../../remoting/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ReceiptHandle } from './receipt-handle.ts';
+import { RequestWindow } from './request-window.ts';
 
 /** With a filter, the offsets of one pop can be far apart, and their bit set large. */
 const BITS_MAX = 4096;
@@ -29,10 +31,12 @@ export class Settlement {
   readonly #clock: Clock;
   readonly #cluster: Cluster;
   readonly #mergesAcks: boolean;
+  readonly #window: RequestWindow;
   /** The batches of this turn, by group. */
   readonly #batches = new Map<string, Batch[]>();
 
-  constructor(clock: Clock, cluster: Cluster, mergesAcks: boolean) {
+  constructor(clock: Clock, cluster: Cluster, mergesAcks: boolean, noteRefusal: NoteRefusal) {
+    this.#window = new RequestWindow(clock, noteRefusal);
     this.#clock = clock;
     this.#cluster = cluster;
     this.#mergesAcks = mergesAcks;
@@ -43,7 +47,7 @@ export class Settlement {
     const bit = handle.offset - handle.startOffset;
     if (!this.#mergesAcks || bit < 0 || bit >= BITS_MAX) {
       const request = { header: headerOf(receipt), what: 'acknowledge the message' };
-      return this.#cluster.request(handle.brokerName, brokerRequests.ACK_MESSAGE, request);
+      return this.#request(receipt, brokerRequests.ACK_MESSAGE, request);
     }
     const batch =
       this.#batches.get(receipt.group)?.findLast((open) => fits(open, receipt)) ??
@@ -55,14 +59,10 @@ export class Settlement {
   /** The message is delivered again `invisibleMs` from now. Returns its new receipt handle. */
   async changeInvisibleTime(receipt: ReceiptHandle, invisibleMs: number): Promise<ReceiptHandle> {
     const { handle } = receipt;
-    const { header } = await this.#cluster.request(
-      handle.brokerName,
-      brokerRequests.CHANGE_MESSAGE_INVISIBLETIME,
-      {
-        header: { ...headerOf(receipt), invisibleTime: invisibleMs },
-        what: 'change the invisible time',
-      },
-    );
+    const { header } = await this.#request(receipt, brokerRequests.CHANGE_MESSAGE_INVISIBLETIME, {
+      header: { ...headerOf(receipt), invisibleTime: invisibleMs },
+      what: 'change the invisible time',
+    });
     return {
       ...receipt,
       handle: {
@@ -79,8 +79,8 @@ export class Settlement {
     receipt: ReceiptHandle,
     fields?: Readonly<Record<string, string>>,
   ): Promise<void> {
-    const { group, handle, logOffset } = receipt;
-    await this.#cluster.request(handle.brokerName, brokerRequests.CONSUMER_SEND_MSG_BACK, {
+    const { group, logOffset } = receipt;
+    await this.#request(receipt, brokerRequests.CONSUMER_SEND_MSG_BACK, {
       what: 'move the message to the dead letters',
       fields,
       header: {
@@ -92,6 +92,16 @@ export class Settlement {
       },
     });
     await this.ack(receipt);
+  }
+
+  #request<Q, A>(
+    { group, handle: { brokerName } }: ReceiptHandle,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    return this.#window.run(brokerName, group, () =>
+      this.#cluster.request(brokerName, row, request),
+    );
   }
 
   #begin(first: ReceiptHandle): Batch {

@@ -1,0 +1,79 @@
+/**
+ * Limits the requests about single messages that are under way to each broker. The others wait, and
+ * their groups take turns, so that consumers that return all their messages at once delay no others.
+ */
+import type { NoteRefusal } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import { StatusError } from '../api/status.ts';
+
+export const WINDOW = 256;
+export const WAITING_MAX = 50_000;
+/** Beyond the limit, this many more are for groups that have none waiting. */
+const RESERVE = 5000;
+/** After this long, the client has given up. */
+export const WAIT_MS_MAX = 10_000;
+
+interface Waiter {
+  readonly sinceMs: number;
+  readonly wake: (hasPlace: boolean) => void;
+}
+
+interface Broker {
+  underWay: number;
+  /** The group whose turn is next comes first. None is empty. */
+  readonly groups: Map<string, Set<Waiter>>;
+}
+
+export class RequestWindow {
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #noteRefusal: NoteRefusal;
+  readonly #brokers = new Map<string, Broker>();
+  #waiting = 0;
+
+  constructor(clock: Pick<Clock, 'monotonicMs'>, noteRefusal: NoteRefusal) {
+    this.#clock = clock;
+    this.#noteRefusal = noteRefusal;
+  }
+
+  async run<T>(brokerName: string, group: string, request: () => Promise<T>): Promise<T> {
+    const broker = this.#brokers.get(brokerName) ?? { underWay: 0, groups: new Map() };
+    this.#brokers.set(brokerName, broker);
+    if (broker.underWay < WINDOW) broker.underWay += 1;
+    else if (!(await this.#wait(broker, group))) {
+      this.#noteRefusal('settlements', { group, brokerName });
+      throw new StatusError(
+        'TOO_MANY_REQUESTS',
+        `Cannot return the message now: too many requests about single messages wait for broker "${brokerName}"`,
+      );
+    }
+    try {
+      return await request();
+    } finally {
+      if (!this.#passOn(broker) && --broker.underWay === 0) this.#brokers.delete(brokerName);
+    }
+  }
+
+  #wait({ groups }: Broker, group: string): Promise<boolean> | false {
+    const waiters = groups.get(group) ?? new Set();
+    if (this.#waiting >= WAITING_MAX + (waiters.size === 0 ? RESERVE : 0)) return false;
+    this.#waiting += 1;
+    groups.set(group, waiters);
+    return new Promise((wake) => waiters.add({ sinceMs: this.#clock.monotonicMs(), wake }));
+  }
+
+  /** Gives a free place to the next request. False if none waits. */
+  #passOn({ groups }: Broker): boolean {
+    // A group that is set again comes up again in this loop.
+    for (const [group, waiters] of groups) {
+      const waiter = waiters.values().next().value as Waiter;
+      waiters.delete(waiter);
+      this.#waiting -= 1;
+      groups.delete(group);
+      if (waiters.size > 0) groups.set(group, waiters);
+      const isWanted = this.#clock.monotonicMs() - waiter.sinceMs < WAIT_MS_MAX;
+      waiter.wake(isWanted);
+      if (isWanted) return true;
+    }
+    return false;
+  }
+}

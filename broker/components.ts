@@ -218,6 +218,7 @@ function createStoring(
     answer,
     counts: sent,
     onAnswered: timeSends(metrics),
+    isAccepting: runtime.network.isAccepting,
     // `inSyncReplicas` and `allAckInSyncStateSet` can be changed while the broker runs.
     waitsForSafety:
       config.flushDiskType === 'SYNC_FLUSH' ||

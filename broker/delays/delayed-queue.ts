@@ -12,7 +12,7 @@ import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import type { SendCounts } from '../storing/send-counts.ts';
-import { COPIES_PER_TURN, copyOf, storeMessage } from '../storing/store-message.ts';
+import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { DelayProgress } from './delay-progress.ts';
 import type { DelayTopic, Destination } from './delay-topic.ts';
@@ -99,7 +99,7 @@ export class DelayedQueue {
         this.#sleep(waitMs);
         return;
       }
-      if (count === COPIES_PER_TURN.messages || store.appendedEnd >= logEndMax) {
+      if (count >= copiesOfTurn(this.#parts.intake) || store.appendedEnd >= logEndMax) {
         this.#timer?.cancel();
         this.#timer = continueSoon(clock, this.#onTime);
         return;

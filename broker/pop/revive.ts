@@ -5,7 +5,7 @@
 import { PROPERTY, type RecordView, realTopicOf } from '../../protocol/mod.ts';
 import type { AppendStatus } from '../../store/mod.ts';
 import { MessageReader } from '../storing/message-reader.ts';
-import { COPIES_PER_TURN, copyOf, storeMessage } from '../storing/store-message.ts';
+import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { PopParts } from './parts.ts';
@@ -33,7 +33,8 @@ export class Revive {
     const { clock, store } = this.#parts;
     const nowMs = clock.wallMs();
     const logEnd = store.appendedEnd + COPIES_PER_TURN.bytes;
-    for (let count = 0; count < COPIES_PER_TURN.messages && store.appendedEnd < logEnd; count++) {
+    const countMax = copiesOfTurn(this.#parts.intake);
+    for (let count = 0; count < countMax && store.appendedEnd < logEnd; count++) {
       const checkpoint = this.#state.firstDue;
       if (checkpoint === undefined || visibleMsOf(checkpoint) > nowMs) break;
       const index = checkpoint.offsets.findIndex((_, at) => (checkpoint.acked & (1 << at)) === 0);

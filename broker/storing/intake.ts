@@ -58,6 +58,7 @@ export interface IntakeParts {
   readonly sendTimeout: () => SendTimeout;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
+  readonly isAccepting?: (() => boolean) | undefined;
 }
 
 export class Intake {
@@ -102,6 +103,10 @@ export class Intake {
       recallHandle: '',
       special: undefined,
     };
+  }
+
+  get mustTurnBeShort(): boolean {
+    return this.#parts.isAccepting?.() === true;
   }
 
   /** Number of sends that are stored but not yet answered. */

@@ -31,6 +31,11 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
+/** Fewer while connections wait to be accepted, because each turn accepts only one. */
+export function copiesOfTurn(intake: Pick<Intake, 'mustTurnBeShort'>): number {
+  return intake.mustTurnBeShort ? 4 : COPIES_PER_TURN.messages;
+}
+
 const NOTHING = Buffer.alloc(0);
 
 /** The message at `logOffset`; undefined if there is none. */

@@ -15,7 +15,7 @@ import type { AppendStatus, MessageStore } from '../../store/mod.ts';
 import type { Destination } from '../delays/delay-topic.ts';
 import type { Intake } from '../storing/intake.ts';
 import { MessageReader } from '../storing/message-reader.ts';
-import { copyOf, storeMessage } from '../storing/store-message.ts';
+import { copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -48,6 +48,10 @@ export class Delivery {
   constructor(parts: DeliveryParts) {
     this.#parts = parts;
     this.#reader = new MessageReader(parts.store);
+  }
+
+  get copiesOfTurn(): number {
+    return copiesOfTurn(this.#parts.intake);
   }
 
   /** The key of the message that is recalled by the message at `logOffset`. */

@@ -104,7 +104,7 @@ export class SlotDelivery {
     if (slot.isReading) return 0;
     const logEndMax = store.appendedEnd + COPIES_PER_TURN.bytes;
     for (let count = 0; slot.due.firstMs <= nowMs; count++) {
-      if (count === COPIES_PER_TURN.messages || store.appendedEnd >= logEndMax) return 0;
+      if (count >= this.#parts.delivery.copiesOfTurn || store.appendedEnd >= logEndMax) return 0;
       if (!this.#deliverFirst()) return RETRY_MS;
       if (this.#parts.isInterrupted()) return 0;
     }

@@ -246,7 +246,7 @@ async function closeParts({ clients, cluster, grpc, leases, sender }: Parts): Pr
   leases.close();
   grpc.close();
   await sender.close();
-  await cluster.remoting.close();
+  await Promise.all([cluster.remoting.close(), cluster.perMessage.close()]);
 }
 
 function observe(parts: Parts, server: RemotingServer): void {

@@ -30,6 +30,8 @@ const MISSING_MS_MAX = 60_000;
 export class Cluster {
   /** For short calls that belong to no single client. */
   readonly remoting: RemotingClient;
+  /** For requests about single messages. They come in floods, which must not delay other calls. */
+  readonly perMessage: RemotingClient;
   readonly nameServers: NameServerClient;
   readonly masters: Masters;
   readonly topics: Cache<Topic>;
@@ -47,6 +49,7 @@ export class Cluster {
     this.largeTopics = new LargeTopics(sharedLimits);
     this.#checksTypes = config.enableTopicMessageTypeCheck;
     this.remoting = this.newRemoting();
+    this.perMessage = this.newRemoting();
     this.nameServers = new NameServerClient(
       this.remoting,
       random,
@@ -74,8 +77,9 @@ export class Cluster {
     brokerName: string,
     row: TypedRow<Q, A>,
     request: TypedRequest<Q>,
+    remoting = this.remoting,
   ): Promise<Reply<A>> {
-    return this.masters.call(brokerName, (address) => this.remoting.request(address, row, request));
+    return this.masters.call(brokerName, (address) => remoting.request(address, row, request));
   }
 
   /** The topic, if it is known and takes messages of this type. */

@@ -100,7 +100,7 @@ export class Settlement {
     request: TypedRequest<Q>,
   ): Promise<Reply<A>> {
     return this.#window.run(brokerName, group, () =>
-      this.#cluster.request(brokerName, row, request),
+      this.#cluster.request(brokerName, row, request, this.#cluster.perMessage),
     );
   }
 

@@ -215,13 +215,13 @@ export class LogScan {
     return limit;
   }
 
-  /** The record at `offset`; undefined if there is none. Valid until the next call. */
+  /** The record at `offset`; undefined if there is none. Reads no more. Valid until the next call. */
   find(offset: number): ScannedRecord | undefined {
     this.#filled = 0;
-    return this.#recordAt(offset) > 0 ? this.#record : undefined;
+    return this.#recordAt(offset, RECORD_BYTES_MIN) > 0 ? this.#record : undefined;
   }
 
-  #recordAt(offset: number): number {
+  #recordAt(offset: number, blockBytes = BLOCK_BYTES): number {
     for (let isFresh = false; ; isFresh = true) {
       const position = offset - this.#start;
       const isInside = position >= 0 && position < this.#filled;
@@ -231,20 +231,20 @@ export class LogScan {
         if (size !== CUT) return size;
       }
       if (isFresh) return NOT_A_RECORD;
-      if (!this.#fill(offset)) return NOT_A_RECORD;
+      if (!this.#fill(offset, blockBytes)) return NOT_A_RECORD;
     }
   }
 
   /**
    * Reads a block from `offset`, or more if the record there is larger, but never beyond the file.
    */
-  #fill(offset: number): boolean {
+  #fill(offset: number, blockBytes: number): boolean {
     const { fileBytes } = this.#segments;
     if (offset < this.#segments.start || offset >= this.#segments.end) return false;
     this.#rewrite();
     const left = fileBytes - (offset % fileBytes);
     const size = this.#sizeAt(offset);
-    const wanted = Math.min(left, Math.max(BLOCK_BYTES, size <= left ? size : 0));
+    const wanted = Math.min(left, Math.max(blockBytes, size <= left ? size : 0));
     if (wanted > this.#buffer.length) {
       this.#buffer = Buffer.allocUnsafeSlow(wanted);
       this.#view = viewOf(this.#buffer);

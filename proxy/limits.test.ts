@@ -169,8 +169,9 @@ test('neither one huge batch nor hundreds of small ones keep a single message ou
   for (const count of [10_000, 50, 2]) {
     const limit = new CallLimit('grpcSends', 10_000, 1e9, () => undefined);
     const fill = () => {
-      for (let port = 0; port < 10_000; port++)
+      for (let port = 0; port < 10_000; port++) {
         limit.admit({ host: 'batches', port }, count, count);
+      }
     };
     expect(fill).toThrow('at most 10000 messages');
     expect(() => limit.admit({ host: 'single', port: 1 }, 1, 1)).not.toThrow();

@@ -97,8 +97,9 @@ export class LongPolling {
     }
     if (kept.length > 0) {
       queue.waiters = [...kept];
-      for (const pull of kept)
+      for (const pull of kept) {
         if (pull.filter !== 'none') this.#filtering.add(pull, pull.filter, queue);
+      }
     }
     this.#rest();
   }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Append } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
-import { fillAppend } from './store-message.ts';
+import { COPIES_PER_TURN, copiesOfTurn, fillAppend } from './store-message.ts';
 
 test('no field of an append keeps the value of the message before', () => {
   const input = new Append();
@@ -20,4 +20,11 @@ test('no field of an append keeps the value of the message before', () => {
     body: Buffer.alloc(0),
   });
   expect(Object.entries(input).filter(([, value]) => value === stale)).toEqual([]);
+});
+
+test('a turn copies few due messages while connections wait to be accepted, but never none', () => {
+  expect(copiesOfTurn({ mustTurnBeShort: false })).toBe(COPIES_PER_TURN.messages);
+  expect(copiesOfTurn({ mustTurnBeShort: true })).toSatisfy(
+    (count: number) => count > 0 && count < 10,
+  );
 });

@@ -1,5 +1,6 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
+import { Segments } from '../files/segments.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 
 const MESSAGES = 40;
@@ -57,4 +58,16 @@ test('a log with a missing file opens after the files before it are moved away, 
   const kept = bodies(driven);
   expect(kept.length).toBeGreaterThan(20);
   expect(kept).toEqual(from(MESSAGES - kept.length));
+});
+
+test('checking an entry reads its record from the log, and not the records after it', async () => {
+  const driven = await filled();
+  await driven.open();
+  const [queue] = driven.store.queuesOf('orders') as [ConsumeQueue];
+  const size = driven.store.findRecord(0)?.length;
+  using read = vi.spyOn(Segments.prototype, 'read');
+
+  expect(driven.store.isIntact(queue, 0)).toBe(true);
+
+  expect(read.mock.lastCall?.[0].length).toBe(size);
 });

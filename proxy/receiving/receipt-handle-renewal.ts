@@ -20,8 +20,8 @@ const LEASES_MAX = 500_000;
 /** Beyond the limit, this many more are for groups with few, so that one group stops no other. */
 const RESERVE = 50_000;
 const FEW_LEASES = 1000;
-/** The parallel requests of a round of renewals or releases, for each broker. */
-const PARALLEL_REQUESTS_MAX = 256;
+/** The parallel requests of one round of renewals or releases, and of all rounds together. */
+const PARALLEL_REQUESTS = { ofRound: 256, ofAll: 1024 };
 
 interface Lease {
   readonly client: Client;
@@ -47,7 +47,7 @@ export class ReceiptHandleRenewal {
   readonly #byClient = new WeakMap<Client, Set<Lease>>();
   /** The leases of clients that have shut down, by broker, while a round of releases is under way. */
   readonly #released = new Map<string, Lease[]>();
-  /** Brokers whose last round of renewals has not ended. */
+  /** The rounds of renewals that have not ended: one for each broker and group, so they take turns. */
   readonly #renewing = new Set<string>();
   readonly #timer: Timer;
 
@@ -174,11 +174,11 @@ export class ReceiptHandleRenewal {
         due.push(lease);
       }
     }
-    for (const [broker, leases] of Map.groupBy(due, ({ current }) => current.handle.brokerName)) {
-      if (this.#renewing.has(broker)) continue;
-      this.#renewing.add(broker);
+    const rounds = [...Map.groupBy(due, roundOf)].filter(([round]) => !this.#renewing.has(round));
+    for (const [round] of rounds) this.#renewing.add(round);
+    for (const [round, leases] of rounds) {
       void this.#forEach(leases, (lease) => this.#renew(lease)).then(() =>
-        this.#renewing.delete(broker),
+        this.#renewing.delete(round),
       );
     }
   }
@@ -200,9 +200,11 @@ export class ReceiptHandleRenewal {
     leases: readonly Lease[],
     work: (lease: Lease) => Promise<unknown>,
   ): Promise<void> {
-    for (let start = 0; start < leases.length; start += PARALLEL_REQUESTS_MAX) {
+    for (let start = 0, end = 0; start < leases.length; start = end) {
+      const share = PARALLEL_REQUESTS.ofAll / (this.#renewing.size + this.#released.size);
+      end += Math.min(Math.ceil(share), PARALLEL_REQUESTS.ofRound);
       const free = leases
-        .slice(start, start + PARALLEL_REQUESTS_MAX)
+        .slice(start, end)
         .filter((lease) => this.#leases.get(keyOf(lease.current)) === lease);
       await Promise.all(free.map((lease) => work(lease).catch(ignoreFailure)));
     }
@@ -211,6 +213,10 @@ export class ReceiptHandleRenewal {
 
 function isHeld({ client, stream }: Lease): boolean {
   return client.isAlive && (stream === undefined || stream === client.telemetry);
+}
+
+function roundOf({ current }: Lease): string {
+  return `${current.handle.brokerName} ${current.group}`;
 }
 
 function keyOf({ group, handle, logOffset }: ReceiptHandle): string {

@@ -1,5 +1,6 @@
 export { type AuditParts, accessMetrics, showAccessMetrics } from './audit.ts';
+export { ConfiguredUsers, ownCredentialsOf } from './configured-users.ts';
 export { topicNeed } from './needs.ts';
 export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
-export { configuredUsersOf, ownCredentialsOf, proxySendersOf } from './settings.ts';
+export { proxySendersOf } from './settings.ts';

@@ -8,11 +8,11 @@ import {
   type RequestRow,
   type RequestTable,
 } from '../protocol/mod.ts';
-import { type Address, formatAddress, parseAddress } from '../runtime/mod.ts';
+import { type Address, type Disk, formatAddress, parseAddress } from '../runtime/mod.ts';
 import { showAccessMetrics } from './audit.ts';
+import { ConfiguredUsers } from './configured-users.ts';
 import { type Attempt, Guard, type GuardParts } from './guard.ts';
 import { type NeedContext, needsOf } from './needs.ts';
-import { configuredUsersOf } from './settings.ts';
 
 export interface RemotingGuardParts extends GuardParts, NeedContext {
   readonly tables: readonly RequestTable[];
@@ -106,16 +106,16 @@ export class RemotingGuard {
  * requests of applications are open. Undefined if authentication is off.
  */
 export function configuredAccess(
-  parts: GuardParts,
+  parts: GuardParts & { readonly disk: Disk },
   table: RequestTable,
 ): ((command: Command, remote: Address) => Failure | undefined) | undefined {
   showAccessMetrics(parts.metrics);
   if (!parts.settings.authenticationEnabled) return undefined;
-  const users = configuredUsersOf(parts.settings);
+  const users = new ConfiguredUsers(parts, parts.settings);
   const context = { clusterName: '*', topicAt: () => undefined };
   const guard = new RemotingGuard({ ...parts, ...context, tables: [table] });
   const ofApplications = Object.values(table).filter(({ servedBy }) => servedBy.includes('proxy'));
   const open = new Set(ofApplications.map(({ code }) => code));
   return (command, remote) =>
-    open.has(command.code) ? undefined : guard.check(command, remote, (name) => users.get(name));
+    open.has(command.code) ? undefined : guard.check(command, remote, (name) => users.find(name));
 }

@@ -1,6 +1,6 @@
 /** Opens the tables that are stored in the metadata files, and the topics in which messages wait. */
 
-import { configuredUsersOf, ownCredentialsOf } from '../access/mod.ts';
+import { ConfiguredUsers } from '../access/mod.ts';
 import type { NoteRefusal } from '../remoting/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
@@ -54,7 +54,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const modes = new RequestModes();
   const orders = new OrderTable();
   const locks = new QueueLocks(clock);
-  const users = new Users(configuredUsersOf(config), ownCredentialsOf(config)?.accessKey);
+  const users = new Users(new ConfiguredUsers(runtime, config));
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
   const metadata = new Metadata(
     { runtime, folder: `${config.storePathRootDir}/config`, schedule },

@@ -1,3 +1,4 @@
+export type { StoredUser } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';

@@ -2,6 +2,7 @@
 import { type ConfigOf, flag, secret, text } from './options.ts';
 
 const whitelist = { fallback: '', pattern: /^[\w.,;\s]*$/, expected: 'a list with commas' };
+const folder = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
 const RANGE = String.raw`[\da-fA-F.:]+(?:/\d{1,3})?`;
 
 export const accessOptions = {
@@ -25,6 +26,14 @@ export const accessOptions = {
   innerClientAuthenticationCredentials: secret({
     fallback: '',
     doc: 'The `Super` user with which servers call each other, as `{"accessKey": "…", "secretKey": "…"}`. A member `otherSecretKey` is accepted too. Brokers, name servers and controllers sign even while authentication is off.',
+  }),
+  adminUserPath: text({
+    ...folder,
+    doc: 'Replaces `initAuthenticationUser`: a folder with the files `username`, `password` and perhaps `otherPassword`, such as a mounted Secret. Changes apply within five seconds.',
+  }),
+  serverUserPath: text({
+    ...folder,
+    doc: 'Replaces `innerClientAuthenticationCredentials`, in the same way.',
   }),
   authenticationWhitelist: text({
     ...whitelist,
@@ -52,7 +61,8 @@ export function checkAccess(config: ConfigOf<typeof accessOptions>): string[] {
   }
   return Object.entries(USERS).flatMap(([option, members]) => {
     const json = config[option as keyof typeof USERS];
-    const isOptional = option === 'initAuthenticationUser' && json === '';
+    const isOptional =
+      json === '' && (option === 'initAuthenticationUser' || config.serverUserPath !== '');
     if (isOptional || hasTexts(json, members)) return [];
     const form = members.map((member) => `"${member}": "…"`).join(', ');
     return [`authenticationEnabled is "true": expected {${form}} in ${option}`];

@@ -41,6 +41,14 @@ export const tlsOptions = {
     fallback: false,
     doc: 'Whether servers that are called must show a certificate that is trusted and names their host. If not, any certificate is accepted.',
   }),
+  'tls.client.serverName': text({
+    fallback: '',
+    doc: 'The name that the certificates of all servers have, to be checked instead of the host.',
+  }),
+  'tls.client.fallback': flag({
+    fallback: false,
+    doc: 'Whether a server with which the handshake fails is called without TLS. For the time in which a cluster changes to TLS.',
+  }),
   'tls.client.trustCertPath': text({
     ...pem,
     doc: 'PEM file of the authorities whose servers are trusted; empty: those that Node trusts.',

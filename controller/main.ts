@@ -62,7 +62,7 @@ export async function startController(
   config: ControllerConfig,
   { configFile, registry = new MetricsRegistry() }: ControllerOptions = {},
 ): Promise<Controller> {
-  const runtime = secured(machine, config, ownCredentialsOf(config));
+  const runtime = secured(machine, config, ownCredentialsOf(machine, config));
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
   const client = new RemotingClient(runtime, {
@@ -192,9 +192,12 @@ async function listen(
     tls: serverTlsOf(runtime, config),
     isProxySender: proxySendersOf(config),
   };
-  const { clock, log } = runtime;
+  const { clock, disk, log } = runtime;
   return RemotingServer.listen(runtime, options, {
-    access: configuredAccess({ clock, log, metrics: meter, settings: config }, controllerRequests),
+    access: configuredAccess(
+      { clock, disk, log, metrics: meter, settings: config },
+      controllerRequests,
+    ),
     dispatcher: dispatcher(runtime, controllerRequests, handlers, { onDone: timeRequests(meter) }),
     onClosed: (connection) => {
       // Connections that this controller closes say nothing about the brokers.

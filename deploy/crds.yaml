@@ -98,7 +98,7 @@ spec:
                   x-kubernetes-list-type: atomic
                 tls:
                   type: object
-                  description: Transport encryption of all components.
+                  description: Transport encryption of all components; Disabled when left out.
                   properties:
                     mode:
                       type: string
@@ -120,7 +120,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -142,16 +142,38 @@ spec:
                         - None
                         - Optional
                         - Required
+                    dnsNames:
+                      type: array
+                      description: More names or IPv4 addresses for the certificate, such as those of load balancers.
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    overlap:
+                      type: string
+                      description: How long a new authority is published before it is used, and how long the old one stays trusted afterwards; 24h when left out.
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
                 auth:
                   type: object
-                  description: Authentication at all brokers.
+                  description: Authentication and authorization at all components.
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether users must authenticate.
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
                     adminSecretName:
                       type: string
-                      description: Secret with the first administrator.
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    overlap:
+                      type: string
+                      description: How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
                 monitoring:
                   type: object
                   description: What the monitoring stack is given, with the labels of the cluster.
@@ -179,11 +201,27 @@ spec:
                       default: false
                 networkPolicy:
                   type: object
-                  description: NetworkPolicy of all brokers.
+                  description: A NetworkPolicy for all pods.
                   properties:
                     enabled:
                       type: boolean
                       description: Whether only peers and clients may connect.
+                    clients:
+                      type: array
+                      description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    monitoring:
+                      type: array
+                      description: Who may reach the port with the metrics, in that form. When left out, everybody.
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
                 allowedNamespaces:
                   type: array
                   description: Namespaces whose topics, groups and users may refer to this cluster.
@@ -376,7 +414,7 @@ spec:
                                 - CertManager
                             secretName:
                               type: string
-                              description: For type Secret.
+                              description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                             issuerRef:
                               type: object
                               description: For type CertManager.
@@ -398,6 +436,27 @@ spec:
                             - None
                             - Optional
                             - Required
+                        serverName:
+                          type: string
+                          description: A name in the certificates of all servers. They check it when they call each other.
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      description: Authentication and authorization.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether clients must sign in, and may do only what their rules allow.
+                        logOnly:
+                          type: boolean
+                          description: Requests that would be refused are served, and only logged and counted.
+                        adminSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        serverSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` with which servers call each other.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -811,7 +870,7 @@ spec:
                                 - CertManager
                             secretName:
                               type: string
-                              description: For type Secret.
+                              description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                             issuerRef:
                               type: object
                               description: For type CertManager.
@@ -833,6 +892,27 @@ spec:
                             - None
                             - Optional
                             - Required
+                        serverName:
+                          type: string
+                          description: A name in the certificates of all servers. They check it when they call each other.
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      description: Authentication and authorization.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether clients must sign in, and may do only what their rules allow.
+                        logOnly:
+                          type: boolean
+                          description: Requests that would be refused are served, and only logged and counted.
+                        adminSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        serverSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` with which servers call each other.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -1245,7 +1325,7 @@ spec:
                                 - CertManager
                             secretName:
                               type: string
-                              description: For type Secret.
+                              description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                             issuerRef:
                               type: object
                               description: For type CertManager.
@@ -1267,16 +1347,40 @@ spec:
                             - None
                             - Optional
                             - Required
+                    brokerTls:
+                      type: object
+                      description: Encryption of its calls of name servers and brokers.
+                      properties:
+                        mode:
+                          type: string
+                          description: "Permissive: servers without TLS are called without it."
+                          enum:
+                            - Permissive
+                            - Enforcing
+                        secretName:
+                          type: string
+                          description: A Secret with `ca.crt`, and with `tls.crt` and `tls.key` to show to servers.
+                        serverName:
+                          type: string
+                          description: A name in the certificates of all servers. They check it when they call each other.
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
                     auth:
                       type: object
                       description: Authentication and authorization.
                       properties:
                         enabled:
                           type: boolean
-                          description: Whether users must authenticate.
+                          description: Whether clients must sign in, and may do only what their rules allow.
+                        logOnly:
+                          type: boolean
+                          description: Requests that would be refused are served, and only logged and counted.
                         adminSecretName:
                           type: string
-                          description: Secret with the first administrator.
+                          description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        serverSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` with which servers call each other.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -1878,7 +1982,7 @@ spec:
                                   - CertManager
                               secretName:
                                 type: string
-                                description: For type Secret.
+                                description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                               issuerRef:
                                 type: object
                                 description: For type CertManager.
@@ -1900,16 +2004,27 @@ spec:
                               - None
                               - Optional
                               - Required
+                          serverName:
+                            type: string
+                            description: A name in the certificates of all servers. They check it when they call each other.
+                            pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
                       auth:
                         type: object
                         description: Authentication and authorization.
                         properties:
                           enabled:
                             type: boolean
-                            description: Whether users must authenticate.
+                            description: Whether clients must sign in, and may do only what their rules allow.
+                          logOnly:
+                            type: boolean
+                            description: Requests that would be refused are served, and only logged and counted.
                           adminSecretName:
                             type: string
-                            description: Secret with the first administrator.
+                            description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                          serverSecretName:
+                            type: string
+                            description: A Secret with the `username` and `password` with which servers call each other.
                       spread:
                         type: object
                         description: How the pods of the set are spread.
@@ -2252,6 +2367,26 @@ spec:
                   message: two sets have the same name; each needs its own
                   reason: FieldValueForbidden
                   fieldPath: .brokerSets
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)"
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'CertManager') == has(self.tls.issuer.issuerRef)"
+                  message: "expected both `type: CertManager` and `issuerRef`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || has(self.tls.issuer.issuerRef.name)"
+                  message: expected the `name` of the issuer
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer.issuerRef
+                - rule: "!has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Disabled' || (!has(self.nameServer) || !has(self.nameServer.tls)) && (!has(self.controller) || !has(self.controller.tls)) && self.brokerSets.all(set, !has(set.tls))"
+                  message: "servers call each other, so they share one `tls`: remove it from `nameServer`, `controller` and `brokerSets`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: "!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || (!has(self.nameServer) || !has(self.nameServer.auth)) && (!has(self.controller) || !has(self.controller.auth)) && self.brokerSets.all(set, !has(set.auth)) && (!has(self.proxy) || !has(self.proxy.auth))"
+                  message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
             status:
               type: object
               properties:
@@ -2390,6 +2525,79 @@ spec:
                   required:
                     - to
                     - step
+                tls:
+                  type: object
+                  description: Present while the components have TLS.
+                  properties:
+                    mode:
+                      type: string
+                      description: The mode that the components have been given.
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    caBundle:
+                      type: string
+                      description: The ConfigMap whose `ca.crt` clients should trust.
+                      maxLength: 253
+                    expiresAt:
+                      type: string
+                      description: When the certificate of the servers, or its authority, expires.
+                      format: date-time
+                      maxLength: 40
+                    rotation:
+                      type: object
+                      description: The authority is being replaced.
+                      properties:
+                        step:
+                          type: string
+                          description: "`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted."
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          description: The earliest end of this step.
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
+                auth:
+                  type: object
+                  description: Present while the components check requests.
+                  properties:
+                    mode:
+                      type: string
+                      description: The mode that the components have been given.
+                      enum:
+                        - LogOnly
+                        - Enforcing
+                    adminSecretName:
+                      type: string
+                      description: The Secret with the first administrator.
+                      maxLength: 253
+                    rotation:
+                      type: object
+                      description: The password of the servers is being replaced.
+                      properties:
+                        step:
+                          type: string
+                          description: "`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted."
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          description: The earliest end of this step.
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
                 endpoints:
                   type: array
                   description: Where clients connect.
@@ -2641,7 +2849,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -2667,6 +2875,30 @@ spec:
                         - None
                         - Optional
                         - Required
+                    serverName:
+                      type: string
+                      description: A name in the certificates of all servers. They check it when they call each other.
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  description: Authentication and authorization.
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                      default: false
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
+                      default: false
+                    adminSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serverSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` with which servers call each other.
                 probes:
                   type: object
                   description: Probes of the container.
@@ -2946,6 +3178,18 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
                 - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden
@@ -3371,7 +3615,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -3397,6 +3641,30 @@ spec:
                         - None
                         - Optional
                         - Required
+                    serverName:
+                      type: string
+                      description: A name in the certificates of all servers. They check it when they call each other.
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  description: Authentication and authorization.
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                      default: false
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
+                      default: false
+                    adminSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serverSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` with which servers call each other.
                 probes:
                   type: object
                   description: Probes of the container.
@@ -3700,6 +3968,18 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
                 - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden
@@ -4322,7 +4602,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -4348,6 +4628,11 @@ spec:
                         - None
                         - Optional
                         - Required
+                    serverName:
+                      type: string
+                      description: A name in the certificates of all servers. They check it when they call each other.
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
                 auth:
                   type: object
                   description: Authentication and authorization.
@@ -4355,11 +4640,18 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether users must authenticate.
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                      default: false
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
                       default: false
                     adminSecretName:
                       type: string
-                      description: Secret with the first administrator.
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serverSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` with which servers call each other.
                 spread:
                   type: object
                   description: How the pods of the set are spread.
@@ -4923,6 +5215,18 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
                 - rule: "!has(oldSelf.controllers) || has(self.controllers) && has(self.controllers.ref) == has(oldSelf.controllers.ref) && (!has(self.controllers.ref) || self.controllers.ref.name == oldSelf.controllers.ref.name)"
                   message: "it cannot change once it is set: other controllers do not know which brokers have every message"
                   reason: FieldValueForbidden
@@ -5583,7 +5887,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -5609,6 +5913,28 @@ spec:
                         - None
                         - Optional
                         - Required
+                brokerTls:
+                  type: object
+                  description: Encryption of its calls of name servers and brokers.
+                  properties:
+                    mode:
+                      type: string
+                      description: "Permissive: servers without TLS are called without it."
+                      default: Enforcing
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    secretName:
+                      type: string
+                      description: A Secret with `ca.crt`, and with `tls.crt` and `tls.key` to show to servers.
+                    serverName:
+                      type: string
+                      description: A name in the certificates of all servers. They check it when they call each other.
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                    - serverName
                 auth:
                   type: object
                   description: Authentication and authorization.
@@ -5616,11 +5942,18 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether users must authenticate.
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                      default: false
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
                       default: false
                     adminSecretName:
                       type: string
-                      description: Secret with the first administrator.
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serverSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` with which servers call each other.
                 probes:
                   type: object
                   description: Probes of the container.
@@ -5958,6 +6291,10 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
                 - rule: "!has(self.config) || !('bindAddress' in self.config)"
                   message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
                   reason: FieldValueForbidden
@@ -6790,6 +7127,305 @@ spec:
               reason: FieldValueForbidden
               fieldPath: .spec.groupName
 ---
+# Made by `npm run generate` from manifest/kinds: change that.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: users.gantrymq.io
+spec:
+  group: gantrymq.io
+  scope: Namespaced
+  names:
+    kind: User
+    listKind: UserList
+    plural: users
+    singular: user
+    shortNames:
+      - rmqu
+    categories:
+      - rocketmq
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: User
+          type: string
+          jsonPath: .status.userName
+        - name: Type
+          type: string
+          jsonPath: .spec.type
+        - name: Secret
+          type: string
+          jsonPath: .status.secretName
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A user of a cluster, with its password and its access rules.
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  description: Name of the object.
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  description: The cluster that it belongs to.
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the RocketMQCluster.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      description: Its namespace, when it is another one; it must list ours as allowed.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                userName:
+                  type: string
+                  description: The access key of its clients; `metadata.name` when left out.
+                  pattern: ^[A-Za-z0-9_.@%|+=-]+$
+                  maxLength: 128
+                type:
+                  type: string
+                  description: A Super user may do everything.
+                  default: Normal
+                  enum:
+                    - Normal
+                    - Super
+                enabled:
+                  type: boolean
+                  description: Whether it may sign in.
+                  default: true
+                password:
+                  type: object
+                  description: The secret key of its clients.
+                  default: {}
+                  properties:
+                    secretName:
+                      type: string
+                      description: Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.
+                    overlap:
+                      type: string
+                      description: How long a generated password stays valid after it was replaced.
+                      default: 24h
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                policies:
+                  type: array
+                  description: Its access rules, one for each resource.
+                  default: []
+                  maxItems: 500
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - resource
+                  items:
+                    type: object
+                    properties:
+                      resource:
+                        type: string
+                        description: What the rule is about. A star at the end stands for any text.
+                        pattern: ^(\*|(Cluster|Namespace|Topic|Group):([^*\s]+\*?|\*))$
+                        maxLength: 300
+                      actions:
+                        type: array
+                        description: Sending needs Pub on the topic; consuming needs Sub on the topic and the group.
+                        minItems: 1
+                        maxItems: 8
+                        items:
+                          type: string
+                          enum:
+                            - All
+                            - Pub
+                            - Sub
+                            - Create
+                            - Update
+                            - Delete
+                            - Get
+                            - List
+                        x-kubernetes-list-type: atomic
+                      decision:
+                        type: string
+                        description: The rule with the most exact resource decides. Without one, a request is refused.
+                        default: Allow
+                        enum:
+                          - Allow
+                          - Deny
+                      sourceIps:
+                        type: array
+                        description: Addresses or CIDR ranges of the clients to which it applies; all when empty.
+                        default: []
+                        maxItems: 100
+                        items:
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
+                    required:
+                      - resource
+                      - actions
+                deletionPolicy:
+                  type: string
+                  description: Whether it is removed from the brokers when this object is deleted.
+                  default: Delete
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: self.type != 'Super' || !has(self.clusterRef.__namespace__)
+                  message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
+                  reason: FieldValueForbidden
+                  fieldPath: .type
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  description: Generation that this status is about; -1 before the operator has seen it.
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  description: Its state in one word, for people.
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  description: What is known of it.
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        description: What it is about.
+                        maxLength: 64
+                      status:
+                        type: string
+                        description: Whether it is so.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: Why, in one word.
+                        maxLength: 64
+                      message:
+                        type: string
+                        description: Why, for a person.
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        description: When `status` changed last.
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        description: Generation that it was found for.
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  description: Broker groups that have it as the spec says.
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  description: When all brokers were last seen to have it.
+                  format: date-time
+                  maxLength: 40
+                userName:
+                  type: string
+                  description: The access key of its clients.
+                  maxLength: 253
+                secretName:
+                  type: string
+                  description: The Secret with its password.
+                  maxLength: 253
+                rotation:
+                  type: object
+                  description: Its password is being replaced.
+                  properties:
+                    step:
+                      type: string
+                      description: "`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted."
+                      enum:
+                        - Announcing
+                        - Retiring
+                    until:
+                      type: string
+                      description: The earliest end of this step.
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - step
+                    - until
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: size(self.metadata.name) <= 128
+              message: expected at most 128 characters
+              reason: FieldValueForbidden
+              fieldPath: .metadata.name
+            - rule: "has(self.spec.userName) ? (has(oldSelf.spec.userName) ? self.spec.userName == oldSelf.spec.userName : self.spec.userName == self.metadata.name) : (!has(oldSelf.spec.userName) || oldSelf.spec.userName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.userName
+---
 # Made by `npm run generate`: see tools/charts.ts.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
@@ -6810,6 +7446,7 @@ rules:
       - proxies
       - rocketmqclusters
       - topics
+      - users
       - brokersets/scale
       - nameservers/scale
       - proxies/scale
@@ -6837,6 +7474,7 @@ rules:
       - proxies
       - rocketmqclusters
       - topics
+      - users
     verbs:
       - create
       - update

@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 23e193f52eebea9f
-# text e6fb82ee801fd0be
+# chart 551862dc74e6b3f4
+# text cbcf415ad10e9dd5
 ---
 apiVersion: v1
 kind: Namespace
@@ -40,6 +40,7 @@ rules:
       - consumergroups
       - rocketmqclusters
       - topics
+      - users
     verbs:
       - get
       - list
@@ -55,6 +56,7 @@ rules:
       - proxies/status
       - rocketmqclusters/status
       - topics/status
+      - users/status
     verbs:
       - get
       - patch
@@ -66,6 +68,7 @@ rules:
       - nameservers/finalizers
       - proxies/finalizers
       - rocketmqclusters/finalizers
+      - users/finalizers
     verbs:
       - update
   - apiGroups:
@@ -128,21 +131,33 @@ rules:
   - apiGroups:
       - ""
     resources:
-      - persistentvolumeclaims
-    verbs:
-      - get
-      - list
-      - watch
-      - patch
-  - apiGroups:
-      - ""
-    resources:
+      - secrets
       - serviceaccounts
     verbs:
       - get
       - list
       - watch
       - create
+      - patch
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - networkpolicies
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - ""
+    resources:
+      - persistentvolumeclaims
+    verbs:
+      - get
+      - list
+      - watch
       - patch
   - apiGroups:
       - policy
@@ -166,6 +181,14 @@ rules:
       - create
       - patch
       - delete
+  - apiGroups:
+      - cert-manager.io
+    resources:
+      - certificates
+    verbs:
+      - get
+      - create
+      - patch
   - apiGroups:
       - events.k8s.io
     resources:

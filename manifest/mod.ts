@@ -20,6 +20,7 @@ export {
   childrenOf,
   labelsOfChildren,
 } from './kinds/cluster-children.ts';
+export { securityNames } from './kinds/cluster-security.ts';
 export { type ConsumerGroup, consumerGroupName } from './kinds/consumer-group.ts';
 export type { Controller } from './kinds/controller.ts';
 export { type Definition, definitions } from './kinds/definitions.ts';
@@ -42,6 +43,7 @@ export {
 } from './kinds/proxy.ts';
 export { clusterManifest, type RocketMQCluster } from './kinds/rocketmq-cluster.ts';
 export { type Topic, topicName } from './kinds/topic.ts';
+export { type User, userName } from './kinds/user.ts';
 export {
   BROKER_FILE,
   BROKER_PORT,
@@ -59,6 +61,7 @@ export {
   controllerObjects,
   POD_INDEX_LABEL,
 } from './objects/controller.ts';
+export { dnsNamesOf } from './objects/dns-names.ts';
 export type {
   ClaimTemplate,
   ConfigMap,
@@ -74,6 +77,7 @@ export type {
 } from './objects/kubernetes.ts';
 export {
   type Component,
+  clusterMetadata,
   dataOwner,
   labelsOf,
   ROLE_LABEL,
@@ -87,6 +91,7 @@ export {
   nameServerObjects,
   workloadName,
 } from './objects/name-server.ts';
+export { networkPolicy } from './objects/network-policy.ts';
 export { DATA_VOLUME } from './objects/pod-template.ts';
 export { PROXY_FILE, proxyName, proxyObjects } from './objects/proxy.ts';
 export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts';
@@ -105,7 +110,13 @@ export { controllerProperties, peerId } from './role-files/controller-conf.ts';
 export { type KeyTable, keyTable, type Properties } from './role-files/key-table.ts';
 export { nameServerProperties } from './role-files/namesrv-conf.ts';
 export { proxyProperties } from './role-files/proxy-json.ts';
-export { formatRoleFile, hashText, parseRoleFile } from './role-files/role-file.ts';
+export { CONFIG_FOLDER, formatRoleFile, hashText, parseRoleFile } from './role-files/role-file.ts';
+export {
+  callTlsOf,
+  type SecretVolume,
+  type SecuritySpec,
+  secretsOf,
+} from './role-files/security.ts';
 export { check } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';

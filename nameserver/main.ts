@@ -53,7 +53,7 @@ export async function startNameServer(
   config: NameServerConfig,
   { configFile, registry = new MetricsRegistry() }: NameServerOptions = {},
 ): Promise<NameServer> {
-  const runtime = secured(machine, config, ownCredentialsOf(config));
+  const runtime = secured(machine, config, ownCredentialsOf(machine, config));
   const client = new RemotingClient(runtime, {
     connectTimeoutMs: NOTICE_TIMEOUT_MS,
   });
@@ -129,10 +129,10 @@ async function listen(
     tls: serverTlsOf(runtime, parts.config),
     isProxySender: proxySendersOf(parts.config),
   };
-  const { clock, log } = runtime;
+  const { clock, disk, log } = runtime;
   return RemotingServer.listen(runtime, options, {
     access: configuredAccess(
-      { clock, log, metrics: meter, settings: parts.config },
+      { clock, disk, log, metrics: meter, settings: parts.config },
       nameServerRequests,
     ),
     dispatcher: dispatcher(runtime, nameServerRequests, handlers, { onDone: timeRequests(meter) }),

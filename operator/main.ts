@@ -24,6 +24,7 @@ import { nameServerReconciler } from './nameserver/reconciler.ts';
 import type { OperatorConfig } from './options.ts';
 import { proxyReconciler } from './proxy/reconciler.ts';
 import { topicReconciler } from './topic/reconciler.ts';
+import { userReconciler } from './user/reconciler.ts';
 
 export interface RoleKeys {
   readonly broker: KeyTable;
@@ -118,6 +119,7 @@ function allReconcilers(keys: RoleKeys, config: OperatorConfig): readonly Reconc
     proxyReconciler(keys.proxy, images),
     topicReconciler(),
     consumerGroupReconciler(),
+    userReconciler(),
   ] as Reconciler[];
 }
 

@@ -27,6 +27,10 @@ export const operatorMetrics = {
     'Objects for which nothing more happens until somebody acts.',
     ['resource', 'reason'],
   ),
+  gantry_operator_certificate_expiry_timestamp_seconds: gauge(
+    'When the certificate of the servers of a cluster, or its authority, expires.',
+    ['cluster_namespace', 'cluster'],
+  ),
   gantry_operator_lists_total: counter('Whole lists read.', ['resource']),
   gantry_operator_watches_total: counter('Watches begun.', ['resource']),
   gantry_operator_watch_restarts_total: counter('Watches that were interrupted.', [

@@ -66,7 +66,7 @@ export class ProxyAccess {
   constructor(runtime: Runtime, config: ProxyConfig, cluster: Cluster, metrics: ProxyMeter) {
     const { clock, log } = runtime;
     this.#config = config;
-    this.#users = new Users(clock, config, cluster);
+    this.#users = new Users(runtime, config, cluster);
     this.#guard = new RemotingGuard({
       clock,
       log,

@@ -272,8 +272,9 @@ export abstract class Channel extends Outbox implements PausedInput {
    */
   goOn<T>(mayBeCostly: boolean, rest: () => T | Promise<T>): T | Promise<T> {
     this.turn.schedule();
-    if (this.#resumed === undefined && !this.turn.isLongAt(this.#clock.monotonicMs()))
+    if (this.#resumed === undefined && !this.turn.isLongAt(this.#clock.monotonicMs())) {
       return rest();
+    }
     return new Promise((resolve) => {
       // The inner promise turns an error into a rejection.
       (this.#resumed ??= []).push(() => resolve(new Promise<T>((done) => done(rest()))));

@@ -22,8 +22,14 @@ interface SecuredNetwork extends Network {
 /** A copy of `runtime` that dials every connection with TLS. */
 export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
   const plain = plainOf(runtime);
+  const warning = new SampledWarning(runtime, 'Calls a server without TLS: the handshake failed');
   return changed(runtime, {
-    dial: (address, events, timeoutMs) => dialTls(plain, address, { events, timeoutMs }, tls),
+    dial: (address, events, timeoutMs) =>
+      dialTls(plain, address, { events, timeoutMs }, tls).catch((error: unknown) => {
+        if (tls.fallback !== true || !isFailedHandshake(error)) throw error;
+        warning.raise({ server: formatAddress(address), reason: error.message });
+        return plain.network.dial(address, events, timeoutMs);
+      }),
   });
 }
 
@@ -50,17 +56,8 @@ export function withinGroup(runtime: Runtime, settings: TlsSettings): Runtime {
   const isEnforced = settings['tls.server.mode'] === 'enforcing';
   const tls = clientTlsOf(runtime, { ...settings, useTLS: settings.useTLS || isEnforced });
   if (tls === undefined) return runtime;
-  const strict = overTls(runtime, tls);
-  if (settings.useTLS && isEnforced && tls.verifiesServer) return strict;
-  const warning = new SampledWarning(runtime, 'Calls a server without TLS: the handshake failed');
-  return changed(runtime, {
-    dial: (address, events, timeoutMs) =>
-      strict.network.dial(address, events, timeoutMs).catch((error: unknown) => {
-        if (!isFailedHandshake(error)) throw error;
-        warning.raise({ server: formatAddress(address), reason: error.message });
-        return plainOf(runtime).network.dial(address, events, timeoutMs);
-      }),
-  });
+  const isStrict = settings.useTLS && isEnforced && tls.verifiesServer;
+  return overTls(runtime, isStrict ? tls : { ...tls, fallback: true });
 }
 
 /** For connections that carry the bytes of others, or that have their own handshake. */

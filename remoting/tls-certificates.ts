@@ -5,12 +5,19 @@
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
-import { DiskError, type Runtime, readText } from '../runtime/mod.ts';
+import {
+  DiskError,
+  type KeyPair,
+  makeCertificate,
+  type Runtime,
+  readText,
+} from '../runtime/mod.ts';
 import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
-import { makeSelfSigned } from './tls-self-signed.ts';
 
 const RELOAD_MS = 5_000;
+/** For clients that want TLS and accept any certificate. */
+const SELF_SIGNED = { commonName: 'localhost', names: ['localhost'], validDays: 3650 };
 
 /** Paths of PEM files; those that are empty or absent are not used. */
 export interface PemFiles {
@@ -25,8 +32,6 @@ export interface PemFiles {
 }
 
 export type PemTexts = Readonly<Record<'certificate' | 'key' | 'trusted', string>>;
-
-type KeyPair = ReturnType<typeof makeSelfSigned>;
 
 export class Certificates {
   readonly #runtime: Pick<Runtime, 'disk' | 'log' | 'clock'>;
@@ -59,7 +64,7 @@ export class Certificates {
 
   #makeContext(): SecureContext {
     if (this.#files.isSelfSigned === true) {
-      this.#selfSigned ??= makeSelfSigned(this.#runtime.clock.wallMs());
+      this.#selfSigned ??= makeCertificate({ ...SELF_SIGNED, nowMs: this.#runtime.clock.wallMs() });
     }
     return contextOf(this.#texts, this.#files, this.#selfSigned);
   }

@@ -20,6 +20,8 @@ export interface ClientTls {
   readonly verifiesServer: boolean;
   /** The name that the server's certificate must have; by default the dialled host. */
   readonly serverName?: string | undefined;
+  /** Whether a server with which the handshake fails is called without TLS. */
+  readonly fallback?: boolean | undefined;
 }
 
 /** TLS settings as an application passes them, with texts in PEM form. */
@@ -34,6 +36,11 @@ export interface TlsOptions {
   readonly serverName?: string | undefined;
   /** False: any certificate is accepted, so a man in the middle can read and change everything. */
   readonly verifiesServer?: boolean | undefined;
+  /**
+   * True: if the handshake fails, the server is called without TLS. Only for the time in which a
+   * cluster changes to TLS, because a man in the middle can make every handshake fail.
+   */
+  readonly fallback?: boolean | undefined;
 }
 
 /** Throws a `TlsError` if a certificate or key is unusable. */
@@ -46,8 +53,8 @@ export function clientTls(options: TlsOptions): ClientTls {
     ...(certificate !== '' && { certificate: 'the text of the certificate' }),
     ...(key !== '' && { key: 'the text of the key' }),
   });
-  const { serverName, verifiesServer = true } = options;
-  return { certificates: { context }, serverName, verifiesServer };
+  const { serverName, verifiesServer = true, fallback } = options;
+  return { certificates: { context }, serverName, verifiesServer, fallback };
 }
 
 /** As `network.dial`, with the handshake inside of `timeoutMs`. */

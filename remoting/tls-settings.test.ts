@@ -13,6 +13,8 @@ const unset: TlsSettings = {
   'tls.server.trustCertPath': '',
   useTLS: false,
   'tls.client.authServer': false,
+  'tls.client.serverName': '',
+  'tls.client.fallback': false,
   'tls.client.trustCertPath': '',
   'tls.client.certPath': '',
   'tls.client.keyPath': '',

@@ -14,6 +14,8 @@ export interface TlsSettings {
   readonly 'tls.server.trustCertPath': string;
   readonly useTLS: boolean;
   readonly 'tls.client.authServer': boolean;
+  readonly 'tls.client.serverName': string;
+  readonly 'tls.client.fallback': boolean;
   readonly 'tls.client.trustCertPath': string;
   readonly 'tls.client.certPath': string;
   readonly 'tls.client.keyPath': string;
@@ -54,5 +56,7 @@ export function clientTlsOf(machine: Machine, settings: TlsSettings): ClientTls 
       trusted: settings['tls.client.trustCertPath'],
     }),
     verifiesServer: settings['tls.client.authServer'],
+    serverName: settings['tls.client.serverName'] || undefined,
+    fallback: settings['tls.client.fallback'],
   };
 }

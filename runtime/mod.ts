@@ -43,3 +43,4 @@ export {
   visitInSlices,
 } from './slices.ts';
 export { StreamConnection } from './stream-connection.ts';
+export { type KeyPair, makeCertificate } from './x509.ts';

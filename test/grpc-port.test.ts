@@ -42,6 +42,8 @@ async function start(mode: 'permissive' | 'enforcing') {
     'tls.server.trustCertPath': '',
     useTLS: false,
     'tls.client.authServer': false,
+    'tls.client.serverName': '',
+    'tls.client.fallback': false,
     'tls.client.trustCertPath': '',
     'tls.client.certPath': '',
     'tls.client.keyPath': '',

@@ -121,7 +121,9 @@ function withChildRules(
 ): Json {
   const rules = kinds[kind].rules.filter(({ at, path, stated }) => {
     const field = path.split('.')[1] ?? '';
-    return at !== 'root' && stated === undefined && fields.includes(field);
+    // The cluster completes these blocks, so their rules hold only for the finished component.
+    const isCompleted = field === 'tls' || field === 'auth';
+    return at !== 'root' && stated === undefined && fields.includes(field) && !isCompleted;
   });
   return withRules(record(block), rules, 'spec');
 }

@@ -1,18 +1,21 @@
 /** The users of a broker group with their access rules, stored in `gantry-users.json`. */
+import type { ConfiguredUsers } from '../../access/mod.ts';
 import type { StoredUser, UserTable } from '../../protocol/bodies/mod.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
 export class Users {
   isUnsaved = false;
   onChange: OnChange = () => undefined;
-  /** The user with which servers call each other. Only the options define it. */
-  readonly ownName: string | undefined;
-  readonly #configured: ReadonlyMap<string, StoredUser>;
+  readonly #configured: ConfiguredUsers;
   readonly #stored = new Map<string, StoredUser>();
 
-  constructor(configured: ReadonlyMap<string, StoredUser>, ownName: string | undefined) {
+  constructor(configured: ConfiguredUsers) {
     this.#configured = configured;
-    this.ownName = ownName;
+  }
+
+  /** The user with which servers call each other. Only the options define it. */
+  get ownName(): string | undefined {
+    return this.#configured.own?.accessKey;
   }
 
   get stored(): ReadonlyMap<string, StoredUser> {
@@ -21,12 +24,12 @@ export class Users {
 
   find(name: string): StoredUser | undefined {
     const stored = name === this.ownName ? undefined : this.#stored.get(name);
-    return stored ?? this.#configured.get(name);
+    return stored ?? this.#configured.find(name);
   }
 
   /** Sorted. */
   names(): string[] {
-    return [...new Set([...this.#configured.keys(), ...this.#stored.keys()])].sort();
+    return [...new Set([...this.#configured.names(), ...this.#stored.keys()])].sort();
   }
 
   /** Undefined removes the user. */

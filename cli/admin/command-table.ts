@@ -185,6 +185,10 @@ function addConnection(command: Command): void {
       '--tls <file>',
       'connect by TLS, and trust the certificate authorities in this PEM file',
     )
+    .option(
+      '--connect-as <file>',
+      'use the TLS settings and the administrator of the server with this properties file',
+    )
     .addOption(
       new Option('-o, --output <form>', 'how to print it')
         .choices(['table', 'json'])

@@ -5,8 +5,10 @@ import { withCredentials, withTls } from '../../client/mod.ts';
 import type { Facts, Log, Runtime, Timer } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { CommandError } from '../command-error.ts';
+import { localSecurity, type Security, securityIn } from '../connect-as.ts';
 import { explain } from '../failure.ts';
 import { calledAs } from '../hint.ts';
+import { clustersOf } from '../local/state-folder.ts';
 import { type OutputForm, Progress, print } from '../output.ts';
 import { findAbsence } from './absent-brokers.ts';
 import { explained } from './error-advice.ts';
@@ -20,6 +22,8 @@ export interface ConnectionOptions extends NameServerOptions {
   readonly output: OutputForm;
   /** PEM file with the certificate authorities to trust. */
   readonly tls?: string;
+  /** The file of a server, whose TLS settings and administrator are used. */
+  readonly connectAs?: string;
   /** Repeats the command at this interval in milliseconds; `true` for the default interval. */
   readonly watch?: number | true;
 }
@@ -84,11 +88,15 @@ class TerminalInvocation implements Invocation {
   #waitedFor: string | undefined;
   #quiet: Timer | undefined;
 
-  constructor(nameServers: readonly string[], { output, tls }: ConnectionOptions) {
+  constructor(nameServers: readonly string[], options: ConnectionOptions) {
     this.nameServers = nameServers;
-    this.form = output;
-    const runtime = signedIn(nodeRuntime({ log: noteLog((text) => this.note(text)) }));
-    this.runtime = tls === undefined ? runtime : withTls(runtime, { trusted: readPem(tls) });
+    this.form = options.output;
+    const runtime = nodeRuntime({ log: noteLog((text) => this.note(text)) });
+    const { tls, credentials } = securityOf(nameServers, options);
+    const signing = signedIn(
+      credentials === undefined ? runtime : withCredentials(runtime, credentials),
+    );
+    this.runtime = tls === undefined ? signing : withTls(signing, tls);
     process.stdout.on('error', (error: NodeJS.ErrnoException) => {
       // The reader of the output, such as `head`, has read enough.
       if (error.code !== 'EPIPE') throw error;
@@ -133,6 +141,20 @@ class TerminalInvocation implements Invocation {
     if (text === undefined) return;
     this.#quiet = this.runtime.clock.after(QUIET_MS, () => this.#progress.wait(text));
   }
+}
+
+/** A local cluster belongs to the user of the command, who is its administrator. */
+function securityOf(
+  nameServers: readonly string[],
+  { connectAs, tls, state }: ConnectionOptions,
+): Security {
+  const local = clustersOf(state).find(
+    (folder) =>
+      folder.findRunning() !== undefined &&
+      folder.findDesired()?.nameServers.includes(nameServers[0] ?? ''),
+  );
+  const known = connectAs === undefined ? local && localSecurity(local) : securityIn(connectAs);
+  return { ...known, ...(tls !== undefined && { tls: { trusted: readPem(tls) } }) };
 }
 
 /** Variables, because other users of the machine can see the arguments of a process. */

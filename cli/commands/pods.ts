@@ -1,9 +1,10 @@
 /** `gantry stop|start|kill POD`: simulates failures in a local cluster. */
 import { CommandError } from '../command-error.ts';
+import { localSecurity } from '../connect-as.ts';
 import { hint } from '../hint.ts';
 import type { ClusterStatus } from '../local/messages.ts';
 import { registerSeconds, unregistered } from '../local/registered.ts';
-import { requireCluster } from '../local/state-folder.ts';
+import { requireCluster, type StateFolder } from '../local/state-folder.ts';
 import { findSupervisor } from '../local/supervisor-client.ts';
 import { print } from '../output.ts';
 
@@ -26,20 +27,27 @@ export async function changePod(
   const status = await supervisor.ask({ want, pod });
   const outcomes = {
     stop: `has stopped; it stays so until \`${hint(`start ${pod}`, { name, state })}\``,
-    start: `is ready${want === 'start' ? await unregisteredNote(status, pod) : ''}`,
+    start: `is ready${want === 'start' ? await unregisteredNote(status, pod, folder) : ''}`,
     kill: 'was killed; it is started again by itself',
   };
   print(`${pod} ${outcomes[want]}`);
 }
 
 /** A name server starts without routes. Names the brokers that have not registered with it yet. */
-async function unregisteredNote({ pods }: ClusterStatus, pod: string): Promise<string> {
+async function unregisteredNote(
+  { pods }: ClusterStatus,
+  pod: string,
+  folder: StateFolder,
+): Promise<string> {
   const started = pods.find(({ name }) => name === pod);
   if (started?.role !== 'nameserver') return '';
   const serving = pods.filter(({ role, ready }) => role === 'broker' && ready);
   const { Admin } = await import('../../client/mod.ts');
   const { nodeRuntime } = await import('../../runtime/node/mod.ts');
-  await using admin = Admin.start(nodeRuntime(), { nameServers: [started.address] });
+  await using admin = Admin.start(nodeRuntime(), {
+    nameServers: [started.address],
+    ...localSecurity(folder),
+  });
   const missing = await unregistered({
     brokers: serving.map(({ address }) => address),
     known: async () => {

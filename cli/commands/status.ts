@@ -1,6 +1,7 @@
 /** `gantry status`: shows what is running, for people and programs. */
-import { withInSync } from '../local/in-sync.ts';
-import { withMasters } from '../local/masters.ts';
+import { localSecurity } from '../connect-as.ts';
+import { askControllers, withInSync } from '../local/in-sync.ts';
+import { askProcesses, withMasters } from '../local/masters.ts';
 import type { ClusterStatus, PodLine } from '../local/messages.ts';
 import { missingMasters } from '../local/missing-masters.ts';
 import { clustersOf, requireCluster, type StateFolder } from '../local/state-folder.ts';
@@ -30,7 +31,7 @@ export async function status({ name, state, output }: StatusOptions): Promise<vo
 async function showOne(folder: StateFolder, output: OutputForm): Promise<void> {
   const supervisor = await findSupervisor(folder);
   if (supervisor !== undefined) {
-    printStatus(await withGroups(await supervisor.ask({ want: 'status' })), output);
+    printStatus(await withGroups(await supervisor.ask({ want: 'status' }), folder), output);
     return;
   }
   const { statusOf } = await import('../local/supervisor.ts');
@@ -44,8 +45,13 @@ async function showOne(folder: StateFolder, output: OutputForm): Promise<void> {
 }
 
 /** Adds which broker of each group is the master, and which replicas are in sync. */
-export async function withGroups(status: ClusterStatus): Promise<ClusterStatus> {
-  return withInSync(await withMasters(status));
+export async function withGroups(
+  status: ClusterStatus,
+  folder: StateFolder,
+): Promise<ClusterStatus> {
+  const security = localSecurity(folder);
+  const found = await withMasters(status, (processes) => askProcesses(processes, security));
+  return withInSync(found, (question) => askControllers(question, security));
 }
 
 function roleOf({ role, master }: PodLine): string {

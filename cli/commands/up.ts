@@ -46,7 +46,10 @@ export async function up(options: UpOptions): Promise<void> {
     const { prepare } = await import('../local/cluster.ts');
     const prepared = await prepare({ file, text, root, name, nameServer, proxy, isFree });
     for (const note of prepared.notes) progress.line(note);
-    const status = await withGroups(await bringUp(prepared, text, { progress, timeoutMs }));
+    const status = await withGroups(
+      await bringUp(prepared, text, { progress, timeoutMs }),
+      prepared.folder,
+    );
     progress.end();
     printStatus(status, 'table');
     print(`\n${nextSteps(status, options)}`);

@@ -3,11 +3,23 @@
  * brokers are known, with the terminal and the exit code of the user.
  */
 import { Command } from 'commander';
+import {
+  BROKER_FILE,
+  CONFIG_FOLDER,
+  CONTROLLER_FILE,
+  NAME_SERVER_FILE,
+} from '../../manifest/mod.ts';
 import { addAdmin } from '../admin/commands.ts';
 import { CommandError } from '../command-error.ts';
 import { exitOf, type Kubectl } from './kubectl.ts';
 import { type ClusterObject, requireCluster } from './objects.ts';
 import { containerOf, isReady, listPods, type PodObject } from './workloads.ts';
+
+const SERVER_FILES: ReadonlyMap<string, string> = new Map([
+  ['nameserver', NAME_SERVER_FILE],
+  ['controller', CONTROLLER_FILE],
+  ['broker', BROKER_FILE],
+]);
 
 export async function admin(
   kubectl: Kubectl,
@@ -18,8 +30,13 @@ export async function admin(
     requireCluster(kubectl, name),
     listPods(kubectl, name),
   ]);
-  const pod = requirePod(pods, kubectl.hint(`status ${name}`));
-  const command = ['gantry', 'admin', ...withNameServers(words, nameServersOf(cluster))];
+  const isClosed = (cluster.status?.tls ?? cluster.status?.auth) !== undefined;
+  const usable = isClosed ? pods.filter((one) => SERVER_FILES.has(containerOf(one))) : pods;
+  const pod = requirePod(usable, kubectl.hint(`status ${name}`));
+  const more = isClosed
+    ? ['--connect-as', `${CONFIG_FOLDER}/${SERVER_FILES.get(containerOf(pod))}`]
+    : [];
+  const command = ['gantry', 'admin', ...withNameServers(words, nameServersOf(cluster), more)];
   // If only one of input and output is a terminal, the other would get the wrong line ends.
   const isTerminal = process.stdin.isTTY && process.stdout.isTTY;
   const flags = [...(isTerminal ? ['--tty'] : []), '--stdin', `--container=${containerOf(pod)}`];
@@ -45,8 +62,12 @@ function nameServersOf({ metadata, status }: ClusterObject): string {
   return all?.address ?? `${metadata.name}-nameserver:9876`;
 }
 
-/** Names the name servers right after the command, unless the user did. */
-export function withNameServers(words: readonly string[], addresses: string): readonly string[] {
+/** Names the name servers right after the command, with `more` options, unless the user did. */
+export function withNameServers(
+  words: readonly string[],
+  addresses: string,
+  more: readonly string[] = [],
+): readonly string[] {
   const before = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
   if (before.some((word) => /^(?:-n|--nameserver(?:=|$))/.test(word))) return words;
   const program = new Command();
@@ -57,7 +78,7 @@ export function withNameServers(words: readonly string[], addresses: string): re
     if (command === undefined) return words;
     if (command.commands.length > 0) continue;
     const after = index + 1;
-    return [...words.slice(0, after), '--nameserver', addresses, ...words.slice(after)];
+    return [...words.slice(0, after), '--nameserver', addresses, ...more, ...words.slice(after)];
   }
   return words;
 }

@@ -18,12 +18,13 @@ import { CommandError } from '../command-error.ts';
 import { DEFAULT_ADDRESS } from '../default-name-server.ts';
 import { hint } from '../hint.ts';
 import { EARLIER_VERSIONS, ownVersion } from '../version.ts';
-import { localProcesses } from './local-process.ts';
+import { type LocalProcess, localProcesses } from './local-process.ts';
 import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
 import { type Pod, podsOf, workloadsOf } from './pods.ts';
 import { canBind } from './port-owner.ts';
 import { exposeProxy } from './proxy-address.ts';
 import { keyChecks, refusedFiles, remarksOn } from './role-files.ts';
+import { filesOf, localSecrets } from './secrets.ts';
 import { type Desired, StateFolder } from './state-folder.ts';
 
 export interface Wanted {
@@ -57,11 +58,14 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
   const objects = componentObjects(components, ownVersion());
   const pods = podsOf(objects);
   const { networks, nameServer, notes } = await chooseAddresses(wanted, folder, pods, objects);
+  const exposed = expose(networks, pods, nameServer);
+  const secrets = localSecrets(components, exposed, folder.findDesired()?.secrets);
   const processes = localProcesses({
     objects,
     pods,
-    networks: expose(networks, pods, nameServer),
+    networks: exposed,
     folders: { claims: folder.claims, pods: folder.pods },
+    secretOf: (volume) => filesOf(secrets, volume),
   });
   refuse(file, refusedFiles(processes));
   const nameServers = processes
@@ -69,8 +73,20 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
     .map(({ host, port }) => formatAddress({ host, port }));
   return {
     folder,
-    desired: { cluster: folder.cluster, networks, nameServers, processes },
-    notes: [...notes, ...notesOnVersions(components), ...notesOn(objects), ...remarksOn(processes)],
+    desired: {
+      cluster: folder.cluster,
+      networks,
+      nameServers,
+      processes,
+      ...(secrets && { secrets }),
+    },
+    notes: [
+      ...notes,
+      ...notesOnVersions(components),
+      ...notesOn(objects),
+      ...notesOnSecrets(processes),
+      ...remarksOn(processes),
+    ],
   };
 }
 
@@ -170,6 +186,18 @@ function notesOnVersions(components: Components): string[] {
   const named = new Set(componentsOf(components).map(({ spec }) => spec.version));
   return EARLIER_VERSIONS.filter((version) => named.has(version)).map((version) => {
     return `The manifest names version ${version}; a local cluster runs this gantry, ${ownVersion()}`;
+  });
+}
+
+function notesOnSecrets(processes: readonly LocalProcess[]): string[] {
+  const paths = processes.flatMap(({ files }) => files.map(({ path }) => path));
+  const notes = {
+    '/tls/ca.crt': 'Clients should trust',
+    '/admin-user/password': 'The password of "admin" is in',
+  };
+  return Object.entries(notes).flatMap(([end, note]) => {
+    const path = paths.find((one) => one.endsWith(end));
+    return path === undefined ? [] : [`${note} ${path}`];
   });
 }
 

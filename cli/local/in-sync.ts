@@ -1,4 +1,5 @@
 /** Asks the controllers of a local cluster which brokers are in sync: these may become masters. */
+import type { Security } from '../connect-as.ts';
 import type { ClusterStatus } from './messages.ts';
 
 const TIMEOUT_MS = 1000;
@@ -19,7 +20,7 @@ type Replicas = Record<
 /** `status` with what the leading controller knows of all brokers, also of those that are stopped. */
 export async function withInSync(
   status: ClusterStatus,
-  findInSync: (question: Question) => Promise<InSync> = askControllers,
+  findInSync: (question: Question) => Promise<InSync>,
 ): Promise<ClusterStatus> {
   const { pods } = status;
   const controllers = pods.filter(({ ready, role }) => ready && role === 'controller');
@@ -34,12 +35,16 @@ export async function withInSync(
 }
 
 /** Only the leading controller answers; the others refuse. */
-async function askControllers({ controllers, groups }: Question): Promise<InSync> {
+export async function askControllers(
+  { controllers, groups }: Question,
+  security: Security,
+): Promise<InSync> {
   const { DirectAdmin, NetworkError, RemoteRefusal } = await import('../../client/mod.ts');
   await using admin = DirectAdmin.start({
     connectTimeoutMs: TIMEOUT_MS,
     callTimeoutMs: TIMEOUT_MS,
     connectionsMax: controllers.length,
+    ...security,
   });
   const answers = await Promise.all(
     controllers.map(async (controller) => {

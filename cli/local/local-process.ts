@@ -25,7 +25,11 @@ export interface LocalProcess {
   /** The arguments after `gantry`. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  readonly files: readonly { readonly path: string; readonly text: string }[];
+  readonly files: readonly {
+    readonly path: string;
+    readonly text: string;
+    readonly isSecret?: true;
+  }[];
   /** Folders created before the start and kept after the end. */
   readonly folders: readonly string[];
   /** Folders emptied before the first start of the pod: volumes that live as long as the pod. */
@@ -66,14 +70,19 @@ export interface Plan {
   readonly pods: readonly Pod[];
   readonly networks: Networks;
   readonly folders: VolumeFolders;
+  /** The files of a volume with a Secret; undefined if there is no such Secret. */
+  readonly secretOf?: (volume: string, secretName: string) => Files | undefined;
 }
 
-export function localProcesses({ objects, pods, networks, folders }: Plan): LocalProcess[] {
+type Files = Readonly<Record<string, string>>;
+
+export function localProcesses(plan: Plan): LocalProcess[] {
+  const { objects, pods, networks } = plan;
   const hosts = hostNames(objects, pods, networks);
   return pods.map((pod) => {
     const network = networks[pod.name];
     if (network === undefined) throw new TypeError(`Pod ${pod.name} has no network`);
-    const mounts = mountsOf(pod, folders);
+    const mounts = mountsOf(pod, plan);
     const substitute = substitution({
       hosts,
       folders: new Map(mounts.map(({ mountPath, folder }) => [mountPath, folder])),
@@ -87,6 +96,7 @@ interface Mount {
   readonly folder: string;
   readonly kind: 'claim' | 'config' | 'scratch';
   readonly configMap: string;
+  readonly secret?: Files;
 }
 
 interface Place {
@@ -116,10 +126,10 @@ function localProcess(pod: Pod, { network, mounts, substitute, configMaps }: Pla
       ...addressesFor(pod.role, container, network),
       TMPDIR: mounts.find(({ mountPath }) => mountPath === '/tmp')?.folder ?? tmpdir(),
     },
-    files: mounts.flatMap(({ configMap, folder }) =>
-      Object.entries(configMaps.get(configMap)?.data ?? {}).map(([name, text]) => ({
+    files: mounts.flatMap(({ configMap, secret, folder }) =>
+      Object.entries(secret ?? configMaps.get(configMap)?.data ?? {}).map(([name, text]) => ({
         path: join(folder, name),
-        text: substitute(text),
+        ...(secret === undefined ? { text: substitute(text) } : { text, isSecret: true as const }),
       })),
     ),
     folders: mounts.map(({ folder }) => folder),
@@ -147,7 +157,7 @@ function onlyContainer(pod: Pod): Container {
   return container;
 }
 
-function mountsOf(pod: Pod, folders: VolumeFolders): Mount[] {
+function mountsOf(pod: Pod, { folders, secretOf }: Plan): Mount[] {
   const [container] = pod.template.spec.containers;
   return container.volumeMounts.map(({ name, mountPath }) => {
     const claim = pod.claims[name];
@@ -158,6 +168,9 @@ function mountsOf(pod: Pod, folders: VolumeFolders): Mount[] {
     const folder = join(folders.pods, pod.name, name);
     const configMap = (volume?.['configMap'] as { name?: string } | undefined)?.name;
     if (configMap !== undefined) return { mountPath, folder, kind: 'config', configMap };
+    const secretName = (volume?.['secret'] as { secretName?: string } | undefined)?.secretName;
+    const secret = secretName === undefined ? undefined : secretOf?.(name, secretName);
+    if (secret !== undefined) return { mountPath, folder, kind: 'config', configMap: '', secret };
     if (volume?.['emptyDir'] !== undefined) {
       return { mountPath, folder, kind: 'scratch', configMap: '' };
     }

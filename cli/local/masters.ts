@@ -1,5 +1,6 @@
 /** Finds out the groups of a local cluster's brokers, and which brokers are masters. */
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Security } from '../connect-as.ts';
 import type { ClusterStatus, PodLine } from './messages.ts';
 
 const MASTER_ID = 0;
@@ -25,7 +26,7 @@ type FindMasters = (processes: Processes) => Promise<Found | undefined>;
 /** `status` with the masters that clients find. Waits a moment for groups that have none. */
 export async function withMasters(
   status: ClusterStatus,
-  findMasters: FindMasters = askProcesses,
+  findMasters: FindMasters,
 ): Promise<ClusterStatus> {
   const addressesOf = (wanted: string): string[] =>
     status.pods.filter(({ ready, role }) => ready && role === wanted).map(({ address }) => address);
@@ -41,9 +42,12 @@ export async function withMasters(
   return { ...status, pods: status.pods.map((pod) => ({ ...pod, ...brokers.get(pod.address) })) };
 }
 
-async function askProcesses({ nameServers, brokers }: Processes): Promise<Found | undefined> {
-  const { Admin, NetworkError } = await import('../../client/mod.ts');
-  await using admin = Admin.start({ nameServers, requestTimeoutMs: 1000 });
+export async function askProcesses(
+  { nameServers, brokers }: Processes,
+  security: Security,
+): Promise<Found | undefined> {
+  const { Admin, NetworkError, RemoteRefusal } = await import('../../client/mod.ts');
+  await using admin = Admin.start({ nameServers, requestTimeoutMs: 1000, ...security });
   const ask = async (broker: string) => {
     const settings = await admin.brokerConfig(broker);
     const master = settings.get('brokerId') === String(MASTER_ID);
@@ -54,7 +58,7 @@ async function askProcesses({ nameServers, brokers }: Processes): Promise<Found 
     const isComplete = groups.every(({ addresses }) => addresses.has(MASTER_ID));
     return { isComplete, brokers: new Map(await Promise.all(brokers.map(ask))) };
   } catch (error) {
-    if (error instanceof NetworkError) return undefined;
+    if (error instanceof NetworkError || error instanceof RemoteRefusal) return undefined;
     throw error;
   }
 }

@@ -55,9 +55,9 @@ export function nodeMachine(options: NodeMachineOptions): Machine {
 
 function prepare({ folders, files }: LocalProcess): void {
   for (const folder of folders) mkdirSync(folder, { recursive: true });
-  for (const { path, text } of files) {
+  for (const { path, text, isSecret } of files) {
     mkdirSync(dirname(path), { recursive: true });
-    writeFileSync(path, text);
+    writeFileSync(path, text, { mode: isSecret ? 0o600 : 0o666 });
   }
 }
 

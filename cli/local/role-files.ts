@@ -32,7 +32,8 @@ const TABLES: Readonly<Record<string, KeyTable>> = {
 /** Settings that the servers accept but that do not take effect as written. */
 export function remarksOn(processes: readonly LocalProcess[]): string[] {
   return processes.flatMap(({ pod, role, files }) =>
-    files.flatMap(({ path, text }) => {
+    files.flatMap(({ path, text, isSecret }) => {
+      if (isSecret) return [];
       const remarks = TABLES[role]?.remarks(parseRoleFile(text, path)) ?? [];
       return remarks.map((remark) => `${pod}: ${remark}`);
     }),
@@ -42,7 +43,8 @@ export function remarksOn(processes: readonly LocalProcess[]): string[] {
 /** Reasons to refuse a whole rendered file although each key in the manifest is valid. */
 export function refusedFiles(processes: readonly LocalProcess[]): ManifestProblem[] {
   return processes.flatMap(({ pod, role, files }) =>
-    files.flatMap(({ path, text }) => {
+    files.flatMap(({ path, text, isSecret }) => {
+      if (isSecret) return [];
       const refused = TABLES[role]?.refusals(parseRoleFile(text, path)) ?? new Map();
       return [...refused.values()].map((message) => ({ place: pod, path: '', message }));
     }),

@@ -21,6 +21,7 @@ import { hint } from '../hint.ts';
 import type { LocalProcess } from './local-process.ts';
 import type { Networks } from './networks.ts';
 import type { ProcessIdentity } from './process-identity.ts';
+import type { LocalSecrets } from './secrets.ts';
 
 /** The last requested state. */
 export interface Desired {
@@ -28,6 +29,7 @@ export interface Desired {
   readonly networks: Networks;
   readonly nameServers: readonly string[];
   readonly processes: readonly LocalProcess[];
+  readonly secrets?: LocalSecrets;
 }
 
 /** The processes that ran when this was written: to be ended if the supervisor is gone. */

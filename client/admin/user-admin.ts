@@ -4,6 +4,7 @@ import {
   aclInfo,
   aclList,
   type Policy,
+  type StoredUser,
   type UserInfo,
   userInfo,
   userList,
@@ -88,6 +89,69 @@ export class UserAdmin implements AsyncDisposable {
     return body.length === 0 ? [] : aclList.decode(body);
   }
 
+  /**
+   * A user with its rules. The password is empty unless the broker tells it: RocketMQ's do, and
+   * Gantry's only to the user of the servers.
+   */
+  async findUser(address: string, username: string): Promise<StoredUser | undefined> {
+    const what = `read user "${username}"`;
+    const { AUTH_GET_USER, AUTH_GET_ACL } = brokerRequests;
+    const user = await this.#calls.ask(address, AUTH_GET_USER, { what, header: { username } });
+    if (user.body.length === 0) return undefined;
+    const header = { subject: `User:${username}` };
+    const acl = await this.#calls.ask(address, AUTH_GET_ACL, { what, header });
+    const {
+      password = '',
+      otherPassword,
+      userType = 'Normal',
+      userStatus = 'enable',
+    } = userInfo.decode(user.body);
+    const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
+    return { password, otherPassword, userType, userStatus, policies };
+  }
+
+  /** Creates or changes a user, so that it has these settings and exactly these rules. */
+  async putUser(address: string, username: string, user: StoredUser): Promise<void> {
+    const { policies, otherPassword = '', ...settings } = user;
+    const before = await this.findUser(address, username);
+    if (before === undefined) {
+      await this.createUser(address, username, { ...settings, otherPassword });
+    } else await this.updateUser(address, username, { ...settings, otherPassword });
+    const wanted = keysOf(policies);
+    if (wanted.length > 0) await this.putRules(address, username, policies);
+    const removed = keysOf(before?.policies ?? []).filter(
+      (old) =>
+        !wanted.some(
+          ({ resource, policyType }) => resource === old.resource && policyType === old.policyType,
+        ),
+    );
+    // Denials go last, so that nothing is allowed for a moment that is denied before and after.
+    for (const { resource, policyType } of removed.toSorted(
+      (one, other) => Number(one.isDenial) - Number(other.isDenial),
+    )) {
+      await this.deleteRules(address, username, { resource, policyType });
+    }
+  }
+
+  /**
+   * Copies users with their passwords and rules, and returns their names. It leaves out users whose
+   * password `from` does not tell, and Super users that `to` has already. May be repeated.
+   */
+  async copyUsers(from: string, to: string, signal?: AbortSignal): Promise<string[]> {
+    const copied: string[] = [];
+    for (const { username = '' } of await this.users(from)) {
+      signal?.throwIfAborted();
+      const [user, present] = await Promise.all([
+        this.findUser(from, username),
+        this.findUser(to, username),
+      ]);
+      if (!user?.password || present?.userType === 'Super') continue;
+      if (JSON.stringify(user) !== JSON.stringify(present)) await this.putUser(to, username, user);
+      copied.push(username);
+    }
+    return copied;
+  }
+
   close(): Promise<void> {
     return this.#calls.close();
   }
@@ -95,4 +159,14 @@ export class UserAdmin implements AsyncDisposable {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+}
+
+function keysOf(policies: readonly Policy[]) {
+  return policies.flatMap(({ policyType = 'Custom', entries }) =>
+    entries.map(({ resource, decision }) => ({
+      resource,
+      policyType,
+      isDenial: decision === 'Deny',
+    })),
+  );
 }

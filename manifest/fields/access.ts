@@ -1,18 +1,60 @@
 /** Fields for access and monitoring: authentication, network policy and monitoring objects. */
-import Type from 'typebox';
+import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
-import { oneOf } from '../schema/scalars.ts';
+import type { Rule } from '../schema/rule.ts';
+import { duration, oneOf, opaqueList } from '../schema/scalars.ts';
+
+const authFields = () => ({
+  enabled: Type.Boolean({
+    default: false,
+    description: 'Whether clients must sign in, and may do only what their rules allow.',
+  }),
+  logOnly: Type.Boolean({
+    default: false,
+    description: 'Requests that would be refused are served, and only logged and counted.',
+  }),
+  adminSecretName: Type.Optional(
+    Type.String({
+      description:
+        'A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.',
+    }),
+  ),
+});
 
 export const authBlock = () =>
   block(
     {
-      enabled: Type.Boolean({ default: false, description: 'Whether users must authenticate.' }),
-      adminSecretName: Type.Optional(
-        Type.String({ description: 'Secret with the first administrator.' }),
+      ...authFields(),
+      serverSecretName: Type.Optional(
+        Type.String({
+          description:
+            'A Secret with the `username` and `password` with which servers call each other.',
+        }),
       ),
     },
     { default: {}, description: 'Authentication and authorization.' },
   );
+
+export const clusterAuthBlock = () =>
+  block({
+    ...authFields(),
+    overlap: duration({
+      description:
+        'How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.',
+    }),
+  });
+
+export type AuthSpec = Static<ReturnType<typeof authBlock>>;
+
+export function authRule<Spec extends { readonly auth: AuthSpec }>(): Rule<Spec> {
+  return {
+    path: 'spec.auth',
+    cel: '!self.auth.enabled || has(self.auth.serverSecretName)',
+    holds: ({ spec: { auth } }) => !auth.enabled || auth.serverSecretName !== undefined,
+    message:
+      'only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`',
+  };
+}
 
 export const networkPolicyBlock = () =>
   block(
@@ -24,6 +66,19 @@ export const networkPolicyBlock = () =>
     },
     { default: {}, description: 'NetworkPolicy of the pods.' },
   );
+
+export const clusterNetworkPolicyBlock = () =>
+  block({
+    ...networkPolicyBlock().properties,
+    clients: opaqueList({
+      description:
+        'Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.',
+    }),
+    monitoring: opaqueList({
+      description:
+        'Who may reach the port with the metrics, in that form. When left out, everybody.',
+    }),
+  });
 
 const presence = (description: string) =>
   oneOf(['Auto', 'Enabled', 'Disabled'], { default: 'Auto', description });

@@ -62,9 +62,9 @@ function atLeast(floor: string): string {
 /** Features that neither name servers nor brokers have yet. */
 export const unimplementedInEveryRole: readonly UnimplementedField[] = [
   {
-    path: 'spec.tls',
-    reason: 'encryption comes with the security of all listeners',
-    remedy: 'leave it out',
+    path: 'spec.tls.issuer.issuerRef',
+    reason: 'only a RocketMQCluster asks cert-manager for a certificate',
+    remedy: 'create a Certificate, and name its Secret with `type: Secret` and `secretName`',
   },
   {
     path: 'spec.storage.migrate',

@@ -1,7 +1,14 @@
 /** Encryption of a component's listeners, in RocketMQ's three server modes. */
-import Type from 'typebox';
+import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
-import { oneOf } from '../schema/scalars.ts';
+import type { Rule } from '../schema/rule.ts';
+import { duration, oneOf } from '../schema/scalars.ts';
+
+const DNS_NAME = {
+  pattern: '^(\\*\\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$',
+  expected: 'a DNS name in lower case',
+  maxLength: 253,
+};
 
 export const tlsBlock = (mode: 'Disabled' | 'Permissive' = 'Disabled') =>
   block(
@@ -16,7 +23,11 @@ export const tlsBlock = (mode: 'Disabled' | 'Permissive' = 'Disabled') =>
             default: 'Operator',
             description: 'Where certificates come from.',
           }),
-          secretName: Type.Optional(Type.String({ description: 'For type Secret.' })),
+          secretName: Type.Optional(
+            Type.String({
+              description: 'For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`.',
+            }),
+          ),
           issuerRef: Type.Optional(
             block(
               {
@@ -39,3 +50,78 @@ export const tlsBlock = (mode: 'Disabled' | 'Permissive' = 'Disabled') =>
     },
     { default: {}, description: 'Transport encryption.' },
   );
+
+const serverName = () =>
+  Type.String({
+    ...DNS_NAME,
+    description:
+      'A name in the certificates of all servers. They check it when they call each other.',
+  });
+
+/** For name servers, controllers and brokers. */
+export const serverTlsBlock = () =>
+  block(
+    { ...tlsBlock().properties, serverName: Type.Optional(serverName()) },
+    { default: {}, description: 'Transport encryption.' },
+  );
+
+export const clusterTlsBlock = () =>
+  block({
+    ...tlsBlock().properties,
+    dnsNames: Type.Array(Type.String(DNS_NAME), {
+      maxItems: 100,
+      description:
+        'More names or IPv4 addresses for the certificate, such as those of load balancers.',
+    }),
+    overlap: duration({
+      description:
+        'How long a new authority is published before it is used, and how long the old one stays trusted afterwards; 24h when left out.',
+    }),
+  });
+
+/** For a proxy, whose own `tls` is about its clients. */
+export const brokerTlsBlock = () =>
+  block(
+    {
+      mode: oneOf(['Permissive', 'Enforcing'], {
+        default: 'Enforcing',
+        description: 'Permissive: servers without TLS are called without it.',
+      }),
+      secretName: Type.String({
+        description: 'A Secret with `ca.crt`, and with `tls.crt` and `tls.key` to show to servers.',
+      }),
+      serverName: serverName(),
+    },
+    { description: 'Encryption of its calls of name servers and brokers.' },
+  );
+
+export type TlsSpec = Static<ReturnType<typeof tlsBlock>>;
+export type ServerTlsSpec = Static<ReturnType<typeof serverTlsBlock>>;
+export type BrokerTlsSpec = Static<ReturnType<typeof brokerTlsBlock>>;
+
+export function requiredCertificateRule<Spec extends { readonly tls: TlsSpec }>(): Rule<Spec> {
+  return {
+    path: 'spec.tls.mode',
+    cel: "self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'",
+    holds: ({ spec: { tls } }) => tls.clientAuth !== 'Required' || tls.mode === 'Enforcing',
+    message:
+      '`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS',
+  };
+}
+
+export function serverTlsRules<Spec extends { readonly tls: ServerTlsSpec }>(): Rule<Spec>[] {
+  return [
+    {
+      path: 'spec.tls',
+      cel: "self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)",
+      holds: ({ spec: { tls } }) =>
+        tls.mode === 'Disabled' ||
+        (tls.issuer.type === 'Secret' &&
+          tls.issuer.secretName !== undefined &&
+          tls.serverName !== undefined),
+      message:
+        'only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`',
+    },
+    requiredCertificateRule(),
+  ];
+}

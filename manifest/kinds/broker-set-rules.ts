@@ -1,11 +1,13 @@
 /** Rules for a `BrokerSet` across its fields, and its fields that are not implemented yet. */
 import { isDeepStrictEqual } from 'node:util';
+import { authRule } from '../fields/access.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
 import {
   storageTransitions,
   unchangedName,
   unimplementedInEveryRole,
 } from '../fields/shared-rules.ts';
+import { serverTlsRules } from '../fields/tls.ts';
 import type {
   LocalTransition,
   Named,
@@ -130,6 +132,8 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   },
   ...Object.entries(reservedBrokerKeys).map(([key, why]) => reservedRule<BrokerSetSpec>(key, why)),
   ...overrideRules<BrokerSetSpec>(),
+  ...serverTlsRules<BrokerSetSpec>(),
+  authRule<BrokerSetSpec>(),
 ];
 
 export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
@@ -250,11 +254,10 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
     reason: 'access from outside of the cluster comes later',
     remedy: 'leave it out',
   },
-  { path: 'spec.auth', reason: 'authentication comes later', remedy: 'leave it out' },
   {
     path: 'spec.networkPolicy',
-    reason: 'network policies come later',
-    remedy: 'leave it out',
+    reason: 'one policy covers all pods of a cluster',
+    remedy: 'set `networkPolicy` of the RocketMQCluster',
   },
   ...unimplementedInEveryRole,
 ];

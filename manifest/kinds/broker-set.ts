@@ -13,7 +13,7 @@ import { probesBlock } from '../fields/probes.ts';
 import { referenceBlock } from '../fields/references.ts';
 import { configField } from '../fields/role-config.ts';
 import { storageBlock } from '../fields/storage.ts';
-import { tlsBlock } from '../fields/tls.ts';
+import { serverTlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import type { Named } from '../schema/rule.ts';
 import { dnsLabel, integer, oneOf } from '../schema/scalars.ts';
@@ -102,7 +102,7 @@ export const brokerSetSpec = block({
     { default: {}, description: 'The address under which clients reach brokers.' },
   ),
   external: externalBlock(),
-  tls: tlsBlock(),
+  tls: serverTlsBlock(),
   auth: authBlock(),
   spread: spreadBlock(),
   update: updateBlock(),

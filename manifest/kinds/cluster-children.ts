@@ -4,6 +4,7 @@
  */
 import { API_VERSION } from '../fields/metadata.ts';
 import { labels } from '../vocabulary/labels.ts';
+import { securityFields } from './cluster-security.ts';
 import { INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
 
 /** A component, and for each field of its spec the place of that field in the RocketMQCluster. */
@@ -73,18 +74,17 @@ interface Placed {
   readonly extra: Readonly<Record<string, unknown>>;
 }
 
-/** Only brokers have authentication. */
-const ONLY_BROKERS: readonly string[] = ['auth', 'networkPolicy'];
-
 function child(
-  { metadata, spec }: RocketMQCluster,
+  cluster: RocketMQCluster,
   kind: Child['kind'],
   { name, path, given, extra }: Placed,
 ): Child {
+  const { metadata, spec } = cluster;
   const inherited = new Map<string, unknown>(
-    INHERITED.filter((field) => kind === 'BrokerSet' || !ONLY_BROKERS.includes(field))
-      .filter((field) => given[field] === undefined && spec[field] !== undefined)
-      .map((field) => [field, spec[field]]),
+    [
+      ...INHERITED.map((field) => [field, spec[field]] as const),
+      ...Object.entries(securityFields(cluster, kind === 'Proxy')),
+    ].filter(([field, value]) => given[field] === undefined && value !== undefined),
   );
   return {
     kind,

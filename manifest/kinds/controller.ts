@@ -2,6 +2,7 @@
  * `Controller`: the quorum that elects the master of each broker group.
  */
 import Type, { type Static } from 'typebox';
+import { authBlock, authRule } from '../fields/access.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
@@ -14,7 +15,7 @@ import {
 } from '../fields/role-config.ts';
 import { storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
-import { tlsBlock } from '../fields/tls.ts';
+import { serverTlsBlock, serverTlsRules } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import type { LocalTransition, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { duration, oneOf } from '../schema/scalars.ts';
@@ -30,7 +31,8 @@ export const controllerSpec = block({
   heartbeatTimeout: duration({ default: '2s', description: 'Silence before a broker is lost.' }),
   profile: oneOf(['Standard', 'Fast'], { default: 'Standard', description: 'Time-outs as a set.' }),
   config: configField(),
-  tls: tlsBlock(),
+  tls: serverTlsBlock(),
+  auth: authBlock(),
   probes: probesBlock(),
   pod: podBlock(30),
   overrides: overridesBlock(),
@@ -64,6 +66,8 @@ export const controllerRules: readonly Rule<ControllerSpec>[] = [
     reservedRule<ControllerSpec>(key, why),
   ),
   ...overrideRules<ControllerSpec>(),
+  ...serverTlsRules<ControllerSpec>(),
+  authRule<ControllerSpec>(),
 ];
 
 export const controllerTransitions: readonly TransitionRule<ControllerSpec>[] =

@@ -174,4 +174,18 @@ export const definitions: Readonly<Record<KindName, Definition>> = {
       { name: 'Deletion', type: 'string', jsonPath: '.spec.deletionPolicy', priority: 1 },
     ],
   },
+  User: {
+    plural: 'users',
+    shortName: 'rmqu',
+    doc: 'A user of a cluster, with its password and its access rules.',
+    columns: [
+      { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterRef.name' },
+      { name: 'User', type: 'string', jsonPath: '.status.userName' },
+      { name: 'Type', type: 'string', jsonPath: '.spec.type' },
+      { name: 'Secret', type: 'string', jsonPath: '.status.secretName' },
+      ready,
+      age,
+      reason,
+    ],
+  },
 };

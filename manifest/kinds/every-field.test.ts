@@ -80,6 +80,15 @@ function outcomeOf(kind: string, spec: Values, usual: string): string {
   }
 }
 
+/** The other fields of these blocks count only while they are turned on. */
+const auth = { enabled: true, serverSecretName: 'servers' };
+const tls = {
+  mode: 'Enforcing',
+  issuer: { type: 'Secret', secretName: 'tls' },
+  serverName: 'servers',
+};
+const DEPENDENT = /^(?:tls\.(?:issuer|clientAuth|serverName)|auth\.\w+SecretName)/;
+
 const kinds = {
   NameServer: { schema: nameServerSpec as Field, base: { storage: {} } },
   Controller: { schema: controllerSpec as Field, base: {} },
@@ -97,14 +106,17 @@ const kinds = {
 };
 
 describe.each(Object.entries(kinds))('every field of a %s', (kind, { schema, base }) => {
-  const usual = rendered(kind, base);
+  const closed = { ...base, auth, ...(kind !== 'Proxy' && { tls }) };
   // An enum with one value has no other value to test.
   const fields = leaves(schema).filter(([, { enum: words }]) => words?.length !== 1);
 
   test.each(fields.map(([path, field]) => [path.join('.'), path, field] as const))(
     '%s changes what is rendered, or is refused',
-    (_name, path, field) => {
-      const spec = withValue(base, path, another(field));
+    (name, path, field) => {
+      const before = DEPENDENT.test(name) ? closed : base;
+      const usual = rendered(kind, before);
+      const isPreset = name === 'tls.issuer.type' && kind !== 'Proxy';
+      const spec = withValue(before, path, isPreset ? 'CertManager' : another(field));
       expect(outcomeOf(kind, spec, usual)).toMatch(/^(has an effect|refused: .*)$/);
       expect(outcomeOf(kind, spec, usual)).not.toMatch(/is not right|there is no field/);
     },

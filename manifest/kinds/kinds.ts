@@ -19,7 +19,11 @@ import { brokerSetStatus } from '../status/broker-set.ts';
 import { controllerStatus, proxyStatus } from '../status/controller-and-proxy.ts';
 import { nameServerStatus } from '../status/name-server.ts';
 import { clusterStatus } from '../status/rocketmq-cluster.ts';
-import { consumerGroupStatus, topicStatus } from '../status/topic-and-consumer-group.ts';
+import {
+  consumerGroupStatus,
+  topicStatus,
+  userStatus,
+} from '../status/topic-and-consumer-group.ts';
 import { type BrokerSet, brokerSetManifest } from './broker-set.ts';
 import {
   brokerSetLocalTransitions,
@@ -57,6 +61,7 @@ import {
 } from './proxy.ts';
 import { clusterManifest, clusterRules, clusterUnimplemented } from './rocketmq-cluster.ts';
 import { topicManifest, topicRules, topicTransitions } from './topic.ts';
+import { userManifest, userRules, userTransitions } from './user.ts';
 
 export interface Kind<Manifest> {
   /** Of the whole manifest, without its status. */
@@ -173,6 +178,13 @@ export const kinds = {
     rules: consumerGroupRules,
     transitions: consumerGroupTransitions,
     unimplemented: consumerGroupUnimplemented,
+  }),
+  User: kind({
+    schema: userManifest,
+    status: userStatus,
+    rules: userRules,
+    transitions: userTransitions,
+    unimplemented: [],
   }),
 };
 

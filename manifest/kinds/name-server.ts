@@ -3,6 +3,7 @@
  * them.
  */
 import type { Static } from 'typebox';
+import { authBlock, authRule } from '../fields/access.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
@@ -16,7 +17,7 @@ import {
 import { serviceBlock } from '../fields/service.ts';
 import { storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
-import { tlsBlock } from '../fields/tls.ts';
+import { serverTlsBlock, serverTlsRules } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import type { Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { integer } from '../schema/scalars.ts';
@@ -27,7 +28,8 @@ export const nameServerSpec = block({
   storage: storageBlock('1Gi'),
   service: serviceBlock(),
   config: configField(),
-  tls: tlsBlock(),
+  tls: serverTlsBlock(),
+  auth: authBlock(),
   probes: probesBlock(),
   pod: podBlock(30),
   overrides: overridesBlock(),
@@ -55,6 +57,8 @@ export const nameServerRules: readonly Rule<NameServerSpec>[] = [
     reservedRule<NameServerSpec>(key, why),
   ),
   ...overrideRules<NameServerSpec>(),
+  ...serverTlsRules<NameServerSpec>(),
+  authRule<NameServerSpec>(),
 ];
 
 export const nameServerTransitions: readonly TransitionRule<NameServerSpec>[] =

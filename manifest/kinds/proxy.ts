@@ -1,6 +1,6 @@
 /** `Proxy`: the endpoint for gRPC clients, and for all clients outside of Kubernetes. */
 import Type, { type Static } from 'typebox';
-import { authBlock } from '../fields/access.ts';
+import { authBlock, authRule } from '../fields/access.ts';
 import { clusterReference } from '../fields/cluster-reference.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
@@ -14,7 +14,7 @@ import {
   reservedRule,
 } from '../fields/role-config.ts';
 import { serviceBlock } from '../fields/service.ts';
-import { tlsBlock } from '../fields/tls.ts';
+import { brokerTlsBlock, requiredCertificateRule, tlsBlock } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
 import type { Named, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { integer } from '../schema/scalars.ts';
@@ -68,6 +68,7 @@ const ownFields = {
   config: configField(),
   // The Java and Go clients use TLS by default.
   tls: tlsBlock('Permissive'),
+  brokerTls: Type.Optional(brokerTlsBlock()),
   auth: authBlock(),
   probes: probesBlock(),
   pod: podBlock(60),
@@ -181,13 +182,8 @@ export const proxyRules: readonly Rule<ProxySpec>[] = [
     message:
       'certificates of clients are checked against the `ca.crt` of a Secret; set `issuer.secretName`',
   },
-  {
-    path: 'spec.tls.mode',
-    cel: "self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'",
-    holds: ({ spec: { tls } }) => tls.clientAuth !== 'Required' || tls.mode === 'Enforcing',
-    message:
-      '`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS',
-  },
+  requiredCertificateRule<ProxySpec>(),
+  authRule<ProxySpec>(),
   ...Object.entries(reservedProxyKeys).map(([key, why]) => reservedRule<ProxySpec>(key, why)),
   ...overrideRules<ProxySpec>(),
 ];
@@ -195,12 +191,16 @@ export const proxyRules: readonly Rule<ProxySpec>[] = [
 export const proxyTransitions: readonly TransitionRule<ProxySpec>[] = [];
 
 const NO_CERT_MANAGER = {
-  reason: 'the operator creates no Certificate',
-  remedy: 'create one, and name its Secret with `type: Secret` and `secretName`',
+  reason: 'only a RocketMQCluster asks cert-manager for a certificate',
+  remedy: 'create a Certificate, and name its Secret with `type: Secret` and `secretName`',
 };
 
 export const proxyUnimplemented: readonly UnimplementedField[] = [
-  { path: 'spec.auth', reason: 'authentication comes later', remedy: 'leave it out' },
+  {
+    path: 'spec.auth.adminSecretName',
+    reason: 'a proxy gets its users from the brokers',
+    remedy: 'leave it out',
+  },
   {
     path: 'spec.controllers',
     reason: 'proxies learn the masters from the name servers',
@@ -213,12 +213,6 @@ export const proxyUnimplemented: readonly UnimplementedField[] = [
   },
   { path: 'spec.tls.issuer.type', ...NO_CERT_MANAGER, works: ['Operator', 'Secret'] },
   { path: 'spec.tls.issuer.issuerRef', ...NO_CERT_MANAGER },
-  {
-    path: 'spec.tls.issuer.secretName',
-    reason: 'only Kubernetes has Secrets',
-    remedy: 'leave `issuer` out for a self-signed certificate',
-    onlyIn: 'operator',
-  },
   ...['grpc.port', 'grpc.advertised', 'remoting.port', 'remoting.advertised'].map(
     (field): UnimplementedField => ({
       path: `spec.listeners.${field}`,

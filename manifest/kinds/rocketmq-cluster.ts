@@ -4,10 +4,10 @@
  * other fields get their defaults on the component, where an autoscaler or a person may set them.
  */
 import Type, { type Static } from 'typebox';
-import { authBlock, monitoringBlock, networkPolicyBlock } from '../fields/access.ts';
+import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
-import { tlsBlock } from '../fields/tls.ts';
+import { clusterTlsBlock } from '../fields/tls.ts';
 import { block, template, templateFields } from '../schema/block.ts';
 import type { Rule, UnimplementedField } from '../schema/rule.ts';
 import { dnsLabel, listMap, oneOf } from '../schema/scalars.ts';
@@ -16,16 +16,8 @@ import { controllerSpec } from './controller.ts';
 import { nameServerSpec } from './name-server.ts';
 import { proxyBlock } from './proxy.ts';
 
-/** Fields that every component inherits, if it has a field of that name. */
-export const INHERITED = [
-  'version',
-  'image',
-  'imagePullPolicy',
-  'imagePullSecrets',
-  'tls',
-  'auth',
-  'networkPolicy',
-] as const;
+/** Fields that every component inherits. */
+export const INHERITED = ['version', 'image', 'imagePullPolicy', 'imagePullSecrets'] as const;
 
 // References are added by the RocketMQCluster.
 const {
@@ -57,10 +49,13 @@ const clusterSpec = block({
     proxyBlock,
     'Proxies for gRPC clients and for clients outside of Kubernetes: a Proxy of the name of the cluster. Left out, there are none.',
   ),
-  tls: template(tlsBlock(), 'Transport encryption of all components.'),
-  auth: template(authBlock(), 'Authentication at all brokers.'),
+  tls: template(
+    clusterTlsBlock(),
+    'Transport encryption of all components; Disabled when left out.',
+  ),
+  auth: template(clusterAuthBlock(), 'Authentication and authorization at all components.'),
   monitoring: monitoringBlock(),
-  networkPolicy: template(networkPolicyBlock(), 'NetworkPolicy of all brokers.'),
+  networkPolicy: template(clusterNetworkPolicyBlock(), 'A NetworkPolicy for all pods.'),
   allowedNamespaces: Type.Array(dnsLabel(), {
     default: [],
     description: 'Namespaces whose topics, groups and users may refer to this cluster.',
@@ -85,6 +80,40 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
       new Set(brokerSets.map(({ name }) => name)).size === brokerSets.length,
     message: 'two sets have the same name; each needs its own',
   },
+  ...Object.entries({ Secret: 'secretName', CertManager: 'issuerRef' } as const).map(
+    ([type, field]): Rule<ClusterSpec> => ({
+      path: 'spec.tls.issuer',
+      cel: `!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == '${type}') == has(self.tls.issuer.${field})`,
+      holds: ({ spec: { tls } }) =>
+        (tls?.issuer?.type === type) === (tls?.issuer?.[field] !== undefined),
+      message: `expected both \`type: ${type}\` and \`${field}\`, or neither`,
+    }),
+  ),
+  {
+    path: 'spec.tls.issuer.issuerRef',
+    cel: '!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || has(self.tls.issuer.issuerRef.name)',
+    holds: ({ spec: { tls } }) =>
+      tls?.issuer?.issuerRef === undefined || tls.issuer.issuerRef.name !== undefined,
+    message: 'expected the `name` of the issuer',
+  },
+  {
+    path: 'spec.tls',
+    cel: `!has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Disabled' || ${noServerSets('tls')}`,
+    holds: ({ spec }) =>
+      (spec.tls?.mode ?? 'Disabled') === 'Disabled' ||
+      serversOf(spec).every((one) => one?.tls === undefined),
+    message:
+      'servers call each other, so they share one `tls`: remove it from `nameServer`, `controller` and `brokerSets`',
+  },
+  {
+    path: 'spec.auth',
+    cel: `!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || ${noServerSets('auth')} && (!has(self.proxy) || !has(self.proxy.auth))`,
+    holds: ({ spec }) =>
+      spec.auth?.enabled !== true ||
+      [...serversOf(spec), spec.proxy].every((one) => one?.auth === undefined),
+    message:
+      'all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`',
+  },
 ];
 
 export const clusterUnimplemented: readonly UnimplementedField[] = [
@@ -92,6 +121,13 @@ export const clusterUnimplemented: readonly UnimplementedField[] = [
     path: 'spec.monitoring',
     reason: 'only the operator creates monitoring objects; metrics are served already',
     remedy: 'leave it out',
+    onlyIn: 'operator',
+  },
+  {
+    path: 'spec.networkPolicy.enabled',
+    reason: 'only Kubernetes has network policies',
+    remedy: 'leave it out',
+    works: [undefined, false],
     onlyIn: 'operator',
   },
   {
@@ -107,3 +143,15 @@ export const clusterUnimplemented: readonly UnimplementedField[] = [
     onlyIn: 'operator',
   },
 ];
+
+function serversOf({ nameServer, controller, brokerSets }: ClusterSpec) {
+  return [nameServer, controller, ...brokerSets];
+}
+
+/** CEL: neither name servers, controllers nor brokers have their own value for the field. */
+function noServerSets(field: string): string {
+  const each = ['nameServer', 'controller'].map(
+    (one) => `(!has(self.${one}) || !has(self.${one}.${field}))`,
+  );
+  return [...each, `self.brokerSets.all(set, !has(set.${field}))`].join(' && ');
+}

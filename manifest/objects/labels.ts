@@ -66,3 +66,9 @@ export function selectorText(selector: Labels): string {
     .map(([name, value]) => `${name}=${value}`)
     .join(',');
 }
+
+/** For an object that belongs to a whole cluster, not to one of its components. */
+export function clusterMetadata(cluster: Pick<Metadata, 'name' | 'namespace'>, name: string) {
+  const own = { [labels.managedBy.name]: MANAGED_BY, [labels.partOf.name]: 'gantry' };
+  return { name, namespace: cluster.namespace, labels: { ...own, [CLUSTER_LABEL]: cluster.name } };
+}

@@ -7,7 +7,8 @@ import type { ImageSpec } from '../fields/image.ts';
 import type { PodOptions } from '../fields/pod.ts';
 import type { ProbesSpec } from '../fields/probes.ts';
 import type { StorageSpec } from '../fields/storage.ts';
-import { CONFIG_FOLDER, DATA_FOLDER, TLS_FOLDER } from '../role-files/role-file.ts';
+import { CONFIG_FOLDER, DATA_FOLDER } from '../role-files/role-file.ts';
+import { SECRET_FOLDERS, type SecuritySpec, secretsOf } from '../role-files/security.ts';
 import { annotations } from '../vocabulary/annotations.ts';
 import { labels, MANAGED_BY } from '../vocabulary/labels.ts';
 import type {
@@ -22,12 +23,12 @@ import type {
 import { dataOwner, labelsOf, type Owner, selectorOf } from './labels.ts';
 import { mergePatch } from './merge-patch.ts';
 
-const MANAGEMENT_PORT = 8090;
+export const MANAGEMENT_PORT = 8090;
 
 /** A claim of it is named `data-<pod>`. */
 export const DATA_VOLUME = 'data';
 
-interface PodOwnerSpec extends ImageSpec {
+interface PodOwnerSpec extends ImageSpec, SecuritySpec {
   readonly pod: PodOptions;
   readonly probes: ProbesSpec;
   readonly storage?: StorageSpec;
@@ -50,8 +51,6 @@ export interface PodRole {
   /** Ports besides those for remoting and management. */
   readonly morePorts?: Container['ports'];
   readonly lifecycle?: Container['lifecycle'];
-  /** The Secret that is mounted at `TLS_FOLDER`. */
-  readonly tlsSecret?: string | undefined;
 }
 
 /** A role that keeps data. */
@@ -119,17 +118,7 @@ function podSpec(role: PodRole): PodSpec {
 }
 
 function container(role: PodRole): Container {
-  const {
-    owner,
-    spec,
-    file,
-    listenPort,
-    assignments,
-    env,
-    morePorts = [],
-    lifecycle,
-    tlsSecret,
-  } = role;
+  const { owner, spec, file, listenPort, assignments, env, morePorts = [], lifecycle } = role;
   const { pod, probes } = spec;
   return {
     name: owner.component,
@@ -164,7 +153,11 @@ function container(role: PodRole): Container {
     volumeMounts: [
       { name: 'config', mountPath: CONFIG_FOLDER, readOnly: true },
       ...(spec.storage === undefined ? [] : [{ name: DATA_VOLUME, mountPath: DATA_FOLDER }]),
-      ...(tlsSecret === undefined ? [] : [{ name: 'tls', mountPath: TLS_FOLDER, readOnly: true }]),
+      ...secretsOf(spec).map(([name]) => ({
+        name,
+        mountPath: SECRET_FOLDERS[name],
+        readOnly: true,
+      })),
       { name: 'tmp', mountPath: '/tmp' },
       ...(pod.volumeMounts as readonly unknown[] as Container['volumeMounts']),
     ],
@@ -175,14 +168,14 @@ function probe(path: string, times: ProbesSpec['startup']): Probe {
   return { httpGet: { path, port: 'management' }, ...times };
 }
 
-function volumesOf({ spec, file, tlsSecret }: PodRole): PodSpec['volumes'] {
+function volumesOf({ spec, file }: PodRole): PodSpec['volumes'] {
   const ephemeral = spec.storage?.ephemeral;
   const data: Volume[] =
     ephemeral === undefined ? [] : [{ name: DATA_VOLUME, emptyDir: ephemeral }];
   return [
     { name: 'config', configMap: { name: file.configMap } },
     ...data,
-    ...(tlsSecret === undefined ? [] : [{ name: 'tls', secret: { secretName: tlsSecret } }]),
+    ...secretsOf(spec).map(([name, secretName]) => ({ name, secret: { secretName } })),
     { name: 'tmp', emptyDir: {} },
     ...(spec.pod.volumes as readonly unknown[] as readonly Volume[]),
   ];

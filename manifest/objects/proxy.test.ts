@@ -50,7 +50,7 @@ test.each([
   [{ tls: { issuer: { secretName: 'mine' } } }, 'both `type: Secret` and `secretName`'],
   [{ tls: { clientAuth: 'Optional' } }, 'set `issuer.secretName`'],
   [{ tls: { clientAuth: 'Required' } }, 'needs the mode Enforcing'],
-  [{ tls: { issuer: { type: 'CertManager' } } }, 'creates no Certificate'],
+  [{ tls: { issuer: { type: 'CertManager' } } }, 'only a RocketMQCluster asks cert-manager'],
   [{ config: { grpcServerPort: '1' } }, 'use `listeners.grpc.port`'],
 ])('%j is refused', (spec, message) => {
   expect(() => render(spec)).toThrow(message);

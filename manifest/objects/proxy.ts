@@ -51,7 +51,6 @@ export function proxyObjects(proxy: Proxy, version: string, properties: Properti
     serviceAccount: name,
     spreadConstraints: spreadConstraints(APART, { all: selectorOf(owner) }),
     lifecycle: pauseBeforeStop(spec.pod.terminationGracePeriodSeconds),
-    tlsSecret: spec.tls.issuer.secretName,
   };
   return [
     serviceAccount(metadataOf(owner, name)),

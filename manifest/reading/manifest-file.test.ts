@@ -204,23 +204,19 @@ describe('what comes later', () => {
     - name: main
       update: { handover: { timeout: 3s } }
   proxy: { auth: { enabled: true } }
-  tls: { mode: Permissive }
-  auth: { enabled: true }
   monitoring: { dashboards: true }
   networkPolicy: { enabled: true }
   allowedNamespaces: [other]
   deletionPolicy: Delete`);
     expect(problemsIn(text)).toMatchInlineSnapshot(`
       [
-        "5:30 spec.controller.tls.mode: "Enforcing" is not possible yet: encryption comes with the security of all listeners; leave it out",
+        "5:17 spec.controller.tls: only a RocketMQCluster gets certificates issued: set \`tls\` there, or set \`issuer.type: Secret\`, \`issuer.secretName\` and \`serverName\`",
         "8:38 spec.brokerSets[0].update.handover.timeout: "3s" is not possible yet: the master role is always handed over, with fixed limits; leave it out",
-        "9:29 spec.proxy.auth.enabled: true is not possible yet: authentication comes later; leave it out",
-        "10:16 spec.tls.mode: "Permissive" is not possible yet: encryption comes with the security of all listeners; leave it out",
-        "11:20 spec.auth.enabled: true is not possible yet: authentication comes later; leave it out",
-        "12:29 spec.monitoring.dashboards: true is not possible with \`gantry up\`: only the operator creates monitoring objects; metrics are served already; leave it out",
-        "13:29 spec.networkPolicy.enabled: true is not possible yet: network policies come later; leave it out",
-        "14:3 spec.allowedNamespaces: this list is not possible with \`gantry up\`: only the operator manages topics and groups; leave it out",
-        "15:19 spec.deletionPolicy: "Delete" is not possible with \`gantry up\`: only the operator deletes volumes with the cluster; leave it out",
+        "9:12 spec.proxy.auth: only a RocketMQCluster gets passwords generated: set \`auth\` there, or set \`serverSecretName\`",
+        "10:29 spec.monitoring.dashboards: true is not possible with \`gantry up\`: only the operator creates monitoring objects; metrics are served already; leave it out",
+        "11:29 spec.networkPolicy.enabled: true is not possible with \`gantry up\`: only Kubernetes has network policies; leave it out",
+        "12:3 spec.allowedNamespaces: this list is not possible with \`gantry up\`: only the operator manages topics and groups; leave it out",
+        "13:19 spec.deletionPolicy: "Delete" is not possible with \`gantry up\`: only the operator deletes volumes with the cluster; leave it out",
       ]
     `);
   });

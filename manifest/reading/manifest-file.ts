@@ -176,7 +176,7 @@ const RUNS = '`gantry up` runs RocketMQCluster, NameServer, Controller, BrokerSe
 const NOT_LOCAL: Readonly<Record<string, string>> = {
   Topic: `for the operator: ${RUNS}; create topics with \`gantry admin topic create\``,
   ConsumerGroup: `for the operator: ${RUNS}; a group is made when its first consumer connects`,
-  User: 'not possible yet: authentication comes later; leave it out',
+  User: `for the operator: ${RUNS}; create users with \`gantry admin user create\``,
 };
 
 /** Checks the whole file: names must be unique, and references must exist. */

@@ -91,8 +91,8 @@ describe('what cannot be made real', () => {
     [brokerSet({ update: { supervised: true } }), 'spec.update.supervised: true is not possible'],
     [brokerSet({ networkPolicy: { enabled: true } }), 'spec.networkPolicy.enabled: true is not'],
     [
-      cluster({ proxy: { auth: { enabled: true } } }),
-      'spec.proxy.auth.enabled: true is not possible yet',
+      cluster({ proxy: { auth: { adminSecretName: 'a' } } }),
+      'spec.proxy.auth.adminSecretName: "a" is not possible yet',
     ],
     [object('Controller', { profile: 'Fast' }), 'spec.profile: "Fast" is not possible yet'],
     [
@@ -107,10 +107,10 @@ describe('what cannot be made real', () => {
   });
 
   test('is told once, though every child of the umbrella inherits it', () => {
-    const read = readObject('RocketMQCluster', cluster({ tls: { mode: 'Enforcing' } }));
+    const read = readObject('RocketMQCluster', cluster({ tls: { clientAuth: 'Required' } }));
     expect(read).toMatchObject({
       message: expect.stringMatching(
-        /^spec\.tls\.mode: "Enforcing" is not possible yet.*$/,
+        /^spec\.tls\.mode: `clientAuth: Required` needs the mode Enforcing.*$/,
       ) as unknown,
     });
   });

@@ -1,6 +1,7 @@
 /** The `broker.conf` of a group, from the fields of its BrokerSet. */
 import { type BrokerSet, type BrokerSetSpec, clusterName } from '../kinds/broker-set.ts';
 import { BROKER_STORE } from './role-file.ts';
+import { securityProperties } from './security.ts';
 
 interface GroupFacts {
   readonly group: string;
@@ -29,6 +30,7 @@ export function brokerProperties(
   return {
     ...(controllers.length > 0 && groupAddressOf(brokerSet, group)),
     ...spec.config,
+    ...securityProperties(spec),
     ...(permission !== undefined && { brokerPermission: permission }),
     brokerClusterName: clusterName(brokerSet),
     brokerName: group,

@@ -2,6 +2,7 @@
 import type { Controller } from '../kinds/controller.ts';
 import { parseDurationMs } from '../schema/duration.ts';
 import { DATA_FOLDER } from './role-file.ts';
+import { securityProperties } from './security.ts';
 
 /** `addresses` are those of all controllers, by their ordinals. */
 export function controllerProperties(
@@ -12,6 +13,7 @@ export function controllerProperties(
   return {
     electionMs: String(parseDurationMs(spec.electionTimeout)),
     ...spec.config,
+    ...securityProperties(spec),
     controllerDLegerGroup: metadata.name,
     controllerDLegerPeers: peers.join(';'),
     controllerStorePath: `${DATA_FOLDER}/controller`,

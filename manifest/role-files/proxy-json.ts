@@ -1,7 +1,7 @@
 /** The `rmq-proxy.json` of a proxy, from the fields of its Proxy. */
 import { type Proxy, type ProxySpec, proxyAddress, proxyClusterName } from '../kinds/proxy.ts';
 import type { Properties } from './key-table.ts';
-import { TLS_FOLDER } from './role-file.ts';
+import { authProperties, callProperties, listenerProperties, SECRET_FOLDERS } from './security.ts';
 
 export function proxyProperties(proxy: Proxy, nameServers: readonly string[]): Properties {
   return {
@@ -9,7 +9,8 @@ export function proxyProperties(proxy: Proxy, nameServers: readonly string[]): P
     ...proxy.spec.config,
     namesrvAddr: nameServers.join(';'),
     ...remotingAccess(proxy),
-    ...tlsProperties(proxy.spec.tls),
+    ...tlsProperties(proxy.spec),
+    ...authProperties(proxy.spec.auth),
   };
 }
 
@@ -26,17 +27,13 @@ function remotingAccess(proxy: Proxy): Properties {
 }
 
 /** Without a Secret, each proxy makes a self-signed certificate when it starts. */
-function tlsProperties({ mode, issuer, clientAuth }: ProxySpec['tls']): Properties {
+function tlsProperties({ tls, brokerTls }: ProxySpec): Properties {
   return {
-    'tls.server.mode': mode.toLowerCase(),
-    ...(issuer.secretName !== undefined && {
-      tlsCertPath: `${TLS_FOLDER}/tls.crt`,
-      tlsKeyPath: `${TLS_FOLDER}/tls.key`,
+    ...listenerProperties(tls),
+    ...(tls.issuer.secretName !== undefined && {
+      tlsCertPath: `${SECRET_FOLDERS.tls}/tls.crt`,
+      tlsKeyPath: `${SECRET_FOLDERS.tls}/tls.key`,
     }),
-    ...(clientAuth !== 'None' && {
-      'tls.server.need.client.auth': clientAuth === 'Required' ? 'require' : 'optional',
-      'tls.server.authClient': 'true',
-      'tls.server.trustCertPath': `${TLS_FOLDER}/ca.crt`,
-    }),
+    ...(brokerTls !== undefined && callProperties(brokerTls, SECRET_FOLDERS['broker-tls'])),
   };
 }

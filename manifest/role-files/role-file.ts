@@ -5,7 +5,6 @@ import type { KeyTable, Properties } from './key-table.ts';
 
 /** Folders in a container. */
 export const CONFIG_FOLDER = '/etc/gantry';
-export const TLS_FOLDER = '/etc/gantry-tls';
 export const DATA_FOLDER = '/var/lib/gantry';
 export const BROKER_STORE = `${DATA_FOLDER}/store`;
 

@@ -1,9 +1,9 @@
 /** The status of a `RocketMQCluster`, which sums up its components. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
-import { listMap, oneOf } from '../schema/scalars.ts';
+import { listMap, oneOf, time } from '../schema/scalars.ts';
 import { conditionList } from './conditions.ts';
-import { count, observedGeneration, phase, text } from './shared.ts';
+import { count, observedGeneration, phase, rotation, text } from './shared.ts';
 
 const COMPONENTS_MAX = 128;
 
@@ -36,6 +36,33 @@ export const clusterStatus = block({
         step: Type.String({ maxLength: 128, description: 'Component that is being upgraded.' }),
       },
       { description: 'Components are being upgraded, in their order.' },
+    ),
+  ),
+  tls: Type.Optional(
+    block(
+      {
+        mode: oneOf(['Permissive', 'Enforcing'], {
+          description: 'The mode that the components have been given.',
+        }),
+        caBundle: text('The ConfigMap whose `ca.crt` clients should trust.'),
+        expiresAt: Type.Optional(
+          time({ description: 'When the certificate of the servers, or its authority, expires.' }),
+        ),
+        rotation: rotation('The authority is being replaced.'),
+      },
+      { description: 'Present while the components have TLS.' },
+    ),
+  ),
+  auth: Type.Optional(
+    block(
+      {
+        mode: oneOf(['LogOnly', 'Enforcing'], {
+          description: 'The mode that the components have been given.',
+        }),
+        adminSecretName: text('The Secret with the first administrator.'),
+        rotation: rotation('The password of the servers is being replaced.'),
+      },
+      { description: 'Present while the components check requests.' },
     ),
   ),
   endpoints: Type.Optional(

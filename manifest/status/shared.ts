@@ -101,3 +101,17 @@ export const serverFields = {
     ),
   ),
 };
+
+export const rotation = (description: string) =>
+  Type.Optional(
+    block(
+      {
+        step: oneOf(['Announcing', 'Retiring'], {
+          description:
+            '`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted.',
+        }),
+        until: time({ description: 'The earliest end of this step.' }),
+      },
+      { description },
+    ),
+  );

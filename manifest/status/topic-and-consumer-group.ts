@@ -1,9 +1,9 @@
-/** The status of a `Topic` and a `ConsumerGroup`. */
+/** The status of a `Topic`, a `ConsumerGroup` and a `User`. */
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
 import { conditionList } from './conditions.ts';
-import { count, observedGeneration, phase, text } from './shared.ts';
+import { count, observedGeneration, phase, rotation, text } from './shared.ts';
 
 const entityFields = {
   observedGeneration: observedGeneration(),
@@ -71,3 +71,10 @@ export const consumerGroupStatus = block({
 });
 
 export type ConsumerGroupStatus = Static<typeof consumerGroupStatus>;
+
+export const userStatus = block({
+  ...entityFields,
+  userName: text('The access key of its clients.'),
+  secretName: text('The Secret with its password.'),
+  rotation: rotation('Its password is being replaced.'),
+});

@@ -47,12 +47,32 @@ export const annotations = {
   adopt: {
     name: 'gantrymq.io/adopt',
     by: 'person',
-    doc: '`"true"` on a Topic or ConsumerGroup: one that exists with other settings is changed.',
+    doc: '`"true"` on a Topic, ConsumerGroup or User: one that exists with other settings is changed.',
   },
   managed: {
     name: 'gantrymq.io/managed',
     by: 'person',
-    doc: '`"false"` on a Topic or ConsumerGroup: the brokers are left as they are.',
+    doc: '`"false"` on a Topic, ConsumerGroup or User: the brokers are left as they are.',
+  },
+  replaceAuthority: {
+    name: 'gantrymq.io/replace-authority',
+    by: 'person',
+    doc: 'On a RocketMQCluster: any new value replaces the certificate authority of the operator.',
+  },
+  replacePassword: {
+    name: 'gantrymq.io/replace-password',
+    by: 'person',
+    doc: 'Any new value replaces the generated password of a User, or on a RocketMQCluster that of its servers.',
+  },
+  rotation: {
+    name: 'gantrymq.io/rotation',
+    by: 'operator',
+    doc: 'On a Secret whose content is being replaced: the step, and when it began.',
+  },
+  replacedFor: {
+    name: 'gantrymq.io/replaced-for',
+    by: 'operator',
+    doc: 'On a Secret: the value of the annotation that last asked for its replacement.',
   },
   operator: {
     name: 'gantrymq.io/operator',

@@ -46,6 +46,7 @@ export const conditionTypes = {
       ExpandingVolumes: 'Claims are growing.',
       Suspending: 'Pods are being stopped, keeping their data.',
       Upgrading: 'Components get a new version, in their order.',
+      Securing: 'The components go through the steps to another mode of `tls` or `auth`.',
       GateHeld: 'The next step waits for a gate; the message names it.',
       Syncing: 'The topic or group is being written to brokers.',
       QueueShrink: 'Queues are being removed, once all of their messages are read.',
@@ -60,6 +61,8 @@ export const conditionTypes = {
       InvalidSpec: 'The spec contradicts itself; the message names the field.',
       InvalidConfig: 'A broker refused a key of `config`; the others were applied.',
       InvalidPodOptions: 'The API server refuses the pods that `pod` and `overrides` make.',
+      InvalidSecret: 'A Secret that the spec names is missing or unusable; the message says why.',
+      AuthDisabled: 'A user needs a cluster with `auth.enabled`.',
       NotImplemented: 'The spec asks for what this version does not have; the message names it.',
       PodRefused:
         'The cluster admits no such pod: a limit range, a policy, a missing service account; the message says which.',

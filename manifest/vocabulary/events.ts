@@ -52,6 +52,10 @@ export const eventReasons = {
   Suspended: { type: 'Normal', doc: 'All pods are stopped; the data stays.' },
   Upgrading: { type: 'Normal', doc: 'A component gets a new version.' },
   Upgraded: { type: 'Normal', doc: 'Every component has the new version.' },
+  SecretChanged: {
+    type: 'Normal',
+    doc: 'A certificate or a password was made, or its replacement went a step further.',
+  },
   Synced: { type: 'Normal', doc: 'A topic or group was written to brokers.' },
   Adopted: { type: 'Normal', doc: 'A topic or group that existed is managed from now on.' },
   DriftRepaired: { type: 'Normal', doc: 'A setting that somebody had changed was restored.' },

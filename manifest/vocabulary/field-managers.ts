@@ -19,6 +19,7 @@ export const fieldManagers = {
     name: 'gantry-consumergroup',
     doc: 'Status and finalizer of ConsumerGroups.',
   },
+  User: { name: 'gantry-user', doc: 'Status, finalizer and Secret of Users.' },
 } as const satisfies Readonly<Record<string, FieldManagerRow>>;
 
 export type FieldManager = (typeof fieldManagers)[keyof typeof fieldManagers]['name'];

@@ -27,6 +27,11 @@ export const finalizers = {
     kind: 'ConsumerGroup',
     doc: 'Removes the group from the brokers, with `deletionPolicy: Delete`.',
   },
+  user: {
+    name: 'gantrymq.io/user',
+    kind: 'User',
+    doc: 'Removes the user from the brokers, with `deletionPolicy: Delete`.',
+  },
 } as const satisfies Readonly<Record<string, FinalizerRow>>;
 
 export type FinalizerName = (typeof finalizers)[keyof typeof finalizers]['name'];

@@ -6,7 +6,12 @@
  * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
  * Every call has a short timeout and is cancelled by its signal.
  */
+import type { Credentials, StoredUser, TlsOptions } from '../../client/mod.ts';
+
 export interface ClusterAccess extends AsyncDisposable {
+  /** The same access for the servers of a closed cluster. It is closed together with this one. */
+  as(caller: Caller): ClusterAccess;
+
   /** The identity of a broker and how full its log is. */
   brokerFacts(address: string, signal?: AbortSignal): Promise<BrokerFacts | undefined>;
   brokerConfig(address: string, signal?: AbortSignal): Promise<Settings | undefined>;
@@ -96,13 +101,36 @@ export interface ClusterAccess extends AsyncDisposable {
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
 
+  /** With its passwords, which a broker tells only to the user of the servers. */
+  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<StoredUser>>;
+  putUser(
+    address: string,
+    user: NamedUser,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+  removeUser(
+    address: string,
+    name: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+
   /** Everything stored on a broker: the proof that it is empty, or what is on it. */
   contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined>;
   /**
-   * Copies the consumer groups and then the topics of users from `from` to `to`, and reads them
+   * Copies users, consumer groups and then topics from `from` to `to`, and reads them
    * back. Ordered topics (FIFO, `order`) stay where they are. May be repeated.
    */
   copyMetadata(route: CopyRoute, signal?: AbortSignal): Promise<Copied | Refused | undefined>;
+}
+
+export interface Caller {
+  readonly tls?: TlsOptions;
+  readonly credentials?: Credentials;
+}
+
+export interface NamedUser {
+  readonly name: string;
+  readonly user: StoredUser;
 }
 
 export type Settings = Readonly<Record<string, string>>;

@@ -11,7 +11,9 @@ import {
   isOwnGroup,
   newGroupConfig,
   RemoteRefusal,
+  type StoredUser,
   topicKind,
+  UserAdmin,
 } from '../../client/mod.ts';
 import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { AnswerTimeouts } from './answer-timeouts.ts';
@@ -27,6 +29,7 @@ import {
 } from './answers.ts';
 import type {
   BrokerFacts,
+  Caller,
   ChangeAnswer,
   ClusterAccess,
   ControllerFacts,
@@ -35,6 +38,7 @@ import type {
   ForgottenReplicas,
   Found,
   GroupSettings,
+  NamedUser,
   Refused,
   ReplicaSet,
   RoutedBroker,
@@ -50,6 +54,8 @@ const CONNECTIONS_MAX = 256;
 const CALLS_AT_ONCE = 8;
 /** A master waits for its replicas before it hands over, for three seconds at most. */
 const HANDOVER_TIMEOUT_MS = 10_000;
+/** The connections of a caller are closed when no reconcile has used it for this time. */
+const CALLER_IDLE_MS = 600_000;
 const TIMEOUTS = { connectTimeoutMs: 1000, callTimeoutMs: 2000 };
 
 type Signal = AbortSignal | undefined;
@@ -62,9 +68,30 @@ interface Limits {
 class LiveAccess implements ClusterAccess {
   readonly #admin: DirectAdmin;
   readonly #timeouts = new AnswerTimeouts();
+  readonly #users: UserAdmin;
+  readonly #runtime: Runtime;
+  readonly #signs: boolean;
+  /** By the text of their caller. Shared by all of them. */
+  readonly #callers: Map<string, { readonly access: LiveAccess; usedMs: number }>;
 
-  constructor(runtime: Runtime) {
-    this.#admin = DirectAdmin.start(runtime, { ...TIMEOUTS, connectionsMax: CONNECTIONS_MAX });
+  constructor(runtime: Runtime, caller: Caller = {}, first?: LiveAccess) {
+    const options = { ...TIMEOUTS, ...caller, connectionsMax: CONNECTIONS_MAX };
+    this.#admin = DirectAdmin.start(runtime, options);
+    this.#users = UserAdmin.start(runtime, options);
+    this.#runtime = runtime;
+    this.#signs = caller.credentials !== undefined;
+    this.#callers = first === undefined ? new Map() : first.#callers;
+  }
+
+  as(caller: Caller): ClusterAccess {
+    const nowMs = this.#runtime.clock.monotonicMs();
+    for (const [old, { access, usedMs }] of this.#callers) {
+      if (nowMs - usedMs > CALLER_IDLE_MS && this.#callers.delete(old)) void access.#close();
+    }
+    const key = JSON.stringify(caller);
+    const access = this.#callers.get(key)?.access ?? new LiveAccess(this.#runtime, caller, this);
+    this.#callers.set(key, { access, usedMs: nowMs });
+    return access;
   }
 
   brokerFacts(address: string, signal?: AbortSignal): Promise<BrokerFacts | undefined> {
@@ -244,6 +271,26 @@ class LiveAccess implements ClusterAccess {
     return change(signal, () => this.#admin.deleteGroup(address, group, { signal }));
   }
 
+  findUser(address: string, name: string, signal?: AbortSignal): Promise<Found<StoredUser>> {
+    return ask(signal, async () => (await this.#users.findUser(address, name)) ?? 'none');
+  }
+
+  putUser(
+    address: string,
+    { name, user }: NamedUser,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined> {
+    return change(signal, () => this.#users.putUser(address, name, user));
+  }
+
+  removeUser(
+    address: string,
+    name: string,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined> {
+    return change(signal, () => this.#users.deleteUser(address, name));
+  }
+
   contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined> {
     return ask(signal, async () => {
       const own = await this.#admin.ownTopics(address, { signal });
@@ -266,6 +313,7 @@ class LiveAccess implements ClusterAccess {
   ): Promise<Copied | Refused | undefined> {
     return ask(signal, async () => {
       try {
+        if (this.#signs) await this.#users.copyUsers(from, to, signal);
         // Groups first: consumers rebalance as soon as there is a route to the new topic.
         const groups = await copyGroups(this.#admin, { from, to }, signal);
         const topics = await this.#userTopics(from, signal);
@@ -278,8 +326,13 @@ class LiveAccess implements ClusterAccess {
     });
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#admin.close();
+  async [Symbol.asyncDispose](): Promise<void> {
+    const others = Array.from(this.#callers.values(), ({ access }) => access.#close());
+    await Promise.all([this.#close(), ...others]);
+  }
+
+  #close(): Promise<unknown> {
+    return Promise.all([this.#admin.close(), this.#users.close()]);
   }
 
   /** For calls that are made with every reconcile. */

@@ -1,19 +1,29 @@
 /** The facts that a RocketMQCluster needs about its components, from the caches. Pure. */
 import {
+  type BrokerSetSpec,
   type Child,
   type ConditionType,
   conditionTypes,
   type Phase,
   type ProxyStatus,
   type ReasonOf,
+  type RocketMQCluster,
+  type SecuritySpec,
   type StalledReason,
 } from '../../manifest/mod.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { RenderedBy } from '../workload/rendered-by.ts';
 
+/** As the API server has them: an older CRD adds no defaults. */
+export interface GivenSecurity {
+  readonly tls?: RocketMQCluster['spec']['tls'];
+  readonly brokerTls?: SecuritySpec['brokerTls'];
+  readonly auth?: Partial<SecuritySpec['auth']> | undefined;
+}
+
 export interface LiveComponent extends KubeObject {
   readonly kind: Child['kind'];
-  readonly spec: { readonly version?: string; readonly image?: string };
+  readonly spec: { readonly version?: string; readonly image?: string } & GivenSecurity;
   readonly status?: {
     readonly observedGeneration?: number;
     readonly phase?: Phase;
@@ -66,6 +76,9 @@ export interface LiveChild {
   readonly addresses: readonly string[];
   readonly endpoints?: ProxyStatus['endpoints'];
   readonly annotations: Readonly<Record<string, string>>;
+  readonly security: GivenSecurity;
+  /** Of a broker set: the prefix of its groups, and how many indexes are in use. */
+  readonly groupCount?: readonly [string, number];
 }
 
 export function liveChild(component: LiveComponent): LiveChild {
@@ -90,7 +103,22 @@ export function liveChild(component: LiveComponent): LiveChild {
     addresses,
     endpoints: status.endpoints,
     annotations: metadata.annotations ?? {},
+    security: { tls: spec.tls, brokerTls: spec.brokerTls, auth: spec.auth },
+    ...(kind === 'BrokerSet' && { groupCount: groupCountOf(metadata.name, component) }),
   };
+}
+
+interface Grouped {
+  readonly spec?: Partial<Pick<BrokerSetSpec, 'groupPrefix' | 'groups' | 'retire'>>;
+  readonly status?: { readonly groupStatus?: readonly { readonly index: number }[] };
+}
+
+/** `set` is a BrokerSet with or without its defaults. Groups that are being removed count too. */
+export function groupCountOf(name: string, set: object): readonly [string, number] {
+  const { spec = {}, status = {} } = set as Grouped;
+  const { groupPrefix = name, groups = 1, retire = [] } = spec;
+  const existing = (status.groupStatus ?? []).map(({ index }) => index + 1);
+  return [groupPrefix, Math.max(groups + retire.length, ...existing)];
 }
 
 function isOfOtherVersion({ spec, status = {} }: LiveComponent): boolean {

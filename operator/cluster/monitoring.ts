@@ -3,7 +3,12 @@
  * dashboard, owned by the cluster. Failures do not hold up the cluster: they are reported in a
  * condition of their own, and the next reconcile tries again.
  */
-import type { ReasonOf, RocketMQCluster, StatedCondition } from '../../manifest/mod.ts';
+import {
+  type ReasonOf,
+  type RocketMQCluster,
+  type StatedCondition,
+  securityNames,
+} from '../../manifest/mod.ts';
 import {
   type Context,
   type Desired,
@@ -66,7 +71,8 @@ export async function applyMonitoring(
       if (await served.has(resource, context)) known.push(resource);
     }
     const plan = planMonitoring(cluster, known);
-    for (const resource of plan.unwanted) await sweep(context, object, resource, []);
+    const kept = [securityNames(cluster.metadata).caBundle];
+    for (const resource of plan.unwanted) await sweep(context, object, resource, kept);
     const failures: Error[] = [];
     const { problems } = await applyAll({ context, object, failures }, plan.wanted);
     return conditionOf(plan, problems, failures);

@@ -42,6 +42,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   groups: 1,
   readyGroups: 1,
   addresses: [],
+  security: {},
   annotations: {},
   ...changes,
   isSettled: changes.isSettled ?? changes.isReady ?? true,

@@ -27,10 +27,13 @@ import {
 } from './components.ts';
 import { applyMonitoring } from './monitoring.ts';
 import { childName, type Observed, planCluster, shownChild, wantedChildren } from './plan.ts';
+import { type Security, secure } from './security.ts';
 import { ServedKinds } from './served-kinds.ts';
 import { clusterStatus } from './status.ts';
 import { type TemplateRollout, templateRolloutOf } from './template-rollout.ts';
 import { type LiveCluster, type TurnOptions, type Wait, waitForTurn } from './upgrade-order.ts';
+
+type Read = ReturnType<typeof readObject<'RocketMQCluster'>>;
 
 /** In the order in which they are created. */
 const COMPONENTS = [
@@ -45,7 +48,7 @@ export function clusterReconciler(turns: TurnOptions): Reconciler<LiveCluster> {
   return {
     name: 'cluster',
     resource: resources.rocketMQClusters,
-    owns: [...COMPONENTS, resources.configMaps],
+    owns: [...COMPONENTS, resources.configMaps, resources.secrets, resources.networkPolicies],
     reconcile: (object, context) => reconcile(object, { served, turns }, context),
   };
 }
@@ -57,7 +60,9 @@ async function reconcile(
 ): Promise<Outcome> {
   const read = readObject('RocketMQCluster', object);
   const { wait, version, renewed } = turnOf(object, turns, context);
-  const observed = { ...observe(object, read, { ...context, version }), renewed };
+  const seen = observe(object, read, { ...context, version });
+  const security = await findSecurity(object, seen, context);
+  const observed = { ...seen, manifest: security?.cluster ?? seen.manifest, renewed };
   const plan = planCluster(observed);
   const results = await act(object, plan.actions, context);
   // The object is gone with its last finalizer.
@@ -69,8 +74,9 @@ async function reconcile(
     observed: { ...observed, children: observed.children.map((one) => afterActions(one, results)) },
     plan,
     wait,
-    unusable: 'manifest' in read ? results.problem : { reason: read.reason, message: read.message },
+    unusable: problemOf(read, results, security),
     monitoring: isMonitored ? await applyMonitoring(object, manifest, served, context) : undefined,
+    security,
     before: object.status ?? {},
     key: { name: metadata.name, namespace: metadata.namespace ?? '' },
     generation: metadata.generation ?? 0,
@@ -78,8 +84,36 @@ async function reconcile(
   });
   await writeStatus(context, resources.rocketMQClusters, object, status);
   reportUpgrade(object, status, context);
-  return wait === undefined ? outcomeOf(status) : { requeueAfterMs: WAITING_REQUEUE_MS };
+  return nextReconcile(status, wait, security);
 }
+
+function problemOf(read: Read, results: ActionResults, security: Security | undefined) {
+  if ('manifest' in read) return results.problem ?? security?.problem;
+  return { reason: read.reason, message: read.message };
+}
+
+function nextReconcile(
+  status: ClusterStatus,
+  wait: Wait | undefined,
+  security: Security | undefined,
+): Outcome {
+  const outcome = wait === undefined ? outcomeOf(status) : { requeueAfterMs: WAITING_REQUEUE_MS };
+  const stepMs = security?.requeueAfterMs ?? Infinity;
+  return stepMs < (outcome.requeueAfterMs ?? PERIOD_MS) ? { requeueAfterMs: stepMs } : outcome;
+}
+
+/** Undefined while nothing may be changed. */
+async function findSecurity(
+  object: LiveCluster,
+  { manifest: cluster, children, isPaused, isDeleting }: Observed,
+  context: Context,
+): Promise<Security | undefined> {
+  if (cluster === undefined || isPaused || isDeleting) return undefined;
+  return await secure({ object, cluster, children, context });
+}
+
+/** About how soon an object without work is reconciled again. */
+const PERIOD_MS = 60_000;
 
 /** How soon a cluster that waits for its turn is reconciled again. */
 const WAITING_REQUEUE_MS = 5000;
@@ -109,11 +143,7 @@ function afterActions(child: LiveChild, { changed }: ActionResults): LiveChild {
   return { ...child, ...notYetObserved('it was just changed'), isSettled: false };
 }
 
-function observe(
-  object: LiveCluster,
-  read: ReturnType<typeof readObject<'RocketMQCluster'>>,
-  { caches, version }: Context,
-): Observed {
+function observe(object: LiveCluster, read: Read, { caches, version }: Context): Observed {
   const { metadata } = object;
   const written = 'manifest' in read ? read.manifest : undefined;
   const nearby = COMPONENTS.flatMap((resource) =>

@@ -31,6 +31,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   readyGroups: kind === 'BrokerSet' ? 1 : 0,
   addresses: kind === 'NameServer' ? ['a:9876', 'b:9876'] : [],
   annotations: {},
+  security: {},
   ...changes,
   isSettled: changes.isSettled ?? changes.isReady ?? true,
 });

@@ -9,7 +9,7 @@ import {
   type StatedCondition,
 } from '../../manifest/mod.ts';
 import { stampConditions } from '../kube/mod.ts';
-import type { LiveChild, Release } from './components.ts';
+import type { LiveChild, Release, Work } from './components.ts';
 import { type MonitoringCondition, NOT_CHECKED } from './monitoring.ts';
 import {
   type ClusterPlan,
@@ -19,6 +19,7 @@ import {
   shownChild,
   wantedChildren,
 } from './plan.ts';
+import type { Security } from './security.ts';
 import type { Wait } from './upgrade-order.ts';
 
 export interface StatusFacts {
@@ -30,6 +31,8 @@ export interface StatusFacts {
   readonly unusable: ClusterPlan['stalled'];
   /** Undefined when monitoring was not checked. */
   readonly monitoring: MonitoringCondition | undefined;
+  /** Undefined when it was not checked. */
+  readonly security?: Pick<Security, 'pending' | 'status'> | undefined;
   readonly before: ClusterStatus;
   readonly key: { readonly name: string; readonly namespace: string };
   readonly generation: number;
@@ -60,7 +63,12 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
     ...(version === undefined ? {} : { version }),
     ...(upgrade === undefined ? {} : { upgrade }),
     ...(endpoints.length > 0 && { endpoints }),
+    ...securityOf(facts),
   };
+}
+
+function securityOf({ security, before: { tls, auth } }: StatusFacts): Security['status'] {
+  return security?.status ?? { ...(tls && { tls }), ...(auth && { auth }) };
 }
 
 /** Wanted components that do not exist. */
@@ -244,12 +252,14 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCo
   if (upgrade !== undefined) {
     return ready('ComponentsNotReady', `${upgrade.step} gets ${upgrade.to}`);
   }
+  const securing = facts.security?.pending;
+  if (securing !== undefined) return ready('ComponentsNotReady', securing);
   const message = `all ${observed.children.length} components are ready`;
   return { type: 'Ready', status: 'True', reason: 'AllReady', message };
 }
 
 function reconcilingOf(
-  { observed, plan }: StatusFacts,
+  { observed, plan, security }: StatusFacts,
   { missing, upgrade, stalled }: PhaseFacts & { readonly stalled: ClusterPlan['stalled'] },
 ): StatedCondition | undefined {
   const going = observed.children.filter(({ isDeleting }) => isDeleting);
@@ -275,11 +285,18 @@ function reconcilingOf(
   if (plan.kept.length > 0) {
     return reconciling('GateHeld', `until another set is ready: ${plan.kept.join(', ')} stays`);
   }
-  const busy = observed.children.filter(({ work }) => work !== undefined);
-  const [first] = busy;
-  if (first?.work === undefined || stalled !== undefined) return undefined;
+  const work = stalled === undefined ? workOf(observed, security?.pending) : undefined;
+  return work && reconciling(work.reason, work.message);
+}
+
+function workOf({ children }: Observed, securing: string | undefined): Work | undefined {
+  const busy = children.filter(({ work }) => work !== undefined);
   const each = busy.map((child) => `${shownChild(child)}: ${child.work?.message}`);
-  return reconciling(first.work.reason, each.join('\n'));
+  if (securing !== undefined) {
+    return { reason: 'Securing', message: [securing, ...each].join('\n') };
+  }
+  const reason = busy[0]?.work?.reason;
+  return reason && { reason, message: each.join('\n') };
 }
 
 function endpointsOf(children: readonly LiveChild[], { name, namespace }: StatusFacts['key']) {

@@ -15,12 +15,12 @@ import {
   writeStatus,
 } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
-import type { EntityPlan } from '../topics-and-groups/actions.ts';
+import { signedInFor } from '../topics-and-groups/cluster-view.ts';
 import { followsOf } from '../topics-and-groups/duplicates.ts';
 import { type EntityKind, isClaimed, type LiveEntity } from '../topics-and-groups/kind.ts';
-import { type Observed, observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
+import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
 import { planEntity } from '../topics-and-groups/plan.ts';
-import { entityStatus, withRefusals } from '../topics-and-groups/status.ts';
+import { entityStatus, syncedBrokers, withRefusals } from '../topics-and-groups/status.ts';
 import { differences, settingsOf } from './settings.ts';
 
 const kind: EntityKind<GroupSettings> = {
@@ -39,7 +39,7 @@ export function consumerGroupReconciler(): Reconciler<LiveEntity> {
     resource: resources.consumerGroups,
     owns: [],
     follows: followsOf(resources.consumerGroups),
-    reconcile,
+    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
   };
 }
 
@@ -60,7 +60,7 @@ async function reconcile(object: LiveEntity, context: Context): Promise<Outcome>
     await writeStatus(context, resources.consumerGroups, object, {
       ...entityStatus(object, said, { extra: [], nowMs: context.clock.wallMs() }),
       ...(isOurs ? { groupName: name } : {}),
-      brokers: brokersInOrder(observed, plan),
+      brokers: syncedBrokers(observed, plan),
     });
   }
   const { requeueAfterMs } = said;
@@ -75,13 +75,4 @@ function wantedOf(group: ConsumerGroup): Wanted {
 function requireManifest(read: ReturnType<typeof readObject<'ConsumerGroup'>>): ConsumerGroup {
   if ('manifest' in read) return read.manifest;
   throw new AssertionError('Expected a valid spec, to compare a broker with');
-}
-
-function brokersInOrder(
-  { brokers }: Observed<GroupSettings>,
-  { actions }: EntityPlan<GroupSettings>,
-): number {
-  const answered = brokers.filter(({ found }) => typeof found === 'object').length;
-  const changed = actions.filter((action) => action.kind === 'Put' && action.why !== 'create');
-  return answered - changed.length;
 }

@@ -63,6 +63,18 @@ export const operatorAlerts: readonly AlertRule[] = [
       '`kubectl get rmq,brokersets,topics,consumergroups -A` shows them, and their condition `Stalled` says what to change.',
   },
   {
+    alert: 'GantryCertificateExpiring',
+    severity: 'warning',
+    expr: 'min by (namespace, job, cluster_namespace, cluster) (gantry_operator_certificate_expiry_timestamp_seconds) - time() < 14 * 86400',
+    for: '15m',
+    summary:
+      'The certificate of cluster {{ $labels.cluster_namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}.',
+    description:
+      'After that time its servers cannot call each other, and clients that verify them cannot connect.',
+    action:
+      '`kubectl describe rmq` says why no new certificate is in use. Renew the Secret that `tls.issuer` names, or look at the Certificate of cert-manager. A paused cluster gets no new certificate.',
+  },
+  {
     alert: 'GantryOperatorBehind',
     severity: 'warning',
     expr: 'max by (namespace, job, name) (workqueue_depth{component="operator"}) > 50',

@@ -10,7 +10,11 @@ import {
   writeStatus,
 } from '../kube/mod.ts';
 import { act } from '../topics-and-groups/act.ts';
-import type { ClusterView, GroupPlace } from '../topics-and-groups/cluster-view.ts';
+import {
+  type ClusterView,
+  type GroupPlace,
+  signedInFor,
+} from '../topics-and-groups/cluster-view.ts';
 import { followsOf } from '../topics-and-groups/duplicates.ts';
 import { type EntityKind, isClaimed } from '../topics-and-groups/kind.ts';
 import { observeEntity, type Wanted } from '../topics-and-groups/observe.ts';
@@ -45,7 +49,7 @@ export function topicReconciler(): Reconciler<LiveTopic> {
     resource: resources.topics,
     owns: [],
     follows: followsOf(resources.topics),
-    reconcile,
+    reconcile: async (object, context) => reconcile(object, await signedInFor(object, context)),
   };
 }
 

@@ -128,6 +128,6 @@ function report<Settings>(
   reason: EventReason,
   message: string,
 ): void {
-  const action = kind.noun === 'topic' ? 'SyncTopic' : 'SyncConsumerGroup';
+  const action = `Sync${kind.resource.kind}`;
   context.events.record(object, { type: eventReasons[reason].type, reason, action, message });
 }

@@ -1,6 +1,6 @@
 /**
  * The cluster that a topic or consumer group refers to, and the addresses of its brokers, from the
- * caches. Pure.
+ * caches.
  *
  * Invariant: broker groups that have not yet got the topics of the others do not count as serving,
  * so that no route leads to them early; nor do those that are being removed.
@@ -11,9 +11,19 @@ import {
   type GroupStatus,
   labels,
   NAME_SERVER_PORT,
+  readObject,
+  type SecuritySpec,
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import { type Caches, controllerOf, type KubeObject, keyText, resources } from '../kube/mod.ts';
+import {
+  type Caches,
+  type Context,
+  controllerOf,
+  type KubeObject,
+  keyText,
+  resources,
+} from '../kube/mod.ts';
+import { signedIn } from '../secrets/signed-in.ts';
 import type { LivePod } from '../workload/pod-facts.ts';
 
 export interface GroupPlace {
@@ -36,6 +46,9 @@ export interface ClusterView {
   readonly groups: readonly GroupPlace[];
   /** `host:port` of every name server's pod. */
   readonly nameServers: readonly string[];
+  readonly namespace: string;
+  /** `tls` and `auth` as its brokers have been given them. */
+  readonly security?: SecuritySpec | undefined;
 }
 
 interface LiveCluster extends KubeObject {
@@ -57,6 +70,7 @@ export function clusterView(
   const view = {
     shown: keyText(key),
     clusterName: key.name,
+    namespace: key.namespace,
     groups: [],
     nameServers: [],
   };
@@ -71,7 +85,31 @@ export function clusterView(
     state: 'there',
     groups: groupsOf(caches, cluster),
     nameServers: nameServersOf(caches, cluster),
+    security: securityOf(caches, cluster),
   };
+}
+
+/** `context` with access to the servers of the cluster that `object` refers to. */
+export function signedInFor(
+  { metadata, spec }: KubeObject & { readonly spec: { readonly clusterRef: ClusterReference } },
+  context: Context,
+): Promise<Context> {
+  const { namespace, security } = clusterView(
+    context.caches,
+    metadata.namespace ?? '',
+    spec.clusterRef,
+  );
+  return signedIn(context, namespace, security);
+}
+
+function securityOf(caches: Caches, { metadata }: LiveCluster): SecuritySpec | undefined {
+  for (const set of caches.of(resources.brokerSets).ownedBy(metadata.uid)) {
+    const read = readObject('BrokerSet', set);
+    if ('manifest' in read && set.metadata.deletionTimestamp === undefined) {
+      return read.manifest.spec;
+    }
+  }
+  return undefined;
 }
 
 function groupsOf(caches: Caches, cluster: LiveCluster): GroupPlace[] {

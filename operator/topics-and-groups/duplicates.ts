@@ -19,6 +19,7 @@ export interface EntityObject extends KubeObject {
     readonly clusterRef: { readonly name: string; readonly namespace?: string };
     readonly topicName?: string;
     readonly groupName?: string;
+    readonly userName?: string;
   };
 }
 
@@ -31,7 +32,7 @@ function clusterKeyOf({ metadata, spec }: EntityObject): Key {
 }
 
 function nameForClients({ metadata, spec }: EntityObject): string {
-  return spec.topicName ?? spec.groupName ?? metadata.name;
+  return spec.topicName ?? spec.groupName ?? spec.userName ?? metadata.name;
 }
 
 /** Whether both objects describe the same topic or group. */

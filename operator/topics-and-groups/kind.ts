@@ -1,6 +1,6 @@
 /**
- * The differences between topics and consumer groups, which are both called entities here: each has
- * one `EntityKind`, and all other code is shared.
+ * The differences between topics, consumer groups and users, which are called entities here: each
+ * has one `EntityKind`, and all other code is shared.
  */
 import type { ClusterReference, FinalizerName, Metadata } from '../../manifest/mod.ts';
 import type { ChangeAnswer, ClusterAccess, Found } from '../admin/mod.ts';
@@ -22,6 +22,7 @@ export interface EntityStatus {
   readonly syncedAt?: string;
   readonly topicName?: string;
   readonly groupName?: string;
+  readonly userName?: string;
 }
 
 export interface LiveEntity extends EntityObject {
@@ -37,11 +38,11 @@ export interface CallTarget {
 }
 
 export interface EntityKind<Settings> {
-  readonly noun: 'topic' | 'consumer group';
+  readonly noun: 'topic' | 'consumer group' | 'user';
   readonly resource: Resource;
   readonly finalizer: FinalizerName;
   /** The status field with the name of the managed topic or group. */
-  readonly claimField: 'topicName' | 'groupName';
+  readonly claimField: 'topicName' | 'groupName' | 'userName';
   readonly find: (access: ClusterAccess, asked: CallTarget) => Promise<Found<Settings>>;
   readonly put: (
     access: ClusterAccess,

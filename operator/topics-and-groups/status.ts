@@ -3,6 +3,7 @@ import type { StatedCondition } from '../../manifest/mod.ts';
 import { stampConditions, timeText } from '../kube/mod.ts';
 import type { EntityPlan } from './actions.ts';
 import type { EntityStatus, LiveEntity } from './kind.ts';
+import type { Observed } from './observe.ts';
 import { stalled } from './plan.ts';
 
 /** A refusal of a broker makes the object `Stalled`. */
@@ -31,4 +32,14 @@ export function entityStatus(
     conditions: stampConditions([...plan.conditions, ...extra], { generation, nowMs }),
     ...(syncedAt === undefined ? {} : { syncedAt }),
   };
+}
+
+/** The number of broker groups that have it as the spec says. */
+export function syncedBrokers(
+  { brokers }: Observed<unknown>,
+  { actions }: EntityPlan<unknown>,
+): number {
+  const answered = brokers.filter(({ found }) => typeof found === 'object').length;
+  const changed = actions.filter((action) => action.kind === 'Put' && action.why !== 'create');
+  return answered - changed.length;
 }

@@ -8,6 +8,7 @@ import {
   type ImageSpec,
   type KeyTable,
   labels,
+  type SecuritySpec,
   type Unusable,
 } from '../../manifest/mod.ts';
 import {
@@ -18,6 +19,7 @@ import {
   type Outcome,
   resources,
 } from '../kube/mod.ts';
+import { signedIn } from '../secrets/signed-in.ts';
 import { actionsOf, carryOut, type Findings, reportInvalidSpec } from './carry-out.ts';
 import type { Workload, WorkloadPlan } from './plan.ts';
 import type { Refusals } from './refusals.ts';
@@ -73,7 +75,7 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
 
 export async function reconcileWorkload<
   Live extends LiveWorkload<Status>,
-  Manifest extends { readonly spec: ImageSpec },
+  Manifest extends { readonly spec: ImageSpec & SecuritySpec },
   Observed extends Pick<Workload, 'keepsPods'>,
   Action extends { readonly kind: string },
   Plan extends WorkloadPlan<Action, Action>,
@@ -81,14 +83,15 @@ export async function reconcileWorkload<
 >(
   kind: WorkloadKind<Live, Manifest, Observed, Plan, Action, Status>,
   object: Live,
-  context: Context,
+  unsigned: Context,
   { keys, images }: WorkloadOptions,
 ): Promise<Outcome> {
   const read = kind.read(object);
   if (!('manifest' in read)) {
-    await reportInvalidSpec(object, context, read);
+    await reportInvalidSpec(object, unsigned, read);
     return {};
   }
+  const context = await signedIn(unsigned, object.metadata.namespace ?? '', read.manifest.spec);
   const manifest = withImage(read.manifest, images, context.version);
   const seen = await kind.observe(object, manifest, context);
   const rendering = renderingOf(object, context.version, kind.referred?.(seen));

@@ -1,8 +1,8 @@
 /** The users of the cluster, as its brokers know them. */
-import { configuredUsersOf, ownCredentialsOf } from '../../access/mod.ts';
+import { ConfiguredUsers } from '../../access/mod.ts';
 import { aclInfo, type StoredUser, userInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
 import type { ProxyConfig } from '../config.ts';
 import { Cache } from './cache.ts';
 import type { Cluster } from './cluster.ts';
@@ -15,20 +15,20 @@ const TIMEOUT_MS = 1200;
 export class Users {
   readonly #cluster: Cluster;
   readonly #cache: Cache<{ readonly user: StoredUser | undefined }>;
-  readonly #own = new Map<string, StoredUser>();
+  readonly #configured: ConfiguredUsers;
 
-  constructor(clock: Clock, config: ProxyConfig, cluster: Cluster) {
+  constructor(runtime: Runtime, config: ProxyConfig, cluster: Cluster) {
+    const { clock } = runtime;
     this.#cluster = cluster;
     this.#cache = new Cache(clock, REFRESH_MS, async (name) => ({ user: await this.#load(name) }));
-    const ownName = ownCredentialsOf(config)?.accessKey ?? '';
-    const own = configuredUsersOf(config).get(ownName);
-    if (own !== undefined) this.#own.set(ownName, own);
+    this.#configured = new ConfiguredUsers(runtime, config);
   }
 
   /** A promise only if the user is not cached, so that the requests of a client keep their order. */
   find(name: string): StoredUser | undefined | Promise<StoredUser | undefined> {
     if (name === '' || name.length > NAME_LENGTH_MAX) return undefined;
-    const known = this.#own.get(name) ?? this.#cache.find(name)?.user;
+    const isOwn = name === this.#configured.own?.accessKey;
+    const known = isOwn ? this.#configured.find(name) : this.#cache.find(name)?.user;
     return known ?? this.#cache.fresh(name).then(({ user }) => user);
   }
 

@@ -2,6 +2,7 @@
  * Brokers as reconcilers see them: topics and groups in maps. Each can be set to refuse or be
  * silent.
  */
+import type { StoredUser } from '../../client/mod.ts';
 import type {
   ChangeAnswer,
   ClusterAccess,
@@ -16,6 +17,7 @@ export class FakeBroker {
   readonly topics = new Map<string, TopicSettings>();
   readonly groups = new Map<string, GroupSettings>();
   readonly contents = new Map<string, TopicContents>();
+  readonly users = new Map<string, StoredUser>();
   isSilent = false;
   /** The reason with which every change is refused. */
   refusal: string | undefined;
@@ -50,6 +52,10 @@ export function brokerAccess(brokers: ReadonlyMap<string, FakeBroker>): Partial<
   const change = (address: string, make: (one: FakeBroker) => void) =>
     Promise.resolve(broker(address).change(() => make(broker(address))));
   return {
+    as: () => brokerAccess(brokers) as ClusterAccess,
+    findUser: (address, name) => findOn(address, ({ users }) => users.get(name)),
+    putUser: (address, { name, user }) => change(address, ({ users }) => users.set(name, user)),
+    removeUser: (address, name) => change(address, ({ users }) => users.delete(name)),
     brokerConfig: (address) => {
       const one = answering(address);
       if (one === undefined) return Promise.resolve(undefined);

@@ -22,7 +22,10 @@ export class EntityWorld {
   readonly #places = new Map<string, FakeBroker>();
   readonly #owner: OwnerReference;
 
-  constructor() {
+  readonly #auth: object;
+
+  constructor(auth: object = {}) {
+    this.#auth = auth;
     this.kube = new KubeContext(brokerAccess(this.#places));
     const cluster = this.kube.put({
       ...kind('RocketMQCluster'),
@@ -40,6 +43,7 @@ export class EntityWorld {
     this.kube.put({
       ...kind('BrokerSet'),
       metadata: { ...meta(`orders-${set}`), ownerReferences: [this.#owner] },
+      spec: { nameServers: { ref: { name: 'orders' } }, auth: this.#auth },
       status: {
         groupStatus: names.map((name, index) => ({ index, name, phase: 'Ready', members: [] })),
       },
@@ -57,7 +61,7 @@ export class EntityWorld {
     this.kube.put({ kind: 'Pod', apiVersion: 'v1', metadata, status: { podIP } });
   }
 
-  put(name: 'Topic' | 'ConsumerGroup', metadata: Metadata, spec: object = {}): void {
+  put(name: 'Topic' | 'ConsumerGroup' | 'User', metadata: Metadata, spec: object = {}): void {
     const clusterRef = { name: 'orders' };
     this.kube.put({
       ...kind(name),
@@ -70,7 +74,7 @@ export class EntityWorld {
     return this.kube.settle(reconciler as Reconciler<never>, name);
   }
 
-  condition(resource: 'topics' | 'consumerGroups', name: string, type: string) {
+  condition(resource: 'topics' | 'consumerGroups' | 'users', name: string, type: string) {
     const found = this.kube.find<KubeObject & { status?: Status }>(resources[resource], name);
     return found?.status?.conditions?.find((condition) => condition.type === type);
   }

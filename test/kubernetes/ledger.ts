@@ -6,7 +6,7 @@
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Consumer, Producer } from '../../client/mod.ts';
+import { type ClientOptions, Consumer, Producer } from '../../client/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { until } from './until.ts';
@@ -20,6 +20,7 @@ export interface LedgerOptions {
   /** Time between two sends of one sender. */
   readonly periodMs?: number;
   readonly senders?: number;
+  readonly security?: Pick<ClientOptions, 'tls' | 'credentials'>;
 }
 
 export interface LedgerReport {
@@ -87,7 +88,7 @@ export class Ledger implements AsyncDisposable {
     writeFileSync(acknowledged, '');
     writeFileSync(delivered, '');
     const runtime = nodeRuntime({ log: SILENT });
-    const polling = { nameServers, routePollMs: 1_000, host: '127.0.0.1' };
+    const polling = { nameServers, routePollMs: 1_000, host: '127.0.0.1', ...options.security };
     const consumer = await Consumer.start(runtime, {
       ...polling,
       group: 'ledger',

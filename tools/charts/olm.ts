@@ -134,6 +134,10 @@ const examples: Readonly<Record<KindName, object>> = {
   Proxy: { nameServers },
   Topic: { clusterRef: { name: 'example' }, queues: { read: 8, write: 8 } },
   ConsumerGroup: { clusterRef: { name: 'example' } },
+  User: {
+    clusterRef: { name: 'example' },
+    policies: [{ resource: 'Topic:example', actions: ['Pub'] }],
+  },
 };
 
 function example([kind, spec]: [string, object]): object {

@@ -36,8 +36,9 @@ test('nothing of the whole cluster is needed to watch a namespace, and nothing i
   expect(JSON.stringify(everything)).not.toContain('*');
 });
 
-test('nothing lets the operator read Secrets or change Roles', () => {
+test('nothing lets the operator change Roles, run commands in pods or delete Secrets', () => {
   const names = everything.flatMap(({ resources: list }) => list);
-  expect(names).not.toContain('secrets');
+  const ofSecrets = everything.filter(({ resources: list }) => list.includes('secrets'));
+  expect(ofSecrets.flatMap(({ verbs }) => verbs)).not.toContain('delete');
   expect(names.filter((name) => /role|pods\/exec/.test(name))).toEqual([]);
 });

@@ -15,6 +15,7 @@ watched:
       - consumergroups
       - rocketmqclusters
       - topics
+      - users
     verbs:
       - get
       - list
@@ -30,6 +31,7 @@ watched:
       - proxies/status
       - rocketmqclusters/status
       - topics/status
+      - users/status
     verbs:
       - get
       - patch
@@ -41,6 +43,7 @@ watched:
       - nameservers/finalizers
       - proxies/finalizers
       - rocketmqclusters/finalizers
+      - users/finalizers
     verbs:
       - update
   - apiGroups:
@@ -91,17 +94,23 @@ watched:
   - apiGroups:
       - ""
     resources:
+      - secrets
+      - serviceaccounts
+    verbs: *a2
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - networkpolicies
+    verbs: *a1
+  - apiGroups:
+      - ""
+    resources:
       - persistentvolumeclaims
     verbs:
       - get
       - list
       - watch
       - patch
-  - apiGroups:
-      - ""
-    resources:
-      - serviceaccounts
-    verbs: *a2
   - apiGroups:
       - policy
     resources:
@@ -118,6 +127,14 @@ watched:
       - create
       - patch
       - delete
+  - apiGroups:
+      - cert-manager.io
+    resources:
+      - certificates
+    verbs:
+      - get
+      - create
+      - patch
   - apiGroups:
       - events.k8s.io
     resources:

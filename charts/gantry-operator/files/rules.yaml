@@ -62,6 +62,19 @@ groups:
           description: The operator does nothing more for them until somebody changes
             them. Their condition `Stalled` says what is wrong.
           runbook: docs/reference/alerts.md#gantryobjectsstalled
+      - alert: GantryCertificateExpiring
+        expr: min by (namespace, job, cluster_namespace, cluster)
+          (gantry_operator_certificate_expiry_timestamp_seconds) - time() < 14 *
+          86400
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The certificate of cluster {{ $labels.cluster_namespace }}/{{
+            $labels.cluster }} expires in {{ $value | humanizeDuration }}.
+          description: After that time its servers cannot call each other, and clients
+            that verify them cannot connect.
+          runbook: docs/reference/alerts.md#gantrycertificateexpiring
       - alert: GantryOperatorBehind
         expr: max by (namespace, job, name) (workqueue_depth{component="operator"}) > 50
         for: 15m

@@ -100,6 +100,26 @@ metadata:
               "name": "example"
             }
           }
+        },
+        {
+          "apiVersion": "gantrymq.io/v1alpha1",
+          "kind": "User",
+          "metadata": {
+            "name": "example"
+          },
+          "spec": {
+            "clusterRef": {
+              "name": "example"
+            },
+            "policies": [
+              {
+                "resource": "Topic:example",
+                "actions": [
+                  "Pub"
+                ]
+              }
+            ]
+          }
         }
       ]
     capabilities: Seamless Upgrades
@@ -167,6 +187,11 @@ spec:
         kind: ConsumerGroup
         displayName: ConsumerGroup
         description: A group of consumers of a cluster.
+      - name: users.gantrymq.io
+        version: v1alpha1
+        kind: User
+        displayName: User
+        description: A user of a cluster, with its password and its access rules.
   install:
     strategy: deployment
     spec:
@@ -187,6 +212,7 @@ spec:
                 - consumergroups
                 - rocketmqclusters
                 - topics
+                - users
               verbs:
                 - get
                 - list
@@ -202,6 +228,7 @@ spec:
                 - proxies/status
                 - rocketmqclusters/status
                 - topics/status
+                - users/status
               verbs:
                 - get
                 - patch
@@ -213,6 +240,7 @@ spec:
                 - nameservers/finalizers
                 - proxies/finalizers
                 - rocketmqclusters/finalizers
+                - users/finalizers
               verbs:
                 - update
             - apiGroups:
@@ -275,21 +303,33 @@ spec:
             - apiGroups:
                 - ""
               resources:
-                - persistentvolumeclaims
-              verbs:
-                - get
-                - list
-                - watch
-                - patch
-            - apiGroups:
-                - ""
-              resources:
+                - secrets
                 - serviceaccounts
               verbs:
                 - get
                 - list
                 - watch
                 - create
+                - patch
+            - apiGroups:
+                - networking.k8s.io
+              resources:
+                - networkpolicies
+              verbs:
+                - get
+                - list
+                - watch
+                - create
+                - patch
+                - delete
+            - apiGroups:
+                - ""
+              resources:
+                - persistentvolumeclaims
+              verbs:
+                - get
+                - list
+                - watch
                 - patch
             - apiGroups:
                 - policy
@@ -313,6 +353,14 @@ spec:
                 - create
                 - patch
                 - delete
+            - apiGroups:
+                - cert-manager.io
+              resources:
+                - certificates
+              verbs:
+                - get
+                - create
+                - patch
             - apiGroups:
                 - events.k8s.io
               resources:

@@ -235,7 +235,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -261,6 +261,28 @@ spec:
                         - None
                         - Optional
                         - Required
+                brokerTls:
+                  type: object
+                  description: Encryption of its calls of name servers and brokers.
+                  properties:
+                    mode:
+                      type: string
+                      description: "Permissive: servers without TLS are called without it."
+                      default: Enforcing
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    secretName:
+                      type: string
+                      description: A Secret with `ca.crt`, and with `tls.crt` and `tls.key` to show to servers.
+                    serverName:
+                      type: string
+                      description: A name in the certificates of all servers. They check it when they call each other.
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                  required:
+                    - secretName
+                    - serverName
                 auth:
                   type: object
                   description: Authentication and authorization.
@@ -268,11 +290,18 @@ spec:
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether users must authenticate.
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                      default: false
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
                       default: false
                     adminSecretName:
                       type: string
-                      description: Secret with the first administrator.
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serverSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` with which servers call each other.
                 probes:
                   type: object
                   description: Probes of the container.
@@ -610,6 +639,10 @@ spec:
                   message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
                   reason: FieldValueForbidden
                   fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
                 - rule: "!has(self.config) || !('bindAddress' in self.config)"
                   message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
                   reason: FieldValueForbidden

@@ -97,7 +97,7 @@ spec:
                   x-kubernetes-list-type: atomic
                 tls:
                   type: object
-                  description: Transport encryption of all components.
+                  description: Transport encryption of all components; Disabled when left out.
                   properties:
                     mode:
                       type: string
@@ -119,7 +119,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -141,16 +141,38 @@ spec:
                         - None
                         - Optional
                         - Required
+                    dnsNames:
+                      type: array
+                      description: More names or IPv4 addresses for the certificate, such as those of load balancers.
+                      maxItems: 100
+                      items:
+                        type: string
+                        pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                        maxLength: 253
+                      x-kubernetes-list-type: atomic
+                    overlap:
+                      type: string
+                      description: How long a new authority is published before it is used, and how long the old one stays trusted afterwards; 24h when left out.
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
                 auth:
                   type: object
-                  description: Authentication at all brokers.
+                  description: Authentication and authorization at all components.
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether users must authenticate.
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
                     adminSecretName:
                       type: string
-                      description: Secret with the first administrator.
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    overlap:
+                      type: string
+                      description: How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
                 monitoring:
                   type: object
                   description: What the monitoring stack is given, with the labels of the cluster.
@@ -178,11 +200,27 @@ spec:
                       default: false
                 networkPolicy:
                   type: object
-                  description: NetworkPolicy of all brokers.
+                  description: A NetworkPolicy for all pods.
                   properties:
                     enabled:
                       type: boolean
                       description: Whether only peers and clients may connect.
+                    clients:
+                      type: array
+                      description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    monitoring:
+                      type: array
+                      description: Who may reach the port with the metrics, in that form. When left out, everybody.
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
                 allowedNamespaces:
                   type: array
                   description: Namespaces whose topics, groups and users may refer to this cluster.
@@ -375,7 +413,7 @@ spec:
                                 - CertManager
                             secretName:
                               type: string
-                              description: For type Secret.
+                              description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                             issuerRef:
                               type: object
                               description: For type CertManager.
@@ -397,6 +435,27 @@ spec:
                             - None
                             - Optional
                             - Required
+                        serverName:
+                          type: string
+                          description: A name in the certificates of all servers. They check it when they call each other.
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      description: Authentication and authorization.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether clients must sign in, and may do only what their rules allow.
+                        logOnly:
+                          type: boolean
+                          description: Requests that would be refused are served, and only logged and counted.
+                        adminSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        serverSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` with which servers call each other.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -810,7 +869,7 @@ spec:
                                 - CertManager
                             secretName:
                               type: string
-                              description: For type Secret.
+                              description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                             issuerRef:
                               type: object
                               description: For type CertManager.
@@ -832,6 +891,27 @@ spec:
                             - None
                             - Optional
                             - Required
+                        serverName:
+                          type: string
+                          description: A name in the certificates of all servers. They check it when they call each other.
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                    auth:
+                      type: object
+                      description: Authentication and authorization.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: Whether clients must sign in, and may do only what their rules allow.
+                        logOnly:
+                          type: boolean
+                          description: Requests that would be refused are served, and only logged and counted.
+                        adminSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        serverSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` with which servers call each other.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -1244,7 +1324,7 @@ spec:
                                 - CertManager
                             secretName:
                               type: string
-                              description: For type Secret.
+                              description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                             issuerRef:
                               type: object
                               description: For type CertManager.
@@ -1266,16 +1346,40 @@ spec:
                             - None
                             - Optional
                             - Required
+                    brokerTls:
+                      type: object
+                      description: Encryption of its calls of name servers and brokers.
+                      properties:
+                        mode:
+                          type: string
+                          description: "Permissive: servers without TLS are called without it."
+                          enum:
+                            - Permissive
+                            - Enforcing
+                        secretName:
+                          type: string
+                          description: A Secret with `ca.crt`, and with `tls.crt` and `tls.key` to show to servers.
+                        serverName:
+                          type: string
+                          description: A name in the certificates of all servers. They check it when they call each other.
+                          pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
                     auth:
                       type: object
                       description: Authentication and authorization.
                       properties:
                         enabled:
                           type: boolean
-                          description: Whether users must authenticate.
+                          description: Whether clients must sign in, and may do only what their rules allow.
+                        logOnly:
+                          type: boolean
+                          description: Requests that would be refused are served, and only logged and counted.
                         adminSecretName:
                           type: string
-                          description: Secret with the first administrator.
+                          description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                        serverSecretName:
+                          type: string
+                          description: A Secret with the `username` and `password` with which servers call each other.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -1877,7 +1981,7 @@ spec:
                                   - CertManager
                               secretName:
                                 type: string
-                                description: For type Secret.
+                                description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                               issuerRef:
                                 type: object
                                 description: For type CertManager.
@@ -1899,16 +2003,27 @@ spec:
                               - None
                               - Optional
                               - Required
+                          serverName:
+                            type: string
+                            description: A name in the certificates of all servers. They check it when they call each other.
+                            pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            maxLength: 253
                       auth:
                         type: object
                         description: Authentication and authorization.
                         properties:
                           enabled:
                             type: boolean
-                            description: Whether users must authenticate.
+                            description: Whether clients must sign in, and may do only what their rules allow.
+                          logOnly:
+                            type: boolean
+                            description: Requests that would be refused are served, and only logged and counted.
                           adminSecretName:
                             type: string
-                            description: Secret with the first administrator.
+                            description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                          serverSecretName:
+                            type: string
+                            description: A Secret with the `username` and `password` with which servers call each other.
                       spread:
                         type: object
                         description: How the pods of the set are spread.
@@ -2251,6 +2366,26 @@ spec:
                   message: two sets have the same name; each needs its own
                   reason: FieldValueForbidden
                   fieldPath: .brokerSets
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'Secret') == has(self.tls.issuer.secretName)"
+                  message: "expected both `type: Secret` and `secretName`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || (has(self.tls.issuer.type) && self.tls.issuer.type == 'CertManager') == has(self.tls.issuer.issuerRef)"
+                  message: "expected both `type: CertManager` and `issuerRef`, or neither"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer
+                - rule: "!has(self.tls) || !has(self.tls.issuer) || !has(self.tls.issuer.issuerRef) || has(self.tls.issuer.issuerRef.name)"
+                  message: expected the `name` of the issuer
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.issuer.issuerRef
+                - rule: "!has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Disabled' || (!has(self.nameServer) || !has(self.nameServer.tls)) && (!has(self.controller) || !has(self.controller.tls)) && self.brokerSets.all(set, !has(set.tls))"
+                  message: "servers call each other, so they share one `tls`: remove it from `nameServer`, `controller` and `brokerSets`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: "!has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || (!has(self.nameServer) || !has(self.nameServer.auth)) && (!has(self.controller) || !has(self.controller.auth)) && self.brokerSets.all(set, !has(set.auth)) && (!has(self.proxy) || !has(self.proxy.auth))"
+                  message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
             status:
               type: object
               properties:
@@ -2389,6 +2524,79 @@ spec:
                   required:
                     - to
                     - step
+                tls:
+                  type: object
+                  description: Present while the components have TLS.
+                  properties:
+                    mode:
+                      type: string
+                      description: The mode that the components have been given.
+                      enum:
+                        - Permissive
+                        - Enforcing
+                    caBundle:
+                      type: string
+                      description: The ConfigMap whose `ca.crt` clients should trust.
+                      maxLength: 253
+                    expiresAt:
+                      type: string
+                      description: When the certificate of the servers, or its authority, expires.
+                      format: date-time
+                      maxLength: 40
+                    rotation:
+                      type: object
+                      description: The authority is being replaced.
+                      properties:
+                        step:
+                          type: string
+                          description: "`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted."
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          description: The earliest end of this step.
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
+                auth:
+                  type: object
+                  description: Present while the components check requests.
+                  properties:
+                    mode:
+                      type: string
+                      description: The mode that the components have been given.
+                      enum:
+                        - LogOnly
+                        - Enforcing
+                    adminSecretName:
+                      type: string
+                      description: The Secret with the first administrator.
+                      maxLength: 253
+                    rotation:
+                      type: object
+                      description: The password of the servers is being replaced.
+                      properties:
+                        step:
+                          type: string
+                          description: "`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted."
+                          enum:
+                            - Announcing
+                            - Retiring
+                        until:
+                          type: string
+                          description: The earliest end of this step.
+                          format: date-time
+                          maxLength: 40
+                      required:
+                        - step
+                        - until
+                  required:
+                    - mode
                 endpoints:
                   type: array
                   description: Where clients connect.

@@ -4,6 +4,7 @@ import type { KubeObject } from '../objects/object.ts';
 
 interface Shown {
   readonly phase?: string;
+  readonly tls?: { readonly expiresAt?: string };
   readonly conditions?: readonly Condition[];
 }
 
@@ -22,6 +23,17 @@ export function countStalled(objects: readonly KubeObject[]): ReadonlyMap<string
         .map(({ reason }) => reason);
     }),
   );
+}
+
+export function certificateExpiries(clusters: readonly KubeObject[]) {
+  return clusters.flatMap((object) => {
+    const { name: cluster, namespace = '' } = object.metadata;
+    const expiresAt = statusOf(object).tls?.expiresAt;
+    if (expiresAt === undefined) return [];
+    return [
+      { labels: { cluster_namespace: namespace, cluster }, value: Date.parse(expiresAt) / 1000 },
+    ];
+  });
 }
 
 function statusOf({ status }: KubeObject): Shown {

@@ -5,7 +5,7 @@ import { ApiServer } from '../api/api-server.ts';
 import type { ApiRequest, ApiResponse, Transport } from '../api/transport.ts';
 import { KubeError } from '../errors.ts';
 import type { KubeObject } from '../objects/object.ts';
-import { resources } from '../objects/resources.ts';
+import { type Resource, resources } from '../objects/resources.ts';
 import { Reflector, type RestartCause } from './reflector.ts';
 import { ALL, Store } from './store.ts';
 
@@ -49,7 +49,7 @@ class Script {
   readonly #runtime: Runtime;
   #open = 0;
 
-  constructor(runtime: Runtime) {
+  constructor(runtime: Runtime, resource: Resource = resources.pods) {
     this.#runtime = runtime;
     const transport: Transport = {
       send: (request) => this.#send(request),
@@ -58,7 +58,7 @@ class Script {
     };
     const parts = { ...runtime, log: silent, server: new ApiServer(runtime, transport) };
     const place = { scope: ALL, store: this.store };
-    this.reflector = new Reflector(resources.pods, place, parts, {
+    this.reflector = new Reflector(resource, place, parts, {
       onRestart: (cause) => {
         this.restarts.push(cause);
       },
@@ -249,3 +249,18 @@ test('a list in pages is one list, and one whose token has run out begins again'
     expect(script.lists).toHaveLength(4);
     expect(script.restarts).toEqual(['expired']);
   }));
+
+test.each([
+  ['pods', false],
+  ['secrets', true],
+] as const)('without the right to list %s, the cache counts as complete: %s', (name, hasSynced) =>
+  simulated(1, async (runtime) => {
+    const script = new Script(runtime, resources[name]);
+    script.list = () => Promise.resolve({ ...ok({ reason: 'Forbidden' }), status: 403 });
+    await script.run(5000);
+    expect(script.store.hasSynced).toBe(hasSynced);
+    [script.list, script.items] = [undefined, [pod('a', 5)]];
+    await script.run(5000);
+    expect(script.store.size).toBe(1);
+  }),
+);

@@ -105,8 +105,17 @@ export class Reflector {
       } catch (error) {
         if (isOver()) return;
         if (!(error instanceof KubeError)) throw error;
+        this.#goWithoutIfOptional(error);
         await this.#pause(error, signal);
       }
+    }
+  }
+
+  /** It counts as empty until a list succeeds. */
+  #goWithoutIfOptional({ status }: KubeError): void {
+    const isUnavailable = this.resource.isOptional === true && (status === 403 || status === 404);
+    if (isUnavailable && this.#store.versionOf(this.scope) === undefined) {
+      this.#store.replace(this.scope, [], '0');
     }
   }
 

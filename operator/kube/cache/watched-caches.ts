@@ -7,7 +7,7 @@ import type { OperatorMeter } from '../../metrics.ts';
 import type { KubeObject } from '../objects/object.ts';
 import { type Resource, resources } from '../objects/resources.ts';
 import type { Cache, Caches } from './caches.ts';
-import { countPhases, countStalled } from './object-counts.ts';
+import { certificateExpiries, countPhases, countStalled } from './object-counts.ts';
 import { Reflector, type ReflectorHooks, type ReflectorParts } from './reflector.ts';
 import { ALL, type Scope, Store } from './store.ts';
 
@@ -86,6 +86,9 @@ export class WatchedCaches implements Caches {
       );
     meter.gantry_operator_objects.observe(() => each('phase', countPhases));
     meter.gantry_operator_stalled_objects.observe(() => each('reason', countStalled));
+    meter.gantry_operator_certificate_expiry_timestamp_seconds.observe(() =>
+      certificateExpiries(this.findStore(resources.rocketMQClusters)?.all() ?? []),
+    );
   }
 
   /** Resources that have not been listed yet. */

@@ -5,7 +5,7 @@
  */
 import type { ClusterAccess, Refused } from '../../admin/mod.ts';
 
-type Verb = Exclude<keyof ClusterAccess, symbol>;
+type Verb = Exclude<keyof ClusterAccess, symbol | 'as'>;
 type Answer<V extends Verb> = Awaited<ReturnType<ClusterAccess[V]>>;
 /** A method changes something if its answer can be `Refused`; a read can only be unanswered. */
 type EffectOf<V extends Verb> = [Extract<Answer<V>, Refused>] extends [never] ? 'asks' : 'changes';
@@ -33,6 +33,9 @@ const effects: { readonly [V in Verb]: EffectOf<V> } = {
   findGroup: 'asks',
   putGroup: 'changes',
   removeGroup: 'changes',
+  findUser: 'asks',
+  putUser: 'changes',
+  removeUser: 'changes',
   contents: 'asks',
   copyMetadata: 'changes',
 };
@@ -47,7 +50,11 @@ export function fencedAccess(access: ClusterAccess, requireLeading: () => void):
     return [verb, call] as const;
   });
   const close = (): PromiseLike<void> => access[Symbol.asyncDispose]();
-  return { ...(Object.fromEntries(verbs) as Calls), [Symbol.asyncDispose]: close };
+  return {
+    ...(Object.fromEntries(verbs) as Calls),
+    as: (caller) => fencedAccess(access.as(caller), requireLeading),
+    [Symbol.asyncDispose]: close,
+  };
 }
 
 type Call = (...asked: unknown[]) => Promise<unknown>;

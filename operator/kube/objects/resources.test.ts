@@ -25,8 +25,8 @@ test('each kind is one row', () => {
     const { apiVersion, kind } = resource;
     expect(resourceOf({ apiVersion, kind })).toBe(resource);
   }
-  const unknown = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'x' } };
-  expect(() => resourceOf(unknown)).toThrow('v1 Secret in the table of resources');
+  const unknown = { apiVersion: 'v1', kind: 'Endpoints', metadata: { name: 'x' } };
+  expect(() => resourceOf(unknown)).toThrow('v1 Endpoints in the table of resources');
 });
 
 test('paths are those of the API, for the core group and the others', () => {

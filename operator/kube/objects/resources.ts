@@ -15,6 +15,8 @@ export interface Resource {
   readonly scope: 'Namespaced' | 'Cluster';
   /** Which objects are cached: all, those with our `managed-by` label, or none. */
   readonly watched: 'all' | 'managed' | 'no';
+  /** Only closed clusters need it, so the operator also starts without its CRD or its rights. */
+  readonly isOptional?: true;
   readonly verbs: readonly Verb[];
   /** Subresources that are written: each needs its own rule in a Role. */
   readonly subresources: readonly ('status' | 'finalizers')[];
@@ -60,6 +62,7 @@ export const resources = {
   proxies: owner('Proxy', 'proxies', owning),
   topics: ours('Topic', 'topics', [...watching, 'patch']),
   consumerGroups: ours('ConsumerGroup', 'consumergroups', [...watching, 'patch']),
+  users: { ...owner('User', 'users', [...watching, 'patch']), isOptional: true },
 
   statefulSets: {
     ...MANAGED,
@@ -88,6 +91,22 @@ export const resources = {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     plural: 'configmaps',
+    verbs: owning,
+  },
+  secrets: {
+    ...MANAGED,
+    apiVersion: 'v1',
+    kind: 'Secret',
+    plural: 'secrets',
+    isOptional: true,
+    verbs: applying,
+  },
+  networkPolicies: {
+    ...MANAGED,
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    plural: 'networkpolicies',
+    isOptional: true,
     verbs: owning,
   },
   claims: {
@@ -125,6 +144,11 @@ export const resources = {
     'create',
     'patch',
     'delete',
+  ]),
+  certificates: unwatched('cert-manager.io/v1', 'Certificate', 'certificates', [
+    'get',
+    'create',
+    'patch',
   ]),
   leases: unwatched('coordination.k8s.io/v1', 'Lease', 'leases', ['get', 'create', 'patch']),
   events: unwatched('events.k8s.io/v1', 'Event', 'events', ['list']),

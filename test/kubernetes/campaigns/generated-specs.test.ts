@@ -37,10 +37,11 @@ const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
 /** Values that only rules refuse: changes of an object's identity, and contradictions. */
 const forbidden: Partial<Record<Plural, RegExp>> = {
   rocketmqclusters:
-    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$/,
-  nameservers: /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
+    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$|^tls\.issuer\.(?:secretName|issuerRef\..*)$/,
+  nameservers:
+    /^(?:tls\.mode|auth\.enabled|storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
-    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|clusterName|groupPrefix|replicas|nameServers\.addresses)$/,
+    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses)$/,
   topics: /^(?:clusterRef\..*|topicName|messageType|queues\.write)$/,
   consumergroups: /^(?:clusterRef\..*|groupName)$/,
 };

@@ -12,8 +12,8 @@ import { converged } from './operations.ts';
 
 const table = Object.values<Resource>(resources);
 
-/** Kinds of an add-on that is not installed here; `cluster-monitoring.test.ts` covers them. */
-const MONITORING = ['podmonitors', 'prometheusrules'];
+/** Kinds of add-ons that are not installed here; the tests of monitoring and of security cover them. */
+const ADD_ONS = ['podmonitors', 'prometheusrules', 'certificates'];
 
 /** Only requested after errors or a minute later; other tests cover each of these. */
 const UNUSUAL = [
@@ -25,7 +25,7 @@ const UNUSUAL = [
   // If an object exists already, the operator reads it directly, even if it watches the kind.
   ...table.filter(({ watched }) => watched !== 'no').map(({ plural }) => `get ${plural}`),
   ...table
-    .filter(({ plural }) => MONITORING.includes(plural))
+    .filter(({ plural }) => ADD_ONS.includes(plural))
     .flatMap(({ plural, verbs }) => verbs.map((verb) => `${verb} ${plural}`)),
 ];
 
@@ -80,7 +80,7 @@ function asked(): Set<string> {
   return new Set([...all, ...made].flatMap(rightsOf));
 }
 
-const OTHERS = ['Topic', 'ConsumerGroup'].map((kind) =>
+const OTHERS = ['Topic', 'ConsumerGroup', 'User'].map((kind) =>
   stringify({
     apiVersion: 'gantrymq.io/v1alpha1',
     kind,
@@ -96,7 +96,14 @@ function hasty(options: ClusterOptions): string {
   const controller = { replicas: 1 };
   return stringify({
     ...manifest,
-    spec: { ...manifest.spec, controller, brokerSets, proxy: { replicas: 0 } },
+    spec: {
+      ...manifest.spec,
+      controller,
+      brokerSets,
+      proxy: { replicas: 0 },
+      auth: { enabled: true },
+      networkPolicy: { enabled: options.groups === 2 },
+    },
   });
 }
 
@@ -113,6 +120,7 @@ test('all that is asked is granted, and all that is granted is asked', async () 
   for (const manifest of OTHERS) await world.server.apply(manifest);
   await world.awaitReady('topics', 'orders');
   await world.awaitReady('consumergroups', 'orders');
+  await world.awaitReady('users', 'orders');
   // A roll, larger volumes, and one group less.
   await world.server.apply(hasty({ groups: 2, annotations: { roll: '1' } }));
   await settled();
@@ -121,7 +129,7 @@ test('all that is asked is granted, and all that is granted is asked', async () 
   await world.server.apply(hasty({ groups: 1, size: '2Gi' }));
   await isGone('statefulsets', 'it-broker-1');
   await settled();
-  await world.server.kubectl(['delete', 'topic/orders', 'consumergroup/orders']);
+  await world.server.kubectl(['delete', 'topic/orders', 'consumergroup/orders', 'rmqu/orders']);
   await world.server.kubectl(['delete', 'rocketmqcluster', 'it', '--wait=false']);
   await isGone('nameservers', 'it');
   await isGone('rocketmqclusters', 'it');

@@ -15,6 +15,7 @@ export interface Surroundings {
   /** The node's folder for data that lives as long as a pod. */
   readonly folder: string;
   readonly configMaps: readonly KubeObject[];
+  readonly secrets: readonly KubeObject[];
   readonly claims: readonly KubeObject[];
   readonly volumes: readonly KubeObject[];
 }
@@ -39,6 +40,7 @@ export function containerProcess(pod: KubeObject, around: Surroundings): LocalPr
     networks: { [name]: { address, host: address, ports: {} } },
     // Claims have absolute paths, because the folder of a claim is that of its volume.
     folders: { claims: '/', pods: join(folder, namespace, 'pods') },
+    secretOf: (_volume, secretName) => secretOf(namespace, secretName, around),
   });
   if (process === undefined) throw new TypeError(`Pod ${name} has no process`);
   return { ...process, env: { ...process.env, ...resolving(seed, process.env['NODE_OPTIONS']) } };
@@ -89,6 +91,7 @@ function probeOf(probe: Probe | undefined): Probe {
 interface PodVolume {
   readonly name: string;
   readonly persistentVolumeClaim?: { readonly claimName: string };
+  readonly secret?: object;
   readonly configMap?: { readonly name: string; readonly optional?: boolean };
 }
 
@@ -128,4 +131,21 @@ function configMapsOf(pod: KubeObject, { configMaps }: Surroundings): KubeObject
     // Items of a list have no `kind`.
     return [{ ...found, kind: 'ConfigMap' }];
   });
+}
+
+function secretOf(
+  namespace: string,
+  name: string,
+  { secrets }: Surroundings,
+): Record<string, string> {
+  const found = secrets.find(
+    ({ metadata }) => metadata.namespace === namespace && metadata.name === name,
+  );
+  if (found === undefined) {
+    throw new NotStartable('ContainerCreating', `secret "${name}" not found`);
+  }
+  const entries = Object.entries<string>(found['data'] ?? {});
+  return Object.fromEntries(
+    entries.map(([key, text]) => [key, Buffer.from(text, 'base64').toString()]),
+  );
 }

@@ -33,6 +33,7 @@ const watchedPaths = {
   pods: '/api/v1/pods',
   nodes: '/api/v1/nodes',
   configMaps: '/api/v1/configmaps',
+  secrets: '/api/v1/secrets',
   claims: '/api/v1/persistentvolumeclaims',
   volumes: '/api/v1/persistentvolumes',
   classes: '/apis/storage.k8s.io/v1/storageclasses',
@@ -199,7 +200,14 @@ export class Kubelet {
     const { seed, folder, node } = this.#options;
     const names = ['configMaps', 'claims', 'volumes'] as const;
     const [configMaps = [], claims = [], volumes = []] = names.map((name) => this.#all(name));
-    return { seed, folder: join(folder, node), configMaps, claims, volumes };
+    return {
+      seed,
+      folder: join(folder, node),
+      configMaps,
+      secrets: this.#all('secrets'),
+      claims,
+      volumes,
+    };
   }
 
   #fleet() {

@@ -4,11 +4,12 @@
  *
  * Invariant: one runner for each UID. A later pod with the same name has another runner.
  */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import type { LocalProcess } from '../../../cli/local/local-process.ts';
 import type { Machine } from '../../../cli/local/machine.ts';
 import { PodProcess } from '../../../cli/local/pod-process.ts';
 import { type KubeApi, KubeApiError, type KubeObject } from '../kube-api.ts';
-import { NotStartable } from './container.ts';
+import { NotStartable, volumesOf } from './container.ts';
 import { imageNamed } from './images.ts';
 import { podPath } from './paths.ts';
 import { type Observed, podStatus } from './pod-status.ts';
@@ -56,6 +57,7 @@ export class PodRunner {
       return;
     }
     if (this.#process === undefined) await this.#start();
+    else if (volumesOf(pod).some(({ secret }) => secret)) this.#updateFiles(this.#process.spec);
     // Others also write the status: pods of a seemingly lost node are marked as not ready.
     const isReady = this.#process?.status().state === 'ready';
     if (isReady !== isReadyCondition(pod)) this.#reported = '';
@@ -108,6 +110,13 @@ export class PodRunner {
     this.#waiting = isFirst
       ? { reason: 'ErrImagePull', message: `failed to pull image "${image}": not found` }
       : { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` };
+  }
+
+  /** A running container sees the changes of its Secrets. */
+  #updateFiles(first: LocalProcess): void {
+    for (const { path, text } of this.#filesNow(first).files) {
+      if (existsSync(path) && readFileSync(path, 'utf8') !== text) writeFileSync(path, text);
+    }
   }
 
   /** A restarted container gets the current version of its ConfigMap. */

@@ -86,7 +86,7 @@ test('the operator may do in its namespace what it does, and elsewhere nothing',
   const finalizers = ['rocketmqclusters.gantrymq.io', '--subresource=finalizers'] as const;
   await expect.poll(may('update', ...finalizers, ...own), SOON).toBe('yes');
   await expect.poll(may('patch', 'leases.coordination.k8s.io', ...own), SOON).toBe('yes');
-  await expect.poll(may('get', 'secrets', ...own), SOON).toBe('no');
+  await expect.poll(may('get', 'secrets', '-n', 'other'), SOON).toBe('no');
   await expect.poll(may('list', 'pods', '-n', 'other'), SOON).toBe('no');
   await expect.poll(may('get', 'nodes'), SOON).toBe('no');
 });

@@ -41,6 +41,7 @@ const proxy = { ...cluster, component: 'proxy', pod: 'orders-proxy-a' };
 const job = { namespace: 'mq', job: 'mq/gantry-operator' };
 const operator = { ...job, component: 'operator', pod: 'gantry-operator-1' };
 const brokerSets = { ...operator, name: 'brokerset' };
+const secured = { cluster_namespace: 'shop', cluster: 'orders' };
 const MiB = 1024 * 1024;
 
 const series = (name: string, labels: Readonly<Record<string, string>>): string => {
@@ -277,6 +278,17 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '30m',
     labels: { ...job, resource: 'brokersets', reason: 'InvalidSpec' },
     value: '1',
+  },
+  GantryCertificateExpiring: {
+    series: {
+      // 14 days after the tenth minute.
+      [series('gantry_operator_certificate_expiry_timestamp_seconds', { ...operator, ...secured })]:
+        '1210200x70',
+    },
+    quietAt: '20m',
+    firesAt: '30m',
+    labels: { ...job, ...secured },
+    value: '13d 23h 40m 0s',
   },
   GantryOperatorBehind: {
     series: { [series('workqueue_depth', brokerSets)]: '0x9 80x60' },

@@ -186,7 +186,7 @@ test('what comes later is accepted: the operator answers with a condition', asyn
     brokerSet('later', {
       replicas: 3,
       controllers: { ref: { name: 'x' } },
-      auth: { enabled: true },
+      auth: { enabled: true, serverSecretName: 'missing' },
     }),
     cluster('later', { controller: {}, proxy: {}, brokerSets: [{ name: 'a', replicas: 3 }] }),
     object('Controller', 'later', {}),

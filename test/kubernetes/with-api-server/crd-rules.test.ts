@@ -75,16 +75,53 @@ const clientName = fc.oneof(
   oneOf('TBW102', '%RETRY%a', 'rmq_sys_x', 'CID_RMQ_SYS_X', 'TOOLS_CONSUMER'),
 );
 
+const tls = some({
+  mode: oneOf('Disabled', 'Permissive', 'Enforcing'),
+  issuer: oneOf(
+    {},
+    { type: 'Secret' },
+    { type: 'Secret', secretName: 'a' },
+    { type: 'CertManager' },
+  ),
+  clientAuth: oneOf('None', 'Required'),
+  serverName: oneOf('a'),
+});
+const auth = some({ enabled: fc.boolean(), serverSecretName: oneOf('a') });
+/** Mostly left out, because the tests of changes need valid specs. */
+const secured = (spec: fc.Arbitrary<object>): fc.Arbitrary<object> =>
+  fc
+    .tuple(spec, fc.oneof({ arbitrary: fc.constant({}), weight: 4 }, some({ tls, auth })))
+    .map(([one, more]) => ({ ...one, ...more }));
+const ofComponent = oneOf({}, {}, { tls: {} }, { auth: {} });
+
 /** Specs with the fields that rules check. The schema checks all other fields. */
 const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
-  RocketMQCluster: fc.record({
-    brokerSets: fc.array(fc.record({ name: word(3) }), { minLength: 1, maxLength: 3 }),
-  }),
-  NameServer: some({ ...shared, storage }),
-  Controller: some({ ...shared, storage }),
+  RocketMQCluster: fc.record(
+    {
+      brokerSets: fc.array(
+        some({ name: word(3), auth: oneOf({}) }).filter((set) => 'name' in set),
+        { minLength: 1, maxLength: 3 },
+      ),
+      nameServer: ofComponent,
+      controller: ofComponent,
+      proxy: ofComponent,
+      tls: some({
+        mode: oneOf('Disabled', 'Enforcing'),
+        issuer: some({
+          type: oneOf('Secret', 'CertManager'),
+          secretName: oneOf('a'),
+          issuerRef: oneOf({}, { name: 'a' }),
+        }),
+      }),
+      auth: some({ enabled: fc.boolean() }),
+    },
+    { requiredKeys: ['brokerSets'] },
+  ),
+  NameServer: secured(some({ ...shared, storage })),
+  Controller: secured(some({ ...shared, storage })),
   BrokerSet: fc
     .tuple(
-      fc.record({ nameServers: reference }),
+      secured(fc.record({ nameServers: reference })),
       some({
         ...shared,
         storage,
@@ -103,6 +140,7 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
     ...shared,
     clusterRef,
     nameServers: reference,
+    auth,
     listeners: some({ grpc: listener, remoting: listener }),
     tls: some({
       mode: oneOf('Permissive', 'Enforcing'),
@@ -133,12 +171,16 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       }),
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
+  User: fc.record(
+    { clusterRef, userName: oneOf('it', 'b'), type: oneOf('Normal', 'Super') },
+    { requiredKeys: ['clusterRef'] },
+  ),
 };
 
 const NAMES = ['it', 'with-a-name-that-is-quite-long-for-one-40', 'b'];
 const names = (kind: KindName): fc.Arbitrary<string> =>
-  kind === 'Topic' || kind === 'ConsumerGroup'
-    ? fc.constantFrom('it', 'a.b', 'c'.repeat(121), 'd'.repeat(128))
+  ['Topic', 'ConsumerGroup', 'User'].includes(kind)
+    ? fc.constantFrom('it', 'a.b', 'c'.repeat(121), 'd'.repeat(129))
     : fc.constantFrom(...NAMES.map((name) => name.slice(0, 40).replace(/-$/, '')));
 
 interface Written {

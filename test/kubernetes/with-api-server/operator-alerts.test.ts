@@ -82,7 +82,7 @@ class SimulatedOperator {
     const options = {
       reconcilers: [reconciler],
       namespaces: [],
-      watched: [topics],
+      watched: [topics, resources.rocketMQClusters],
       selector: () => true,
       concurrency: 2,
       lease: ways.needsLease === true ? LEASE : undefined,
@@ -109,7 +109,7 @@ class SimulatedOperator {
   }
 }
 
-/** It has some Topics, and takes everything that is written. */
+/** It has some objects of each kind, and takes everything that is written. */
 function usual({ method, path }: ApiRequest, { objects = 1, status }: Ways): ApiResponse {
   if (method !== 'GET' || !new URL(path, 'http://x').searchParams.has('limit')) {
     return response(topic('t0', status));
@@ -135,7 +135,10 @@ function topic(name: string, status: object | undefined) {
 
 /** It has little to do. */
 async function ordinaryOperator(): Promise<Recording> {
-  return new SimulatedOperator({ objects: 60 }).pass(40);
+  return new SimulatedOperator({
+    objects: 60,
+    status: { tls: { expiresAt: '2100-01-01T00:00:00Z' } },
+  }).pass(40);
 }
 
 const outOfOrder = { status: 500, reason: 'InternalError' };
@@ -171,6 +174,8 @@ const operatorSituations: Readonly<Record<string, () => Promise<Recording>>> = {
     const stalled = { type: 'Stalled', status: 'True', reason: 'InvalidSpec' };
     return new SimulatedOperator({ status: { conditions: [stalled] } }).pass(20);
   },
+  GantryCertificateExpiring: () =>
+    new SimulatedOperator({ status: { tls: { expiresAt: '1970-01-10T00:00:00Z' } } }).pass(20),
   GantryOperatorBehind: () =>
     new SimulatedOperator({
       objects: 300,

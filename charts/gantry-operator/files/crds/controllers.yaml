@@ -223,7 +223,7 @@ spec:
                             - CertManager
                         secretName:
                           type: string
-                          description: For type Secret.
+                          description: "For type Secret: it has `tls.crt`, `tls.key` and `ca.crt`."
                         issuerRef:
                           type: object
                           description: For type CertManager.
@@ -249,6 +249,30 @@ spec:
                         - None
                         - Optional
                         - Required
+                    serverName:
+                      type: string
+                      description: A name in the certificates of all servers. They check it when they call each other.
+                      pattern: ^(\*\.)?[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                auth:
+                  type: object
+                  description: Authentication and authorization.
+                  default: {}
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Whether clients must sign in, and may do only what their rules allow.
+                      default: false
+                    logOnly:
+                      type: boolean
+                      description: Requests that would be refused are served, and only logged and counted.
+                      default: false
+                    adminSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` of the first administrator. A RocketMQCluster makes one when it is left out.
+                    serverSecretName:
+                      type: string
+                      description: A Secret with the `username` and `password` with which servers call each other.
                 probes:
                   type: object
                   description: Probes of the container.
@@ -552,6 +576,18 @@ spec:
                   message: labels select the pods of a component; add more of them under `pod.labels`
                   reason: FieldValueForbidden
                   fieldPath: .overrides.pod.metadata.labels
+                - rule: self.tls.mode == 'Disabled' || self.tls.issuer.type == 'Secret' && has(self.tls.issuer.secretName) && has(self.tls.serverName)
+                  message: "only a RocketMQCluster gets certificates issued: set `tls` there, or set `issuer.type: Secret`, `issuer.secretName` and `serverName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls
+                - rule: self.tls.clientAuth != 'Required' || self.tls.mode == 'Enforcing'
+                  message: "`clientAuth: Required` needs the mode Enforcing, or clients could connect without TLS"
+                  reason: FieldValueForbidden
+                  fieldPath: .tls.mode
+                - rule: "!self.auth.enabled || has(self.auth.serverSecretName)"
+                  message: "only a RocketMQCluster gets passwords generated: set `auth` there, or set `serverSecretName`"
+                  reason: FieldValueForbidden
+                  fieldPath: .auth
                 - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden

@@ -17,6 +17,7 @@ rules:
       - proxies
       - rocketmqclusters
       - topics
+      - users
     verbs:
       - create
       - update

@@ -18,6 +18,7 @@ rules:
       - proxies
       - rocketmqclusters
       - topics
+      - users
       - brokersets/scale
       - nameservers/scale
       - proxies/scale

@@ -1,0 +1,130 @@
+/**
+ * The two users that the options of a server name: the administrator, and the user with which
+ * servers call each other. They may do everything. Users in files are read again while it runs.
+ */
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import { type Credentials, Failure } from '../protocol/mod.ts';
+import { DiskError, type Runtime, readText, SampledWarning } from '../runtime/mod.ts';
+import type { AccessSettings } from './settings.ts';
+
+type Machine = Pick<Runtime, 'clock' | 'disk' | 'log'>;
+/** A name, a password and a second password; each may be empty. */
+type Account = readonly string[];
+
+const RELOAD_MS = 5000;
+const FILES = ['username', 'password', 'otherPassword'];
+
+export class ConfiguredUsers {
+  readonly #machine: Machine;
+  readonly #settings: AccessSettings;
+  readonly #unreadable: SampledWarning;
+  #nextReloadMs: number;
+  #users = new Map<string, StoredUser>();
+  #own: Credentials | undefined;
+
+  /** Throws a `Failure` or a `DiskError` that says which file is wrong. */
+  constructor(machine: Machine, settings: AccessSettings) {
+    this.#machine = machine;
+    this.#settings = settings;
+    this.#unreadable = new SampledWarning(machine, 'Goes on with the old passwords');
+    const hasFiles = settings.adminUserPath !== '' || settings.serverUserPath !== '';
+    this.#nextReloadMs = hasFiles ? machine.clock.monotonicMs() + RELOAD_MS : Infinity;
+    this.#load();
+  }
+
+  /** The servers' own user, with its current password; undefined if there is none. */
+  get own(): Credentials | undefined {
+    this.#reloadIfDue();
+    return this.#own;
+  }
+
+  find(name: string): StoredUser | undefined {
+    this.#reloadIfDue();
+    return this.#users.get(name);
+  }
+
+  names(): Iterable<string> {
+    this.#reloadIfDue();
+    return this.#users.keys();
+  }
+
+  #reloadIfDue(): void {
+    if (this.#nextReloadMs === Infinity) return;
+    const nowMs = this.#machine.clock.monotonicMs();
+    if (nowMs < this.#nextReloadMs) return;
+    this.#nextReloadMs = nowMs + RELOAD_MS;
+    try {
+      this.#load();
+    } catch (error) {
+      if (!(error instanceof DiskError || error instanceof Failure)) throw error;
+      this.#unreadable.raise({ reason: error.message });
+    }
+  }
+
+  #load(): void {
+    const settings = this.#settings;
+    const admin =
+      this.#read(settings.adminUserPath) ?? parse(settings.initAuthenticationUser, FILES);
+    const own =
+      this.#read(settings.serverUserPath) ??
+      parse(settings.innerClientAuthenticationCredentials, [
+        'accessKey',
+        'secretKey',
+        'otherSecretKey',
+      ]);
+    this.#users = new Map();
+    for (const [name, password, otherPassword] of [admin, own]) {
+      if (!name || !password) continue;
+      const kind = { userType: 'Super', userStatus: 'enable', policies: [] };
+      this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
+    }
+    const [accessKey, secretKey] = own;
+    this.#own = accessKey && secretKey ? { accessKey, secretKey } : undefined;
+  }
+
+  /** If the files change during a read, one password could be read twice and the other never. */
+  #read(folder: string): Account | undefined {
+    if (folder === '') return undefined;
+    const { disk } = this.#machine;
+    const readAll = (): Account =>
+      FILES.map((name) => `${folder}/${name}`).map((path) =>
+        disk.exists(path) ? readText(disk, path).replace(/\r?\n$/, '') : '',
+      );
+    const [first, second] = [readAll(), readAll()];
+    const account = first.every((text, at) => text === second[at]) ? second : readAll();
+    if (account[0] && account[1]) return account;
+    const expected = 'the files "username" and "password", neither empty';
+    throw new Failure(
+      'InvalidParameter',
+      `Cannot read a user from ${folder}: expected ${expected}`,
+    );
+  }
+}
+
+/** With which a server signs its calls of other servers; undefined if it has none. */
+export function ownCredentialsOf(
+  machine: Machine,
+  settings: AccessSettings,
+): Credentials | undefined {
+  const users = new ConfiguredUsers(machine, settings);
+  const first = users.own;
+  if (first === undefined) return undefined;
+  return {
+    get accessKey() {
+      return (users.own ?? first).accessKey;
+    },
+    get secretKey() {
+      return (users.own ?? first).secretKey;
+    },
+  };
+}
+
+/** While authentication is off, the option may have any text. */
+function parse(json: string, members: readonly string[]): Account {
+  try {
+    const value = JSON.parse(json) as Readonly<Record<string, unknown>>;
+    return members.map((name) => value[name]).map((one) => (typeof one === 'string' ? one : ''));
+  } catch {
+    return [];
+  }
+}

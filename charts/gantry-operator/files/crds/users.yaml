@@ -1,0 +1,298 @@
+# Made by `npm run generate` from manifest/kinds: change that.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: users.gantrymq.io
+spec:
+  group: gantrymq.io
+  scope: Namespaced
+  names:
+    kind: User
+    listKind: UserList
+    plural: users
+    singular: user
+    shortNames:
+      - rmqu
+    categories:
+      - rocketmq
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      additionalPrinterColumns:
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+        - name: User
+          type: string
+          jsonPath: .status.userName
+        - name: Type
+          type: string
+          jsonPath: .spec.type
+        - name: Secret
+          type: string
+          jsonPath: .status.secretName
+        - name: Ready
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+        - name: Reason
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          priority: 1
+      subresources:
+        status: {}
+      schema:
+        openAPIV3Schema:
+          type: object
+          description: A user of a cluster, with its password and its access rules.
+          required:
+            - spec
+          properties:
+            apiVersion:
+              type: string
+            kind:
+              type: string
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  description: Name of the object.
+                  pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                  maxLength: 253
+            spec:
+              type: object
+              properties:
+                clusterRef:
+                  type: object
+                  description: The cluster that it belongs to.
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the RocketMQCluster.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 40
+                    namespace:
+                      type: string
+                      description: Its namespace, when it is another one; it must list ours as allowed.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - name
+                userName:
+                  type: string
+                  description: The access key of its clients; `metadata.name` when left out.
+                  pattern: ^[A-Za-z0-9_.@%|+=-]+$
+                  maxLength: 128
+                type:
+                  type: string
+                  description: A Super user may do everything.
+                  default: Normal
+                  enum:
+                    - Normal
+                    - Super
+                enabled:
+                  type: boolean
+                  description: Whether it may sign in.
+                  default: true
+                password:
+                  type: object
+                  description: The secret key of its clients.
+                  default: {}
+                  properties:
+                    secretName:
+                      type: string
+                      description: Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.
+                    overlap:
+                      type: string
+                      description: How long a generated password stays valid after it was replaced.
+                      default: 24h
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                policies:
+                  type: array
+                  description: Its access rules, one for each resource.
+                  default: []
+                  maxItems: 500
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - resource
+                  items:
+                    type: object
+                    properties:
+                      resource:
+                        type: string
+                        description: What the rule is about. A star at the end stands for any text.
+                        pattern: ^(\*|(Cluster|Namespace|Topic|Group):([^*\s]+\*?|\*))$
+                        maxLength: 300
+                      actions:
+                        type: array
+                        description: Sending needs Pub on the topic; consuming needs Sub on the topic and the group.
+                        minItems: 1
+                        maxItems: 8
+                        items:
+                          type: string
+                          enum:
+                            - All
+                            - Pub
+                            - Sub
+                            - Create
+                            - Update
+                            - Delete
+                            - Get
+                            - List
+                        x-kubernetes-list-type: atomic
+                      decision:
+                        type: string
+                        description: The rule with the most exact resource decides. Without one, a request is refused.
+                        default: Allow
+                        enum:
+                          - Allow
+                          - Deny
+                      sourceIps:
+                        type: array
+                        description: Addresses or CIDR ranges of the clients to which it applies; all when empty.
+                        default: []
+                        maxItems: 100
+                        items:
+                          type: string
+                          maxLength: 64
+                        x-kubernetes-list-type: atomic
+                    required:
+                      - resource
+                      - actions
+                deletionPolicy:
+                  type: string
+                  description: Whether it is removed from the brokers when this object is deleted.
+                  default: Delete
+                  enum:
+                    - Retain
+                    - Delete
+              required:
+                - clusterRef
+              x-kubernetes-validations:
+                - rule: self.type != 'Super' || !has(self.clusterRef.__namespace__)
+                  message: a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out
+                  reason: FieldValueForbidden
+                  fieldPath: .type
+                - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
+                  message: "it cannot change: the other cluster would keep what is there"
+                  reason: FieldValueForbidden
+                  fieldPath: .clusterRef
+            status:
+              type: object
+              properties:
+                observedGeneration:
+                  type: integer
+                  description: Generation that this status is about; -1 before the operator has seen it.
+                  minimum: -1
+                  maximum: 9007199254740991
+                phase:
+                  type: string
+                  description: Its state in one word, for people.
+                  enum:
+                    - Pending
+                    - Creating
+                    - Ready
+                    - Updating
+                    - Scaling
+                    - Draining
+                    - Degraded
+                    - Suspended
+                    - Failed
+                    - Deleting
+                conditions:
+                  type: array
+                  description: What is known of it.
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    type: object
+                    properties:
+                      type:
+                        type: string
+                        description: What it is about.
+                        maxLength: 64
+                      status:
+                        type: string
+                        description: Whether it is so.
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                      reason:
+                        type: string
+                        description: Why, in one word.
+                        maxLength: 64
+                      message:
+                        type: string
+                        description: Why, for a person.
+                        maxLength: 32768
+                      lastTransitionTime:
+                        type: string
+                        description: When `status` changed last.
+                        format: date-time
+                        maxLength: 40
+                      observedGeneration:
+                        type: integer
+                        description: Generation that it was found for.
+                        minimum: 0
+                        maximum: 9007199254740991
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                brokers:
+                  type: integer
+                  description: Broker groups that have it as the spec says.
+                  minimum: 0
+                  maximum: 2147483647
+                syncedAt:
+                  type: string
+                  description: When all brokers were last seen to have it.
+                  format: date-time
+                  maxLength: 40
+                userName:
+                  type: string
+                  description: The access key of its clients.
+                  maxLength: 253
+                secretName:
+                  type: string
+                  description: The Secret with its password.
+                  maxLength: 253
+                rotation:
+                  type: object
+                  description: Its password is being replaced.
+                  properties:
+                    step:
+                      type: string
+                      description: "`Announcing`: the new one is accepted but not used yet. `Retiring`: the old one is still accepted."
+                      enum:
+                        - Announcing
+                        - Retiring
+                    until:
+                      type: string
+                      description: The earliest end of this step.
+                      format: date-time
+                      maxLength: 40
+                  required:
+                    - step
+                    - until
+              default:
+                observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: size(self.metadata.name) <= 128
+              message: expected at most 128 characters
+              reason: FieldValueForbidden
+              fieldPath: .metadata.name
+            - rule: "has(self.spec.userName) ? (has(oldSelf.spec.userName) ? self.spec.userName == oldSelf.spec.userName : self.spec.userName == self.metadata.name) : (!has(oldSelf.spec.userName) || oldSelf.spec.userName == self.metadata.name)"
+              message: it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.userName

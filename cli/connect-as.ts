@@ -1,0 +1,55 @@
+/**
+ * Lets a command call a closed cluster as one of its servers does, from that server's file: with its
+ * certificates, and as its administrator.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { ClientOptions } from '../client/mod.ts';
+import { parseProperties } from '../config/mod.ts';
+import { CommandError } from './command-error.ts';
+import type { StateFolder } from './local/state-folder.ts';
+
+export type Security = Pick<ClientOptions, 'tls' | 'credentials'>;
+
+export function securityIn(file: string): Security {
+  const options = new Map(
+    parseProperties(read(file)).entries.map(({ key, value }) => [key, value]),
+  );
+  const fileOf = (option: string): string | undefined => {
+    const path = options.get(option);
+    return path ? read(path) : undefined;
+  };
+  const user = options.get('adminUserPath') || options.get('serverUserPath');
+  const partOf = (name: string): string => read(join(user ?? '', name)).replace(/\r?\n$/, '');
+  return {
+    ...(user && { credentials: { accessKey: partOf('username'), secretKey: partOf('password') } }),
+    ...(options.get('useTLS') === 'true' && {
+      tls: {
+        trusted: fileOf('tls.client.trustCertPath'),
+        certificate: fileOf('tls.client.certPath'),
+        key: fileOf('tls.client.keyPath'),
+        keyPassword: options.get('tls.client.keyPassword'),
+        serverName: options.get('tls.client.serverName') || undefined,
+        fallback: options.get('tls.client.fallback') === 'true',
+      },
+    }),
+  };
+}
+
+/** Empty for an open cluster, and for one that has never run. */
+export function localSecurity(folder: StateFolder): Security {
+  const nameServer = folder.findDesired()?.processes.find(({ role }) => role === 'nameserver');
+  const file = nameServer?.files.find(({ path }) => path.endsWith('.conf'))?.path;
+  return file !== undefined && existsSync(file) ? securityIn(file) : {};
+}
+
+function read(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch (cause) {
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new CommandError('NotFound', `Cannot read a file for the connection: ${reason}`, {
+      cause,
+    });
+  }
+}

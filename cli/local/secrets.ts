@@ -1,0 +1,66 @@
+/**
+ * The Secrets of a local cluster. There is no Kubernetes to read them from, so they are all generated,
+ * whatever names and issuer the manifest has.
+ */
+import { randomBytes } from 'node:crypto';
+import { type Components, callTlsOf, type SecretVolume, secretsOf } from '../../manifest/mod.ts';
+import { type KeyPair, makeCertificate } from '../../runtime/mod.ts';
+import type { Networks } from './networks.ts';
+
+/** Kept with the cluster, so that clients and running pods need no change. */
+export interface LocalSecrets {
+  readonly authority: KeyPair;
+  readonly names: readonly string[];
+  readonly server: KeyPair;
+  readonly serverPassword: string;
+  readonly adminPassword: string;
+}
+
+const VALID_DAYS = 3650;
+
+/** Undefined if no pod mounts a Secret. */
+export function localSecrets(
+  { nameServers, controllers, brokerSets, proxies }: Components,
+  networks: Networks,
+  before: LocalSecrets | undefined,
+): LocalSecrets | undefined {
+  const specs = [...nameServers, ...controllers, ...brokerSets, ...proxies].map(({ spec }) => spec);
+  if (specs.flatMap(secretsOf).length === 0) return before;
+  const wanted = [
+    'localhost',
+    '127.0.0.1',
+    ...Object.values(networks).map(({ host }) => host),
+    ...specs.flatMap((spec) => callTlsOf(spec)?.serverName ?? []),
+    ...proxies.flatMap(({ spec }) => spec.brokerTls?.serverName ?? []),
+  ];
+  const names = [...new Set(wanted)];
+  if (before !== undefined && names.every((name) => before.names.includes(name))) return before;
+  const times = { nowMs: Date.now(), validDays: VALID_DAYS };
+  const authority =
+    before?.authority ?? makeCertificate({ commonName: 'Gantry local authority', ...times });
+  return {
+    serverPassword: randomBytes(20).toString('hex'),
+    adminPassword: randomBytes(20).toString('hex'),
+    ...before,
+    authority,
+    names,
+    server: makeCertificate({ commonName: 'Gantry servers', names, issuer: authority, ...times }),
+  };
+}
+
+/** The files of a volume; undefined for the volumes of users. */
+export function filesOf(
+  secrets: LocalSecrets | undefined,
+  volume: string,
+): Readonly<Record<string, string>> | undefined {
+  if (secrets === undefined) return undefined;
+  const { authority, server, serverPassword, adminPassword } = secrets;
+  const tls = { 'ca.crt': authority.cert, 'tls.crt': server.cert, 'tls.key': server.key };
+  const all: Record<SecretVolume, Readonly<Record<string, string>>> = {
+    tls,
+    'broker-tls': tls,
+    'server-user': { username: 'gantry-servers', password: serverPassword },
+    'admin-user': { username: 'admin', password: adminPassword },
+  };
+  return Object.hasOwn(all, volume) ? all[volume as SecretVolume] : undefined;
+}

@@ -1,0 +1,115 @@
+/** `User`: the access key and password of an application, and what it may do. */
+import Type, { type Static } from 'typebox';
+import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
+import { entityManifestOf } from '../fields/metadata.ts';
+import { unchangedName } from '../fields/shared-rules.ts';
+import { block } from '../schema/block.ts';
+import type { Named, Rule, TransitionRule } from '../schema/rule.ts';
+import { duration, listMap, oneOf } from '../schema/scalars.ts';
+
+const NAME_LENGTH_MAX = 128;
+
+const policy = block({
+  resource: Type.String({
+    pattern: '^(\\*|(Cluster|Namespace|Topic|Group):([^*\\s]+\\*?|\\*))$',
+    expected: 'a resource such as Topic:orders, Group:billing*, Topic:* or *',
+    maxLength: 300,
+    description: 'What the rule is about. A star at the end stands for any text.',
+  }),
+  actions: Type.Array(oneOf(['All', 'Pub', 'Sub', 'Create', 'Update', 'Delete', 'Get', 'List']), {
+    minItems: 1,
+    maxItems: 8,
+    description: 'Sending needs Pub on the topic; consuming needs Sub on the topic and the group.',
+  }),
+  decision: oneOf(['Allow', 'Deny'], {
+    default: 'Allow',
+    description:
+      'The rule with the most exact resource decides. Without one, a request is refused.',
+  }),
+  sourceIps: Type.Array(Type.String({ maxLength: 64 }), {
+    default: [],
+    maxItems: 100,
+    description: 'Addresses or CIDR ranges of the clients to which it applies; all when empty.',
+  }),
+});
+
+const userSpec = block({
+  clusterRef: clusterReference(),
+  userName: Type.Optional(
+    Type.String({
+      pattern: '^[A-Za-z0-9_.@%|+=-]+$',
+      expected: 'letters, digits and . _ - @ % | + =',
+      maxLength: NAME_LENGTH_MAX,
+      description: 'The access key of its clients; `metadata.name` when left out.',
+    }),
+  ),
+  type: oneOf(['Normal', 'Super'], {
+    default: 'Normal',
+    description: 'A Super user may do everything.',
+  }),
+  enabled: Type.Boolean({ default: true, description: 'Whether it may sign in.' }),
+  password: block(
+    {
+      secretName: Type.Optional(
+        Type.String({
+          description:
+            'Your own Secret with `password`, and perhaps a second valid one in `otherPassword`. When left out, the operator makes the Secret name-credentials.',
+        }),
+      ),
+      overlap: duration({
+        default: '24h',
+        description: 'How long a generated password stays valid after it was replaced.',
+      }),
+    },
+    { default: {}, description: 'The secret key of its clients.' },
+  ),
+  policies: listMap(policy, ['resource'], {
+    default: [],
+    maxItems: 500,
+    description: 'Its access rules, one for each resource.',
+  }),
+  deletionPolicy: oneOf(['Retain', 'Delete'], {
+    default: 'Delete',
+    description: 'Whether it is removed from the brokers when this object is deleted.',
+  }),
+});
+
+export type UserSpec = Static<typeof userSpec>;
+
+export const userManifest = entityManifestOf('User', userSpec);
+
+export type User = Static<typeof userManifest>;
+
+/** The name for clients. */
+export function userName({ metadata, spec }: Named<UserSpec>): string {
+  return spec.userName ?? metadata.name;
+}
+
+export const userRules: readonly Rule<UserSpec>[] = [
+  {
+    path: 'metadata.name',
+    at: 'root',
+    cel: `size(self.metadata.name) <= ${NAME_LENGTH_MAX}`,
+    holds: ({ metadata }) => metadata.name.length <= NAME_LENGTH_MAX,
+    message: `expected at most ${NAME_LENGTH_MAX} characters`,
+  },
+  {
+    path: 'spec.type',
+    cel: "self.type != 'Super' || !has(self.clusterRef.__namespace__)",
+    holds: ({ spec }) => spec.type !== 'Super' || spec.clusterRef.namespace === undefined,
+    message:
+      'a Super user must be in the namespace of its cluster; leave `clusterRef.namespace` out',
+  },
+];
+
+export const userTransitions: readonly TransitionRule<UserSpec>[] = [
+  {
+    path: 'spec.userName',
+    at: 'root',
+    cel: unchangedName('userName'),
+    holds: (now, before) => userName(now) === userName(before),
+    message: (_now, before) => `it was ${userName(before)} and cannot change`,
+    stated: 'it cannot change',
+  },
+  clusterReferenceTransition<UserSpec>(),
+];

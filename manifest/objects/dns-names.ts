@@ -1,0 +1,33 @@
+/** The names by which clients call the servers of a cluster, for its certificate. Pure. */
+import { securityNames } from '../kinds/cluster-security.ts';
+import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
+import { masterServiceName } from '../role-files/broker-conf.ts';
+
+/** Groups that do not exist yet have their names already, so that their pods start with them. */
+const SPARE_GROUPS = 8;
+
+/** `groupCounts` has, by group prefix, how many indexes are in use. */
+export function dnsNamesOf(
+  { metadata, spec }: RocketMQCluster,
+  groupCounts: ReadonlyMap<string, number>,
+): string[] {
+  const { name, namespace } = metadata;
+  const typedByPeople = ['nameserver', 'proxy', 'proxy-remoting'].map((role) => `${name}-${role}`);
+  const groups = [...groupCounts].flatMap(([prefix, count]) => {
+    const length = (Math.ceil(count / SPARE_GROUPS) + 1) * SPARE_GROUPS;
+    return Array.from({ length }, (_, index) => `${prefix}-${index}`);
+  });
+  const inRoutes = [
+    `*.${name}-nameserver-headless`,
+    `*.${name}-controller`,
+    ...groups.flatMap((group) => [`*.${group}`, masterServiceName(group)]),
+  ];
+  const suffixes = ['', `.${namespace}`, `.${namespace}.svc`, `.${namespace}.svc.cluster.local`];
+  const all = [
+    securityNames(metadata).serverName,
+    ...typedByPeople.flatMap((service) => suffixes.map((suffix) => service + suffix)),
+    ...inRoutes.map((host) => `${host}.${namespace}.svc`),
+    ...(spec.tls?.dnsNames ?? []),
+  ];
+  return [...new Set(all)];
+}

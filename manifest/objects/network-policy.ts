@@ -1,0 +1,63 @@
+/**
+ * The NetworkPolicy of a RocketMQCluster. Its own pods and operators reach every port; all others
+ * reach only the ports for clients and for metrics. Pure.
+ */
+import { PROXY_PORTS } from '../kinds/proxy.ts';
+import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
+import { GROUP_PORT } from '../role-files/broker-conf.ts';
+import { labels } from '../vocabulary/labels.ts';
+import { BROKER_PORT } from './broker-set.ts';
+import type { KubernetesObject } from './kubernetes.ts';
+import { clusterMetadata } from './labels.ts';
+import { NAME_SERVER_PORT } from './name-server.ts';
+import { MANAGEMENT_PORT } from './pod-template.ts';
+
+/** Java clients with `vipChannelEnabled` call a broker two ports lower. */
+const CLIENT_PORTS = [NAME_SERVER_PORT, BROKER_PORT, BROKER_PORT - 2, GROUP_PORT];
+
+const OPERATORS = {
+  namespaceSelector: {},
+  podSelector: {
+    matchLabels: { [labels.partOf.name]: 'gantry', [labels.component.name]: 'operator' },
+  },
+};
+
+export function networkPolicy(
+  cluster: RocketMQCluster,
+): KubernetesObject & { readonly spec: object } {
+  const { metadata, spec } = cluster;
+  const podSelector = {
+    matchLabels: { [labels.name.name]: 'gantry', [labels.cluster.name]: metadata.name },
+  };
+  const { clients = namespacesOf(cluster), monitoring } = spec.networkPolicy ?? {};
+  const published = (['grpc', 'remoting'] as const)
+    .filter((name) => (spec.proxy?.listeners?.[name]?.service?.type ?? 'ClusterIP') !== 'ClusterIP')
+    .map((name) => PROXY_PORTS[name]);
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: clusterMetadata(metadata, metadata.name),
+    spec: {
+      podSelector,
+      policyTypes: ['Ingress'],
+      ingress: [
+        { from: [{ podSelector }, OPERATORS] },
+        ...allow([...CLIENT_PORTS, ...Object.values(PROXY_PORTS)], clients),
+        ...allow([MANAGEMENT_PORT], monitoring),
+        ...(spec.networkPolicy?.clients === undefined ? allow(published, undefined) : []),
+      ],
+    },
+  };
+}
+
+/** Kubernetes takes an empty list of peers or ports for all of them. */
+function allow(ports: readonly number[], from: readonly object[] | undefined): object[] {
+  if (ports.length === 0 || from?.length === 0) return [];
+  return [{ ...(from && { from }), ports: ports.map((port) => ({ protocol: 'TCP', port })) }];
+}
+
+function namespacesOf({ metadata, spec }: RocketMQCluster): object[] {
+  const values = [metadata.namespace, ...spec.allowedNamespaces];
+  const byName = { key: 'kubernetes.io/metadata.name', operator: 'In', values };
+  return [{ namespaceSelector: { matchExpressions: [byName] } }];
+}

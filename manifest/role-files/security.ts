@@ -1,0 +1,93 @@
+/** The options that follow from `tls` and `auth` of a component, and the Secrets that they name. */
+import type { AuthSpec } from '../fields/access.ts';
+import type { BrokerTlsSpec, ServerTlsSpec, TlsSpec } from '../fields/tls.ts';
+import type { Properties } from './key-table.ts';
+
+export interface SecuritySpec {
+  readonly tls: ServerTlsSpec;
+  readonly brokerTls?: BrokerTlsSpec;
+  readonly auth: AuthSpec;
+}
+
+/** Where a container has its Secrets, by the names of their volumes. */
+export const SECRET_FOLDERS = {
+  tls: '/etc/gantry-tls',
+  'broker-tls': '/etc/gantry-broker-tls',
+  'server-user': '/etc/gantry-server-user',
+  'admin-user': '/etc/gantry-admin-user',
+} as const;
+
+export type SecretVolume = keyof typeof SECRET_FOLDERS;
+
+/** The Secrets that its pods mount. */
+export function secretsOf({ tls, brokerTls, auth }: SecuritySpec): [SecretVolume, string][] {
+  const all: [SecretVolume, string | undefined][] = [
+    ['tls', tls.mode === 'Disabled' ? undefined : tls.issuer.secretName],
+    ['broker-tls', brokerTls?.secretName],
+    ['server-user', auth.enabled ? auth.serverSecretName : undefined],
+    ['admin-user', auth.enabled ? auth.adminSecretName : undefined],
+  ];
+  return all.filter((one): one is [SecretVolume, string] => one[1] !== undefined);
+}
+
+/** How servers with this spec call each other; undefined: without TLS. */
+export function callTlsOf({ tls }: Pick<SecuritySpec, 'tls'>): BrokerTlsSpec | undefined {
+  const { mode, issuer, serverName } = tls;
+  const { secretName } = issuer;
+  if (mode === 'Disabled' || secretName === undefined || serverName === undefined) return undefined;
+  return { mode, secretName, serverName };
+}
+
+/** For name servers, controllers and brokers. */
+export function securityProperties(spec: SecuritySpec): Properties {
+  const calls = callTlsOf(spec);
+  return {
+    ...(calls !== undefined && {
+      ...listenerProperties(spec.tls),
+      'tls.server.certPath': `${SECRET_FOLDERS.tls}/tls.crt`,
+      'tls.server.keyPath': `${SECRET_FOLDERS.tls}/tls.key`,
+      ...callProperties(calls, SECRET_FOLDERS.tls),
+    }),
+    ...authProperties(spec.auth),
+  };
+}
+
+export function listenerProperties({ mode, clientAuth }: TlsSpec): Properties {
+  return {
+    'tls.server.mode': mode.toLowerCase(),
+    ...(clientAuth !== 'None' && {
+      'tls.server.need.client.auth': clientAuth === 'Required' ? 'require' : 'optional',
+      'tls.server.authClient': 'true',
+      'tls.server.trustCertPath': `${SECRET_FOLDERS.tls}/ca.crt`,
+    }),
+  };
+}
+
+/** A server always has a certificate to show, so that the others may begin to ask for it. */
+export function callProperties({ mode, serverName }: BrokerTlsSpec, folder: string): Properties {
+  return {
+    useTLS: 'true',
+    'tls.client.authServer': 'true',
+    'tls.client.serverName': serverName,
+    'tls.client.fallback': String(mode === 'Permissive'),
+    'tls.client.trustCertPath': `${folder}/ca.crt`,
+    'tls.client.certPath': `${folder}/tls.crt`,
+    'tls.client.keyPath': `${folder}/tls.key`,
+  };
+}
+
+/**
+ * `logOnly` also counts without `enabled`: it is a live option, and pods that still check requests
+ * would otherwise begin to refuse those of their replaced peers.
+ */
+export function authProperties({ enabled, logOnly, adminSecretName }: AuthSpec): Properties {
+  return {
+    ...(logOnly && { accessLogOnly: 'true' }),
+    ...(enabled && {
+      authenticationEnabled: 'true',
+      authorizationEnabled: 'true',
+      serverUserPath: SECRET_FOLDERS['server-user'],
+      ...(adminSecretName !== undefined && { adminUserPath: SECRET_FOLDERS['admin-user'] }),
+    }),
+  };
+}

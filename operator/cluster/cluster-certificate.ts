@@ -1,0 +1,163 @@
+/** Keeps the certificate of a cluster's servers current, and publishes its authorities. */
+import {
+  annotations,
+  type ClusterStatus,
+  childrenOf,
+  clusterMetadata,
+  dnsNamesOf,
+  parseDurationMs,
+  type RocketMQCluster,
+  securityNames,
+} from '../../manifest/mod.ts';
+import { applyChild, type Context, type KubeObject, resources, timeText } from '../kube/mod.ts';
+import { expiryMsOf, nextMounted, nextOffer, whyUnusable } from '../secrets/certificates.ts';
+import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
+import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
+import { groupCountOf, type LiveChild } from './components.ts';
+import { ownName, type Stalled } from './plan.ts';
+
+export interface Securing {
+  readonly object: KubeObject;
+  readonly cluster: RocketMQCluster;
+  readonly children: readonly LiveChild[];
+  readonly context: Context;
+}
+
+/** The result of keeping a certificate or the passwords. */
+export interface Kept<Status> {
+  /** Whether pods could start with the Secrets. */
+  readonly isAvailable: boolean;
+  readonly problem?: Stalled | undefined;
+  /** What it waits for, although nobody has to act. */
+  readonly waiting?: string | undefined;
+  readonly status?: Omit<NonNullable<Status>, 'mode'>;
+  readonly requeueAfterMs?: number;
+}
+
+type Offer = Pick<Kept<never>, 'problem' | 'waiting'> & { readonly data?: SecretContent['data'] };
+
+export async function keepCertificate(securing: Securing): Promise<Kept<ClusterStatus['tls']>> {
+  const { object, cluster, children, context } = securing;
+  const { metadata, spec } = cluster;
+  const { tlsSecret, caBundle } = securityNames(metadata);
+  const overlapMs = parseDurationMs(spec.tls?.overlap ?? '24h');
+  const durations = { Announcing: overlapMs, Retiring: overlapMs };
+  const facts = { nowMs: context.clock.wallMs(), durations, isHealthy: areReady(children) };
+  const { data, problem, waiting } = await offerOf(securing);
+  const mounted = await updateSecret(
+    context,
+    object,
+    clusterMetadata(metadata, tlsSecret),
+    (present) => (data === undefined ? present : nextMounted(present, data, facts)),
+  );
+  if (mounted === undefined) return { isAvailable: false, problem, waiting };
+  const bundle = {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: clusterMetadata(metadata, caBundle),
+    data: { 'ca.crt': mounted.data['ca.crt'] },
+  };
+  await applyChild(context, object, bundle);
+  const expiryMs = expiryMsOf(mounted.data);
+  return {
+    isAvailable: true,
+    problem,
+    waiting,
+    status: {
+      caBundle,
+      ...(expiryMs !== undefined && { expiresAt: timeText(expiryMs) }),
+      ...rotationStatus(mounted.rotation, durations),
+    },
+    requeueAfterMs: msUntilNextStep(mounted.rotation, facts),
+  };
+}
+
+export function areReady(children: readonly LiveChild[]): boolean {
+  return children.every(
+    ({ isReady, isDeleting, phase }) => isReady || isDeleting || phase === 'Suspended',
+  );
+}
+
+async function offerOf(securing: Securing): Promise<Offer> {
+  const { object, cluster, context } = securing;
+  const { metadata, spec } = cluster;
+  const { type = 'Operator', secretName = '' } = spec.tls?.issuer ?? {};
+  if (type === 'Secret') return readOffer(secretName, securing);
+  if (type === 'CertManager') return askCertManager(securing);
+  const facts = {
+    names: namesOf(securing),
+    request: metadata.annotations[annotations.replaceAuthority.name],
+    nowMs: context.clock.wallMs(),
+  };
+  const place = clusterMetadata(metadata, securityNames(metadata).authoritySecret);
+  return {
+    data: (await updateSecret(context, object, place, (present) => nextOffer(present, facts))).data,
+  };
+}
+
+async function readOffer(
+  name: string,
+  { cluster: { metadata }, context }: Securing,
+): Promise<Offer> {
+  const { data } = (await findSecret(context, { namespace: metadata.namespace, name })) ?? {};
+  const { serverName } = securityNames(metadata);
+  const why =
+    data === undefined
+      ? 'it does not exist'
+      : whyUnusable(data, serverName, context.clock.wallMs());
+  if (data !== undefined && why === undefined) return { data };
+  return {
+    problem: {
+      reason: 'InvalidSecret',
+      message: `Cannot use the certificate in Secret "${name}": ${why}`,
+    },
+  };
+}
+
+async function askCertManager(securing: Securing): Promise<Offer> {
+  const { object, cluster, context } = securing;
+  const { metadata, spec } = cluster;
+  const { apiVersion, kind } = resources.certificates;
+  if (!(await context.client.serves(resources.certificates))) {
+    const message =
+      'spec.tls.issuer.type is CertManager, but Kubernetes does not know the kind Certificate: install cert-manager';
+    return { problem: { reason: 'InvalidSpec', message } };
+  }
+  const { issuedSecret: secretName } = securityNames(metadata);
+  const { ipAddresses, dnsNames } = Object.groupBy(namesOf(securing), (name) =>
+    /^[\d.]+$/.test(name) ? 'ipAddresses' : 'dnsNames',
+  );
+  const certificate = {
+    apiVersion,
+    kind,
+    metadata: clusterMetadata(metadata, secretName),
+    spec: {
+      secretName,
+      commonName: 'Gantry servers',
+      dnsNames,
+      ...(ipAddresses && { ipAddresses }),
+      usages: ['digital signature', 'key encipherment', 'server auth', 'client auth'],
+      issuerRef: { kind: 'Issuer', ...spec.tls?.issuer?.issuerRef },
+    },
+  };
+  await applyChild(context, object, certificate);
+  const isIssued = await findSecret(context, { namespace: metadata.namespace, name: secretName });
+  return isIssued
+    ? readOffer(secretName, securing)
+    : { waiting: `cert-manager has not issued Certificate ${secretName} yet` };
+}
+
+/** A running set may have more groups than the cluster says, as after `kubectl scale`. */
+function namesOf({ cluster, children }: Securing): string[] {
+  const wanted = childrenOf(cluster)
+    .filter(({ kind }) => kind === 'BrokerSet')
+    .map((child) => groupCountOf(ownName(child), child.manifest));
+  const counts = new Map<string, number>();
+  for (const [prefix, count] of [
+    ...wanted,
+    ...children.flatMap(({ groupCount }) => (groupCount ? [groupCount] : [])),
+  ]) {
+    counts.set(prefix, Math.max(count, counts.get(prefix) ?? 0));
+  }
+  return dnsNamesOf(cluster, counts);
+}

@@ -1,0 +1,107 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { childrenOf, type RocketMQCluster, readObject } from '../../manifest/mod.ts';
+import type { GivenSecurity, LiveChild } from './components.ts';
+import { nextSteps } from './security-steps.ts';
+
+const wish = fc.record({
+  tls: fc.constantFrom(
+    undefined,
+    { mode: 'Permissive' },
+    { mode: 'Enforcing' },
+    { mode: 'Enforcing', clientAuth: 'Required' },
+  ),
+  auth: fc.constantFrom(undefined, { enabled: true, logOnly: true }, { enabled: true }),
+});
+
+function clusterOf(security: object): RocketMQCluster {
+  const spec = { brokerSets: [{ name: 'main', replicas: 3 }], proxy: {}, ...security };
+  const head = { apiVersion: 'gantrymq.io/v1alpha1', kind: 'RocketMQCluster' };
+  const read = readObject(
+    'RocketMQCluster',
+    JSON.parse(JSON.stringify({ ...head, metadata: { name: 'it' }, spec })),
+  );
+  if (!('manifest' in read)) throw new Error(read.message);
+  return read.manifest;
+}
+
+/** Each component has its spec, and pods with all the specs since it was last settled. */
+class Components {
+  readonly all: { kind: LiveChild['kind']; pods: GivenSecurity[] }[];
+
+  constructor(cluster: RocketMQCluster) {
+    this.all = childrenOf(cluster).map(({ kind, manifest }) => ({
+      kind,
+      pods: [manifest['spec'] as GivenSecurity],
+    }));
+  }
+
+  /** The operator may be killed after it has changed `count` of them. */
+  reconcile(wanted: RocketMQCluster, count = Infinity): string | undefined {
+    const live = this.all.map(
+      ({ kind, pods }) =>
+        ({
+          kind,
+          security: pods.at(-1),
+          isSettled: pods.length === 1,
+          annotations: {},
+        }) as LiveChild,
+    );
+    const { cluster, pending } = nextSteps(wanted, live, { tls: true, auth: true });
+    const children = childrenOf(clusterOf(cluster.spec));
+    for (const [at, { pods }] of this.all.slice(0, count).entries()) {
+      const spec = children[at]?.manifest['spec'] as GivenSecurity;
+      if (JSON.stringify(spec) !== JSON.stringify(pods.at(-1))) pods.push(spec);
+    }
+    return pending;
+  }
+
+  settle(at: number): void {
+    const { pods = [] } = this.all[at] ?? {};
+    pods.splice(0, pods.length - 1);
+  }
+
+  /** `logOnly` is live, so a pod may have that of any later spec. */
+  get problems(): string[] {
+    const pods = this.all.flatMap(({ kind, pods: specs }) =>
+      specs.map(({ tls, brokerTls, auth }, at) => ({
+        calls: (kind === 'Proxy' ? brokerTls : tls)?.mode ?? 'Disabled',
+        signs: auth?.enabled === true,
+        refuses:
+          auth?.enabled === true && specs.slice(at).some((later) => later.auth?.logOnly !== true),
+      })),
+    );
+    const modes = new Set(pods.map(({ calls }) => calls));
+    return [
+      ...(modes.has('Disabled') && modes.has('Enforcing') ? ['tls'] : []),
+      ...(pods.some(({ refuses }) => refuses) && pods.some(({ signs }) => !signs) ? ['auth'] : []),
+    ];
+  }
+}
+
+test('whenever the wish changes and the operator stops, no server refuses another, and the last wish is reached', () => {
+  const event = fc.oneof(
+    fc.record({ wish }),
+    fc.record({ changed: fc.nat(6) }),
+    fc.record({ settled: fc.subarray([0, 1, 2, 3]) }),
+  );
+  fc.assert(
+    fc.property(wish, fc.array(event, { maxLength: 30, size: 'max' }), (first, events) => {
+      let wanted = clusterOf(first);
+      const components = new Components(wanted);
+      for (const one of events) {
+        if ('wish' in one) wanted = clusterOf(one.wish);
+        else if ('changed' in one) components.reconcile(wanted, one.changed);
+        else for (const at of one.settled) components.settle(at);
+        expect(components.problems).toEqual([]);
+      }
+      for (let round = 0; round < 4; round++) {
+        components.reconcile(wanted);
+        for (const at of [0, 1, 2, 3]) components.settle(at);
+      }
+      expect(components.reconcile(wanted)).toBeUndefined();
+      expect(components.all).toEqual(new Components(wanted).all);
+    }),
+    { numRuns: 100 },
+  );
+});

@@ -1,0 +1,129 @@
+/**
+ * Takes a running cluster from one mode of `tls` or `auth` to another. Pure.
+ *
+ * Invariant: open servers and servers that refuse never run at the same time. Between both, all go
+ * through a middle mode in which they encrypt and sign their calls but refuse nobody.
+ */
+import { annotations, type RocketMQCluster, securityNames } from '../../manifest/mod.ts';
+import type { LiveChild } from './components.ts';
+
+const [OPEN, MIDDLE, CLOSED] = [0, 1, 2];
+const TLS_MODES = ['Disabled', 'Permissive', 'Enforcing'] as const;
+
+export interface Steps {
+  /** With the modes that the components are to have now. */
+  readonly cluster: RocketMQCluster;
+  /** Why these are not the wanted modes yet; undefined if they are. */
+  readonly pending: string | undefined;
+}
+
+/** Whether the Secrets are there. Without them, running components are not changed to use them. */
+export interface Available {
+  readonly tls: boolean;
+  readonly auth: boolean;
+}
+
+export function nextSteps(
+  wanted: RocketMQCluster,
+  children: readonly LiveChild[],
+  available: Available,
+): Steps {
+  const running = children.filter(({ isDeleting }) => !isDeleting);
+  const isSettled = running.every(hasOnlyCurrentPods);
+  const tls = tlsStep(wanted, running, { isSettled, isAvailable: available.tls });
+  const auth = authStep(wanted, running, { isSettled, isAvailable: available.auth });
+  const waits = [tls.state, auth.state].filter((state) => state !== undefined);
+  return {
+    cluster: { ...wanted, spec: { ...wanted.spec, ...tls.fields, ...auth.fields } },
+    pending:
+      waits.length === 0
+        ? undefined
+        : `${waits.join(' and ')} until all pods are ready for the next step`,
+  };
+}
+
+interface Facts {
+  readonly isSettled: boolean;
+  readonly isAvailable: boolean;
+}
+
+interface Step {
+  readonly fields: Pick<RocketMQCluster['spec'], 'tls' | 'auth'>;
+  /** Only if it is not the wanted one. */
+  readonly state?: string;
+}
+
+function tlsStep(
+  { metadata, spec }: RocketMQCluster,
+  running: readonly LiveChild[],
+  facts: Facts,
+): Step {
+  const { tlsSecret } = securityNames(metadata);
+  const { mode = 'Disabled', clientAuth = 'None' } = spec.tls ?? {};
+  const goal = TLS_MODES.indexOf(mode);
+  const level = nextLevel(
+    goal,
+    running.map((one) => tlsLevelOf(one, tlsSecret)),
+    facts,
+  );
+  if (level === goal) return { fields: {} };
+  if (level === OPEN) return { fields: { tls: {} }, state: 'tls is Disabled' };
+  const lenient = clientAuth === 'Required' ? 'Optional' : clientAuth;
+  return {
+    fields: { tls: { ...spec.tls, mode: 'Permissive', clientAuth: lenient } },
+    state: 'tls is Permissive',
+  };
+}
+
+function authStep(
+  { metadata, spec }: RocketMQCluster,
+  running: readonly LiveChild[],
+  facts: Facts,
+): Step {
+  const { serverSecret } = securityNames(metadata);
+  const goal = authLevel(spec.auth);
+  const levels = running.map((one) => authLevelOf(one, serverSecret));
+  const level = nextLevel(goal, levels, facts);
+  // See `authProperties` for why `logOnly` outlasts `enabled`.
+  const isOpening =
+    !facts.isSettled && running.some(({ security }) => security.auth?.logOnly === true);
+  const logOnly = level === MIDDLE || (level === OPEN && (isOpening || levels.includes(MIDDLE)));
+  const fields = { auth: { ...spec.auth, enabled: level > OPEN, logOnly } };
+  if (level === goal) return { fields };
+  return { fields, state: level === OPEN ? 'auth is off' : 'auth only logs' };
+}
+
+function nextLevel(
+  goal: number,
+  levels: readonly number[],
+  { isSettled, isAvailable }: Facts,
+): number {
+  if (levels.length === 0) return goal;
+  if (!isAvailable && levels.every((level) => level === OPEN)) return OPEN;
+  if (goal === MIDDLE || levels.includes(CLOSED - goal)) return MIDDLE;
+  return isSettled || levels.includes(goal) ? goal : MIDDLE;
+}
+
+function hasOnlyCurrentPods(child: LiveChild): boolean {
+  const isPaused = child.annotations[annotations.paused.name] === 'true';
+  return !isPaused && (child.isSettled || child.phase === 'Suspended');
+}
+
+/** A component with Secrets of its own takes no part in the steps. */
+function tlsLevelOf({ kind, security }: LiveChild, secretName: string): number {
+  const { tls, brokerTls } = security;
+  const [mode, name] =
+    kind === 'Proxy'
+      ? [brokerTls?.mode, brokerTls?.secretName]
+      : [tls?.mode, tls?.issuer?.secretName];
+  return name === secretName ? TLS_MODES.indexOf(mode ?? 'Disabled') : OPEN;
+}
+
+function authLevelOf({ security: { auth } }: LiveChild, secretName: string): number {
+  return auth?.serverSecretName === secretName ? authLevel(auth) : OPEN;
+}
+
+function authLevel(auth: RocketMQCluster['spec']['auth']): number {
+  if (auth?.enabled !== true) return OPEN;
+  return auth.logOnly === true ? MIDDLE : CLOSED;
+}

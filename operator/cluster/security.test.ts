@@ -1,0 +1,147 @@
+import { X509Certificate } from 'node:crypto';
+import { beforeEach, expect, test } from 'vitest';
+import type { ClusterStatus } from '../../manifest/mod.ts';
+import { KubeContext } from '../../test/fakes/kube-context.ts';
+import { type KubeObject, resources } from '../kube/mod.ts';
+import { nextOffer } from '../secrets/certificates.ts';
+import { findSecret } from '../secrets/secret.ts';
+import { clusterReconciler } from './reconciler.ts';
+
+const reconciler = clusterReconciler({ pauseMs: 0, isSupervised: false, window: '' });
+let world: KubeContext;
+
+beforeEach(() => {
+  world = new KubeContext();
+});
+
+async function apply(spec: object): Promise<ClusterStatus | undefined> {
+  const metadata = { name: 'orders', namespace: 'shop' };
+  const head = { apiVersion: 'gantrymq.io/v1alpha1', kind: 'RocketMQCluster', metadata };
+  world.put({ ...head, spec: { brokerSets: [{ name: 'main' }], ...spec } });
+  await world.settle(reconciler as never, 'orders');
+  return world.find<KubeObject & { status: ClusterStatus }>(resources.rocketMQClusters, 'orders')
+    ?.status;
+}
+
+function putSecret(name: string, texts: Readonly<Record<string, string>>): void {
+  const data = Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, btoa(text)]));
+  world.put({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace: 'shop' }, data });
+}
+
+const secret = async (name: string) =>
+  (await findSecret(world.context, { namespace: 'shop', name }))?.data ?? {};
+const said = (status: ClusterStatus | undefined, type: string) =>
+  status?.conditions?.find((one) => one.type === type)?.message;
+const offered = () =>
+  nextOffer(undefined, {
+    names: ['orders-servers.shop.svc'],
+    request: undefined,
+    nowMs: world.nowMs,
+  }).data;
+const specOf = (resource: keyof typeof resources, name: string) =>
+  world.find(resources[resource], name)?.spec;
+
+test('a new cluster is closed from the start, and nothing secret is outside of its Secrets', async () => {
+  const status = await apply({
+    tls: { mode: 'Enforcing', dnsNames: ['mq.example.com'] },
+    auth: { enabled: true },
+  });
+  expect(status).toMatchObject({
+    tls: { mode: 'Enforcing', caBundle: 'orders-ca-bundle', expiresAt: '2027-01-01T00:00:00Z' },
+    auth: { mode: 'Enforcing', adminSecretName: 'orders-admin' },
+  });
+  expect(specOf('nameServers', 'orders')).toMatchObject({
+    tls: { mode: 'Enforcing' },
+    auth: { logOnly: false },
+  });
+  const mounted = await secret('orders-server-tls');
+  expect(Object.keys(mounted).sort()).toEqual(['ca.crt', 'tls.crt', 'tls.key']);
+  expect(world.find(resources.configMaps, 'orders-ca-bundle')?.data).toEqual({
+    'ca.crt': mounted['ca.crt'],
+  });
+  const certificate = new X509Certificate(mounted['tls.crt'] ?? '');
+  const hosts = [
+    'mq.example.com',
+    'orders-nameserver',
+    'orders-main-5-2.orders-main-5.shop.svc',
+    'orders-main-0-master.shop.svc',
+  ];
+  expect(hosts.filter((host) => certificate.checkHost(host) === undefined)).toEqual([]);
+  const shown = JSON.stringify([status, world.events, specOf('nameServers', 'orders')]);
+  for (const name of ['orders-admin', 'orders-server-user']) {
+    expect(shown).not.toContain((await secret(name))['password']);
+  }
+});
+
+test('a running cluster is left alone until the Secrets that it names are usable', async () => {
+  await apply({});
+  const before = specOf('nameServers', 'orders');
+  const spec = {
+    tls: { mode: 'Enforcing', issuer: { type: 'Secret', secretName: 'mine' } },
+    auth: { enabled: true, adminSecretName: 'boss' },
+  };
+  expect(said(await apply(spec), 'Stalled')).toBe(
+    'Cannot use the certificate in Secret "mine": it does not exist',
+  );
+  expect(specOf('nameServers', 'orders')).toEqual(before);
+  putSecret('mine', offered());
+  expect(said(await apply(spec), 'Stalled')).toContain('expected a Secret "boss"');
+  putSecret('boss', { username: 'boss', password: 'text' });
+  expect(await apply(spec)).toMatchObject({
+    tls: { mode: 'Permissive' },
+    auth: { mode: 'LogOnly' },
+  });
+  const working = await secret('orders-server-tls');
+  putSecret('mine', { 'tls.crt': 'broken' });
+  expect(said(await apply(spec), 'Stalled')).toContain('in PEM form');
+  expect(await secret('orders-server-tls')).toEqual(working);
+});
+
+test("somebody else's Secret is never overwritten", async () => {
+  putSecret('orders-admin', { password: 'theirs' });
+  expect(said(await apply({ auth: { enabled: true } }), 'Stalled')).toContain(
+    'belongs to somebody else',
+  );
+  expect(await secret('orders-admin')).toEqual({ password: 'theirs' });
+});
+
+test('cert-manager is asked for a certificate, and its answer is used', async () => {
+  const spec = {
+    tls: {
+      mode: 'Enforcing',
+      dnsNames: ['192.0.2.1'],
+      issuer: { type: 'CertManager', issuerRef: { name: 'company' } },
+    },
+  };
+  expect(said(await apply(spec), 'Stalled')).toContain('install cert-manager');
+  world.addOns.add('certificates');
+  expect(said(await apply(spec), 'Stalled')).toBeUndefined();
+  expect(specOf('certificates', 'orders-issued-tls')).toMatchObject({
+    secretName: 'orders-issued-tls',
+    dnsNames: expect.arrayContaining(['orders-servers.shop.svc']),
+    ipAddresses: ['192.0.2.1'],
+    issuerRef: { kind: 'Issuer', name: 'company' },
+  });
+  const issued = offered();
+  putSecret('orders-issued-tls', issued);
+  await apply(spec);
+  expect((await secret('orders-server-tls'))['tls.crt']).toBe(issued['tls.crt']);
+});
+
+test('the network policy opens only the ports for clients to others, and an empty list opens none', async () => {
+  const portsOf = async (networkPolicy: object) => {
+    await apply({ networkPolicy: { enabled: true, ...networkPolicy } });
+    const { ingress } = specOf('networkPolicies', 'orders') as {
+      ingress: { ports?: { port: number }[] }[];
+    };
+    return ingress.map(({ ports }) => ports?.map(({ port }) => port));
+  };
+  expect(await portsOf({})).toEqual([
+    undefined,
+    [9876, 10_911, 10_909, 10_913, 8081, 8080],
+    [8090],
+  ]);
+  expect(await portsOf({ clients: [], monitoring: [] })).toEqual([undefined]);
+  await apply({ networkPolicy: { enabled: false } });
+  expect(specOf('networkPolicies', 'orders')).toBeUndefined();
+});

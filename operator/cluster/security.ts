@@ -1,0 +1,113 @@
+/** Everything that `tls`, `auth` and `networkPolicy` of a cluster need, before its components. */
+import {
+  annotations,
+  type ClusterStatus,
+  clusterMetadata,
+  networkPolicy,
+  parseDurationMs,
+  type RocketMQCluster,
+  securityNames,
+} from '../../manifest/mod.ts';
+import { applyChild, resources, sweep } from '../kube/mod.ts';
+import { nextPasswords, passwordsIn } from '../secrets/passwords.ts';
+import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
+import { findSecret, updateSecret } from '../secrets/secret.ts';
+import { findApiProblem } from '../workload/refusals.ts';
+import { areReady, type Kept, keepCertificate, type Securing } from './cluster-certificate.ts';
+import type { Stalled } from './plan.ts';
+import { nextSteps } from './security-steps.ts';
+
+export interface Security {
+  /** With the modes that the components are to have now. */
+  readonly cluster: RocketMQCluster;
+  readonly problem: Stalled | undefined;
+  /** Why the cluster is not as its spec says yet. */
+  readonly pending: string | undefined;
+  readonly status: Pick<ClusterStatus, 'tls' | 'auth'>;
+  /** When a rotation goes on. */
+  readonly requeueAfterMs: number;
+}
+
+const UNUSED: Kept<never> = { isAvailable: true };
+
+export async function secure(securing: Securing): Promise<Security> {
+  const { cluster: wanted, children } = securing;
+  // While a cluster is being opened, its components still need the Secrets.
+  const { spec: next } = nextSteps(wanted, children, { tls: true, auth: true }).cluster;
+  const hasTls = (next.tls?.mode ?? 'Disabled') !== 'Disabled';
+  const tls = hasTls ? await unlessRefused(() => keepCertificate(securing)) : UNUSED;
+  const auth =
+    next.auth?.enabled === true ? await unlessRefused(() => keepPasswords(securing)) : UNUSED;
+  const policy = await unlessRefused(() => keepNetworkPolicy(securing));
+  const { cluster, pending } = nextSteps(wanted, children, {
+    tls: tls.isAvailable,
+    auth: auth.isAvailable,
+  });
+  return {
+    cluster,
+    problem: tls.problem ?? auth.problem ?? policy.problem,
+    pending: tls.waiting ?? pending,
+    status: statusOf(cluster, tls, auth),
+    requeueAfterMs: Math.min(tls.requeueAfterMs ?? Infinity, auth.requeueAfterMs ?? Infinity),
+  };
+}
+
+function statusOf(
+  { spec }: RocketMQCluster,
+  tls: Kept<ClusterStatus['tls']>,
+  auth: Kept<ClusterStatus['auth']>,
+): Security['status'] {
+  const { mode = 'Disabled' } = spec.tls ?? {};
+  const { enabled, logOnly } = spec.auth ?? {};
+  return {
+    ...(mode !== 'Disabled' && { tls: { mode, ...tls.status } }),
+    ...(enabled === true && {
+      auth: { mode: logOnly === true ? 'LogOnly' : 'Enforcing', ...auth.status },
+    }),
+  };
+}
+
+async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['auth']>> {
+  const { object, cluster, children, context } = securing;
+  const { metadata, spec } = cluster;
+  const { serverSecret, adminSecret } = securityNames(metadata);
+  const overlapMs = parseDurationMs(spec.auth?.overlap ?? '10m');
+  const durations = { Announcing: overlapMs, Retiring: overlapMs };
+  const facts = { nowMs: context.clock.wallMs(), durations, isHealthy: areReady(children) };
+  const generate = (name: string, username: string, request?: string) =>
+    updateSecret(context, object, clusterMetadata(metadata, name), (present) =>
+      nextPasswords(present, { ...facts, username, request }),
+    );
+  const request = metadata.annotations[annotations.replacePassword.name];
+  const { rotation } = await generate(serverSecret, 'gantry-servers', request);
+  const given = spec.auth?.adminSecretName;
+  const admin = await (given === undefined
+    ? generate(adminSecret, 'admin')
+    : findSecret(context, { namespace: metadata.namespace, name: given }));
+  const isAvailable = passwordsIn(admin) !== undefined && Boolean(admin?.data['username']);
+  const message = `spec.auth.adminSecretName: expected a Secret "${given}" with the keys "username" and "password"`;
+  return {
+    isAvailable,
+    problem: isAvailable ? undefined : { reason: 'InvalidSecret', message },
+    status: { adminSecretName: given ?? adminSecret, ...rotationStatus(rotation, durations) },
+    requeueAfterMs: msUntilNextStep(rotation, facts),
+  };
+}
+
+async function keepNetworkPolicy({ object, cluster, context }: Securing): Promise<Kept<never>> {
+  if (cluster.spec.networkPolicy?.enabled === true) {
+    await applyChild(context, object, networkPolicy(cluster));
+  } else await sweep(context, object, resources.networkPolicies, []);
+  return UNUSED;
+}
+
+/** A permanent refusal of the API server goes into the status. */
+async function unlessRefused<Status>(keep: () => Promise<Kept<Status>>): Promise<Kept<Status>> {
+  try {
+    return await keep();
+  } catch (error) {
+    const problem = findApiProblem(error, 'Secret');
+    if (problem === undefined) throw error;
+    return { isAvailable: false, problem };
+  }
+}

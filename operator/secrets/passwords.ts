@@ -1,0 +1,65 @@
+/** The Secret of a user: `username`, `password`, and `otherPassword` during a replacement. */
+import { randomBytes } from 'node:crypto';
+import { isStepOver, type RotationFacts } from './rotation.ts';
+import type { SecretContent } from './secret.ts';
+
+export interface Passwords {
+  readonly password: string;
+  /** Empty if there is none. */
+  readonly otherPassword: string;
+}
+
+export interface PasswordFacts extends RotationFacts {
+  readonly username: string;
+  /** The value of the annotation that asks for a replacement. */
+  readonly request: string | undefined;
+}
+
+/** Undefined without a password. Like servers, it ignores a line end after one. */
+export function passwordsIn(secret: SecretContent | undefined): Passwords | undefined {
+  const [password = '', otherPassword = ''] = ['password', 'otherPassword'].map((key) =>
+    secret?.data[key]?.replace(/\r?\n$/, ''),
+  );
+  return password === '' ? undefined : { password, otherPassword };
+}
+
+/** The next content of a Secret with a generated password. */
+export function nextPasswords(
+  present: SecretContent | undefined,
+  facts: PasswordFacts,
+): SecretContent {
+  const { username, request, nowMs } = facts;
+  const content = (password: string, otherPassword: string, rest: Omit<SecretContent, 'data'>) => ({
+    data: { username, password, otherPassword },
+    ...rest,
+  });
+  const passwords = passwordsIn(present);
+  if (present === undefined || passwords === undefined) {
+    return content(newPassword(), '', { replacedFor: request });
+  }
+  const { password, otherPassword } = passwords;
+  const { rotation, replacedFor } = present;
+  if (rotation === undefined) {
+    if (request === undefined || request === replacedFor) {
+      return content(password, otherPassword, { replacedFor });
+    }
+    return content(password, newPassword(), {
+      rotation: { step: 'Announcing', sinceMs: nowMs },
+      replacedFor: request,
+    });
+  }
+  if (!isStepOver(rotation, facts)) {
+    return content(password, otherPassword, { rotation, replacedFor });
+  }
+  if (rotation.step === 'Retiring' || otherPassword === '') {
+    return content(password, '', { replacedFor });
+  }
+  return content(otherPassword, password, {
+    rotation: { step: 'Retiring', sinceMs: nowMs },
+    replacedFor,
+  });
+}
+
+function newPassword(): string {
+  return randomBytes(20).toString('hex');
+}

@@ -1,0 +1,53 @@
+/** The operator calls the servers of a cluster as they call each other, with the same Secrets. */
+import { callTlsOf, type SecuritySpec } from '../../manifest/mod.ts';
+import type { Context } from '../kube/mod.ts';
+import { whyUnusable } from './certificates.ts';
+import { passwordsIn } from './passwords.ts';
+import { findSecret } from './secret.ts';
+
+/**
+ * `context` with access to servers that have `spec`. While a Secret is missing or unusable, the
+ * calls are neither encrypted nor signed, so closed servers do not answer them.
+ */
+export async function signedIn(
+  context: Context,
+  namespace: string,
+  spec: SecuritySpec | undefined,
+): Promise<Context> {
+  const calls = spec && callTlsOf(spec);
+  const userSecret = spec?.auth.enabled === true ? spec.auth.serverSecretName : undefined;
+  if (calls === undefined && userSecret === undefined) return context;
+  const tls = calls && (await findTls(context, namespace, calls));
+  if (calls !== undefined && tls === undefined) return context;
+  const credentials = await findCredentials(context, namespace, userSecret);
+  const access = context.access.as({ ...(credentials && { credentials }), ...(tls && { tls }) });
+  return { ...context, access };
+}
+
+async function findTls(
+  context: Context,
+  namespace: string,
+  { secretName: name, serverName, mode }: NonNullable<ReturnType<typeof callTlsOf>>,
+) {
+  const secret = await findSecret(context, { namespace, name });
+  const data = secret?.data ?? {};
+  const problem = whyUnusable(data, serverName, context.clock.wallMs());
+  if (problem !== undefined) {
+    context.log.warn('Cannot call the servers by TLS', { secret: name, problem });
+    return undefined;
+  }
+  return {
+    trusted: data['ca.crt'],
+    certificate: data['tls.crt'],
+    key: data['tls.key'],
+    serverName,
+    fallback: mode === 'Permissive',
+  };
+}
+
+async function findCredentials(context: Context, namespace: string, name: string | undefined) {
+  if (name === undefined) return undefined;
+  const user = await findSecret(context, { namespace, name });
+  const [accessKey, secretKey] = [user?.data['username']?.trim(), passwordsIn(user)?.password];
+  return accessKey && secretKey ? { accessKey, secretKey } : undefined;
+}

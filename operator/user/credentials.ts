@@ -1,0 +1,108 @@
+/** The passwords of a `User`: from the Secret that it names, or from one that is made for it. */
+import {
+  annotations,
+  clusterMetadata,
+  parseDurationMs,
+  type StalledReason,
+  securityNames,
+  type User,
+  userName,
+} from '../../manifest/mod.ts';
+import { type Context, ForeignObjectError, type KubeObject } from '../kube/mod.ts';
+import { nextPasswords, type Passwords, passwordsIn } from '../secrets/passwords.ts';
+import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
+import { findSecret, updateSecret } from '../secrets/secret.ts';
+import type { ClusterView } from '../topics-and-groups/cluster-view.ts';
+
+/** Proxies learn a password within ten seconds, and only then may clients get it. */
+const ANNOUNCING_MS = 15_000;
+/** The Secrets of people are not watched. */
+const OWN_SECRET_POLL_MS = 30_000;
+
+export interface UserCredentials {
+  readonly passwords?: Passwords | undefined;
+  readonly problem?: { readonly reason: StalledReason; readonly message: string };
+  readonly status?: object;
+  readonly requeueAfterMs: number;
+}
+
+interface Facts {
+  readonly user: User;
+  readonly cluster: ClusterView;
+  /** The passwords that each broker group has; undefined if it has none or does not answer. */
+  readonly known: readonly (Partial<Record<keyof Passwords, string | undefined>> | undefined)[];
+}
+
+export async function credentialsOf(
+  object: KubeObject,
+  facts: Facts,
+  context: Context,
+): Promise<UserCredentials> {
+  const { metadata, spec } = facts.user;
+  const { secretName } = spec.password;
+  if (secretName !== undefined) {
+    const passwords = passwordsIn(
+      await findSecret(context, { namespace: metadata.namespace, name: secretName }),
+    );
+    const message = `spec.password.secretName: expected a Secret "${secretName}" with the key "password"`;
+    const problem = passwords === undefined && {
+      problem: { reason: 'InvalidSecret', message } as const,
+    };
+    return { passwords, ...problem, status: { secretName }, requeueAfterMs: OWN_SECRET_POLL_MS };
+  }
+  try {
+    return await generate(object, facts, context);
+  } catch (error) {
+    if (!(error instanceof ForeignObjectError)) throw error;
+    return {
+      problem: { reason: 'ForeignObject', message: error.message },
+      requeueAfterMs: OWN_SECRET_POLL_MS,
+    };
+  }
+}
+
+async function generate(
+  object: KubeObject,
+  { user, cluster, known }: Facts,
+  context: Context,
+): Promise<UserCredentials> {
+  const { metadata, spec } = user;
+  const secretName = `${metadata.name}-credentials`;
+  const durations = { Announcing: ANNOUNCING_MS, Retiring: parseDurationMs(spec.password.overlap) };
+  const times = { nowMs: context.clock.wallMs(), durations, isHealthy: true };
+  const forClients = await connectionOf(cluster, context);
+  const place = clusterMetadata(
+    { name: cluster.clusterName, namespace: metadata.namespace },
+    secretName,
+  );
+  const secret = await updateSecret(context, object, place, (present) => {
+    const other = passwordsIn(present)?.otherPassword;
+    const isAnnounced = known.length > 0 && known.every((one) => one?.otherPassword === other);
+    const next = nextPasswords(present, {
+      ...times,
+      isHealthy: present?.rotation?.step === 'Retiring' || isAnnounced,
+      username: userName(user),
+      request: metadata.annotations[annotations.replacePassword.name],
+    });
+    return { ...next, data: { ...next.data, ...forClients } };
+  });
+  return {
+    passwords: passwordsIn(secret),
+    status: { secretName, ...rotationStatus(secret.rotation, durations) },
+    requeueAfterMs: msUntilNextStep(secret.rotation, times),
+  };
+}
+
+/** What else a client needs. Pods of other namespaces cannot mount the bundle of the cluster. */
+async function connectionOf(
+  { clusterName: name, namespace, security }: ClusterView,
+  context: Context,
+) {
+  const { tlsSecret } = securityNames({ name, namespace });
+  const hasTls = security?.tls.issuer.secretName === tlsSecret;
+  const tls = hasTls ? await findSecret(context, { namespace, name: tlsSecret }) : undefined;
+  return {
+    nameServers: `${name}-nameserver.${namespace}.svc:9876`,
+    'ca.crt': tls?.data['ca.crt'] ?? '',
+  };
+}

@@ -1,0 +1,49 @@
+/** What a `User` should be on every broker, and how a broker's user differs. Pure. */
+import type { StoredUser } from '../../client/mod.ts';
+import type { User } from '../../manifest/mod.ts';
+import type { Passwords } from '../secrets/passwords.ts';
+
+export function settingsOf({ spec }: User, { password, otherPassword }: Passwords): StoredUser {
+  return {
+    password,
+    otherPassword,
+    userType: spec.type,
+    userStatus: spec.enabled ? 'enable' : 'disable',
+    policies: spec.policies.length === 0 ? [] : [{ policyType: 'Custom', entries: spec.policies }],
+  };
+}
+
+/** Describes each difference for a person, without a password. */
+export function differences(wanted: StoredUser, is: StoredUser): string[] {
+  const [wantedRules, rules] = [rulesOf(wanted), rulesOf(is)];
+  const changed = [...new Set([...wantedRules.keys(), ...rules.keys()])].filter(
+    (resource) => wantedRules.get(resource) !== rules.get(resource),
+  );
+  const more = changed.length > SHOWN_MAX ? ` and ${changed.length - SHOWN_MAX} more` : '';
+  const hasPasswords =
+    wanted.password === is.password && (wanted.otherPassword ?? '') === (is.otherPassword ?? '');
+  return [
+    ...(hasPasswords ? [] : ['the passwords differ']),
+    ...(wanted.userType === is.userType
+      ? []
+      : [`type is ${is.userType}, wanted ${wanted.userType}`]),
+    ...(wanted.userStatus === is.userStatus ? [] : [`it is ${is.userStatus}d`]),
+    ...(changed.length === 0
+      ? []
+      : [`the rules for ${changed.slice(0, SHOWN_MAX).join(', ')}${more} differ`]),
+  ];
+}
+
+const SHOWN_MAX = 5;
+
+/** The text of each rule, by its resource. */
+function rulesOf({ policies }: StoredUser): Map<string, string> {
+  return new Map(
+    policies.flatMap(({ policyType, entries }) =>
+      entries.map(({ resource, actions, decision, sourceIps = [] }) => [
+        policyType === 'Default' ? `${resource} (default)` : resource,
+        JSON.stringify([[...new Set(actions)].sort(), decision, sourceIps]),
+      ]),
+    ),
+  );
+}

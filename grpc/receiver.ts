@@ -4,13 +4,14 @@
  * A method that takes one message gets it when the request has ended, so a request with two
  * messages has no effect. A message is copied only if it spans frames, if the end of its request
  * comes in a later read, or if it waits for its turn. All copies share one budget. When it is used
- * up, the call with the largest unfinished message fails.
+ * up, the call with one of the largest unfinished messages fails.
  */
 import { type Address, type Clock, DueWork } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import { GRPC_STATUS } from './call.ts';
 import { MESSAGE_HEAD_BYTES } from './frames.ts';
 import { GzipTurns, gunzip, SMALL_BYTES_MAX, statedSizeOf } from './gzip.ts';
+import { Holders } from './holders.ts';
 import type { Stream } from './stream.ts';
 
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;
@@ -28,7 +29,7 @@ export class Receiver {
   /** Streams whose `request` may point into the current read. */
   readonly #borrowers: Stream[] = [];
   /** Streams with an `input`. */
-  readonly #holders = new Set<Stream>();
+  readonly #holders = new Holders<Stream>(({ input }) => sizeOf(input));
 
   constructor(
     clock: Clock,
@@ -122,16 +123,14 @@ export class Receiver {
 
   /** Repeats `append` while larger messages can make room. False: the call has failed. */
   #append(stream: Stream, append: () => boolean): boolean {
-    this.#holders.add(stream);
     while (!append()) {
-      const largest = this.#holders
-        .values()
-        .reduce((one, other) => (sizeOf(other.input) > sizeOf(one.input) ? other : one), stream);
+      const largest = this.#holders.largest(stream);
       this.release(largest);
       this.#onEvicted(largest.remote);
       abortForMemory(largest);
       if (largest === stream) return false;
     }
+    this.#holders.note(stream);
     return true;
   }
 
@@ -223,6 +222,6 @@ function sizeOf(input: ByteQueue | undefined): number {
 function abortForMemory(stream: Stream): void {
   stream.abort(
     RESOURCE_EXHAUSTED,
-    'Cannot read the request now: unfinished messages fill the memory for requests, and this is the largest',
+    'Cannot read the request now: unfinished messages fill the memory for requests, and this is one of the largest',
   );
 }

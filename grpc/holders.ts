@@ -1,0 +1,39 @@
+/** Finds one of the largest holders of memory, in a time that does not grow with their number. */
+
+/** So many are compared. Only sizes that are small for the whole memory have more holders. */
+const COMPARED_MAX = 64;
+
+export class Holders<T> {
+  readonly #sizeOf: (holder: T) => number;
+  /** By powers of two, the largest first. */
+  readonly #classes = Array.from({ length: 33 }, () => new Set<T>());
+  readonly #classOf = new Map<T, Set<T>>();
+
+  constructor(sizeOf: (holder: T) => number) {
+    this.#sizeOf = sizeOf;
+  }
+
+  /** Must be called whenever the size of a holder has changed. */
+  note(holder: T): void {
+    const now = this.#classes[Math.clz32(this.#sizeOf(holder))] as Set<T>;
+    const before = this.#classOf.get(holder);
+    if (before === now) return;
+    before?.delete(holder);
+    this.#classOf.set(holder, now.add(holder));
+  }
+
+  delete(holder: T): void {
+    this.#classOf.get(holder)?.delete(holder);
+    this.#classOf.delete(holder);
+  }
+
+  /** At least half as large as the largest. `asker` itself if none of those compared is larger. */
+  largest(asker: T): T {
+    let [found, left] = [asker, COMPARED_MAX];
+    for (const holder of this.#classes.find(({ size }) => size > 0) ?? []) {
+      if (this.#sizeOf(holder) > this.#sizeOf(found)) found = holder;
+      if (--left === 0) break;
+    }
+    return found;
+  }
+}

@@ -44,7 +44,7 @@ interface Line {
   readonly topics: readonly string[];
   /** The oldest first. */
   readonly polls: Map<Poll, Held>;
-  /** That of its newest poll. */
+  /** The kind of filter of its newest poll. */
   filter: FilterKind;
   alarm: { readonly timer: Timer; readonly atMs: number } | undefined;
 }

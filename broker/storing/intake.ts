@@ -58,6 +58,7 @@ export interface IntakeParts {
   readonly sendTimeout: () => SendTimeout;
   /** Port to the server: requests the end-of-turn work of this turn. */
   readonly schedule: () => void;
+  /** Whether connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
 }
 

@@ -31,7 +31,7 @@ export interface WholeMessage
  */
 export const COPIES_PER_TURN = { messages: 512, bytes: 1_048_576 } as const;
 
-/** Fewer while connections wait to be accepted, because each turn accepts only one. */
+/** The most copies in this turn: few while connections wait, because a turn accepts only one. */
 export function copiesOfTurn(intake: Pick<Intake, 'mustTurnBeShort'>): number {
   return intake.mustTurnBeShort ? 4 : COPIES_PER_TURN.messages;
 }

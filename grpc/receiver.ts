@@ -6,12 +6,11 @@
  * comes in a later read, or if it waits for its turn. All copies share one budget. When it is used
  * up, the call with one of the largest unfinished messages fails.
  */
-import { type Address, type Clock, DueWork } from '../runtime/mod.ts';
+import { type Address, type Clock, DueWork, Holders } from '../runtime/mod.ts';
 import { type Budget, ByteQueue } from './byte-queue.ts';
 import { GRPC_STATUS } from './call.ts';
 import { MESSAGE_HEAD_BYTES } from './frames.ts';
 import { GzipTurns, gunzip, SMALL_BYTES_MAX, statedSizeOf } from './gzip.ts';
-import { Holders } from './holders.ts';
 import type { Stream } from './stream.ts';
 
 const { INTERNAL, OK, RESOURCE_EXHAUSTED, UNIMPLEMENTED } = GRPC_STATUS;

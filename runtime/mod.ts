@@ -16,6 +16,8 @@ export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
+export { Holders } from './limits/holders.ts';
+export { Lanes } from './limits/lanes.ts';
 export { Shares } from './limits/shares.ts';
 export type { Facts, Log } from './log.ts';
 export {

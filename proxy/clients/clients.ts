@@ -7,7 +7,7 @@
  */
 import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
-import { assert, type Clock, formatAddress, Shares, type Timer } from '../../runtime/mod.ts';
+import { assert, type Clock, formatAddress, Lanes, Shares, type Timer } from '../../runtime/mod.ts';
 import { calls, respond } from '../api/calls.ts';
 import type { Settings } from '../api/messages.ts';
 import { NO_MESSAGE, StatusError } from '../api/status.ts';
@@ -39,6 +39,7 @@ export class Clients {
   readonly #parts: ClientsParts;
   readonly #clients = new Map<string, Client>();
   readonly #charges = new Map<Client, Charge>();
+  readonly #byOwner = new Lanes<string, Client>();
   readonly #shares: Shares<string>;
   readonly #timer: Timer;
   #nextSearchMs = 0;
@@ -102,6 +103,7 @@ export class Clients {
     this.#discharge(client);
     this.#clients.set(client.id, client);
     this.#charges.set(client, charge);
+    this.#byOwner.add(charge.owner, client);
     shares.add(charge.owner, charge.bytes);
     if (shares.findOffender(charge.owner) !== undefined) this.#removeLeft(client);
     for (
@@ -127,14 +129,15 @@ export class Clients {
   }
 
   #endOldestOf(owner: string): void {
-    const found = this.#charges.entries().find(([, charge]) => charge.owner === owner);
-    assert(found !== undefined, 'a client of a connection that has a share');
-    this.#endSession(found[0]);
+    assert(this.#byOwner.has(owner), 'a client of a connection that has a share');
+    this.#endSession(this.#byOwner.take(owner));
   }
 
   #discharge(client: Client): void {
     const charge = this.#charges.get(client);
-    if (charge !== undefined) this.#shares.add(charge.owner, -charge.bytes);
+    if (charge === undefined) return;
+    this.#shares.add(charge.owner, -charge.bytes);
+    this.#byOwner.delete(charge.owner, client);
     this.#charges.delete(client);
   }
 

@@ -3,7 +3,7 @@
  * their groups take turns, so that consumers that return all their messages at once delay no others.
  */
 import type { NoteRefusal } from '../../remoting/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, Lanes } from '../../runtime/mod.ts';
 import { StatusError } from '../api/status.ts';
 
 export const WINDOW = 256;
@@ -20,8 +20,7 @@ interface Waiter {
 
 interface Broker {
   underWay: number;
-  /** The group whose turn is next comes first. None is empty. */
-  readonly groups: Map<string, Set<Waiter>>;
+  readonly groups: Lanes<string, Waiter>;
 }
 
 export class RequestWindow {
@@ -36,7 +35,7 @@ export class RequestWindow {
   }
 
   async run<T>(brokerName: string, group: string, request: () => Promise<T>): Promise<T> {
-    const broker = this.#brokers.get(brokerName) ?? { underWay: 0, groups: new Map() };
+    const broker = this.#brokers.get(brokerName) ?? { underWay: 0, groups: new Lanes() };
     this.#brokers.set(brokerName, broker);
     if (broker.underWay < WINDOW) broker.underWay += 1;
     else if (!(await this.#wait(broker, group))) {
@@ -54,22 +53,16 @@ export class RequestWindow {
   }
 
   #wait({ groups }: Broker, group: string): Promise<boolean> | false {
-    const waiters = groups.get(group) ?? new Set();
-    if (this.#waiting >= WAITING_MAX + (waiters.size === 0 ? RESERVE : 0)) return false;
+    if (this.#waiting >= WAITING_MAX + (groups.has(group) ? 0 : RESERVE)) return false;
     this.#waiting += 1;
-    groups.set(group, waiters);
-    return new Promise((wake) => waiters.add({ sinceMs: this.#clock.monotonicMs(), wake }));
+    return new Promise((wake) => groups.add(group, { sinceMs: this.#clock.monotonicMs(), wake }));
   }
 
   /** Gives a free place to the next request. False if none waits. */
   #passOn({ groups }: Broker): boolean {
-    // A group that is set again comes up again in this loop.
-    for (const [group, waiters] of groups) {
-      const waiter = waiters.values().next().value as Waiter;
-      waiters.delete(waiter);
+    while (!groups.isEmpty) {
+      const waiter = groups.take(groups.next);
       this.#waiting -= 1;
-      groups.delete(group);
-      if (waiters.size > 0) groups.set(group, waiters);
       const isWanted = this.#clock.monotonicMs() - waiter.sinceMs < WAIT_MS_MAX;
       waiter.wake(isWanted);
       if (isWanted) return true;

@@ -5,14 +5,14 @@
  * was empty before, so that hundreds of crowded lanes do not delay a quiet one either.
  */
 import type { Clock } from '../clock.ts';
+import { Lanes } from './lanes.ts';
 
 const SHARE_MS = 20;
 
 export class DueWork<T> {
   readonly #clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>;
   readonly #work: (item: T) => void;
-  /** The lane whose turn is next comes first. None is empty. */
-  readonly #lanes = new Map<unknown, Set<T>>();
+  readonly #lanes = new Lanes<unknown, T>();
   /** The lanes that have had no turn yet, the oldest first. */
   readonly #fresh = new Set<unknown>();
   #prefersFresh = false;
@@ -36,18 +36,18 @@ export class DueWork<T> {
   }
 
   add(item: T, lane: unknown): void {
-    if (this.hasTime) this.#do(item);
-    else if (this.#lanes.get(lane)?.add(item) === undefined) {
-      this.#lanes.set(lane, new Set([item]));
-      this.#fresh.add(lane);
+    if (this.hasTime) {
+      this.#do(item);
+      return;
     }
+    if (!this.#lanes.has(lane)) this.#fresh.add(lane);
+    this.#lanes.add(lane, item);
   }
 
   delete(item: T, lane: unknown): void {
-    const items = this.#lanes.size === 0 ? undefined : this.#lanes.get(lane);
-    if (items?.delete(item) !== true || items.size > 0) return;
-    this.#lanes.delete(lane);
-    this.#fresh.delete(lane);
+    if (this.#lanes.isEmpty) return;
+    this.#lanes.delete(lane, item);
+    if (!this.#lanes.has(lane)) this.#fresh.delete(lane);
   }
 
   #do(item: T): void {
@@ -60,17 +60,12 @@ export class DueWork<T> {
 
   readonly #nextShare = (): void => {
     this.#usedMs = 0;
-    while (this.hasTime && this.#lanes.size > 0) {
+    while (this.hasTime && !this.#lanes.isEmpty) {
       this.#prefersFresh = !this.#prefersFresh;
-      const from = this.#prefersFresh && this.#fresh.size > 0 ? this.#fresh : this.#lanes;
-      const lane = from.keys().next().value;
-      const items = this.#lanes.get(lane) as Set<T>;
+      const isFresh = this.#prefersFresh && this.#fresh.size > 0;
+      const lane = isFresh ? this.#fresh.values().next().value : this.#lanes.next;
       this.#fresh.delete(lane);
-      const item = items.values().next().value as T;
-      items.delete(item);
-      this.#lanes.delete(lane);
-      if (items.size > 0) this.#lanes.set(lane, items);
-      this.#do(item);
+      this.#do(this.#lanes.take(lane));
     }
   };
 }

@@ -1,6 +1,7 @@
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ConnectionLimit } from './connection-limit.ts';
 import { DueSteps, DueWork } from './due-work.ts';
+import { Lanes } from './lanes.ts';
 import { Shares } from './shares.ts';
 
 test('the host with the most connections gives up its quietest one', () => {
@@ -25,6 +26,26 @@ test('above the bound the largest share must go; among equal ones, that of the n
   expect(shares.findOffender('new')).toBe('new');
   shares.set('new', 0);
   expect(shares.findOffender('old')).toBeUndefined();
+});
+
+test('a refusal looks at few of many owners', () => {
+  const shares = new Shares<number>(10_000);
+  for (let owner = 1; owner <= 10_000; owner++) shares.set(owner, 1);
+  shares.set(0, 5);
+  const looks = vi.spyOn(shares, 'bytesOf');
+  expect(shares.findOffender(1)).toBe(0);
+  expect(looks.mock.calls.length).toSatisfy((count: number) => count > 0 && count < 200);
+});
+
+test('lanes take turns, and each gives its items in their order, once', () => {
+  const lanes = new Lanes<string, number>();
+  for (const item of [1, 2, 1, 3]) lanes.add('crowded', item);
+  lanes.add('quiet', 4);
+  lanes.add('gone', 5);
+  lanes.delete('gone', 5);
+  const taken: number[] = [];
+  while (!lanes.isEmpty) taken.push(lanes.take(lanes.next));
+  expect(taken).toEqual([1, 4, 2, 3]);
 });
 
 test('a connection with TLS takes the place of several plain ones, from its handshake on', () => {

@@ -1,8 +1,10 @@
 /** One bound for the memory that a server keeps on behalf of its clients, and who uses the most. */
+import { Holders } from './holders.ts';
 
 export class Shares<Owner> {
   readonly bytesMax: number;
   readonly #bytes = new Map<Owner, number>();
+  readonly #holders = new Holders<Owner>((owner) => this.bytesOf(owner));
   #totalBytes = 0;
 
   constructor(bytesMax: number) {
@@ -16,8 +18,13 @@ export class Shares<Owner> {
   /** 0 forgets the owner. */
   set(owner: Owner, bytes: number): void {
     this.#totalBytes += bytes - this.bytesOf(owner);
-    if (bytes === 0) this.#bytes.delete(owner);
-    else this.#bytes.set(owner, bytes);
+    if (bytes === 0) {
+      this.#bytes.delete(owner);
+      this.#holders.delete(owner);
+    } else {
+      this.#bytes.set(owner, bytes);
+      this.#holders.note(owner);
+    }
   }
 
   add(owner: Owner, bytes: number): void {
@@ -25,13 +32,12 @@ export class Shares<Owner> {
   }
 
   /**
-   * The owner with the largest share, if the total is above the bound. Among owners with about
+   * An owner with one of the largest shares, if the total is above the bound. Among owners with about
    * equal shares that is `newcomer`, so that a full server keeps the clients that it has.
    */
   findOffender(newcomer: Owner): Owner | undefined {
     if (this.#totalBytes <= this.bytesMax) return undefined;
-    let [offender, most] = [newcomer, 2 * this.bytesOf(newcomer)];
-    for (const [owner, bytes] of this.#bytes) if (bytes > most) [offender, most] = [owner, bytes];
-    return offender;
+    const largest = this.#holders.largest(newcomer);
+    return this.bytesOf(largest) > 2 * this.bytesOf(newcomer) ? largest : newcomer;
   }
 }

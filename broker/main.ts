@@ -208,6 +208,7 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
         waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), parts.noteRefusal),
       }),
       fast,
+      hasBacklog: () => parts.storing.intake.hasBacklog,
       beforeAnswers: () => makeSafe(parts),
       afterAnswers: () => confirm(parts),
       onClosed: (connection) => {

@@ -15,7 +15,7 @@ import { detectProtocol } from './first-bytes.ts';
 import { FrameCutter } from './frame-cutter.ts';
 import { readProxyHeader } from './proxy-header.ts';
 import type { ServerConnection } from './server-connection.ts';
-import { type ServerTls, serveTls } from './tls-server.ts';
+import { type ServerTls, serveTls, type TlsLimits } from './tls-server.ts';
 
 const OPENING_MS_MAX = 10_000;
 const TLS_ONLY = 'This server takes connections with TLS only, and this one has none';
@@ -32,6 +32,7 @@ export interface AcceptedParts {
   readonly clock: Clock;
   /** Without it, TLS is refused. */
   readonly tls: ServerTls | undefined;
+  readonly tlsLimits: TlsLimits;
   readonly isProxySender: (peer: Address) => boolean;
   /** Without it, HTTP/2 is refused. */
   readonly http2: Http2Acceptor | undefined;
@@ -116,7 +117,7 @@ export class AcceptedConnection implements ConnectionEvents {
   }
 
   #beginTls(bytes: Buffer): void {
-    const { tls, clock } = this.#parts;
+    const { tls, clock, tlsLimits } = this.#parts;
     if (tls === undefined) {
       throw new MalformedFrame('Expected frames of the remoting protocol, is TLS: it is disabled');
     }
@@ -126,6 +127,7 @@ export class AcceptedConnection implements ConnectionEvents {
     this.#parts.onTls(this.#channel);
     serveTls(this.#connection, bytes, tls, {
       clock,
+      limits: tlsLimits,
       offersHttp2: this.#parts.http2 !== undefined,
       onFailed: (reason) => this.#fail(reason),
       onSecure: (connection) => {

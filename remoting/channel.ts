@@ -66,6 +66,7 @@ export abstract class Channel extends Outbox implements PausedInput {
   remote: Address;
   /** Sweeps since something was read or written: counting them needs no clock on the hot path. */
   quietSweeps = 0;
+  isSingle = false;
 
   readonly #limits: ChannelLimits;
   protected readonly cutter: FrameCutter;
@@ -335,6 +336,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     try {
       if (bytes === undefined) this.cutter.resume(this.#onFrame);
       else {
+        this.#putOffIfBacklog(bytes);
         this.#putOffIfLate(bytes);
         this.cutter.push(bytes, this.#onFrame);
       }
@@ -370,6 +372,15 @@ export abstract class Channel extends Outbox implements PausedInput {
     return resumed.length === 0;
   }
 
+  #putOffIfBacklog(bytes: Buffer): void {
+    const { backlog } = this.turn;
+    const start = backlog.isHolding ? this.cutter.completedBy(bytes) : undefined;
+    if (start === undefined) return;
+    if (!backlog.hold(this, start.length < 4 ? bytes.length : start.readInt32BE(0))) return;
+    this.cutter.holdBack();
+    this.pause();
+  }
+
   #putOffIfLate(bytes: Buffer): void {
     const { turn } = this;
     if (!turn.isBusyAt(this.#shareStartMs)) return;
@@ -377,6 +388,8 @@ export abstract class Channel extends Outbox implements PausedInput {
     if (start === undefined) return;
     this.#nextKind = kindIn(start);
     if (!turn.isTooLongAt(this.#shareStartMs) && (this.#hasWaited || this.expectedMs === 0)) return;
+    this.isSingle =
+      start.length >= 4 && start.readInt32BE(0) + 4 === this.cutter.waitingBytes + bytes.length;
     this.cutter.holdBack();
     this.#waitInLine();
   }
@@ -399,6 +412,7 @@ export abstract class Channel extends Outbox implements PausedInput {
     this.#shareFrames = 0;
     this.#shareStartMs = nowMs;
     this.#hasWaited = false;
+    this.isSingle = false;
     this.#nextKind = NO_KIND;
     this.#isShareUsed = false;
     return nowMs;

@@ -10,6 +10,7 @@ import {
   type Runtime,
   SampledWarning,
 } from '../runtime/mod.ts';
+import { SliceAllowance } from './limits/tls-writes.ts';
 import { type ClientTls, dialTls } from './tls-client.ts';
 import { clientTlsOf, type TlsSettings } from './tls-settings.ts';
 
@@ -22,10 +23,11 @@ interface SecuredNetwork extends Network {
 /** A copy of `runtime` that dials every connection with TLS. */
 export function overTls(runtime: Runtime, tls: ClientTls): Runtime {
   const plain = plainOf(runtime);
+  const slices = new SliceAllowance();
   const warning = new SampledWarning(runtime, 'Calls a server without TLS: the handshake failed');
   return changed(runtime, {
     dial: (address, events, timeoutMs) =>
-      dialTls(plain, address, { events, timeoutMs }, tls).catch((error: unknown) => {
+      dialTls(plain, address, { events, timeoutMs, slices }, tls).catch((error: unknown) => {
         if (tls.fallback !== true || !isFailedHandshake(error)) throw error;
         warning.raise({ server: formatAddress(address), reason: error.message });
         return plain.network.dial(address, events, timeoutMs);

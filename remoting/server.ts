@@ -37,6 +37,7 @@ import { CHANNEL_LIMITS, type ChannelLimits } from './channel.ts';
 import type { Dispatcher } from './dispatcher.ts';
 import { Gathering } from './gathering.ts';
 import { ConnectionBursts } from './limits/connection-bursts.ts';
+import { HandshakeTurns } from './limits/handshake-turns.ts';
 import {
   bufferBytesMaxOf,
   connectionsMaxOf,
@@ -46,6 +47,7 @@ import {
 } from './limits/limits.ts';
 import { MemoryBudget } from './limits/memory-budget.ts';
 import { kindOf } from './limits/request-cost.ts';
+import { SliceAllowance } from './limits/tls-writes.ts';
 import {
   type ConnectionOwner,
   type ListenerOptions,
@@ -106,6 +108,8 @@ export interface ServerParts {
   readonly beforeAnswers?: () => void;
   /** Runs once per turn, after the answers were sent. Its output is sent in the same turn. */
   readonly afterAnswers?: () => void;
+  /** While it returns true, requests above 4 KiB are held back. */
+  readonly hasBacklog?: () => boolean;
   /** Gets the connections that speak HTTP/2. This server then no longer counts or closes them. */
   readonly http2?: Http2Acceptor;
   readonly onClosed?: (connection: ServerConnection) => void;
@@ -165,6 +169,10 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     this.#accepted = {
       clock: runtime.clock,
       tls: options.tls,
+      tlsLimits: {
+        handshakes: new HandshakeTurns(runtime.clock, runtime.network.isAccepting),
+        slices: new SliceAllowance(),
+      },
       isProxySender: options.isProxySender ?? (() => true),
       http2: parts.http2,
       onTls: (connection) => this.#count(connection, true),

@@ -3,14 +3,15 @@ import type { SecureContext } from 'node:tls';
 import {
   type Address,
   type Connection,
-  ConnectionDuplex,
   type ConnectionEvents,
   formatAddress,
   NetworkError,
   type Runtime,
 } from '../runtime/mod.ts';
+import type { SliceAllowance } from './limits/tls-writes.ts';
 import { contextOf } from './tls-certificates.ts';
 import { connectionOverTls } from './tls-connection.ts';
+import { TlsDuplex } from './tls-duplex.ts';
 import { tlsModule } from './tls-module.ts';
 
 export interface ClientTls {
@@ -57,18 +58,24 @@ export function clientTls(options: TlsOptions): ClientTls {
   return { certificates: { context }, serverName, verifiesServer, fallback };
 }
 
+interface Dial {
+  readonly events: ConnectionEvents;
+  readonly timeoutMs: number;
+  readonly slices: SliceAllowance;
+}
+
 /** As `network.dial`, with the handshake inside of `timeoutMs`. */
 export async function dialTls(
   { network, clock }: Pick<Runtime, 'network' | 'clock'>,
   address: Address,
-  { events, timeoutMs }: { readonly events: ConnectionEvents; readonly timeoutMs: number },
+  { events, timeoutMs, slices }: Dial,
   tls: ClientTls,
 ): Promise<Connection> {
   const action = `connect to ${formatAddress(address)} by TLS`;
   const startMs = clock.monotonicMs();
   const early: { hasEnded?: boolean } = {};
   const plain = await network.dial(address, earlyCloseEvents(early), timeoutMs);
-  const duplex = new ConnectionDuplex(plain);
+  const duplex = new TlsDuplex(plain, clock);
   plain.handTo(duplex.events);
   const outcome = Promise.withResolvers<Connection>();
   const host = tls.serverName ?? address.host;
@@ -94,7 +101,8 @@ export async function dialTls(
     fail(code, reason, error);
   });
   socket.on('secureConnect', () => {
-    const connection = connectionOverTls(socket, plain, clock);
+    duplex.reportTo(socket);
+    const connection = connectionOverTls(socket, plain, clock, slices);
     connection.start(events);
     outcome.resolve(connection);
   });

@@ -8,14 +8,17 @@ import {
   formatAddress,
   NetworkError,
   StreamConnection,
+  type StreamParts,
 } from '../runtime/mod.ts';
+import { type SliceAllowance, SlicingConnection } from './limits/tls-writes.ts';
 
 export function connectionOverTls(
   socket: TLSSocket,
   { local, remote }: Pick<Connection, 'local' | 'remote'>,
   clock: Clock,
+  slices: SliceAllowance | undefined,
 ): StreamConnection {
-  const connection = new StreamConnection(socket, {
+  const parts: StreamParts = {
     local,
     remote,
     explain: (cause) => {
@@ -24,7 +27,11 @@ export function connectionOverTls(
       return new NetworkError('Other', message, { cause });
     },
     after: (delayMs, run) => clock.after(delayMs, run),
-  });
+  };
+  const connection =
+    slices === undefined
+      ? new StreamConnection(socket, parts)
+      : new SlicingConnection(socket, parts, slices);
   socket.on('data', (bytes: Buffer) => connection.input(bytes));
   return connection;
 }

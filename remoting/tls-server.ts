@@ -1,13 +1,11 @@
 /** The server side of TLS over an accepted connection. */
 import type { TLSSocket } from 'node:tls';
-import {
-  type Clock,
-  type Connection,
-  ConnectionDuplex,
-  type ConnectionEvents,
-} from '../runtime/mod.ts';
+import { type Clock, type Connection, type ConnectionEvents } from '../runtime/mod.ts';
+import type { HandshakeTurns } from './limits/handshake-turns.ts';
+import type { SliceAllowance } from './limits/tls-writes.ts';
 import type { Certificates } from './tls-certificates.ts';
 import { connectionOverTls } from './tls-connection.ts';
+import { TlsDuplex } from './tls-duplex.ts';
 import { tlsModule } from './tls-module.ts';
 
 export interface ServerTls {
@@ -20,8 +18,16 @@ export interface ServerTls {
   readonly verifiesClients: boolean;
 }
 
+/** What the TLS connections of a server share. */
+export interface TlsLimits {
+  readonly handshakes: HandshakeTurns;
+  readonly slices: SliceAllowance;
+}
+
 export interface Handshake {
   readonly clock: Clock;
+  /** Absent for a port with few connections, whose owners bound their writes. */
+  readonly limits?: TlsLimits;
   /** Whether `h2` is chosen for a client that offers it by ALPN. */
   readonly offersHttp2: boolean;
   /** Returns the receiver of the secure connection's events. */
@@ -35,10 +41,11 @@ export function serveTls(
   connection: Connection,
   bytes: Buffer,
   tls: ServerTls,
-  { clock, offersHttp2, onSecure, onFailed }: Handshake,
+  { clock, limits, offersHttp2, onSecure, onFailed }: Handshake,
 ): void {
-  const duplex = new ConnectionDuplex(connection);
+  const duplex = new TlsDuplex(connection, clock);
   connection.handTo(duplex.events);
+  const paced = limits?.handshakes.pace(connection, duplex.events);
   const { TLSSocket } = tlsModule();
   const socket = new TLSSocket(duplex, {
     isServer: true,
@@ -63,10 +70,12 @@ export function serveTls(
       return;
     }
     isOver = true;
-    const secure = connectionOverTls(socket, connection, clock);
+    duplex.reportTo(socket);
+    const secure = connectionOverTls(socket, connection, clock, limits?.slices);
     secure.start(onSecure(secure));
+    paced?.end();
   });
-  duplex.events.onData(bytes);
+  (paced ?? duplex.events).onData(bytes);
 }
 
 function findClientProblem(

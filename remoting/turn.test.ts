@@ -91,3 +91,15 @@ test('input that was put off waits while turns must be short', () =>
     await sleep(clock, 10);
     expect(left).toEqual([-1]);
   }));
+
+test('a single request does not wait for the connections that bring many', () =>
+  simulated(1, async ({ clock }) => {
+    const served: string[] = [];
+    const turn = new Turn(clock);
+    for (const name of ['many', 'more', 'single']) {
+      const isSingle = name === 'single';
+      turn.readOn({ expectedMs: 0, isSingle, readOn: () => void served.push(name) });
+    }
+    await sleep(clock, 10);
+    expect(served).toEqual(['single', 'many', 'more']);
+  }));

@@ -9,13 +9,15 @@
  *
  * A turn is bounded in time. When it is long, connections with much or costly input are put off, and
  * when it is too long, all are. They wait in lines by the cost of their requests, and each line gets
- * the same time in a turn, so that costly clients delay only each other.
+ * the same time in a turn, so that costly clients delay only each other. Connections with a single
+ * cheap request have their own line, so that they do not wait for those that bring many.
  */
 import type { Clock } from '../runtime/mod.ts';
+import { Backlog } from './limits/backlog.ts';
 import { KindCosts } from './limits/request-cost.ts';
 
-/** The highest expected time of a request in each line. */
-const LINE_MS_MAX = [0, 2, 16, Number.POSITIVE_INFINITY];
+/** The highest expected time of a request in each line. The first is for single requests. */
+const LINE_MS_MAX = [0, 0, 2, 16, Number.POSITIVE_INFINITY];
 
 export interface Flushable {
   flush(): void;
@@ -24,6 +26,8 @@ export interface Flushable {
 export interface PausedInput {
   /** The time that its next request is expected to take; 0 unless that is costly. */
   readonly expectedMs: number;
+  /** Whether only one request waits. */
+  readonly isSingle?: boolean;
   readOn(): void;
 }
 
@@ -37,12 +41,15 @@ export interface TurnHooks {
   readonly afterTurn?: (() => void) | undefined;
   /** While it returns true, every turn counts as long, and input that was put off waits further. */
   readonly mustBeShort?: (() => boolean) | undefined;
+  /** While it returns true, larger requests are held back. */
+  readonly hasBacklog?: (() => boolean) | undefined;
 }
 
 export class Turn {
   /** Free output buffers of the smallest size, which all outboxes share. */
   readonly freeOutputs: Buffer[] = [];
   readonly kindCosts = new KindCosts();
+  readonly backlog: Backlog<PausedInput>;
   readonly #clock: Clock;
   readonly #hooks: TurnHooks;
   readonly #end: () => void;
@@ -65,6 +72,8 @@ export class Turn {
     this.#clock = clock;
     this.#hooks = hooks;
     this.#end = () => this.#finish();
+    const { hasBacklog = () => false } = hooks;
+    this.backlog = new Backlog({ clock, hasBacklog, schedule: () => this.schedule() });
   }
 
   /** `outbox` has something to write. Once per outbox and turn: the caller keeps track. */
@@ -75,8 +84,10 @@ export class Turn {
 
   /** `input` is paused, and goes on when its line reaches it. */
   readOn(input: PausedInput): void {
+    if (this.backlog.has(input)) return;
     const { expectedMs } = input;
-    const line = this.#lines[LINE_MS_MAX.findIndex((ms) => expectedMs <= ms)];
+    const first = input.isSingle === true ? 0 : 1;
+    const line = this.#lines[LINE_MS_MAX.findIndex((ms, at) => at >= first && expectedMs <= ms)];
     if (!this.#lines.some((one) => one.has(input))) line?.add(input);
     this.#hasWaiting = true;
     this.#hasCostlyWaiting ||= expectedMs > 0;
@@ -113,9 +124,19 @@ export class Turn {
   #finish(): void {
     this.#scheduled = false;
     if (this.#hasWaiting) this.#serveLines();
+    this.#serveHeld();
     this.#runAndFlush(this.#hooks.beforeAnswers);
     this.#runAndFlush(this.#hooks.afterAnswers);
     this.#hooks.afterTurn?.();
+    this.backlog.planTurn();
+  }
+
+  /** Serves at least one input in each turn, so that a busy server does not starve them. */
+  #serveHeld(): void {
+    for (let input = this.backlog.takeNext(); input; input = this.backlog.takeNext()) {
+      input.readOn();
+      if (this.isLongAt(this.#clock.monotonicMs())) return;
+    }
   }
 
   #serveLines(): void {
@@ -126,7 +147,7 @@ export class Turn {
     this.#restartTime();
     const last = this.#lines.findLastIndex(({ size }) => size > 0);
     this.#hasWaiting = last >= 0;
-    this.#hasCostlyWaiting = last > 0;
+    this.#hasCostlyWaiting = last > 1;
   }
 
   /** Input that is still unread in the kernel costs its time in the next turn, so it counts now. */
@@ -140,7 +161,7 @@ export class Turn {
       this.#tooLongFromMs = Number.POSITIVE_INFINITY;
       line.delete(input);
       // The cost of its kind may have become known while it waited.
-      if (expectedMs > 0 && line === this.#lines[0]) {
+      if (expectedMs > 0 && this.#lines.indexOf(line) <= 1) {
         this.readOn(input);
         continue;
       }

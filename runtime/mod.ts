@@ -44,5 +44,5 @@ export {
   type Slices,
   visitInSlices,
 } from './slices.ts';
-export { StreamConnection } from './stream-connection.ts';
+export { StreamConnection, type StreamParts } from './stream-connection.ts';
 export { type KeyPair, makeCertificate } from './x509.ts';

@@ -3,7 +3,9 @@
  * well-behaved one. Prints a table. An argument selects the rows that match it. Ends with 1 if a
  * server has died or the well-behaved client has lost a call.
  */
+import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { serverCertificate, serverKey } from '../../test/fakes/certificates.ts';
 import { Running } from '../../test/processes/running.ts';
 import { Scratch } from '../../test/processes/scratch.ts';
 import { Wire } from '../../test/processes/wire.ts';
@@ -30,6 +32,8 @@ const rows: readonly Row[] = [
   ['replication', '640 silent connections', clients.silent(640)],
   ['broker', '800 stalled consumers of 4 MiB messages', clients.stalledConsumers(800)],
   ['proxy, remoting', '800 stalled consumers of 4 MiB messages', clients.stalledConsumers(800)],
+  ['broker', '800 such consumers with TLS', clients.stalledTlsConsumers(800)],
+  ['proxy, remoting', '800 such consumers with TLS', clients.stalledTlsConsumers(800)],
   ['proxy, gRPC', '800 stalled consumers of 4 MiB messages', clients.stalledGrpcConsumers(800)],
   ['proxy, gRPC', '40 sends of 129 MiB', clients.largeSends(40, 129)],
   ['proxy, gRPC', '40 sends of 30 MiB', clients.largeSends(40, 30)],
@@ -60,6 +64,8 @@ function settingsOf(role: Role, folder: string): string[] {
       'brokerName=broker-a',
       `listenPort=${PORTS.broker.port}`,
       `storePathRootDir=${folder}/store`,
+      `tls.server.certPath=${folder}/server.pem`,
+      `tls.server.keyPath=${folder}/server.key`,
     ],
     proxy: [
       names,
@@ -81,6 +87,8 @@ function summaryOf(told: ReadonlyMap<string, number>): string {
 async function run([port, title, offender, openFiles = OPEN_FILES]: Row): Promise<boolean> {
   await using stack = new AsyncDisposableStack();
   const folder = stack.use(new Scratch()).path;
+  writeFileSync(`${folder}/server.pem`, serverCertificate);
+  writeFileSync(`${folder}/server.key`, serverKey);
   const servers: Capped[] = [];
   for (const role of needs[PORTS[port].role]) {
     const memoryMiB = role === 'broker' || role === 'proxy' ? 512 : 256;

@@ -1,6 +1,7 @@
 /** Clients that misbehave. Each tells what it was told, and keeps its connections until the end. */
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createSecureContext, connect as secure } from 'node:tls';
 import { pullFields } from '../../test/processes/message-fields.ts';
 import { type Call, frameOf, Wire } from '../../test/processes/wire.ts';
 import {
@@ -80,13 +81,31 @@ async function storeLarge(): Promise<void> {
   await sleep(1000);
 }
 
-export function stalledConsumers(count: number): Offender {
-  const pulls = Array.from({ length: 20 }, (_, offset) =>
+const LARGE_PULLS = Buffer.concat(
+  Array.from({ length: 20 }, (_, offset) =>
     frameOf({ code: 11, fields: { ...pullFields('Large', 0, offset), bname: 'broker-a' } }, offset),
-  );
+  ),
+);
+
+export function stalledConsumers(count: number): Offender {
   return async (offence) => {
     await storeLarge();
-    await holding(count, () => Buffer.concat(pulls), false)(offence);
+    await holding(count, () => LARGE_PULLS, false)(offence);
+  };
+}
+
+/** All begin their handshakes at the same moment. */
+export function stalledTlsConsumers(count: number): Offender {
+  return async (offence) => {
+    await storeLarge();
+    const options = { secureContext: createSecureContext(), rejectUnauthorized: false };
+    const stall = async (): Promise<void> => {
+      const socket = secure({ ...options, socket: await open(offence) });
+      socket.on('error', () => undefined);
+      socket.on('secureConnect', () => socket.pause().write(LARGE_PULLS));
+    };
+    await Promise.all(Array.from({ length: count }, stall));
+    await sleep(2 * HOLD_MS);
   };
 }
 

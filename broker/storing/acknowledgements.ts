@@ -127,6 +127,13 @@ export class Acknowledgements {
     return this.waiting === 0 ? undefined : this.#cameMs(this.#head);
   }
 
+  /** The bytes of the log from the oldest entry to the newest. */
+  get waitingBytes(): number {
+    if (this.waiting === 0) return 0;
+    const end = this.#numbers[4 * ((this.#tail - 1) & this.#mask) + 1] as number;
+    return end - (this.#numbers[4 * (this.#head & this.#mask)] as number);
+  }
+
   get isFull(): boolean {
     return this.#tail - this.#head > this.#mask;
   }

@@ -31,6 +31,8 @@ import { SendTimes } from './send-times.ts';
 
 /** Maximum number of waiting sends in each ring; a power of two. */
 export const WAITING_MAX = 16_384;
+/** A replica copies this much in about a tenth of a second. */
+export const BACKLOG_BYTES = 16 * 1024 * 1024;
 const EXPIRY_CHECKS_MS = 100;
 const LOST = 'service not available now: the message could not be written';
 
@@ -108,6 +110,11 @@ export class Intake {
 
   get mustTurnBeShort(): boolean {
     return this.#parts.isAccepting?.() === true;
+  }
+
+  /** Whether so much waits for the disk or for slaves that larger sends should stay unread. */
+  get hasBacklog(): boolean {
+    return this.#safe !== this.#written && this.#safe.waitingBytes > BACKLOG_BYTES;
   }
 
   /** Number of sends that are stored but not yet answered. */

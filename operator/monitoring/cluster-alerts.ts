@@ -139,7 +139,7 @@ const diskAlerts = (selector: string): AlertRule[] => [
       '{{ $labels.pod }} refuses messages: its disk is {{ $value | humanizePercentage }} full.',
     description: 'It takes messages again below 90 %. Raise `storage.size` now.',
     action:
-      'As for [GantryDiskAlmostFull](#gantrydiskalmostfull). Consumers still get their messages, and producers send to the other groups.',
+      'As for [GantryDiskAlmostFull](#gantrydiskalmostfull). Consumers still get their messages (with POP or gRPC, up to 98 %), and producers send to the other groups.',
   },
   {
     alert: 'GantryCleaningFails',

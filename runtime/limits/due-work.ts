@@ -17,15 +17,21 @@ export class DueWork<T> {
   readonly #fresh = new Set<unknown>();
   #prefersFresh = false;
   readonly #leastMs: number;
+  readonly #mustWait: () => boolean;
   #usedMs = 0;
 
-  /** An item counts as at least `leastMs`, for work that only begins something. */
+  /**
+   * An item counts as at least `leastMs`, for work that only begins something. No work is done in a
+   * turn in which `mustWait` returns true.
+   */
   constructor(
     clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>,
     work: (item: T) => void,
     leastMs = 0,
+    mustWait = (): boolean => false,
   ) {
     this.#leastMs = leastMs;
+    this.#mustWait = mustWait;
     this.#clock = clock;
     this.#work = work;
   }
@@ -36,6 +42,7 @@ export class DueWork<T> {
   }
 
   add(item: T, lane: unknown): void {
+    if (this.#mustWait()) this.#use(SHARE_MS);
     if (this.hasTime) {
       this.#do(item);
       return;
@@ -53,13 +60,18 @@ export class DueWork<T> {
   #do(item: T): void {
     const startMs = this.#clock.monotonicMs();
     this.#work(item);
+    this.#use(Math.max(this.#leastMs, this.#clock.monotonicMs() - startMs));
+  }
+
+  #use(ms: number): void {
     const before = this.#usedMs;
-    this.#usedMs += Math.max(this.#leastMs, this.#clock.monotonicMs() - startMs);
+    this.#usedMs += ms;
     if (before < SHARE_MS && this.#usedMs >= SHARE_MS) this.#clock.endOfTurn(this.#nextShare);
   }
 
   readonly #nextShare = (): void => {
     this.#usedMs = 0;
+    if (this.#mustWait()) this.#use(SHARE_MS);
     while (this.hasTime && !this.#lanes.isEmpty) {
       this.#prefersFresh = !this.#prefersFresh;
       const isFresh = this.#prefersFresh && this.#fresh.size > 0;

@@ -1,0 +1,71 @@
+/**
+ * Holds larger requests back while the server has a backlog: for a broker, many bytes that wait for
+ * its replicas or its disk. Answers leave in the order of the log, so a longer backlog would delay
+ * every sender, and a healthy replica would fall out of sync.
+ */
+import { type Clock, Lanes } from '../../runtime/mod.ts';
+
+/** Smaller requests are never held back: the limit of waiting sends bounds their bytes. */
+const FREE_BYTES_MAX = 4096;
+/** A backlog may end without a turn of the server. */
+const CHECK_MS = 50;
+
+export interface BacklogParts {
+  readonly clock: Pick<Clock, 'after'>;
+  readonly hasBacklog: () => boolean;
+  /** Asks for a turn that calls `takeNext`. */
+  readonly schedule: () => void;
+}
+
+export class Backlog<Input> {
+  readonly #parts: BacklogParts;
+  /** By the sizes of their requests, in powers of two. */
+  readonly #lanes = new Lanes<number, Input>();
+  readonly #held = new Set<Input>();
+  #isCheckPlanned = false;
+
+  constructor(parts: BacklogParts) {
+    this.#parts = parts;
+  }
+
+  /** Whether larger requests must wait. New ones do not overtake those that wait already. */
+  get isHolding(): boolean {
+    return this.#held.size > 0 || this.#parts.hasBacklog();
+  }
+
+  has(input: Input): boolean {
+    return this.#held.has(input);
+  }
+
+  /** Returns false if the request is too small to be held back. */
+  hold(input: Input, requestBytes: number): boolean {
+    if (requestBytes <= FREE_BYTES_MAX) return false;
+    if (!this.#held.has(input)) this.#lanes.add(Math.clz32(requestBytes), input);
+    this.#held.add(input);
+    return true;
+  }
+
+  /** The input that may go on now, if any. */
+  takeNext(): Input | undefined {
+    if (this.#held.size === 0 || this.#parts.hasBacklog()) return undefined;
+    const input = this.#lanes.take(this.#lanes.next);
+    this.#held.delete(input);
+    return input;
+  }
+
+  /** Call it at the end of each turn. */
+  planTurn(): void {
+    if (this.#held.size === 0) return;
+    const { clock, hasBacklog, schedule } = this.#parts;
+    if (!hasBacklog()) {
+      schedule();
+      return;
+    }
+    if (this.#isCheckPlanned) return;
+    this.#isCheckPlanned = true;
+    clock.after(CHECK_MS, () => {
+      this.#isCheckPlanned = false;
+      schedule();
+    });
+  }
+}

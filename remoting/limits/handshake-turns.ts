@@ -1,0 +1,54 @@
+/**
+ * Lets TLS handshakes take turns, host by host. Each takes about a millisecond, so a burst of
+ * clients would otherwise stop all requests for seconds.
+ */
+import { type Clock, type Connection, type ConnectionEvents, DueWork } from '../../runtime/mod.ts';
+
+/** A step only passes the bytes on, and Node may do the work after it. */
+const STEP_MS = 0.5;
+
+type Waiting = Pick<Connection, 'handTo' | 'pause' | 'resume' | 'remote'>;
+
+export interface PacedHandshake extends ConnectionEvents {
+  /** The handshake is done: input goes straight to TLS from now on. */
+  end(): void;
+}
+
+export class HandshakeTurns {
+  readonly #due: DueWork<() => void>;
+
+  /** While `isAccepting`, handshakes wait: each turn accepts only one connection. */
+  constructor(clock: Pick<Clock, 'endOfTurn' | 'monotonicMs'>, isAccepting?: () => boolean) {
+    this.#due = new DueWork(clock, (step) => step(), STEP_MS, isAccepting);
+  }
+
+  /** Takes the input of `connection`, and passes it to `tls` when its turn has come. */
+  pace(connection: Waiting, tls: ConnectionEvents): PacedHandshake {
+    const { host } = connection.remote;
+    const unread: Buffer[] = [];
+    const step = (): void => {
+      if (unread.length === 0) return;
+      connection.resume();
+      tls.onData(Buffer.concat(unread.splice(0)));
+    };
+    const paced: PacedHandshake = {
+      onData: (bytes) => {
+        unread.push(Buffer.from(bytes));
+        connection.pause();
+        this.#due.add(step, host);
+      },
+      onDrain: () => tls.onDrain(),
+      onClose: (error) => {
+        this.#due.delete(step, host);
+        tls.onClose(error);
+      },
+      end: () => {
+        connection.handTo(tls);
+        this.#due.delete(step, host);
+        step();
+      },
+    };
+    connection.handTo(paced);
+    return paced;
+  }
+}

@@ -1,0 +1,45 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import type { Clock, Connection, ConnectionEvents } from '../runtime/mod.ts';
+import { serverCertificate, serverKey } from '../test/fakes/certificates.ts';
+import { TlsDuplex, WRITES_IN_A_ROW } from './tls-duplex.ts';
+import { tlsModule } from './tls-module.ts';
+
+/** A stream whose writes are sent at once, and arrive in the next turn. */
+function streamTo(peer: () => ConnectionEvents, ends: (() => void)[]): TlsDuplex {
+  const write = (bytes: Buffer): boolean => {
+    void nextTurn(Buffer.from(bytes)).then((copy) => peer().onData(copy));
+    return true;
+  };
+  const writeAll = (buffers: readonly Buffer[]) => write(Buffer.concat(buffers));
+  const nothing = (): void => undefined;
+  const connection = { write, writeAll, pause: nothing, resume: nothing, destroy: nothing };
+  const clock: Pick<Clock, 'endOfTurn'> = { endOfTurn: (run) => void ends.push(run) };
+  return new TlsDuplex(connection as Connection, clock);
+}
+
+test('many writes of TLS finish in one turn, but not all', async () => {
+  const ends: (() => void)[] = [];
+  const below: TlsDuplex = streamTo(() => belowClient.events, ends);
+  const belowClient: TlsDuplex = streamTo(() => below.events, []);
+  const { connect, createSecureContext, TLSSocket } = tlsModule();
+  const secureContext = createSecureContext({ cert: serverCertificate, key: serverKey });
+  const server = new TLSSocket(below, { isServer: true, secureContext });
+  const client = connect({ socket: belowClient, rejectUnauthorized: false }).resume();
+  await new Promise((resolve) => server.once('secure', resolve));
+  await new Promise((resolve) => server.write('first', resolve));
+  below.reportTo(server);
+  let finished = 0;
+  const writeOn = (): void => {
+    server.write('more', () => {
+      if (++finished < 2 * WRITES_IN_A_ROW) writeOn();
+    });
+  };
+
+  writeOn();
+  await nextTurn();
+
+  expect([finished, ends.length]).toEqual([WRITES_IN_A_ROW - 1, 1]);
+  server.destroy();
+  client.destroy();
+});

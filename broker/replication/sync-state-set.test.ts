@@ -63,3 +63,17 @@ test('senders wait for a replica as soon as it follows closely, and no longer th
     joining: [2],
   });
 });
+
+test.each([
+  [500, [1, 2]],
+  [1100, [1]],
+])('under steady load, a member that is always %i ms behind leaves the set %j', (lagMs, wanted) => {
+  const policy = new SyncStateSetPolicy(1, () => 1000);
+  let members: readonly number[] = [1, 2];
+  for (let nowMs = 0; nowMs < 10_000; nowMs += 25) {
+    const ends = new Map([[2, Math.max(0, nowMs - lagMs)]]);
+    const progress = { nowMs, writtenEnd: nowMs, promisedEnd: 0, epochStart: 0, ends };
+    ({ members } = policy.decide(members, progress));
+  }
+  expect(members).toEqual(wanted);
+});

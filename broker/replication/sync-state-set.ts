@@ -113,13 +113,16 @@ export interface WantedSet {
   readonly joining: readonly number[];
 }
 
+type Mark = Pick<ReplicaProgress, 'nowMs' | 'writtenEnd'>;
+
 /** Decides when the set shrinks and grows. One object serves one master epoch. */
 export class SyncStateSetPolicy {
   readonly #ownId: number;
   readonly #lagMsMax: () => number;
   /** When each replica last had all that was written. */
   readonly #caughtUpMs = new Map<number, number>();
-  #last: Pick<ReplicaProgress, 'nowMs' | 'writtenEnd'> | undefined;
+  /** The end of the log at earlier calls, the oldest first, as far as a member may still reach it. */
+  #marks: Mark[] = [];
 
   constructor(ownId: number, lagMsMax: () => number) {
     this.#ownId = ownId;
@@ -128,14 +131,9 @@ export class SyncStateSetPolicy {
 
   /** Call this regularly, with the present members. */
   decide(members: readonly number[], progress: ReplicaProgress): WantedSet {
-    const { ends, epochStart, nowMs, promisedEnd, writtenEnd } = progress;
-    const last = this.#last ?? progress;
-    for (const id of this.#caughtUpMs.keys()) if (!ends.has(id)) this.#caughtUpMs.delete(id);
-    for (const [id, end] of ends) {
-      if (end >= writtenEnd) this.#caughtUpMs.set(id, nowMs);
-      else if (end >= last.writtenEnd) this.#caughtUpMs.set(id, last.nowMs);
-    }
-    this.#last = { nowMs, writtenEnd };
+    const { ends, epochStart, nowMs, promisedEnd } = progress;
+    const last = this.#marks.at(-1) ?? progress;
+    this.#noteProgress(members, progress);
     const keepsUp = (id: number): boolean => {
       const caughtUpMs = this.#caughtUpMs.get(id);
       return caughtUpMs !== undefined && nowMs - caughtUpMs <= this.#lagMsMax();
@@ -153,5 +151,21 @@ export class SyncStateSetPolicy {
         .filter((follower) => isNear(follower) && !members.includes(follower[0]))
         .map(([id]) => id),
     };
+  }
+
+  /** Under load a member may always be several calls behind. Others must come closer to count. */
+  #noteProgress(members: readonly number[], { ends, nowMs, writtenEnd }: ReplicaProgress): void {
+    const marks = [...this.#marks, { nowMs, writtenEnd }];
+    for (const id of this.#caughtUpMs.keys()) if (!ends.has(id)) this.#caughtUpMs.delete(id);
+    for (const [id, end] of ends) {
+      const reachable = members.includes(id) && this.#caughtUpMs.has(id) ? marks : marks.slice(-2);
+      const reached = reachable.findLast((mark) => mark.writtenEnd <= end);
+      if (reached !== undefined) this.#caughtUpMs.set(id, reached.nowMs);
+    }
+    const fromMs = Math.max(
+      nowMs - this.#lagMsMax(),
+      Math.min(nowMs, ...this.#caughtUpMs.values()),
+    );
+    this.#marks = marks.filter((mark) => mark.nowMs >= fromMs);
   }
 }

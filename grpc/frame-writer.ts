@@ -2,16 +2,31 @@
  * Encodes the frames of a connection into one buffer, which is written at the end of the turn.
  *
  * Only one write is under way at a time. Meanwhile frames go into a second buffer, so a slow peer
- * holds two buffers, not one for each turn.
+ * holds two buffers, not one for each turn. Much output is written in parts during the turn, so the
+ * buffers stay small, and only a connection with unsent bytes has a large one.
  */
 import type { Clock, Connection } from '../runtime/mod.ts';
 import { NO_BYTES } from './byte-queue.ts';
 import { FLAG, FRAME, FRAME_HEAD_BYTES, MESSAGE_HEAD_BYTES, PAYLOAD_BYTES_MAX } from './frames.ts';
 
+/** Messages beyond this wait in the queues of their streams, where a budget counts them. */
+export const WRITE_BYTES = 64 * 1024;
+/** More waits for the next turn, so that a fast reader delays nobody. */
+const EARLY_WRITES_MAX = 16;
 const BUFFER_BYTES_MIN = 2048;
+const OWN_BUFFER_BYTES_MAX = 8192;
+/** With room for the heads of frames and for trailers. */
+const SHARED_BUFFER_BYTES = WRITE_BYTES + 8192;
+const SHARED_BUFFERS_MAX = 64;
 /** Below this, a loop is faster than `Buffer.copy`. */
 const LOOP_BYTES_MAX = 48;
 const TABLE_SIZE_ZERO = Buffer.of(0x20);
+
+export interface WriterParts {
+  readonly clock: Clock;
+  /** Large buffers that all connections share. */
+  readonly freeBuffers: Buffer[];
+}
 
 export class FrameWriter {
   /** HPACK requires that the next header block confirms a smaller table. */
@@ -19,14 +34,18 @@ export class FrameWriter {
 
   readonly #connection: Connection;
   readonly #clock: Clock;
+  readonly #freeBuffers: Buffer[];
   readonly #onRoom: () => void;
   #buffer = NO_BYTES;
   #other = NO_BYTES;
   #end = 0;
   #lentBytes = 0;
+  #earlyWrites = 0;
+  #isFlushPlanned = false;
 
   /** `onRoom` is called whenever a write has been sent. */
-  constructor(connection: Connection, clock: Clock, onRoom: () => void) {
+  constructor(connection: Connection, { clock, freeBuffers }: WriterParts, onRoom: () => void) {
+    this.#freeBuffers = freeBuffers;
     this.#connection = connection;
     this.#clock = clock;
     this.#onRoom = onRoom;
@@ -34,6 +53,16 @@ export class FrameWriter {
 
   get unsentBytes(): number {
     return this.#end + this.#lentBytes;
+  }
+
+  /** Whether `bytes` of a message fit. It may write the earlier frames for that. */
+  makeRoom(bytes: number): boolean {
+    if (this.#end + bytes <= WRITE_BYTES) return true;
+    if (bytes > WRITE_BYTES || this.#lentBytes > 0 || this.#earlyWrites === EARLY_WRITES_MAX)
+      return false;
+    this.#earlyWrites++;
+    this.#write();
+    return true;
   }
 
   writeFrame(type: number, flags: number, streamId: number, payload: Buffer): void {
@@ -82,8 +111,9 @@ export class FrameWriter {
 
   onDrain(): void {
     this.#lentBytes = 0;
+    this.#other = this.#keep(this.#other);
+    if (this.#end > 0) this.#write();
     this.#onRoom();
-    this.#flush();
   }
 
   /** Frees the buffers that are not in use. */
@@ -106,26 +136,50 @@ export class FrameWriter {
   }
 
   readonly #flush = (): void => {
+    this.#isFlushPlanned = false;
+    this.#earlyWrites = 0;
     if (this.#end === 0 || this.#lentBytes > 0) return;
+    this.#write();
+    this.#onRoom();
+  };
+
+  #write(): void {
     const buffer = this.#buffer;
     const bytes = this.#end;
     this.#end = 0;
     if (this.#connection.write(buffer.subarray(0, bytes))) {
-      this.#onRoom();
+      this.#buffer = this.#keep(buffer);
       return;
     }
     this.#lentBytes = bytes;
     this.#buffer = this.#other;
     this.#other = buffer;
-  };
+  }
+
+  /** Returns a buffer that is free again if it is small, and gives a large one away. */
+  #keep(buffer: Buffer): Buffer {
+    if (buffer.length <= OWN_BUFFER_BYTES_MAX) return buffer;
+    const free = this.#freeBuffers;
+    if (buffer.length === SHARED_BUFFER_BYTES && free.length < SHARED_BUFFERS_MAX)
+      free.push(buffer);
+    return NO_BYTES;
+  }
+
+  #bufferFor(bytes: number): Buffer {
+    if (2 * bytes <= OWN_BUFFER_BYTES_MAX || bytes > SHARED_BUFFER_BYTES) {
+      return Buffer.allocUnsafeSlow(Math.max(BUFFER_BYTES_MIN, 2 * bytes));
+    }
+    return this.#freeBuffers.pop() ?? Buffer.allocUnsafeSlow(SHARED_BUFFER_BYTES);
+  }
 
   /** Returns where the payload goes. It may replace `#buffer`. */
   #beginFrame(type: number, flags: number, streamId: number, payloadBytes: number): number {
     const at = this.#end;
-    if (at === 0) this.#clock.endOfTurn(this.#flush);
+    if (!this.#isFlushPlanned) this.#clock.endOfTurn(this.#flush);
+    this.#isFlushPlanned = true;
     this.#end = at + FRAME_HEAD_BYTES + payloadBytes;
     if (this.#end > this.#buffer.length) {
-      const grown = Buffer.allocUnsafeSlow(Math.max(BUFFER_BYTES_MIN, 2 * this.#end));
+      const grown = this.#bufferFor(this.#end);
       this.#buffer.copy(grown, 0, 0, at);
       this.#buffer = grown;
     }

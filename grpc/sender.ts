@@ -21,8 +21,6 @@ import type { OutputBudget } from './output-budget.ts';
 import { RESPONSE_HEADERS } from './response-headers.ts';
 import type { Stream } from './stream.ts';
 
-/** When the writer holds more than this, messages wait in queues, where the budget counts them. */
-export const WRITER_BYTES_MAX = 1024 * 1024;
 const QUEUED_BYTES_MAX = 128 * 1024 * 1024;
 const messageHead = Buffer.alloc(MESSAGE_HEAD_BYTES);
 
@@ -53,9 +51,8 @@ export class Sender {
   sendMessage(stream: Stream, buffer: Buffer, start: number, end: number): boolean {
     if (!stream.hasSentHeaders) this.sendHeaders(stream);
     const bytes = MESSAGE_HEAD_BYTES + end - start;
-    const hasRoom =
-      bytes <= this.#windowOf(stream) && this.#writer.unsentBytes + bytes <= WRITER_BYTES_MAX;
-    if (!hasRoom || stream.output !== undefined) return this.#enqueue(stream, buffer, start, end);
+    const mayGo = bytes <= this.#windowOf(stream) && stream.output === undefined;
+    if (!mayGo || !this.#writer.makeRoom(bytes)) return this.#enqueue(stream, buffer, start, end);
     this.#window -= bytes;
     stream.windowOffset -= bytes;
     this.#writer.writeMessage(stream.id, buffer, start, end);
@@ -99,11 +96,11 @@ export class Sender {
   }
 
   /** Call it after a window has grown or a write has been sent. */
-  sendQueued(writerBytesMax = WRITER_BYTES_MAX): void {
+  sendQueued(isClosing = false): void {
     if (this.#waiting.size === 0) return;
     // The loop also visits the streams that it adds again.
     for (const stream of this.#waiting) {
-      if (this.#window === 0 || this.#writer.unsentBytes >= writerBytesMax) return;
+      if (this.#window === 0 || !(isClosing || this.#writer.makeRoom(PAYLOAD_BYTES_MAX))) return;
       this.#waiting.delete(stream);
       if (stream.output !== undefined) this.#sendFrame(stream, stream.output);
     }

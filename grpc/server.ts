@@ -73,6 +73,7 @@ export class GrpcServer {
       receiver: new Receiver(runtime.clock, messageBytesMax, { freeBytes }, (remote) =>
         options.onDropped?.('grpcRequests', remote),
       ),
+      freeBuffers: [],
       outputBudget: new OutputBudget(runtime.clock, freeBytes),
       turns: new CallTurns(runtime.clock),
       onEvicted: (remote) => options.onDropped?.('grpcResponses', remote),

@@ -9,7 +9,7 @@ import type { Address, Connection, ConnectionEvents, Timer } from '../runtime/mo
 import { NO_BYTES } from './byte-queue.ts';
 import { CALL_BYTES, OWN_CALLS, type Waiting } from './call-turns.ts';
 import { type Frame, FrameReader, type FrameSink } from './frame-reader.ts';
-import { FrameWriter } from './frame-writer.ts';
+import { FrameWriter, WRITE_BYTES } from './frame-writer.ts';
 import {
   ConnectionError,
   DEFAULT_WINDOW_BYTES,
@@ -19,7 +19,6 @@ import {
   INT31_MAX,
   RECEIVE_WINDOW_BYTES,
 } from './frames.ts';
-import { WRITER_BYTES_MAX } from './sender.ts';
 import { readSettings, SERVER_SETTINGS } from './settings.ts';
 import { type SharedParts, Streams } from './streams.ts';
 
@@ -30,7 +29,7 @@ const DRAIN_PING_MS = 2000;
 const DRAIN_PING = Buffer.from('draining');
 const LIVENESS_PING = Buffer.from('liveness');
 /** Flow control does not limit headers and acknowledgements, so above this, input is paused. */
-const PAUSE_BYTES = 2 * WRITER_BYTES_MAX;
+const PAUSE_BYTES = 8 * WRITE_BYTES;
 
 export interface SessionOwner {
   onFirstCall(): void;
@@ -61,7 +60,7 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
     this.#parts = parts;
     this.#connection = connection;
     this.#owner = owner;
-    this.#writer = new FrameWriter(connection, parts.clock, () => this.#advance());
+    this.#writer = new FrameWriter(connection, parts, () => this.#advance());
     this.#streams = new Streams(parts, this.#writer, remote);
     this.#writer.writeFrame(FRAME.SETTINGS, 0, 0, SERVER_SETTINGS);
     this.#writer.writeNumber(FRAME.WINDOW_UPDATE, 0, RECEIVE_WINDOW_BYTES - DEFAULT_WINDOW_BYTES);
@@ -140,7 +139,7 @@ export class Session implements ConnectionEvents, FrameSink, Waiting {
 
   /** Sends what the windows allow, and cancels the calls that are still open. */
   close(): void {
-    this.#streams.sender.sendQueued(Infinity);
+    this.#streams.sender.sendQueued(true);
     this.#closeWith(ERROR.NONE, '');
   }
 

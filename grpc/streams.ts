@@ -35,6 +35,7 @@ export interface SharedParts {
   readonly names: HeaderNames;
   readonly receiver: Receiver;
   readonly outputBudget: OutputBudget;
+  readonly freeBuffers: Buffer[];
   readonly turns: CallTurns;
   readonly counts: { openCalls: number };
   readonly onEvicted: (remote: Address) => void;

@@ -37,8 +37,8 @@ export interface Call {
   readonly isOpen: boolean;
   /** The bytes that all calls on this connection have written and that are not sent yet. */
   readonly unsentBytes: number;
-  /** Whether the server is short of memory for responses, even without those of stalled clients. */
-  readonly isCrowded: boolean;
+  /** Whether the server has the memory for a large response of this size now. */
+  hasRoomFor(bytes: number): boolean;
   /**
    * Called once if the call ends without `end`: the client cancelled it, its deadline passed, its
    * connection closed, or its stream of messages ended and the method has no `onLastMessage`.

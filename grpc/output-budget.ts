@@ -28,9 +28,13 @@ export class OutputBudget implements Budget {
     this.#progressMs.delete(stream);
   }
 
-  /** Ends stalled streams until a quarter is free. False if that is not enough. */
-  makeRoom(): boolean {
-    while (this.freeBytes < this.#totalBytes / 4) if (!this.evictStalled()) return false;
+  /**
+   * Ends stalled streams until a response of this size may be queued. False if that is not enough.
+   * A larger one must leave more free, so that slow readers of large responses delay no smaller ones.
+   */
+  makeRoom(bytes: number): boolean {
+    const neededBytes = Math.min(this.#totalBytes / 8 + 4 * bytes, this.#totalBytes / 2);
+    while (this.freeBytes < neededBytes) if (!this.evictStalled()) return false;
     return true;
   }
 

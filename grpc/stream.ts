@@ -8,7 +8,7 @@ import { type Call, GRPC_STATUS, type Method } from './call.ts';
 import type { RequestHeaders } from './request-headers.ts';
 
 export interface StreamOwner {
-  readonly isCrowded: boolean;
+  hasRoomFor(bytes: number): boolean;
   evict(stream: Stream): void;
   readonly remote: Address;
   readonly unsentBytes: number;
@@ -68,8 +68,8 @@ export class Stream implements Call {
     return this.#owner.unsentBytes;
   }
 
-  get isCrowded(): boolean {
-    return this.#owner.isCrowded;
+  hasRoomFor(bytes: number): boolean {
+    return this.#owner.hasRoomFor(bytes);
   }
 
   /** Whether the client has yet to send the rest of a message, or a window for the response. */

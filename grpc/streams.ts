@@ -69,8 +69,8 @@ export class Streams implements StreamOwner {
     return this.#writer.unsentBytes + this.sender.queuedBytes;
   }
 
-  get isCrowded(): boolean {
-    return !this.#parts.outputBudget.makeRoom();
+  hasRoomFor(bytes: number): boolean {
+    return this.#parts.outputBudget.makeRoom(bytes);
   }
 
   write(stream: Stream, buffer: Buffer, start: number, end: number): void {

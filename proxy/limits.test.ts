@@ -39,7 +39,7 @@ test('only topics with large answers are refused, and only while memory is short
     const limits = { clock, connectionsMax: 1, bufferBytesMax: 1, noteRefusal() {} };
     const topics = new LargeTopics(new SharedLimits(limits));
     const ask = (topic: string, isCrowded: boolean) => () =>
-      topics.requireRoom(topic, { isCrowded });
+      topics.requireRoom(topic, () => !isCrowded);
     topics.noteAnswer('large', Buffer.alloc(2_000_000));
     topics.noteAnswer('large', Buffer.alloc(0));
     expect(ask('large', true)).toThrow('ask again');
@@ -48,6 +48,17 @@ test('only topics with large answers are refused, and only while memory is short
     topics.noteAnswer('large', Buffer.alloc(10));
     expect(ask('large', true)).not.toThrow();
     return Promise.resolve();
+  }));
+
+test('while large answers wait for memory, only much smaller ones are fetched', () =>
+  simulated(1, async ({ clock }) => {
+    const limits = { clock, connectionsMax: 1, bufferBytesMax: 1, noteRefusal() {} };
+    const topics = new LargeTopics(new SharedLimits(limits));
+    const fetched = () => [200_000, 2_000_000, 4_000_000].filter((bytes) => topics.mayFetch(bytes));
+    const waiting = topics.wait(clock, 2_000_000);
+    expect(fetched()).toEqual([200_000]);
+    await waiting;
+    expect(fetched()).toHaveLength(3);
   }));
 
 test('clients that have left make room for new ones', () =>

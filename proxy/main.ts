@@ -231,12 +231,12 @@ async function drain(parts: Parts, server: RemotingServer): Promise<void> {
   await waitWhile(() => grpc.counts.connections + relay.sessions.size > 0, DRAIN_MS);
   relay.state = 'closing';
   clients.close();
-  await waitWhile(
-    () => service.openCalls + relay.openRequests > 0,
-    config.grpcShutdownTimeSeconds * 1000,
-  );
+  const endMs = clock.monotonicMs() + config.grpcShutdownTimeSeconds * 1000;
+  const leftMs = (): number => endMs - clock.monotonicMs();
+  await waitWhile(() => service.openCalls + relay.openRequests > 0, leftMs());
   await server.close();
-  await waitWhile(() => grpc.counts.connections > 0, DRAIN_MS);
+  // A connection ends when its client has read all responses.
+  await waitWhile(() => grpc.counts.connections > 0, Math.max(DRAIN_MS, leftMs()));
   await closeParts(parts);
   parts.runtime.log.info('Proxy stopped');
 }

@@ -45,7 +45,7 @@ export interface RemotingClientOptions {
   /** Shared with other clients. */
   readonly sharedLimits?: SharedLimits;
   /** With `sharedLimits`: while it returns false, large answers stay unread. */
-  readonly mayRead?: () => boolean;
+  readonly mayRead?: (frameBytes: number) => boolean;
   /** Connects by TLS. */
   readonly tls?: ClientTls | undefined;
 }

@@ -48,7 +48,7 @@ export class Client {
 
   get remoting(): RemotingClient {
     return (this.#remoting ??= this.#cluster.newRemotingOfClient({
-      mayRead: () => !this.#cluster.largeTopics.hasWaiting,
+      mayRead: (bytes) => this.#cluster.largeTopics.mayFetch(bytes),
       onRequest: (command, connection) => this.commands.serve(command, connection),
     }));
   }

@@ -85,7 +85,7 @@ export async function receive(
     const group = await parts.cluster.group(asked.group, asked.topic);
     const popped = await pop(parts, asked, group.consumeMessageOrderly);
     // An answer without memory would be dropped, and its messages would lose an attempt.
-    if (bytesOf(popped) > LARGE_BYTES && call.isCrowded) await waitForMemory(parts, asked);
+    if (!hasRoom(asked, popped)) await waitForMemory(parts, asked, popped);
     const exhausted = exhaustedOf(popped, group);
     const wanted = popped.filter((message) => {
       const settled = settleUnwanted(parts, asked, message, exhausted.includes(message));
@@ -107,13 +107,21 @@ function bytesOf(popped: readonly Popped[]): number {
   }, 0);
 }
 
+function hasRoom({ context }: Receive, popped: readonly Popped[]): boolean {
+  const bytes = bytesOf(popped);
+  return bytes <= LARGE_BYTES || context.call.hasRoomFor(bytes);
+}
+
 /** Waits at least once, so that other calls are served meanwhile. */
 async function waitForMemory(
   { clock, cluster }: ConsumerParts,
   { context: { call } }: Receive,
+  popped: readonly Popped[],
 ): Promise<void> {
-  do await cluster.largeTopics.wait(clock);
-  while (call.isOpen && call.isCrowded);
+  const fetchedBytes = popped.reduce((sum, { record }) => sum + record.body.length, 0);
+  const bytes = bytesOf(popped);
+  do await cluster.largeTopics.wait(clock, fetchedBytes);
+  while (call.isOpen && !call.hasRoomFor(bytes));
 }
 
 function check(
@@ -186,7 +194,7 @@ function pollingTime(config: ProxyConfig, askedMs: number | undefined, timeoutMs
 async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Promise<Popped[]> {
   const { request, context, client, group, topic, filter } = asked;
   const brokerName = await parts.popTurns.run(group, () => chooseBroker(parts, asked));
-  parts.cluster.largeTopics.requireRoom(topic, context.call);
+  parts.cluster.largeTopics.requireRoom(topic, (bytes) => context.call.hasRoomFor(bytes));
   const attempt = async (address: string): Promise<Popped[]> => {
     if (!context.call.isOpen) return [];
     const leftMs = Math.ceil(asked.pollEndMs - parts.clock.monotonicMs());
@@ -281,7 +289,7 @@ async function deliver(
   for (const { record, properties, receipt, retries } of messages) {
     if (addedBytes >= INFLATED_STEP_BYTES) {
       addedBytes = 0;
-      await waitForMemory(parts, asked);
+      await waitForMemory(parts, asked, messages);
       if (!call.isOpen) break;
     }
     const delivery = {

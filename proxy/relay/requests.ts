@@ -144,7 +144,7 @@ async function toNamedIfTypeFits(
 async function fetchMessages(request: Relayed): ReturnType<Serve> {
   const { cluster, command, connection } = request;
   const topic = command.fields['topic'] ?? '';
-  cluster.largeTopics.requireRoom(topic, connection);
+  cluster.largeTopics.requireRoom(topic, () => !connection.isCrowded);
   const answer = await toNamed(request);
   if (answer?.body !== undefined) cluster.largeTopics.noteAnswer(topic, answer.body);
   return answer;

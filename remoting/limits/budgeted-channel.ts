@@ -14,7 +14,7 @@ const PROGRESS_BYTES = 65_536;
 export interface BudgetedParts extends ChannelParts {
   readonly budget: MemoryBudget | undefined;
   /** While it returns false, large frames stay unread. */
-  readonly mayRead?: (() => boolean) | undefined;
+  readonly mayRead?: ((frameBytes: number) => boolean) | undefined;
 }
 
 export abstract class BudgetedChannel extends Channel implements Holder {
@@ -42,7 +42,7 @@ export abstract class BudgetedChannel extends Channel implements Holder {
   }
 
   get mayRead(): boolean {
-    return this.#mayRead?.() ?? true;
+    return this.#mayRead?.(this.cutter.unfinishedBytes) ?? true;
   }
 
   get isCrowded(): boolean {

@@ -8,7 +8,7 @@ const message = Buffer.alloc(10_000);
 function fill(isSentAtOnce: boolean, freeBuffers: Buffer[]) {
   const ends: (() => void)[] = [];
   const clock = { endOfTurn: (run: () => void) => void ends.push(run) } as Clock;
-  const connection = { write: (_: Buffer) => isSentAtOnce } as Connection;
+  const connection = { write: () => isSentAtOnce } as unknown as Connection;
   const writer = new FrameWriter(connection, { clock, freeBuffers }, () => undefined);
   let bytes = 0;
   for (; writer.makeRoom(message.length); bytes += message.length) {

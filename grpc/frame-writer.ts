@@ -58,8 +58,9 @@ export class FrameWriter {
   /** Whether `bytes` of a message fit. It may write the earlier frames for that. */
   makeRoom(bytes: number): boolean {
     if (this.#end + bytes <= WRITE_BYTES) return true;
-    if (bytes > WRITE_BYTES || this.#lentBytes > 0 || this.#earlyWrites === EARLY_WRITES_MAX)
+    if (bytes > WRITE_BYTES || this.#lentBytes > 0 || this.#earlyWrites === EARLY_WRITES_MAX) {
       return false;
+    }
     this.#earlyWrites++;
     this.#write();
     return true;
@@ -160,8 +161,9 @@ export class FrameWriter {
   #keep(buffer: Buffer): Buffer {
     if (buffer.length <= OWN_BUFFER_BYTES_MAX) return buffer;
     const free = this.#freeBuffers;
-    if (buffer.length === SHARED_BUFFER_BYTES && free.length < SHARED_BUFFERS_MAX)
+    if (buffer.length === SHARED_BUFFER_BYTES && free.length < SHARED_BUFFERS_MAX) {
       free.push(buffer);
+    }
     return NO_BYTES;
   }
 

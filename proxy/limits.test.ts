@@ -50,15 +50,19 @@ test('only topics with large answers are refused, and only while memory is short
     return Promise.resolve();
   }));
 
-test('while large answers wait for memory, only much smaller ones are fetched', () =>
+test('while large answers wait for memory, much smaller ones are fetched, and at first those of other topics', () =>
   simulated(1, async ({ clock }) => {
     const limits = { clock, connectionsMax: 1, bufferBytesMax: 1, noteRefusal() {} };
     const topics = new LargeTopics(new SharedLimits(limits));
-    const fetched = () => [200_000, 2_000_000, 4_000_000].filter((bytes) => topics.mayFetch(bytes));
-    const waiting = topics.wait(clock, 2_000_000);
-    expect(fetched()).toEqual([200_000]);
-    await waiting;
-    expect(fetched()).toHaveLength(3);
+    const sizes = [200_000, 2_000_000, 4_000_000];
+    const fetched = (topic: string) => sizes.filter((bytes) => topics.mayFetch(bytes, [topic]));
+    const wait = () => topics.wait(clock, 'slow', 2_000_000);
+    const first = wait();
+    expect([fetched('slow'), fetched('other')]).toEqual([[200_000], sizes]);
+    const many = Array.from({ length: 20 }, wait);
+    expect(fetched('other')).toEqual([200_000]);
+    await Promise.all([first, ...many]);
+    expect(fetched('slow')).toEqual(sizes);
   }));
 
 test('clients that have left make room for new ones', () =>

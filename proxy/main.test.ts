@@ -95,19 +95,22 @@ test('a stopping proxy finishes sends, and ends long polls and streams', () =>
   }));
 
 test('a stopping proxy waits until a slow client has read its messages', () =>
-  ProxiedCluster.run({}, async (cluster, client) => {
-    const slow = await cluster.connect('slow');
-    const received = receive(slow);
-    await cluster.sleep(500);
-    slow.setReading(false);
-    await send(client, { ...message('large'), body: Buffer.alloc(500_000) });
-    await cluster.sleep(100);
-    const startMs = cluster.simulation.nowMs;
-    cluster.runtime.clock.after(8000, () => slow.setReading(true));
-    await cluster.proxies[0]?.close();
-    expect(cluster.simulation.nowMs - startMs).toBeGreaterThanOrEqual(8000);
-    expect(await received).toHaveLength(1);
-  }));
+  ProxiedCluster.run(
+    { brokerSettings: ['mappedFileSizeCommitLog=8388608', 'maxMessageSize=4194304'] },
+    async (cluster, client) => {
+      const slow = await cluster.connect('slow');
+      const received = receive(slow);
+      await cluster.sleep(500);
+      slow.setReading(false);
+      await send(client, { ...message('large'), body: Buffer.alloc(500_000) });
+      await cluster.sleep(100);
+      const startMs = cluster.simulation.nowMs;
+      cluster.runtime.clock.after(8000, () => slow.setReading(true));
+      await cluster.proxies[0]?.close();
+      expect(cluster.simulation.nowMs - startMs).toBeGreaterThanOrEqual(8000);
+      expect(await received).toHaveLength(1);
+    },
+  ));
 
 test('a proxy is ready once it has reached a name server', () =>
   ProxiedCluster.run({}, async (cluster) => {

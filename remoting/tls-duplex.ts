@@ -39,9 +39,9 @@ export class TlsDuplex extends ConnectionDuplex {
     return super.write(bytes, (error) => {
       if (error) done(error);
       else if (--this.#unsentBuffers > 0) return;
-      else if (this.destroyed || ++this.#writes % WRITES_IN_A_ROW === 0)
+      else if (this.destroyed || ++this.#writes % WRITES_IN_A_ROW === 0) {
         this.#clock.endOfTurn(finish);
-      else finish();
+      } else finish();
     });
   }
 }

@@ -24,7 +24,8 @@ export class Client {
   readonly id: string;
   readonly commands: BrokerRequests;
   /** Open calls of ReceiveMessage. */
-  readonly receives = new Set<Call>();
+  /** With their topics. */
+  readonly receives = new Map<Call, string>();
   /** Topics in which the client has used transactions. */
   readonly transactionTopics = new Set<string>();
   seenMs = 0;
@@ -48,7 +49,7 @@ export class Client {
 
   get remoting(): RemotingClient {
     return (this.#remoting ??= this.#cluster.newRemotingOfClient({
-      mayRead: (bytes) => this.#cluster.largeTopics.mayFetch(bytes),
+      mayRead: (bytes) => this.#cluster.largeTopics.mayFetch(bytes, this.receives.values()),
       onRequest: (command, connection) => this.commands.serve(command, connection),
     }));
   }
@@ -94,8 +95,8 @@ export class Client {
   }
 
   /** A cancelled long poll would still take messages, and only closing its connection ends it. */
-  beginReceive(call: Call): void {
-    this.receives.add(call);
+  beginReceive(call: Call, topic: string): void {
+    this.receives.set(call, topic);
     call.onCancel = () => {
       if (this.receives.delete(call) && this.receives.size === 0) this.disconnect();
     };

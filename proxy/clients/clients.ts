@@ -84,7 +84,7 @@ export class Clients {
   remove(client: Client): void {
     this.#clients.delete(client.id);
     this.#discharge(client);
-    for (const call of client.receives) {
+    for (const call of client.receives.keys()) {
       respond(call, calls.ReceiveMessage.response, { status: NO_MESSAGE });
       call.end();
     }

@@ -10,6 +10,7 @@ import { type Clock, sleep } from '../../runtime/mod.ts';
 const LARGE_BYTES = 1_048_576;
 /** RocketMQ's default limit for a message. */
 const TYPICAL_BYTES = 4 * LARGE_BYTES;
+const WAITING_BYTES_MAX = 32 * LARGE_BYTES;
 const TOPICS_MAX = 1000;
 const RETRY_MS = 10;
 
@@ -17,23 +18,29 @@ export class LargeTopics {
   readonly #toBrokers: SharedLimits;
   readonly #names = new Set<string>();
   /** The numbers of fetched answers that wait for memory, by the leading zeros of their sizes. */
-  readonly #waiting = new Uint32Array(33);
+  readonly #waitingSizes = new Uint32Array(33);
+  readonly #waitingTopics = new Map<string, number>();
+  #waitingBytes = 0;
 
   constructor(toBrokers: SharedLimits) {
     this.#toBrokers = toBrokers;
   }
 
-  /** While fetched answers wait for memory, those that are about as large or larger stay with the brokers. */
-  mayFetch(bytes: number): boolean {
-    return this.#waiting.subarray(Math.clz32(bytes)).every((count) => count === 0);
+  /**
+   * While fetched answers wait for memory, those that are about as large or larger stay with the
+   * brokers: at first for the consumers of the same topics, and when much waits, for all.
+   */
+  mayFetch(bytes: number, topics: Iterable<string>): boolean {
+    if (this.#waitingSizes.subarray(Math.clz32(bytes)).every((count) => count === 0)) return true;
+    if (this.#waitingBytes > WAITING_BYTES_MAX) return false;
+    return !Iterator.from(topics).some((topic) => this.#waitingTopics.has(topic));
   }
 
   /** A short wait of fetched messages, after which the caller looks for memory again. */
-  async wait(clock: Clock, bytes: number): Promise<void> {
-    const [waiting, at] = [this.#waiting, Math.clz32(bytes)];
-    waiting[at] = (waiting[at] ?? 0) + 1;
+  async wait(clock: Clock, topic: string, bytes: number): Promise<void> {
+    this.#countWaiting(topic, bytes, 1);
     await sleep(clock, RETRY_MS);
-    waiting[at] = (waiting[at] ?? 0) - 1;
+    this.#countWaiting(topic, bytes, -1);
   }
 
   noteAnswer(topic: string, { length }: Buffer): void {
@@ -49,5 +56,14 @@ export class LargeTopics {
       'FlowControl',
       'Cannot fetch large messages now: unsent answers fill the memory of the proxy, ask again',
     );
+  }
+
+  #countWaiting(topic: string, bytes: number, change: 1 | -1): void {
+    const at = Math.clz32(bytes);
+    this.#waitingSizes[at] = (this.#waitingSizes[at] ?? 0) + change;
+    this.#waitingBytes += change * bytes;
+    const count = (this.#waitingTopics.get(topic) ?? 0) + change;
+    if (count === 0) this.#waitingTopics.delete(topic);
+    else this.#waitingTopics.set(topic, count);
   }
 }

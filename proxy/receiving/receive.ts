@@ -80,7 +80,7 @@ export async function receive(
   const { call } = context;
   const bytes = asked.filter.expression.length;
   const admitted = parts.receiveLimit.admit(call.remote, 1, bytes);
-  asked.client.beginReceive(call);
+  asked.client.beginReceive(call, asked.topic);
   try {
     const group = await parts.cluster.group(asked.group, asked.topic);
     const popped = await pop(parts, asked, group.consumeMessageOrderly);
@@ -115,12 +115,12 @@ function hasRoom({ context }: Receive, popped: readonly Popped[]): boolean {
 /** Waits at least once, so that other calls are served meanwhile. */
 async function waitForMemory(
   { clock, cluster }: ConsumerParts,
-  { context: { call } }: Receive,
+  { context: { call }, topic }: Receive,
   popped: readonly Popped[],
 ): Promise<void> {
   const fetchedBytes = popped.reduce((sum, { record }) => sum + record.body.length, 0);
   const bytes = bytesOf(popped);
-  do await cluster.largeTopics.wait(clock, fetchedBytes);
+  do await cluster.largeTopics.wait(clock, topic, fetchedBytes);
   while (call.isOpen && !call.hasRoomFor(bytes));
 }
 

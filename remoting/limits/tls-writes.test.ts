@@ -1,4 +1,5 @@
 import { Duplex } from 'node:stream';
+import { setImmediate as afterTurn } from 'node:timers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -19,7 +20,7 @@ function connect(allowance: SliceAllowance) {
     read: () => undefined,
     writev: (chunks, done) => {
       writes.push(Buffer.concat(chunks.map(({ chunk }) => chunk as Buffer)));
-      void nextTurn().then(() => done());
+      afterTurn(done);
     },
   });
   const after = () => ({ cancel: () => undefined });

@@ -2,6 +2,9 @@
 import type { ServerConnection } from '../../remoting/mod.ts';
 import type { Member } from './consumers.ts';
 
+/** Bounds the topics of transactions that are kept for clients that have left. */
+const LEFT_MAX = { clients: 2000, topics: 64, idLength: 255 };
+
 export class Producers {
   readonly #groups = new Map<string, Map<ServerConnection, Member>>();
   /** The groups of each connection, so that closing one does not search all groups. */
@@ -9,6 +12,8 @@ export class Producers {
   /** Connections by client id, to deliver replies. */
   readonly #clients = new Map<string, ServerConnection>();
   readonly #transactionTopics = new WeakMap<ServerConnection, Set<string>>();
+  /** The same by client id, the oldest first. A client that connects again gets them back. */
+  readonly #leftTopics = new Map<string, Set<string>>();
 
   noteTransaction(connection: ServerConnection, topic: string): void {
     const topics = this.#transactionTopics.get(connection);
@@ -27,6 +32,7 @@ export class Producers {
     const known = members.get(member.connection);
     members.set(member.connection, known ? { ...known, seenMs: member.seenMs } : member);
     if (known !== undefined) return;
+    this.#inheritTopics(member);
     this.#clients.set(member.clientId, member.connection);
     const joined = this.#joined.get(member.connection);
     if (joined === undefined) this.#joined.set(member.connection, new Set([group]));
@@ -45,6 +51,7 @@ export class Producers {
     this.#joined.delete(connection);
     if (this.#clients.get(member.clientId) === connection) {
       this.#clients.delete(member.clientId);
+      this.#keepTopics(member);
     }
   }
 
@@ -72,5 +79,27 @@ export class Producers {
 
   all(): Iterable<readonly [string, readonly Member[]]> {
     return [...this.#groups].map(([group, members]) => [group, [...members.values()]] as const);
+  }
+
+  /** The former connection of the client may not have ended yet. */
+  #inheritTopics({ clientId, connection }: Member): void {
+    const former = this.#clients.get(clientId);
+    if (former === connection) return;
+    const topics = former ? this.#transactionTopics.get(former) : this.#leftTopics.get(clientId);
+    this.#leftTopics.delete(clientId);
+    for (const topic of topics ?? []) this.noteTransaction(connection, topic);
+  }
+
+  #keepTopics({ clientId, connection }: Member): void {
+    const topics = this.#transactionTopics.get(connection);
+    if (
+      topics === undefined ||
+      topics.size > LEFT_MAX.topics ||
+      clientId.length > LEFT_MAX.idLength
+    ) {
+      return;
+    }
+    const left = this.#leftTopics.set(clientId, topics);
+    if (left.size > LEFT_MAX.clients) left.delete(left.keys().next().value as string);
   }
 }

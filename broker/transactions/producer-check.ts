@@ -117,7 +117,10 @@ function sendCheck(
   });
 }
 
-/** The sender; or else the producers with transactions in this topic; or else the whole group. */
+/**
+ * The sender; or else the producers with transactions in this topic; or else those on the sender's
+ * host, which is all that a broker knows after its start; or else the whole group.
+ */
 function findBest(
   producers: Producers,
   { bornHost }: DecodedRecord,
@@ -126,11 +129,11 @@ function findBest(
   const group = producers.find(properties.get(PROPERTY.PRODUCER_GROUP) ?? '') ?? [];
   const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
   const isEarly = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES)) <= SENDER_CHECKS_MAX;
-  const senders = group.filter(
-    ({ connection: { remote } }) =>
-      isEarly && remote.port === bornHost.port && parseIp(remote.host).equals(bornHost.address),
+  const ofHost = group.filter(
+    ({ connection }) => isEarly && parseIp(connection.remote.host).equals(bornHost.address),
   );
+  const senders = ofHost.filter(({ connection }) => connection.remote.port === bornHost.port);
   if (senders.length > 0) return senders;
   const ofTopic = group.filter(({ connection }) => producers.hasTransactions(connection, topic));
-  return ofTopic.length > 0 ? ofTopic : group;
+  return [ofTopic, ofHost].find(({ length }) => length > 0) ?? group;
 }

@@ -73,16 +73,20 @@ class Producer {
 
   readonly ask: BrokerWorld['ask'] = (name, header, body) => {
     const { code, request } = brokerRequests[name];
-    return this.#client.call(BROKER_AT, { code, fields: request.encode(header as never), body });
+    return this.#client.call('broker:10911', {
+      code,
+      fields: request.encode(header as never),
+      body,
+    });
   };
 
-  async join(): Promise<void> {
+  async join(clientID = 'producer'): Promise<void> {
     const body = heartbeatData.encode({
       ...heartbeatData.fallback(),
-      clientID: 'producer',
+      clientID,
       producerDataSet: [{ groupName: 'producers' }],
     });
-    await this.#client.call(BROKER_AT, { code: brokerRequests.HEART_BEAT.code, body });
+    await this.#client.call('broker:10911', { code: brokerRequests.HEART_BEAT.code, body });
   }
 
   async leave(): Promise<void> {
@@ -271,6 +275,27 @@ test('checks go to the sender, and without it to producers of the topic', async 
     await Promise.all([ofTopic.leave(), other.leave()]);
   });
 });
+
+test.each(['has connected again', 'is on the same host after a restart'])(
+  'checks go to a sender that %s',
+  async (event) => {
+    await withBroker(quick, async (world) => {
+      const isRestart = event.includes('restart');
+      const here = world.simulation.host('sender').boot();
+      const [before, after] = [new Producer(here), new Producer(here)];
+      const other = new Producer(isRestart ? world.runtime : here);
+      await before.join('sender');
+      for (const text of 'abcdefgh') await sendHalf({ ...world, ask: before.ask }, text);
+      await before.leave();
+      if (isRestart) await world.restart();
+      await other.join('other');
+      await after.join('sender');
+      await sleep(world.runtime.clock, 2_500);
+      expect([after.asked.length, other.asked.length]).toEqual([8, 0]);
+      await Promise.all([after.leave(), other.leave()]);
+    });
+  },
+);
 
 test('a delay begins when the message is committed', async () => {
   await withBroker(['messageDelayLevel=1s 2s'], async (world) => {

@@ -78,7 +78,9 @@ describe('a kubeconfig file', () => {
       ['x', 'mine'],
       ['', 'later'],
     ] as const) {
-      const others = ['', JSON.stringify(later)].map((text) => fileOf(scratch(), text));
+      const others = ['', '\n # a comment\n', JSON.stringify(later)].map((text) =>
+        fileOf(scratch(), text),
+      );
       const KUBECONFIG = [kubeconfig(context), ...others].join(':');
       const { credentials, namespace } = await loadCredentials(
         '',
@@ -122,6 +124,7 @@ describe('a kubeconfig file', () => {
     ['a text', 'it has no current-context'],
     ['[1, 2]', 'it has no current-context'],
     ['a: [b', 'unexpected end'],
+    ['users: [{ name: u, user: { token-file: /gone } }]', 'it names /gone, which cannot be read'],
   ])('that is not valid is reported: %j', async (text, why) => {
     const file = fileOf(scratch(), text);
     await expect(loadCredentials(file, on())).rejects.toThrow(`${file}: ${why}`);

@@ -7,7 +7,7 @@
  * library's closes each connection after its request. Loaded only when there is a file: see ADR 7
  * for its memory use.
  */
-import { statSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
 import { KubeConfig } from '@kubernetes/client-node';
 import { CredentialsError } from '../errors.ts';
@@ -51,10 +51,10 @@ function load(files: readonly string[]): KubeConfig {
   return merged;
 }
 
-/** `kubectl` ignores an empty file in the list. */
+/** `kubectl` ignores a file in the list that is empty, or has only comments. */
 function isEmpty(file: string): boolean {
   try {
-    return statSync(file).size === 0;
+    return !/^[ \t]*[^#\s]/m.test(readFileSync(file, 'utf8'));
   } catch {
     // Loading the file reports the reason.
     return false;
@@ -67,14 +67,15 @@ function loadOne(file: string): KubeConfig {
     config.loadFromFile(file);
   } catch (error) {
     const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    const message = `Cannot read the kubeconfig ${file}: ${reasonOf(error)}`;
+    const message = `Cannot read the kubeconfig ${file}: ${reasonOf(error, file)}`;
     throw new CredentialsError(isMissing ? 'NotFound' : 'Unusable', message, { cause: error });
   }
   return config;
 }
 
-function reasonOf(error: unknown): string {
-  const { code, message, name } = error as NodeJS.ErrnoException;
+function reasonOf(error: unknown, file: string): string {
+  const { code, message, name, path = file } = error as NodeJS.ErrnoException;
+  if (path !== file) return `it names ${path}, which cannot be read (${code})`;
   if (code === 'ENOENT') return 'there is no such file';
   if (code === 'EISDIR') return 'it is a folder';
   if (code === 'EACCES') return 'we may not read it';

@@ -22,13 +22,16 @@ class LeaseServer {
   isBare = false;
   isForbidden = false;
   isBusy = false;
+  isBusyForReads = false;
   requests = 0;
   #version = 0;
 
   answer({ method, body = '{}' }: ApiRequest): ApiResponse {
     const sent = JSON.parse(body) as { metadata?: { resourceVersion?: string }; spec?: Spec };
     this.requests++;
-    if (this.isBusy) return { status: 429, retryAfter: '6', body: '{}' };
+    if (this.isBusy || (this.isBusyForReads && method === 'GET')) {
+      return { status: 429, retryAfter: '6', body: '{}' };
+    }
     if (this.isForbidden) return this.#refuse(403);
     if (method === 'GET' && this.spec === undefined && !this.isBare) return this.#refuse(404);
     if (method === 'POST') {
@@ -263,5 +266,17 @@ test('a busy server gets no call before the time that it names', () =>
     expect(server.requests).toBe(1);
     server.isBusy = false;
     await led;
+    await election.release();
+  }));
+
+test('the read after a failed renewal follows Retry-After too', () =>
+  simulated(1, async (runtime) => {
+    const server = new LeaseServer();
+    const { election } = candidate(runtime, server, 'a');
+    await election.lead();
+    server.giveTo('a');
+    Object.assign(server, { isBusyForReads: true, requests: 0 });
+    await sleep(runtime.clock, 7000);
+    expect(server.requests).toBe(2);
     await election.release();
   }));

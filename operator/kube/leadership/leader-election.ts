@@ -155,10 +155,20 @@ export class LeaderElection implements Leadership {
         hasLed ? 'Lease not renewed' : 'Lease not taken, it does not act',
         facts,
       );
-      if (error.retryAfterMs !== undefined) return error.retryAfterMs;
-      await this.#readLease().catch(unlessBug);
+      return error.retryAfterMs ?? (await this.#readAgain());
     }
     return 0;
+  }
+
+  /** Resolves with the pause that the server asks for. */
+  async #readAgain(): Promise<number> {
+    try {
+      await this.#readLease();
+      return 0;
+    } catch (error) {
+      unlessBug(error);
+      return error instanceof KubeError ? (error.retryAfterMs ?? 0) : 0;
+    }
   }
 
   async #holdLease(nowMs: number): Promise<boolean> {

@@ -306,6 +306,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'A retry policy of a kind that nobody knows is the ordinary one',
+    isRare: true,
     place: /groupRetryPolicy\.type$/,
   },
   {
@@ -325,6 +326,7 @@ export const knownDifferences: readonly KnownDifference[] = [
   },
   {
     reason: 'For Java a group comes into being when a client leaves it or is to consume a message',
+    isRare: true,
     requests: [
       'GET_BROKER_CONSUME_STATS',
       'GET_ALL_SUBSCRIPTIONGROUP_CONFIG',

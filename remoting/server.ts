@@ -350,8 +350,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       refusal = access?.(decodeCommand(buffer.subarray(start, end)), connection.remote);
       isAsked = true;
       if (refusal === undefined && this.#serveFast(connection, scan, buffer)) {
-        const { kindCosts } = this.#turn;
-        if (!kindCosts.isEmpty) kindCosts.note(kindOf(scan.code, end - start), 0);
+        this.#turn.kindCosts.note(kindOf(scan.code, end - start), 0);
         return;
       }
     }

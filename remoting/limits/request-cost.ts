@@ -33,16 +33,16 @@ export class Cost {
 /** It has entries only for kinds whose last request was costly, so unknown codes leave none. */
 export class KindCosts {
   readonly #costs = new Map<number, Cost>();
-
-  get isEmpty(): boolean {
-    return this.#costs.size === 0;
-  }
+  /** A kind without an entry. It saves a search for each of many equal requests. */
+  #cheapKind = NO_KIND;
 
   note(kind: number, ms: number): void {
     if (ms < COSTLY_MS) {
-      this.#costs.delete(kind);
+      if (kind !== this.#cheapKind) this.#costs.delete(kind);
+      this.#cheapKind = kind;
       return;
     }
+    this.#cheapKind = NO_KIND;
     const cost = this.#costs.get(kind) ?? new Cost();
     cost.note(ms);
     this.#costs.set(kind, cost);

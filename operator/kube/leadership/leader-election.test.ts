@@ -21,15 +21,15 @@ class LeaseServer {
   /** A Lease that was created by hand, without a spec. */
   isBare = false;
   isForbidden = false;
-  isBusy = false;
-  isBusyForReads = false;
+  /** The methods that get 429. */
+  busyFor: readonly string[] = [];
   requests = 0;
   #version = 0;
 
   answer({ method, body = '{}' }: ApiRequest): ApiResponse {
     const sent = JSON.parse(body) as { metadata?: { resourceVersion?: string }; spec?: Spec };
     this.requests++;
-    if (this.isBusy || (this.isBusyForReads && method === 'GET')) {
+    if (this.busyFor.includes(method)) {
       return { status: 429, retryAfter: '6', body: '{}' };
     }
     if (this.isForbidden) return this.#refuse(403);
@@ -260,11 +260,11 @@ test('a busy server gets no call before the time that it names', () =>
   simulated(1, async (runtime) => {
     const server = new LeaseServer();
     const { election } = candidate(runtime, server, 'a');
-    server.isBusy = true;
+    server.busyFor = ['GET', 'POST', 'PATCH'];
     const led = election.lead();
     await sleep(runtime.clock, 5900);
     expect(server.requests).toBe(1);
-    server.isBusy = false;
+    server.busyFor = [];
     await led;
     await election.release();
   }));
@@ -275,7 +275,7 @@ test('the read after a failed renewal follows Retry-After too', () =>
     const { election } = candidate(runtime, server, 'a');
     await election.lead();
     server.giveTo('a');
-    Object.assign(server, { isBusyForReads: true, requests: 0 });
+    Object.assign(server, { busyFor: ['GET'], requests: 0 });
     await sleep(runtime.clock, 7000);
     expect(server.requests).toBe(2);
     await election.release();

@@ -11,7 +11,7 @@ import { FLAG, FRAME, FRAME_HEAD_BYTES, MESSAGE_HEAD_BYTES, PAYLOAD_BYTES_MAX } 
 
 /** Messages beyond this wait in the queues of their streams, where a budget counts them. */
 export const WRITE_BYTES = 64 * 1024;
-/** More waits for the next turn, so that a fast reader delays nobody. */
+/** Further output waits for the next turn, so that a fast reader does not delay others. */
 const EARLY_WRITES_MAX = 16;
 const BUFFER_BYTES_MIN = 2048;
 const OWN_BUFFER_BYTES_MAX = 8192;
@@ -157,7 +157,7 @@ export class FrameWriter {
     this.#other = buffer;
   }
 
-  /** Returns a buffer that is free again if it is small, and gives a large one away. */
+  /** Returns a small buffer for reuse. A large one goes back to the shared buffers. */
   #keep(buffer: Buffer): Buffer {
     if (buffer.length <= OWN_BUFFER_BYTES_MAX) return buffer;
     const free = this.#freeBuffers;

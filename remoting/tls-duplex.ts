@@ -23,7 +23,7 @@ export class TlsDuplex extends ConnectionDuplex {
     this.#clock = clock;
   }
 
-  /** `socket` lies on this stream. If this undocumented access stops working, TLS is only slower. */
+  /** `socket` uses this stream. If this undocumented access stops working, TLS is only slower. */
   reportTo(socket: TLSSocket): void {
     const wrap = propertyOf(propertyOf(socket, '_handle'), '_parentWrap');
     const [finish, handle] = [propertyOf(wrap, 'finishWrite'), propertyOf(wrap, '_handle')];

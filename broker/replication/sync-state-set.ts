@@ -153,7 +153,7 @@ export class SyncStateSetPolicy {
     };
   }
 
-  /** Under load a member may always be several calls behind. Others must come closer to count. */
+  /** A member may be several checks behind under load. Other replicas count only within one. */
   #noteProgress(members: readonly number[], { ends, nowMs, writtenEnd }: ReplicaProgress): void {
     const marks = [...this.#marks, { nowMs, writtenEnd }];
     for (const id of this.#caughtUpMs.keys()) if (!ends.has(id)) this.#caughtUpMs.delete(id);

@@ -24,7 +24,7 @@ export class Client {
   readonly id: string;
   readonly commands: BrokerRequests;
   /** Open calls of ReceiveMessage. */
-  /** With their topics. */
+  /** The open receives, with their topics. */
   readonly receives = new Map<Call, string>();
   /** Topics in which the client has used transactions. */
   readonly transactionTopics = new Set<string>();

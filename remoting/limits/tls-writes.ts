@@ -2,7 +2,8 @@
  * Bounds the memory that TLS needs for output. Node encrypts a write as a whole, and a connection
  * keeps a buffer as large as its largest write until it ends. So output goes to TLS in slices.
  *
- * Large slices need less CPU time. They come from an allowance that all connections share: the less is left of it, the smaller they are.
+ * Large slices need less CPU time. They come from an allowance that all connections share. When
+ * little of it is left, slices stay small.
  */
 import type { Duplex } from 'node:stream';
 import { type ConnectionEvents, StreamConnection, type StreamParts } from '../../runtime/mod.ts';

@@ -63,6 +63,18 @@ export class Guard {
     }
   }
 
+  /** Whether an allowed request of this kind comes from the user that it names. */
+  verifies(listedAs: string): boolean {
+    return !this.#settings.accessLogOnly && !this.#unauthenticated.has(listedAs);
+  }
+
+  /** Whether a user that has proved its password may do all that is needed. */
+  permits(user: StoredUser, needs: readonly Need[], host: string): boolean {
+    if (user.userStatus !== 'enable') return false;
+    if (user.userType === 'Super' || !this.#settings.authorizationEnabled) return true;
+    return needs.every((need) => findRuleOf(user, need, host)?.isAllowed === true);
+  }
+
   #noteChange(attempt: Attempt): void {
     const needs = attempt.needs().slice(0, RESOURCES_SHOWN_MAX);
     const resources = needs.map(({ type, name }) => `${type}:${shown(name)}`);

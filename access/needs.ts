@@ -119,6 +119,13 @@ export function needsOf(
   return needs;
 }
 
+/** The keys of the fields from which alone the needs of a request follow; undefined if they do not. */
+export function resourceKeysOf(name: string, { request }: RequestRow): string[] | undefined {
+  if (moreNames[name] !== undefined) return undefined;
+  if (meantTopics[name] !== undefined) return undefined;
+  return request.rows.flatMap(({ key, field }) => (field.resource === undefined ? [] : key));
+}
+
 function needsOfHeader(
   name: string,
   { actions = [], request }: RequestRow,

@@ -2,6 +2,8 @@
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,
+  CLIENT_ADDRESS,
+  CLIENT_USER,
   type Command,
   Failure,
   isSignedWith,
@@ -20,12 +22,9 @@ export interface RemotingGuardParts extends GuardParts, NeedContext {
 
 type Caller = Pick<Attempt, 'remote' | 'userName' | 'user' | 'isSignedWith'>;
 type Known = Pick<Attempt, 'request' | 'listedAs' | 'isChange'> & { readonly row: RequestRow };
-type FindUser = (name: string) => StoredUser | undefined;
+export type FindUser = (name: string) => StoredUser | undefined;
 
 const CHANGES: ReadonlySet<string> = new Set(['create', 'update', 'delete']);
-/** A proxy names its client in these fields, so that a broker checks that client's rules too. */
-const CLIENT_USER = 'gantryClientUser';
-const CLIENT_ADDRESS = 'gantryClientAddress';
 
 export function clientFieldsOf(userName: string, remote: Address): Record<string, string> {
   return { [CLIENT_USER]: userName, [CLIENT_ADDRESS]: formatAddress(remote) };
@@ -63,7 +62,14 @@ export class RemotingGuard {
     });
   }
 
-  /** The same for the user that has signed the request, whatever client it names. */
+  /** The user that has signed an allowed request; empty if that was not verified. */
+  signerOf({ code, fields }: Command): string {
+    const known = this.#rows.get(code);
+    const isVerified = known?.row.actions !== undefined && this.guard.verifies(known.listedAs);
+    return isVerified ? (fields[ACCESS_KEY] ?? '') : '';
+  }
+
+  /** The same as `check` for the user that has signed the request, whatever client it names. */
   checkSigner(
     command: Command,
     remote: Address,
@@ -108,7 +114,7 @@ export class RemotingGuard {
 export function configuredAccess(
   parts: GuardParts & { readonly disk: Disk },
   table: RequestTable,
-): ((command: Command, remote: Address) => Failure | undefined) | undefined {
+): ((command: Command, client: { readonly remote: Address }) => Failure | undefined) | undefined {
   showAccessMetrics(parts.metrics);
   if (!parts.settings.authenticationEnabled) return undefined;
   const users = new ConfiguredUsers(parts, parts.settings);
@@ -116,6 +122,6 @@ export function configuredAccess(
   const guard = new RemotingGuard({ ...parts, ...context, tables: [table] });
   const ofApplications = Object.values(table).filter(({ servedBy }) => servedBy.includes('proxy'));
   const open = new Set(ofApplications.map(({ code }) => code));
-  return (command, remote) =>
+  return (command, { remote }) =>
     open.has(command.code) ? undefined : guard.check(command, remote, (name) => users.find(name));
 }

@@ -1,14 +1,35 @@
 /** Prepares topics and groups on a broker, and reads the offsets with which totals are checked. */
-import { Wire } from '../test/processes/wire.ts';
-import { BENCH_QUEUES, BENCH_TOPIC } from './frames.ts';
+import { type Answer, type Call, Wire } from '../test/processes/wire.ts';
+import { ADMIN, BENCH_QUEUES, BENCH_TOPIC, PRODUCER, signedFields } from './frames.ts';
 
 const QUERY_CONSUMER_OFFSET = 14;
 const UPDATE_CONSUMER_OFFSET = 15;
 const UPDATE_AND_CREATE_TOPIC_LIST = 18;
 const GET_MAX_OFFSET = 30;
 const UPDATE_AND_CREATE_SUBSCRIPTIONGROUP = 200;
+const AUTH_CREATE_USER = 3001;
+const AUTH_CREATE_ACL = 3006;
 /** The Java broker writes all its topics after each request, so each request creates many. */
 const TOPICS_AT_A_TIME = 2500;
+
+/** An open broker ignores the signature. */
+function ask(wire: Wire, { code, fields = {}, body }: Call): Promise<Answer> {
+  return wire.success({ code, fields: signedFields(ADMIN, fields, body), ...(body && { body }) });
+}
+
+/** Creates the user that may send to the topic, and do nothing else. */
+export async function makeProducer(address: string): Promise<void> {
+  using wire = await Wire.connect(address);
+  const { username } = PRODUCER;
+  const user = Buffer.from(JSON.stringify({ ...PRODUCER, userType: 'Normal' }));
+  await ask(wire, { code: AUTH_CREATE_USER, fields: { username }, body: user });
+  const subject = `User:${username}`;
+  const entries = [{ resource: `Topic:${BENCH_TOPIC}`, actions: ['Pub'], decision: 'Allow' }];
+  const acl = Buffer.from(
+    JSON.stringify({ subject, policies: [{ policyType: 'Custom', entries }] }),
+  );
+  await ask(wire, { code: AUTH_CREATE_ACL, fields: { subject }, body: acl });
+}
 
 /** Creates topics with as many queues as all loads use. */
 export async function makeTopics(address: string, names: readonly string[]): Promise<void> {
@@ -25,7 +46,7 @@ export async function makeTopics(address: string, names: readonly string[]): Pro
       attributes: {},
     }));
     const body = Buffer.from(JSON.stringify({ topicConfigList }));
-    await wire.success({ code: UPDATE_AND_CREATE_TOPIC_LIST, body });
+    await ask(wire, { code: UPDATE_AND_CREATE_TOPIC_LIST, body });
   }
 }
 
@@ -59,7 +80,7 @@ async function readOffsets(address: string, code: number, more = {}): Promise<nu
   using wire = await Wire.connect(address);
   const offsets: number[] = [];
   for (let queueId = 0; queueId < BENCH_QUEUES; queueId++) {
-    const answer = await wire.success({ code, fields: { topic: BENCH_TOPIC, queueId, ...more } });
+    const answer = await ask(wire, { code, fields: { topic: BENCH_TOPIC, queueId, ...more } });
     offsets.push(Number(answer.fields['offset']));
   }
   return offsets;

@@ -9,6 +9,9 @@
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
+#ifdef WITH_OPENSSL
+#include <openssl/ssl.h>
+#endif
 
 #define LATENCY_BUCKETS 2000000 // of 1 µs each; slower answers count as 2 s
 #define OUTPUT_BYTES_MAX (64 << 20)
@@ -75,6 +78,42 @@ void drop_front(struct buffer *b, int bytes) {
 
 // --- connections ---
 
+#ifdef WITH_OPENSSL
+static void start_tls(struct connection *c) {
+  static SSL_CTX *context;
+  if (!context) context = SSL_CTX_new(TLS_client_method());
+  c->tls = SSL_new(context);
+  SSL_set_mode(c->tls, SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  SSL_set_fd(c->tls, c->fd);
+  if (SSL_connect(c->tls) != 1) refuse("the TLS handshake failed");
+}
+
+// Turns a result of OpenSSL into one of `read` or `write`.
+static int result_of(struct connection *c, int n) {
+  if (n > 0) return n;
+  int error = SSL_get_error(c->tls, n);
+  errno = error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE ? EAGAIN : EIO;
+  return -1;
+}
+
+static int write_some(struct connection *c, const void *from, int bytes) {
+  return c->tls ? result_of(c, SSL_write(c->tls, from, bytes)) : write(c->fd, from, bytes);
+}
+
+// Reads whole records only, because epoll does not see the rest of one.
+static int read_some(struct connection *c, unsigned char *into, int room) {
+  if (!c->tls) return read(c->fd, into, room);
+  int all = 0, n = 0;
+  while (room - all >= SSL3_RT_MAX_PLAIN_LENGTH && (n = SSL_read(c->tls, into + all, room - all)) > 0)
+    all += n;
+  return all ? all : result_of(c, n);
+}
+#else
+#define start_tls(c) refuse("-T needs a program that is built with WITH_OPENSSL")
+#define write_some(c, from, bytes) write((c)->fd, from, bytes)
+#define read_some(c, into, room) read((c)->fd, into, room)
+#endif
+
 // Allows as many connections as the system permits for a process.
 static void allow_connections(void) {
   struct rlimit files;
@@ -90,6 +129,7 @@ static void open_connection(struct connection *c) {
   c->fd = socket(AF_INET, SOCK_STREAM, 0);
   if (connect(c->fd, (void *)&to, sizeof to)) fail("connect");
   setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
+  if (plan.has_tls) start_tls(c);
   fcntl(c->fd, F_SETFL, O_NONBLOCK);
   c->in = malloc(READ_BYTES);
   struct epoll_event e = {.events = EPOLLIN, .data.ptr = c};
@@ -114,7 +154,7 @@ static void watch_for_room(struct connection *c, int waits) {
 void write_out(struct connection *c) {
   int written = 0;
   while (written < c->out.bytes) {
-    int n = write(c->fd, c->out.start + written, c->out.bytes - written);
+    int n = write_some(c, c->out.start + written, c->out.bytes - written);
     if (n < 0 && errno == EAGAIN) break;
     if (n < 0) fail("write");
     written += n;
@@ -125,7 +165,7 @@ void write_out(struct connection *c) {
 
 // Returns the number of requests that were answered.
 static int read_in(struct connection *c) {
-  int n = read(c->fd, c->in + c->in_bytes, READ_BYTES - c->in_bytes);
+  int n = read_some(c, c->in + c->in_bytes, READ_BYTES - c->in_bytes);
   if (n < 0 && errno == EAGAIN) return 0;
   if (n <= 0) refuse("the server closed a connection");
   c->in_bytes += n;
@@ -283,7 +323,7 @@ void run_load(struct connection *all) {
 
 void read_options(int count, char **arguments, const char *letters) {
   char known[64];
-  snprintf(known, sizeof known, "a:p:c:d:s:r:P:X:W:n:%s", letters);
+  snprintf(known, sizeof known, "a:p:c:d:s:r:P:X:W:n:T%s", letters);
   for (int o; (o = getopt(count, arguments, known)) != -1;) switch (o) {
       case 'a': plan.address = optarg; break;
       case 'p': plan.port = atoi(optarg); break;
@@ -295,6 +335,7 @@ void read_options(int count, char **arguments, const char *letters) {
       case 'W': plan.warm_seconds = atof(optarg); break;
       case 'n': plan.answers_max = atol(optarg); break;
       case 'X': plan.proxy_pid = atoi(optarg); break;
+      case 'T': plan.has_tls = 1; break;
       case '?': exit(2);
       default: take_option(o, optarg);
     }

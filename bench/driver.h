@@ -10,6 +10,7 @@
 //   -r rate              open loop
 //   -s sec -W sec        measured seconds, warm-up before them
 //   -n n                 ends earlier, after this many answers
+//   -T                   with TLS; only in a program that is built with WITH_OPENSSL
 //   -P pid -X pid        the broker and the proxy, to measure their CPU time
 #pragma once
 #include <stdint.h>
@@ -38,6 +39,7 @@ struct connection {
   long next_offset;    // remoting consumers
   int has_caught_up;   // remoting consumers of a backlog
   struct http2 *http2; // gRPC
+  struct ssl_st *tls;
 };
 
 // --- what each generator defines ---
@@ -52,7 +54,7 @@ int take_input(struct connection *c, nanos arrived);
 
 extern struct plan {
   const char *address;
-  int port, connections, depth, broker_pid, proxy_pid;
+  int port, connections, depth, broker_pid, proxy_pid, has_tls;
   double rate, seconds, warm_seconds;
   uint64_t answers_max;
 } plan;

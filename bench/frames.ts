@@ -1,4 +1,5 @@
 /** The request frames of the load generator, as a Java producer and consumer would send them. */
+import { createHmac } from 'node:crypto';
 
 /** Ten digits, which the generator replaces with its own. */
 const OPAQUE = 1_000_000_001;
@@ -13,6 +14,15 @@ export const manyTopic = (number: number): string => `Topic${String(number).padS
 export const PULL_MESSAGES = 32;
 
 export type Header = 'json' | 'binary';
+
+export interface User {
+  readonly username: string;
+  readonly password: string;
+}
+
+/** The users of a closed broker: one that may do everything, and one with a rule for the topic. */
+export const ADMIN: User = { username: 'admin', password: 'admin-password' };
+export const PRODUCER: User = { username: 'producer', password: 'producer-password' };
 
 export const LONG_DELAY_MS = 35_000;
 
@@ -39,7 +49,12 @@ export const eachKey = (run: number): string =>
 export function sendFrame(
   header: Header,
   bodyBytes: number,
-  { topic = BENCH_TOPIC, kind = 'plain' as Kind, uniqueKey = SAME_KEY } = {},
+  {
+    topic = BENCH_TOPIC,
+    kind = 'plain' as Kind,
+    uniqueKey = SAME_KEY,
+    user = undefined as User | undefined,
+  } = {},
 ): Buffer {
   const { properties, sysFlag } = kinds[kind];
   const fields = {
@@ -58,7 +73,16 @@ export function sendFrame(
     n: 'broker-a',
   };
   const body = Buffer.alloc(bodyBytes, 'a');
-  return header === 'json' ? jsonFrame(310, fields, body) : binaryFrame(310, fields, body);
+  const sent = user === undefined ? fields : signedFields(user, fields, body);
+  return header === 'json' ? jsonFrame(310, sent, body) : binaryFrame(310, sent, body);
+}
+
+/** The fields with the signature of `user`, sorted by their keys. */
+export function signedFields(user: User, fields: object, body: Buffer = Buffer.alloc(0)): Fields {
+  const entries = Object.entries({ ...fields, AccessKey: user.username, Signature: '' });
+  const sorted = Object.fromEntries(entries.sort(([one], [other]) => (one < other ? -1 : 1)));
+  const hmac = createHmac('sha1', user.password).update(Object.values(sorted).join(''));
+  return { ...sorted, Signature: hmac.update(body).digest('base64') };
 }
 
 /** END_TRANSACTION: a commit. The generator sets the position of the half message. */

@@ -17,6 +17,7 @@ import {
   PULL_MESSAGES,
   pullFrame,
   sendFrame,
+  type User,
 } from './frames.ts';
 
 export interface Load {
@@ -64,21 +65,27 @@ const run = promisify(execFile);
 const SOURCES = fileURLToPath(new URL('.', import.meta.url));
 const BUILT = fileURLToPath(new URL('../node_modules/.cache/gantry-bench', import.meta.url));
 /** The programs, and their sources in addition to driver.c. */
-const generators = { 'remoting-load': 'load.c', 'grpc-load': 'grpc/*.c' } as const;
+const generators = {
+  'remoting-load': { pattern: 'load.c', flags: [] },
+  'grpc-load': { pattern: 'grpc/*.c', flags: [] },
+  'closed-load': { pattern: 'load.c', flags: ['-DWITH_OPENSSL', '-lssl', '-lcrypto'] },
+} as const;
+type Generator = keyof typeof generators;
 
 const findSources = (pattern: string): string[] =>
   globSync(pattern, { cwd: SOURCES }).map((path) => join(SOURCES, path));
 
 /** Compiles the generators if a source has changed since the last time. */
-export function buildLoad(): void {
+export function buildLoad(names: readonly Generator[] = ['remoting-load', 'grpc-load']): void {
   const changedMs = Math.max(...findSources('**/*.[ch]').map((path) => statSync(path).mtimeMs));
   mkdirSync(BUILT, { recursive: true });
-  for (const [name, pattern] of Object.entries(generators)) {
+  for (const name of names) {
+    const { pattern, flags } = generators[name];
     const program = join(BUILT, name);
     const built = statSync(program, { throwIfNoEntry: false });
     if (built && built.mtimeMs > changedMs) continue;
     const sources = ['driver.c', pattern].flatMap(findSources);
-    execFileSync('cc', ['-O2', '-D_GNU_SOURCE', '-o', program, ...sources]);
+    execFileSync('cc', ['-O2', '-D_GNU_SOURCE', '-o', program, ...sources, ...flags]);
   }
 }
 
@@ -95,6 +102,26 @@ export function uniqueLoad(
   const { header = 'json', bodyBytes = 1024, topic, run: number } = shape;
   const frame = sendFrame(header, bodyBytes, { topic, uniqueKey: eachKey(number) });
   return generate(target, shape, frameFile(folder, 'send-unique', frame));
+}
+
+/** Like `sendLoad`, signed by `user` or with TLS. It needs the headers of OpenSSL. */
+export function closedLoad(
+  target: Target,
+  {
+    user,
+    hasTls,
+    ...shape
+  }: Shape & { readonly user?: User | undefined; readonly hasTls: boolean },
+  folder: string,
+): Promise<Load> {
+  buildLoad(['closed-load']);
+  const frame = sendFrame('json', shape.bodyBytes ?? 1024, { uniqueKey: eachKey(0), user });
+  const closing = [...(user ? ['-K', user.password] : []), ...(hasTls ? ['-T'] : [])];
+  const options = ['-P', target.pid, '-q', BENCH_QUEUES, ...closing];
+  return runGenerator('closed-load', target.address, shape, [
+    ...options,
+    ...frameFile(folder, 'send-closed', frame),
+  ]);
 }
 
 function sendOptions(shape: Shape, folder: string): string[] {
@@ -170,7 +197,7 @@ export function grpcLoad(
 }
 
 async function runGenerator(
-  name: keyof typeof generators,
+  name: Generator,
   address: string,
   shape: Shape,
   rest: readonly (string | number)[],

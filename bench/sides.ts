@@ -12,12 +12,13 @@ import {
   startBroker,
   startNameServer,
   startProxy,
+  writeServerCertificate,
 } from '../test/processes/gantry.ts';
 import { peer, startJavaBroker, startJavaNameServer } from '../test/processes/java.ts';
 import { Running } from '../test/processes/running.ts';
 import { Wire } from '../test/processes/wire.ts';
 import { makeTopics } from './admin.ts';
-import { BENCH_TOPIC, sendFrame } from './frames.ts';
+import { ADMIN, BENCH_TOPIC, sendFrame } from './frames.ts';
 import type { Target } from './load.ts';
 import { openFilesMax } from './machine.ts';
 
@@ -115,6 +116,8 @@ export interface SideOptions {
   /** Brokers of the group. With more than one, a controller elects the master. */
   readonly replicas?: number;
   readonly hasProxy?: boolean;
+  /** Whether the broker takes TLS too. The Java broker always does. */
+  readonly hasTls?: boolean;
 }
 
 const alone: Replicas = {
@@ -126,7 +129,7 @@ const alone: Replicas = {
 /** Starts a side on an empty store and waits for its first accepted send. */
 export async function startSide(
   name: SideName,
-  { options, replicas = 1, hasProxy = false }: SideOptions,
+  { options, replicas = 1, hasProxy = false, hasTls }: SideOptions,
   scratch: string,
 ): Promise<Bench> {
   const side = sides[name];
@@ -135,7 +138,8 @@ export async function startSide(
   const nameServer = `${NET}.${side.net}.2:9876`;
   const namer = side.onlySends ? undefined : await side.startNameServer(nameServer, `${folder}/ns`);
   const group = replicas === 1 ? alone : replicasOf(side, folder, replicas);
-  const place = { address, folder, nameServer, options: { ...options, ...group.options } };
+  const all = { ...options, ...group.options, ...(hasTls && writeServerCertificate(folder)) };
+  const place = { address, folder, nameServer, options: all };
   const start = () => startTimed(side, place);
   let running = await start().catch(async (error: unknown) => {
     await group.stop();
@@ -228,21 +232,24 @@ interface Started {
 async function startTimed(side: Side, place: BrokerPlace): Promise<Started> {
   const startedMs = performance.now();
   const starting = side.startBroker(place);
-  const accepted = firstAcceptedSend(place.address, startedMs);
+  const accepted = firstAcceptedSend(place, startedMs);
   // If the broker cannot start, its own error is more useful than that of its closed port.
   await Promise.race([accepted, starting]);
   const readyMs = await accepted;
   return { broker: await starting, readyMs };
 }
 
-const TOPIC_SEND = sendFrame('json', 1024);
 const OPAQUE_OF_FRAME = 1_000_000_001;
 
 /** Sends a message repeatedly until it is accepted; returns the milliseconds since `startedMs`. */
-async function firstAcceptedSend(address: string, startedMs: number): Promise<number> {
+async function firstAcceptedSend(
+  { address, options }: BrokerPlace,
+  startedMs: number,
+): Promise<number> {
+  const frame = sendFrame('json', 1024, options?.['authenticationEnabled'] ? { user: ADMIN } : {});
   for (;;) {
     using wire = await Wire.connect(address, 60_000);
-    const answer = await wire.exchange(TOPIC_SEND, OPAQUE_OF_FRAME).catch(() => undefined);
+    const answer = await wire.exchange(frame, OPAQUE_OF_FRAME).catch(() => undefined);
     if (answer?.code === 0) return performance.now() - startedMs;
     await new Promise((resolve) => setTimeout(resolve, 5));
   }

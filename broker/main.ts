@@ -169,8 +169,9 @@ function createRegistration({
 }
 
 async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<RemotingServer> {
-  const { runtime, config, store, metrics, clients, sending, pulling } = parts;
-  const { clock } = runtime;
+  const { runtime, config, store, metrics, noteRefusal, clients, sending, pulling } = parts;
+  const { clock, log } = runtime;
+  const { users } = parts.tables;
   const { role } = parts.group;
   const { intake } = parts.storing;
   const { transactions, pop } = parts.delivery;
@@ -195,17 +196,10 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
       isProxySender: proxySendersOf(config),
     },
     {
-      access: brokerAccess({
-        clock,
-        log: runtime.log,
-        config,
-        metrics,
-        store,
-        users: parts.tables.users,
-      }),
+      ...brokerAccess({ clock, log, config, metrics, noteRefusal, store, users }),
       dispatcher: dispatcher(runtime, brokerRequests, handlers, {
         onDone: timeOthers(metrics),
-        waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), parts.noteRefusal),
+        waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), noteRefusal),
       }),
       fast,
       hasBacklog: () => parts.storing.intake.hasBacklog,

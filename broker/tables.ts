@@ -23,6 +23,7 @@ import { TimerTopic } from './timers/timer-topic.ts';
 import { predefinedTopics } from './topics/predefined.ts';
 import { restoreTopics } from './topics/restore-topics.ts';
 import { Topics } from './topics/topics.ts';
+import { RateQuotas } from './users/rate-quotas.ts';
 import { Users } from './users/users.ts';
 
 interface TablesParts {
@@ -70,6 +71,8 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
     locks,
     metadata,
     offsetLimit,
+    sendQuotas: new RateQuotas({ clock, users, noteRefusal }, 'send'),
+    receiveQuotas: new RateQuotas({ clock, users, noteRefusal }, 'receive'),
     delayTopic: new DelayTopic(topics, delayLevelsOf(config)),
     timerTopic: new TimerTopic({ clock, config, topics }),
   };

@@ -29,6 +29,8 @@ export interface Method {
 export interface Call {
   /** The client, or the address that a PROXY header gives for it. */
   readonly remote: Address;
+  /** The same object for all calls of a connection. */
+  readonly connection: { readonly closed: boolean };
   /** The values of the server's `metadataNames`, in their order. */
   readonly metadata: readonly (string | undefined)[];
   /** The time that the client allowed when the call began; `Infinity` without a deadline. */

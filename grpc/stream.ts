@@ -11,6 +11,7 @@ export interface StreamOwner {
   hasRoomFor(bytes: number): boolean;
   evict(stream: Stream): void;
   readonly remote: Address;
+  readonly closed: boolean;
   readonly unsentBytes: number;
   write(stream: Stream, buffer: Buffer, start: number, end: number): void;
   end(stream: Stream, status: number, message: string): void;
@@ -62,6 +63,10 @@ export class Stream implements Call {
 
   get remote(): Address {
     return this.#owner.remote;
+  }
+
+  get connection(): StreamOwner {
+    return this.#owner;
   }
 
   get unsentBytes(): number {

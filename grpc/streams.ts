@@ -44,6 +44,7 @@ export interface SharedParts {
 
 export class Streams implements StreamOwner {
   readonly remote: Address;
+  closed = false;
   readonly sender: Sender;
   readonly open = new Map<number, Stream>();
   lastAcceptedId = 0;
@@ -143,6 +144,7 @@ export class Streams implements StreamOwner {
 
   /** All calls are closed first, so that no `onCancel` can write to another one. */
   cancelAll(): void {
+    this.closed = true;
     this.#deadlines.stop();
     const cancelled = [...this.open.values()].filter((stream) => stream.isOpen);
     for (const stream of this.open.values()) this.#forget(stream);

@@ -5,6 +5,7 @@
 export type { ClusterReference } from './fields/cluster-reference.ts';
 export type { ImageSpec } from './fields/image.ts';
 export { API_VERSION, type Metadata } from './fields/metadata.ts';
+export { limitsOf } from './fields/quota.ts';
 export type { Reference } from './fields/references.ts';
 export type { StorageSpec } from './fields/storage.ts';
 export {

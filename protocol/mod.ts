@@ -14,6 +14,7 @@ export {
   writeLong,
   writeViewLong,
 } from './bytes/int64.ts';
+export { TextCache } from './bytes/text-cache.ts';
 export {
   type Boundary,
   type Field,
@@ -51,7 +52,10 @@ export {
 } from './frames/command-header.ts';
 export { JAVA, type LanguageName, languageCode, languageName } from './frames/language.ts';
 export {
+  ACCESS_FIELDS,
   ACCESS_KEY,
+  CLIENT_ADDRESS,
+  CLIENT_USER,
   type Credentials,
   isSignedWith,
   isTextSignedWith,
@@ -70,6 +74,7 @@ export {
 export { copyUnescaped } from './json/json-unescape.ts';
 export {
   type BatchItem,
+  countBatch,
   decodeBatch,
   encodeBatch,
   messagesIn,
@@ -124,3 +129,4 @@ export {
 export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
+export { ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';

@@ -1,15 +1,25 @@
 /** The access check of a proxy, for gRPC calls and for the requests of remoting clients. */
-import { clientFieldsOf, type Need, RemotingGuard, topicNeed } from '../access/mod.ts';
+import {
+  ConnectionQuota,
+  type CountedConnection,
+  clientFieldsOf,
+  type Need,
+  RemotingGuard,
+  topicNeed,
+} from '../access/mod.ts';
 import type { Call } from '../grpc/mod.ts';
 import type { StoredUser } from '../protocol/bodies/mod.ts';
 import {
   ACCESS_KEY,
   type Action,
   brokerRequests,
+  CLIENT_ADDRESS,
+  CLIENT_USER,
   type Command,
   isTextSignedWith,
   nameServerRequests,
 } from '../protocol/mod.ts';
+import type { NoteRefusal, ServerConnection } from '../remoting/mod.ts';
 import type { Address, Runtime } from '../runtime/mod.ts';
 import type { CallName, Request } from './api/calls.ts';
 import { ignoreFailure, StatusError } from './api/status.ts';
@@ -58,13 +68,23 @@ const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] 
 
 const AUTHORIZATION = { user: /\bCredential=([^/,\s]+)/, signature: /\bSignature=([\da-f]+)/i };
 
+interface AccessParts {
+  readonly runtime: Runtime;
+  readonly config: ProxyConfig;
+  readonly cluster: Cluster;
+  readonly metrics: ProxyMeter;
+  readonly noteRefusal: NoteRefusal;
+}
+
 export class ProxyAccess {
   readonly #guard: RemotingGuard;
   readonly #users: Users;
   readonly #config: ProxyConfig;
+  readonly #connections: ConnectionQuota;
 
-  constructor(runtime: Runtime, config: ProxyConfig, cluster: Cluster, metrics: ProxyMeter) {
+  constructor({ runtime, config, cluster, metrics, noteRefusal }: AccessParts) {
     const { clock, log } = runtime;
+    this.#connections = new ConnectionQuota(clock, noteRefusal);
     this.#config = config;
     this.#users = new Users(runtime, config, cluster);
     this.#guard = new RemotingGuard({
@@ -78,7 +98,7 @@ export class ProxyAccess {
     });
   }
 
-  /** Returns the fields that name the client to a broker. Throws a `StatusError`. */
+  /** Returns the fields that name the client to a broker. Throws a `StatusError` or a `Failure`. */
   checkCall<N extends CallName>(
     name: N,
     request: Request<N>,
@@ -87,10 +107,12 @@ export class ProxyAccess {
     const [, authorization = '', time = ''] = call.metadata;
     const userName = AUTHORIZATION.user.exec(authorization)?.[1] ?? '';
     const signature = AUTHORIZATION.signature.exec(authorization)?.[1] ?? '';
+    const listedAs = `apache.rocketmq.v2.${name}${name === 'Telemetry' ? 'Command' : 'Request'}`;
     return this.#withUser(userName, (user) => {
-      const refusal = this.#guard.guard.check({
+      const { guard } = this.#guard;
+      const refusal = guard.check({
         request: name,
-        listedAs: `apache.rocketmq.v2.${name}${name === 'Telemetry' ? 'Command' : 'Request'}`,
+        listedAs,
         remote: call.remote,
         userName,
         user,
@@ -99,17 +121,22 @@ export class ProxyAccess {
         isChange: false,
       });
       if (refusal !== undefined) throw new StatusError('UNAUTHORIZED', refusal.message);
-      return this.#clientFields(userName, call.remote);
+      if (!guard.verifies(listedAs)) return {};
+      return this.#admit(userName, user, call.connection, call.remote);
     });
   }
 
   /** Returns the request as a broker must get it. Throws a `Failure`. */
-  checkRequest(command: Command, remote: Address): Command | Promise<Command> {
+  checkRequest(command: Command, connection: ServerConnection): Command | Promise<Command> {
+    const { remote } = connection;
     const userName = command.fields[ACCESS_KEY] ?? '';
     return this.#withUser(userName, (user) => {
       const refusal = this.#guard.checkSigner(command, remote, user);
       if (refusal !== undefined) throw refusal;
-      return { ...command, fields: { ...command.fields, ...this.#clientFields(userName, remote) } };
+      const { [CLIENT_USER]: _user, [CLIENT_ADDRESS]: _address, ...fields } = command.fields;
+      const isVerified = this.#guard.signerOf(command) !== '';
+      const named = isVerified ? this.#admit(userName, user, connection, remote) : {};
+      return { ...command, fields: { ...fields, ...named } };
     });
   }
 
@@ -119,8 +146,15 @@ export class ProxyAccess {
     return (this.#config.accessLogOnly ? user.catch(ignoreFailure) : user).then(then);
   }
 
-  /** None while nothing is refused here: the brokers may be closed already. */
-  #clientFields(userName: string, remote: Address): Fields {
-    return this.#config.accessLogOnly ? {} : clientFieldsOf(userName, remote);
+  /** Counts the connection of a verified user, and returns the fields that name it to a broker. */
+  #admit(
+    name: string,
+    user: StoredUser | undefined,
+    connection: CountedConnection,
+    remote: Address,
+  ): Fields {
+    const refusal = this.#connections.check(name, user, connection);
+    if (refusal !== undefined) throw refusal;
+    return clientFieldsOf(name, remote);
   }
 }

@@ -133,7 +133,7 @@ function makeParts(runtime: Runtime, config: ProxyConfig, metrics: ProxyMeter) {
     callLog: new CallLog(runtime, config.accessLog, metrics),
   };
   const access = config.authenticationEnabled
-    ? new ProxyAccess(runtime, config, cluster, metrics)
+    ? new ProxyAccess({ runtime, config, cluster, metrics, noteRefusal: parts.noteRefusal })
     : undefined;
   const service = new Service(clock, handlersOf(parts), parts.callLog, access);
   const health = new Health();

@@ -43,7 +43,6 @@ export {
   withinGroup,
 } from './secured-runtime.ts';
 export {
-  type AccessCheck,
   type FastHandler,
   RemotingServer,
   type ServerCounts,

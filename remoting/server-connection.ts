@@ -42,6 +42,8 @@ export class ServerConnection extends BudgetedChannel {
   /** Requests of this client that are still open after the turn in which they arrived. */
   openRequests = 0;
   waitingBodyBytes = 0;
+  /** The user whose request a handler gets now, as the access check has found it; may be empty. */
+  userName = '';
   readonly recentRequests: ClientRequests = new ClientRequests();
 
   #protectedRequests = 0;

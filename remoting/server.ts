@@ -97,12 +97,14 @@ export type FastHandler = (
 ) => boolean;
 
 /** Why a client may not make a request; undefined: it may. The body is valid during the call. */
-export type AccessCheck = (command: Command, remote: Address) => Failure | undefined;
+type AccessCheck = (command: Command, connection: ServerConnection) => Failure | undefined;
 
 export interface ServerParts {
   readonly dispatcher: Dispatcher;
   /** Asked once for each request, before any handler. Absent: everything is allowed. */
   readonly access?: AccessCheck | undefined;
+  /** Asked instead of `access` before a fast handler. False: `access` decides. */
+  readonly fastAccess?: FastHandler | undefined;
   readonly fast?: ReadonlyMap<number, FastHandler>;
   /** Runs once a turn, when all input has been handled and before anything is written. */
   readonly beforeAnswers?: () => void;
@@ -342,14 +344,17 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     if (!connection.isAdmitted && !this.#admit(connection, buffer.subarray(start, end))) return;
     this.counts.bytesIn += end - start;
     this.#gathering.count(connection.recentRequests);
-    const { access } = this.#parts;
+    const { access, fastAccess } = this.#parts;
     const scan = this.#scans.for(buffer, start);
     let refusal: Failure | undefined;
     let isAsked = false;
-    if (scan.scan(buffer, start, end) && (scan.flag & ANSWER_FLAG) === 0) {
-      refusal = access?.(decodeCommand(buffer.subarray(start, end)), connection.remote);
+    const fast = scan.scan(buffer, start, end) ? this.#findFast(connection, scan) : undefined;
+    if (fast !== undefined) {
+      if (access !== undefined && fastAccess?.(scan, buffer, connection) !== true) {
+        refusal = access(decodeCommand(buffer.subarray(start, end)), connection);
+      }
       isAsked = true;
-      if (refusal === undefined && this.#serveFast(connection, scan, buffer)) {
+      if (refusal === undefined && fast(scan, buffer, connection)) {
         this.#turn.kindCosts.note(kindOf(scan.code, end - start), 0);
         return;
       }
@@ -361,7 +366,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
       connection.settle(command);
       return;
     }
-    if (!isAsked) refusal = access?.(command, connection.remote);
+    if (!isAsked) refusal = access?.(command, connection);
     this.#parts.dispatcher.dispatch(command, connection, refusal);
     connection.noteTime(
       kindOf(command.code, end - start),
@@ -393,10 +398,8 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     connection.drop(`Cannot serve this connection: ${reason}`, frame);
   }
 
-  /** Whether the fast handler of its code has served the request that was scanned. */
-  #serveFast(connection: ServerConnection, scan: HeaderScan, buffer: Buffer): boolean {
-    const fast = this.#fast.get(scan.code);
-    return fast !== undefined && connection.serves(scan.code) && fast(scan, buffer, connection);
+  #findFast(connection: ServerConnection, { code, flag }: HeaderScan): FastHandler | undefined {
+    return (flag & ANSWER_FLAG) === 0 && connection.serves(code) ? this.#fast.get(code) : undefined;
   }
 
   #refuse(connection: ServerConnection, reason: string): void {

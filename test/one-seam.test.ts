@@ -13,7 +13,9 @@ const mains = ROLES.map((role) => `${role}/main.ts`);
 test('each role secures its runtime, and has one server with an access check', () => {
   expect(filesWith(/const runtime = secured\(machine, /)).toEqual(mains);
   expect(filesWith(/RemotingServer\.listen\(/)).toEqual(mains);
-  expect(filesWith(/access: (?:broker|configured)Access\(|new ProxyAccess\(/)).toEqual(mains);
+  expect(filesWith(/\.\.\.brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/)).toEqual(
+    mains,
+  );
 });
 
 test('only the group port and the replication port use the network themselves', () => {

@@ -1,7 +1,7 @@
 /** Users and access rules. Each broker group has its own, so a change goes to every master. */
 import { findRule, needOf, rulesOf } from '../../access/mod.ts';
 import type { UserSettings } from '../../client/mod.ts';
-import type { Policy, PolicyEntry } from '../../protocol/bodies/mod.ts';
+import type { Policy, PolicyEntry, Quota } from '../../protocol/bodies/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 
@@ -9,6 +9,7 @@ export interface UserRow {
   readonly user: string;
   readonly type: string;
   readonly status: string;
+  readonly quota?: Quota | undefined;
   /** The broker groups that have the user with these settings. */
   readonly brokers: readonly string[];
 }
@@ -37,10 +38,11 @@ export interface AccessVerdict {
 export async function listUsers(masters: Masters): Promise<UserRow[]> {
   return gather(masters, async (address) =>
     (await masters.users.users(address)).map(
-      ({ username = '', userType = '', userStatus = '' }) => ({
+      ({ username = '', userType = '', userStatus = '', quota }) => ({
         user: username,
         type: userType,
         status: userStatus,
+        quota,
       }),
     ),
   );

@@ -15,6 +15,7 @@ import type { Intake } from '../storing/intake.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
 import type { Timers } from '../timers/timers.ts';
 import type { Topics } from '../topics/topics.ts';
+import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { OrderTable } from './order-table.ts';
 
 export interface PopParts {
@@ -30,6 +31,7 @@ export interface PopParts {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
+  readonly quotas: RateQuotas;
   readonly heldMemory: HeldMemory;
   readonly orders: OrderTable;
   readonly timers: Pick<Timers, 'findWaiting'> | undefined;

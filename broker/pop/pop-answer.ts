@@ -26,6 +26,8 @@ export type PopAnswer = Response<typeof brokerRequests, 'POP_MESSAGE'>;
 
 export interface PopOptions extends ReadOptions {
   readonly invisibleMs: number;
+  /** Whose quota counts; may be empty. */
+  readonly userName: string;
 }
 
 export function take(
@@ -58,6 +60,7 @@ export function take(
     }
     journal.keep(readLong(records, RECORD.logOffset));
     delivered.pulled(queue.topic, group, { messages: offsets.length, bytes: records.length });
+    parts.quotas.count(topic, options.userName, offsets.length, records.length);
     starts.push(`${retry} ${queueId} ${startOffset}`);
     lists.push(`${retry} ${queueId} ${offsets.join(',')}`);
     if (queue.topic === topic.name || config.popResponseReturnActualRetryTopic) return records;
@@ -83,7 +86,7 @@ export function take(
   };
 }
 
-function queueOffsetsOf(records: Buffer): number[] {
+export function queueOffsetsOf(records: Buffer): number[] {
   const offsets: number[] = [];
   for (let at = 0; at < records.length; at += readInt(records, at + RECORD.size)) {
     offsets.push(readLong(records, at + RECORD.queueOffset));

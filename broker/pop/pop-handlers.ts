@@ -10,7 +10,7 @@ import {
 import { POP_MESSAGES_MAX } from './message-bits.ts';
 import type { PopParts } from './parts.ts';
 import type { Poll } from './polls.ts';
-import { type PopAnswer, type PopOptions, take } from './pop-answer.ts';
+import { type PopAnswer, type PopOptions, queueOffsetsOf, take } from './pop-answer.ts';
 import type { PopService } from './pop-service.ts';
 import {
   type Addressed,
@@ -48,10 +48,14 @@ const UNSENT_BYTES_MAX = 4_194_304;
 export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
   const { parts } = pop;
   return {
-    POP_MESSAGE: (request) =>
-      isOneway(request.command)
-        ? NO_ANSWER
-        : pop.serve(request.connection, () => poll(pop, request, popSearch(pop, request))),
+    POP_MESSAGE: (request) => {
+      if (isOneway(request.command)) return NO_ANSWER;
+      // It is served later, perhaps after requests of other users.
+      const { userName } = request.connection;
+      return pop.serve(request.connection, () =>
+        poll(pop, request, popSearch(pop, request, userName)),
+      );
+    },
 
     NOTIFICATION: (request) =>
       pop.serve(request.connection, () => {
@@ -72,9 +76,13 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
         });
       }),
 
-    PEEK_MESSAGE: ({ header }) => {
+    PEEK_MESSAGE: ({ header, connection: { userName } }) => {
       const options = peekOptions(parts, header, header.maxMsgNums);
+      parts.quotas.requireCredit(options.topic, userName);
       const { batches, rest } = new Selection(parts, pop.state ?? new PopState(), options);
+      for (const { records } of batches) {
+        parts.quotas.count(options.topic, userName, queueOffsetsOf(records).length, records.length);
+      }
       const fields = { popTime: 0, invisibleTime: 0, reviveQid: 0, restNum: rest };
       return batches.length === 0
         ? { code: responseCodes.PULL_NOT_FOUND, remark: 'NO_MESSAGE_IN_QUEUE', header: fields }
@@ -97,6 +105,7 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
 function popSearch(
   pop: PopService,
   { header, connection }: Request<Table, 'POP_MESSAGE'>,
+  userName: string,
 ): Search<PopAnswer> {
   const { parts } = pop;
   const { consumerGroup: group, invisibleTime, maxMsgNums } = header;
@@ -109,6 +118,7 @@ function popSearch(
   requireWithin('maxMsgNums', maxMsgNums, 1, POP_MESSAGES_MAX);
   requireInvisibleTime(parts, invisibleTime);
   const { topic } = peekOptions(parts, header, 1);
+  parts.quotas.requireCredit(topic, userName);
   const isNew = pop.state?.findQueues(topic.name, group) === undefined;
   if (isNew) parts.offsetLimit.requireRoomForTopic(topic.name, group);
   const options: PopOptions = {
@@ -123,6 +133,7 @@ function popSearch(
     isPeek: false,
     bytesMax: () => connection.answerBytesMax,
     invisibleMs: invisibleTime,
+    userName,
   };
   let restNum = 0;
   return {

@@ -99,6 +99,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       coldReads: new ColdReads({} as Clock, brokerConfig()),
       clock: { monotonicMs: () => 0 } as Clock,
       times: () => undefined,
+      quotas: { requireCredit() {}, count() {} } as never,
     },
     terms as unknown as PullTerms,
     {

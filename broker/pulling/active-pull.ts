@@ -15,6 +15,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { ColdReads } from './cold-reads.ts';
 import { HeldPull, type LongPolling } from './long-polling.ts';
 import {
@@ -63,6 +64,7 @@ export interface PullParts {
   readonly heldMemory: HeldMemory;
   readonly delivered: DeliveryCounts;
   readonly coldReads: ColdReads;
+  readonly quotas: RateQuotas;
 }
 
 /** The numbers of a pull request. */
@@ -83,6 +85,7 @@ export class ActivePull extends HeldPull {
   readonly #parts: PullParts;
   readonly #terms: PullTerms;
   readonly #parameters: PullParameters;
+  readonly #userName: string;
   #permit: PullPermit;
   /** Filter by tag hash; undefined if all messages match. */
   #matches: ((tagsHash: number) => boolean) | undefined;
@@ -105,6 +108,7 @@ export class ActivePull extends HeldPull {
     this.#parts = parts;
     this.#terms = terms;
     this.#parameters = parameters;
+    this.#userName = parameters.connection.userName;
     this.#permit = permit;
     this.#offset = parameters.offset;
     this.#setFilters(permit);
@@ -119,8 +123,9 @@ export class ActivePull extends HeldPull {
     return this.#matches === undefined ? 'none' : 'tags';
   }
 
-  /** Answers now or starts to wait. After a `DiskError` nothing was sent. */
+  /** Answers now or starts to wait. After a `Failure` or a `DiskError` nothing was sent. */
   start(): void {
+    this.#parts.quotas.requireCredit(this.#permit.topic, this.#userName);
     this.#select();
     const isNothing = codeOf(this.#status, this.#offset) === responseCodes.PULL_NOT_FOUND;
     this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#parts.polling.hold(this);
@@ -279,6 +284,7 @@ export class ActivePull extends HeldPull {
         return;
       }
       connection.countAnswer(read.bytes);
+      this.#parts.quotas.count(this.#permit.topic, this.#userName, messages, read.bytes);
     }
     offsets.notePulled(topic, group, queueId, nextOffset);
     delivered.pulled(topic, group, read);

@@ -14,7 +14,7 @@ const INT32_MAX = 0x7fff_ffff;
 
 /** Returns the fast handler of a pull request. */
 export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
-  const { clock, knownTerms, offsets } = parts;
+  const { clock, knownTerms, offsets, quotas, topics } = parts;
   const isLite = name === 'LITE_PULL_MESSAGE';
   return (scan, buffer, connection) => {
     if ((scan.flag & ONEWAY_FLAG) !== 0) return false;
@@ -31,6 +31,8 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     const areInts = isInt32(sysFlag) && isInt32(queueId) && isInt32(messagesMax);
     if (!areInts || !isInt32(bytesMax)) return false;
     if (Number.isNaN(offset + commitOffset + suspendMs)) return false;
+    // A refusal is counted, so only one path may make it.
+    if (!quotas.hasCredit(topics.find(terms.topic), connection.userName)) return false;
     try {
       const pull = new ActivePull(parts, terms, {
         connection,

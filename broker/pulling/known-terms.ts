@@ -2,7 +2,13 @@
  * Finds the terms of a pull by their bytes in the request. A consumer sends the same terms with
  * each pull, so they are parsed as text only once.
  */
-import { type HeaderScan, NamedFields, PULL_FLAG, type WireFields } from '../../protocol/mod.ts';
+import {
+  ACCESS_FIELDS,
+  type HeaderScan,
+  NamedFields,
+  PULL_FLAG,
+  type WireFields,
+} from '../../protocol/mod.ts';
 import type { PullTerms } from './pull-terms.ts';
 
 /** The fields that contain the terms. One bit of `sysFlag` is also part of them. */
@@ -17,8 +23,8 @@ const NUMBERS = {
   suspendTimeoutMillis: 10,
   maxMsgBytes: 11,
 } as const;
-/** A field without a meaning for brokers. */
-const IGNORED = 'bname';
+/** Fields without a meaning for a pull. */
+const IGNORED = ['bname', ...ACCESS_FIELDS];
 
 /**
  * New clients bring new terms. When there are more than this, all are forgotten and parsed again.
@@ -35,7 +41,7 @@ interface Known {
 }
 
 export class KnownTerms {
-  readonly #fields = new NamedFields([...STATING, ...Object.keys(NUMBERS), IGNORED]);
+  readonly #fields = new NamedFields([...STATING, ...Object.keys(NUMBERS), ...IGNORED]);
   readonly #known = new Map<number, Known>();
   #count = 0;
   #bytes = 0;

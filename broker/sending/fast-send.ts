@@ -30,6 +30,7 @@ import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 import type { TimedDestination } from '../timers/timer-topic.ts';
 import type { Topic } from '../topics/topic.ts';
+import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { AddedProperties } from './added-properties.ts';
 import type { BornHosts } from './born-hosts.ts';
 import { type DestinationParts, destinationOf, recallHandleOf } from './destination.ts';
@@ -64,6 +65,7 @@ const UPPER_F = letter('F');
 
 export interface SendParts extends DestinationParts {
   readonly admission: Admission;
+  readonly quotas: RateQuotas;
   readonly bornHosts: BornHosts;
   readonly producers: Producers;
   readonly intake: Intake;
@@ -75,14 +77,14 @@ export interface SendParts extends DestinationParts {
 
 /** Returns the fast handler of SEND_MESSAGE_V2. */
 export function fastSend(parts: SendParts): FastHandler {
-  const { admission, intake, uniqueKeys } = parts;
+  const { admission, intake, quotas, uniqueKeys } = parts;
   const { input, output } = intake;
   const properties = new PropertyList();
   return (scan, buffer, connection) => {
     intake.makeRoom();
     if (!admission.isOpen || !isPlainRequest(scan, buffer)) return false;
     const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
-    if (topic === undefined || !topic.isPlain) return false;
+    if (topic?.isPlain !== true || !quotas.hasCredit(topic, connection.userName)) return false;
     if (!fillNumbers(input, scan, buffer, topic.queuesMax)) return false;
     input.topic = topic.stored;
     fillBytes(input, scan, buffer);
@@ -100,9 +102,12 @@ export function fastSend(parts: SendParts): FastHandler {
         'outMs' in destination
           ? recallHandleOf(parts, topic, destination.outMs, output.uniqueKeyText)
           : undefined;
-      return acknowledge(parts, scan, connection, handle);
-    }
-    return status === 'stored' && keepIfNew(parts, topic) && acknowledge(parts, scan, connection);
+      acknowledge(parts, scan, connection, handle);
+    } else if (status === 'stored' && keepIfNew(parts, topic)) {
+      acknowledge(parts, scan, connection);
+    } else return false;
+    quotas.count(topic, connection.userName, 1, scan.bodyEnd - scan.bodyStart);
+    return true;
   };
 }
 
@@ -120,13 +125,12 @@ function acknowledge(
   scan: HeaderScan,
   connection: ServerConnection,
   recallHandle?: string,
-): true {
+): void {
   const { output } = intake;
   uniqueKeys.takeIfUsed(output.uniqueKey, output.uniqueKeyStart, output.uniqueKeyEnd);
   if ((scan.flag & ONEWAY_FLAG) === 0) {
     intake.acknowledge(connection, scan.opaque, scan.serialization === 'ROCKETMQ', recallHandle);
   }
-  return true;
 }
 
 /** Stores the intake's input where its properties ask for; undefined if nothing was stored. */

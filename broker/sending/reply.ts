@@ -38,6 +38,9 @@ export function replyHandlers(parts: ReplyParts): Pick<Handlers<typeof brokerReq
 
 async function reply(parts: ReplyParts, request: ReplyRequest) {
   const topic = requireTopic(parts, request);
+  const { userName } = request.connection;
+  parts.quotas.requireCredit(topic, userName);
+  parts.quotas.count(topic, userName, 1, request.body.length);
   const outcome = await push(parts, request);
   const stored = parts.config.storeReplyMessageEnable
     ? await store(parts, request, topic)

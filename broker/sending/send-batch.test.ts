@@ -14,6 +14,7 @@ import { sendHandlers } from './send.ts';
 const MiB = 1_048_576;
 const client = {
   closed: false,
+  userName: '',
   remote: { host: '127.0.0.1', port: 1 },
 } as unknown as ServerConnection;
 

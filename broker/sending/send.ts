@@ -6,6 +6,7 @@
 
 import {
   type brokerRequests,
+  countBatch,
   Failure,
   HALF_TOPIC,
   isDeadLetterTopic,
@@ -59,11 +60,23 @@ const CHEAP_BYTES_MAX = 32_768;
 const sentProperties = new PropertyList();
 
 export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendName> {
-  return {
-    SEND_MESSAGE: (request) => send(parts, request),
-    SEND_MESSAGE_V2: (request) => send(parts, request),
-    SEND_BATCH_MESSAGE: (request) => send(parts, request),
+  const sendWithinQuota = (request: SendRequest) => {
+    const { header, body, connection } = request;
+    const topic = parts.topics.find(header.topic);
+    parts.quotas.requireCredit(topic, connection.userName);
+    const isBatch = isCalledBatch(request) || (header.sysFlag & SYS_FLAG.innerBatch) !== 0;
+    parts.quotas.count(topic, connection.userName, isBatch ? countBatch(body) : 1, body.length);
+    return send(parts, request);
   };
+  return {
+    SEND_MESSAGE: sendWithinQuota,
+    SEND_MESSAGE_V2: sendWithinQuota,
+    SEND_BATCH_MESSAGE: sendWithinQuota,
+  };
+}
+
+function isCalledBatch({ header, name }: SendRequest): boolean {
+  return header.batch === true || name === 'SEND_BATCH_MESSAGE';
 }
 
 /** Stores the message of the request; it is answered when it is stored safely. */
@@ -77,10 +90,7 @@ function send(
   if (hold !== undefined) return hold.then(() => sendAfterWait(parts, request, hasWaited));
   const topic = requireTopic(parts, request);
   if (mustWait(topic, hasWaited)) return sendLater(parts, request, topic);
-  const isBatch =
-    request.header.batch === true ||
-    request.name === 'SEND_BATCH_MESSAGE' ||
-    isWholeBatch(request, topic);
+  const isBatch = isCalledBatch(request) || isWholeBatch(request, topic);
   if (isBatch && (request.header.sysFlag & SYS_FLAG.transactionMask) !== 0) {
     throw new Failure(
       'IllegalMessage',

@@ -2,6 +2,7 @@
  * The attributes of topics and how operators change them: `+name=value` sets one, `-name` removes
  * one, separated by commas (`TopicAttributes`).
  */
+import { type Quota, RATE_QUOTAS } from '../../protocol/bodies/mod.ts';
 
 interface Attribute {
   readonly allows: (value: string) => boolean;
@@ -20,6 +21,11 @@ const oneOf = (...choices: string[]): Omit<Attribute, 'isFixed'> => ({
 /** Not one of RocketMQ's: whether messages that clients send again are stored once. */
 export const IDEMPOTENT = 'message.idempotent';
 
+const rate: Attribute = {
+  allows: (value) => /^\d{1,15}$/.test(value),
+  expected: 'a whole number for each second, or 0 for no limit',
+};
+
 const known: Readonly<Record<string, Attribute>> = {
   'message.type': oneOf('UNSPECIFIED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED'),
   [IDEMPOTENT]: oneOf('true', 'false'),
@@ -29,10 +35,21 @@ const known: Readonly<Record<string, Attribute>> = {
     allows: (value) => /^-?\d{1,9}$/.test(value) && Number(value) >= -1,
     expected: 'a whole number of hours, -1 or more',
   },
+  ...Object.fromEntries(RATE_QUOTAS.map((name) => [`quota.${name}`, rate])),
 };
 
 export type Attributes = ReadonlyMap<string, string>;
 export type Changed = { readonly attributes: Attributes } | { readonly problem: string };
+
+/** The limits in the attributes `quota.…`, which RocketMQ does not have; undefined without any. */
+export function quotaOf(attributes: Attributes): Quota | undefined {
+  if (attributes.size === 0) return undefined;
+  const limits = RATE_QUOTAS.map(
+    (name) => [name, Number(attributes.get(`quota.${name}`))] as const,
+  );
+  const set = limits.filter(([, limit]) => limit > 0);
+  return set.length === 0 ? undefined : Object.fromEntries(set);
+}
 
 /** Parses changes such as `+a=b,-c`; names keep their sign. */
 export function parseAttributes(text: string): Attributes {

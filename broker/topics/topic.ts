@@ -5,10 +5,10 @@
  */
 
 import type { HistogramSeries } from '../../metrics/mod.ts';
-import type { TopicConfig, TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
+import type { Quota, TopicConfig, TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import { isDerivedTopic, isOpenToProducers, unpooledBytes } from '../../protocol/mod.ts';
 import type { StoredTopic } from '../../store/mod.ts';
-import { IDEMPOTENT } from './attributes.ts';
+import { IDEMPOTENT, quotaOf } from './attributes.ts';
 
 /**
  * Messages of topics with longer names need version 2 of the record format and take the slow path.
@@ -42,6 +42,7 @@ export class Topic {
   queuesMax: number;
   /** Whether a message that is sent again is stored once, without its sender asking for it. */
   isIdempotent: boolean;
+  quota: Quota | undefined;
 
   messagesIn = 0;
   bytesIn = 0;
@@ -64,6 +65,7 @@ export class Topic {
     this.isPlain = this.#isPlain();
     this.queuesMax = Math.max(config.readQueueNums, config.writeQueueNums);
     this.isIdempotent = isIdempotent(config);
+    this.quota = quotaOf(config.attributes);
     this.#chooseQueues();
   }
 
@@ -73,6 +75,7 @@ export class Topic {
     this.isPlain = this.#isPlain();
     this.queuesMax = Math.max(config.readQueueNums, config.writeQueueNums);
     this.isIdempotent = isIdempotent(config);
+    this.quota = quotaOf(config.attributes);
     this.#chooseQueues();
   }
 

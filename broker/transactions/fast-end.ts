@@ -4,7 +4,13 @@
  */
 
 import type { HistogramSeries } from '../../metrics/mod.ts';
-import { type HeaderScan, NamedFields, ONEWAY_FLAG, responseCodes } from '../../protocol/mod.ts';
+import {
+  ACCESS_FIELDS,
+  type HeaderScan,
+  NamedFields,
+  ONEWAY_FLAG,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import { type FastHandler, refusalOf, requestSeries } from '../../remoting/mod.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import { MessageReader } from '../storing/message-reader.ts';
@@ -17,7 +23,7 @@ const FIELDS = {
   commitOrRollback: 3,
   fromTransactionCheck: 4,
 } as const;
-const IGNORED = ['topic', 'msgId', 'transactionId', 'bname'];
+const IGNORED = ['topic', 'msgId', 'transactionId', 'bname', ...ACCESS_FIELDS];
 
 export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): FastHandler {
   const { clock, metrics } = parts;

@@ -1,14 +1,21 @@
 /** The access check of a broker's remoting ports. */
-import { type AuditParts, RemotingGuard, showAccessMetrics } from '../../access/mod.ts';
+import {
+  type AuditParts,
+  ConnectionQuota,
+  FastCheck,
+  RemotingGuard,
+  showAccessMetrics,
+} from '../../access/mod.ts';
 import {
   brokerRequests,
+  CLIENT_USER,
   crc32,
   isSystemTopic,
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
   parseProperties,
 } from '../../protocol/mod.ts';
-import type { AccessCheck } from '../../remoting/mod.ts';
+import type { NoteRefusal, ServerParts } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { findMessage } from '../storing/store-message.ts';
@@ -18,27 +25,50 @@ export interface AccessParts extends AuditParts {
   readonly config: BrokerConfig;
   readonly store: MessageStore;
   readonly users: Users;
+  readonly noteRefusal: NoteRefusal;
 }
 
 /** No rule covers this topic. */
 const FORBIDDEN = METADATA_JOURNAL_TOPIC;
 
-/** Undefined if authentication is off. */
-export function brokerAccess(parts: AccessParts): AccessCheck | undefined {
-  const { clock, config, log, metrics, store, users } = parts;
+const FAST_REQUESTS = ['SEND_MESSAGE_V2', 'PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const;
+
+/** Empty if authentication is off. */
+export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | 'fastAccess'> {
+  const { clock, config, log, metrics, noteRefusal, store, users } = parts;
   showAccessMetrics(metrics);
-  if (!config.authenticationEnabled) return undefined;
-  const guard = new RemotingGuard({
-    clock,
-    log,
-    metrics,
-    settings: config,
-    tables: [brokerRequests],
-    clusterName: config.brokerClusterName,
-    topicAt: (logOffset) => topicAt(store, logOffset),
-  });
+  if (!config.authenticationEnabled) return {};
+  const clusterName = config.brokerClusterName;
+  const context = { clusterName, topicAt: (logOffset: number) => topicAt(store, logOffset) };
+  const tables = [brokerRequests];
+  const remoting = new RemotingGuard({ clock, log, metrics, settings: config, tables, ...context });
+  const { guard } = remoting;
   const findUser = (name: string) => users.find(name);
-  return (command, remote) => guard.check(command, remote, findUser);
+  const connections = new ConnectionQuota(clock, noteRefusal);
+  const fastChecks = new Map<number, FastCheck>();
+  for (const name of FAST_REQUESTS) {
+    const row = brokerRequests[name];
+    fastChecks.set(row.code, new FastCheck({ guard, context, findUser }, name, row));
+  }
+  return {
+    access(command, connection) {
+      const refusal = remoting.check(command, connection.remote, findUser);
+      if (refusal !== undefined) return refusal;
+      const name = remoting.signerOf(command);
+      const signer = findUser(name);
+      const client = signer?.userType === 'Super' ? command.fields[CLIENT_USER] : undefined;
+      connection.userName = client ?? name;
+      return connections.check(name, signer, connection);
+    },
+    fastAccess(scan, buffer, connection) {
+      const check = fastChecks.get(scan.code);
+      if (check?.allows(scan, buffer, connection.remote.host) !== true) return false;
+      // Quotas of users apply only while others cannot claim their names.
+      const name = config.accessLogOnly ? '' : check.signerName;
+      connection.userName = name && (check.clientName ?? name);
+      return connections.admits(name, findUser(name), connection);
+    },
+  };
 }
 
 /** The topic for which a stored message was sent, even while it waits in an internal one. */

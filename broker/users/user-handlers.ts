@@ -5,7 +5,9 @@ import {
   aclInfo,
   aclList,
   type Policy,
+  type Quota,
   type StoredUser,
+  USER_QUOTAS,
   type UserInfo,
   userInfo,
   userList,
@@ -165,9 +167,19 @@ function changed(user: StoredUser, changes: UserInfo): StoredUser {
     otherPassword,
     password,
     policies: user.policies,
+    quota: changedQuota(user.quota, changes.quota),
     userStatus: choose('status', changes.userStatus ?? user.userStatus, ['enable', 'disable']),
     userType: choose('user type', changes.userType ?? user.userType, ['Normal', 'Super']),
   };
+}
+
+function changedQuota(quota: Quota | undefined, changes: Quota | undefined): Quota | undefined {
+  const limits = USER_QUOTAS.toSorted().flatMap((name) => {
+    const limit = changes?.[name] ?? quota?.[name] ?? 0;
+    if (limit < 0) refuse(`use the quota ${name}`, 'expected 1 or more, or 0 for no limit');
+    return limit === 0 ? [] : [[name, limit] as const];
+  });
+  return limits.length === 0 ? undefined : Object.fromEntries(limits);
 }
 
 function isTooLong(password: string): boolean {
@@ -232,8 +244,8 @@ function matching(users: Users, filter: string): (readonly [string, StoredUser])
   return names.map((name) => [name, requireUser(users, name)]);
 }
 
-function infoOf(username: string, { userStatus, userType }: StoredUser): UserInfo {
-  return { username, userStatus, userType };
+function infoOf(username: string, { quota, userStatus, userType }: StoredUser): UserInfo {
+  return { username, quota, userStatus, userType };
 }
 
 function nameIn(subject: string): string {

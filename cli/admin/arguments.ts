@@ -37,6 +37,17 @@ export function assignment(
   throw new InvalidArgumentError('Expected name=value.');
 }
 
+/** Collects options of the form `name=number`. */
+export function namedLimit(names: readonly string[]) {
+  return (text: string, before: Readonly<Record<string, number>> = {}): typeof before => {
+    const [, name = '', limit] = /^(\w+)=(\d{1,15})$/.exec(text.trim()) ?? [];
+    if (names.includes(name)) return { ...before, [name]: Number(limit) };
+    throw new InvalidArgumentError(
+      `Expected one of ${names.join(', ')}, then = and a whole number.`,
+    );
+  };
+}
+
 /** Collects the values of an option that may be given several times. */
 export function oneMore(text: string, before: readonly string[] = []): readonly string[] {
   return [...before, text];

@@ -5,6 +5,7 @@ import {
   aclList,
   type Policy,
   type StoredUser,
+  USER_QUOTAS,
   type UserInfo,
   userInfo,
   userList,
@@ -14,7 +15,7 @@ import type { Runtime } from '../../runtime/mod.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 
-/** Members that are left out keep their values. An empty `otherPassword` removes it. */
+/** Members that are left out keep their values. An empty `otherPassword` or a quota of 0 removes it. */
 export type UserSettings = Omit<UserInfo, 'username'>;
 
 export class UserAdmin implements AsyncDisposable {
@@ -55,7 +56,7 @@ export class UserAdmin implements AsyncDisposable {
     const request = { what: 'list the users', header: {} };
     const { body } = await this.#calls.ask(address, brokerRequests.AUTH_LIST_USER, request);
     const users = body.length === 0 ? [] : userList.decode(body);
-    return users.map(({ username, userType, userStatus }) => ({ username, userType, userStatus }));
+    return users.map(({ password: _first, otherPassword: _second, ...shown }) => shown);
   }
 
   /** A rule replaces the one for the same resource in the same type of policy. */
@@ -103,20 +104,22 @@ export class UserAdmin implements AsyncDisposable {
     const {
       password = '',
       otherPassword,
+      quota,
       userType = 'Normal',
       userStatus = 'enable',
     } = userInfo.decode(user.body);
     const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
-    return { password, otherPassword, userType, userStatus, policies };
+    return { password, otherPassword, quota, userType, userStatus, policies };
   }
 
   /** Creates or changes a user, so that it has these settings and exactly these rules. */
   async putUser(address: string, username: string, user: StoredUser): Promise<void> {
-    const { policies, otherPassword = '', ...settings } = user;
+    const { policies, otherPassword = '', ...given } = user;
+    const quota = Object.fromEntries(USER_QUOTAS.map((name) => [name, user.quota?.[name] ?? 0]));
+    const settings = { ...given, otherPassword, quota };
     const before = await this.findUser(address, username);
-    if (before === undefined) {
-      await this.createUser(address, username, { ...settings, otherPassword });
-    } else await this.updateUser(address, username, { ...settings, otherPassword });
+    if (before === undefined) await this.createUser(address, username, settings);
+    else await this.updateUser(address, username, settings);
     const wanted = keysOf(policies);
     if (wanted.length > 0) await this.putRules(address, username, policies);
     const removed = keysOf(before?.policies ?? []).filter(

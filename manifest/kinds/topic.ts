@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
 import { entityManifestOf } from '../fields/metadata.ts';
+import { topicQuota } from '../fields/quota.ts';
 import {
   nameRules,
   remotingName,
@@ -40,6 +41,7 @@ const topicSpec = block({
     default: 'ReadWrite',
     description: 'What clients may do with it.',
   }),
+  quota: topicQuota(),
   brokerSets: Type.Array(dnsLabel(), {
     default: [],
     maxItems: 32,

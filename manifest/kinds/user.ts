@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { clusterReference, clusterReferenceTransition } from '../fields/cluster-reference.ts';
 import { entityManifestOf } from '../fields/metadata.ts';
+import { userQuota } from '../fields/quota.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
 import type { Named, Rule, TransitionRule } from '../schema/rule.ts';
@@ -68,6 +69,7 @@ const userSpec = block({
     maxItems: 500,
     description: 'Its access rules, one for each resource.',
   }),
+  quota: userQuota(),
   deletionPolicy: oneOf(['Retain', 'Delete'], {
     default: 'Delete',
     description: 'Whether it is removed from the brokers when this object is deleted.',

@@ -65,3 +65,11 @@ describe('the topic on a broker', () => {
     expect(differences(wanted, is)).toEqual(['message.type is FIFO, wanted NORMAL']);
   });
 });
+
+test('a quota becomes attributes, with sizes in bytes', () => {
+  expect(topic({ quota: { sendMessages: 5, receiveBytes: '1Ki' } }).attributes).toEqual({
+    'message.type': 'NORMAL',
+    'quota.receiveBytes': '1024',
+    'quota.sendMessages': '5',
+  });
+});

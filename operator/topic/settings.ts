@@ -2,7 +2,7 @@
  * The settings that a `Topic` should have on every broker, and how a broker's settings differ.
  * Pure.
  */
-import { type Topic, topicName } from '../../manifest/mod.ts';
+import { limitsOf, type Topic, topicName } from '../../manifest/mod.ts';
 import type { TopicSettings } from '../admin/mod.ts';
 
 const TYPES = {
@@ -17,7 +17,8 @@ const PERMISSIONS = { ReadWrite: 6, ReadOnly: 4, None: 0 } as const satisfies Re
 >;
 
 export function settingsOf(topic: Topic): TopicSettings {
-  const { messageType, permission, queues, idempotent } = topic.spec;
+  const { messageType, permission, queues, idempotent, quota } = topic.spec;
+  const limits = limitsOf(quota).map(([name, limit]) => [`quota.${name}`, `${limit}`] as const);
   // Left out when off, so that older brokers and RocketMQ's also accept the topic.
   const attributes = { ...topic.spec.attributes, ...(idempotent && { [IDEMPOTENT]: 'true' }) };
   return {
@@ -26,7 +27,7 @@ export function settingsOf(topic: Topic): TopicSettings {
     writeQueues: queues.write,
     perm: PERMISSIONS[permission],
     order: messageType === 'FIFO',
-    attributes: { ...attributes, [TYPE]: TYPES[messageType] },
+    attributes: { ...attributes, ...Object.fromEntries(limits), [TYPE]: TYPES[messageType] },
   };
 }
 

@@ -93,3 +93,11 @@ test('it stalls without its Secret, for a user that exists with another password
   await put();
   expect(stalled()).toBe('AuthDisabled');
 });
+
+test('a quota reaches every broker group, and is removed with its field', async () => {
+  await put({ quota: { connections: 3, sendBytes: '1Mi' } });
+  const quota = { connections: 3, sendBytes: 1_048_576 };
+  expect(onBrokers().map((user) => user?.quota)).toEqual([quota, quota]);
+  await put();
+  expect(onBrokers().map((user) => user?.quota)).toEqual([undefined, undefined]);
+});

@@ -1,12 +1,14 @@
 /** What a `User` should be on every broker, and how a broker's user differs. Pure. */
 import type { StoredUser } from '../../client/mod.ts';
-import type { User } from '../../manifest/mod.ts';
+import { limitsOf, type User } from '../../manifest/mod.ts';
 import type { Passwords } from '../secrets/passwords.ts';
 
 export function settingsOf({ spec }: User, { password, otherPassword }: Passwords): StoredUser {
+  const limits = limitsOf(spec.quota);
   return {
     password,
     otherPassword,
+    quota: limits.length === 0 ? undefined : Object.fromEntries(limits),
     userType: spec.type,
     userStatus: spec.enabled ? 'enable' : 'disable',
     policies: spec.policies.length === 0 ? [] : [{ policyType: 'Custom', entries: spec.policies }],
@@ -28,6 +30,9 @@ export function differences(wanted: StoredUser, is: StoredUser): string[] {
       ? []
       : [`type is ${is.userType}, wanted ${wanted.userType}`]),
     ...(wanted.userStatus === is.userStatus ? [] : [`it is ${is.userStatus}d`]),
+    ...(quotaOf(wanted) === quotaOf(is)
+      ? []
+      : [`quota is ${quotaOf(is)}, wanted ${quotaOf(wanted)}`]),
     ...(changed.length === 0
       ? []
       : [`the rules for ${changed.slice(0, SHOWN_MAX).join(', ')}${more} differ`]),
@@ -35,6 +40,11 @@ export function differences(wanted: StoredUser, is: StoredUser): string[] {
 }
 
 const SHOWN_MAX = 5;
+
+function quotaOf({ quota }: StoredUser): string {
+  const limits = limitsOf(quota).map((limit) => limit.join('='));
+  return limits.join(',') || 'not set';
+}
 
 /** The text of each rule, by its resource. */
 function rulesOf({ policies }: StoredUser): Map<string, string> {

@@ -1,11 +1,31 @@
 /** Users and their access rules. The names of choices are texts, so that a wrong one is refused. */
-import { type BodyOf, body, codec, listOf, maybe, tableOf, text } from '../codecs/body.ts';
+import { type BodyOf, body, codec, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
+
+/** Only in Gantry: limits on one server. All but `connections` are for each second. */
+const quota = body({
+  connections: maybe(whole),
+  receiveBytes: maybe(whole),
+  receiveMessages: maybe(whole),
+  sendBytes: maybe(whole),
+  sendMessages: maybe(whole),
+});
+export type Quota = BodyOf<typeof quota>;
+
+export const RATE_QUOTAS = [
+  'sendMessages',
+  'sendBytes',
+  'receiveMessages',
+  'receiveBytes',
+] as const;
+export const USER_QUOTAS = ['connections', ...RATE_QUOTAS] as const;
 
 /** In a change, a missing member keeps its value. */
 export const userInfo = body({
   /** Only in Gantry: a second password that is valid too, while clients change over. */
   otherPassword: maybe(text),
   password: maybe(text),
+  /** In a change, a missing limit stays and 0 removes it. */
+  quota: maybe(quota),
   userStatus: maybe(text),
   userType: maybe(text),
   username: maybe(text),
@@ -35,6 +55,7 @@ export const storedUser = body({
   otherPassword: maybe(text),
   password: text,
   policies: listOf(policy),
+  quota: maybe(quota),
   userStatus: text,
   userType: text,
 });

@@ -162,7 +162,7 @@ export const failures = {
     remoting: 215,
     grpc: 42900,
     retriable: true,
-    doc: 'The consumer pulls faster than it may.',
+    doc: 'The client has used a quota, or pulls faster than it may.',
   },
   NotLeaderForQueue: {
     remoting: 501,

@@ -14,6 +14,17 @@ export interface Credentials {
 
 export const ACCESS_KEY = 'AccessKey';
 export const SIGNATURE = 'Signature';
+/** A proxy names its client in these fields, so that the rules and quotas of that client apply. */
+export const CLIENT_USER = 'gantryClientUser';
+export const CLIENT_ADDRESS = 'gantryClientAddress';
+
+/** What a signed request may have beside the fields of its header. */
+export const ACCESS_FIELDS: readonly string[] = [
+  ACCESS_KEY,
+  SIGNATURE,
+  CLIENT_USER,
+  CLIENT_ADDRESS,
+];
 
 /** Clients up to 4.9.3 add this field after they have signed. */
 const LATE_FIELD = '_UNIQUE_KEY_QUERY';

@@ -42,6 +42,17 @@ export function decodeBatch(batch: Buffer): BatchItem[] {
   return items;
 }
 
+/** The number of messages in a batch; for a malformed one, of those before the fault. */
+export function countBatch(batch: Buffer): number {
+  let count = 0;
+  for (let position = 0; position + FIXED_BYTES <= batch.length; count++) {
+    const size = batch.readInt32BE(position);
+    if (size < FIXED_BYTES) break;
+    position += size;
+  }
+  return count;
+}
+
 function decodeItem(item: Buffer, index: number): BatchItem {
   const bodyBytes = item.readInt32BE(BODY_LENGTH_AT);
   const isBodyThere = bodyBytes >= 0 && bodyBytes <= item.length - FIXED_BYTES;

@@ -150,7 +150,7 @@ export type Response<N extends CallName> = Written<Decoded<(typeof calls)[N]['re
 export interface CallContext {
   readonly call: Call;
   readonly clientId: string;
-  /** With authentication: they name the client's user in a request that gives a log offset. */
+  /** With authentication: they name the client's user to a broker, for its rules and quotas. */
   readonly clientFields: Readonly<Record<string, string>> | undefined;
   /** By the monotonic clock; `Infinity` without a deadline. */
   readonly deadlineMs: number;

@@ -50,11 +50,14 @@ export class Users {
       const {
         password,
         otherPassword,
+        quota,
         userType = '',
         userStatus = '',
       } = userInfo.decode(user.body);
       const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
-      return password ? { password, otherPassword, userType, userStatus, policies } : undefined;
+      return password
+        ? { password, otherPassword, quota, userType, userStatus, policies }
+        : undefined;
     });
   }
 }

@@ -217,7 +217,7 @@ async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Pr
     });
     const answer = await client.remoting.call(
       address,
-      { code, fields },
+      { code, fields: { ...fields, ...context.clientFields } },
       { timeoutMs: pollTime + ANSWER_MS_MAX },
     );
     parts.cluster.largeTopics.noteAnswer(topic, answer.body);

@@ -115,7 +115,7 @@ export class Relay implements Dispatcher {
     }
     if (this.state === 'closing') throw new Failure('ServiceNotAvailable', 'The proxy is stopping');
     requireForwardable(command);
-    const checked = this.#access?.checkRequest(command, connection.remote) ?? command;
+    const checked = this.#access?.checkRequest(command, connection) ?? command;
     return row.serve({
       cluster,
       config,

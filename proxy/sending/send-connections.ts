@@ -14,6 +14,7 @@ import {
 } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, type Timer } from '../../runtime/mod.ts';
+import type { CallContext } from '../api/calls.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Masters } from '../cluster/masters.ts';
 import type { Queue } from '../cluster/topic.ts';
@@ -86,9 +87,10 @@ export class SendConnections {
     connection: ClientConnection,
     message: OutgoingMessage,
     { brokerName, queueId }: Queue,
+    clientFields: CallContext['clientFields'],
   ): Promise<Stored> {
     const opaque = this.#freeIds.pop() ?? this.#waiting.length;
-    writeSend(connection, message, queueId, opaque);
+    writeSend(connection, message, queueId, opaque, clientFields);
     return new Promise((resolve, reject) => {
       this.#waiting[opaque] = {
         message,

@@ -5,6 +5,7 @@ import {
   encodeCommand,
   JAVA,
   NO_BODY,
+  NO_FIELDS,
   Piece,
   putDecimal,
   SIGNATURE,
@@ -13,6 +14,7 @@ import {
   ViewCache,
 } from '../../protocol/mod.ts';
 import type { ClientConnection } from '../../remoting/mod.ts';
+import type { CallContext } from '../api/calls.ts';
 import { putText } from '../api/protobuf-wire.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 
@@ -25,6 +27,8 @@ const BINARY_HEADER = 1 << 24;
 const FIELD_PREFIX_BYTES = 7;
 /** Enough for everything but the topic, the properties and the body. */
 const FIXED_BYTES_MAX = 256;
+/** Enough for the signature, and for the name and address of a client. */
+const ACCESS_BYTES_MAX = 1024;
 /** A larger body is sent from where it is. */
 const COPIED_BYTES_MAX = 65_536;
 
@@ -47,18 +51,21 @@ const START = new Piece(
 
 const views = new ViewCache();
 
+// oxlint-disable-next-line eslint/max-params -- an object would be made for each message
 export function writeSend(
   outbox: Pick<ClientConnection, 'reserve' | 'output' | 'outputEnd' | 'lend' | 'credentials'>,
   { topic, sysFlag, bornMs, properties, body }: OutgoingMessage,
   queueId: number,
   opaque: number,
+  clientFields: CallContext['clientFields'],
 ): void {
   const { credentials } = outbox;
   const copiedBytes = body.length > COPIED_BYTES_MAX ? 0 : body.length;
   const start = outbox.reserve(
     FIXED_BYTES_MAX +
       topic.length +
-      3 * (properties.length + (credentials?.accessKey.length ?? 0)) +
+      3 * properties.length +
+      (credentials === undefined ? 0 : ACCESS_BYTES_MAX + 3 * credentials.accessKey.length) +
       copiedBytes,
   );
   const { output } = outbox;
@@ -75,10 +82,14 @@ export function writeSend(
     const fields = {
       ...FIXED_FIELDS,
       ...numbers,
+      ...clientFields,
       b: topic,
       i: properties,
       [ACCESS_KEY]: accessKey,
     };
+    for (const [key, value] of Object.entries(clientFields ?? NO_FIELDS)) {
+      at = putNamed(output, at, key, value);
+    }
     at = putNamed(output, at, ACCESS_KEY, accessKey);
     at = putNamed(output, at, SIGNATURE, signatureOf({ fields, body }, secretKey));
   }

@@ -6,11 +6,12 @@
 import { responseCodes } from '../../protocol/mod.ts';
 import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
+import type { CallContext } from '../api/calls.ts';
 import type { Status } from '../api/messages.ts';
 import { OK, StatusError, statusOf } from '../api/status.ts';
 import { formatTransactionId } from '../api/transaction-id.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { type Caller, isUnavailable } from '../cluster/masters.ts';
+import { isUnavailable } from '../cluster/masters.ts';
 import type { Queue, Topic } from '../cluster/topic.ts';
 import type { OutgoingMessage } from './outgoing-message.ts';
 import { SendConnections, type Stored } from './send-connections.ts';
@@ -47,7 +48,7 @@ export class Sender {
   }
 
   /** A failure is the status of the result. */
-  async send(known: Topic, message: OutgoingMessage, caller: Caller): Promise<SendResult> {
+  async send(known: Topic, message: OutgoingMessage, caller: CallContext): Promise<SendResult> {
     const { masters, topics } = this.#cluster;
     const connections = this.#connectionsFor(message);
     for (let failedMs: number | undefined; ; ) {
@@ -62,7 +63,8 @@ export class Sender {
           (await connections.connect(await masters.requireAddress(queue.brokerName)));
         // A client that has given up may have sent later messages, which this one must not follow.
         if (!caller.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
-        return resultOf(message, queue, await connections.send(connection, message, queue));
+        const stored = await connections.send(connection, message, queue, caller.clientFields);
+        return resultOf(message, queue, stored);
       } catch (error) {
         this.#noteFailure(queue, error);
         const isStaleRoute = queue === undefined || isStaleRouteError(error);

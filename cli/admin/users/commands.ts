@@ -1,4 +1,6 @@
 /** The commands for users and access rules. Passwords come from files, never from arguments. */
+import { USER_QUOTAS } from '../../../protocol/bodies/mod.ts';
+import { namedLimit } from '../arguments.ts';
 import {
   argument,
   argumentOf,
@@ -6,6 +8,7 @@ import {
   choice,
   command,
   flag,
+  option,
   word,
 } from '../command-table.ts';
 
@@ -14,6 +17,11 @@ const load = () => import('./users.ts');
 const user = argument('<user>', 'its name, which clients call their access key');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
 const type = choice('--type <type>', 'a Super user may do everything', ['Normal', 'Super']);
+const quota = option(
+  '--quota <name=limit>',
+  `a limit on each server, or 0 for none; repeat the option for more: ${USER_QUOTAS.join(', ')}`,
+  namedLimit(USER_QUOTAS),
+);
 const resource = argument('<resource>', 'such as Topic:orders, Group:billing*, Cluster:* or *');
 const isDefault = flag('--default', 'a default rule, which counts only if no other rule matches');
 
@@ -29,6 +37,7 @@ export const userCommands: CommandTable = {
     options: {
       cluster,
       type,
+      quota,
       passwordFile: word(
         '--password-file <file>',
         'its password; without it, one is generated and printed',
@@ -42,6 +51,7 @@ export const userCommands: CommandTable = {
     options: {
       cluster,
       type,
+      quota,
       status: choice('--status <status>', 'whether it may sign in', ['enable', 'disable']),
       passwordFile: word('--password-file <file>', 'its new password'),
       otherPasswordFile: word(

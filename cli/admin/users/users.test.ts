@@ -22,6 +22,10 @@ test('a user is created, changed and deleted on all brokers, and its password is
     writeFileSync(passwordFile, 'next\n');
     await commands.update(it.terminal(), { user, passwordFile, status: 'disable' });
     expect(await listed()).toEqual([{ user, type: 'Normal', status: 'disable', brokers }]);
+    await commands.update(it.terminal(), { user, quota: { connections: 2, sendBytes: 9 } });
+    await commands.update(it.terminal(), { user, quota: { sendBytes: 0, sendMessages: 5 } });
+    const quotas = await it.json<{ quota: object }[]>((to) => commands.showUsers(to, {}));
+    expect(quotas.map(({ quota }) => quota)).toEqual([{ connections: 2, sendMessages: 5 }]);
     await commands.remove(it.terminal(), { user }, () => Promise.resolve());
     expect(await listed()).toEqual([]);
   }));

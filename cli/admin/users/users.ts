@@ -14,6 +14,7 @@ interface Selection {
 interface UserOptions extends Selection {
   readonly user: string;
   readonly type?: string | undefined;
+  readonly quota?: admin.UserRow['quota'];
   readonly status?: string | undefined;
   readonly passwordFile?: string | undefined;
   readonly otherPasswordFile?: string | undefined;
@@ -33,6 +34,10 @@ const userColumns: Columns<admin.UserRow> = {
   USER: ({ user }) => user,
   TYPE: ({ type }) => type,
   STATUS: ({ status }) => status,
+  QUOTA: ({ quota = {} }) =>
+    Object.entries(quota)
+      .map((limit) => limit.join('='))
+      .join(',') || 'none',
   BROKERS: ({ brokers }) => brokers.join(','),
 };
 
@@ -58,7 +63,7 @@ export async function showUsers(invocation: Invocation, selection: Selection): P
 }
 
 export async function create(invocation: Invocation, options: UserOptions): Promise<void> {
-  const { user, type: userType, passwordFile } = options;
+  const { user, type: userType, passwordFile, quota } = options;
   const given = readPassword(passwordFile);
   const password = given ?? invocation.runtime.random.bytes(PASSWORD_BYTES).toString('base64url');
   const brokers = await withMasters(invocation, options, async (masters) => {
@@ -68,7 +73,7 @@ export async function create(invocation: Invocation, options: UserOptions): Prom
       const advice = 'To create it on brokers that lack it, give its password with --password-file';
       throw new CommandError('Failed', `User "${user}" exists already. ${advice}`);
     }
-    return admin.createUser(masters, user, { password, userType });
+    return admin.createUser(masters, user, { password, userType, quota });
   });
   invocation.note(`Created user ${user} on ${brokers.join(', ')}`);
   if (given !== undefined) return;
@@ -80,7 +85,7 @@ export async function update(invocation: Invocation, options: UserOptions): Prom
   const { user, type: userType, status: userStatus, dropOtherPassword } = options;
   const password = readPassword(options.passwordFile);
   const otherPassword = dropOtherPassword === true ? '' : readPassword(options.otherPasswordFile);
-  const settings = { userType, userStatus, password, otherPassword };
+  const settings = { userType, userStatus, password, otherPassword, quota: options.quota };
   await onAll(invocation, options, (users, address) => users.updateUser(address, user, settings));
   invocation.note(`Changed user ${user}`);
 }

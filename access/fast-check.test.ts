@@ -1,0 +1,156 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { meter } from '../metrics/mod.ts';
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import {
+  brokerRequests,
+  type Command,
+  decodeCommand,
+  encodeCommand,
+  HeaderScan,
+  signed,
+} from '../protocol/mod.ts';
+import { Simulation } from '../simulation/mod.ts';
+import { accessMetrics } from './audit.ts';
+import { FastCheck } from './fast-check.ts';
+import { RemotingGuard } from './remoting-guard.ts';
+import type { AccessSettings } from './settings.ts';
+
+const allow = (resource: string, action: string, ...sourceIps: string[]) => ({
+  resource,
+  actions: [action],
+  decision: 'Allow',
+  sourceIps,
+});
+const entries = [
+  allow('Topic:orders', 'All'),
+  allow('Topic:near', 'All', '10.0.0.1'),
+  allow('Group:billing', 'Sub'),
+];
+const normal = { userType: 'Normal', userStatus: 'enable', policies: [{ entries }] };
+const users = new Map<string, StoredUser>([
+  ['shop', { ...normal, password: 'first', otherPassword: 'long é'.repeat(20) }],
+  ['off', { ...normal, password: 'first', userStatus: 'disable' }],
+  ['root', { ...normal, password: 'first', userType: 'Super' }],
+]);
+const findUser = (name: string) => users.get(name);
+
+function checks() {
+  const { clock, log } = new Simulation(1).host('broker').boot();
+  const context = { clusterName: 'cluster', topicAt: () => undefined };
+  const settings = {
+    authorizationEnabled: true,
+    authenticationWhitelist: '',
+    authorizationWhitelist: '',
+  } as AccessSettings;
+  const metrics = meter(accessMetrics);
+  const tables = [brokerRequests];
+  const remoting = new RemotingGuard({ clock, log, metrics, settings, tables, ...context });
+  const parts = { guard: remoting.guard, context, findUser };
+  const fast = new Map(
+    (['SEND_MESSAGE_V2', 'PULL_MESSAGE'] as const).map((name) => [
+      brokerRequests[name].code as number,
+      new FastCheck(parts, name, brokerRequests[name]),
+    ]),
+  );
+  const scan = new HeaderScan();
+  /** The decisions of the fast check and of the guard. */
+  return (frame: Buffer, host: string): [boolean, boolean] => {
+    const buffer = Buffer.concat([Buffer.from('junk'), frame]);
+    const isScanned = scan.scan(buffer, 4, buffer.length);
+    const refusal = remoting.check(decodeCommand(frame), { host, port: 1 }, findUser);
+    return [isScanned && fast.get(scan.code)?.allows(scan, buffer, host) === true, !refusal];
+  };
+}
+
+const mostly = (usual: string, ...others: string[]) =>
+  fc.constantFrom(usual, usual, usual, ...others);
+
+const requests = fc.record({
+  isSend: fc.boolean(),
+  serialization: fc.constantFrom('JSON', 'ROCKETMQ'),
+  accessKey: mostly('shop', 'root', 'root', 'off', 'nobody'),
+  secretKey: mostly('first', 'long é'.repeat(20), 'wrong'),
+  topic: mostly('orders', 'near', 'secret', '%RETRY%billing', '%RETRY%other'),
+  group: mostly('billing', 'other'),
+  client: fc.option(
+    fc.record({
+      gantryClientUser: mostly('shop', 'off', 'nobody'),
+      gantryClientAddress: mostly('10.0.0.1:5', '10.0.0.2:5'),
+    }),
+    { freq: 2 },
+  ),
+  more: fc.dictionary(
+    fc.stringMatching(/^[A-Z_z][a-z]{0,3}$/),
+    fc.string({ unit: 'grapheme', minLength: 1 }),
+    { maxKeys: 4 },
+  ),
+  body: fc.uint8Array({ maxLength: 200 }),
+  host: mostly('10.0.0.1', '10.0.0.2'),
+});
+type Request = typeof requests extends fc.Arbitrary<infer T> ? T : never;
+
+function frameOf(request: Request): Buffer {
+  const { isSend, topic, group, client, more, serialization } = request;
+  const named = isSend
+    ? { b: topic, a: group, i: 'A\u0001b/\u0002' }
+    : { topic, consumerGroup: group };
+  const command = {
+    code: isSend ? 310 : 11,
+    language: 0,
+    version: 479,
+    opaque: 1,
+    flag: 0,
+    fields: { ...more, ...named, ...client },
+    body: Buffer.from(request.body),
+    serialization,
+  } as Command;
+  return encodeCommand(signed(command, request));
+}
+
+test('decides like the guard, whatever requests came before', () => {
+  const decide = checks();
+  const seen = new Set<boolean>();
+  const property = fc.property(fc.array(requests, { minLength: 10 }), (list) => {
+    for (const request of list) {
+      const [fast, ordinary] = decide(frameOf(request), request.host);
+      // Only a proxy names a client. For others, the guard ignores the fields.
+      expect(fast).toBe(ordinary && (request.client === null || request.accessKey === 'root'));
+      seen.add(fast);
+    }
+  });
+  fc.assert(property);
+  expect(seen.size).toBe(2);
+});
+
+test('allows no changed frame that the guard refuses, also right after the unchanged one', () => {
+  const decide = checks();
+  const byte = fc.constantFrom(...Buffer.from('abAS0/+='));
+  fc.assert(
+    fc.property(requests, byte, (request, value) => {
+      const frame = frameOf(request);
+      for (let at = 8; at < frame.length; at += 3) {
+        const changed = Buffer.from(frame).fill(value, at, at + 1);
+        if (!new HeaderScan().scan(changed, 0, changed.length)) continue;
+        decide(frame, request.host);
+        expect(decide(changed, request.host)).not.toEqual([true, false]);
+      }
+    }),
+    { numRuns: 25 },
+  );
+});
+
+test('follows a change of a user at once, and leaves large frames to the guard', () => {
+  const decide = checks();
+  const [sample] = fc.sample(requests, 1) as [Request];
+  const request = { ...sample, isSend: true, accessKey: 'new', secretKey: 'p', client: null };
+  const frame = frameOf({ ...request, topic: 'orders' });
+  users.set('new', { ...normal, password: 'p' });
+  expect(decide(frame, '10.0.0.1')).toEqual([true, true]);
+  const large = frameOf({ ...request, topic: 'orders', body: new Uint8Array(32_768) });
+  expect(decide(large, '10.0.0.1')).toEqual([false, true]);
+  for (const change of [{ policies: [] }, { password: 'q' }]) {
+    users.set('new', { ...normal, password: 'p', ...change });
+    expect(decide(frame, '10.0.0.1')).toEqual([false, false]);
+  }
+});

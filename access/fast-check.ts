@@ -1,0 +1,144 @@
+/**
+ * The access check of the fast paths. It reads a request in place, and recognises one that
+ * `RemotingGuard` would allow without a line in the log. All others are left to that guard.
+ */
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import {
+  ACCESS_KEY,
+  CLIENT_ADDRESS,
+  CLIENT_USER,
+  type Command,
+  type HeaderScan,
+  type RequestRow,
+  ScannedSignature,
+  SigningKey,
+  TextCache,
+  ViewCache,
+} from '../protocol/mod.ts';
+import { assert, parseAddress } from '../runtime/mod.ts';
+import type { Guard } from './guard.ts';
+import { type NeedContext, needsOf, resourceKeysOf } from './needs.ts';
+import type { FindUser } from './remoting-guard.ts';
+
+export interface FastCheckParts {
+  readonly guard: Guard;
+  readonly context: NeedContext;
+  readonly findUser: FindUser;
+}
+
+/** The places of the fields that decide. Those of topics and groups follow. */
+const SIGNER = 0;
+const CLIENT = 1;
+const ADDRESS = 2;
+const USER_KEYS = [ACCESS_KEY, CLIENT_USER, CLIENT_ADDRESS];
+
+const keysOfUsers = new WeakMap<StoredUser, readonly SigningKey[]>();
+/** Shared by all checks, because each ends before the next begins. */
+let signature: ScannedSignature | undefined;
+
+/** For one kind of request. */
+export class FastCheck {
+  /** Of the last allowed request: the user that has signed it, and the one that a proxy has named. */
+  signerName = '';
+  clientName: string | undefined;
+  readonly #parts: FastCheckParts;
+  readonly #name: string;
+  readonly #row: RequestRow;
+  readonly #keys: readonly string[];
+  readonly #signature = (signature ??= new ScannedSignature());
+  readonly #texts = new TextCache();
+  readonly #views = new ViewCache();
+  /** The index of each key's field. Valid for this scan and layout. */
+  readonly #indexes: number[];
+  #scan: HeaderScan | undefined;
+  #layout = 0;
+  /** The last decision, and all from which it followed. A changed user is a new object. */
+  #isPermitted = false;
+  readonly #values: (string | undefined)[];
+  #signer: StoredUser | undefined;
+  #client: StoredUser | undefined;
+  #host = '';
+
+  constructor(parts: FastCheckParts, name: string, row: RequestRow) {
+    const resourceKeys = resourceKeysOf(name, row);
+    assert(resourceKeys !== undefined, `a header that names all that ${name} needs`);
+    this.#parts = parts;
+    this.#name = name;
+    this.#row = row;
+    this.#keys = [...USER_KEYS, ...resourceKeys];
+    this.#indexes = this.#keys.map(() => -1);
+    this.#values = this.#keys.map(() => undefined);
+  }
+
+  allows(scan: HeaderScan, buffer: Buffer, host: string): boolean {
+    if (!this.#readValues(scan, buffer)) return false;
+    const { findUser } = this.#parts;
+    this.signerName = this.#values[SIGNER] ?? '';
+    this.clientName = this.#values[CLIENT];
+    const signer = findUser(this.signerName);
+    const client = this.clientName === undefined ? undefined : findUser(this.clientName);
+    if (signer === undefined || !this.#isSignedBy(signer, scan, buffer)) return false;
+    if (signer !== this.#signer || client !== this.#client || host !== this.#host) {
+      this.#isPermitted = this.#decide(signer, client, host);
+      this.#signer = signer;
+      this.#client = client;
+      this.#host = host;
+    }
+    return this.#isPermitted;
+  }
+
+  /** False if a value has escapes. */
+  #readValues(scan: HeaderScan, buffer: Buffer): boolean {
+    const indexes = this.#indexes;
+    if (scan !== this.#scan || scan.layout !== this.#layout) {
+      for (let place = 0; place < indexes.length; place++) {
+        indexes[place] = scan.find(buffer, this.#keys[place] as string);
+      }
+      this.#scan = scan;
+      this.#layout = scan.layout;
+    }
+    const view = this.#views.of(buffer);
+    for (let place = 0; place < indexes.length; place++) {
+      const index = indexes[place] as number;
+      if (index >= 0 && scan.escaped[index] === 1) return false;
+      const value =
+        index < 0
+          ? undefined
+          : this.#texts.read(place, buffer, view, scan.valueStart(index), scan.valueEnd(index));
+      // The decoder may take an empty value for a missing one.
+      if (value === '') return false;
+      if (value !== this.#values[place]) this.#signer = undefined;
+      this.#values[place] = value;
+    }
+    return true;
+  }
+
+  #isSignedBy(user: StoredUser, scan: HeaderScan, buffer: Buffer): boolean {
+    if (!this.#signature.read(scan, buffer)) return false;
+    for (const key of keysOfUsers.get(user) ?? prepareKeys(user)) {
+      if (this.#signature.isSignedWith(key)) return true;
+    }
+    return false;
+  }
+
+  #decide(signer: StoredUser, client: StoredUser | undefined, host: string): boolean {
+    const { guard, context } = this.#parts;
+    const values = this.#values;
+    const fields: Record<string, string | undefined> = {};
+    for (let place = USER_KEYS.length; place < values.length; place++) {
+      fields[this.#keys[place] as string] = values[place];
+    }
+    const needs = needsOf(this.#name, this.#row, { fields } as Command, context);
+    if (!guard.permits(signer, needs, host)) return false;
+    if (values[CLIENT] === undefined) return true;
+    if (client === undefined || signer.userType !== 'Super') return false;
+    return guard.permits(client, needs, parseAddress(values[ADDRESS] ?? '')?.host ?? host);
+  }
+}
+
+function prepareKeys(user: StoredUser): readonly SigningKey[] {
+  const passwords = user.otherPassword ? [user.password, user.otherPassword] : [user.password];
+  const keys = passwords.map((password) => new SigningKey(password));
+  keysOfUsers.set(user, keys);
+  return keys;
+}

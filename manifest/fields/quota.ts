@@ -1,0 +1,44 @@
+/** The quotas of a User and of a Topic. */
+import Type from 'typebox';
+import { block } from '../schema/block.ts';
+import { requireBytes } from '../schema/quantity.ts';
+import { integer, quantity } from '../schema/scalars.ts';
+
+const count = (description: string) => Type.Optional(integer(1, 1_000_000_000, { description }));
+const size = (description: string) => Type.Optional(quantity({ description }));
+
+const rates = () => ({
+  sendMessages: count('Messages that may be sent in a second.'),
+  sendBytes: size('Bytes of bodies that may be sent in a second, such as 10Mi.'),
+  receiveMessages: count('Messages that may be received in a second.'),
+  receiveBytes: size('Bytes of messages that may be received in a second.'),
+});
+
+export const topicQuota = () =>
+  Type.Optional(
+    block(rates(), { description: 'Limits for all its clients together, on each broker group.' }),
+  );
+
+export const userQuota = () =>
+  Type.Optional(
+    block(
+      { ...rates(), connections: count('Connections to each broker and each proxy.') },
+      { description: 'Limits for all its clients together, on each broker group.' },
+    ),
+  );
+
+/** The most that brokers take. */
+const LIMIT_MAX = 999_999_999_999_999;
+
+/** The limits as brokers take them, sorted by name. A size of 0 is no limit. */
+export function limitsOf(
+  quota: Readonly<Record<string, number | string | undefined>> = {},
+): [name: string, limit: number][] {
+  return Object.keys(quota)
+    .sort()
+    .flatMap((name) => {
+      const given = quota[name] ?? 0;
+      const limit = typeof given === 'number' ? given : requireBytes(given);
+      return limit > 0 ? [[name, Math.min(limit, LIMIT_MAX)]] : [];
+    });
+}

@@ -11,6 +11,7 @@ import {
   type StreamParts,
 } from '../runtime/mod.ts';
 import { type SliceAllowance, SlicingConnection } from './limits/tls-writes.ts';
+import { readBorrowed } from './tls-duplex.ts';
 
 export function connectionOverTls(
   socket: TLSSocket,
@@ -32,6 +33,6 @@ export function connectionOverTls(
     slices === undefined
       ? new StreamConnection(socket, parts)
       : new SlicingConnection(socket, parts, slices);
-  socket.on('data', (bytes: Buffer) => connection.input(bytes));
+  readBorrowed(socket, (bytes) => connection.input(bytes));
   return connection;
 }

@@ -1,8 +1,9 @@
+import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { Clock, Connection, ConnectionEvents } from '../runtime/mod.ts';
 import { serverCertificate, serverKey } from '../test/fakes/certificates.ts';
-import { TlsDuplex, WRITES_IN_A_ROW } from './tls-duplex.ts';
+import { readBorrowed, TlsDuplex, WRITES_IN_A_ROW } from './tls-duplex.ts';
 import { tlsModule } from './tls-module.ts';
 
 /** A stream whose writes are sent at once, and arrive in the next turn. */
@@ -18,8 +19,7 @@ function streamTo(peer: () => ConnectionEvents, ends: (() => void)[]): TlsDuplex
   return new TlsDuplex(connection as Connection, clock);
 }
 
-test('many writes of TLS finish in one turn, but not all', async () => {
-  const ends: (() => void)[] = [];
+async function connected(ends: (() => void)[] = []) {
   const below: TlsDuplex = streamTo(() => belowClient.events, ends);
   const belowClient: TlsDuplex = streamTo(() => below.events, []);
   const { connect, createSecureContext, TLSSocket } = tlsModule();
@@ -27,6 +27,12 @@ test('many writes of TLS finish in one turn, but not all', async () => {
   const server = new TLSSocket(below, { isServer: true, secureContext });
   const client = connect({ socket: belowClient, rejectUnauthorized: false }).resume();
   await new Promise((resolve) => server.once('secure', resolve));
+  return { below, server, client };
+}
+
+test('many writes of TLS finish in one turn, but not all', async () => {
+  const ends: (() => void)[] = [];
+  const { below, server, client } = await connected(ends);
   await new Promise((resolve) => server.write('first', resolve));
   below.reportTo(server);
   let finished = 0;
@@ -40,6 +46,31 @@ test('many writes of TLS finish in one turn, but not all', async () => {
   await nextTurn();
 
   expect([finished, ends.length]).toEqual([WRITES_IN_A_ROW - 1, 1]);
+  server.destroy();
+  client.destroy();
+});
+
+test('input comes in one borrowed buffer, in order, and not during a pause', async () => {
+  const { server, client } = await connected();
+  const sent = randomBytes(1_000_000);
+  const parts: Buffer[] = [];
+  const memories: ArrayBufferLike[] = [];
+  const all = Promise.withResolvers<void>();
+  readBorrowed(server, (bytes) => {
+    expect(server.isPaused()).toBe(false);
+    memories.push(bytes.buffer);
+    if (parts.push(Buffer.from(bytes)) % 20 === 0) {
+      server.pause();
+      setTimeout(() => server.resume(), 5);
+    }
+    if (Buffer.concat(parts).length === sent.length) all.resolve();
+  });
+
+  for (let at = 0; at < sent.length; at += 100_000) client.write(sent.subarray(at, at + 100_000));
+  await all.promise;
+
+  expect(Buffer.concat(parts).equals(sent)).toBe(true);
+  expect(new Set(memories.slice(0, 20)).size).toBe(1);
   server.destroy();
   client.destroy();
 });

@@ -1,8 +1,9 @@
 /**
  * The stream below a TLS socket. Node reports a write to such a stream as done only in the next turn
  * of the event loop, so a busy server would send one slice of a large answer in each turn. This
- * stream reports it at once.
+ * stream reports it at once. It also gives input to TLS without a copy.
  */
+import type { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { type Clock, type Connection, ConnectionDuplex } from '../runtime/mod.ts';
 
@@ -44,6 +45,45 @@ export class TlsDuplex extends ConnectionDuplex {
       } else finish();
     });
   }
+
+  /** TLS copies what it gets before it returns. */
+  protected override deliver(borrowed: Buffer): boolean {
+    if (!isWaitingForInput(this)) return super.deliver(borrowed);
+    this.emit('data', borrowed);
+    return true;
+  }
+}
+
+/** TLS decrypts at most this much at a time. Its reader uses it up before the next part comes. */
+const decrypted = Buffer.allocUnsafeSlow(16_384);
+
+/**
+ * Gives the decrypted input of `socket` to `onInput` as a borrowed buffer. Node's option `onread`
+ * does that only for sockets that it opens itself, so this sets what the option would set. If this
+ * undocumented access stops working, each part is allocated, which is only slower.
+ */
+export function readBorrowed(socket: TLSSocket, onInput: (bytes: Buffer) => void): void {
+  socket.on('data', onInput);
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const [buffer, callback] = ['kBuffer', 'kBufferCb'].map((name) =>
+    symbols.find(({ description }) => description === name),
+  );
+  const handle = propertyOf(socket, '_handle');
+  const useBuffer = propertyOf(handle, 'useUserBuffer');
+  if (buffer === undefined || callback === undefined || typeof useBuffer !== 'function') return;
+  Reflect.set(socket, buffer, decrypted);
+  Reflect.set(socket, callback, (count: number): boolean => {
+    const bytes = count === decrypted.length ? decrypted : decrypted.subarray(0, count);
+    // After a pause, TLS still decrypts all that it has.
+    if (!isWaitingForInput(socket)) return socket.push(Buffer.from(bytes));
+    onInput(bytes);
+    return true;
+  });
+  Reflect.apply(useBuffer, handle, [decrypted]);
+}
+
+function isWaitingForInput(stream: Readable): boolean {
+  return stream.readableFlowing === true && stream.readableLength === 0;
 }
 
 function propertyOf(owner: unknown, name: string): unknown {

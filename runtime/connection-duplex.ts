@@ -1,6 +1,6 @@
 /**
  * Wraps any `Connection`, also a simulated one, as a duplex stream of Node, for code that needs
- * streams: TLS and HTTP/2.
+ * streams: TLS.
  *
  * Bounds: when a reader falls behind, the connection is paused. One write is under way at a time,
  * and `writableLength` counts the waiting bytes, as for a socket.
@@ -61,8 +61,13 @@ export class ConnectionDuplex extends Duplex {
     done(error);
   }
 
+  /** Gives input to the reader. False: the reader has enough for now. */
+  protected deliver(borrowed: Buffer): boolean {
+    return this.push(Buffer.from(borrowed));
+  }
+
   #onData(borrowed: Buffer): void {
-    if (this.destroyed || this.push(Buffer.from(borrowed)) || this.#isPaused) return;
+    if (this.destroyed || this.deliver(borrowed) || this.#isPaused) return;
     this.#isPaused = true;
     this.#connection.pause();
   }

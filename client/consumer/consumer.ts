@@ -18,14 +18,20 @@ import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/m
 import { type MessageQueue, type ReceivedMessage } from '../messages/message.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { findMaster } from '../session/route.ts';
+import { Semaphore } from '../session/semaphore.ts';
 import { type Membership, Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
 import { QueueConsumer, type StartFrom } from './queue-consumer.ts';
 import { Rebalancer } from './rebalance.ts';
 import { runningInfo } from './running-info.ts';
-import { Semaphore } from './semaphore.ts';
-import { type Subscription, subscriptionData, subscriptionOf } from './subscription.ts';
+import { requireUsableFilter } from './sql-filter.ts';
+import {
+  type Filter,
+  type Subscription,
+  subscriptionData,
+  subscriptionOf,
+} from './subscription.ts';
 
 const REBALANCE_MS = 20_000;
 const COMMIT_MS = 5000;
@@ -37,8 +43,8 @@ const { CONSUMER_SEND_MSG_BACK } = brokerRequests;
 
 export interface ConsumerOptions extends ClientOptions {
   readonly group: string;
-  /** Filter by topic: `*`, or `TagA || TagB`. */
-  readonly subscriptions: Readonly<Record<string, string>>;
+  /** Filter by topic: `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`. */
+  readonly subscriptions: Readonly<Record<string, Filter>>;
   /** A rejection hands the message back: any member of the group gets it again later. */
   readonly onMessage: (message: ReceivedMessage, signal: AbortSignal) => void | Promise<void>;
   /** Called when a queue could not be read; the consumer tries again. Must not throw. */
@@ -106,13 +112,18 @@ export class Consumer implements AsyncDisposable {
 
   /**
    * Resolves after the first assignment of queues. Queues whose brokers could not be reached are
-   * assigned later. Throws a `Failure` if an option is wrong.
+   * assigned later. Throws a `Failure` if an option is wrong, or a broker refuses an SQL92 filter.
    */
   static async start(options: ConsumerOptions): Promise<Consumer>;
   static async start(runtime: Runtime, options: ConsumerOptions): Promise<Consumer>;
   static async start(...given: StartArguments<ConsumerOptions>): Promise<Consumer> {
     const consumer = new Consumer(...withRuntime(given));
-    await consumer.#begin();
+    try {
+      await consumer.#begin();
+    } catch (error) {
+      await consumer.close();
+      throw error;
+    }
     return consumer;
   }
 
@@ -142,6 +153,11 @@ export class Consumer implements AsyncDisposable {
   async #begin(): Promise<void> {
     const lookups = this.#subscriptions.map(({ topic }) => this.#session.routes.find(topic));
     await Promise.allSettled(lookups);
+    // Before the heartbeat, so that a wrong filter does not disturb the other members.
+    const { group } = this.#options;
+    await Promise.all(
+      this.#subscriptions.map((one) => requireUsableFilter(this.#session, group, one)),
+    );
     await this.#session.heartbeat();
     await this.#rebalancer.rebalance();
   }

@@ -22,6 +22,7 @@ import { unlessRefused } from '../session/unless-refused.ts';
 import { Progress } from './progress.ts';
 import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
 import type { QueueState } from './running-info.ts';
+import { FilterWarning } from './sql-filter.ts';
 import { type Subscription, wants } from './subscription.ts';
 
 const FLOW_CONTROL_MS = 20;
@@ -51,6 +52,7 @@ export interface QueueConsumerParts {
 export class QueueConsumer {
   readonly #parts: QueueConsumerParts;
   readonly #end = new AbortController();
+  readonly #filterWarning: FilterWarning;
   readonly #running: Promise<void>;
   #progress: Progress | undefined;
   #lastPullTimestamp = 0;
@@ -59,6 +61,7 @@ export class QueueConsumer {
 
   constructor(parts: QueueConsumerParts) {
     this.#parts = parts;
+    this.#filterWarning = new FilterWarning(parts.session.runtime, parts.subscription);
     this.#running = this.#run();
   }
 
@@ -157,7 +160,7 @@ export class QueueConsumer {
         suspendTimeoutMillis: SUSPEND_MS,
         subscription: subscription.expression,
         subVersion: subscription.version,
-        expressionType: 'TAG',
+        expressionType: subscription.type,
       },
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `pull from "${queue.topic}"`,
@@ -212,6 +215,7 @@ export class QueueConsumer {
     const { session, queue, onError } = this.#parts;
     const { signal } = this.#end;
     if (signal.aborted) return;
+    this.#filterWarning.note(error);
     const isFlowControl =
       error instanceof RemoteRefusal && error.code === responseCodes.FLOW_CONTROL;
     if (!isFlowControl && error instanceof Error) onError?.(error);

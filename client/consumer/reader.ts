@@ -22,7 +22,8 @@ import { type StartArguments, withRuntime } from '../session/start-arguments.ts'
 import { unlessRefused } from '../session/unless-refused.ts';
 import { BATCH_BYTES_MAX, PULL_TIMEOUT_MS, RETRY_MS, SUSPEND_MS } from './pull-limits.ts';
 import type { StartFrom } from './queue-consumer.ts';
-import { type Subscription, subscriptionOf, wants } from './subscription.ts';
+import { FilterWarning, requireUsableFilter } from './sql-filter.ts';
+import { type Filter, type Subscription, subscriptionOf, wants } from './subscription.ts';
 
 /** A group for tools, which every broker has. */
 const TOOLS_GROUP = 'TOOLS_CONSUMER';
@@ -34,8 +35,8 @@ const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED } = responseCo
 
 export interface ReaderOptions extends ClientOptions {
   readonly topic: string;
-  /** `*`, or `TagA || TagB`; every message if absent. */
-  readonly expression?: string;
+  /** `'*'`, `'TagA || TagB'` or `{ sql: 'amount > 100' }`; every message if absent. */
+  readonly expression?: Filter;
   /** `last` if absent: only new messages. */
   readonly startFrom?: StartFrom;
   /** Must not throw. */
@@ -50,6 +51,7 @@ export class Reader implements AsyncDisposable {
   readonly #session: Session;
   readonly #options: ReaderOptions;
   readonly #subscription: Subscription;
+  readonly #filterWarning: FilterWarning;
   readonly #end = new AbortController();
   readonly #reading = new Map<string, Promise<void>>();
   #routePoll: Timer | undefined;
@@ -59,12 +61,13 @@ export class Reader implements AsyncDisposable {
     requireTopicName(topic);
     this.#options = options;
     this.#subscription = subscriptionOf(topic, expression, 0);
+    this.#filterWarning = new FilterWarning(runtime, this.#subscription);
     this.#session = new Session(runtime, options);
   }
 
   /**
-   * Resolves once the topic is found. Rejects with a `Failure` if there is no such topic or an
-   * option is wrong, and with a `NetworkError` if no name server can be reached.
+   * Resolves once the topic is found. Rejects with a `Failure` if there is no such topic, an
+   * option is wrong or a broker refuses the SQL92 filter, and with a `NetworkError` if no name server can be reached.
    */
   static async start(options: ReaderOptions): Promise<Reader>;
   static async start(runtime: Runtime, options: ReaderOptions): Promise<Reader>;
@@ -97,6 +100,7 @@ export class Reader implements AsyncDisposable {
     if (queues === undefined) {
       throw new Failure('TopicNotFound', `Cannot read "${topic}": no broker has the topic`);
     }
+    await requireUsableFilter(this.#session, TOOLS_GROUP, this.#subscription);
     this.#readAll(queues, startFrom);
     // Queues that appear later contain only new messages, so they are read from their beginning.
     this.#routePoll = this.#session.runtime.clock.every(ROUTE_POLL_MS, () => {
@@ -161,7 +165,7 @@ export class Reader implements AsyncDisposable {
         suspendTimeoutMillis: SUSPEND_MS,
         subscription: this.#subscription.expression,
         subVersion: this.#subscription.version,
-        expressionType: 'TAG',
+        expressionType: this.#subscription.type,
       },
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `read "${queue.topic}"`,
@@ -188,6 +192,7 @@ export class Reader implements AsyncDisposable {
   async #backOff(error: unknown): Promise<void> {
     const { signal } = this.#end;
     if (signal.aborted) return;
+    this.#filterWarning.note(error);
     this.#reportError(error);
     const { runtime, routes } = this.#session;
     await sleep(runtime.clock, RETRY_MS, signal).catch(() => undefined);

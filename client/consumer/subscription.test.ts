@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { subscriptionOf } from './subscription.ts';
 
-test('a filter that is no text is refused, with an example', () => {
-  expect(() => subscriptionOf('orders', { sql: 'a > 5' }, 0)).toThrow(
-    /type object, expected a text/,
-  );
-});
+test.each([5, null, {}, { sql: ' ' }, { sql: 5 }, { SQL: 'a > 5' }])(
+  'the filter %j is refused, with examples',
+  (filter) => {
+    expect(() => subscriptionOf('orders', filter, 0)).toThrow(/expected "\*", .* or \{ sql: /);
+  },
+);

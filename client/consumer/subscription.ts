@@ -1,24 +1,37 @@
-/** The messages that a consumer wants from a topic: all, or those with certain tags. */
+/** The messages that a consumer wants from a topic: all, by tags, or by their properties. */
 import type { SubscriptionData } from '../../protocol/bodies/mod.ts';
 import { Failure, javaHash, splitTagExpression } from '../../protocol/mod.ts';
 
+/**
+ * `'*'` for all messages, tags such as `'TagA || TagB'`, or an SQL92 expression about properties
+ * such as `{ sql: 'amount > 100' }`. SQL92 needs `enablePropertyFilter=true` on the brokers.
+ */
+export type Filter = string | { readonly sql: string };
+
 export interface Subscription {
   readonly topic: string;
-  /** `*`, or `TagA || TagB`. */
+  readonly type: 'TAG' | 'SQL92';
+  /** `*`, `TagA || TagB`, or SQL92. */
   readonly expression: string;
-  /** Empty if every tag is wanted. */
+  /** Empty if every tag is wanted, and with SQL92, which only brokers evaluate. */
   readonly tags: ReadonlySet<string>;
   /** Brokers compare versions to find the newer one of two subscriptions. */
   readonly version: number;
 }
 
-export function subscriptionOf(topic: string, expression: unknown, version: number): Subscription {
-  if (typeof expression !== 'string') {
-    throw new Failure(
-      'SubscriptionUnparsable',
-      `Cannot subscribe to "${topic}": the filter is of type ${typeof expression}, expected a text such as "*" or "TagA || TagB"`,
-    );
+export function subscriptionOf(topic: string, filter: unknown, version: number): Subscription {
+  if (typeof filter === 'string') return tagSubscription(topic, filter, version);
+  const sql = typeof filter === 'object' && filter !== null && 'sql' in filter && filter.sql;
+  if (typeof sql === 'string' && sql.trim() !== '') {
+    return { topic, type: 'SQL92', expression: sql, tags: new Set(), version };
   }
+  throw new Failure(
+    'SubscriptionUnparsable',
+    `Cannot subscribe to "${topic}": the filter has neither tags nor an expression, expected "*", "TagA || TagB" or { sql: "amount > 100" }`,
+  );
+}
+
+function tagSubscription(topic: string, expression: string, version: number): Subscription {
   const parts = splitTagExpression(expression);
   const tags = new Set(parts.filter((part) => part !== '' && part !== '*'));
   if (parts.includes('*') && tags.size > 0) {
@@ -27,7 +40,8 @@ export function subscriptionOf(topic: string, expression: unknown, version: numb
       `Cannot subscribe to "${topic}": "*" stands alone, is "${expression}"`,
     );
   }
-  return { topic, expression: tags.size === 0 ? '*' : [...tags].join(' || '), tags, version };
+  const shortest = tags.size === 0 ? '*' : [...tags].join(' || ');
+  return { topic, type: 'TAG', expression: shortest, tags, version };
 }
 
 /** Brokers filter only by the tag's hash, which two tags may share. */
@@ -37,11 +51,11 @@ export function wants({ tags }: Subscription, tag: string | undefined): boolean 
 
 /** The subscription in the form of a heartbeat. */
 export function subscriptionData(subscription: Subscription): SubscriptionData {
-  const { topic, expression, tags, version } = subscription;
+  const { topic, type, expression, tags, version } = subscription;
   return {
     classFilterMode: false,
     codeSet: Array.from(tags, javaHash),
-    expressionType: 'TAG',
+    expressionType: type,
     subString: expression,
     subVersion: version,
     tagsSet: [...tags],

@@ -38,6 +38,7 @@ export { UserAdmin, type UserSettings } from './admin/user-admin.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export type { StartFrom } from './consumer/queue-consumer.ts';
 export { Reader, type ReaderOptions } from './consumer/reader.ts';
+export type { Filter } from './consumer/subscription.ts';
 export {
   type BegunRecord,
   byTls,
@@ -60,7 +61,17 @@ export {
   parseTrace,
   type TraceRecord,
 } from './messages/trace-records.ts';
-export { Producer, type ProducerOptions, type SendOptions } from './producer/producer.ts';
+export { Producer, type ProducerOptions } from './producer/producer.ts';
+export type { SendOptions } from './producer/sender.ts';
 export type { ClientOptions } from './session/options.ts';
 export type { BrokerRoute, QueueRoute, TopicRoute } from './session/route.ts';
 export { withCredentials, withTls } from './session/start-arguments.ts';
+export type { TransactionChecker } from './transactions/checks.ts';
+export type { Decision } from './transactions/decision.ts';
+export type { TransactionMessage } from './transactions/half-payload.ts';
+export {
+  type LocalTransaction,
+  TransactionProducer,
+  type TransactionProducerOptions,
+  type TransactionResult,
+} from './transactions/transaction-producer.ts';

@@ -330,8 +330,9 @@ export const inside: Readonly<Record<string, Layering>> = {
       producer: ['messages', 'session'],
       consumer: ['messages', 'session'],
       admin: ['messages', 'session'],
+      transactions: ['messages', 'session', 'producer'],
     },
-    layers: [['producer', 'consumer', 'admin'], ['session'], ['messages']],
+    layers: [['transactions'], ['producer', 'consumer', 'admin'], ['session'], ['messages']],
   },
   'operator/kube': {
     mayImport: {

@@ -1,116 +1,37 @@
-/**
- * Sends messages. A send is tried up to `triesMax` times within one timeout, each time on another
- * broker. It is tried again if the broker could not be reached, or refused for a reason that may
- * not apply to other brokers. While there is another broker, a try gets half of the remaining time.
- * Brokers that failed recently are avoided. If there is no broker to send to, a message waits for
- * one.
- *
- * At least once: a message whose answer was lost is sent again, so consumers may see it twice. An
- * idempotent producer asks brokers to store it once. Only the broker group that may have stored the
- * message can recognize it, so such a message is never retried on another group.
- */
-import {
-  AUTO_CREATE_TOPIC,
-  brokerRequests,
-  decodeHandle,
-  Failure,
-  requireGroupName,
-  responseCodes,
-} from '../../protocol/mod.ts';
-import type { Reply } from '../../remoting/mod.ts';
-import { type Runtime, sleep } from '../../runtime/mod.ts';
-import type { MessageQueue, OutgoingMessage, SendResult, SendStatus } from '../messages/message.ts';
+/** The producer of ordinary messages. `sender.ts` says when a send is tried again, and where. */
+import { brokerRequests, decodeHandle, requireGroupName } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { MessageQueue, OutgoingMessage, SendResult } from '../messages/message.ts';
 import type { EncodingOptions } from '../messages/message-encoding.ts';
 import type { ClientOptions } from '../session/options.ts';
-import {
-  findGroupWithoutMaster,
-  findMaster,
-  MASTER_ID,
-  publishQueues,
-  type TopicRoute,
-} from '../session/route.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
-import { unlessRefused } from '../session/unless-refused.ts';
-import { BrokerFaults } from './broker-faults.ts';
-import { BrokerPin } from './broker-pin.ts';
-import { QueueChoice } from './queue-choice.ts';
-import { batchPayloadOf, payloadOf, type SendPayload } from './send-payload.ts';
-import { SendRetries } from './send-retries.ts';
+import { batchPayloadOf, payloadOf } from './send-payload.ts';
+import { Sender, type SenderOptions, type SendOptions } from './sender.ts';
 
-/** Maximum number of queues of a topic that its first message creates. */
-const DEFAULT_TOPIC_QUEUES = 4;
+const { RECALL_MESSAGE } = brokerRequests;
 
-const NO_BROKERS: ReadonlySet<string> = new Set();
-
-const { RECALL_MESSAGE, SEND_MESSAGE_V2, SEND_BATCH_MESSAGE } = brokerRequests;
-
-const statuses: ReadonlyMap<number, SendStatus> = new Map([
-  [responseCodes.SUCCESS, 'SEND_OK'],
-  [responseCodes.FLUSH_DISK_TIMEOUT, 'FLUSH_DISK_TIMEOUT'],
-  [responseCodes.SLAVE_NOT_AVAILABLE, 'SLAVE_NOT_AVAILABLE'],
-  [responseCodes.FLUSH_SLAVE_TIMEOUT, 'FLUSH_SLAVE_TIMEOUT'],
-]);
-
-export interface ProducerOptions extends ClientOptions {
-  readonly group?: string;
-  /** Timeout of a send, including all tries. */
-  readonly sendTimeoutMs?: number;
-  /** Maximum number of times that a message is sent to a broker. */
-  readonly triesMax?: number;
+export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
   /**
    * A message that is sent again because its answer was lost is stored once, by Gantry's brokers.
    */
   readonly idempotent?: boolean;
 }
 
-export interface SendOptions {
-  readonly timeoutMs?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
-  /** Sends to this queue only. The message is then not retried, unless it is idempotent. */
-  readonly queue?: MessageQueue | undefined;
-}
-
-/** One try of a send. The last three fields are filled in as the try proceeds. */
-interface Attempt {
-  readonly payload: SendPayload;
-  readonly options: SendOptions;
-  readonly retries: SendRetries;
-  /** The broker groups that were tried. */
-  readonly tried: Set<string>;
-  readonly pin: BrokerPin;
-  route?: TopicRoute;
-  queue?: MessageQueue;
-  /** Whether another broker group may get the message if this one fails. */
-  hasAnother?: boolean;
-}
-
 export class Producer implements AsyncDisposable {
   readonly #session: Session;
-  readonly #choice: QueueChoice;
-  readonly #faults: BrokerFaults;
+  readonly #sender: Sender;
   readonly #group: string;
-  readonly #timeoutMs: number;
-  readonly #triesMax: number;
   readonly #isIdempotent: boolean;
 
   private constructor(runtime: Runtime, options: ProducerOptions) {
-    const { group = 'GANTRY_PRODUCER', sendTimeoutMs = 3000, triesMax = 3 } = options;
-    this.#isIdempotent = options.idempotent ?? false;
+    const { group = 'GANTRY_PRODUCER' } = options;
     requireGroupName(group);
     this.#group = group;
-    this.#timeoutMs = sendTimeoutMs;
-    this.#triesMax = triesMax;
-    this.#choice = new QueueChoice(runtime.random);
-    const membership = {
-      producerDataSet: [{ groupName: group }],
-      consumerDataSet: [],
-    };
+    this.#isIdempotent = options.idempotent ?? false;
+    const membership = { producerDataSet: [{ groupName: group }], consumerDataSet: [] };
     this.#session = new Session(runtime, options, { membership: () => membership });
-    this.#faults = new BrokerFaults(runtime.clock, {
-      isWanted: (address) => this.#session.isInUse(address),
-      answers: (address) => this.#answers(address),
-    });
+    this.#sender = new Sender(this.#session, { ...options, group }, this.#isIdempotent);
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -126,7 +47,7 @@ export class Producer implements AsyncDisposable {
 
   /** The queues of a topic that accept messages. */
   async queues(topic: string): Promise<MessageQueue[]> {
-    return publishQueues(await this.#route(topic));
+    return this.#sender.queues(topic);
   }
 
   /**
@@ -135,7 +56,7 @@ export class Producer implements AsyncDisposable {
    * of the last try; if that says that no broker was left, its `cause` is an earlier error.
    */
   async send(message: OutgoingMessage, options: SendOptions = {}): Promise<SendResult> {
-    return this.#sendWithRetries(payloadOf(message, this.#encoding), options);
+    return this.#sender.send(payloadOf(message, this.#encoding), options);
   }
 
   /** Sends messages of one topic in one request: either all are stored or none. */
@@ -143,23 +64,14 @@ export class Producer implements AsyncDisposable {
     messages: readonly OutgoingMessage[],
     options: SendOptions = {},
   ): Promise<SendResult> {
-    return this.#sendWithRetries(batchPayloadOf(messages, this.#encoding), options);
+    return this.#sender.send(batchPayloadOf(messages, this.#encoding), options);
   }
 
   /**
    * Sends without asking for an answer, so the caller never learns whether the message was stored.
    */
-  async sendOneway(message: OutgoingMessage, { queue }: SendOptions = {}): Promise<void> {
-    const payload = payloadOf(message, this.#encoding);
-    const route = await this.#route(payload.topic);
-    const chosen = queue ?? this.#requireQueue(route, NO_BROKERS);
-    const address = this.#requireMaster(route, chosen);
-    const sending = this.#session.remoting.notify(address, {
-      code: SEND_MESSAGE_V2.code,
-      fields: SEND_MESSAGE_V2.request.encode(this.#header(payload, chosen)),
-      body: payload.body,
-    });
-    await this.#faults.trackOneway(address, sending);
+  async sendOneway(message: OutgoingMessage, options: SendOptions = {}): Promise<void> {
+    await this.#sender.sendOneway(payloadOf(message, this.#encoding), options);
   }
 
   /**
@@ -168,15 +80,14 @@ export class Producer implements AsyncDisposable {
    */
   async recall(recallHandle: string): Promise<void> {
     const { topic, brokerName } = decodeHandle(recallHandle);
-    const queue = { topic, brokerName, queueId: 0 };
-    const address = this.#requireMaster(await this.#route(topic), queue);
+    const address = await this.#sender.requireMasterOf({ topic, brokerName, queueId: 0 });
     const header = { producerGroup: this.#group, topic, recallHandle, bname: brokerName };
-    const timeoutMs = this.#timeoutMs;
+    const { timeoutMs } = this.#sender;
     await this.#session.remoting.request(address, RECALL_MESSAGE, { header, timeoutMs });
   }
 
   async close(): Promise<void> {
-    this.#faults.close();
+    this.#sender.close();
     await this.#session.leave({ producerGroup: this.#group });
     await this.#session.close();
   }
@@ -188,174 +99,4 @@ export class Producer implements AsyncDisposable {
   get #encoding(): EncodingOptions {
     return { keys: this.#session.uniqueKeys, isIdempotent: this.#isIdempotent };
   }
-
-  async #sendWithRetries(payload: SendPayload, options: SendOptions): Promise<SendResult> {
-    const { clock } = this.#session.runtime;
-    const { queue, signal, timeoutMs = this.#timeoutMs } = options;
-    const pin = new BrokerPin(this.#isIdempotent, payload.givenId);
-    const triesMax = queue === undefined || pin.isIdempotent ? this.#triesMax : 1;
-    const retries = new SendRetries(clock, { triesMax, timeoutMs });
-    const tried = new Set<string>();
-    for (;;) {
-      signal?.throwIfAborted();
-      const attempt: Attempt = { payload, options, retries, tried, pin };
-      try {
-        return await this.#try(attempt);
-      } catch (error) {
-        pin.noteFailure(error, attempt.queue);
-        const mayGoElsewhere = attempt.hasAnother === true && pin.brokerName === undefined;
-        const hasRoute = attempt.route !== undefined;
-        const pauseMs = retries.pauseAfter(error, { mayGoElsewhere, hasRoute });
-        // The broker may have moved. If there is no answer, the old route is used.
-        const refreshed = unlessRefused(this.#session.routes.refresh(payload.topic));
-        if (!mayGoElsewhere) await (pauseMs > 0 ? sleep(clock, pauseMs, signal) : refreshed);
-      }
-    }
-  }
-
-  async #try(attempt: Attempt): Promise<SendResult> {
-    const { payload, options, retries, tried, pin } = attempt;
-    const route = await this.#route(payload.topic);
-    attempt.route = route;
-    pin.noteRoute(route);
-    const queue = options.queue ?? this.#requireQueue(route, tried, pin.brokerName);
-    attempt.queue = queue;
-    tried.add(queue.brokerName);
-    const isBound = options.queue !== undefined || pin.brokerName !== undefined;
-    attempt.hasAnother = !isBound && !retries.isLast && this.#hasAnother(route, tried);
-    const address = this.#requireMaster(route, queue);
-    const mayGoOn = attempt.hasAnother || (pin.isIdempotent && !retries.isLast);
-    const timeoutMs = mayGoOn ? retries.leftMs / 2 : retries.leftMs;
-    return this.#sendTo(payload, queue, { address, timeoutMs, signal: options.signal });
-  }
-
-  async #sendTo(
-    payload: SendPayload,
-    queue: MessageQueue,
-    to: {
-      readonly address: string;
-      readonly timeoutMs: number;
-      readonly signal?: AbortSignal | undefined;
-    },
-  ): Promise<SendResult> {
-    const { address, ...limits } = to;
-    const row = payload.isBatch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2;
-    const call = this.#session.remoting.request(address, row, {
-      header: this.#header(payload, queue),
-      body: payload.body,
-      outcomes: [...statuses.keys()],
-      what: `send to "${payload.topic}"`,
-      ...limits,
-    });
-    return resultOf(await this.#faults.trackCall(address, call), payload, queue);
-  }
-
-  #header({ topic, properties, sysFlag, flag, isBatch }: SendPayload, queue: MessageQueue) {
-    return {
-      producerGroup: this.#group,
-      topic,
-      defaultTopic: AUTO_CREATE_TOPIC,
-      defaultTopicQueueNums: DEFAULT_TOPIC_QUEUES,
-      queueId: queue.queueId,
-      sysFlag,
-      bornTimestamp: this.#session.runtime.clock.wallMs(),
-      flag,
-      properties,
-      reconsumeTimes: 0,
-      unitMode: false,
-      batch: isBatch,
-      bname: queue.brokerName,
-    };
-  }
-
-  /** The route of a topic; for a missing topic, the route it will get with its first message. */
-  async #route(topic: string): Promise<TopicRoute> {
-    const { routes } = this.#session;
-    const known = await routes.find(topic);
-    if (known !== undefined) return known;
-    const model = await this.#session.nameServers.findRoute(AUTO_CREATE_TOPIC);
-    if (model === undefined) {
-      throw new Failure('TopicNotFound', `Cannot send to "${topic}": no broker has the topic`);
-    }
-    const queues = model.queues.map((data) => {
-      const count = Math.min(DEFAULT_TOPIC_QUEUES, data.readQueues);
-      return { ...data, readQueues: count, writeQueues: count };
-    });
-    const route = { ...model, topic, queues };
-    routes.adopt(topic, route);
-    return route;
-  }
-
-  /** `pin`: the only broker group that may get the message, if there is such a group. */
-  #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
-    const queues = publishQueues(route).filter(
-      ({ brokerName }) => pin === undefined || brokerName === pin,
-    );
-    const chosen = this.#choice.choose(queues, tried, this.#faultyIn(route));
-    if (chosen !== undefined) return chosen;
-    const { topic } = route;
-    const group = pin ?? findGroupWithoutMaster(route);
-    if (group !== undefined) throw noMaster(topic, group);
-    throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
-  }
-
-  /** Whether another broker, not tried yet, is likely to take the message. */
-  #hasAnother(route: TopicRoute, tried: ReadonlySet<string>): boolean {
-    const faulty = this.#faultyIn(route);
-    return publishQueues(route).some(
-      ({ brokerName }) => !tried.has(brokerName) && !faulty.has(brokerName),
-    );
-  }
-
-  #faultyIn({ brokers }: TopicRoute): ReadonlySet<string> {
-    const names = new Set<string>();
-    for (const { brokerName, addresses } of brokers) {
-      const master = addresses.get(MASTER_ID);
-      if (master !== undefined && this.#faults.isFaulty(master)) names.add(brokerName);
-    }
-    return names;
-  }
-
-  #requireMaster(route: TopicRoute, { topic, brokerName }: MessageQueue): string {
-    const address = findMaster(route, brokerName);
-    if (address !== undefined) return address;
-    throw noMaster(topic, brokerName);
-  }
-
-  /** Whether the broker answers. If it does not, its group may have another master by now. */
-  async #answers(address: string): Promise<boolean> {
-    const isAlive = await this.#session.answers(address);
-    if (!isAlive) this.#session.routes.refreshAllWith(address);
-    return isAlive;
-  }
-}
-
-function noMaster(topic: string, group: string): Failure {
-  const message = `Cannot send to "${topic}": broker group "${group}" has no master now`;
-  return new Failure('ServiceNotAvailable', message);
-}
-
-function resultOf(
-  {
-    code,
-    header,
-  }: Reply<{
-    msgId: string;
-    queueId: number;
-    queueOffset: number;
-    transactionId?: string | undefined;
-    recallHandle?: string | undefined;
-  }>,
-  { topic, messageId }: SendPayload,
-  { brokerName }: MessageQueue,
-): SendResult {
-  return {
-    status: statuses.get(code) ?? 'SEND_OK',
-    messageId,
-    offsetMessageId: header.msgId,
-    queue: { topic, brokerName, queueId: header.queueId },
-    queueOffset: header.queueOffset,
-    transactionId: header.transactionId,
-    recallHandle: header.recallHandle,
-  };
 }

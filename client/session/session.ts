@@ -17,7 +17,13 @@ import {
   uniqueKeys,
   VERSION,
 } from '../../protocol/mod.ts';
-import { clientTls, RemoteRefusal, RemotingClient, signing } from '../../remoting/mod.ts';
+import {
+  type ClientConnection,
+  clientTls,
+  RemoteRefusal,
+  RemotingClient,
+  signing,
+} from '../../remoting/mod.ts';
 import { NetworkError, type Runtime, type Timer } from '../../runtime/mod.ts';
 import { NameServers } from './name-servers.ts';
 import { type ClientOptions, nameServerList } from './options.ts';
@@ -40,7 +46,7 @@ export interface SessionParts {
    * Handles a request of a broker, and returns the body of the answer if there is one; false if the
    * request is unknown, and the session refuses it.
    */
-  readonly onRequest?: (command: Command) => Buffer | boolean;
+  readonly onRequest?: (command: Command, connection: ClientConnection) => Buffer | boolean;
 }
 
 export class Session {
@@ -64,7 +70,7 @@ export class Session {
       callTimeoutMs: requestTimeoutMs,
       tls: options.tls && clientTls(options.tls),
       onRequest: (command, connection) => {
-        const answer = parts.onRequest?.(command) ?? false;
+        const answer = parts.onRequest?.(command, connection) ?? false;
         if (answer === true || (command.flag & ONEWAY_FLAG) !== 0) return;
         connection.send(answer === false ? notSupported(command) : answered(command, answer));
       },
@@ -86,6 +92,12 @@ export class Session {
       this.remoting.request(address, brokerRequests.HEART_BEAT, beat.request),
     );
     await Promise.allSettled(calls);
+  }
+
+  /** Sends a heartbeat to one broker; rejects if that fails. */
+  async heartbeatTo(address: string): Promise<void> {
+    const request = { header: {}, ...this.#heartbeatData()?.request, what: 'send a heartbeat' };
+    await this.remoting.request(address, brokerRequests.HEART_BEAT, request);
   }
 
   /** Whether the broker at `address` answers a heartbeat, even with a refusal. */

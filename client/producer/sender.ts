@@ -1,0 +1,293 @@
+/**
+ * Sends payloads. A send is tried up to `triesMax` times within one timeout, each time on another
+ * broker. It is tried again if the broker could not be reached, or refused for a reason that may
+ * not apply to other brokers. While there is another broker, a try gets half of the remaining time.
+ * Brokers that failed recently are avoided. If there is no broker to send to, a message waits for
+ * one.
+ *
+ * At least once: a message whose answer was lost is sent again, so consumers may see it twice. An
+ * idempotent producer asks brokers to store it once. Only the broker group that may have stored the
+ * message can recognize it, so such a message is never retried on another group.
+ */
+import { AUTO_CREATE_TOPIC, brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
+import type { Reply } from '../../remoting/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
+import type { MessageQueue, SendResult, SendStatus } from '../messages/message.ts';
+import {
+  findGroupWithoutMaster,
+  findMaster,
+  MASTER_ID,
+  publishQueues,
+  type TopicRoute,
+} from '../session/route.ts';
+import type { Session } from '../session/session.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+import { BrokerFaults } from './broker-faults.ts';
+import { BrokerPin } from './broker-pin.ts';
+import { QueueChoice } from './queue-choice.ts';
+import type { SendPayload } from './send-payload.ts';
+import { SendRetries } from './send-retries.ts';
+
+/** Maximum number of queues of a topic that its first message creates. */
+const DEFAULT_TOPIC_QUEUES = 4;
+
+const NO_BROKERS: ReadonlySet<string> = new Set();
+
+const { SEND_MESSAGE_V2, SEND_BATCH_MESSAGE } = brokerRequests;
+
+const statuses: ReadonlyMap<number, SendStatus> = new Map([
+  [responseCodes.SUCCESS, 'SEND_OK'],
+  [responseCodes.FLUSH_DISK_TIMEOUT, 'FLUSH_DISK_TIMEOUT'],
+  [responseCodes.SLAVE_NOT_AVAILABLE, 'SLAVE_NOT_AVAILABLE'],
+  [responseCodes.FLUSH_SLAVE_TIMEOUT, 'FLUSH_SLAVE_TIMEOUT'],
+]);
+
+export interface SenderOptions {
+  readonly group: string;
+  /** Timeout of a send, including all tries; 3000 if absent. */
+  readonly sendTimeoutMs?: number;
+  /** Maximum number of times that a message is sent to a broker; 3 if absent. */
+  readonly triesMax?: number;
+}
+
+export interface SendOptions {
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Sends to this queue only. The message is then not retried, unless it is idempotent. */
+  readonly queue?: MessageQueue | undefined;
+}
+
+/** One try of a send. The last three fields are filled in as the try proceeds. */
+interface Attempt {
+  readonly payload: SendPayload;
+  readonly options: SendOptions;
+  readonly retries: SendRetries;
+  /** The broker groups that were tried. */
+  readonly tried: Set<string>;
+  readonly pin: BrokerPin;
+  route?: TopicRoute;
+  queue?: MessageQueue;
+  /** Whether another broker group may get the message if this one fails. */
+  hasAnother?: boolean;
+}
+
+export class Sender {
+  readonly timeoutMs: number;
+  readonly #session: Session;
+  readonly #choice: QueueChoice;
+  readonly #faults: BrokerFaults;
+  readonly #group: string;
+  readonly #triesMax: number;
+  readonly #isIdempotent: boolean;
+
+  /** `isIdempotent`: whether a broker group recognizes these messages when they come again. */
+  constructor(session: Session, options: SenderOptions, isIdempotent: boolean) {
+    const { group, sendTimeoutMs = 3000, triesMax = 3 } = options;
+    const { clock, random } = session.runtime;
+    this.timeoutMs = sendTimeoutMs;
+    this.#session = session;
+    this.#group = group;
+    this.#triesMax = triesMax;
+    this.#isIdempotent = isIdempotent;
+    this.#choice = new QueueChoice(random);
+    this.#faults = new BrokerFaults(clock, {
+      isWanted: (address) => session.isInUse(address),
+      answers: (address) => this.#answers(address),
+    });
+  }
+
+  async queues(topic: string): Promise<MessageQueue[]> {
+    return publishQueues(await this.#route(topic));
+  }
+
+  /** The address of the master that has `queue`, by the last known route. */
+  async requireMasterOf(queue: MessageQueue): Promise<string> {
+    return this.#requireMaster(await this.#route(queue.topic), queue);
+  }
+
+  async sendOneway(payload: SendPayload, { queue }: SendOptions): Promise<void> {
+    const route = await this.#route(payload.topic);
+    const chosen = queue ?? this.#requireQueue(route, NO_BROKERS);
+    const address = this.#requireMaster(route, chosen);
+    const sending = this.#session.remoting.notify(address, {
+      code: SEND_MESSAGE_V2.code,
+      fields: SEND_MESSAGE_V2.request.encode(this.#header(payload, chosen)),
+      body: payload.body,
+    });
+    await this.#faults.trackOneway(address, sending);
+  }
+
+  async send(payload: SendPayload, options: SendOptions): Promise<SendResult> {
+    const { clock } = this.#session.runtime;
+    const { queue, signal, timeoutMs = this.timeoutMs } = options;
+    const pin = new BrokerPin(this.#isIdempotent, payload.givenId);
+    const triesMax = queue === undefined || pin.isIdempotent ? this.#triesMax : 1;
+    const retries = new SendRetries(clock, { triesMax, timeoutMs });
+    const tried = new Set<string>();
+    for (;;) {
+      signal?.throwIfAborted();
+      const attempt: Attempt = { payload, options, retries, tried, pin };
+      try {
+        return await this.#try(attempt);
+      } catch (error) {
+        pin.noteFailure(error, attempt.queue);
+        const mayGoElsewhere = attempt.hasAnother === true && pin.brokerName === undefined;
+        const hasRoute = attempt.route !== undefined;
+        const pauseMs = retries.pauseAfter(error, { mayGoElsewhere, hasRoute });
+        // The broker may have moved. If there is no answer, the old route is used.
+        const refreshed = unlessRefused(this.#session.routes.refresh(payload.topic));
+        if (!mayGoElsewhere) await (pauseMs > 0 ? sleep(clock, pauseMs, signal) : refreshed);
+      }
+    }
+  }
+
+  close(): void {
+    this.#faults.close();
+  }
+
+  async #try(attempt: Attempt): Promise<SendResult> {
+    const { payload, options, retries, tried, pin } = attempt;
+    const route = await this.#route(payload.topic);
+    attempt.route = route;
+    pin.noteRoute(route);
+    const queue = options.queue ?? this.#requireQueue(route, tried, pin.brokerName);
+    attempt.queue = queue;
+    tried.add(queue.brokerName);
+    const isBound = options.queue !== undefined || pin.brokerName !== undefined;
+    attempt.hasAnother = !isBound && !retries.isLast && this.#hasAnother(route, tried);
+    const address = this.#requireMaster(route, queue);
+    const mayGoOn = attempt.hasAnother || (pin.isIdempotent && !retries.isLast);
+    const timeoutMs = mayGoOn ? retries.leftMs / 2 : retries.leftMs;
+    return this.#sendTo(payload, queue, { address, timeoutMs, signal: options.signal });
+  }
+
+  async #sendTo(
+    payload: SendPayload,
+    queue: MessageQueue,
+    to: {
+      readonly address: string;
+      readonly timeoutMs: number;
+      readonly signal?: AbortSignal | undefined;
+    },
+  ): Promise<SendResult> {
+    const { address, ...limits } = to;
+    const row = payload.isBatch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2;
+    const call = this.#session.remoting.request(address, row, {
+      header: this.#header(payload, queue),
+      body: payload.body,
+      outcomes: [...statuses.keys()],
+      what: `send to "${payload.topic}"`,
+      ...limits,
+    });
+    return resultOf(await this.#faults.trackCall(address, call), payload, queue);
+  }
+
+  #header({ topic, properties, sysFlag, flag, isBatch }: SendPayload, queue: MessageQueue) {
+    return {
+      producerGroup: this.#group,
+      topic,
+      defaultTopic: AUTO_CREATE_TOPIC,
+      defaultTopicQueueNums: DEFAULT_TOPIC_QUEUES,
+      queueId: queue.queueId,
+      sysFlag,
+      bornTimestamp: this.#session.runtime.clock.wallMs(),
+      flag,
+      properties,
+      reconsumeTimes: 0,
+      unitMode: false,
+      batch: isBatch,
+      bname: queue.brokerName,
+    };
+  }
+
+  /** The route of a topic; for a missing topic, the route it will get with its first message. */
+  async #route(topic: string): Promise<TopicRoute> {
+    const { routes } = this.#session;
+    const known = await routes.find(topic);
+    if (known !== undefined) return known;
+    const model = await this.#session.nameServers.findRoute(AUTO_CREATE_TOPIC);
+    if (model === undefined) {
+      throw new Failure('TopicNotFound', `Cannot send to "${topic}": no broker has the topic`);
+    }
+    const queues = model.queues.map((data) => {
+      const count = Math.min(DEFAULT_TOPIC_QUEUES, data.readQueues);
+      return { ...data, readQueues: count, writeQueues: count };
+    });
+    const route = { ...model, topic, queues };
+    routes.adopt(topic, route);
+    return route;
+  }
+
+  /** `pin`: the only broker group that may get the message, if there is such a group. */
+  #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
+    const queues = publishQueues(route).filter(
+      ({ brokerName }) => pin === undefined || brokerName === pin,
+    );
+    const chosen = this.#choice.choose(queues, tried, this.#faultyIn(route));
+    if (chosen !== undefined) return chosen;
+    const { topic } = route;
+    const group = pin ?? findGroupWithoutMaster(route);
+    if (group !== undefined) throw noMaster(topic, group);
+    throw new Failure('TopicNotFound', `Cannot send to "${topic}": no queue takes messages now`);
+  }
+
+  /** Whether another broker, not tried yet, is likely to take the message. */
+  #hasAnother(route: TopicRoute, tried: ReadonlySet<string>): boolean {
+    const faulty = this.#faultyIn(route);
+    return publishQueues(route).some(
+      ({ brokerName }) => !tried.has(brokerName) && !faulty.has(brokerName),
+    );
+  }
+
+  #faultyIn({ brokers }: TopicRoute): ReadonlySet<string> {
+    const names = new Set<string>();
+    for (const { brokerName, addresses } of brokers) {
+      const master = addresses.get(MASTER_ID);
+      if (master !== undefined && this.#faults.isFaulty(master)) names.add(brokerName);
+    }
+    return names;
+  }
+
+  #requireMaster(route: TopicRoute, { topic, brokerName }: MessageQueue): string {
+    const address = findMaster(route, brokerName);
+    if (address !== undefined) return address;
+    throw noMaster(topic, brokerName);
+  }
+
+  /** Whether the broker answers. If it does not, its group may have another master by now. */
+  async #answers(address: string): Promise<boolean> {
+    const isAlive = await this.#session.answers(address);
+    if (!isAlive) this.#session.routes.refreshAllWith(address);
+    return isAlive;
+  }
+}
+
+function noMaster(topic: string, group: string): Failure {
+  const message = `Cannot send to "${topic}": broker group "${group}" has no master now`;
+  return new Failure('ServiceNotAvailable', message);
+}
+
+function resultOf(
+  {
+    code,
+    header,
+  }: Reply<{
+    msgId: string;
+    queueId: number;
+    queueOffset: number;
+    transactionId?: string | undefined;
+    recallHandle?: string | undefined;
+  }>,
+  { topic, messageId }: SendPayload,
+  { brokerName }: MessageQueue,
+): SendResult {
+  return {
+    status: statuses.get(code) ?? 'SEND_OK',
+    messageId,
+    offsetMessageId: header.msgId,
+    queue: { topic, brokerName, queueId: header.queueId },
+    queueOffset: header.queueOffset,
+    transactionId: header.transactionId,
+    recallHandle: header.recallHandle,
+  };
+}

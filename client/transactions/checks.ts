@@ -1,0 +1,170 @@
+/**
+ * Answers the brokers' questions about open transactions (CHECK_TRANSACTION_STATE) with what the
+ * application's checker says. Without a decision nothing is sent, and the broker asks again.
+ *
+ * Bound: `PENDING_MAX` checks with `PENDING_BYTES_MAX` in all. Further ones are dropped.
+ */
+import { brokerRequests, type Command, clientRequests, PROPERTY } from '../../protocol/mod.ts';
+import type { ClientConnection } from '../../remoting/mod.ts';
+import { AssertionError, type Runtime } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from '../messages/message.ts';
+import { decodeMessages } from '../messages/message-encoding.ts';
+import { Semaphore } from '../session/semaphore.ts';
+import { type Decision, endingCodes, requireDecision } from './decision.ts';
+
+const RUNNING_MAX = 20;
+const PENDING_MAX = 10_000;
+const PENDING_BYTES_MAX = 67_108_864;
+const TIMEOUT_MS = 10_000;
+
+const { CHECK_TRANSACTION_STATE } = clientRequests;
+const { END_TRANSACTION } = brokerRequests;
+
+/** `signal` is aborted when the answer is no longer awaited. */
+export type TransactionChecker<D extends Decision = Decision> = (
+  message: ReceivedMessage,
+  signal: AbortSignal,
+) => D | Promise<D>;
+
+export interface CheckOptions<D extends Decision = Decision> {
+  /** Only for producers with this checker: brokers may ask any member of the group. */
+  readonly group: string;
+  /** All topics that it sends to. Their brokers can ask it even before its first send. */
+  readonly topics: readonly string[];
+  /**
+   * Finds out how a transaction ended, also one of another process of the group. It must say
+   * `unknown` while that process may still commit. An error counts as `unknown`.
+   */
+  readonly checker: TransactionChecker<D>;
+  /** A checker that takes longer counts as `unknown`; 10,000 if absent. */
+  readonly checkTimeoutMs?: number;
+}
+
+interface Check {
+  readonly header: ReturnType<typeof CHECK_TRANSACTION_STATE.request.decode>;
+  readonly connection: ClientConnection;
+}
+
+export class Checks {
+  readonly #runtime: Runtime;
+  readonly #options: CheckOptions;
+  readonly #isRunningHere: (messageId: string) => boolean;
+  readonly #slots = new Semaphore(RUNNING_MAX);
+  /** The newest check by message id. Each check names a new copy, which replaces the one before. */
+  readonly #pending = new Map<string, Check>();
+  readonly #calls = new Set<AbortController>();
+  #pendingBytes = 0;
+  #hasDropped = false;
+  #isClosed = false;
+
+  constructor(
+    runtime: Runtime,
+    options: CheckOptions,
+    isRunningHere: (messageId: string) => boolean,
+  ) {
+    this.#runtime = runtime;
+    this.#options = options;
+    this.#isRunningHere = isRunningHere;
+  }
+
+  /** Returns whether the request is a check. */
+  onRequest(command: Command, connection: ClientConnection): boolean {
+    if (command.code !== CHECK_TRANSACTION_STATE.code) return false;
+    this.#take(command, connection).catch((error: unknown) => {
+      if (error instanceof AssertionError) throw error;
+      this.#runtime.log.warn('The check of a transaction could not be read', { error });
+    });
+    return true;
+  }
+
+  /** Does not wait for checkers: their transactions stay open. */
+  close(): void {
+    this.#isClosed = true;
+    for (const call of this.#calls) call.abort(new Error('The producer is closed'));
+  }
+
+  async #take({ fields, body }: Command, connection: ClientConnection): Promise<void> {
+    const header = CHECK_TRANSACTION_STATE.request.decode(fields);
+    const [message] = decodeMessages(body, header.bname ?? '');
+    if (message === undefined || !this.#mayDecide(message)) return;
+    const { messageId } = message;
+    const isPending = this.#pending.has(messageId);
+    if (!(isPending || this.#hasRoom())) return;
+    this.#pending.set(messageId, { header, connection });
+    if (isPending) return;
+    const bytes = body.length + message.body.length;
+    this.#pendingBytes += bytes;
+    const decision = await this.#slots.run(() => this.#ask(message));
+    const newest = this.#pending.get(messageId);
+    this.#pending.delete(messageId);
+    this.#pendingBytes -= bytes;
+    if (this.#pending.size === 0) this.#hasDropped = false;
+    if (newest !== undefined) this.#answer(newest, message, decision);
+  }
+
+  /** The checker would find no trace of these transactions, and might roll them back. */
+  #mayDecide({ topic, messageId, properties }: ReceivedMessage): boolean {
+    const { log } = this.#runtime;
+    const { group, topics } = this.#options;
+    if (this.#isRunningHere(messageId)) {
+      log.warn('A broker asks about a transaction that is still running', { topic, messageId });
+      return false;
+    }
+    if (topics.includes(topic) && properties.get(PROPERTY.PRODUCER_GROUP) === group) return true;
+    log.warn('A broker asks about a transaction of another topic or group', { topic, messageId });
+    return false;
+  }
+
+  #hasRoom(): boolean {
+    const { size } = this.#pending;
+    if (size < PENDING_MAX && this.#pendingBytes < PENDING_BYTES_MAX) return true;
+    if (!this.#hasDropped) {
+      this.#runtime.log.warn('Checks of transactions are dropped: too many wait', { size });
+    }
+    this.#hasDropped = true;
+    return false;
+  }
+
+  async #ask(message: ReceivedMessage): Promise<Decision> {
+    if (this.#isClosed) return 'unknown';
+    const { clock, log } = this.#runtime;
+    const { checker, checkTimeoutMs = TIMEOUT_MS } = this.#options;
+    const call = new AbortController();
+    const aborted = new Promise<never>((_resolve, reject) => {
+      call.signal.addEventListener('abort', () => reject(call.signal.reason as Error));
+    });
+    const timer = clock.after(checkTimeoutMs, () => {
+      call.abort(new Error(`The checker gave no answer within ${checkTimeoutMs} ms`));
+    });
+    this.#calls.add(call);
+    try {
+      return requireDecision(await Promise.race([aborted, checker(message, call.signal)]));
+    } catch (error) {
+      if (error instanceof AssertionError) throw error;
+      const { topic, messageId } = message;
+      log.warn('A transaction stays open: its check failed', { topic, messageId, error });
+      return 'unknown';
+    } finally {
+      timer.cancel();
+      this.#calls.delete(call);
+    }
+  }
+
+  /** Oneway, because the broker asks again if the answer is lost. */
+  #answer({ header, connection }: Check, message: ReceivedMessage, decision: Decision): void {
+    if (decision === 'unknown') return;
+    const fields = END_TRANSACTION.request.encode({
+      // Not the half topic that the check names: the user has permissions for this one.
+      topic: message.topic,
+      producerGroup: this.#options.group,
+      tranStateTableOffset: header.tranStateTableOffset,
+      commitLogOffset: header.commitLogOffset,
+      commitOrRollback: endingCodes[decision],
+      fromTransactionCheck: true,
+      msgId: message.messageId,
+      transactionId: header.transactionId,
+      bname: header.bname,
+    });
+    connection.notify({ code: END_TRANSACTION.code, fields });
+  }
+}

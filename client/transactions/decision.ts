@@ -1,0 +1,94 @@
+/** How a transaction ends, and how its broker is told (END_TRANSACTION). */
+import {
+  brokerRequests,
+  Failure,
+  parseOffsetMessageId,
+  responseCodes,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { NetworkError, sleep } from '../../runtime/mod.ts';
+import type { SendResult } from '../messages/message.ts';
+import type { Sender } from '../producer/sender.ts';
+import type { Session } from '../session/session.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+
+/** `unknown` leaves the transaction open: the broker asks a checker later. */
+export type Decision = 'commit' | 'rollback' | 'unknown';
+
+type Ending = Exclude<Decision, 'unknown'>;
+
+export const endingCodes: Readonly<Record<Ending, number>> = {
+  commit: SYS_FLAG.transactionCommit,
+  rollback: SYS_FLAG.transactionRollback,
+};
+
+const PAUSE_MS = 200;
+
+/** The broker is busy, or not the master any more. */
+const retriable: ReadonlySet<number> = new Set([
+  responseCodes.SYSTEM_BUSY,
+  responseCodes.SERVICE_NOT_AVAILABLE,
+  responseCodes.SLAVE_NOT_AVAILABLE,
+  responseCodes.GO_AWAY,
+]);
+
+export interface DecisionParts {
+  readonly session: Session;
+  readonly sender: Sender;
+  readonly group: string;
+}
+
+/** For results of the application's functions, which may be written without types. */
+export function requireDecision(value: unknown): Decision {
+  if (value === 'commit' || value === 'rollback' || value === 'unknown') return value;
+  const shown = typeof value === 'string' ? `"${value}"` : `of type ${typeof value}`;
+  throw new Failure(
+    'InvalidParameter',
+    `Cannot end the transaction: the decision is ${shown}, expected "commit", "rollback" or "unknown"`,
+  );
+}
+
+/**
+ * Tells the current master of the half message, and waits for its answer. Tries until the timeout
+ * of a send is over. Resolves with the last error if no broker has confirmed the decision.
+ */
+export async function sendDecision(
+  { session, sender, group }: DecisionParts,
+  half: SendResult,
+  ending: Ending,
+): Promise<Error | undefined> {
+  const { clock } = session.runtime;
+  const { queue, messageId } = half;
+  const header = {
+    topic: queue.topic,
+    producerGroup: group,
+    tranStateTableOffset: half.queueOffset,
+    commitLogOffset: parseOffsetMessageId(half.offsetMessageId).logOffset,
+    commitOrRollback: endingCodes[ending],
+    fromTransactionCheck: false,
+    msgId: messageId,
+    transactionId: half.transactionId ?? messageId,
+    bname: queue.brokerName,
+  };
+  const endMs = clock.monotonicMs() + sender.timeoutMs;
+  for (;;) {
+    try {
+      const address = await sender.requireMasterOf(queue);
+      const timeoutMs = Math.max(1, endMs - clock.monotonicMs());
+      const request = { header, timeoutMs, what: `end transaction ${messageId}` };
+      await session.remoting.request(address, brokerRequests.END_TRANSACTION, request);
+      return undefined;
+    } catch (error) {
+      if (!isCallError(error)) throw error;
+      const mayPass = error instanceof NetworkError || retriable.has(error.code);
+      if (!mayPass || clock.monotonicMs() + PAUSE_MS >= endMs) return error;
+      void unlessRefused(session.routes.refresh(queue.topic));
+      await sleep(clock, PAUSE_MS);
+    }
+  }
+}
+
+function isCallError(error: unknown): error is NetworkError | RemoteRefusal | Failure {
+  return [NetworkError, RemoteRefusal, Failure].some((kind) => error instanceof kind);
+}

@@ -1,0 +1,55 @@
+/** The message of a transaction, in the form in which brokers hide it until it is committed. */
+import {
+  Failure,
+  formatProperties,
+  PROPERTY,
+  parseProperties,
+  SYS_FLAG,
+  type UniqueKeys,
+} from '../../protocol/mod.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { payloadOf, type SendPayload } from '../producer/send-payload.ts';
+
+const NO_DELAY = 'a transaction cannot have a delay';
+
+/** The fields that a transaction must not have, with the reason. */
+const refusedFields = {
+  delayMs: NO_DELAY,
+  deliverAt: NO_DELAY,
+  delayLevel: NO_DELAY,
+  messageId: 'transactions with the same id would end together, so put your own id into keys',
+  waitForStore: 'the message must be safe before the local transaction runs',
+} as const satisfies Partial<Record<keyof OutgoingMessage, string>>;
+
+type RefusedField = keyof typeof refusedFields;
+
+export type TransactionMessage = Omit<OutgoingMessage, RefusedField>;
+
+/** Throws a `Failure` if the message cannot be that of a transaction. */
+export function halfPayloadOf(
+  message: OutgoingMessage,
+  { group, topics }: { readonly group: string; readonly topics: readonly string[] },
+  keys: UniqueKeys,
+): SendPayload {
+  const problem = findProblem(message, topics);
+  if (problem !== undefined) {
+    throw new Failure('IllegalMessage', `Cannot begin a transaction: ${problem}`);
+  }
+  // Brokers end all copies of a half message together, so it need not ask to be stored once.
+  const payload = payloadOf(message, { keys, isIdempotent: false });
+  const properties = parseProperties(payload.properties)
+    .set(PROPERTY.TRANSACTION, 'true')
+    .set(PROPERTY.PRODUCER_GROUP, group);
+  const sysFlag = payload.sysFlag | SYS_FLAG.transactionPrepared;
+  return { ...payload, properties: formatProperties(properties), sysFlag };
+}
+
+function findProblem(message: OutgoingMessage, topics: readonly string[]): string | undefined {
+  if (Array.isArray(message)) return 'it takes one message, not a batch';
+  if (!topics.includes(message.topic)) {
+    return `topic "${message.topic}" is not in the option topics, which has ${topics.join(', ')}`;
+  }
+  const names = Object.keys(refusedFields) as RefusedField[];
+  const field = names.find((name) => message[name] !== undefined);
+  return field && `the message has ${field}, but ${refusedFields[field]}`;
+}

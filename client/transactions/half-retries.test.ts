@@ -1,0 +1,50 @@
+/** Tests what happens when a half message is not stored as it should be. */
+import { expect, test } from 'vitest';
+import { simulated } from '../../simulation/mod.ts';
+import { withClientWorld } from '../../test/fakes/client-world.ts';
+import { FakeCluster } from '../../test/fakes/cluster.ts';
+import { Reader } from '../consumer/reader.ts';
+import { TransactionProducer } from './transaction-producer.ts';
+
+const options = { group: 'shop', topics: ['orders'], checker: () => 'commit' as const };
+const message = { topic: 'orders', body: 'x' };
+
+test('a half message that one broker group may have goes to no other', () =>
+  simulated(1, async (runtime) => {
+    await using cluster = await FakeCluster.start(runtime, 2);
+    cluster.topics.set('orders', 1);
+    const { nameServers, brokers } = cluster;
+    await using producer = await TransactionProducer.start(runtime, { nameServers, ...options });
+    for (const broker of brokers) broker.isSilent = true;
+    const sending = producer.send(message, () => expect.unreachable());
+    await expect(sending).rejects.toMatchObject({ name: 'NetworkError' });
+    expect(brokers.map(({ sends }) => sends.length).toSorted((a, b) => a - b)).toEqual([0, 3]);
+  }));
+
+test('a half message that is sent again is delivered once', () =>
+  withClientWorld(['transactionCheckInterval=2000'], async ({ asAdmin, cluster, runtime }) => {
+    const { network } = cluster.simulation;
+    const all = { ...asAdmin, ...options, sendTimeoutMs: 4000 };
+    await using producer = await TransactionProducer.start(runtime, all);
+    network.partition(cluster.masterHost.name, 'clients', true);
+    runtime.clock.after(2200, () => network.heal());
+    expect((await producer.send(message, () => 'commit')).isConfirmed).toBe(true);
+    const store = cluster.brokers.get(cluster.masterHost)?.store;
+    expect(store?.topic('RMQ_SYS_TRANS_HALF_TOPIC').queue(0).nextOffset).toBe(2);
+    let count = 0;
+    const reading = { topic: 'orders', startFrom: 'first', onMessage: () => count++ } as const;
+    await using _reader = await Reader.start(runtime, { ...asAdmin, ...reading });
+    await cluster.sleep(12_000);
+    expect(count).toBe(1);
+  }));
+
+test('no local work is done for a half message that is not safe', () =>
+  withClientWorld(
+    ['syncFlushTimeout=200', 'slaveTimeout=200'],
+    async ({ asAdmin, cluster, runtime }) => {
+      await using producer = await TransactionProducer.start(runtime, { ...asAdmin, ...options });
+      cluster.brokerHosts.find((host) => host !== cluster.masterHost)?.pause(1000);
+      const sending = producer.send(message, () => expect.unreachable());
+      await expect(sending).rejects.toThrow('answered FLUSH_SLAVE_TIMEOUT, expected SEND_OK');
+    },
+  ));

@@ -1,0 +1,66 @@
+/**
+ * Keeps a producer known to the masters of its topics, whether it sends or not. A broker asks only
+ * producers whose connection has sent a heartbeat, and gives a transaction up after some checks. So
+ * a new master or a new connection does not wait for the regular heartbeat.
+ */
+import { responseCodes } from '../../protocol/mod.ts';
+import { type ClientConnection, RemoteRefusal } from '../../remoting/mod.ts';
+import { NetworkError, type Timer } from '../../runtime/mod.ts';
+import { mastersOf } from '../session/route.ts';
+import type { Session } from '../session/session.ts';
+import { unlessRefused } from '../session/unless-refused.ts';
+
+/** A look costs no request while all topics exist and all their masters know the producer. */
+const LOOK_MS = 1000;
+
+export class Registration {
+  readonly #session: Session;
+  readonly #topics: readonly string[];
+  /** The connections that a heartbeat was sent on. */
+  readonly #greeted = new WeakSet<ClientConnection>();
+  #timer: Timer | undefined;
+
+  constructor(session: Session, topics: readonly string[]) {
+    this.#session = session;
+    this.#topics = topics;
+  }
+
+  /** Rejects only if a broker refuses the user. What cannot be reached is tried at the next look. */
+  async start(): Promise<void> {
+    await this.#look();
+    this.#timer = this.#session.runtime.clock.every(
+      LOOK_MS,
+      () => void unlessRefused(this.#look()),
+    );
+  }
+
+  close(): void {
+    this.#timer?.cancel();
+  }
+
+  async #look(): Promise<void> {
+    const { routes } = this.#session;
+    const registrations = this.#topics.map(async (topic) => {
+      const route = await unlessRefused(routes.find(topic));
+      await Promise.all(mastersOf(route?.brokers ?? []).map((address) => this.#greet(address)));
+    });
+    await Promise.all(registrations);
+  }
+
+  async #greet(address: string): Promise<void> {
+    const session = this.#session;
+    try {
+      const connection = await session.remoting.connect(address);
+      if (this.#greeted.has(connection)) return;
+      this.#greeted.add(connection);
+      await session.heartbeatTo(address);
+    } catch (error) {
+      // The group may have another master by now.
+      if (error instanceof NetworkError) session.routes.refreshAllWith(address);
+      // A broker that is only busy gets the regular heartbeat.
+      else if (!(error instanceof RemoteRefusal) || error.code === responseCodes.NO_PERMISSION) {
+        throw error;
+      }
+    }
+  }
+}

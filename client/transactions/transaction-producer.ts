@@ -1,0 +1,203 @@
+/**
+ * Sends messages that consumers get only if a local transaction of the application commits.
+ *
+ * The local transaction is a function, so the producer knows while it runs and keeps the checker
+ * away from it. When it has ended without a confirmed decision, the checker takes over.
+ *
+ * Bound: the sends that the application has begun.
+ */
+import { Failure, requireGroupName, requireTopicName } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import type { MessageQueue, SendResult } from '../messages/message.ts';
+import type { SendPayload } from '../producer/send-payload.ts';
+import { Sender, type SenderOptions, type SendOptions } from '../producer/sender.ts';
+import type { ClientOptions } from '../session/options.ts';
+import { Session } from '../session/session.ts';
+import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { type CheckOptions, Checks } from './checks.ts';
+import { type Decision, type DecisionParts, requireDecision, sendDecision } from './decision.ts';
+import { halfPayloadOf, type TransactionMessage } from './half-payload.ts';
+import { Registration } from './registration.ts';
+
+export interface TransactionProducerOptions<D extends Decision = Decision>
+  extends ClientOptions,
+    CheckOptions<D>,
+    SenderOptions {}
+
+/**
+ * Does the application's work, and records it so that a checker can find it by `messageId`. Without
+ * a `const D` in `send` and `start`, TypeScript refuses an async function that has only one result.
+ */
+export type LocalTransaction<D extends Decision = Decision> = (half: {
+  readonly messageId: string;
+}) => D | Promise<D>;
+
+export interface TransactionResult {
+  readonly messageId: string;
+  readonly queue: MessageQueue;
+  /** What the local transaction returned. */
+  readonly decision: Decision;
+  /**
+   * True if the broker has answered that the transaction has ended. It has ended as `decision`
+   * says, unless another process's checker decided first, or the broker had given it up. If false,
+   * it may still be open, and a checker decides: do not send the message again.
+   */
+  readonly isConfirmed: boolean;
+  /** Why a commit or a rollback is not confirmed. */
+  readonly error: Error | undefined;
+}
+
+export class TransactionProducer implements AsyncDisposable {
+  readonly #options: TransactionProducerOptions;
+  readonly #parts: DecisionParts;
+  readonly #checks: Checks;
+  readonly #registration: Registration;
+  /** By message id, from before the half message is sent until the decision was sent. */
+  readonly #running = new Map<string, Promise<unknown>>();
+  #closing: Promise<void> | undefined;
+
+  private constructor(runtime: Runtime, options: TransactionProducerOptions) {
+    requireOptions(options);
+    const { group, topics } = options;
+    const membership = { producerDataSet: [{ groupName: group }], consumerDataSet: [] };
+    this.#options = options;
+    this.#checks = new Checks(runtime, options, (messageId) => this.#running.has(messageId));
+    const session = new Session(runtime, options, {
+      membership: () => membership,
+      onRequest: (command, connection) => this.#checks.onRequest(command, connection),
+    });
+    // A copy on a second broker group would be a second transaction, which its checker commits too.
+    this.#parts = { session, group, sender: new Sender(session, options, true) };
+    this.#registration = new Registration(session, topics);
+  }
+
+  /**
+   * Resolves when the masters of the topics know the producer; those that cannot be reached learn
+   * of it later. Rejects with a `Failure` if an option is wrong, and with a `RemoteRefusal` if a
+   * broker refuses the user.
+   */
+  static async start<const D extends Decision>(
+    options: TransactionProducerOptions<D>,
+  ): Promise<TransactionProducer>;
+  static async start<const D extends Decision>(
+    runtime: Runtime,
+    options: TransactionProducerOptions<D>,
+  ): Promise<TransactionProducer>;
+  static async start(
+    ...given: StartArguments<TransactionProducerOptions>
+  ): Promise<TransactionProducer> {
+    const producer = new TransactionProducer(...withRuntime(given));
+    try {
+      await producer.#registration.start();
+    } catch (error) {
+      await producer.close();
+      throw error;
+    }
+    return producer;
+  }
+
+  get clientId(): string {
+    return this.#parts.session.clientId;
+  }
+
+  /**
+   * Stores the message where no consumer sees it, runs `local`, and tells the broker its decision.
+   *
+   * Rejects without running `local` if the message could not be stored. If `local` throws, rejects
+   * with that error and leaves the transaction to the checker, because the work may be done all the
+   * same. Once `local` has decided, it resolves.
+   */
+  async send<const D extends Decision>(
+    message: TransactionMessage,
+    local: LocalTransaction<D>,
+    options: SendOptions = {},
+  ): Promise<TransactionResult> {
+    if (this.#closing !== undefined) {
+      throw new Failure('IllegalOperation', 'Cannot begin a transaction: the producer is closed');
+    }
+    if (typeof local !== 'function') {
+      throw new Failure(
+        'InvalidParameter',
+        'Cannot begin a transaction: the second argument must be a function that returns "commit" or "rollback"',
+      );
+    }
+    const payload = halfPayloadOf(message, this.#options, this.#parts.session.uniqueKeys);
+    const running = this.#run(payload, local, options);
+    this.#running.set(payload.messageId, running);
+    try {
+      return await running;
+    } finally {
+      this.#running.delete(payload.messageId);
+    }
+  }
+
+  /**
+   * Waits for the sends that have begun, so a local transaction must not wait for it. Transactions
+   * that stay open are left to the other producers of the group, and to later ones.
+   */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #run(
+    payload: SendPayload,
+    local: LocalTransaction,
+    options: SendOptions,
+  ): Promise<TransactionResult> {
+    const half = await this.#storeHalf(payload, options);
+    const { messageId, queue } = half;
+    const decision = requireDecision(await local({ messageId }));
+    const result = { messageId, queue, decision };
+    if (decision === 'unknown') return { ...result, isConfirmed: false, error: undefined };
+    const error = await sendDecision(this.#parts, half, decision);
+    if (error !== undefined) {
+      const facts = { topic: queue.topic, messageId, decision, error };
+      this.#parts.session.runtime.log.warn('The end of a transaction is not confirmed', facts);
+    }
+    return { ...result, isConfirmed: error === undefined, error };
+  }
+
+  /** If a half message is lost, no broker asks about it. So it must be safe before any work is done. */
+  async #storeHalf(payload: SendPayload, options: SendOptions): Promise<SendResult> {
+    const half = await this.#parts.sender.send(payload, options);
+    if (half.status === 'SEND_OK') return half;
+    await sendDecision(this.#parts, half, 'rollback');
+    throw new Failure(
+      'ServiceNotAvailable',
+      `Cannot begin a transaction in "${payload.topic}": the broker answered ${half.status}, expected SEND_OK`,
+    );
+  }
+
+  async #close(): Promise<void> {
+    const { session, sender, group } = this.#parts;
+    await Promise.allSettled(this.#running.values());
+    this.#registration.close();
+    this.#checks.close();
+    sender.close();
+    await session.leave({ producerGroup: group });
+    await session.close();
+  }
+}
+
+/** Also for programs without types. */
+function requireOptions({ group, topics, checker }: Partial<TransactionProducerOptions>): void {
+  if (typeof group !== 'string') throw missing('group', 'a name that only this application uses');
+  if (!Array.isArray(topics) || topics.length === 0) {
+    throw missing('topics', 'a list of the topics that it sends to');
+  }
+  if (typeof checker !== 'function') {
+    throw missing('checker', 'a function that finds out how a transaction ended');
+  }
+  requireGroupName(group);
+  for (const topic of topics as readonly string[]) requireTopicName(topic);
+}
+
+function missing(option: string, expected: string): Failure {
+  const message = `Cannot start a producer of transactions: the option ${option} must be ${expected}`;
+  return new Failure('InvalidParameter', message);
+}

@@ -1,0 +1,63 @@
+/** Transactions and SQL92 filters of our client, against the Java servers. */
+import { expect, test } from 'vitest';
+import { Admin, Consumer, TransactionProducer } from '../../client/mod.ts';
+import { startJavaBroker, startJavaNameServer } from '../processes/java.ts';
+import { Scratch } from '../processes/scratch.ts';
+
+const nameServers = '127.0.83.2:9876';
+const address = '127.0.83.1:10911';
+const topic = 'orders';
+const POLLING = { timeout: 60_000, interval: 200 };
+
+test('the Java broker delivers what is committed or checked, and matches the filter', async () => {
+  using scratch = new Scratch();
+  await using _names = await startJavaNameServer(nameServers, `${scratch.path}/names`);
+  await using _broker = await startJavaBroker({
+    address,
+    folder: `${scratch.path}/broker`,
+    nameServer: nameServers,
+    options: {
+      brokerFastFailureEnable: false,
+      enablePropertyFilter: true,
+      transactionTimeOut: 3000,
+      transactionCheckInterval: 1000,
+    },
+  });
+  const common = { nameServers, requestTimeoutMs: 20_000 };
+  await using admin = Admin.start(common);
+  await admin.putTopic({ topic, broker: address, readQueues: 1, writeQueues: 1 });
+  const options = { ...common, group: 'shop', topics: [topic], sendTimeoutMs: 20_000 };
+  await using earlier = await TransactionProducer.start({
+    ...options,
+    checker: async () => 'unknown',
+  });
+  await expect.poll(() => admin.findRoute(topic), POLLING).toBeDefined();
+  const sends = [
+    ['small', '5', 'commit'],
+    ['committed', '500', 'commit'],
+    ['undone', '500', 'rollback'],
+    ['checked', '500', 'unknown'],
+  ] as const;
+  for (const [body, amount, decision] of sends) {
+    const result = await earlier.send({ topic, body, properties: { amount } }, () => decision);
+    expect(result).toMatchObject({ isConfirmed: decision !== 'unknown', error: undefined });
+  }
+  await earlier.close();
+  await using _later = await TransactionProducer.start({
+    ...options,
+    checker: ({ body }) => (body.toString() === 'checked' ? 'commit' : 'unknown'),
+  });
+
+  const bodies = new Set<string>();
+  const consume = (sql: string) =>
+    Consumer.start({
+      ...common,
+      group: 'billing',
+      subscriptions: { [topic]: { sql } },
+      startFrom: 'first',
+      onMessage: ({ body }) => void bodies.add(body.toString()),
+    });
+  await expect(consume('amount >')).rejects.toThrow('Cannot subscribe to "orders"');
+  await using _consumer = await consume('amount > 100');
+  await expect.poll(() => [...bodies], POLLING).toEqual(['committed', 'checked']);
+});

@@ -23,7 +23,7 @@ test('changed files apply within five seconds, and unusable ones leave the old p
     write(runtime, { username: 'servers\n', password: 'old\n' });
     const [users, own] = [
       new ConfiguredUsers(runtime, settings),
-      ownCredentialsOf(runtime, settings),
+      ownCredentialsOf(runtime, settings, 'broker'),
     ];
     expect([...users.names(), own?.secretKey]).toEqual(['admin', 'servers', 'old']);
     for (const files of [{ password: 'new', otherPassword: 'old' }, { password: '' }]) {

@@ -1,10 +1,17 @@
 /**
  * The two users that the options of a server name: the administrator, and the user with which
- * servers call each other. They may do everything. Users in files are read again while it runs.
+ * servers call each other. From the second follows an identity for each role. Users in files are
+ * read again while the server runs.
  */
-import type { StoredUser } from '../protocol/bodies/mod.ts';
-import { type Credentials, Failure } from '../protocol/mod.ts';
+import {
+  type Credentials,
+  Failure,
+  roleCredentials,
+  SERVER_ROLES,
+  type ServerRole,
+} from '../protocol/mod.ts';
 import { DiskError, type Runtime, readText, SampledWarning } from '../runtime/mod.ts';
+import type { KnownUser } from './roles.ts';
 import type { AccessSettings } from './settings.ts';
 
 type Machine = Pick<Runtime, 'clock' | 'disk' | 'log'>;
@@ -19,7 +26,7 @@ export class ConfiguredUsers {
   readonly #settings: AccessSettings;
   readonly #unreadable: SampledWarning;
   #nextReloadMs: number;
-  #users = new Map<string, StoredUser>();
+  #users = new Map<string, KnownUser>();
   #own: Credentials | undefined;
 
   /** Throws a `Failure` or a `DiskError` that says which file is wrong. */
@@ -38,14 +45,15 @@ export class ConfiguredUsers {
     return this.#own;
   }
 
-  find(name: string): StoredUser | undefined {
+  find(name: string): KnownUser | undefined {
     this.#reloadIfDue();
     return this.#users.get(name);
   }
 
-  names(): Iterable<string> {
+  /** Without the identities of roles. */
+  names(): string[] {
     this.#reloadIfDue();
-    return this.#users.keys();
+    return [...this.#users].flatMap(([name, { role = 'any' }]) => (role === 'any' ? name : []));
   }
 
   #reloadIfDue(): void {
@@ -73,13 +81,23 @@ export class ConfiguredUsers {
         'otherSecretKey',
       ]);
     this.#users = new Map();
-    for (const [name, password, otherPassword] of [admin, own]) {
-      if (!name || !password) continue;
-      const kind = { userType: 'Super', userStatus: 'enable', policies: [] };
-      this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
-    }
-    const [accessKey, secretKey] = own;
+    this.#add(admin, {});
+    this.#add(own, { role: 'any' });
+    const [accessKey, secretKey, otherKey] = own;
     this.#own = accessKey && secretKey ? { accessKey, secretKey } : undefined;
+    if (this.#own === undefined) return;
+    for (const role of SERVER_ROLES) {
+      const first = roleCredentials(this.#own, role);
+      const other =
+        otherKey && roleCredentials({ ...this.#own, secretKey: otherKey }, role).secretKey;
+      this.#add([first.accessKey, first.secretKey, other ?? ''], { role });
+    }
+  }
+
+  #add([name, password, otherPassword]: Account, role: Pick<KnownUser, 'role'>): void {
+    if (!name || !password) return;
+    const kind = { userType: 'Super', userStatus: 'enable', policies: [], ...role };
+    this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
   }
 
   /** If the files change during a read, one password could be read twice and the other never. */
@@ -105,16 +123,25 @@ export class ConfiguredUsers {
 export function ownCredentialsOf(
   machine: Machine,
   settings: AccessSettings,
+  role: ServerRole,
 ): Credentials | undefined {
   const users = new ConfiguredUsers(machine, settings);
-  const first = users.own;
-  if (first === undefined) return undefined;
+  let shared = users.own;
+  if (shared === undefined) return undefined;
+  const signingWith = (one: Credentials) =>
+    settings.signAsRole ? roleCredentials(one, role) : one;
+  let signing = signingWith(shared);
+  const current = (): Credentials => {
+    const { own } = users;
+    if (own !== undefined && own !== shared) signing = signingWith((shared = own));
+    return signing;
+  };
   return {
     get accessKey() {
-      return (users.own ?? first).accessKey;
+      return current().accessKey;
     },
     get secretKey() {
-      return (users.own ?? first).secretKey;
+      return current().secretKey;
     },
   };
 }

@@ -18,6 +18,8 @@ export interface Attempt {
   readonly userName: string;
   readonly user: StoredUser | undefined;
   readonly isSignedWith: (password: string) => boolean;
+  /** Why this user may not make the request, whatever its rules say. */
+  readonly forbidden?: string | undefined;
   /** Throws a `Failure` if the request is malformed. */
   readonly needs: () => readonly Need[];
   /** Whether the request is logged when it is allowed. */
@@ -51,6 +53,10 @@ export class Guard {
     const { listedAs } = attempt;
     const stranger = this.#unauthenticated.has(listedAs) ? undefined : whyUnknown(attempt);
     if (stranger !== undefined) return this.#refuse('authentication', stranger, attempt);
+    if (attempt.forbidden !== undefined) {
+      const reason = `User:${shown(attempt.userName)} has no permission for ${attempt.request}: ${attempt.forbidden}.`;
+      return this.#refuse('authorization', reason, attempt);
+    }
     const isFree = !this.#settings.authorizationEnabled || this.#unauthorized.has(listedAs);
     try {
       const denial = isFree ? undefined : whyDenied(attempt);

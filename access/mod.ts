@@ -4,5 +4,6 @@ export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
 export { FastCheck } from './fast-check.ts';
 export { topicNeed } from './needs.ts';
 export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
+export { type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
 export { proxySendersOf } from './settings.ts';

@@ -15,6 +15,7 @@ import { showAccessMetrics } from './audit.ts';
 import { ConfiguredUsers } from './configured-users.ts';
 import { type Attempt, Guard, type GuardParts } from './guard.ts';
 import { type NeedContext, needsOf } from './needs.ts';
+import { whyForbidden } from './roles.ts';
 
 export interface RemotingGuardParts extends GuardParts, NeedContext {
   readonly tables: readonly RequestTable[];
@@ -101,6 +102,7 @@ export class RemotingGuard {
       userName,
       user,
       isSignedWith: isSigned,
+      forbidden: whyForbidden(request, row, user),
       needs,
       isChange,
     });

@@ -10,6 +10,7 @@ export interface AccessSettings {
   readonly authorizationWhitelist: string;
   readonly initAuthenticationUser: string;
   readonly innerClientAuthenticationCredentials: string;
+  readonly signAsRole: boolean;
   readonly adminUserPath: string;
   readonly serverUserPath: string;
   readonly proxyProtocolSenders: string;

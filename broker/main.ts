@@ -86,7 +86,7 @@ export async function startBroker(
   { configFile, given }: BrokerOptions = {},
 ): Promise<Broker> {
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
-  const runtime = secured(machine, config, ownCredentialsOf(machine, config));
+  const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
   const registry = new MetricsRegistry({
     cluster: config.brokerClusterName,
     node_type: 'broker',

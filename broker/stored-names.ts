@@ -7,7 +7,7 @@ import type { Runtime } from '../runtime/mod.ts';
 import { ownerOf } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
 
-/** Returns `config` with the names from the store in place of those that are not in `given`. */
+/** Puts the names from the store in place of those that are not in `given`, and returns `config`. */
 export function withStoredNames(
   { disk, log }: Pick<Runtime, 'disk' | 'log'>,
   config: BrokerConfig,
@@ -23,5 +23,6 @@ export function withStoredNames(
     return config;
   }
   log.info('The broker takes its name from the store', { brokerName, brokerClusterName });
-  return { ...config, brokerName, brokerClusterName };
+  // Not a copy: the caller must see later changes of live options.
+  return Object.assign(config, { brokerName, brokerClusterName });
 }

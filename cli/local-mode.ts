@@ -1,6 +1,6 @@
 /** Local mode: a broker and its proxy in one process, with one management port. */
 import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
-import { logNotes } from '../config/mod.ts';
+import { accessOptions, logNotes } from '../config/mod.ts';
 import { proxySchema, startProxy } from '../proxy/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { CommandError } from './command-error.ts';
@@ -45,7 +45,7 @@ function isOfProxy(assignment: string): boolean {
   return Object.hasOwn(proxySchema.options, key) && !Object.hasOwn(brokerSchema.options, key);
 }
 
-/** The proxy listens where the broker does, and has its TLS settings, unless its file says otherwise. */
+/** The proxy listens where the broker does, and has its settings for TLS and access, unless its file says otherwise. */
 function startProxyFor(
   runtime: Runtime,
   broker: BrokerConfig,
@@ -63,14 +63,15 @@ function startProxyFor(
     if (/^tls\.server\.(?:cert|key)/.test(key)) return config['tls.server.certPath'] === '';
     // Most gRPC clients need TLS, even if the broker has none.
     if (key === 'tls.server.mode') return broker[key] !== 'disabled';
+    if (Object.hasOwn(accessOptions, key)) return !key.endsWith('Whitelist');
     return /^(?:bindAddress|maxMessageSize|useTLS|tls\..*)$/.test(key);
   };
   const shared = Object.entries(broker).filter(([key]) => isShared(key) && !given.has(key));
-  return startProxy(runtime, {
-    ...config,
-    ...Object.fromEntries(shared),
-    namesrvAddr: broker.namesrvAddr,
-  });
+  const all = { ...config, ...Object.fromEntries(shared), namesrvAddr: broker.namesrvAddr };
+  // A proxy that went on serving everybody would be a way around a broker that has begun to refuse.
+  const get = (): boolean => broker.accessLogOnly;
+  if (!given.has('accessLogOnly')) Object.defineProperty(all, 'accessLogOnly', { get });
+  return startProxy(runtime, all);
 }
 
 function combine(broker: RunningRole, proxy: RunningRole): RunningRole {

@@ -8,7 +8,12 @@ import nodeModule from 'node:module';
 import { homedir, hostname, networkInterfaces } from 'node:os';
 import type { ConfigOf, Host, Loaded, Options, Schema } from '../config/mod.ts';
 import { loadConfig, logNotes } from '../config/mod.ts';
-import { type MetricsRegistry, serveManagement } from '../metrics/mod.ts';
+import {
+  ManagementTls,
+  type ManagementTlsSettings,
+  type MetricsRegistry,
+  serveManagement,
+} from '../metrics/mod.ts';
 import type { Address, Runtime } from '../runtime/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
@@ -31,7 +36,7 @@ export interface RunningRole {
 }
 
 /** Options that every role has. */
-export interface RoleConfig {
+export interface RoleConfig extends ManagementTlsSettings {
   readonly managementAddress: string;
   readonly managementPort: number;
   readonly metricsExporterType: 'DISABLE' | 'PROM';
@@ -68,11 +73,12 @@ export async function runRole<T extends Options>(
   endOnBugs(runtime);
   logNotes(log, notes);
 
-  const role = await start(runtime, config, { configFile: options.file, given });
   const common = config as unknown as RoleConfig;
+  const tls = managesItself ? undefined : ManagementTls.of(runtime, common);
+  const role = await start(runtime, config, { configFile: options.file, given });
   const management = managesItself
     ? undefined
-    : await manage(role, common).catch(async (error: unknown) => {
+    : await manage(role, common, tls).catch(async (error: unknown) => {
         await role.close();
         throw error;
       });
@@ -127,8 +133,9 @@ function thisHost(): Host {
   };
 }
 
-function manage(role: RunningRole, config: RoleConfig) {
+function manage(role: RunningRole, config: RoleConfig, tls: ManagementTls | undefined) {
   return serveManagement({
+    tls,
     address: { host: config.managementAddress, port: config.managementPort },
     exporterAddress:
       config.metricsExporterType === 'PROM'

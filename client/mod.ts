@@ -1,6 +1,6 @@
 export type { StoredUser } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
-export { Failure, type FailureName } from '../protocol/mod.ts';
+export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
 export { Admin, type TopicRequest } from './admin/admin.ts';

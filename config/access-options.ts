@@ -27,6 +27,10 @@ export const accessOptions = {
     fallback: '',
     doc: 'The `Super` user with which servers call each other, as `{"accessKey": "…", "secretKey": "…"}`. A member `otherSecretKey` is accepted too. Brokers, name servers and controllers sign even while authentication is off.',
   }),
+  signAsRole: flag({
+    fallback: false,
+    doc: 'Signs with an identity of its role, such as `servers@proxy`, which follows from the user of the servers and has fewer rights. RocketMQ does not know these identities.',
+  }),
   adminUserPath: text({
     ...folder,
     doc: 'Replaces `initAuthenticationUser`: a folder with the files `username`, `password` and perhaps `otherPassword`, such as a mounted Secret. Changes apply within five seconds.',

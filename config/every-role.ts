@@ -4,6 +4,8 @@
  */
 import { host, oneOf, port, text } from './options.ts';
 
+const pem = { fallback: '', pattern: /^(?:\/.*)?$/, expected: 'an absolute path' };
+
 export const everyRole = {
   bindAddress: host({
     fallback: {
@@ -19,6 +21,19 @@ export const everyRole = {
   managementPort: port({
     fallback: 8090,
     doc: 'Port of `/metrics`, `/livez` and `/readyz`; 0 takes any free one.',
+  }),
+  managementTlsMode: oneOf(['disabled', 'permissive', 'enforcing'], {
+    fallback: 'disabled',
+    doc: 'Whether `/metrics` cannot, may or must be read with TLS, on the same ports. `/livez` and `/readyz` never need TLS.',
+  }),
+  managementCertPath: text({
+    ...pem,
+    doc: 'PEM file of the certificate of these ports. Changes apply within five seconds.',
+  }),
+  managementKeyPath: text({ ...pem, doc: 'PEM file of the key to `managementCertPath`.' }),
+  managementTrustCertPath: text({
+    ...pem,
+    doc: 'PEM file of authorities. If it is set, `/metrics` with TLS needs a client certificate of one of them.',
   }),
   metricsExporterType: oneOf(['DISABLE', 'PROM'], {
     fallback: 'DISABLE',

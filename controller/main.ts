@@ -62,7 +62,7 @@ export async function startController(
   config: ControllerConfig,
   { configFile, registry = new MetricsRegistry() }: ControllerOptions = {},
 ): Promise<Controller> {
-  const runtime = secured(machine, config, ownCredentialsOf(machine, config));
+  const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'controller'));
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
   const client = new RemotingClient(runtime, {

@@ -7,8 +7,10 @@ import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import { type Address, formatAddress, NetworkError } from '../runtime/mod.ts';
 import type { Exposition } from './exposition.ts';
+import type { ManagementTls } from './management-tls.ts';
 import type { MetricsRegistry } from './registry.ts';
 
+const TEXT = 'text/plain; charset=utf-8';
 const CONNECTIONS_MAX = 64;
 /** How long a scrape works before the process serves others. */
 const TURN_MS = 2;
@@ -25,6 +27,7 @@ export interface ManagementOptions {
   /** The reasons why the process cannot serve yet; empty if it can. */
   readonly ready: () => readonly string[];
   readonly registry: MetricsRegistry;
+  readonly tls?: ManagementTls | undefined;
 }
 
 export interface Management {
@@ -42,29 +45,36 @@ interface Answer {
 
 /** If the port is taken, rejects with a `NetworkError` that names the option to change. */
 export async function serveManagement(options: ManagementOptions): Promise<Management> {
-  const metrics = metricsPage(options.registry);
-  const main = await listen(options.address, 'managementPort', (path) => {
-    if (path === '/metrics') return metrics();
+  const { tls } = options;
+  const page = metricsPage(options.registry);
+  const metrics = (socket: Socket) => {
+    const reason = tls?.whyRefused(socket);
+    if (reason === undefined) return page();
+    return { status: 403, type: TEXT, body: `Cannot show the metrics: ${reason}\n` };
+  };
+  const main = await listen(options.address, 'managementPort', tls, (path, socket) => {
+    if (path === '/metrics') return metrics(socket);
     if (path === '/livez') return health('live', options.live());
     if (path === '/readyz') return health('ready', options.ready());
     return undefined;
   });
-  if (options.exporterAddress === undefined) {
-    return { address: addressOf(main, options.address), close: () => close(main) };
-  }
+  if (options.exporterAddress === undefined) return main;
   try {
-    const exporter = await listen(options.exporterAddress, 'metricsPromExporterPort', (path) => {
-      return path === '/metrics' || path === '/' ? metrics() : undefined;
-    });
+    const exporter = await listen(
+      options.exporterAddress,
+      'metricsPromExporterPort',
+      tls,
+      (path, socket) => (path === '/metrics' || path === '/' ? metrics(socket) : undefined),
+    );
     return {
-      address: addressOf(main, options.address),
-      exporterAddress: addressOf(exporter, options.exporterAddress),
+      address: main.address,
+      exporterAddress: exporter.address,
       close: async () => {
-        await Promise.all([close(main), close(exporter)]);
+        await Promise.all([main.close(), exporter.close()]);
       },
     };
   } catch (error) {
-    await close(main);
+    await main.close();
     throw error;
   }
 }
@@ -88,26 +98,40 @@ function health(claim: 'live' | 'ready', wrong: readonly string[]): Answer {
   };
 }
 
-type Route = (path: string) => Answer | Promise<Answer> | undefined;
+type Route = (path: string, socket: Socket) => Answer | Promise<Answer> | undefined;
 
-function listen(address: Address, option: string, route: Route): Promise<Server> {
+function listen(
+  address: Address,
+  option: string,
+  tls: ManagementTls | undefined,
+  route: Route,
+): Promise<Management> {
   // `import` of node:http also loads its WebSocket and thereby fetch: 25 ms and 13 MiB more.
   const http = process.getBuiltinModule('node:http');
   const server = http.createServer({ requestTimeout: 5_000, maxHeaderSize: 8_192 });
   server.on('request', (request, response) => void answer(route, request, response));
-  limitConnections(server);
+  tls?.addTo(server);
+  const endConnections = limitConnections(server, tls);
+  const close = (): Promise<void> =>
+    new Promise((resolve) => {
+      server.close(() => resolve());
+      endConnections();
+    });
   return new Promise((resolve, reject) => {
     server.once('error', (error: NodeJS.ErrnoException) => {
       reject(refusal(address, option, error));
     });
     server.listen({ host: address.host, port: address.port }, () => {
-      resolve(server);
+      resolve({ address: addressOf(server, address), close });
     });
   });
 }
 
-/** A new connection replaces the oldest idle one, so that no client can lock the probes out. */
-function limitConnections(server: Server): void {
+/**
+ * A new connection replaces the oldest idle one, so that no client can lock the probes out. Returns
+ * a function that ends them all.
+ */
+function limitConnections(server: Server, tls: ManagementTls | undefined): () => void {
   const [idle, busy] = [new Set<Socket>(), new Set<Socket>()];
   server.on('connection', (socket) => {
     if (idle.size + busy.size >= CONNECTIONS_MAX) {
@@ -116,12 +140,16 @@ function limitConnections(server: Server): void {
     }
     idle.add(socket.once('close', () => forget(socket)));
   });
-  server.on('request', ({ socket }, response) => {
+  server.on('request', (request, response) => {
+    const socket = tls?.connectionOf(request.socket) ?? request.socket;
     if (idle.delete(socket)) busy.add(socket);
     response.once('finish', () => {
       if (busy.delete(socket)) idle.add(socket);
     });
   });
+  return () => {
+    for (const socket of [...idle, ...busy]) socket.destroy();
+  };
 
   function forget(socket: Socket): void {
     idle.delete(socket);
@@ -136,10 +164,10 @@ async function answer(
 ): Promise<void> {
   const [path = '/'] = (request.url ?? '/').split('?');
   const reading = request.method === 'GET' || request.method === 'HEAD';
-  const found = reading ? route(path) : undefined;
+  const found = reading ? route(path, request.socket) : undefined;
   const missing: Answer = {
     status: reading ? 404 : 405,
-    type: 'text/plain; charset=utf-8',
+    type: TEXT,
     body: reading
       ? `Nothing at ${path}: try /metrics, /livez or /readyz\n`
       : `Cannot ${request.method ?? ''} here: only GET\n`,
@@ -214,13 +242,4 @@ function addressOf(server: Server, asked: Address): Address {
   return typeof bound === 'object' && bound !== null
     ? { host: bound.address, port: bound.port }
     : asked;
-}
-
-function close(server: Server): Promise<void> {
-  return new Promise((resolve) => {
-    server.close(() => {
-      resolve();
-    });
-    server.closeAllConnections();
-  });
 }

@@ -1,4 +1,5 @@
 export { type Management, type ManagementOptions, serveManagement } from './management.ts';
+export { ManagementTls, type ManagementTlsSettings } from './management-tls.ts';
 export { type Instrument, type Labels, type Meter, meter, type Observed } from './meter.ts';
 export { PageBuffer } from './page-buffer.ts';
 export { MetricsRegistry, parseLabels } from './registry.ts';

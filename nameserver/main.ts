@@ -53,7 +53,7 @@ export async function startNameServer(
   config: NameServerConfig,
   { configFile, registry = new MetricsRegistry() }: NameServerOptions = {},
 ): Promise<NameServer> {
-  const runtime = secured(machine, config, ownCredentialsOf(machine, config));
+  const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'nameserver'));
   const client = new RemotingClient(runtime, {
     connectTimeoutMs: NOTICE_TIMEOUT_MS,
   });

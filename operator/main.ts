@@ -4,7 +4,12 @@
  */
 import { homedir, hostname } from 'node:os';
 import type { KeyTable } from '../manifest/mod.ts';
-import { type Management, MetricsRegistry, serveManagement } from '../metrics/mod.ts';
+import {
+  type Management,
+  ManagementTls,
+  MetricsRegistry,
+  serveManagement,
+} from '../metrics/mod.ts';
 import { type Address, formatAddress, type Runtime, uuid } from '../runtime/mod.ts';
 import { liveAccess } from './admin/mod.ts';
 import { brokerSetReconciler } from './brokerset/reconciler.ts';
@@ -85,7 +90,7 @@ export async function startOperator(
     },
     meter,
   );
-  const management = await serve(config, reconcilers, registry);
+  const management = await serve(runtime, config, reconcilers, registry);
   reconcilers.start();
   const { address } = management;
   log.info('Operator started', { version, identity, management: formatAddress(address) });
@@ -139,6 +144,7 @@ function leaseOf(
 }
 
 function serve(
+  runtime: Runtime,
   config: OperatorConfig,
   reconcilers: Reconcilers,
   registry: MetricsRegistry,
@@ -148,5 +154,6 @@ function serve(
     live: () => reconcilers.live(),
     ready: () => reconcilers.ready(),
     registry,
+    tls: ManagementTls.of(runtime, config),
   });
 }

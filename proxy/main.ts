@@ -62,7 +62,11 @@ const DRAIN_POLL_MS = 10;
 /** Resolves when the proxy listens; rejects with a `NetworkError` or a `TlsError`. */
 export async function startProxy(machine: Runtime, config: ProxyConfig): Promise<RunningProxy> {
   const signs = config.enableAclRpcHookForClusterMode || config.authenticationEnabled;
-  const runtime = secured(machine, config, signs ? ownCredentialsOf(machine, config) : undefined);
+  const runtime = secured(
+    machine,
+    config,
+    signs ? ownCredentialsOf(machine, config, 'proxy') : undefined,
+  );
   const registry = new MetricsRegistry({
     cluster: config.proxyClusterName,
     node_type: 'proxy',

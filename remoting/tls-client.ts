@@ -4,15 +4,15 @@ import {
   type Address,
   type Connection,
   type ConnectionEvents,
+  contextOf,
   formatAddress,
   NetworkError,
   type Runtime,
+  tlsModule,
 } from '../runtime/mod.ts';
 import type { SliceAllowance } from './limits/tls-writes.ts';
-import { contextOf } from './tls-certificates.ts';
 import { connectionOverTls } from './tls-connection.ts';
 import { TlsDuplex } from './tls-duplex.ts';
-import { tlsModule } from './tls-module.ts';
 
 export interface ClientTls {
   /** The trusted authorities and the client certificate; read for every connection. */

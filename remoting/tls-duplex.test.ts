@@ -1,10 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
-import type { Clock, Connection, ConnectionEvents } from '../runtime/mod.ts';
+import { type Clock, type Connection, type ConnectionEvents, tlsModule } from '../runtime/mod.ts';
 import { serverCertificate, serverKey } from '../test/fakes/certificates.ts';
 import { readBorrowed, TlsDuplex, WRITES_IN_A_ROW } from './tls-duplex.ts';
-import { tlsModule } from './tls-module.ts';
 
 /** A stream whose writes are sent at once, and arrive in the next turn. */
 function streamTo(peer: () => ConnectionEvents, ends: (() => void)[]): TlsDuplex {

@@ -1,12 +1,17 @@
 /** The server side of TLS over an accepted connection. */
 import type { TLSSocket } from 'node:tls';
-import { type Clock, type Connection, type ConnectionEvents } from '../runtime/mod.ts';
+import {
+  type Certificates,
+  type Clock,
+  type Connection,
+  type ConnectionEvents,
+  tlsModule,
+  whyUntrusted,
+} from '../runtime/mod.ts';
 import type { HandshakeTurns } from './limits/handshake-turns.ts';
 import type { SliceAllowance } from './limits/tls-writes.ts';
-import type { Certificates } from './tls-certificates.ts';
 import { connectionOverTls } from './tls-connection.ts';
 import { TlsDuplex } from './tls-duplex.ts';
-import { tlsModule } from './tls-module.ts';
 
 export interface ServerTls {
   readonly certificates: Certificates;
@@ -86,18 +91,5 @@ function findClientProblem(
   if (socket.getPeerX509Certificate() === undefined) {
     return clientCertificate === 'require' ? 'the client has shown no certificate' : undefined;
   }
-  return verifiesClients ? verifyError(socket) : undefined;
-}
-
-/**
- * `TLSSocket` has the result of the verification, but reports it only to a `tls.Server`. If this
- * undocumented access stops working, every client is refused.
- */
-function verifyError(socket: TLSSocket): string | undefined {
-  const handle: unknown = Reflect.get(socket, '_handle');
-  const verify: unknown =
-    typeof handle === 'object' && handle !== null ? Reflect.get(handle, 'verifyError') : undefined;
-  if (typeof verify !== 'function') return 'this Node cannot verify certificates of clients';
-  const error: unknown = Reflect.apply(verify, handle, []);
-  return error instanceof Error ? `the client's certificate: ${error.message}` : undefined;
+  return verifiesClients ? whyUntrusted(socket) : undefined;
 }

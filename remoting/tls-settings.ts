@@ -1,6 +1,5 @@
 /** Builds the TLS settings of a server from its options, which have RocketMQ's names. */
-import type { Runtime } from '../runtime/mod.ts';
-import { Certificates } from './tls-certificates.ts';
+import { Certificates, type Runtime } from '../runtime/mod.ts';
 import type { ClientTls } from './tls-client.ts';
 import type { ServerTls } from './tls-server.ts';
 

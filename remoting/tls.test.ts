@@ -3,7 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { nameServerRequests } from '../protocol/mod.ts';
-import { type Log, type Runtime, replaceFile, sleep } from '../runtime/mod.ts';
+import {
+  Certificates,
+  type Log,
+  type PemFiles,
+  type Runtime,
+  replaceFile,
+  sleep,
+} from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
 import { simulated } from '../simulation/mod.ts';
 import {
@@ -16,7 +23,6 @@ import {
 import { dispatcher } from './dispatcher.ts';
 import { RemotingClient, type RemotingClientOptions } from './remoting-client.ts';
 import { RemotingServer } from './server.ts';
-import { Certificates, type PemFiles } from './tls-certificates.ts';
 import { clientTls } from './tls-client.ts';
 import type { ServerTls } from './tls-server.ts';
 

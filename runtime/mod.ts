@@ -45,4 +45,7 @@ export {
   visitInSlices,
 } from './slices.ts';
 export { StreamConnection, type StreamParts } from './stream-connection.ts';
+export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/certificates.ts';
+export { TlsError } from './tls/tls-error.ts';
+export { tlsModule } from './tls/tls-module.ts';
 export { type KeyPair, makeCertificate } from './x509.ts';

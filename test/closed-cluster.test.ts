@@ -3,18 +3,23 @@ import { Admin, Consumer, Producer } from '../client/mod.ts';
 import {
   brokerRequests,
   type Command,
+  controllerRequests,
   encodeCommand,
+  nameServerRequests,
   parseOffsetMessageId,
   responseCodes,
+  roleCredentials,
+  SERVER_ROLES,
   signed,
 } from '../protocol/mod.ts';
-import { codeOf, message, send } from '../simulation/clusters/proxied-cluster.ts';
+import { ack, codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
 import {
   ADMIN,
   ClosedCluster,
   ENFORCED_TLS,
   NAME_SERVER,
+  REPLICA_HANDSHAKE,
   SERVERS,
 } from './fakes/closed-cluster.ts';
 
@@ -23,25 +28,6 @@ const { AUTH_GET_USER, AUTH_LIST_USER, CONSUMER_SEND_MSG_BACK, VIEW_MESSAGE_BY_I
   brokerRequests;
 const offsetOf = ({ fields }: Command) =>
   String(parseOffsetMessageId(fields['msgId'] ?? '').logOffset);
-
-/** What a port of the master sends to a plain connection after these bytes. */
-async function answerTo(cluster: ClosedCluster, port: number, ...parts: Buffer[]): Promise<Buffer> {
-  const received: Buffer[] = [];
-  const events = {
-    onData: (bytes: Buffer) => void received.push(Buffer.from(bytes)),
-    onDrain() {},
-    onClose() {},
-  };
-  const connection = await cluster.plain.network.dial(
-    { host: cluster.masterHost.name, port },
-    events,
-    1000,
-  );
-  connection.write(Buffer.concat(parts));
-  await cluster.sleep(2000);
-  connection.destroy();
-  return Buffer.concat(received);
-}
 
 function sendFrame(who: typeof ADMIN, topic: string, more: object = {}): Buffer {
   const fields = { a: 'p', b: topic, c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0', ...more };
@@ -260,7 +246,7 @@ describe('a closed cluster', () => {
       const odd = Buffer.concat([frame.subarray(0, at), Buffer.of(0xe2), frame.subarray(at + 3)]);
       odd.writeInt16BE(1, at - 2);
       for (const length of [0, 4, 25]) odd.writeInt32BE(odd.readInt32BE(length) - 2, length);
-      await answerTo(cluster, 10_911, odd);
+      await cluster.answerTo(10_911, odd);
       const store = cluster.brokers.get(cluster.masterHost)?.store;
       expect(['own', 'secret'].map((topic) => store?.topic(topic).queue(0).nextOffset)).toEqual([
         2, 1,
@@ -274,7 +260,7 @@ describe('a closed cluster', () => {
     ClosedCluster.run({ brokers }, async (cluster) => {
       const user = await cluster.addUser('user', 'Allow Pub Topic:* 192.0.2.0/24');
       const header = Buffer.from('PROXY TCP4 192.0.2.7 10.0.0.1 5000 10911\r\n');
-      const answer = await answerTo(cluster, 10_911, header, sendFrame(user, 'orders'));
+      const answer = await cluster.answerTo(10_911, header, sendFrame(user, 'orders'));
       expect(answer.includes('msgId')).toBe(isTaken);
     }),
   );
@@ -297,9 +283,69 @@ describe('a closed cluster', () => {
     }));
 });
 
+describe('the identities of the servers', () => {
+  const callers = {
+    admin: ADMIN,
+    shared: SERVERS,
+    ...Object.fromEntries(SERVER_ROLES.map((role) => [role, roleCredentials(SERVERS, role)])),
+  };
+  const { PREPARE_REPLICA, UPDATE_BROKER_CONFIG } = brokerRequests;
+
+  test.each([
+    [{ code: PREPARE_REPLICA.code }, undefined, 'shared broker'],
+    [
+      { code: controllerRequests.CONTROLLER_RAFT_MESSAGE.code },
+      'controller:9878',
+      'shared controller',
+    ],
+    [
+      { code: UPDATE_BROKER_CONFIG.code },
+      undefined,
+      'admin shared broker controller nameserver operator',
+    ],
+    [
+      { code: nameServerRequests.REGISTER_BROKER.code },
+      NAME_SERVER,
+      'admin shared broker controller nameserver operator',
+    ],
+  ])('%j at %s is allowed for: %s', (request, address, wanted) =>
+    ClosedCluster.run({}, async (cluster) => {
+      const allowed: string[] = [];
+      for (const [name, who] of Object.entries(callers)) {
+        if ((await cluster.call(who, request, address)).code !== NO_PERMISSION) allowed.push(name);
+      }
+      expect(allowed.join(' ')).toBe(wanted);
+    }),
+  );
+
+  test('are used by the servers, and nobody can read or change their passwords', () =>
+    ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+      const shop = await cluster.addUser('shop', 'Allow All *');
+      await cluster.send(shop, 'orders');
+      await cluster.sleep(5000);
+      const client = await cluster.grpcClient(shop);
+      await receive(client);
+      await send(client, message('gRPC'));
+      expect(await ack(client, await receive(client))).toBe('OK');
+      expect(cluster.simulation.history.sentences.has('Would refuse a request')).toBe(false);
+      expect(cluster.simulation.history.lines.join()).toContain('"user":"servers@broker"');
+      const proxy = roleCredentials(SERVERS, 'proxy');
+      const toldTo = async (who: typeof ADMIN, username: string) =>
+        (await cluster.call(who, { code: AUTH_GET_USER.code, fields: { username } })).body.includes(
+          'password',
+        );
+      expect(await toldTo(proxy, 'shop')).toBe(true);
+      expect(await toldTo(roleCredentials(SERVERS, 'nameserver'), 'shop')).toBe(false);
+      for (const name of ['servers', 'servers@broker']) {
+        expect(await toldTo(proxy, name)).toBe(false);
+        await expect(
+          cluster.users.updateUser(cluster.master, name, { password: 'p' }),
+        ).rejects.toThrow('defines it');
+      }
+    }));
+});
+
 describe('the replication port', () => {
-  /** The handshake of a replica with the id 9. */
-  const handshake = Buffer.from('00000001000000000000000000000009', 'hex');
   const open = ['authenticationEnabled=false', 'authorizationEnabled=false'];
 
   test.each([
@@ -313,7 +359,7 @@ describe('the replication port', () => {
     ClosedCluster.run({ all, brokers }, async (cluster) => {
       expect(cluster.brokers.get(cluster.masterHost)?.store.writtenEnd).toBeGreaterThan(0);
       expect(cluster.isInSync).toBe(true);
-      expect((await answerTo(cluster, 10_912, handshake)).length > 0).toBe(isServed);
+      expect((await cluster.answerTo(10_912, REPLICA_HANDSHAKE)).length > 0).toBe(isServed);
     }),
   );
 
@@ -326,7 +372,9 @@ describe('the replication port', () => {
       const { ticket = '' } = (await cluster.call(SERVERS, prepare)).fields;
       const served: boolean[] = [];
       for (const one of [`T${'0'.repeat(32)}`, ticket, ticket]) {
-        served.push((await answerTo(cluster, 10_912, Buffer.from(one), handshake)).length > 0);
+        served.push(
+          (await cluster.answerTo(10_912, Buffer.from(one), REPLICA_HANDSHAKE)).length > 0,
+        );
       }
       expect(served).toEqual([false, true, false]);
     }));

@@ -1,5 +1,8 @@
-/** Every request of every port, from strangers and from users with and without permission. */
-import { expect, test } from 'vitest';
+/**
+ * Every request of every port, from strangers and from users with and without permission. The
+ * results are also a table, `closed-ports.md`; `vitest --update` writes it.
+ */
+import { describe, expect, test } from 'vitest';
 import {
   brokerRequests,
   type Credentials,
@@ -7,10 +10,19 @@ import {
   nameServerRequests,
   type RequestRow,
   responseCodes,
+  roleCredentials,
 } from '../protocol/mod.ts';
 import { type CallName, calls } from '../proxy/mod.ts';
+import type { Outgoing } from '../remoting/mod.ts';
 import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
-import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+import { pullHeader } from './fakes/broker-world.ts';
+import {
+  ADMIN,
+  ClosedCluster,
+  NAME_SERVER,
+  REPLICA_HANDSHAKE,
+  SERVERS,
+} from './fakes/closed-cluster.ts';
 
 const ORDERS = { name: 'orders' };
 const BILLING = { name: 'billing' };
@@ -69,70 +81,190 @@ async function callersOf(cluster: ClosedCluster) {
   };
 }
 
-test.each([
-  ['broker', (it: ClosedCluster) => it.master],
-  ['fast', (it: ClosedCluster) => it.master.replace('10911', '10909')],
-  ['proxy', () => 'proxy:8080'],
-])('the %s port serves each request only to a user with one of its actions', (port, addressOf) =>
-  ClosedCluster.run({}, async (cluster) => {
-    const callers = await callersOf(cluster);
-    const rows = rowsFor(port, brokerRequests, nameServerRequests);
-    expect(rows.length).toBeGreaterThan(20);
-    for (const [index, [name, row]] of rows.entries()) {
-      // A request may have changed the master.
-      await cluster.sleep(5000);
-      const refused: boolean[] = [];
-      let isServed = true;
-      for (const caller of await callers(row.actions ?? [])) {
+type Outcome = 'refused' | 'served' | 'unknown';
+type Callers = readonly (Credentials | undefined)[];
+
+const table: string[] = [];
+const OPTIONS = { nameServer: ['externalListenPort=9877'] };
+
+function note(port: string, request: string, needs: string, outcomes: readonly Outcome[]): void {
+  table.push(`| ${[port, request, needs, ...outcomes].join(' | ')} |`);
+}
+
+/** `served`: the request has reached its handler, whatever that answers. */
+async function outcomesOf(
+  cluster: ClosedCluster,
+  callers: Callers,
+  request: Outgoing,
+  addressOf: () => string,
+): Promise<Outcome[]> {
+  const outcomes: Outcome[] = [];
+  for (const caller of callers) {
+    // Some requests are never answered.
+    const answer = await cluster.call(caller, request, addressOf()).catch(() => undefined);
+    if (answer?.code === responseCodes.REQUEST_CODE_NOT_SUPPORTED) outcomes.push('unknown');
+    else outcomes.push(REFUSAL.test(answer?.remark ?? '') ? 'refused' : 'served');
+  }
+  return outcomes;
+}
+
+const CLOSED: Outcome[] = ['refused', 'refused', 'refused', 'served'];
+const OPEN: Outcome[] = ['served', 'served', 'served', 'served'];
+const UNKNOWN: Outcome[] = ['unknown', 'unknown', 'unknown', 'unknown'];
+
+/** A server may lack a request of its table, but then serves it to nobody. */
+function expectOutcomes(name: string, outcomes: Outcome[], wanted: Outcome[]): void {
+  const allowed = outcomes.at(-1) === 'unknown' ? [UNKNOWN, CLOSED.with(3, 'unknown')] : [wanted];
+  expect(allowed, name).toContainEqual(outcomes);
+}
+
+const slaveOf = (it: ClosedCluster) => it.brokerHosts.find((host) => host !== it.masterHost)?.name;
+
+describe.each([
+  ['broker 10911', 'broker', (it: ClosedCluster) => it.master],
+  ['broker 10909', 'fast', (it: ClosedCluster) => it.master.replace('10911', '10909')],
+  ['broker 10921, through a slave', 'broker', (it: ClosedCluster) => `${slaveOf(it)}:10921`],
+  ['proxy 8080', 'proxy', () => 'proxy:8080'],
+])('%s', (port, server, addressOf) => {
+  test('serves each request only to a user with one of its actions', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const callersFor = await callersOf(cluster);
+      const rows = rowsFor(server, brokerRequests, nameServerRequests);
+      expect(rows.length).toBeGreaterThan(20);
+      for (const [index, [name, row]] of rows.entries()) {
+        // A request may have changed the master.
+        await cluster.sleep(5000);
+        const callers = await callersFor(row.actions ?? []);
+        if (row.onlyFrom) callers.splice(2, 2, ADMIN, roleCredentials(SERVERS, row.onlyFrom));
         const request = requestOf(name, row, index % 2 === 0);
-        const { code, remark = '' } = await cluster.call(caller, request, addressOf(cluster));
-        refused.push(code === responseCodes.NO_PERMISSION && REFUSAL.test(remark));
-        isServed &&= code !== responseCodes.REQUEST_CODE_NOT_SUPPORTED;
+        const outcomes = await outcomesOf(cluster, callers, request, () => addressOf(cluster));
+        expectOutcomes(name, outcomes, CLOSED);
+        note(port, name, row.onlyFrom ?? row.actions?.join(', ') ?? '', outcomes);
       }
-      expect([name, ...refused]).toEqual([name, isServed, isServed, isServed, false]);
-    }
-  }),
-);
+    }));
+
+  test('does the same for complete requests, which take the fast paths', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const callersFor = await callersOf(cluster);
+      await cluster.send(ADMIN, 'orders');
+      const { PULL_MESSAGE, LITE_PULL_MESSAGE, SEND_MESSAGE_V2 } = brokerRequests;
+      const pull = PULL_MESSAGE.request.encode(pullHeader({ consumerGroup: 'billing' }));
+      const send = { a: 'p', b: 'orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
+      for (const [name, row] of rowsFor(server, {
+        SEND_MESSAGE_V2,
+        PULL_MESSAGE,
+        LITE_PULL_MESSAGE,
+      })) {
+        const callers = await callersFor(row.actions ?? []);
+        const fields = row === SEND_MESSAGE_V2 ? send : pull;
+        for (const serialization of ['JSON', 'ROCKETMQ'] as const) {
+          const request = { code: row.code, fields, body: Buffer.from('x'), serialization };
+          // The fast path of pulls serves only terms that it has seen.
+          expect((await cluster.call(callers[3], request, addressOf(cluster))).code).toBe(0);
+          const outcomes = await outcomesOf(cluster, callers, request, () => addressOf(cluster));
+          expect(outcomes, name).toEqual(CLOSED);
+          note(
+            port,
+            `${name}, complete, ${serialization}`,
+            row.actions?.join(', ') ?? '',
+            outcomes,
+          );
+        }
+      }
+    }));
+});
 
 test.each([
-  ['nameserver', NAME_SERVER, nameServerRequests, /^GET_(?!NAMESRV_CONFIG)/],
-  ['controller', 'controller:9878', controllerRequests, /GET_(REPLICA|METADATA|SYNC_STATE)/],
-])('a %s is open only for questions that change nothing', (port, address, table, open) =>
-  ClosedCluster.run({}, async (cluster) => {
+  ['name server 9876', NAME_SERVER, nameServerRequests, /^GET_(?!NAMESRV_CONFIG)/],
+  ['name server 9877, for outside', 'names:9877', nameServerRequests, /^GET_/],
+  ['controller 9878', 'controller:9878', controllerRequests, /GET_(REPLICA|METADATA|SYNC_STATE)/],
+])('%s is open only for questions that change nothing', (port, address, requests, open) =>
+  ClosedCluster.run(OPTIONS, async (cluster) => {
     const stored = await cluster.addUser('stored', 'Allow All *');
-    for (const [name, row] of rowsFor(port, table)) {
-      const refused: boolean[] = [];
-      for (const caller of [undefined, { ...ADMIN, secretKey: 'wrong' }, stored, ADMIN]) {
-        const answer = await cluster
-          .call(caller, requestOf(name, row, false), address)
-          .catch(() => undefined);
-        refused.push(REFUSAL.test(answer?.remark ?? ''));
-      }
-      const isClosed = !open.test(name);
-      expect([name, ...refused]).toEqual([name, isClosed, isClosed, isClosed, false]);
+    for (const [name, row] of Object.entries<RequestRow>(requests)) {
+      const [without, permitted] = row.onlyFrom
+        ? [ADMIN, roleCredentials(SERVERS, row.onlyFrom)]
+        : [stored, ADMIN];
+      const callers = [undefined, { ...permitted, secretKey: 'wrong' }, without, permitted];
+      const outcomes = await outcomesOf(
+        cluster,
+        callers,
+        requestOf(name, row, false),
+        () => address,
+      );
+      expectOutcomes(name, outcomes, open.test(name) ? OPEN : CLOSED);
+      note(port, name, open.test(name) ? '' : (row.onlyFrom ?? 'a configured user'), outcomes);
     }
   }),
 );
 
-test('the gRPC port serves each call only to a user with one of its actions', () =>
-  ClosedCluster.run({}, async (cluster) => {
-    const callers = await callersOf(cluster);
-    const request = {
-      topic: ORDERS,
-      group: BILLING,
-      messageQueue: { topic: ORDERS },
-      messages: [{ topic: ORDERS }],
-      settings: { subscription: { group: BILLING } },
-    };
-    for (const name of Object.keys(calls) as CallName[]) {
-      const isSending = /Send|Transaction|Recall/.test(name);
-      const needed = name === 'QueryRoute' ? ['pub', 'sub'] : [isSending ? 'pub' : 'sub'];
-      const refused: boolean[] = [];
-      for (const caller of await callers(needed)) {
-        const client = await cluster.grpcClient(caller);
-        refused.push(codeOf(await client.call(name, request)) === 'UNAUTHORIZED');
-        client.close();
+test.each([8081, 8080])(
+  'proxy %s serves each gRPC call only to a user with one of its actions',
+  (port) =>
+    ClosedCluster.run({}, async (cluster) => {
+      const callers = await callersOf(cluster);
+      const request = {
+        topic: ORDERS,
+        group: BILLING,
+        messageQueue: { topic: ORDERS },
+        messages: [{ topic: ORDERS }],
+        settings: { subscription: { group: BILLING } },
+      };
+      for (const name of Object.keys(calls) as CallName[]) {
+        const isSending = /Send|Transaction|Recall/.test(name);
+        const needed = name === 'QueryRoute' ? ['pub', 'sub'] : [isSending ? 'pub' : 'sub'];
+        const outcomes: Outcome[] = [];
+        for (const caller of await callers(needed)) {
+          const client = await cluster.grpcClient(caller, port);
+          outcomes.push(
+            codeOf(await client.call(name, request)) === 'UNAUTHORIZED' ? 'refused' : 'served',
+          );
+          client.close();
+        }
+        expect(outcomes, name).toEqual(CLOSED);
+        note(`proxy ${port}, gRPC`, name, needed.join(', '), outcomes);
       }
-      expect([name, ...refused]).toEqual([name, true, true, true, false]);
+    }),
+);
+
+test('proxy 8081 serves no remoting request, and no port serves an unknown one', () =>
+  ClosedCluster.run(OPTIONS, async (cluster) => {
+    const callers = await (await callersOf(cluster))(['pub']);
+    const remoting = [...cluster.ports].filter((one) => !one.endsWith(':10912'));
+    for (const address of remoting) {
+      const request = {
+        code: address === 'proxy:8081' ? brokerRequests.SEND_MESSAGE_V2.code : 30_000,
+      };
+      expect(await outcomesOf(cluster, callers, request, () => address), address).toEqual(UNKNOWN);
     }
+  }));
+
+test('broker 10912 gives the log only for a ticket, which only a broker gets', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const broker = roleCredentials(SERVERS, 'broker');
+    const prepare = {
+      code: brokerRequests.PREPARE_REPLICA.code,
+      fields: { needsSnapshot: 'false' },
+    };
+    const outcomes: Outcome[] = [];
+    for (const caller of [undefined, { ...broker, secretKey: 'wrong' }, ADMIN, broker]) {
+      const { ticket = '' } = (await cluster.call(caller, prepare)).fields;
+      const answer = await cluster.answerTo(10_912, Buffer.from(ticket), REPLICA_HANDSHAKE);
+      outcomes.push(answer.length > 0 ? 'served' : 'refused');
+    }
+    expect(outcomes).toEqual(CLOSED);
+    note('broker 10912', 'replication', 'broker', outcomes);
+  }));
+
+test('the table has every port that a server listens on', () =>
+  ClosedCluster.run(OPTIONS, async ({ ports }) => {
+    const listening = new Set(Array.from(ports, (address) => address.split(':')[1]));
+    expect(new Set(table.map((line) => /\d+/.exec(line)?.[0]))).toEqual(listening);
+    const head = [
+      '<!-- Made by closed-ports.test.ts. The management port has no requests: see metrics/management-tls.test.ts. -->',
+      '',
+      '| port | request | needs | no signature | wrong signature | without permission | with permission |',
+      '|---|---|---|---|---|---|---|',
+    ];
+    await expect([...head, ...table, ''].join('\n')).toMatchFileSnapshot('closed-ports.md');
   }));

@@ -54,15 +54,17 @@ export function requestsPage(ofBroker: StateOf): string {
 function requestTable(requests: RequestTable, stateOf?: StateOf): readonly string[] {
   const rows = Object.entries(requests)
     .toSorted(([, left], [, right]) => left.code - right.code)
-    .map(([name, { code: number, doc, servedBy, actions, request, response, oneway }]) => [
-      String(number),
-      `${code(name)}: ${doc}${oneway === true ? ' Never answered.' : ''}`,
-      ...(stateOf === undefined ? [] : [stateOf(name)]),
-      servedBy.join(', '),
-      actions?.join(' or ') ?? '',
-      fields(request),
-      fields(response),
-    ]);
+    .map(
+      ([name, { code: number, doc, servedBy, actions, onlyFrom, request, response, oneway }]) => [
+        String(number),
+        `${code(name)}: ${doc}${oneway === true ? ' Never answered.' : ''}`,
+        ...(stateOf === undefined ? [] : [stateOf(name)]),
+        servedBy.join(', '),
+        onlyFrom === undefined ? (actions?.join(' or ') ?? '') : `to be a ${onlyFrom}`,
+        fields(request),
+        fields(response),
+      ],
+    );
   const here = stateOf === undefined ? [] : ['Here'];
   return table(
     ['Code', 'Request', ...here, 'Served by', 'Needs', 'Header', 'Header of the answer'],

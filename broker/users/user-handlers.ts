@@ -1,5 +1,5 @@
-/** Requests about users and their access rules. Only the servers' own user ever gets a password. */
-import { choose, policyTypeOf, resourceOf, rulesOf } from '../../access/mod.ts';
+/** Requests about users and their access rules. Only servers ever get a password. */
+import { choose, mayReadPasswords, policyTypeOf, resourceOf, rulesOf } from '../../access/mod.ts';
 import {
   type AclInfo,
   aclInfo,
@@ -66,7 +66,8 @@ export function userHandlers(parts: UserParts): UserHandlers {
     AUTH_GET_USER: ({ header: { username }, command }) => {
       const user = users.find(username);
       if (user === undefined) return {};
-      const { password, otherPassword } = isOwnCall(users, command) ? user : ({} as UserInfo);
+      const isTold = user.role === undefined && getsPasswords(users, command);
+      const { password, otherPassword } = isTold ? user : ({} as UserInfo);
       return { body: userInfo.encode({ ...infoOf(username, user), password, otherPassword }) };
     },
 
@@ -135,8 +136,8 @@ async function save(
 ): Promise<Record<string, never>> {
   const { metadata, users } = parts;
   const what = `change user ${name}`;
-  if (name === users.ownName) refuse(what, 'innerClientAuthenticationCredentials defines it');
   const before = users.find(name);
+  if (before?.role !== undefined) refuse(what, 'innerClientAuthenticationCredentials defines it');
   if (user === undefined && before !== undefined && !users.stored.has(name)) {
     refuse(what, 'initAuthenticationUser defines it. Disable it, or remove that option');
   }
@@ -233,10 +234,10 @@ function sizeOf(user: StoredUser): number {
 }
 
 /** Checks the signature itself, because authentication may be off. */
-function isOwnCall(users: Users, command: Command): boolean {
-  const name = command.fields[ACCESS_KEY] ?? '';
-  const own = name === users.ownName ? users.find(name) : undefined;
-  return [own?.password, own?.otherPassword].some((one) => one && isSignedWith(command, one));
+function getsPasswords(users: Users, command: Command): boolean {
+  const caller = users.find(command.fields[ACCESS_KEY] ?? '');
+  if (caller === undefined || !mayReadPasswords(caller)) return false;
+  return [caller.password, caller.otherPassword].some((one) => one && isSignedWith(command, one));
 }
 
 function matching(users: Users, filter: string): (readonly [string, StoredUser])[] {

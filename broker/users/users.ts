@@ -1,5 +1,5 @@
 /** The users of a broker group with their access rules, stored in `gantry-users.json`. */
-import type { ConfiguredUsers } from '../../access/mod.ts';
+import type { ConfiguredUsers, KnownUser } from '../../access/mod.ts';
 import type { StoredUser, UserTable } from '../../protocol/bodies/mod.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
@@ -13,18 +13,14 @@ export class Users {
     this.#configured = configured;
   }
 
-  /** The user with which servers call each other. Only the options define it. */
-  get ownName(): string | undefined {
-    return this.#configured.own?.accessKey;
-  }
-
   get stored(): ReadonlyMap<string, StoredUser> {
     return this.#stored;
   }
 
-  find(name: string): StoredUser | undefined {
-    const stored = name === this.ownName ? undefined : this.#stored.get(name);
-    return stored ?? this.#configured.find(name);
+  /** Only the options define the users with which servers call each other. */
+  find(name: string): KnownUser | undefined {
+    const configured = this.#configured.find(name);
+    return configured?.role === undefined ? (this.#stored.get(name) ?? configured) : configured;
   }
 
   /** Sorted. */

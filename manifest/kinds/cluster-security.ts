@@ -15,6 +15,8 @@ export function securityNames({ name, namespace }: Pick<Metadata, 'name' | 'name
     issuedSecret: `${name}-issued-tls`,
     caBundle: `${name}-ca-bundle`,
     serverSecret: `${name}-server-user`,
+    /** Has only the identity of proxies, which follows from the user of the servers. */
+    proxySecret: `${name}-proxy-user`,
     adminSecret: `${name}-admin`,
     serverName: `${name}-servers.${namespace}.svc`,
   };
@@ -42,9 +44,9 @@ function tlsFields({ metadata, spec }: RocketMQCluster, isProxy: boolean): objec
 }
 
 function authFields({ metadata, spec }: RocketMQCluster, isProxy: boolean): object {
-  const { serverSecret, adminSecret } = securityNames(metadata);
+  const { serverSecret, proxySecret, adminSecret } = securityNames(metadata);
   const { enabled = false, logOnly = false, adminSecretName = adminSecret } = spec.auth ?? {};
   if (!enabled) return logOnly ? { auth: { logOnly } } : {};
-  const admin = isProxy ? {} : { adminSecretName };
-  return { auth: { enabled, logOnly, serverSecretName: serverSecret, ...admin } };
+  if (isProxy) return { auth: { enabled, logOnly, serverSecretName: proxySecret } };
+  return { auth: { enabled, logOnly, serverSecretName: serverSecret, adminSecretName } };
 }

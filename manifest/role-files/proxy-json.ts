@@ -1,7 +1,13 @@
 /** The `rmq-proxy.json` of a proxy, from the fields of its Proxy. */
 import { type Proxy, type ProxySpec, proxyAddress, proxyClusterName } from '../kinds/proxy.ts';
 import type { Properties } from './key-table.ts';
-import { authProperties, callProperties, listenerProperties, SECRET_FOLDERS } from './security.ts';
+import {
+  authProperties,
+  callProperties,
+  listenerProperties,
+  managementProperties,
+  SECRET_FOLDERS,
+} from './security.ts';
 
 export function proxyProperties(proxy: Proxy, nameServers: readonly string[]): Properties {
   return {
@@ -27,13 +33,17 @@ function remotingAccess(proxy: Proxy): Properties {
 }
 
 /** Without a Secret, each proxy makes a self-signed certificate when it starts. */
-function tlsProperties({ tls, brokerTls }: ProxySpec): Properties {
+function tlsProperties(spec: ProxySpec): Properties {
+  const { tls, brokerTls } = spec;
   return {
     ...listenerProperties(tls),
     ...(tls.issuer.secretName !== undefined && {
       tlsCertPath: `${SECRET_FOLDERS.tls}/tls.crt`,
       tlsKeyPath: `${SECRET_FOLDERS.tls}/tls.key`,
     }),
-    ...(brokerTls !== undefined && callProperties(brokerTls, SECRET_FOLDERS['broker-tls'])),
+    ...(brokerTls !== undefined && {
+      ...callProperties(brokerTls, SECRET_FOLDERS['broker-tls']),
+      ...managementProperties(spec, brokerTls, SECRET_FOLDERS['broker-tls']),
+    }),
   };
 }

@@ -7,6 +7,7 @@ export interface SecuritySpec {
   readonly tls: ServerTlsSpec;
   readonly brokerTls?: BrokerTlsSpec;
   readonly auth: AuthSpec;
+  readonly config?: Properties;
 }
 
 /** Where a container has its Secrets, by the names of their volumes. */
@@ -47,6 +48,7 @@ export function securityProperties(spec: SecuritySpec): Properties {
       'tls.server.certPath': `${SECRET_FOLDERS.tls}/tls.crt`,
       'tls.server.keyPath': `${SECRET_FOLDERS.tls}/tls.key`,
       ...callProperties(calls, SECRET_FOLDERS.tls),
+      ...managementProperties(spec, calls, SECRET_FOLDERS.tls),
     }),
     ...authProperties(spec.auth),
   };
@@ -76,6 +78,19 @@ export function callProperties({ mode, serverName }: BrokerTlsSpec, folder: stri
   };
 }
 
+/** The mode in `config` wins, for a Prometheus that cannot use TLS. */
+export function managementProperties(
+  { config }: SecuritySpec,
+  { mode }: BrokerTlsSpec,
+  folder: string,
+): Properties {
+  return {
+    managementTlsMode: config?.['managementTlsMode'] ?? mode.toLowerCase(),
+    managementCertPath: `${folder}/tls.crt`,
+    managementKeyPath: `${folder}/tls.key`,
+  };
+}
+
 /**
  * `logOnly` also counts without `enabled`: it is a live option, and pods that still check requests
  * would otherwise begin to refuse those of their replaced peers.
@@ -86,6 +101,7 @@ export function authProperties({ enabled, logOnly, adminSecretName }: AuthSpec):
     ...(enabled && {
       authenticationEnabled: 'true',
       authorizationEnabled: 'true',
+      signAsRole: 'true',
       serverUserPath: SECRET_FOLDERS['server-user'],
       ...(adminSecretName !== undefined && { adminUserPath: SECRET_FOLDERS['admin-user'] }),
     }),

@@ -80,9 +80,9 @@ function authStep(
   running: readonly LiveChild[],
   facts: Facts,
 ): Step {
-  const { serverSecret } = securityNames(metadata);
+  const { serverSecret, proxySecret } = securityNames(metadata);
   const goal = authLevel(spec.auth);
-  const levels = running.map((one) => authLevelOf(one, serverSecret));
+  const levels = running.map((one) => authLevelOf(one, [serverSecret, proxySecret]));
   const level = nextLevel(goal, levels, facts);
   // See `authProperties` for why `logOnly` outlasts `enabled`.
   const isOpening =
@@ -119,8 +119,8 @@ function tlsLevelOf({ kind, security }: LiveChild, secretName: string): number {
   return name === secretName ? TLS_MODES.indexOf(mode ?? 'Disabled') : OPEN;
 }
 
-function authLevelOf({ security: { auth } }: LiveChild, secretName: string): number {
-  return auth?.serverSecretName === secretName ? authLevel(auth) : OPEN;
+function authLevelOf({ security: { auth } }: LiveChild, secretNames: readonly string[]): number {
+  return secretNames.includes(auth?.serverSecretName ?? '') ? authLevel(auth) : OPEN;
 }
 
 function authLevel(auth: RocketMQCluster['spec']['auth']): number {

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
+import { roleCredentials } from '../../client/mod.ts';
 import type { ClusterStatus } from '../../manifest/mod.ts';
 import { KubeContext } from '../../test/fakes/kube-context.ts';
 import { type KubeObject, resources } from '../kube/mod.ts';
@@ -71,6 +72,24 @@ test('a new cluster is closed from the start, and nothing secret is outside of i
   for (const name of ['orders-admin', 'orders-server-user']) {
     expect(shown).not.toContain((await secret(name))['password']);
   }
+});
+
+test('proxies get only their own identity, and follow a new password of the servers', async () => {
+  const spec = { auth: { enabled: true }, proxy: {} };
+  for (const password of ['first', 'second']) {
+    await apply(spec);
+    const present = world.find(resources.secrets, 'orders-server-user');
+    world.put({ ...present, data: { ...present?.data, password: btoa(password) } } as never);
+    await apply(spec);
+    const own = roleCredentials({ accessKey: 'gantry-servers', secretKey: password }, 'proxy');
+    expect(await secret('orders-proxy-user')).toEqual({
+      username: 'gantry-servers@proxy',
+      password: own.secretKey,
+    });
+  }
+  expect(specOf('proxies', 'orders')).toMatchObject({
+    auth: { serverSecretName: 'orders-proxy-user' },
+  });
 });
 
 test('a running cluster is left alone until the Secrets that it names are usable', async () => {

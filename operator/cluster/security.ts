@@ -1,4 +1,5 @@
 /** Everything that `tls`, `auth` and `networkPolicy` of a cluster need, before its components. */
+import { roleCredentials } from '../../client/mod.ts';
 import {
   annotations,
   type ClusterStatus,
@@ -10,8 +11,8 @@ import {
 } from '../../manifest/mod.ts';
 import { applyChild, resources, sweep } from '../kube/mod.ts';
 import { nextPasswords, passwordsIn } from '../secrets/passwords.ts';
-import { msUntilNextStep, rotationStatus } from '../secrets/rotation.ts';
-import { findSecret, updateSecret } from '../secrets/secret.ts';
+import { msUntilNextStep, type RotationFacts, rotationStatus } from '../secrets/rotation.ts';
+import { findSecret, type SecretContent, updateSecret } from '../secrets/secret.ts';
 import { findApiProblem } from '../workload/refusals.ts';
 import { areReady, type Kept, keepCertificate, type Securing } from './cluster-certificate.ts';
 import type { Stalled } from './plan.ts';
@@ -70,19 +71,16 @@ function statusOf(
 async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['auth']>> {
   const { object, cluster, children, context } = securing;
   const { metadata, spec } = cluster;
-  const { serverSecret, adminSecret } = securityNames(metadata);
+  const { adminSecret } = securityNames(metadata);
   const overlapMs = parseDurationMs(spec.auth?.overlap ?? '10m');
   const durations = { Announcing: overlapMs, Retiring: overlapMs };
   const facts = { nowMs: context.clock.wallMs(), durations, isHealthy: areReady(children) };
-  const generate = (name: string, username: string, request?: string) =>
-    updateSecret(context, object, clusterMetadata(metadata, name), (present) =>
-      nextPasswords(present, { ...facts, username, request }),
-    );
-  const request = metadata.annotations[annotations.replacePassword.name];
-  const { rotation } = await generate(serverSecret, 'gantry-servers', request);
+  const { rotation } = await keepServerUser(securing, facts);
   const given = spec.auth?.adminSecretName;
   const admin = await (given === undefined
-    ? generate(adminSecret, 'admin')
+    ? updateSecret(context, object, clusterMetadata(metadata, adminSecret), (present) =>
+        nextPasswords(present, { ...facts, username: 'admin', request: undefined }),
+      )
     : findSecret(context, { namespace: metadata.namespace, name: given }));
   const isAvailable = passwordsIn(admin) !== undefined && Boolean(admin?.data['username']);
   const message = `spec.auth.adminSecretName: expected a Secret "${given}" with the keys "username" and "password"`;
@@ -92,6 +90,22 @@ async function keepPasswords(securing: Securing): Promise<Kept<ClusterStatus['au
     status: { adminSecretName: given ?? adminSecret, ...rotationStatus(rotation, durations) },
     requeueAfterMs: msUntilNextStep(rotation, facts),
   };
+}
+
+/** The Secret of the proxies comes first, so that no step begins without them. */
+async function keepServerUser(
+  { object, cluster: { metadata }, context }: Securing,
+  facts: RotationFacts,
+): Promise<SecretContent> {
+  const { serverSecret, proxySecret } = securityNames(metadata);
+  const accessKey = 'gantry-servers';
+  const request = metadata.annotations[annotations.replacePassword.name];
+  const present = await findSecret(context, { namespace: metadata.namespace, name: serverSecret });
+  const next = nextPasswords(present, { ...facts, username: accessKey, request });
+  const ofProxies = roleCredentials({ accessKey, secretKey: next.data['password'] ?? '' }, 'proxy');
+  const data = { username: ofProxies.accessKey, password: ofProxies.secretKey };
+  await updateSecret(context, object, clusterMetadata(metadata, proxySecret), () => ({ data }));
+  return await updateSecret(context, object, clusterMetadata(metadata, serverSecret), () => next);
 }
 
 async function keepNetworkPolicy({ object, cluster, context }: Securing): Promise<Kept<never>> {

@@ -221,3 +221,18 @@ test.each(dashboards.map((dashboard) => [dashboard.title, dashboard] as const))(
     expect(new Set(cells).size).toBe(cells.length);
   },
 );
+
+test('the PodMonitor uses TLS exactly when the pods need it', () => {
+  const endpointOf = (mode: string) => {
+    const metadata = { name: 'orders', namespace: 'shop', labels: {}, annotations: {} };
+    return podMonitor({ metadata, spec: { tls: { mode } } } as never).spec.podMetricsEndpoints[0];
+  };
+  expect(endpointOf('Permissive')).not.toHaveProperty('scheme');
+  expect(endpointOf('Enforcing')).toMatchObject({
+    scheme: 'https',
+    tlsConfig: {
+      ca: { configMap: { name: 'orders-ca-bundle', key: 'ca.crt' } },
+      serverName: 'orders-servers.shop.svc',
+    },
+  });
+});

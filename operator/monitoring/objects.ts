@@ -2,7 +2,13 @@
  * The Kubernetes objects that monitor one cluster. They have its name, namespace and labels, so
  * that a Prometheus can select them by label. Pure.
  */
-import { labels, labelsOfChildren, MANAGED_BY, type RocketMQCluster } from '../../manifest/mod.ts';
+import {
+  labels,
+  labelsOfChildren,
+  MANAGED_BY,
+  type RocketMQCluster,
+  securityNames,
+} from '../../manifest/mod.ts';
 import { dashboardOf } from './cluster-dashboard.ts';
 import { formatDashboard } from './dashboard.ts';
 import { formatGroup } from './rule.ts';
@@ -36,13 +42,20 @@ interface PodMonitor extends Head<'PodMonitor'> {
   };
 }
 
-export function podMonitor(cluster: Cluster): PodMonitor {
+export function podMonitor(cluster: Cluster & Partial<Pick<RocketMQCluster, 'spec'>>): PodMonitor {
   const matchLabels = {
     [labels.name.name]: 'gantry',
     [labels.managedBy.name]: MANAGED_BY,
     [labels.cluster.name]: cluster.metadata.name,
   };
-  const endpoint = { port: PORT, relabelings: relabelings() };
+  const { caBundle: name, serverName } = securityNames(cluster.metadata);
+  const https = {
+    scheme: 'https',
+    tlsConfig: { ca: { configMap: { name, key: 'ca.crt' } }, serverName },
+  };
+  // While `tls` is Permissive, some pods may not have a certificate yet.
+  const isEnforced = cluster.spec?.tls?.mode === 'Enforcing';
+  const endpoint = { port: PORT, relabelings: relabelings(), ...(isEnforced && https) };
   return {
     ...headOf(cluster, PROMETHEUS, 'PodMonitor'),
     spec: { selector: { matchLabels }, podMetricsEndpoints: [endpoint] },

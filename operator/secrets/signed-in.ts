@@ -1,4 +1,5 @@
 /** The operator calls the servers of a cluster as they call each other, with the same Secrets. */
+import { roleCredentials } from '../../client/mod.ts';
 import { callTlsOf, type SecuritySpec } from '../../manifest/mod.ts';
 import type { Context } from '../kube/mod.ts';
 import { whyUnusable } from './certificates.ts';
@@ -49,5 +50,5 @@ async function findCredentials(context: Context, namespace: string, name: string
   if (name === undefined) return undefined;
   const user = await findSecret(context, { namespace, name });
   const [accessKey, secretKey] = [user?.data['username']?.trim(), passwordsIn(user)?.password];
-  return accessKey && secretKey ? { accessKey, secretKey } : undefined;
+  return accessKey && secretKey ? roleCredentials({ accessKey, secretKey }, 'operator') : undefined;
 }

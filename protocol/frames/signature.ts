@@ -53,6 +53,20 @@ export function signed(request: Command, { accessKey, secretKey }: Credentials):
   return { ...request, fields };
 }
 
+export const SERVER_ROLES = ['broker', 'controller', 'nameserver', 'operator', 'proxy'] as const;
+export type ServerRole = (typeof SERVER_ROLES)[number];
+
+/**
+ * The identity of one role. It follows from the user of the servers, which cannot be computed from
+ * it. Credentials that are those of the role already stay as they are.
+ */
+export function roleCredentials(shared: Credentials, role: ServerRole): Credentials {
+  if (shared.accessKey.endsWith(`@${role}`)) return shared;
+  // SHA-256, so that no signature of a request is ever such a password.
+  const secretKey = createHmac('sha256', shared.secretKey).update(role).digest('hex');
+  return { accessKey: `${shared.accessKey}@${role}`, secretKey };
+}
+
 export function isSignedWith(request: Command, secretKey: string): boolean {
   const { fields, version } = request;
   const given = fields[SIGNATURE] ?? '';

@@ -166,6 +166,7 @@ export const controllerRequests = {
     code: 52_001,
     doc: 'What controllers tell each other to agree on their state.',
     servedBy,
+    onlyFrom: 'controller',
     actions: ['update'],
     isRoutine: true,
     oneway: true,

@@ -193,6 +193,7 @@ export const operationRequests = {
     doc: 'Before a replica connects: the master keeps its metadata in the log, and says where that is.',
     servedBy,
     isRoutine: true,
+    onlyFrom: 'broker',
     actions: ['update'],
     request: header({
       needsSnapshot: flag,

@@ -27,6 +27,8 @@ export interface RequestRow {
   readonly servedBy: readonly Server[];
   /** Checked for each topic and group in the header, or for the cluster if there are none. Absent: open to all. */
   readonly actions?: readonly Action[];
+  /** Only servers of this role may send it, not even an administrator. */
+  readonly onlyFrom?: 'broker' | 'controller';
   /** Servers send it to each other all the time, so the audit log leaves it out. */
   readonly isRoutine?: boolean;
   /** The sender never wants an answer. */

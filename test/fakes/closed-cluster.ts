@@ -15,10 +15,13 @@ import { writeServerFiles } from './certificates.ts';
 export const ADMIN: Credentials = { accessKey: 'admin', secretKey: 'admin-password' };
 export const SERVERS: Credentials = { accessKey: 'servers', secretKey: 'servers-password' };
 export const NAME_SERVER = 'names:9876';
+/** The first bytes of a replica with the id 9. */
+export const REPLICA_HANDSHAKE = Buffer.from('00000001000000000000000000000009', 'hex');
 
 const CLOSED = [
   'authenticationEnabled=true',
   'authorizationEnabled=true',
+  'signAsRole=true',
   `initAuthenticationUser=${JSON.stringify({ username: ADMIN.accessKey, password: ADMIN.secretKey })}`,
   `innerClientAuthenticationCredentials=${JSON.stringify(SERVERS)}`,
 ];
@@ -26,15 +29,18 @@ const CERTIFICATE = ['tls.server.certPath=/tls/server.pem', 'tls.server.keyPath=
 export const ENFORCED_TLS = [...CERTIFICATE, 'tls.server.mode=enforcing', 'useTLS=true'];
 
 export interface ClosedOptions {
-  /** Settings of all servers, and further ones of the brokers. */
+  /** Settings of all servers, and further ones of the brokers and of the name server. */
   readonly all?: readonly string[];
   readonly brokers?: readonly string[];
+  readonly nameServer?: readonly string[];
 }
 
 export class ClosedCluster {
   readonly simulation = new Simulation(1, { eventsATurn: 64 });
   readonly brokerHosts = [this.simulation.host('a'), this.simulation.host('b')];
   readonly brokers = new Map<Host, Broker>();
+  /** `host:port` of all that a server has listened on. */
+  readonly ports = new Set<string>();
   /** Of the host on which clients run, without TLS. */
   readonly plain = this.simulation.host('clients').boot();
   #runtime = this.plain;
@@ -102,8 +108,27 @@ export class ClosedCluster {
     return this.call(who, { code, fields, body: Buffer.from(`for ${topic}`) }, address);
   }
 
-  async grpcClient(who: Credentials | undefined): Promise<GrpcClient> {
-    const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port: 8081 }, 'client');
+  /** What a port of the master sends to a plain connection after these bytes. */
+  async answerTo(port: number, ...parts: Buffer[]): Promise<Buffer> {
+    const received: Buffer[] = [];
+    const events = {
+      onData: (bytes: Buffer) => void received.push(Buffer.from(bytes)),
+      onDrain() {},
+      onClose() {},
+    };
+    const connection = await this.plain.network.dial(
+      { host: this.masterHost.name, port },
+      events,
+      1000,
+    );
+    connection.write(Buffer.concat(parts));
+    await this.sleep(2000);
+    connection.destroy();
+    return Buffer.concat(received);
+  }
+
+  async grpcClient(who: Credentials | undefined, port = 8081): Promise<GrpcClient> {
+    const client = await GrpcClient.connect(this.#runtime, { host: 'proxy', port }, 'client');
     if (who === undefined) return client;
     const time = '20240101T000000Z';
     const signature = createHmac('sha1', who.secretKey).update(time).digest('hex');
@@ -112,7 +137,7 @@ export class ClosedCluster {
     return client;
   }
 
-  async #start({ all = [], brokers = [] }: ClosedOptions): Promise<void> {
+  async #start({ all = [], brokers = [], nameServer = [] }: ClosedOptions): Promise<void> {
     const settings = [...CLOSED, ...all];
     const ofClients = [...settings, `namesrvAddr=${NAME_SERVER}`];
     const [names, proxy] = [this.simulation.host('names'), this.simulation.host('proxy')];
@@ -120,9 +145,9 @@ export class ClosedCluster {
     if (all.includes('useTLS=true')) {
       this.#runtime = overTls(this.plain, clientTls({ verifiesServer: false }));
     }
-    start(names, servers.nameServerProgram(names, settings));
+    this.#boot(names, servers.nameServerProgram(names, [...settings, ...nameServer]));
     for (const host of controllers) {
-      start(host, servers.controllerProgram(host, controllers, undefined, settings));
+      this.#boot(host, servers.controllerProgram(host, controllers, undefined, settings));
     }
     const group = [
       'brokerName=group',
@@ -132,23 +157,29 @@ export class ClosedCluster {
     ];
     for (const host of this.brokerHosts) {
       const own = [...ofClients, ...group, ...servers.SMALL_FILES, ...brokers];
-      start(
+      this.#boot(
         host,
         servers.brokerProgram(host, own, (broker) => this.brokers.set(host, broker)),
       );
     }
-    start(
+    this.#boot(
       proxy,
       servers.proxyProgram(proxy, ofClients, () => undefined),
     );
     await this.sleep(15_000);
   }
-}
 
-function start(host: Host, program: Main): void {
-  host.start((runtime) => {
-    makeDurableFolder(runtime.disk, '/tls');
-    writeServerFiles(runtime, '/tls');
-    return program(runtime);
-  });
+  #boot(host: Host, program: Main): void {
+    host.start((runtime) => {
+      const { disk, network } = runtime;
+      makeDurableFolder(disk, '/tls');
+      writeServerFiles(runtime, '/tls');
+      const listen = network.listen.bind(network);
+      network.listen = (address, accept) => {
+        this.ports.add(`${host.name}:${address.port}`);
+        return listen(address, accept);
+      };
+      return program(runtime);
+    });
+  }
 }

@@ -15,9 +15,11 @@ import {
   startProxy,
 } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { Wire } from '../processes/wire.ts';
 
 const NAME_SERVER = '127.0.43.1:9876';
 const HOST = '127.0.43.2';
+const UPDATE_BROKER_CONFIG = 25;
 const MIB = 1024 * 1024;
 /** Every broker has a topic with the name of its cluster. */
 const topic = { name: 'DefaultCluster' };
@@ -101,6 +103,26 @@ test.each(['broker', 'proxy'])('gantry %s runs both roles in one process', async
   expect(metrics).toMatch(/rocketmq_proxy_up\{.*proxy_mode="local".*\} 1/);
   expect(metrics).toContain('rocketmq_messages_in_total');
   expect(await both.stop()).toMatchObject({ code: 0 });
+});
+
+test('a proxy in the process of a broker checks its clients as that broker does', async () => {
+  using scratch = new Scratch();
+  await using _nameServer = await startNameServer(NAME_SERVER, scratch.path);
+  const brokerFile = optionFile(`${scratch.path}/broker.conf`, {
+    bindAddress: HOST,
+    namesrvAddr: NAME_SERVER,
+    storePathRootDir: `${scratch.path}/store`,
+    authenticationEnabled: true,
+    accessLogOnly: true,
+    innerClientAuthenticationCredentials: '{"accessKey":"servers","secretKey":"text"}',
+  });
+  await using both = gantry(['broker', '-c', brokerFile, '--enable-proxy']);
+  await both.seen(/"Ready"/);
+  using client = dial(8080);
+  await expect.poll(() => client.send(10), { timeout: 10_000 }).toBe('OK');
+  using wire = await Wire.connect(`${HOST}:10911`);
+  await wire.success({ code: UPDATE_BROKER_CONFIG, body: Buffer.from('accessLogOnly=false') });
+  expect(await client.send(10)).toBe('UNAUTHORIZED');
 });
 
 test('bad input gets the right code, again and again, and memory does not grow', {

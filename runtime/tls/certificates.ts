@@ -4,14 +4,11 @@
  * two writes, the old certificates stay in use.
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
-import type { SecureContext } from 'node:tls';
-import {
-  DiskError,
-  type KeyPair,
-  makeCertificate,
-  type Runtime,
-  readText,
-} from '../runtime/mod.ts';
+import type { SecureContext, TLSSocket } from 'node:tls';
+import { DiskError } from '../disk.ts';
+import { readText } from '../durable-file.ts';
+import type { Runtime } from '../runtime.ts';
+import { type KeyPair, makeCertificate } from '../x509.ts';
 import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
 
@@ -161,4 +158,17 @@ function isSame(one: PemTexts, other: PemTexts): boolean {
   return (
     one.certificate === other.certificate && one.key === other.key && one.trusted === other.trusted
   );
+}
+
+/**
+ * `TLSSocket` has the result of the verification, but reports it only to a `tls.Server`. If this
+ * undocumented access stops working, every client is refused.
+ */
+export function whyUntrusted(socket: TLSSocket): string | undefined {
+  const handle: unknown = Reflect.get(socket, '_handle');
+  const verify: unknown =
+    typeof handle === 'object' && handle !== null ? Reflect.get(handle, 'verifyError') : undefined;
+  if (typeof verify !== 'function') return 'this Node cannot verify certificates of clients';
+  const error: unknown = Reflect.apply(verify, handle, []);
+  return error instanceof Error ? `the client's certificate: ${error.message}` : undefined;
 }

@@ -1,0 +1,36 @@
+/** What the servers' own users may do. They are Super users, except for what is stated here. */
+import type { StoredUser } from '../protocol/bodies/mod.ts';
+import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts';
+
+export interface KnownUser extends StoredUser {
+  /** Only for the user of the servers (`any`), and for the identities that follow from it. */
+  readonly role?: ServerRole | 'any';
+}
+
+/** What a proxy asks brokers for itself, beside the requests that it passes on. */
+const OF_PROXIES: ReadonlySet<string> = new Set([
+  'AUTH_GET_ACL',
+  'AUTH_GET_USER',
+  'BATCH_ACK_MESSAGE',
+  'GET_SUBSCRIPTIONGROUP_CONFIG',
+  'GET_TOPIC_CONFIG',
+] satisfies (keyof typeof brokerRequests)[]);
+
+/** Why this user may not make the request, whatever its rules say; undefined if these decide. */
+export function whyForbidden(
+  request: string,
+  { onlyFrom, servedBy }: RequestRow,
+  user: KnownUser | undefined,
+): string | undefined {
+  const role = user?.role;
+  if (onlyFrom !== undefined && role !== onlyFrom && role !== 'any') {
+    return `only a ${onlyFrom} may send it`;
+  }
+  const isOfProxies = servedBy.includes('proxy') || OF_PROXIES.has(request);
+  return role === 'proxy' && !isOfProxies ? 'a proxy does not need it' : undefined;
+}
+
+/** Proxies check the signatures of clients, and the operator copies users to new broker groups. */
+export function mayReadPasswords({ role }: KnownUser): boolean {
+  return role === 'any' || role === 'proxy' || role === 'operator';
+}

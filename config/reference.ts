@@ -51,7 +51,7 @@ export function toMarkdown({ role, options, elsewhere }: Schema<Options>): strin
 /** The options as a JSON schema that allows no other members. */
 export function toJsonSchema({ options }: Schema<Options>): object {
   const properties = Object.entries(options).map(([name, { schema, doc, fallback }]) => {
-    const value = isDerived(fallback) || Array.isArray(fallback) ? undefined : fallback;
+    const value = typeof fallback === 'object' ? undefined : fallback;
     return [name, { ...schema, description: doc, ...(value !== undefined && { default: value }) }];
   });
   return {

@@ -16,6 +16,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
+import { outerAddresses } from './outer-addresses.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -24,6 +25,13 @@ const network = {
     fallback: 9876,
     doc: 'Port of the remoting protocol; 0 takes any free one.',
   }),
+  externalListenPort: port({
+    fallback: 0,
+    doc: 'A second port, for clients that cannot reach the addresses of the brokers. It serves only routes and lists, with the addresses of `externalBrokerAddresses`. 0: none. An option of Gantry.',
+  }),
+  externalBrokerAddresses: outerAddresses(
+    'For clients of `externalListenPort`, the address that leads to the master of each broker group. They do not see other groups. An option of Gantry.',
+  ),
   serverChannelMaxIdleTimeSeconds: integer({
     fallback: 120,
     min: 0,
@@ -130,5 +138,10 @@ export const nameServerSchema: Schema<typeof nameServerOptions> = {
   role: 'nameserver',
   options: nameServerOptions,
   elsewhere: nameServerElsewhere,
-  check: (config) => [...checkTls(config), ...checkAccess(config)],
+  check: (config) => [...checkTls(config), ...checkAccess(config), ...checkPorts(config)],
 };
+
+function checkPorts({ listenPort, externalListenPort }: NameServerConfig): string[] {
+  if (externalListenPort === 0 || externalListenPort !== listenPort) return [];
+  return [`externalListenPort is ${listenPort}: expected another port than listenPort`];
+}

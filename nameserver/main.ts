@@ -23,6 +23,7 @@ import { KvConfig } from './kv-config.ts';
 import { type Liveness, watchLiveness } from './liveness.ts';
 import { notifyMembers } from './member-notice.ts';
 import { type NameServerMeter, nameServerMeter, observe } from './metrics.ts';
+import { OUTER_CODES } from './outer-port.ts';
 import type { NameServerParts } from './parts.ts';
 import { isReady, routeHandlers } from './route-handlers.ts';
 import { type MinIdChange, Routes } from './routes.ts';
@@ -116,7 +117,8 @@ async function listen(
   liveness: Liveness,
   meter: NameServerMeter,
 ): Promise<RemotingServer> {
-  const { bindAddress, listenPort, serverChannelMaxIdleTimeSeconds } = parts.config;
+  const { bindAddress, listenPort, externalListenPort, serverChannelMaxIdleTimeSeconds } =
+    parts.config;
   const handlers = {
     ...brokerHandlers(parts),
     ...routeHandlers(parts),
@@ -130,7 +132,7 @@ async function listen(
     isProxySender: proxySendersOf(parts.config),
   };
   const { clock, disk, log } = runtime;
-  return RemotingServer.listen(runtime, options, {
+  const server = await RemotingServer.listen(runtime, options, {
     access: configuredAccess(
       { clock, disk, log, metrics: meter, settings: parts.config },
       nameServerRequests,
@@ -138,4 +140,13 @@ async function listen(
     dispatcher: dispatcher(runtime, nameServerRequests, handlers, { onDone: timeRequests(meter) }),
     onClosed: (connection) => liveness.onClosed(connection),
   });
+  if (externalListenPort === 0) return server;
+  try {
+    const address = { host: bindAddress, port: externalListenPort };
+    await server.alsoListen({ address, codes: OUTER_CODES });
+  } catch (error) {
+    await server.close();
+    throw error;
+  }
+  return server;
 }

@@ -1,6 +1,8 @@
 /** The answer to a client that asks for a topic: its brokers and queues, as in TopicRouteData. */
 import type { BrokerData, QueueData, TopicRouteData } from '../protocol/bodies/mod.ts';
 import { PERMISSION } from '../protocol/mod.ts';
+import type { OuterAddresses } from './outer-addresses.ts';
+import { outerGroups } from './outer-port.ts';
 import { type BrokerGroup, MASTER_ID, minId, type Routes } from './routes.ts';
 
 /** Slaves are never shown as masters of these topics, by which brokers synchronise their groups. */
@@ -48,6 +50,13 @@ export function withinZone(zoneName: string, { groups, queues }: RouteAnswer): R
   });
   const names = new Set(kept.map(({ brokerName }) => brokerName));
   return { groups: kept, queues: queues.filter(({ brokerName }) => names.has(brokerName)) };
+}
+
+/** Keeps the groups that outside clients can reach; undefined if there is none. */
+export function fromOutside(answer: RouteAnswer, outer: OuterAddresses): RouteAnswer | undefined {
+  const groups = outerGroups(answer.groups, outer);
+  const queues = answer.queues.filter(({ brokerName }) => outer.has(brokerName));
+  return groups.length === 0 ? undefined : { groups, queues };
 }
 
 export function routeData(

@@ -1,10 +1,18 @@
 /** Handles requests for routes, and requests of tools that change routes. */
 import { STANDARD_JSON_VERSION, topicList, topicRouteData } from '../protocol/bodies/mod.ts';
 import { Failure, type nameServerRequests } from '../protocol/mod.ts';
-import { type Handlers, type Request, TurnQueue } from '../remoting/mod.ts';
+import { type Handlers, type Request, type ServerConnection, TurnQueue } from '../remoting/mod.ts';
 import { ORDER_TOPIC_CONFIG } from './kv-config.ts';
+import { findOuterAddresses, type Members, outerMembers } from './outer-port.ts';
 import type { NameServerParts } from './parts.ts';
-import { findRoute, routeData, withActingMasters, withinZone } from './route-answer.ts';
+import {
+  findRoute,
+  fromOutside,
+  type RouteAnswer,
+  routeData,
+  withActingMasters,
+  withinZone,
+} from './route-answer.ts';
 import {
   clusters,
   systemTopics,
@@ -44,7 +52,9 @@ export function routeHandlers(
   return {
     GET_ROUTEINFO_BY_TOPIC: (request) => route(parts, request),
 
-    GET_BROKER_CLUSTER_INFO: () => ({ body: clusters(routes) }),
+    GET_BROKER_CLUSTER_INFO: ({ connection }) => ({
+      body: clusters(membersFor(parts, connection)),
+    }),
 
     WIPE_WRITE_PERM_OF_BROKER: ({ header: { brokerName } }) => ({
       header: { wipeTopicCount: routes.setWritable(brokerName, false) },
@@ -71,8 +81,8 @@ export function routeHandlers(
       return shared(`cluster ${cluster}`, () => topicsOfCluster(routes, cluster));
     },
 
-    GET_SYSTEM_TOPIC_LIST_FROM_NS: () => ({
-      body: topicList.encode(systemTopics(routes)),
+    GET_SYSTEM_TOPIC_LIST_FROM_NS: ({ connection }) => ({
+      body: topicList.encode(systemTopics(membersFor(parts, connection))),
     }),
 
     GET_UNIT_TOPIC_LIST: units('unit'),
@@ -103,12 +113,7 @@ function route(parts: NameServerParts, request: Request<Table, 'GET_ROUTEINFO_BY
   const { routes, config, kv } = parts;
   const { topic, acceptStandardJsonOnly, __ZONE_MODE, __ZONE_NAME = '' } = request.header;
   if (!isReady(parts)) throw new Failure('InternalError', 'name server not ready');
-  const found = findRoute(routes, topic);
-  if (found === undefined) {
-    const remark = `No topic route info in name server for the topic: ${topic}${FAQ}`;
-    throw new Failure('TopicNotFound', remark);
-  }
-  const shown = config.supportActingMaster ? withActingMasters(topic, found) : found;
+  const shown = requireRoute(parts, topic, request.connection);
   const order = config.orderMessageEnable ? kv.find(ORDER_TOPIC_CONFIG, topic) : undefined;
   // RocketMQ filters by zone after encoding, and then encodes again in the old format.
   if (__ZONE_MODE === true && __ZONE_NAME.trim() !== '') {
@@ -119,6 +124,26 @@ function route(parts: NameServerParts, request: Request<Table, 'GET_ROUTEINFO_BY
   const isStrict = version >= STANDARD_JSON_VERSION || acceptStandardJsonOnly === true;
   const data = routeData(routes, topic, shown, order);
   return { body: topicRouteData.encode(data, isStrict ? 'strict' : 'legacy') };
+}
+
+function requireRoute(
+  parts: NameServerParts,
+  topic: string,
+  connection: ServerConnection,
+): RouteAnswer {
+  const found = findRoute(parts.routes, topic);
+  const remark = `No topic route info in name server for the topic: ${topic}`;
+  if (found === undefined) throw new Failure('TopicNotFound', `${remark}${FAQ}`);
+  const inner = parts.config.supportActingMaster ? withActingMasters(topic, found) : found;
+  const outer = findOuterAddresses(parts, connection);
+  const shown = outer === undefined ? inner : fromOutside(inner, outer);
+  if (shown !== undefined) return shown;
+  throw new Failure('TopicNotFound', `${remark}\nNone of its broker groups has an outer address.`);
+}
+
+function membersFor(parts: NameServerParts, connection: ServerConnection): Members {
+  const outer = findOuterAddresses(parts, connection);
+  return outer === undefined ? parts.routes : outerMembers(parts.routes, outer);
 }
 
 /** Whether routes are served: always, or only after all brokers have had time to register. */

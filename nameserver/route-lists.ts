@@ -1,5 +1,6 @@
 /** Lists of all clusters, brokers or topics, for tools. */
 import { brokerMemberGroupAnswer, clusterInfo, type TopicList } from '../protocol/bodies/mod.ts';
+import type { Members } from './outer-port.ts';
 import { brokerDataOf } from './route-answer.ts';
 import type { Routes } from './routes.ts';
 
@@ -16,7 +17,7 @@ const unitTests: Readonly<Record<UnitKind, (flag: number) => boolean>> = {
 };
 
 /** Standard JSON. Java writes the ids without quotes, but every client reads both. */
-export function clusters({ clusters: names, groups }: Routes): Buffer {
+export function clusters({ clusters: names, groups }: Members): Buffer {
   const content = {
     brokerAddrTable: new Map([...groups].map(([name, group]) => [name, brokerDataOf(group)])),
     clusterAddrTable: new Map([...names].map(([name, brokers]) => [name, [...brokers]])),
@@ -49,7 +50,7 @@ export function unitTopics({ topics }: Routes, kind: UnitKind): string[] {
 }
 
 /** Cluster and broker names are topics too. Clients ask `brokerAddr`, any broker, for the rest. */
-export function systemTopics({ clusters: all, groups }: Routes): TopicList {
+export function systemTopics({ clusters: all, groups }: Members): TopicList {
   const names = [...all].flatMap(([cluster, brokers]) => [cluster, ...brokers]);
   const [group] = groups.values();
   const [brokerAddr] = group?.addresses.values() ?? [];

@@ -3,6 +3,7 @@
  * the operator, `gantry up` and the charts.
  */
 export type { ClusterReference } from './fields/cluster-reference.ts';
+export type { ExternalSpec } from './fields/external.ts';
 export type { ImageSpec } from './fields/image.ts';
 export { API_VERSION, type Metadata } from './fields/metadata.ts';
 export { limitsOf } from './fields/quota.ts';
@@ -63,6 +64,14 @@ export {
   POD_INDEX_LABEL,
 } from './objects/controller.ts';
 export { dnsNamesOf } from './objects/dns-names.ts';
+export {
+  type OuterTarget,
+  outerGroup,
+  outerNameServers,
+  outerService,
+  outerServiceName,
+  withName,
+} from './objects/external.ts';
 export type {
   ClaimTemplate,
   ConfigMap,
@@ -131,7 +140,7 @@ export {
 export type { Condition } from './status/conditions.ts';
 export type { ControllerStatus, ProxyStatus } from './status/controller-and-proxy.ts';
 export type { NameServerStatus } from './status/name-server.ts';
-export { type ClusterStatus } from './status/rocketmq-cluster.ts';
+export { type ClusterStatus, OUTER_ENDPOINT } from './status/rocketmq-cluster.ts';
 export type { Phase } from './status/shared.ts';
 export type { TopicStatus } from './status/topic-and-consumer-group.ts';
 export { annotations } from './vocabulary/annotations.ts';

@@ -23,7 +23,11 @@ brokerSets:
     storage:
       size: 20Gi
 
-# Proxies, for gRPC clients and for clients outside of Kubernetes. There is no authentication.
+# A way in for remoting clients outside of Kubernetes. It needs `auth: { enabled: true }`.
+# external:
+#   type: LoadBalancer
+
+# Proxies, for gRPC clients and for clients outside of Kubernetes.
 # proxy:
 #   replicas: 2
 #   listeners:

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { environmentName } from '../../config/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
 import { ownVersion } from '../version.ts';
 import { type Prepared, prepare } from './cluster.ts';
@@ -42,6 +43,22 @@ describe('what a manifest asks of this machine', () => {
     expect(desired.processes[2]).toMatchObject({ host: '127.0.0.1', port: 8081 });
     expect(folder.path).toBe(join(root, 'quickstart'));
     expect(notes).toEqual([]);
+  });
+
+  test.each([
+    ['external: { type: LoadBalancer, allowUnauthenticated: true }'],
+    ['nameServer: { external: {} }'],
+  ])('%s is taken, and opens no port', async (field) => {
+    const head = 'apiVersion: gantrymq.io/v1alpha1\nkind: RocketMQCluster\nmetadata: { name: it }';
+    const { desired, notes } = await wanted(
+      `${head}\nspec: { brokerSets: [{ name: a }], ${field} }`,
+    );
+    expect(notes).toEqual([expect.stringContaining('`external` has no effect here')]);
+    const [{ env = {}, files = [] } = {}] = desired.processes;
+    const hasPort = files.some(({ text }) => text.includes('externalListenPort'));
+    expect(env[environmentName('nameserver', 'externalListenPort')]).toBe(
+      hasPort ? '0' : undefined,
+    );
   });
 
   test.each([

@@ -84,6 +84,7 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
       ...notes,
       ...notesOnVersions(components),
       ...notesOn(objects),
+      ...notesOnExternal(components),
       ...notesOnSecrets(processes),
       ...remarksOn(processes),
     ],
@@ -120,6 +121,13 @@ function clusterName(components: Components): string {
     throw new CommandError('Usage', message);
   }
   return first.metadata.name;
+}
+
+function notesOnExternal({ clusters, nameServers }: Components): string[] {
+  const isSet = [...clusters, ...nameServers].some(({ spec }) => spec.external !== undefined);
+  return isSet
+    ? ['`external` has no effect here: a local cluster has no Services and no outer addresses']
+    : [];
 }
 
 function refuseOtherVersions(components: Components, file: string): void {

@@ -242,6 +242,8 @@ function addressesFor(
     }),
     // All brokers are on this machine, so the master can take over the address of the group.
     ...(role === 'broker' && { groupListenPort: '0' }),
+    // Nothing is outside of a local cluster.
+    ...(container.ports.some(({ name }) => name === 'external') && { externalListenPort: '0' }),
     managementAddress: address,
     managementPort: port('management'),
   };

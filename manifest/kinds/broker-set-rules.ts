@@ -251,8 +251,8 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   },
   {
     path: 'spec.external',
-    reason: 'access from outside of the cluster comes later',
-    remedy: 'leave it out',
+    reason: 'the name servers must know the outer addresses of all sets',
+    remedy: 'set `external` of the RocketMQCluster',
   },
   {
     path: 'spec.networkPolicy',

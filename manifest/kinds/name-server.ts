@@ -2,8 +2,9 @@
  * `NameServer`: the routing service. Its instances are independent; brokers register with all of
  * them.
  */
-import type { Static } from 'typebox';
+import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
+import { nameServerExternalBlock } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
@@ -27,6 +28,7 @@ export const nameServerSpec = block({
   replicas: integer(1, 9, { default: 2, description: 'Number of name servers.' }),
   storage: storageBlock('1Gi'),
   service: serviceBlock(),
+  external: Type.Optional(nameServerExternalBlock()),
   config: configField(),
   tls: serverTlsBlock(),
   auth: authBlock(),
@@ -45,6 +47,8 @@ export type NameServer = Static<typeof nameServerManifest>;
 export const reservedNameServerKeys: ReservedKeys = {
   bindAddress: 'the pod decides it',
   listenPort: 'it is always 9876',
+  externalListenPort: 'use `external`',
+  externalBrokerAddresses: 'use `external`',
   managementPort: 'it is always 8090',
   kvConfigPath: 'it is on the volume of the pod',
   configStorePath: 'it is on the volume of the pod',

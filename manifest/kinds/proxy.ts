@@ -1,4 +1,4 @@
-/** `Proxy`: the endpoint for gRPC clients, and for all clients outside of Kubernetes. */
+/** `Proxy`: the endpoint for gRPC clients, and for clients outside of Kubernetes. */
 import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
 import { clusterReference } from '../fields/cluster-reference.ts';

@@ -5,6 +5,7 @@
  */
 import Type, { type Static } from 'typebox';
 import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
+import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { clusterTlsBlock } from '../fields/tls.ts';
@@ -54,6 +55,7 @@ const clusterSpec = block({
     'Transport encryption of all components; Disabled when left out.',
   ),
   auth: template(clusterAuthBlock(), 'Authentication and authorization at all components.'),
+  external: Type.Optional(clusterExternalBlock()),
   monitoring: monitoringBlock(),
   networkPolicy: template(clusterNetworkPolicyBlock(), 'A NetworkPolicy for all pods.'),
   allowedNamespaces: Type.Array(dnsLabel(), {
@@ -114,6 +116,7 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
     message:
       'all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`',
   },
+  ...externalRules,
 ];
 
 export const clusterUnimplemented: readonly UnimplementedField[] = [

@@ -112,6 +112,8 @@ export interface Service extends KubernetesObject<'Service'> {
     readonly clusterIP?: 'None';
     /** IPv4 and IPv6 if the cluster has both, otherwise the one that it has. */
     readonly ipFamilyPolicy?: 'PreferDualStack';
+    readonly externalTrafficPolicy?: 'Cluster' | 'Local';
+    readonly loadBalancerSourceRanges?: readonly string[];
     readonly publishNotReadyAddresses?: boolean;
     readonly selector: Readonly<Record<string, string>>;
     readonly ports: readonly {

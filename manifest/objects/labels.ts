@@ -25,7 +25,9 @@ export interface Owner {
   readonly clusterName?: string;
 }
 
-export function selectorOf({ component, metadata, group }: Owner): Labels {
+type Selected = Omit<Owner, 'metadata' | 'version'> & { readonly metadata: Pick<Metadata, 'name'> };
+
+export function selectorOf({ component, metadata, group }: Owner | Selected): Labels {
   return {
     [labels.component.name]: component,
     [labels.instance.name]: metadata.name,

@@ -22,8 +22,10 @@ const OPERATORS = {
   },
 };
 
+/** `outerPorts` are those that Services for outside clients lead to. */
 export function networkPolicy(
   cluster: RocketMQCluster,
+  outerPorts: readonly number[],
 ): KubernetesObject & { readonly spec: object } {
   const { metadata, spec } = cluster;
   const podSelector = {
@@ -33,6 +35,7 @@ export function networkPolicy(
   const published = (['grpc', 'remoting'] as const)
     .filter((name) => (spec.proxy?.listeners?.[name]?.service?.type ?? 'ClusterIP') !== 'ClusterIP')
     .map((name) => PROXY_PORTS[name]);
+  const clientPorts = new Set([...CLIENT_PORTS, ...Object.values(PROXY_PORTS), ...outerPorts]);
   return {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
@@ -42,9 +45,11 @@ export function networkPolicy(
       policyTypes: ['Ingress'],
       ingress: [
         { from: [{ podSelector }, OPERATORS] },
-        ...allow([...CLIENT_PORTS, ...Object.values(PROXY_PORTS)], clients),
+        ...allow([...clientPorts], clients),
         ...allow([MANAGEMENT_PORT], monitoring),
-        ...(spec.networkPolicy?.clients === undefined ? allow(published, undefined) : []),
+        ...(spec.networkPolicy?.clients === undefined
+          ? allow([...published, ...outerPorts], undefined)
+          : []),
       ],
     },
   };

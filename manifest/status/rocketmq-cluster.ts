@@ -5,6 +5,9 @@ import { listMap, oneOf, time } from '../schema/scalars.ts';
 import { conditionList } from './conditions.ts';
 import { count, observedGeneration, phase, rotation, text } from './shared.ts';
 
+/** The name in `endpoints` of the name servers' address for outside clients. */
+export const OUTER_ENDPOINT = 'nameserver-external';
+
 const COMPONENTS_MAX = 128;
 
 const component = block({

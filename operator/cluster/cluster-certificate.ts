@@ -20,6 +20,8 @@ export interface Securing {
   readonly object: KubeObject;
   readonly cluster: RocketMQCluster;
   readonly children: readonly LiveChild[];
+  /** The ports of pods that outside clients reach. */
+  readonly outerPorts: readonly number[];
   readonly context: Context;
 }
 

@@ -25,6 +25,7 @@ import {
   liveChild,
   notYetObserved,
 } from './components.ts';
+import { type Exposure, expose } from './external.ts';
 import { applyMonitoring } from './monitoring.ts';
 import { childName, type Observed, planCluster, shownChild, wantedChildren } from './plan.ts';
 import { type Security, secure } from './security.ts';
@@ -48,7 +49,13 @@ export function clusterReconciler(turns: TurnOptions): Reconciler<LiveCluster> {
   return {
     name: 'cluster',
     resource: resources.rocketMQClusters,
-    owns: [...COMPONENTS, resources.configMaps, resources.secrets, resources.networkPolicies],
+    owns: [
+      ...COMPONENTS,
+      resources.configMaps,
+      resources.secrets,
+      resources.services,
+      resources.networkPolicies,
+    ],
     reconcile: (object, context) => reconcile(object, { served, turns }, context),
   };
 }
@@ -61,7 +68,7 @@ async function reconcile(
   const read = readObject('RocketMQCluster', object);
   const { wait, version, renewed } = turnOf(object, turns, context);
   const seen = observe(object, read, { ...context, version });
-  const security = await findSecurity(object, seen, context);
+  const { exposure, security } = await keepAccess(object, seen, context);
   const observed = { ...seen, manifest: security?.cluster ?? seen.manifest, renewed };
   const plan = planCluster(observed);
   const results = await act(object, plan.actions, context);
@@ -74,9 +81,10 @@ async function reconcile(
     observed: { ...observed, children: observed.children.map((one) => afterActions(one, results)) },
     plan,
     wait,
-    unusable: problemOf(read, results, security),
+    unusable: problemOf(read, results, [security, exposure]),
     monitoring: isMonitored ? await applyMonitoring(object, manifest, served, context) : undefined,
     security,
+    exposure,
     before: object.status ?? {},
     key: { name: metadata.name, namespace: metadata.namespace ?? '' },
     generation: metadata.generation ?? 0,
@@ -87,8 +95,12 @@ async function reconcile(
   return nextReconcile(status, wait, security);
 }
 
-function problemOf(read: Read, results: ActionResults, security: Security | undefined) {
-  if ('manifest' in read) return results.problem ?? security?.problem;
+function problemOf(
+  read: Read,
+  results: ActionResults,
+  others: readonly (Security | Exposure | undefined)[],
+) {
+  if ('manifest' in read) return [results, ...others].find((one) => one?.problem)?.problem;
   return { reason: read.reason, message: read.message };
 }
 
@@ -102,14 +114,16 @@ function nextReconcile(
   return stepMs < (outcome.requeueAfterMs ?? PERIOD_MS) ? { requeueAfterMs: stepMs } : outcome;
 }
 
-/** Undefined while nothing may be changed. */
-async function findSecurity(
+/** Empty while nothing may be changed. */
+async function keepAccess(
   object: LiveCluster,
   { manifest: cluster, children, isPaused, isDeleting }: Observed,
   context: Context,
-): Promise<Security | undefined> {
-  if (cluster === undefined || isPaused || isDeleting) return undefined;
-  return await secure({ object, cluster, children, context });
+): Promise<{ readonly exposure?: Exposure; readonly security?: Security }> {
+  if (cluster === undefined || isPaused || isDeleting) return {};
+  const exposure = await expose(object, cluster, context);
+  const securing = { object, cluster: exposure.cluster, children, context };
+  return { exposure, security: await secure({ ...securing, outerPorts: exposure.podPorts }) };
 }
 
 /** About how soon an object without work is reconciled again. */

@@ -108,9 +108,14 @@ async function keepServerUser(
   return await updateSecret(context, object, clusterMetadata(metadata, serverSecret), () => next);
 }
 
-async function keepNetworkPolicy({ object, cluster, context }: Securing): Promise<Kept<never>> {
+async function keepNetworkPolicy({
+  object,
+  cluster,
+  outerPorts,
+  context,
+}: Securing): Promise<Kept<never>> {
   if (cluster.spec.networkPolicy?.enabled === true) {
-    await applyChild(context, object, networkPolicy(cluster));
+    await applyChild(context, object, networkPolicy(cluster, outerPorts));
   } else await sweep(context, object, resources.networkPolicies, []);
   return UNUSED;
 }

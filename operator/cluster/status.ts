@@ -4,12 +4,14 @@ import {
   type Child,
   type ClusterStatus,
   childrenOf,
+  OUTER_ENDPOINT,
   type Phase,
   type ReasonOf,
   type StatedCondition,
 } from '../../manifest/mod.ts';
 import { stampConditions } from '../kube/mod.ts';
 import type { LiveChild, Release, Work } from './components.ts';
+import type { Exposure } from './external.ts';
 import { type MonitoringCondition, NOT_CHECKED } from './monitoring.ts';
 import {
   type ClusterPlan,
@@ -33,6 +35,8 @@ export interface StatusFacts {
   readonly monitoring: MonitoringCondition | undefined;
   /** Undefined when it was not checked. */
   readonly security?: Pick<Security, 'pending' | 'status'> | undefined;
+  /** Undefined when it was not checked. */
+  readonly exposure?: Pick<Exposure, 'pending' | 'address'> | undefined;
   readonly before: ClusterStatus;
   readonly key: { readonly name: string; readonly namespace: string };
   readonly generation: number;
@@ -52,7 +56,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
   const version = commonVersion(children) ?? reachedVersion(observed, upgrade) ?? before.version;
   // Left out when empty: the API server drops empty lists, and the status would be written again.
   const components = [...children.map(componentOf), ...absent.map(absentComponent)];
-  const endpoints = endpointsOf(children, key);
+  const endpoints = [...endpointsOf(children, key), ...outerEndpoints(facts)];
   return {
     observedGeneration: generation,
     phase: phaseOf(facts, { missing, upgrade }),
@@ -252,16 +256,17 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCo
   if (upgrade !== undefined) {
     return ready('ComponentsNotReady', `${upgrade.step} gets ${upgrade.to}`);
   }
-  const securing = facts.security?.pending;
-  if (securing !== undefined) return ready('ComponentsNotReady', securing);
+  const pending = facts.security?.pending ?? facts.exposure?.pending;
+  if (pending !== undefined) return ready('ComponentsNotReady', pending);
   const message = `all ${observed.children.length} components are ready`;
   return { type: 'Ready', status: 'True', reason: 'AllReady', message };
 }
 
 function reconcilingOf(
-  { observed, plan, security }: StatusFacts,
+  facts: StatusFacts,
   { missing, upgrade, stalled }: PhaseFacts & { readonly stalled: ClusterPlan['stalled'] },
 ): StatedCondition | undefined {
+  const { observed, plan } = facts;
   const going = observed.children.filter(({ isDeleting }) => isDeleting);
   const reconciling = (reason: ReasonOf<'Reconciling'>, message: string): StatedCondition => {
     return { type: 'Reconciling', status: 'True', reason, message };
@@ -285,18 +290,18 @@ function reconcilingOf(
   if (plan.kept.length > 0) {
     return reconciling('GateHeld', `until another set is ready: ${plan.kept.join(', ')} stays`);
   }
-  const work = stalled === undefined ? workOf(observed, security?.pending) : undefined;
+  const work = stalled === undefined ? workOf(facts) : undefined;
   return work && reconciling(work.reason, work.message);
 }
 
-function workOf({ children }: Observed, securing: string | undefined): Work | undefined {
+function workOf({ observed: { children }, security, exposure }: StatusFacts): Work | undefined {
   const busy = children.filter(({ work }) => work !== undefined);
   const each = busy.map((child) => `${shownChild(child)}: ${child.work?.message}`);
-  if (securing !== undefined) {
-    return { reason: 'Securing', message: [securing, ...each].join('\n') };
-  }
-  const reason = busy[0]?.work?.reason;
-  return reason && { reason, message: each.join('\n') };
+  const waits = [security?.pending, exposure?.pending].filter((one) => one !== undefined);
+  const message = [...waits, ...each].join('\n');
+  if (security?.pending !== undefined) return { reason: 'Securing', message };
+  const reason = busy[0]?.work?.reason ?? (waits.length > 0 ? 'Exposing' : undefined);
+  return reason && { reason, message };
 }
 
 function endpointsOf(children: readonly LiveChild[], { name, namespace }: StatusFacts['key']) {
@@ -309,6 +314,13 @@ function endpointsOf(children: readonly LiveChild[], { name, namespace }: Status
     { name: 'nameserver-service', address: service },
     ...children.flatMap(proxyEndpoints),
   ];
+}
+
+/** The last address stays when the Services were not checked. */
+function outerEndpoints({ exposure, before }: StatusFacts) {
+  const last = before.endpoints?.find(({ name }) => name === OUTER_ENDPOINT);
+  const { address } = exposure ?? last ?? {};
+  return address === undefined ? [] : [{ name: OUTER_ENDPOINT, address }];
 }
 
 function proxyEndpoints({ endpoints = [] }: LiveChild) {

@@ -7,19 +7,7 @@ import {
   servedListeners,
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import type { KubeObject } from '../kube/mod.ts';
-
-export interface LiveService extends KubeObject {
-  readonly spec: {
-    readonly type?: string;
-    readonly ports?: readonly { readonly port: number; readonly nodePort?: number }[];
-  };
-  readonly status?: {
-    readonly loadBalancer?: {
-      readonly ingress?: readonly { readonly hostname?: string; readonly ip?: string }[];
-    };
-  };
-}
+import { findLoadBalancer, type LiveService } from '../workload/services.ts';
 
 /** `node` is the address of any node: a node port is open on all of them. */
 export function endpointsOf(
@@ -46,9 +34,4 @@ function findExternal(service: LiveService, node: string | undefined): string | 
   const [host, port] =
     type === 'NodePort' ? [node, first?.nodePort] : [findLoadBalancer(service), first?.port];
   return host === undefined || port === undefined ? undefined : formatAddress({ host, port });
-}
-
-function findLoadBalancer({ status }: LiveService): string | undefined {
-  const ingress = status?.loadBalancer?.ingress?.[0];
-  return ingress?.hostname ?? ingress?.ip;
 }

@@ -16,7 +16,8 @@ import {
 } from '../workload/observe.ts';
 import { withWarning } from '../workload/pod-events.ts';
 import { type PodFacts, podFacts } from '../workload/pod-facts.ts';
-import { endpointsOf, type LiveService } from './endpoints.ts';
+import type { LiveService } from '../workload/services.ts';
+import { endpointsOf } from './endpoints.ts';
 
 export interface LiveProxy extends KubeObject {
   readonly spec?: Partial<Proxy['spec']>;

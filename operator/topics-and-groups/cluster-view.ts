@@ -8,9 +8,11 @@
 import {
   BROKER_PORT,
   type ClusterReference,
+  type ClusterStatus,
   type GroupStatus,
   labels,
   NAME_SERVER_PORT,
+  OUTER_ENDPOINT,
   readObject,
   type SecuritySpec,
 } from '../../manifest/mod.ts';
@@ -46,6 +48,8 @@ export interface ClusterView {
   readonly groups: readonly GroupPlace[];
   /** `host:port` of every name server's pod. */
   readonly nameServers: readonly string[];
+  /** `host:port` of the name servers for clients outside of Kubernetes. */
+  readonly outerAddress?: string | undefined;
   readonly namespace: string;
   /** `tls` and `auth` as its brokers have been given them. */
   readonly security?: SecuritySpec | undefined;
@@ -53,6 +57,7 @@ export interface ClusterView {
 
 interface LiveCluster extends KubeObject {
   readonly spec: { readonly allowedNamespaces?: readonly string[] };
+  readonly status?: ClusterStatus;
 }
 
 interface LiveBrokerSet extends KubeObject {
@@ -85,6 +90,7 @@ export function clusterView(
     state: 'there',
     groups: groupsOf(caches, cluster),
     nameServers: nameServersOf(caches, cluster),
+    outerAddress: cluster.status?.endpoints?.find(({ name }) => name === OUTER_ENDPOINT)?.address,
     security: securityOf(caches, cluster),
   };
 }

@@ -95,7 +95,7 @@ async function generate(
 
 /** What else a client needs. Pods of other namespaces cannot mount the bundle of the cluster. */
 async function connectionOf(
-  { clusterName: name, namespace, security }: ClusterView,
+  { clusterName: name, namespace, security, outerAddress }: ClusterView,
   context: Context,
 ) {
   const { tlsSecret } = securityNames({ name, namespace });
@@ -103,6 +103,7 @@ async function connectionOf(
   const tls = hasTls ? await findSecret(context, { namespace, name: tlsSecret }) : undefined;
   return {
     nameServers: `${name}-nameserver.${namespace}.svc:9876`,
+    externalNameServers: outerAddress ?? '',
     'ca.crt': tls?.data['ca.crt'] ?? '',
   };
 }

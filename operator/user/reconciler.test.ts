@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from 'vitest';
 import { EntityWorld } from '../../test/fakes/entity-world.ts';
-import { resources } from '../kube/mod.ts';
+import { type KubeObject, resources } from '../kube/mod.ts';
 import { findSecret } from '../secrets/secret.ts';
 import { userReconciler } from './reconciler.ts';
 
@@ -50,6 +50,17 @@ test('every broker group gets the user with its generated password, and loses it
     [undefined, undefined],
     undefined,
   ]);
+});
+
+test('the Secret has the outer address of the name servers while the cluster has one', async () => {
+  const addressWith = async (endpoints: readonly object[]) => {
+    const cluster = world.kube.find(resources.rocketMQClusters, 'orders') as KubeObject;
+    world.kube.put({ ...cluster, status: { endpoints } });
+    await put();
+    return (await secret())['externalNameServers'];
+  };
+  expect(await addressWith([{ name: 'nameserver-external', address: 'mq:1' }])).toBe('mq:1');
+  expect(await addressWith([])).toBe('');
 });
 
 test('clients get a new password only when all broker groups have it, and the old one lasts for the overlap', async () => {

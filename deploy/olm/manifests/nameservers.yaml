@@ -186,6 +186,31 @@ spec:
                       additionalProperties:
                         type: string
                         maxLength: 4096
+                external:
+                  type: object
+                  description: Opens port 9877, whose routes have other addresses. `external` of a RocketMQCluster sets it and makes the Services.
+                  properties:
+                    brokers:
+                      type: array
+                      description: The broker groups that outside clients see.
+                      maxItems: 2049
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the broker group.
+                            pattern: ^[^=;,\s]+$
+                            maxLength: 127
+                          address:
+                            type: string
+                            description: Leads to its master.
+                            pattern: ^([^:=;,\s]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                            maxLength: 300
+                        required:
+                          - name
+                          - address
+                      x-kubernetes-list-type: atomic
                 config:
                   type: object
                   description: Options of the role's own file, by RocketMQ's names; values are text.
@@ -526,6 +551,14 @@ spec:
                   message: "listenPort is rendered from the spec: it is always 9876; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.listenPort
+                - rule: "!has(self.config) || !('externalListenPort' in self.config)"
+                  message: "externalListenPort is rendered from the spec: use `external`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.externalListenPort
+                - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
+                  message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.externalBrokerAddresses
                 - rule: "!has(self.config) || !('managementPort' in self.config)"
                   message: "managementPort is rendered from the spec: it is always 8090; leave it out"
                   reason: FieldValueForbidden

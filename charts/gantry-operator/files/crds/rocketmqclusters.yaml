@@ -173,6 +173,71 @@ spec:
                       description: How long each of the two steps lasts when the password of the servers is replaced; 10m when left out.
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
+                external:
+                  type: object
+                  description: Services for remoting clients outside of Kubernetes.
+                  properties:
+                    type:
+                      type: string
+                      description: Type of the Services.
+                      enum:
+                        - NodePort
+                        - LoadBalancer
+                    host:
+                      type: string
+                      description: The host that clients connect to. `{name}` stands for the name of a broker group, or for cluster-nameserver. Required with NodePort; otherwise by default that of each load balancer.
+                      pattern: ^([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*(\.([a-z0-9]|\{name\})(-*([a-z0-9]|\{name\}))*)*$
+                      maxLength: 200
+                    ports:
+                      type: array
+                      description: Fixed ports. Without one, Kubernetes chooses a node port, and a load balancer has 9876 or 10911.
+                      maxItems: 2049
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: A broker group, or cluster-nameserver.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          port:
+                            type: integer
+                            description: Its port on the nodes or the load balancer.
+                            minimum: 1
+                            maximum: 65535
+                        required:
+                          - name
+                          - port
+                    annotations:
+                      type: object
+                      description: Annotations of the Services; `{name}` is filled into values.
+                      maxProperties: 256
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                    sourceRanges:
+                      type: array
+                      description: The addresses that load balancers let in; by default all.
+                      maxItems: 256
+                      items:
+                        type: string
+                        pattern: ^[0-9a-fA-F.:]+/[0-9]{1,3}$
+                        maxLength: 50
+                      x-kubernetes-list-type: atomic
+                    trafficPolicy:
+                      type: string
+                      description: "`externalTrafficPolicy` of the Services. Local keeps the address of a client, but works only on nodes that have a pod of the Service."
+                      enum:
+                        - Cluster
+                        - Local
+                    allowUnauthenticated:
+                      type: boolean
+                      description: "Makes the Services even if `auth` refuses nobody: whoever reaches them may send, read and delete everything."
+                  required:
+                    - type
                 monitoring:
                   type: object
                   description: What the monitoring stack is given, with the labels of the cluster.
@@ -249,6 +314,14 @@ spec:
                       message: "listenPort is rendered from the spec: it is always 9876; leave it out"
                       reason: FieldValueForbidden
                       fieldPath: .config.listenPort
+                    - rule: "!has(self.config) || !('externalListenPort' in self.config)"
+                      message: "externalListenPort is rendered from the spec: use `external`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.externalListenPort
+                    - rule: "!has(self.config) || !('externalBrokerAddresses' in self.config)"
+                      message: "externalBrokerAddresses is rendered from the spec: use `external`; leave it out"
+                      reason: FieldValueForbidden
+                      fieldPath: .config.externalBrokerAddresses
                     - rule: "!has(self.config) || !('managementPort' in self.config)"
                       message: "managementPort is rendered from the spec: it is always 8090; leave it out"
                       reason: FieldValueForbidden
@@ -379,6 +452,28 @@ spec:
                           additionalProperties:
                             type: string
                             maxLength: 4096
+                    external:
+                      type: object
+                      description: Opens port 9877, whose routes have other addresses. `external` of a RocketMQCluster sets it and makes the Services.
+                      properties:
+                        brokers:
+                          type: array
+                          description: The broker groups that outside clients see.
+                          maxItems: 2049
+                          items:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                description: Name of the broker group.
+                                pattern: ^[^=;,\s]+$
+                                maxLength: 127
+                              address:
+                                type: string
+                                description: Leads to its master.
+                                pattern: ^([^:=;,\s]+|\[[0-9a-fA-F:]+\]):[0-9]{1,5}$
+                                maxLength: 300
+                          x-kubernetes-list-type: atomic
                     config:
                       type: object
                       description: Options of the role's own file, by RocketMQ's names; values are text.
@@ -2386,6 +2481,22 @@ spec:
                   message: "all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`"
                   reason: FieldValueForbidden
                   fieldPath: .auth
+                - rule: "!has(self.external) || (has(self.external.allowUnauthenticated) && self.external.allowUnauthenticated) || has(self.auth) && (has(self.auth.enabled) && self.auth.enabled) && !(has(self.auth.logOnly) && self.auth.logOnly)"
+                  message: "anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, remove `external`, or set `external.allowUnauthenticated`"
+                  reason: FieldValueForbidden
+                  fieldPath: .external
+                - rule: "!has(self.external) || self.external.type != 'NodePort' || has(self.external.host)"
+                  message: "NodePort needs `host`: a name or an address at which clients reach the nodes"
+                  reason: FieldValueForbidden
+                  fieldPath: .external.type
+                - rule: "!has(self.external) || self.external.type != 'NodePort' || !has(self.external.sourceRanges)"
+                  message: "only a LoadBalancer has source ranges: protect node ports with a firewall"
+                  reason: FieldValueForbidden
+                  fieldPath: .external.sourceRanges
+                - rule: "!has(self.external) || !has(self.nameServer) || !has(self.nameServer.external)"
+                  message: "`external` of the cluster sets it: remove one of them"
+                  reason: FieldValueForbidden
+                  fieldPath: .nameServer.external
             status:
               type: object
               properties:

@@ -1,0 +1,146 @@
+/** Fields for remoting clients outside of Kubernetes. */
+import Type, { type Static } from 'typebox';
+import { block } from '../schema/block.ts';
+import type { Rule } from '../schema/rule.ts';
+import { dnsLabel, integer, listMap, oneOf, textMap } from '../schema/scalars.ts';
+
+/** The most groups that a cluster can have, and its name servers. */
+const TARGETS_MAX = 32 * 64 + 1;
+const WORD = '([a-z0-9]|\\{name\\})';
+const LABEL = `${WORD}(-*${WORD})*`;
+
+export const clusterExternalBlock = () =>
+  block(
+    {
+      type: oneOf(['NodePort', 'LoadBalancer'], { description: 'Type of the Services.' }),
+      host: Type.Optional(
+        Type.String({
+          pattern: `^${LABEL}(\\.${LABEL})*$`,
+          expected: 'a DNS name in lower case or an IPv4 address, perhaps with {name}',
+          maxLength: 200,
+          description:
+            'The host that clients connect to. `{name}` stands for the name of a broker group, or for cluster-nameserver. Required with NodePort; otherwise by default that of each load balancer.',
+        }),
+      ),
+      ports: Type.Optional(
+        listMap(
+          block({
+            name: dnsLabel({ description: 'A broker group, or cluster-nameserver.' }),
+            port: integer(1, 65_535, {
+              description: 'Its port on the nodes or the load balancer.',
+            }),
+          }),
+          ['name'],
+          {
+            maxItems: TARGETS_MAX,
+            description:
+              'Fixed ports. Without one, Kubernetes chooses a node port, and a load balancer has 9876 or 10911.',
+          },
+        ),
+      ),
+      annotations: Type.Optional(
+        textMap({ description: 'Annotations of the Services; `{name}` is filled into values.' }),
+      ),
+      sourceRanges: Type.Optional(
+        Type.Array(
+          Type.String({
+            pattern: '^[0-9a-fA-F.:]+/[0-9]{1,3}$',
+            expected: 'a range such as 192.0.2.0/24',
+            maxLength: 50,
+          }),
+          {
+            maxItems: 256,
+            description: 'The addresses that load balancers let in; by default all.',
+          },
+        ),
+      ),
+      trafficPolicy: Type.Optional(
+        oneOf(['Cluster', 'Local'], {
+          description:
+            '`externalTrafficPolicy` of the Services. Local keeps the address of a client, but works only on nodes that have a pod of the Service.',
+        }),
+      ),
+      allowUnauthenticated: Type.Optional(
+        Type.Boolean({
+          description:
+            'Makes the Services even if `auth` refuses nobody: whoever reaches them may send, read and delete everything.',
+        }),
+      ),
+    },
+    { description: 'Services for remoting clients outside of Kubernetes.' },
+  );
+
+export type ExternalSpec = Static<ReturnType<typeof clusterExternalBlock>>;
+
+export const nameServerExternalBlock = () =>
+  block(
+    {
+      brokers: Type.Optional(
+        Type.Array(
+          block({
+            name: Type.String({
+              pattern: '^[^=;,\\s]+$',
+              expected: 'the name of a broker group',
+              maxLength: 127,
+              description: 'Name of the broker group.',
+            }),
+            address: Type.String({
+              pattern: '^([^:=;,\\s]+|\\[[0-9a-fA-F:]+\\]):[0-9]{1,5}$',
+              expected: 'host:port',
+              maxLength: 300,
+              description: 'Leads to its master.',
+            }),
+          }),
+          { maxItems: TARGETS_MAX, description: 'The broker groups that outside clients see.' },
+        ),
+      ),
+    },
+    {
+      description:
+        'Opens port 9877, whose routes have other addresses. `external` of a RocketMQCluster sets it and makes the Services.',
+    },
+  );
+
+interface WithExternal {
+  readonly external?: ExternalSpec;
+  readonly auth?: {
+    readonly enabled?: boolean | undefined;
+    readonly logOnly?: boolean | undefined;
+  };
+  readonly nameServer?: { readonly external?: unknown };
+}
+
+/** CEL: an optional flag is set. */
+const isSet = (field: string): string => `(has(self.${field}) && self.${field})`;
+
+export const externalRules: readonly Rule<WithExternal>[] = [
+  {
+    path: 'spec.external',
+    cel: `!has(self.external) || ${isSet('external.allowUnauthenticated')} || has(self.auth) && ${isSet('auth.enabled')} && !${isSet('auth.logOnly')}`,
+    holds: ({ spec: { external, auth } }) =>
+      external === undefined ||
+      external.allowUnauthenticated === true ||
+      (auth?.enabled === true && auth.logOnly !== true),
+    message:
+      'anybody outside could send, read and delete everything: set `auth.enabled` without `logOnly`, remove `external`, or set `external.allowUnauthenticated`',
+  },
+  {
+    path: 'spec.external.type',
+    cel: "!has(self.external) || self.external.type != 'NodePort' || has(self.external.host)",
+    holds: ({ spec: { external } }) => external?.type !== 'NodePort' || external.host !== undefined,
+    message: 'NodePort needs `host`: a name or an address at which clients reach the nodes',
+  },
+  {
+    path: 'spec.external.sourceRanges',
+    cel: "!has(self.external) || self.external.type != 'NodePort' || !has(self.external.sourceRanges)",
+    holds: ({ spec: { external } }) =>
+      external?.type !== 'NodePort' || external.sourceRanges === undefined,
+    message: 'only a LoadBalancer has source ranges: protect node ports with a firewall',
+  },
+  {
+    path: 'spec.nameServer.external',
+    cel: '!has(self.external) || !has(self.nameServer) || !has(self.nameServer.external)',
+    holds: ({ spec }) => spec.external === undefined || spec.nameServer?.external === undefined,
+    message: '`external` of the cluster sets it: remove one of them',
+  },
+];

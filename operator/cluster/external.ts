@@ -1,0 +1,155 @@
+/** Keeps the Services for outside clients, and passes their addresses on to the components. */
+import {
+  type ExternalSpec,
+  GROUP_PORT,
+  type OuterTarget,
+  outerNameServers,
+  outerService,
+  outerServiceName,
+  type RocketMQCluster,
+  withName,
+} from '../../manifest/mod.ts';
+import { type Address, formatAddress } from '../../runtime/mod.ts';
+import { applyChild, type Context, type KubeObject, resources, sweep } from '../kube/mod.ts';
+import { findApiProblem } from '../workload/refusals.ts';
+import { findLoadBalancer, type LiveService } from '../workload/services.ts';
+import { type LiveSet, outerTargets, refusesStrangers, type Targets } from './outer-targets.ts';
+import type { Stalled } from './plan.ts';
+
+export interface Exposure {
+  /** With what the components and the certificate need for outside clients. */
+  readonly cluster: RocketMQCluster;
+  /** The ports of pods that the Services lead to. */
+  readonly podPorts: readonly number[];
+  /** host:port of the name servers. */
+  readonly address?: string | undefined;
+  readonly problem?: Stalled | undefined;
+  /** Why outside clients cannot reach every broker group yet. */
+  readonly pending?: string | undefined;
+}
+
+export async function expose(
+  object: KubeObject,
+  wanted: RocketMQCluster,
+  context: Context,
+): Promise<Exposure> {
+  const { metadata, spec } = wanted;
+  const { external } = spec;
+  const sets = context.caches.of<LiveSet>(resources.brokerSets).ownedBy(object.metadata.uid);
+  const services = context.caches.of<LiveService>(resources.services);
+  if (external === undefined) {
+    await sweep(context, object, resources.services, []);
+    if (services.ownedBy(object.metadata.uid).length === 0)
+      return { cluster: wanted, podPorts: [] };
+    const pending = 'external waits until its Services are gone';
+    return { cluster: keepingAuth(wanted, sets), podPorts: [], pending };
+  }
+  const findService = (target: OuterTarget): LiveService | undefined => {
+    const found = services.find({ namespace: metadata.namespace, name: outerServiceName(target) });
+    return found?.metadata.deletionTimestamp === undefined ? found : undefined;
+  };
+  const hasService = (target: OuterTarget): boolean => findService(target) !== undefined;
+  const targets = outerTargets({ cluster: metadata, external, sets, hasService });
+  await sweep(context, object, resources.services, targets.open.map(outerServiceName));
+  const problems: (Stalled | undefined)[] = [];
+  const addresses = new Map<string, Address>();
+  for (const target of targets.open) {
+    const problem = await applyService(object, outerService(metadata, external, target), context);
+    problems.push(problem);
+    const address = findAddress(findService(target), external, target);
+    if (address !== undefined && problem?.reason !== 'ForeignObject')
+      addresses.set(target.name, address);
+  }
+  const address = addresses.get(outerNameServers(metadata).name);
+  return {
+    cluster: withAddresses(wanted, addresses),
+    podPorts: [...new Set(targets.open.map(({ podPort }) => podPort))].toSorted(
+      (one, other) => one - other,
+    ),
+    address: address && formatAddress(address),
+    problem: problems.find((one) => one !== undefined),
+    pending: pendingOf(targets, addresses),
+  };
+}
+
+/** A load balancer may outlive the request to delete it, so a closed cluster waits for its end. */
+function keepingAuth(cluster: RocketMQCluster, sets: readonly LiveSet[]): RocketMQCluster {
+  const { spec } = cluster;
+  if (sets.length === 0 || !sets.every(refusesStrangers)) return cluster;
+  return { ...cluster, spec: { ...spec, auth: { ...spec.auth, enabled: true, logOnly: false } } };
+}
+
+async function applyService(
+  object: KubeObject,
+  service: ReturnType<typeof outerService>,
+  context: Context,
+): Promise<Stalled | undefined> {
+  try {
+    await applyChild(context, object, service);
+    return undefined;
+  } catch (error) {
+    const problem = findApiProblem(error, 'Service');
+    if (problem === undefined) throw error;
+    return problem;
+  }
+}
+
+/** A load balancer counts only when it has an address, even if clients call it by another name. */
+function findAddress(
+  service: LiveService | undefined,
+  { type, host: template }: ExternalSpec,
+  { name }: OuterTarget,
+): Address | undefined {
+  if (service === undefined) return undefined;
+  const [first] = service.spec.ports ?? [];
+  const [own, port] =
+    type === 'NodePort' ? [template, first?.nodePort] : [findLoadBalancer(service), first?.port];
+  if (own === undefined || port === undefined) return undefined;
+  return { host: withName(template ?? own, name), port };
+}
+
+function pendingOf(
+  { open, held }: Targets,
+  addresses: ReadonlyMap<string, Address>,
+): string | undefined {
+  const lacking = open.filter(({ name }) => !addresses.has(name)).map(outerServiceName);
+  const waits = [
+    ...(held.length > 0 ? [`until all brokers of ${held.join(', ')} refuse strangers`] : []),
+    ...(lacking.length > 0 ? [`for an address of Service ${lacking.join(', ')}`] : []),
+  ];
+  return waits.length === 0 ? undefined : `external waits ${waits.join(', and ')}`;
+}
+
+function withAddresses(
+  cluster: RocketMQCluster,
+  addresses: ReadonlyMap<string, Address>,
+): RocketMQCluster {
+  const { metadata, spec } = cluster;
+  const nameServers = outerNameServers(metadata).name;
+  const brokers = [...addresses]
+    .filter(([name]) => name !== nameServers)
+    .map(([name, address]) => ({ name, address: formatAddress(address) }))
+    .toSorted((one, other) => (one.name < other.name ? -1 : 1));
+  // Certificates have no IPv6 addresses.
+  const hosts = [...addresses.values()]
+    .map(({ host }) => host)
+    .filter((host) => !host.includes(':'));
+  const dnsNames = [...(spec.tls?.dnsNames ?? []), ...hosts.toSorted()];
+  return {
+    ...cluster,
+    spec: {
+      ...spec,
+      nameServer: { ...spec.nameServer, external: brokers.length === 0 ? {} : { brokers } },
+      brokerSets: spec.brokerSets.map(withGroupPort),
+      ...(spec.tls && { tls: { ...spec.tls, dnsNames } }),
+    },
+  };
+}
+
+type SetTemplate = RocketMQCluster['spec']['brokerSets'][number];
+
+/** Other brokers have that port anyway. */
+function withGroupPort(set: SetTemplate): SetTemplate {
+  if (set.advertise?.mode !== 'PodIP') return set;
+  return { ...set, config: { groupListenPort: String(GROUP_PORT), ...set.config } };
+}

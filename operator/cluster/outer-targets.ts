@@ -1,0 +1,76 @@
+/**
+ * Decides which parts of a cluster get a Service for outside clients now. Pure.
+ *
+ * Invariant: unless the spec allows it, no Service leads to a broker that serves strangers. The
+ * specs of the sets and the state of their pods count, not what the cluster wants them to be.
+ */
+import {
+  activeGroups,
+  type BrokerSetSpec,
+  type ExternalSpec,
+  type Metadata,
+  type OuterTarget,
+  outerGroup,
+  outerNameServers,
+} from '../../manifest/mod.ts';
+import type { Condition, KubeObject } from '../kube/mod.ts';
+
+/** As the API server has it: an older CRD adds no defaults. */
+export interface LiveSet extends KubeObject {
+  readonly spec: Partial<BrokerSetSpec>;
+  readonly status?: {
+    readonly observedGeneration?: number;
+    readonly conditions?: readonly Condition[];
+    readonly groupStatus?: readonly { readonly name: string }[];
+  };
+}
+
+export interface Targets {
+  readonly open: readonly OuterTarget[];
+  /** Names of the sets that get no Services yet. */
+  readonly held: readonly string[];
+}
+
+export interface TargetFacts {
+  readonly cluster: Metadata;
+  readonly external: ExternalSpec;
+  readonly sets: readonly LiveSet[];
+  readonly hasService: (target: OuterTarget) => boolean;
+}
+
+export function outerTargets({ cluster, external, sets, hasService }: TargetFacts): Targets {
+  const isAllowed = external.allowUnauthenticated === true;
+  // A set that has Services keeps them while its pods are replaced or do not answer.
+  const opened = sets.filter(
+    (set) =>
+      isAllowed ||
+      (refusesStrangers(set) && (hasCurrentPods(set) || groupsOf(set).some(hasService))),
+  );
+  const nameServers = outerNameServers(cluster);
+  const hasNameServers =
+    isAllowed || opened.length > 0 || (hasService(nameServers) && sets.some(refusesStrangers));
+  return {
+    open: [...(hasNameServers ? [nameServers] : []), ...opened.flatMap(groupsOf)],
+    held: sets.filter((set) => !opened.includes(set)).map(({ metadata }) => metadata.name),
+  };
+}
+
+export function refusesStrangers({ spec: { auth, config } }: LiveSet): boolean {
+  const onlyLogs = config?.['accessLogOnly']?.trim().toLowerCase() === 'true';
+  return auth?.enabled === true && !auth.logOnly && !onlyLogs;
+}
+
+function hasCurrentPods({ metadata, status = {} }: LiveSet): boolean {
+  const applied = status.conditions?.find(({ type }) => type === 'ConfigApplied');
+  return status.observedGeneration === metadata.generation && applied?.status === 'True';
+}
+
+/** A group that is being removed keeps its Service, so that its messages can be read. */
+function groupsOf({ metadata, spec, status }: LiveSet): OuterTarget[] {
+  const { groupPrefix = metadata.name, groups = 1, retire = [], controllers } = spec;
+  const names = new Set([
+    ...activeGroups({ groups, retire }).map((index) => `${groupPrefix}-${index}`),
+    ...(status?.groupStatus ?? []).map(({ name }) => name),
+  ]);
+  return [...names].map((name) => outerGroup(metadata.name, name, controllers !== undefined));
+}

@@ -24,6 +24,8 @@ export interface Attempt {
   readonly needs: () => readonly Need[];
   /** Whether the request is logged when it is allowed. */
   readonly isChange: boolean;
+  /** What it changes, if that is no topic or group: a user, a broker or a key. */
+  readonly subject?: string | undefined;
 }
 
 export interface GuardParts extends AuditParts {
@@ -84,7 +86,8 @@ export class Guard {
   #noteChange(attempt: Attempt): void {
     const needs = attempt.needs().slice(0, RESOURCES_SHOWN_MAX);
     const resources = needs.map(({ type, name }) => `${type}:${shown(name)}`);
-    this.#audit.noteChange({ ...factsOf(attempt), resources });
+    const subject = attempt.subject && { subject: shown(attempt.subject) };
+    this.#audit.noteChange({ ...factsOf(attempt), resources, ...subject });
   }
 
   #refuse(

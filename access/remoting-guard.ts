@@ -105,8 +105,13 @@ export class RemotingGuard {
       forbidden: whyForbidden(request, row, user),
       needs,
       isChange,
+      subject: isChange ? subjectOf(command) : undefined,
     });
   }
+}
+
+function subjectOf({ fields }: Command): string | undefined {
+  return fields['username'] ?? fields['subject'] ?? fields['brokerName'] ?? fields['key'];
 }
 
 /**

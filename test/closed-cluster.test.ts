@@ -159,7 +159,9 @@ describe('a closed cluster', () => {
       }
       await cluster.send({ ...reader, secretKey: 'wrong-password' }, 'a');
       const log = JSON.stringify(cluster.simulation.history.lines);
-      expect(log).toMatch(/Allowed a change.*AUTH_CREATE_USER.*Refused a request/);
+      expect(log).toMatch(
+        /Allowed a change.*AUTH_CREATE_USER[^}]*subject\W+reader.*Refused a request/,
+      );
       expect([...shown, log].join()).not.toContain('-password');
     }));
 

@@ -132,14 +132,13 @@ describe.each([
       const rows = rowsFor(server, brokerRequests, nameServerRequests);
       expect(rows.length).toBeGreaterThan(20);
       for (const [index, [name, row]] of rows.entries()) {
-        // A request may have changed the master.
-        await cluster.sleep(5000);
         const callers = await callersFor(row.actions ?? []);
         if (row.onlyFrom) callers.splice(2, 2, ADMIN, roleCredentials(SERVERS, row.onlyFrom));
         const request = requestOf(name, row, index % 2 === 0);
         const outcomes = await outcomesOf(cluster, callers, request, () => addressOf(cluster));
         expectOutcomes(name, outcomes, CLOSED);
         note(port, name, row.onlyFrom ?? row.actions?.join(', ') ?? '', outcomes);
+        if (name === 'HAND_OVER') await cluster.sleep(5000);
       }
     }));
 

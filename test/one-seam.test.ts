@@ -11,7 +11,7 @@ const filesWith = (pattern: RegExp): string[] =>
 const mains = ROLES.map((role) => `${role}/main.ts`);
 
 test('each role secures its runtime, and has one server with an access check', () => {
-  expect(filesWith(/const runtime = secured\(machine, /)).toEqual(mains);
+  expect(filesWith(/const runtime = secured\(\s*machine,/)).toEqual(mains);
   expect(filesWith(/RemotingServer\.listen\(/)).toEqual(mains);
   expect(filesWith(/\.\.\.brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/)).toEqual(
     mains,

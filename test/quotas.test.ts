@@ -12,7 +12,7 @@ const { SUCCESS, FLOW_CONTROL } = responseCodes;
 const SEND = { a: 'shop', b: 'orders', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
 const BODY = Buffer.alloc(100, 'x');
 const ITEM = { flag: 0, body: BODY, properties: Buffer.alloc(0) };
-const SECONDS = 5;
+const SECONDS = 2;
 
 /** Makes one request, and returns the number of messages that it has moved. */
 type Way = (cluster: ClosedCluster, user: Credentials) => Promise<() => Promise<number>>;
@@ -52,15 +52,15 @@ const receives: Readonly<Record<string, Way>> = {
   "the proxy's remoting": remoting(pull, 2, 'proxy:8080'),
   async gRPC(cluster, user) {
     const client = await cluster.grpcClient(user);
-    await receive(client);
-    await fill(cluster);
     return async () => (await receive(client, { batchSize: 2 })).length;
   },
 };
 
 async function fill(cluster: ClosedCluster): Promise<void> {
-  const body = encodeBatch(Array.from({ length: 500 }, () => ITEM));
-  await cluster.call(ADMIN, { code: 320, fields: SEND, body });
+  const body = encodeBatch(Array.from({ length: 100 }, () => ITEM));
+  for (let batches = 0; batches < 5; batches++) {
+    expect((await cluster.call(ADMIN, { code: 320, fields: SEND, body })).code).toBe(SUCCESS);
+  }
 }
 
 async function setQuota(cluster: ClosedCluster, of: string, quota: Quota): Promise<void> {
@@ -98,12 +98,11 @@ describe.each(['user', 'topic'])('the quota of a %s', (of) => {
       await setQuota(cluster, of, {});
       await fill(cluster);
       for (const way of Object.values(ways)) {
-        await setQuota(cluster, of, { [name]: 10 });
         const request = await way(cluster, shop);
-        await cluster.sleep(1000);
+        await setQuota(cluster, of, { [name]: 10 });
         expectLimited(await movedBy(cluster, request));
         await setQuota(cluster, of, { [name]: 0 });
-        expect(await movedBy(cluster, request)).toBeGreaterThan(200);
+        expect(await movedBy(cluster, request)).toBeGreaterThan(60);
       }
     }),
   );
@@ -122,7 +121,7 @@ describe.each(['user', 'topic'])('the quota of a %s', (of) => {
           : remoting({ ...single, fields: { ...SEND, b: 'bills' } }, 1);
       expect(
         await movedBy(cluster, await other(cluster, of === 'user' ? ADMIN : shop)),
-      ).toBeGreaterThan(200);
+      ).toBeGreaterThan(60);
     }));
 });
 

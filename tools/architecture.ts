@@ -108,6 +108,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'timers',
       ],
       pulling: [
+        'users',
         'config.ts',
         'role.ts',
         'topics',
@@ -118,6 +119,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'static-topics',
       ],
       pop: [
+        'users',
         'metadata',
         'config.ts',
         'metrics.ts',
@@ -170,6 +172,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'pop',
       ],
       sending: [
+        'users',
         'metadata',
         'config.ts',
         'metrics.ts',
@@ -436,10 +439,10 @@ export const beside: readonly string[] = ['simulation', 'test', 'bench', 'tools'
 export const programs: readonly string[] = ['cli'];
 
 /** The only places that may use the machine without a `Runtime`, because they compose programs. */
-export const machineUsers = ['runtime/node/', 'cli/', 'metrics/management.ts', 'operator/'];
+export const machineUsers = ['runtime/node/', 'cli/', 'metrics/management', 'operator/'];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
-export const tlsFiles = 'remoting/tls-';
+export const tlsFiles = ['remoting/tls-', 'runtime/tls/'];
 
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {

@@ -34,7 +34,7 @@ export function violations({ path, text }: Source): string[] {
 function wrongPackage(path: string, target: string): string[] {
   if (machine.test(target)) {
     if (machineUsers.some((place) => path.startsWith(place))) return [];
-    if (target === 'node:tls' && path.startsWith(tlsFiles)) return [];
+    if (target === 'node:tls' && tlsFiles.some((start) => path.startsWith(start))) return [];
     return [`${path} uses ${target}: take it from the Runtime`];
   }
   if (target.startsWith('node:')) return [];

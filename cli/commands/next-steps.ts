@@ -12,6 +12,7 @@ export interface UpArguments {
 export function nextSteps(
   { nameServers, pods }: Pick<ClusterStatus, 'nameServers' | 'pods'>,
   { file, ...cluster }: UpArguments,
+  hasTls = false,
 ): string {
   const [nameServer = ''] = nameServers;
   const nameServerOption = nameServer === DEFAULT_NAME_SERVER ? '' : ` --nameserver ${nameServer}`;
@@ -28,7 +29,12 @@ export function nextSteps(
     ['from Java', `producer.setNamesrvAddr("${nameServers.join(';')}");`],
     ...(measured === undefined
       ? []
-      : [['metrics', `curl http://${measured.management}/metrics`] as const]),
+      : [
+          [
+            'metrics',
+            `curl ${hasTls ? '--insecure https' : 'http'}://${measured.management}/metrics`,
+          ] as const,
+        ]),
     ...(broker === undefined ? [] : [['try a failure', hint(`kill ${broker}`, cluster)] as const]),
     ...(stopped === undefined
       ? []

@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { decodeFile } from '../../config/mod.ts';
 import { type Address, parseAddress } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
+import { localSecurity } from '../connect-as.ts';
 import { type ExitName, exitCodes } from '../exit-codes.ts';
 import { hint } from '../hint.ts';
 import type { Prepared } from '../local/cluster.ts';
@@ -52,7 +53,7 @@ export async function up(options: UpOptions): Promise<void> {
     );
     progress.end();
     printStatus(status, 'table');
-    print(`\n${nextSteps(status, options)}`);
+    print(`\n${nextSteps(status, options, localSecurity(prepared.folder).tls !== undefined)}`);
     if (options.attach === true) await stayAttached(prepared.folder);
   } finally {
     progress.end();

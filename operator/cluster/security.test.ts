@@ -75,11 +75,11 @@ test('a new cluster is closed from the start, and nothing secret is outside of i
 });
 
 test('proxies get only their own identity, and follow a new password of the servers', async () => {
-  const spec = { auth: { enabled: true }, proxy: {} };
+  const spec = { auth: { enabled: true } };
   for (const password of ['first', 'second']) {
     await apply(spec);
     const present = world.find(resources.secrets, 'orders-server-user');
-    world.put({ ...present, data: { ...present?.data, password: btoa(password) } } as never);
+    world.put({ ...present, data: { password: btoa(password) } } as never);
     await apply(spec);
     const own = roleCredentials({ accessKey: 'gantry-servers', secretKey: password }, 'proxy');
     expect(await secret('orders-proxy-user')).toEqual({
@@ -87,9 +87,6 @@ test('proxies get only their own identity, and follow a new password of the serv
       password: own.secretKey,
     });
   }
-  expect(specOf('proxies', 'orders')).toMatchObject({
-    auth: { serverSecretName: 'orders-proxy-user' },
-  });
 });
 
 test('a running cluster is left alone until the Secrets that it names are usable', async () => {

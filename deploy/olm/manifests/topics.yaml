@@ -133,6 +133,30 @@ spec:
                     - ReadWrite
                     - ReadOnly
                     - None
+                quota:
+                  type: object
+                  description: Limits for all its clients together, on each broker group.
+                  properties:
+                    sendMessages:
+                      type: integer
+                      description: Messages that may be sent in a second.
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      description: Bytes of bodies that may be sent in a second, such as 10Mi.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      description: Messages that may be received in a second.
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      description: Bytes of messages that may be received in a second.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
                 brokerSets:
                   type: array
                   description: Sets of the cluster that have it, by their names in the cluster; all when empty.

@@ -164,6 +164,35 @@ spec:
                     required:
                       - resource
                       - actions
+                quota:
+                  type: object
+                  description: Limits for all its clients together, on each broker group.
+                  properties:
+                    sendMessages:
+                      type: integer
+                      description: Messages that may be sent in a second.
+                      minimum: 1
+                      maximum: 1000000000
+                    sendBytes:
+                      type: string
+                      description: Bytes of bodies that may be sent in a second, such as 10Mi.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    receiveMessages:
+                      type: integer
+                      description: Messages that may be received in a second.
+                      minimum: 1
+                      maximum: 1000000000
+                    receiveBytes:
+                      type: string
+                      description: Bytes of messages that may be received in a second.
+                      pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    connections:
+                      type: integer
+                      description: Connections to each broker and each proxy.
+                      minimum: 1
+                      maximum: 1000000000
                 deletionPolicy:
                   type: string
                   description: Whether it is removed from the brokers when this object is deleted.

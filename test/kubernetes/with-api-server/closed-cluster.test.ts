@@ -2,6 +2,9 @@
  * A replicated cluster with a proxy is closed while it is in use. Then its authority and its passwords
  * are replaced, and it gets a second group. Its pods are real processes.
  */
+import { once } from 'node:events';
+import type { IncomingMessage } from 'node:http';
+import { get } from 'node:https';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type ClientOptions, Producer, UserAdmin } from '../../../client/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
@@ -121,6 +124,17 @@ test('two fields close it: its user is served, by brokers and the proxy, and str
   const address = `${proxy?.['status'].podIP}:8080`;
   expect(await send(shop, address)).toBe('it-main-0');
   expect(await send({ tls: shop.tls }, address)).toContain('not signed');
+  expect(JSON.stringify(proxy?.['spec'].volumes)).toMatch(
+    /^(?!.*it-(server-user|admin)).*it-proxy-user/,
+  );
+  for (const { metadata, status } of await world.list('pods')) {
+    if (metadata.deletionTimestamp) continue;
+    const tls = { ca: shop.tls.trusted, servername: 'it-servers.default.svc', agent: false };
+    const request = get(`https://${status.podIP}:8090/metrics`, tls);
+    const [secure] = (await once(request, 'response')) as [IncomingMessage];
+    const plain = await fetch(`http://${status.podIP}:8090/metrics`);
+    expect([secure.resume().statusCode, plain.status]).toEqual([200, 403]);
+  }
 }, 400_000);
 
 test('the authority and all passwords are replaced under load: no pod restarts, and no send is refused', async () => {

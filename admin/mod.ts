@@ -139,6 +139,8 @@ export {
   type TransactionCount,
   type TransactionState,
 } from './transactions/open-transactions.ts';
+export { type FoundUsers, usersOfPlainAcl } from './users/plain-acl.ts';
+export { applyImport, type ImportedUser, previewImport, readUsers } from './users/take-over.ts';
 export {
   type AccessVerdict,
   checkAccess,

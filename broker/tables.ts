@@ -24,6 +24,7 @@ import { predefinedTopics } from './topics/predefined.ts';
 import { restoreTopics } from './topics/restore-topics.ts';
 import { Topics } from './topics/topics.ts';
 import { RateQuotas } from './users/rate-quotas.ts';
+import { warnOfJavaUsers } from './users/java-users.ts';
 import { Users } from './users/users.ts';
 
 interface TablesParts {
@@ -62,6 +63,7 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
     { ...saved, locks: config.enableControllerMode ? locks : undefined },
   );
   metadata.load();
+  warnOfJavaUsers(runtime, config.storePathRootDir, users);
   // Existing topics keep the settings of the operator.
   const missing = predefinedTopics(config).filter(({ topicName }) => !topics.find(topicName));
   topics.putAll(missing);

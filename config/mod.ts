@@ -2,7 +2,7 @@ export { accessOptions, checkAccess } from './access-options.ts';
 export { changeSettings } from './change-settings.ts';
 export { ConfigError, type Problem } from './config-error.ts';
 export { everyRole } from './every-role.ts';
-export { decodeFile } from './file-encoding.ts';
+export { decodeFile, isUncertain } from './file-encoding.ts';
 export { brokerElsewhere } from './known-elsewhere/broker.ts';
 export { controllerElsewhere } from './known-elsewhere/controller.ts';
 export { nameServerElsewhere } from './known-elsewhere/nameserver.ts';

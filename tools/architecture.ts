@@ -408,7 +408,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       brokers: ['connection.ts', 'admin-error.ts'],
       topics: ['connection.ts', 'admin-error.ts', 'brokers'],
       delayed: ['connection.ts', 'brokers'],
-      users: ['admin-error.ts', 'brokers'],
+      users: ['connection.ts', 'admin-error.ts', 'brokers'],
       groups: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'delayed'],
       transactions: ['connection.ts', 'admin-error.ts', 'brokers', 'topics'],
       messages: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'groups'],

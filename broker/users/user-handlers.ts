@@ -6,6 +6,7 @@ import {
   aclList,
   type Policy,
   type Quota,
+  type PolicyEntry,
   type StoredUser,
   USER_QUOTAS,
   type UserInfo,
@@ -91,7 +92,7 @@ function ruleHandlers(
     const user = requireUser(users, name);
     const added = aclInfo.decode(request.command.body).policies;
     if (rulesOf(added).length === 0) refuse('change the rules', 'the request has none');
-    const policies = merged([...user.policies, ...added]);
+    const policies = merged(user.policies, added);
     requireRoom(users, name, policies);
     return save(parts, request.command, name, { ...user, policies });
   };
@@ -187,15 +188,25 @@ function isTooLong(password: string): boolean {
   return password.length > PASSWORD_LENGTH_MAX;
 }
 
-/** One policy of each type, with one rule for each resource: the last one. */
-function merged(policies: readonly Policy[]): Policy[] {
-  const byType = Map.groupBy(policies, ({ policyType }) => policyTypeOf(policyType));
-  return Array.from(byType, ([policyType, ofType]) => {
-    const entries = ofType.flatMap((policy) => policy.entries);
-    const checked = entries.flatMap((entry) => rulesOf([{ entries: [entry] }]));
-    const byResource = new Map(checked.map(({ entry }) => [entry.resource, entry]));
-    return { entries: [...byResource.values()], policyType };
+/**
+ * One policy of each type. The added rules for a resource replace its old ones, but not each other:
+ * one of them may be a denial.
+ */
+function merged(old: readonly Policy[], added: readonly Policy[]): Policy[] {
+  const types = new Set([...old, ...added].map(({ policyType }) => policyTypeOf(policyType)));
+  return Array.from(types, (policyType) => {
+    const byResource = new Map([...rulesIn(old, policyType), ...rulesIn(added, policyType)]);
+    return { entries: [...byResource.values()].flat(), policyType };
   }).filter(({ entries }) => entries.length > 0);
+}
+
+/** By resource, in standard spelling. */
+function rulesIn(policies: readonly Policy[], type: string): Map<string, PolicyEntry[]> {
+  const entries = policies
+    .filter(({ policyType }) => policyTypeOf(policyType) === type)
+    .flatMap((policy) => policy.entries.flatMap((entry) => rulesOf([{ entries: [entry] }])))
+    .map(({ entry }) => entry);
+  return Map.groupBy(entries, ({ resource }) => resource);
 }
 
 function without(policies: readonly Policy[], type: string, resource: string): Policy[] {
@@ -208,7 +219,7 @@ function without(policies: readonly Policy[], type: string, resource: string): P
 
 function filtered(
   policies: readonly Policy[],
-  isKept: (entry: Policy['entries'][number], policy: Policy) => boolean,
+  isKept: (entry: PolicyEntry, policy: Policy) => boolean,
 ): Policy[] {
   return policies
     .map((policy) => ({ ...policy, entries: policy.entries.filter((one) => isKept(one, policy)) }))

@@ -59,7 +59,7 @@ export class UserAdmin implements AsyncDisposable {
     return users.map(({ password: _first, otherPassword: _second, ...shown }) => shown);
   }
 
-  /** A rule replaces the one for the same resource in the same type of policy. */
+  /** The rules replace the old ones for the same resource in the same type of policy. */
   async putRules(address: string, username: string, policies: readonly Policy[]): Promise<void> {
     const subject = `User:${username}`;
     await this.#calls.ask(address, brokerRequests.AUTH_CREATE_ACL, {
@@ -166,10 +166,10 @@ export class UserAdmin implements AsyncDisposable {
 
 function keysOf(policies: readonly Policy[]) {
   return policies.flatMap(({ policyType = 'Custom', entries }) =>
-    entries.map(({ resource, decision }) => ({
+    Array.from(Map.groupBy(entries, ({ resource }) => resource), ([resource, rules]) => ({
       resource,
       policyType,
-      isDenial: decision === 'Deny',
+      isDenial: rules.some(({ decision }) => decision === 'Deny'),
     })),
   );
 }

@@ -11,7 +11,7 @@ import { atDefault } from './lists.ts';
 import { tlsElsewhere } from './tls.ts';
 
 const refused = {
-  ...atDefault('plain_acl.yml is not read: set authenticationEnabled and authorizationEnabled', {
+  ...atDefault('set authenticationEnabled and authorizationEnabled instead, and take plain_acl.yml over with `gantry admin user import`', {
     aclEnable: 'false',
   }),
   ...tlsElsewhere,
@@ -32,7 +32,7 @@ const refused = {
 };
 
 const unsupported = {
-  ...atDefault('plain_acl.yml is not read: create its users with `gantry admin user create`', {
+  ...atDefault('a broker does not read plain_acl.yml: take it over with `gantry admin user import`', {
     migrateAuthFromV1Enabled: 'false',
   }),
   ...atDefault('every replica can be elected', {

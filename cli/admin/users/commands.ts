@@ -13,6 +13,7 @@ import {
 } from '../command-table.ts';
 
 const load = () => import('./users.ts');
+const loadTakeOver = () => import('./take-over.ts');
 
 const user = argument('<user>', 'its name, which clients call their access key');
 const cluster = word('-c, --cluster <cluster>', 'only the brokers of this cluster');
@@ -68,6 +69,21 @@ export const userCommands: CommandTable = {
     options: { cluster },
     asks: true,
     run: async (it, given, consent) => (await load()).remove(it, given, consent),
+  }),
+  export: command({
+    doc: "write the users of one of RocketMQ's brokers to a file, with their passwords and rules",
+    arguments: {
+      broker: argument('<address>', 'host:port of the broker'),
+      file: argument('<file>', 'a new file, which only you can read'),
+    },
+    run: async (it, given) => (await loadTakeOver()).exportUsers(it, given),
+  }),
+  import: command({
+    doc: 'create the users of plain_acl.yml or of an export; existing users stay as they are',
+    arguments: { files: argumentOf<string[]>('<file...>', 'the files, or - for standard input') },
+    options: { cluster, dryRun: flag('--dry-run', 'only show what would be created') },
+    asks: true,
+    run: async (it, given, consent) => (await loadTakeOver()).importUsers(it, given, consent),
   }),
 };
 

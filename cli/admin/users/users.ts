@@ -135,7 +135,9 @@ export async function removeRule(invocation: Invocation, options: RuleOptions): 
     const addresses = found.flatMap(({ brokers }) =>
       brokers.map((brokerName) => masters.addressOf({ brokerName })),
     );
-    await Promise.all(addresses.map((address) => masters.users.deleteRules(address, user, which)));
+    await Promise.all(
+      Array.from(new Set(addresses), (address) => masters.users.deleteRules(address, user, which)),
+    );
   });
   invocation.note(`Deleted the rule of ${user} for ${resource}`);
 }

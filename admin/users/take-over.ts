@@ -1,0 +1,90 @@
+/** Reads all users of a broker, and creates users from elsewhere on the masters that lack them. */
+import { rulesOf } from '../../access/mod.ts';
+import type { StoredUser } from '../../protocol/bodies/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import type { Masters } from '../brokers/masters.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import type { FoundUsers } from './plain-acl.ts';
+import { listUsers } from './users.ts';
+
+export interface ImportPreview {
+  readonly users: readonly ImportedUser[];
+  readonly remarks: readonly string[];
+}
+
+export interface ImportedUser {
+  readonly name: string;
+  /** With its password. */
+  readonly user: StoredUser;
+  /** The masters that lack it. The others keep theirs as it is. */
+  readonly masters: readonly BrokerProcess[];
+}
+
+/** The users with their passwords and rules. RocketMQ tells them only to a Super user. */
+export async function readUsers(connection: Connection, address: string): Promise<FoundUsers> {
+  const users: [string, StoredUser][] = [];
+  const remarks: string[] = [];
+  for (const { username = '' } of await connection.users.users(address)) {
+    const user = await connection.users.findUser(address, username);
+    if (user?.password) users.push([username, user]);
+    else remarks.push(`User ${username}: left out, because the broker does not tell its password`);
+  }
+  return { users, remarks };
+}
+
+export async function previewImport(masters: Masters, found: FoundUsers): Promise<ImportPreview> {
+  const present = Map.groupBy(await listUsers(masters), ({ user }) => user);
+  const remarks = [...found.remarks];
+  const users: ImportedUser[] = [];
+  const seen = new Set<string>();
+  for (const [name, user] of found.users) {
+    const problem = seen.has(name) ? 'Only the first with this name counts' : findProblem(user);
+    seen.add(name);
+    if (problem !== undefined) {
+      remarks.push(`User ${name}: left out. ${problem}`);
+      continue;
+    }
+    const having = (present.get(name) ?? []).flatMap(({ brokers }) => brokers);
+    const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
+    users.push({ name, user, masters: lacking });
+  }
+  return { users, remarks };
+}
+
+/** After a failure, a new preview has the users that are still missing. */
+export async function applyImport(connection: Connection, preview: ImportPreview): Promise<void> {
+  for (const { name, user, masters } of preview.users) {
+    connection.onProgress(`Creating user ${name}`);
+    // One after another, so that a failure interrupts no other master between a user and its rules.
+    for (const { address } of masters) await createWhole(connection, address, name, user);
+  }
+}
+
+/** Without one of its rules a user might do more, so the whole user is left out. */
+function findProblem({ policies }: StoredUser): string | undefined {
+  try {
+    rulesOf(policies);
+    return undefined;
+  } catch (error) {
+    if (error instanceof Failure) return error.message;
+    throw error;
+  }
+}
+
+async function createWhole(
+  { users }: Connection,
+  address: string,
+  name: string,
+  { policies, ...settings }: StoredUser,
+): Promise<void> {
+  await users.createUser(address, name, settings);
+  if (policies.every(({ entries }) => entries.length === 0)) return;
+  try {
+    await users.putRules(address, name, policies);
+  } catch (error) {
+    // The next import would leave it without rules.
+    await Promise.allSettled([users.deleteUser(address, name)]);
+    throw error;
+  }
+}

@@ -1,0 +1,14 @@
+/** RocketMQ keeps users and rules in RocksDB, which only RocketMQ can read. */
+import type { Runtime } from '../../runtime/mod.ts';
+import type { Users } from './users.ts';
+
+/** The broker may start all the same: with authentication, it refuses users that it lacks. */
+export function warnOfJavaUsers({ disk, log }: Runtime, storeFolder: string, users: Users): void {
+  const path = `${storeFolder}/config/users`;
+  if (users.stored.size > 0 || !disk.exists(`${path}/CURRENT`)) return;
+  log.warn('The store has users in RocksDB, which this broker cannot read', {
+    path,
+    remedy:
+      'Run `gantry admin user export` while RocketMQ runs on this store, and `gantry admin user import` while this broker does',
+  });
+}

@@ -1,0 +1,108 @@
+/** `gantry admin user export` and `user import`. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import * as admin from '../../../admin/mod.ts';
+import { userTable } from '../../../protocol/bodies/mod.ts';
+import { CommandError } from '../../command-error.ts';
+import type { Consent } from '../command-table.ts';
+import { withConnection } from '../connection.ts';
+import type { Invocation } from '../invocation.ts';
+import { type Columns, rowsText } from '../rows.ts';
+import { usersInFile } from './user-file.ts';
+
+interface ImportOptions {
+  readonly files: readonly string[];
+  readonly cluster?: string | undefined;
+  readonly dryRun?: boolean | undefined;
+}
+
+type Row = ReturnType<typeof rowOf>;
+
+const STANDARD_INPUT = 0;
+const ONLY_FOR_OWNER = 0o600;
+
+const columns: Columns<Row> = {
+  USER: ({ user }) => user,
+  TYPE: ({ type }) => type,
+  STATUS: ({ status }) => status,
+  'NEW ON': ({ newOn }) => newOn.join(',') || 'none: it exists',
+  RULES: ({ rules }) => rules.join('; '),
+};
+
+export async function exportUsers(
+  invocation: Invocation,
+  { broker, file }: { readonly broker: string; readonly file: string },
+): Promise<void> {
+  const { users, remarks } = await withConnection(invocation, (it) => {
+    invocation.wait(`Asking ${broker}`);
+    return admin.readUsers(it, broker);
+  });
+  for (const remark of remarks) invocation.note(remark);
+  if (users.length === 0) {
+    throw new CommandError('NotFound', `Cannot export: ${broker} tells no user with its password`);
+  }
+  const bytes = userTable.encode({ users: new Map(users) }, 'standard');
+  try {
+    // A file that exists may be readable by others.
+    writeFileSync(file, bytes, { flag: 'wx', mode: ONLY_FOR_OWNER });
+  } catch (cause) {
+    throw new CommandError('Failed', `Cannot write a new file: ${reasonOf(cause)}`, { cause });
+  }
+  invocation.note(`Wrote ${countOf(users)} to ${file}. It has the passwords: delete it after use`);
+}
+
+export async function importUsers(
+  invocation: Invocation,
+  options: ImportOptions,
+  consent: Consent,
+): Promise<void> {
+  const all = options.files.map((file) => ({ file, ...usersInFile(file, read(file)) }));
+  const users = all.flatMap((one) => one.users);
+  const remarks = all.flatMap((one) => one.remarks.map((text) => `${one.file}: ${text}`));
+  if (users.length === 0) {
+    const message = `Cannot import: there is no user in ${options.files.join(', ')}`;
+    throw new CommandError('Refused', [...remarks, message].join('\n'));
+  }
+  await withConnection(invocation, async (connection) => {
+    const masters = await admin.lookUpMasters(connection, options);
+    const preview = await admin.previewImport(masters, { users, remarks });
+    invocation.print(rowsText(invocation.form, preview.users.map(rowOf), columns));
+    for (const remark of preview.remarks) invocation.note(remark);
+    const missing = preview.users.filter((one) => one.masters.length > 0);
+    if (options.dryRun === true || missing.length === 0) {
+      invocation.note('Nothing was changed');
+      return;
+    }
+    invocation.stopWaiting();
+    await consent(`create ${countOf(missing)}`);
+    await admin.applyImport(connection, preview);
+    invocation.note(`Created ${countOf(missing)}`);
+  });
+}
+
+function rowOf({ name, user, masters }: admin.ImportedUser) {
+  const rules = user.policies.flatMap(({ policyType, entries }) =>
+    entries.map(({ decision, actions, resource, sourceIps = [] }) => {
+      const from = sourceIps.length > 0 ? ` from ${sourceIps.join(',')}` : '';
+      const kind = policyType === 'Default' ? ' (default)' : '';
+      return `${decision} ${actions.join(',')} ${resource}${from}${kind}`;
+    }),
+  );
+  const newOn = masters.map(({ brokerName }) => brokerName);
+  return { user: name, type: user.userType, status: user.userStatus, newOn, rules };
+}
+
+function read(file: string): Buffer {
+  try {
+    return readFileSync(file === '-' ? STANDARD_INPUT : file);
+  } catch (cause) {
+    throw new CommandError('NotFound', `Cannot read ${file}: ${reasonOf(cause)}`, { cause });
+  }
+}
+
+function countOf({ length }: readonly unknown[]): string {
+  return length === 1 ? '1 user' : `${length} users`;
+}
+
+function reasonOf(cause: unknown): string {
+  return cause instanceof Error ? cause.message : String(cause);
+}

@@ -19,7 +19,7 @@ import {
   type brokerRequests,
   type Command,
   HALF_TOPIC,
-  isDerivedTopic,
+  isRetryTopic,
   parseOffsetMessageId,
   popRetryTopicV1,
   type RequestRow,
@@ -146,9 +146,9 @@ function needsOfHeader(
   return needs;
 }
 
-/** A retry or dead-letter topic counts as its group, whose consumers may also send to it. */
+/** A retry topic counts as its group, whose consumers may also send to it. */
 export function topicNeed(topic: string, actions: readonly Action[]): Need {
-  if (!isDerivedTopic(topic)) return { type: 'Topic', name: topic, actions };
+  if (!isRetryTopic(topic)) return { type: 'Topic', name: topic, actions };
   const [name = ''] = topic.slice(topic.indexOf('%', 1) + 1).split('+');
   return { type: 'Group', name, actions: actions.map((one) => (one === 'pub' ? 'sub' : one)) };
 }

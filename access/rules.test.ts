@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Policy } from '../protocol/bodies/mod.ts';
+import { topicNeed } from './needs.ts';
 import { findRule, needOf, rulesOf } from './rules.ts';
 
 /** From a text such as `Allow Pub Topic:a 10.0.0.0/8`; `default` before it gives a default rule. */
@@ -45,6 +46,11 @@ test('addresses of IPv6 match their ranges, and mapped ones those of IPv4', () =
   expect(mayPublish(['Allow Pub * fd00::/8'], 'a', 'fd12::1')).toBe(true);
   expect(mayPublish(['Allow Pub * fd00::/8'], 'a', 'fe12::1')).toBe(false);
   expect(mayPublish(['Allow Pub * 10.0.0.0/8'], 'a', '::ffff:10.0.0.1')).toBe(true);
+});
+
+test('a retry topic counts as its group, but a dead-letter topic has rules of its own', () => {
+  expect(topicNeed('%RETRY%billing+orders', ['pub'])).toEqual(needOf('Sub', 'Group:billing'));
+  expect(topicNeed('%DLQ%billing', ['sub'])).toEqual(needOf('Sub', 'Topic:%DLQ%billing'));
 });
 
 test('an internal topic needs a rule with its name, and the journal has none', () => {

@@ -103,7 +103,7 @@ export const popRequests = {
     code: 200_055,
     doc: 'How many consumers wait at a queue.',
     servedBy: ['broker'],
-    actions: ['sub'],
+    actions: ['get'],
     request: header({ consumerGroup: group, topic, queueId: int, ...topicAddressed }),
     response: header({ pollingNum: int }),
   },

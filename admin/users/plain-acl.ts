@@ -4,7 +4,7 @@
  * the account could do more without it.
  */
 import type { PolicyEntry, StoredUser } from '../../protocol/bodies/mod.ts';
-import { Failure, isDerivedTopic } from '../../protocol/mod.ts';
+import { Failure, isRetryTopic } from '../../protocol/mod.ts';
 
 export interface FoundUsers {
   /** By name. A name may occur several times. */
@@ -22,7 +22,10 @@ const KINDS = [
   { type: 'Group', list: 'groupPerms', fallback: 'defaultGroupPerm' },
 ] as const;
 const ACCOUNT_KEYS = [
-  ...['accessKey', 'secretKey', 'admin', 'whiteRemoteAddress'],
+  'accessKey',
+  'secretKey',
+  'admin',
+  'whiteRemoteAddress',
   ...KINDS.flatMap(({ list, fallback }) => [list, fallback]),
 ];
 const PERMISSIONS: ReadonlyMap<string, readonly string[]> = new Map([
@@ -93,7 +96,7 @@ function rulesOfKind(
       refuse(`entry ${at + 1} in ${list} of ${place}`, 'a text such as orders=PUB|SUB');
     }
     if (name.includes('*')) remark(`${name} is left out: in ACL 1.0 a * matches nothing`);
-    else if (type === 'Topic' && isDerivedTopic(name)) {
+    else if (type === 'Topic' && isRetryTopic(name)) {
       remark(`${name} is left out: the rule of its group decides about this topic`);
     } else listed.set(`${type}:${name}`, actionsOf(permission, name, remark));
   }

@@ -21,6 +21,9 @@ export interface ImportedUser {
   readonly masters: readonly BrokerProcess[];
 }
 
+/** A broker saves changes that arrive together in one write. */
+const AT_ONCE = 16;
+
 /** The users with their passwords and rules. RocketMQ tells them only to a Super user. */
 export async function readUsers(connection: Connection, address: string): Promise<FoundUsers> {
   const users: [string, StoredUser][] = [];
@@ -45,6 +48,7 @@ export async function previewImport(masters: Masters, found: FoundUsers): Promis
       remarks.push(`User ${name}: left out. ${problem}`);
       continue;
     }
+    remarks.push(...orderRemarks(name, user));
     const having = (present.get(name) ?? []).flatMap(({ brokers }) => brokers);
     const lacking = masters.all.filter(({ brokerName }) => !having.includes(brokerName));
     users.push({ name, user, masters: lacking });
@@ -54,10 +58,19 @@ export async function previewImport(masters: Masters, found: FoundUsers): Promis
 
 /** After a failure, a new preview has the users that are still missing. */
 export async function applyImport(connection: Connection, preview: ImportPreview): Promise<void> {
-  for (const { name, user, masters } of preview.users) {
-    connection.onProgress(`Creating user ${name}`);
-    // One after another, so that a failure interrupts no other master between a user and its rules.
-    for (const { address } of masters) await createWhole(connection, address, name, user);
+  const steps = preview.users.flatMap(({ name, user, masters }) =>
+    masters.map(
+      ({ address }) =>
+        () =>
+          createWhole(connection, address, name, user),
+    ),
+  );
+  for (let at = 0; at < steps.length; at += AT_ONCE) {
+    connection.onProgress(`Creating users: ${Math.floor((100 * at) / steps.length)} %`);
+    const running = steps.slice(at, at + AT_ONCE).map((step) => step());
+    // A failure must not interrupt another step between a user and its rules.
+    await Promise.allSettled(running);
+    await Promise.all(running);
   }
 }
 
@@ -70,6 +83,20 @@ function findProblem({ policies }: StoredUser): string | undefined {
     if (error instanceof Failure) return error.message;
     throw error;
   }
+}
+
+/** RocketMQ 5.3.3 may let a denial for a prefix win over a more exact rule. Here it never does. */
+function orderRemarks(name: string, { policies }: StoredUser): string[] {
+  const rules = rulesOf(policies);
+  const denials = rules.filter((rule) => !rule.isAllowed && rule.isPrefix && rule.name !== '');
+  return denials.flatMap(({ entry: { resource }, isDefault, name: prefix, type }) => {
+    const inside = rules
+      .filter((rule) => rule.isAllowed && rule.isDefault === isDefault && rule.type === type)
+      .filter((rule) => rule.name.startsWith(prefix) && rule.entry.resource !== resource)
+      .map(({ entry }) => entry.resource);
+    if (inside.length === 0) return [];
+    return `User ${name}: Allow on ${inside.join(', ')} wins over Deny on ${resource}. RocketMQ may have refused what this allows`;
+  });
 }
 
 async function createWhole(

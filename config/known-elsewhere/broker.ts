@@ -11,9 +11,12 @@ import { atDefault } from './lists.ts';
 import { tlsElsewhere } from './tls.ts';
 
 const refused = {
-  ...atDefault('set authenticationEnabled and authorizationEnabled instead, and take plain_acl.yml over with `gantry admin user import`', {
-    aclEnable: 'false',
-  }),
+  ...atDefault(
+    'set authenticationEnabled and authorizationEnabled instead, and take plain_acl.yml over with `gantry admin user import`',
+    {
+      aclEnable: 'false',
+    },
+  ),
   ...tlsElsewhere,
   ...atDefault('the DLedger commit log is not supported: replicated groups have a controller', {
     enableDLegerCommitLog: 'false',
@@ -32,9 +35,12 @@ const refused = {
 };
 
 const unsupported = {
-  ...atDefault('a broker does not read plain_acl.yml: take it over with `gantry admin user import`', {
-    migrateAuthFromV1Enabled: 'false',
-  }),
+  ...atDefault(
+    'a broker does not read plain_acl.yml: take it over with `gantry admin user import`',
+    {
+      migrateAuthFromV1Enabled: 'false',
+    },
+  ),
   ...atDefault('every replica can be elected', {
     asyncLearner: 'false',
   }),

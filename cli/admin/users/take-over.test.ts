@@ -1,14 +1,10 @@
 import { statSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { withAdminWorld } from '../../../test/fakes/admin-world.ts';
-import {
-  ADMIN,
-  ClosedCluster,
-  NAME_SERVER,
-  SERVERS,
-} from '../../../test/fakes/closed-cluster.ts';
+import { ADMIN, ClosedCluster, NAME_SERVER, SERVERS } from '../../../test/fakes/closed-cluster.ts';
 import { FakeInvocation } from '../../../test/fakes/invocation.ts';
 import { Scratch } from '../../../test/processes/scratch.ts';
+import { CommandError } from '../../command-error.ts';
 import { exportUsers, importUsers } from './take-over.ts';
 import { create, showRules, showUsers } from './users.ts';
 
@@ -49,7 +45,11 @@ test('a user comes with all of its rules or not at all', () =>
     using scratch = new Scratch();
     const file = `${scratch.path}/users.json`;
     const userWith = (resources: string[]) => {
-      const entries = resources.map((resource) => ({ resource, actions: ['Pub'], decision: 'Deny' }));
+      const entries = resources.map((resource) => ({
+        resource,
+        actions: ['Pub'],
+        decision: 'Deny',
+      }));
       return { password: 'p', userType: 'Normal', userStatus: 'enable', policies: [{ entries }] };
     };
     const users = {
@@ -66,6 +66,28 @@ test('a user comes with all of its rules or not at all', () =>
     await expect(importUsers(terminal, { files: [file] }, agree)).rejects.toThrow('no user in');
   }));
 
+test('a rule that may allow more than it did in RocketMQ is named', () =>
+  withAdminWorld(3, async (it) => {
+    using scratch = new Scratch();
+    const file = `${scratch.path}/users.json`;
+    const entries = ['Deny Topic:o*', 'Allow Topic:orders', 'Allow Topic:*', 'Allow Group:old']
+      .map((rule) => rule.split(' '))
+      .map(([decision, resource]) => ({ decision, resource, actions: ['All'] }));
+    const shop = {
+      password: 'p',
+      userType: 'Normal',
+      userStatus: 'enable',
+      policies: [{ entries }],
+    };
+    writeFileSync(file, JSON.stringify({ users: { shop } }));
+    const terminal = it.terminal();
+    await importUsers(terminal, { files: [file] }, agree);
+    expect(terminal.noted).toEqual([
+      expect.stringContaining('User shop: Allow on Topic:orders wins over Deny on Topic:o*.'),
+      'Created 1 user',
+    ]);
+  }));
+
 test('exported users come back with their passwords and rules, also on the slave', () =>
   ClosedCluster.run({}, async (it) => {
     using scratch = new Scratch();
@@ -74,6 +96,8 @@ test('exported users come back with their passwords and rules, also on the slave
     const asServers = new FakeInvocation(it.runtimeOf(SERVERS), NAME_SERVER);
     const shop = await it.addUser('shop', 'Allow Pub Topic:orders');
     await expect(exportUsers(asAdmin, target)).rejects.toThrow('tells no user with its password');
+    const absent = exportUsers(asServers, { ...target, broker: 'names:1' });
+    await expect(absent).rejects.toBeInstanceOf(CommandError);
     await exportUsers(asServers, target);
     expect(statSync(target.file).mode % 0o1000).toBe(0o600);
     await expect(exportUsers(asServers, target)).rejects.toThrow('Cannot write a new file');

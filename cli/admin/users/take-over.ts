@@ -2,6 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import * as admin from '../../../admin/mod.ts';
 import { userTable } from '../../../protocol/bodies/mod.ts';
+import { NetworkError } from '../../../runtime/mod.ts';
 import { CommandError } from '../../command-error.ts';
 import type { Consent } from '../command-table.ts';
 import { withConnection } from '../connection.ts';
@@ -34,7 +35,11 @@ export async function exportUsers(
 ): Promise<void> {
   const { users, remarks } = await withConnection(invocation, (it) => {
     invocation.wait(`Asking ${broker}`);
-    return admin.readUsers(it, broker);
+    return admin.readUsers(it, broker).catch((cause: unknown) => {
+      if (!(cause instanceof NetworkError)) throw cause;
+      // The usual advice is about name servers, which have no part in this.
+      throw new CommandError('Unreachable', cause.message);
+    });
   });
   for (const remark of remarks) invocation.note(remark);
   if (users.length === 0) {

@@ -15,7 +15,9 @@ test('an account may do exactly what ACL 1.0 allowed, for each default and each 
     const lines = `  default${type}Perm: ${usual}\n  ${type.toLowerCase()}Perms: [a=PUB, a = ${own}]`;
     const rules = rulesOf(read(ACCOUNT + lines).users[0]?.[1].policies ?? []);
     const allowed = (name: string) =>
-      ['PUB', 'SUB'].filter((one) => findRule(rules, needOf(one, `${type}:${name}`), '')?.isAllowed);
+      ['PUB', 'SUB'].filter(
+        (one) => findRule(rules, needOf(one, `${type}:${name}`), '')?.isAllowed,
+      );
     const meant = (text: string) => ['PUB', 'SUB'].filter((one) => text.includes(one));
     expect([allowed('a'), allowed('ab')], lines).toEqual([meant(own), meant(usual)]);
   }
@@ -23,6 +25,7 @@ test('an account may do exactly what ACL 1.0 allowed, for each default and each 
 
 test.each([
   ['a byte-order mark and CRLF', `\uFEFF${ACCOUNT.replaceAll('\n', '\r\n')}`],
+  ['CR alone', ACCOUNT.replaceAll('\n', '\r')],
   ['UTF-16', Buffer.from(`\uFEFF${ACCOUNT}`, 'utf16le')],
   ['a comment in GBK', Buffer.from(`# \xd5\xcb\xbb\xa7\n${ACCOUNT}`, 'latin1')],
   ['empty values', `globalWhiteRemoteAddresses:\n${ACCOUNT}  admin:\n  topicPerms:\n  -\n-\n`],
@@ -48,7 +51,7 @@ test.each([
   [`${ACCOUNT}globalWhiteRemoteAddresses: [10.1.*.*]`, '"10.1.*.*" is left out'],
   [`${ACCOUNT}  whiteRemoteAddress: 10.0.0.1-9`, 'whiteRemoteAddress: "10.0.0.1-9" is left out'],
   [`${ACCOUNT}  topicPerms: [order*=PUB]`, 'order* is left out'],
-  [`${ACCOUNT}  topicPerms: ["%DLQ%g=DENY"]`, 'the rule of its group decides'],
+  [`${ACCOUNT}  topicPerms: ["%RETRY%g=DENY"]`, 'the rule of its group decides'],
   [`${ACCOUNT}  topicPerm: [a=DENY]`, 'Account shop: the unknown key "topicPerm"'],
   [`${ACCOUNT}  defaultTopicPerm: PUB,SUB`, '"PUB,SUB" for defaultTopicPerm counts as DENY'],
   [`${ACCOUNT}  admin: true\n  topicPerms: [a=DENY]`, 'it becomes a Super user'],

@@ -10,7 +10,7 @@ import { Failure } from '../../../protocol/mod.ts';
 import { CommandError } from '../../command-error.ts';
 
 export function usersInFile(file: string, bytes: Uint8Array): FoundUsers {
-  const { text } = decodeFile(bytes);
+  const text = decodeFile(bytes).text.replaceAll(/\r\n?/g, '\n');
   try {
     if (/^\s*\{\s*"users"/.test(text)) return exportedUsers(text);
     const { data, lineRemarks } = parseAsTexts(text);

@@ -67,11 +67,11 @@ export class Wire implements Disposable {
   }
 
   /** Connects, with retries for `timeoutMs`, because a starting server does not listen yet. */
-  static async connect(address: string, timeoutMs = 30_000): Promise<Wire> {
+  static async connect(address: string, timeoutMs = 30_000, localAddress?: string): Promise<Wire> {
     const [host = '', port = ''] = address.split(':');
     const deadline = performance.now() + timeoutMs;
     for (;;) {
-      const socket = createConnection({ host, port: Number(port), noDelay: true });
+      const socket = createConnection({ host, port: Number(port), localAddress, noDelay: true });
       const failure = await new Promise<Error | undefined>((resolve) => {
         socket.once('connect', () => resolve(undefined));
         socket.once('error', resolve);

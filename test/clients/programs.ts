@@ -6,14 +6,16 @@ const CLIENT = fileURLToPath(new URL('client', import.meta.url));
 /** Clients refresh routes every half minute, some of them twice before they consume. */
 const TIMEOUT_MS = 120_000;
 
-export type Language = 'go' | 'python' | 'node';
+export type Language = 'go' | 'python' | 'node' | 'java';
 
 /** The programs that use one name server; what they keep on disk is in `folder`. */
 export class ClientPrograms {
   readonly #nameServer: string;
   readonly #folder: string;
+  readonly #env: Readonly<Record<string, string>>;
 
-  constructor(nameServer: string, folder: string) {
+  constructor(nameServer: string, folder: string, env: Readonly<Record<string, string>> = {}) {
+    this.#env = env;
     this.#nameServer = nameServer;
     this.#folder = folder;
   }
@@ -34,7 +36,7 @@ export class ClientPrograms {
 
   #run(language: Language, action: string, ...words: readonly string[]): Running {
     const command = [CLIENT, language, action, this.#nameServer, ...words];
-    return new Running(command, { cwd: this.#folder });
+    return new Running(command, { cwd: this.#folder, env: this.#env });
   }
 }
 

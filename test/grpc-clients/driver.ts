@@ -45,6 +45,12 @@ export interface Delivery {
   readonly atMs: number;
 }
 
+interface DriverOptions {
+  readonly timeoutSeconds?: number;
+  /** With ACCESS_KEY and SECRET_KEY, the library signs and uses TLS. */
+  readonly variables?: Readonly<Record<string, string>>;
+}
+
 export class Driver implements AsyncDisposable {
   readonly language: Language;
   readonly #child: ChildProcessWithoutNullStreams;
@@ -56,7 +62,12 @@ export class Driver implements AsyncDisposable {
   #hasEnded = false;
 
   /** The library writes its logs below `folder`. Three seconds are the default of each library. */
-  constructor(language: Language, endpoints: string, folder: string, timeoutSeconds = 3) {
+  constructor(
+    language: Language,
+    endpoints: string,
+    folder: string,
+    { timeoutSeconds = 3, variables }: DriverOptions = {},
+  ) {
     this.language = language;
     const [program, ...rest] = programs[language];
     const env = {
@@ -64,6 +75,7 @@ export class Driver implements AsyncDisposable {
       HOME: folder,
       'user.home': folder,
       PYTHONPATH: `${CACHE}/python`,
+      ...variables,
     };
     this.#child = spawn(program, [...rest, endpoints, String(timeoutSeconds)], {
       env,

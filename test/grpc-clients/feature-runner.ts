@@ -14,7 +14,9 @@ export class FeatureRunner implements AsyncDisposable {
   constructor(servers: Servers, endpointOf: (language: Language) => string, folder: string) {
     this.#servers = servers;
     for (const language of LANGUAGES) {
-      const driver = new Driver(language, endpointOf(language), folder, CALL_TIMEOUT_SECONDS);
+      const driver = new Driver(language, endpointOf(language), folder, {
+        timeoutSeconds: CALL_TIMEOUT_SECONDS,
+      });
       this.#drivers.set(language, driver);
     }
   }

@@ -16,6 +16,9 @@ import (
 	"github.com/apache/rocketmq-client-go/v2/rlog"
 )
 
+// The library does not sign if they are empty.
+var keys = primitive.Credentials{AccessKey: os.Getenv("ACCESS_KEY"), SecretKey: os.Getenv("SECRET_KEY")}
+
 func main() {
 	rlog.SetLogLevel("error")
 	command, arguments := os.Args[1], os.Args[2:]
@@ -31,7 +34,7 @@ func main() {
 }
 
 func send(servers primitive.NsResolver, topic, tag string, texts []string) {
-	sender, err := rocketmq.NewProducer(producer.WithNsResolver(servers), producer.WithGroupName("senders"))
+	sender, err := rocketmq.NewProducer(producer.WithNsResolver(servers), producer.WithGroupName("senders"), producer.WithCredentials(keys))
 	must(err)
 	must(sender.Start())
 	for _, text := range texts {
@@ -54,7 +57,7 @@ func send(servers primitive.NsResolver, topic, tag string, texts []string) {
 
 // Runs until SIGTERM, so that the broker can ask it.
 func transact(servers primitive.NsResolver, topic, tag string, texts []string) {
-	sender, err := rocketmq.NewTransactionProducer(decider{}, producer.WithNsResolver(servers), producer.WithGroupName("deciders"))
+	sender, err := rocketmq.NewTransactionProducer(decider{}, producer.WithNsResolver(servers), producer.WithGroupName("deciders"), producer.WithCredentials(keys))
 	must(err)
 	must(sender.Start())
 	for _, text := range texts {
@@ -87,6 +90,7 @@ func consume(servers primitive.NsResolver, topic, group, expression string) {
 	receiver, err := rocketmq.NewPushConsumer(
 		consumer.WithNsResolver(servers),
 		consumer.WithGroupName(group),
+		consumer.WithCredentials(keys),
 		consumer.WithInstance(fmt.Sprint(os.Getpid())),
 		consumer.WithConsumeFromWhere(consumer.ConsumeFromFirstOffset),
 	)

@@ -4,7 +4,8 @@ import { Consumer, Message, Producer } from 'ali-ons';
 const say = (...words: readonly unknown[]): void => console.log(...words);
 const logger = { info() {}, warn() {}, error: say, debug() {} };
 const [command, nameSrv = '', topic = '', ...rest] = process.argv.slice(2);
-const options = { nameSrv, httpclient: {}, logger, rebalanceInterval: 1000 };
+const { ACCESS_KEY: accessKey, SECRET_KEY: secretKey } = process.env;
+const options = { nameSrv, accessKey, secretKey, httpclient: {}, logger, rebalanceInterval: 1000 };
 
 async function send(tag: string, texts: readonly string[]): Promise<void> {
   const producer = new Producer({ ...options, producerGroup: 'senders' });

@@ -13,9 +13,15 @@ def say(*words):
     os.write(1, " ".join(map(str, words)).encode() + b"\n")
 
 
+def sign_in(client):
+    if "ACCESS_KEY" in os.environ:
+        client.set_session_credentials(os.environ["ACCESS_KEY"], os.environ["SECRET_KEY"], "ALIYUN")
+
+
 def send(servers, topic, tag, *texts):
     sender = Producer("senders")
     sender.set_namesrv_addr(servers)
+    sign_in(sender)
     sender.start()
     for text in texts:
         message = Message(topic)
@@ -47,6 +53,7 @@ def consume(servers, topic, group, expression):
     receiver.set_namesrv_addr(servers)
     receiver.set_instance_name(str(os.getpid()))
     receiver.subscribe(topic, receive, expression)
+    sign_in(receiver)
     receiver.start()
     say("started")
     ended = threading.Event()

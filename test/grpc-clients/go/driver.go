@@ -50,7 +50,8 @@ func (c *clients) answer(words []string) {
 
 func (c *clients) run(command, topic string, args []string) (result string, err error) {
 	ctx := context.Background()
-	config := &mq.Config{Endpoint: os.Args[1], ConsumerGroup: topic, Credentials: &credentials.SessionCredentials{}}
+	keys := &credentials.SessionCredentials{AccessKey: os.Getenv("ACCESS_KEY"), AccessSecret: os.Getenv("SECRET_KEY")}
+	config := &mq.Config{Endpoint: os.Args[1], ConsumerGroup: topic, Credentials: keys}
 	switch command {
 	case "producer":
 		c.producer, err = start(mq.NewProducer(config, mq.WithTopics(topic), mq.WithClientFunc(newClient),

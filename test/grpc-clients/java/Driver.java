@@ -12,6 +12,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.rocketmq.client.apis.ClientConfiguration;
 import org.apache.rocketmq.client.apis.ClientServiceProvider;
+import org.apache.rocketmq.client.apis.StaticSessionCredentialsProvider;
 import org.apache.rocketmq.client.apis.consumer.ConsumeResult;
 import org.apache.rocketmq.client.apis.consumer.FilterExpression;
 import org.apache.rocketmq.client.apis.consumer.PushConsumerBuilder;
@@ -34,8 +35,11 @@ public final class Driver {
 
   public static void main(String[] args) throws Exception {
     var timeout = Duration.ofSeconds(Long.parseLong(args[1]));
-    config =
-        ClientConfiguration.newBuilder().setEndpoints(args[0]).setRequestTimeout(timeout).build();
+    var builder = ClientConfiguration.newBuilder().setEndpoints(args[0]).setRequestTimeout(timeout);
+    String accessKey = System.getenv("ACCESS_KEY"), secretKey = System.getenv("SECRET_KEY");
+    if (accessKey != null)
+      builder.setCredentialProvider(new StaticSessionCredentialsProvider(accessKey, secretKey));
+    config = builder.build();
     var threads = Executors.newCachedThreadPool();
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()

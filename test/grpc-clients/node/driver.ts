@@ -12,10 +12,15 @@ type Command = (topic: string, ...words: string[]) => Promise<unknown>;
 
 /** The package does not export its TransactionResolution. */
 const resolutions: Readonly<Record<string, number>> = { 'check-commit': 1, 'check-rollback': 2 };
+const { ACCESS_KEY: accessKey, SECRET_KEY: accessSecret = '' } = process.env;
 const config = {
   endpoints: process.argv[2] ?? '',
   namespace: '',
   requestTimeout: Number(process.argv[3]) * 1000,
+  ...(accessKey !== undefined && {
+    sessionCredentials: { accessKey, accessSecret },
+    sslEnabled: true,
+  }),
 };
 const producers = new Map<string, Producer>();
 const consumers = new Map<string, SimpleConsumer>();

@@ -50,8 +50,9 @@ def new_message(topic, body):
 
 
 def start(kind, *args):
-    config = mq.ClientConfiguration(sys.argv[1], mq.Credentials(), request_timeout=int(sys.argv[2]))
-    client = kind(config, *args)
+    keys = mq.Credentials(os.getenv("ACCESS_KEY", ""), os.getenv("SECRET_KEY", ""))
+    config = mq.ClientConfiguration(sys.argv[1], keys, request_timeout=int(sys.argv[2]))
+    client = kind(config, *args, tls_enable="ACCESS_KEY" in os.environ)
     client.startup()
     return client
 

@@ -47,6 +47,11 @@ async fn run(clients: &Clients, command: &str, topic: &str, args: &[&str]) -> Ou
     let mut config = ClientOption::default();
     config.set_access_url(std::env::args().nth(1).unwrap());
     config.set_timeout(Duration::from_secs(std::env::args().nth(2).unwrap().parse()?));
+    if let Ok(access_key) = std::env::var("ACCESS_KEY") {
+        config.set_access_key(access_key);
+        config.set_secret_key(std::env::var("SECRET_KEY")?);
+        config.set_enable_tls(true);
+    }
     match command {
         "producer" => {
             let mut option = ProducerOption::default();

@@ -166,10 +166,13 @@ export class UserAdmin implements AsyncDisposable {
 
 function keysOf(policies: readonly Policy[]) {
   return policies.flatMap(({ policyType = 'Custom', entries }) =>
-    Array.from(Map.groupBy(entries, ({ resource }) => resource), ([resource, rules]) => ({
-      resource,
-      policyType,
-      isDenial: rules.some(({ decision }) => decision === 'Deny'),
-    })),
+    Array.from(
+      Map.groupBy(entries, ({ resource }) => resource),
+      ([resource, rules]) => ({
+        resource,
+        policyType,
+        isDenial: rules.some(({ decision }) => decision === 'Deny'),
+      }),
+    ),
   );
 }

@@ -23,8 +23,8 @@ import { TimerTopic } from './timers/timer-topic.ts';
 import { predefinedTopics } from './topics/predefined.ts';
 import { restoreTopics } from './topics/restore-topics.ts';
 import { Topics } from './topics/topics.ts';
-import { RateQuotas } from './users/rate-quotas.ts';
 import { warnOfJavaUsers } from './users/java-users.ts';
+import { RateQuotas } from './users/rate-quotas.ts';
 import { Users } from './users/users.ts';
 
 interface TablesParts {

@@ -24,7 +24,7 @@ export class ClosedServers implements AsyncDisposable {
   readonly #net: string;
   #trusted = '';
 
-  /** `net` is like 127.0.83. */
+  /** `net` is the first three parts of an IPv4 address. */
   constructor(net: string) {
     this.#net = net;
     this.nameServer = `${net}.1:9876`;

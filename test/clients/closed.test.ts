@@ -10,8 +10,8 @@ import { peer } from '../processes/java.ts';
 import { ADMIN, ClosedServers, FOREIGN_TOPIC, PASSWORD } from './closed-servers.ts';
 import { ClientPrograms, type Language } from './programs.ts';
 
-const enforcing = new ClosedServers('127.0.83');
-const permissive = new ClosedServers('127.0.84');
+const enforcing = new ClosedServers('127.0.191');
+const permissive = new ClosedServers('127.0.192');
 const JAVA_WITH_TLS = [
   '-Xmx256m -Dtls.enable=true -Dtls.test.mode.enable=false -Dtls.client.authServer=true',
   `-Dtls.client.trustCertPath=${enforcing.authorityFile}`,

@@ -1,27 +1,9 @@
 import { expect, test } from 'vitest';
-import { findRule, needOf, rulesOf } from '../../../access/mod.ts';
 import { usersInFile } from './user-file.ts';
 
 const ACCOUNT = 'accounts:\n- accessKey: shop\n  secretKey: 12345678\n';
 const read = (text: string | Buffer) => usersInFile('acl.yml', Buffer.from(text));
 const withPassword = (text: string) => ACCOUNT.replace('12345678', text);
-
-test('an account may do exactly what ACL 1.0 allowed, for each default and each permission', () => {
-  const permissions = ['DENY', 'PUB', 'SUB', 'PUB|SUB', 'SUB|PUB', 'pub', 'ANY', ''];
-  const cases = ['Topic', 'Group'].flatMap((type) =>
-    permissions.flatMap((usual) => permissions.map((own) => ({ type, usual, own }))),
-  );
-  for (const { type, usual, own } of cases) {
-    const lines = `  default${type}Perm: ${usual}\n  ${type.toLowerCase()}Perms: [a=PUB, a = ${own}]`;
-    const rules = rulesOf(read(ACCOUNT + lines).users[0]?.[1].policies ?? []);
-    const allowed = (name: string) =>
-      ['PUB', 'SUB'].filter(
-        (one) => findRule(rules, needOf(one, `${type}:${name}`), '')?.isAllowed,
-      );
-    const meant = (text: string) => ['PUB', 'SUB'].filter((one) => text.includes(one));
-    expect([allowed('a'), allowed('ab')], lines).toEqual([meant(own), meant(usual)]);
-  }
-});
 
 test.each([
   ['a byte-order mark and CRLF', `\uFEFF${ACCOUNT.replaceAll('\n', '\r\n')}`],

@@ -16,6 +16,9 @@ export interface Case {
   readonly source: string;
 }
 
+export const JAVA = '127.0.81.1:10911';
+export const OURS = '127.0.81.2:10911';
+export const NAME_SERVER = '127.0.81.3:9876';
 export const SOURCES = ['127.0.81.11', '127.0.81.12', '127.0.81.130', '127.0.82.11'];
 const RANGES = ['127.0.81.11', '127.0.81.8/29', '127.0.81.128/25', '127.0.80.0/23', '10.0.0.0/8'];
 const NAMES = ['order', 'orders', 'orders-eu', 'Orders', 'bills'];

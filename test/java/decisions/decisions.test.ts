@@ -9,13 +9,10 @@ import type { BrokerProcess } from '../../processes/broker-process.ts';
 import { gantry, startBroker, startNameServer } from '../../processes/gantry.ts';
 import { startJavaBroker } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
-import { casesOf, usersOf } from './cases.ts';
+import { casesOf, JAVA, NAME_SERVER, OURS, usersOf } from './cases.ts';
 import { type Decision, decide } from './decide.ts';
 import { type Compared, findReason, UNCHECKED } from './differences.ts';
 
-const JAVA = '127.0.81.1:10911';
-const OURS = '127.0.81.2:10911';
-const NAME_SERVER = '127.0.81.3:9876';
 const JAVA_ADMIN = { accessKey: 'rocketmq', secretKey: 'of-rocketmq' };
 const OUR_ADMIN = { accessKey: 'admin', secretKey: 'of-gantry' };
 const AT_ONCE = 50;

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
 import { ASYNC } from '../../simulation/life/cluster.ts';
-import type { Fields } from '../../simulation/life/group-client.ts';
+import { type Fields, GroupClient } from '../../simulation/life/group-client.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { sendHeader } from '../../test/fakes/broker-world.ts';
 import { Group } from '../../test/fakes/group-world.ts';
@@ -102,4 +102,43 @@ test('a replica can take over although the controllers learn a moment later that
   await group.simulation.run(100);
   Reflect.deleteProperty(replication, 'logState');
   expect(await group.simulation.settle(answer)).toBe(true);
+});
+
+test.each([
+  ['the master', 0],
+  ['its successor', 1],
+  ['another replica', 2],
+])(
+  'a producer with two tries at the group port of %s gets through a hand-over',
+  async (_who, place) => {
+    const group = new Group(1);
+    for (const host of group.machines.slice(0, 3)) group.start(host, ['groupListenPort=10913']);
+    group.size = 3;
+    await group.heal();
+    await group.send('orders');
+    const { roles, simulation } = group;
+    const client = new GroupClient(simulation.host('producer').boot(), () => [
+      `${roles[place]?.name}:10913`,
+    ]);
+    const send = async () => (await client.ask('SEND_MESSAGE', sendHeader() as Fields, 'x'))?.code;
+    expect(await simulation.settle(send())).toBe(SUCCESS);
+    for (const { diskFaults } of group.controllers)
+      diskFaults.syncUsMin = diskFaults.syncUsMax = 50_000;
+    const answer = askToHandOver(group, roles[1]);
+    await simulation.run(20);
+    const tries = [await simulation.settle(send()), await simulation.settle(send())];
+    expect([tries[1], await simulation.settle(answer)]).toEqual([SUCCESS, true]);
+  },
+);
+
+test('a message that arrives during a hand-over is stored if that fails', async () => {
+  const group = await Group.ofThree();
+  await group.send('orders');
+  const [, unfit] = group.roles;
+  const replication = group.brokerOn(unfit)?.replication ?? {};
+  Object.defineProperty(replication, 'logState', { value: 'mayLackTail', configurable: true });
+  await group.simulation.run(50);
+  const answer = askToHandOver(group, unfit);
+  await group.simulation.run(100);
+  expect([await group.send('orders'), await group.simulation.settle(answer)]).toEqual([1, false]);
 });

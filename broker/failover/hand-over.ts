@@ -22,8 +22,8 @@ export interface HandOverParts {
   readonly replication: ElectedMasterReplication;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly journal: () => Pick<MetadataJournal, 'flush' | 'isFlushed'>;
-  /** Refuses messages while the broker hands over. */
-  readonly admission: Pick<Admission, 'handOver'>;
+  /** Holds messages back while the broker hands over. */
+  readonly admission: Pick<Admission, 'beginHandOver' | 'endHandOver'>;
   /** Asks the controllers to elect the broker with this id. */
   readonly elect: (brokerId: number) => Promise<void>;
 }
@@ -56,7 +56,7 @@ export class HandOver {
     const attempt = { successor, knownFromMs: Number.POSITIVE_INFINITY };
     let isUnsure = false;
     this.#keep([...this.#attempts, attempt]);
-    admission.handOver(true);
+    admission.beginHandOver();
     try {
       await waitForReplicas(this.#parts);
       await electWithRetries(this.#parts, successor);
@@ -72,7 +72,7 @@ export class HandOver {
     } finally {
       if (isUnsure) attempt.knownFromMs = runtime.clock.monotonicMs() + UNSURE_MS;
       else this.#keep(this.#attempts.filter((other) => other !== attempt));
-      admission.handOver(false);
+      admission.endHandOver(role.isMaster);
     }
   }
 

@@ -2,8 +2,13 @@
 import { Failure } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 
-/** How long sends wait for replicas before they are refused. */
+/** How long sends wait for replicas, or for the end of a hand-over, before they are refused. */
 const HOLD_MS = 1000;
+/**
+ * Within this time after a hand-over, connections to the address of the group are closed. Their
+ * clients then try the new master; after a refusal they would try this one again.
+ */
+const HANDED_OVER_MS = 250;
 
 export class Admission {
   readonly #clock: Clock;
@@ -11,6 +16,7 @@ export class Admission {
   #isStopping = false;
   #lacksReplicas: string | undefined;
   #hold: PromiseWithResolvers<void> | undefined;
+  #handOverHold: PromiseWithResolvers<void> | undefined;
   #isHandingOver = false;
   /**
    * Checked by the fast path. It may be false although messages are accepted; `require` then
@@ -74,11 +80,12 @@ export class Admission {
   }
 
   /**
-   * Sends wait for this promise before they call `require`. The replicas of a new master connect
-   * within a moment; if sends were refused meanwhile, clients would use up their retries.
+   * Sends wait for this promise before they call `require`. A hand-over ends, and the replicas of a
+   * new master connect, within a moment; if sends were refused meanwhile, clients would use up their
+   * retries.
    */
   get hold(): Promise<void> | undefined {
-    return this.#hold?.promise;
+    return (this.#handOverHold ?? this.#hold)?.promise;
   }
 
   #beginHold(): void {
@@ -94,9 +101,28 @@ export class Admission {
     this.#hold = undefined;
   }
 
-  handOver(isUnderWay: boolean): void {
-    this.#isHandingOver = isUnderWay;
+  beginHandOver(): void {
+    this.#isHandingOver = true;
     this.isOpen = false;
+    this.#handOverHold?.resolve();
+    this.#handOverHold = Promise.withResolvers<void>();
+    this.#releaseAfter(HOLD_MS);
+  }
+
+  endHandOver(isStillMaster: boolean): void {
+    this.#isHandingOver = false;
+    this.isOpen = false;
+    this.#releaseAfter(isStillMaster ? 0 : HANDED_OVER_MS);
+  }
+
+  #releaseAfter(delayMs: number): void {
+    const hold = this.#handOverHold;
+    const release = (): void => {
+      hold?.resolve();
+      if (this.#handOverHold === hold) this.#handOverHold = undefined;
+    };
+    if (delayMs === 0) release();
+    else this.#clock.after(delayMs, release);
   }
 
   /** Refuses all messages from now on. */

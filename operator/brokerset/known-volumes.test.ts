@@ -52,4 +52,17 @@ describe('a group', () => {
     const late = { ...copy, membership: { ...inSync, isInSync: false } };
     expect(knownVolumes({ ...group, brokers: [master, late] }, {})).toEqual({ uids: [OLD] });
   });
+
+  test('loses nothing when its master changes while the controllers do not answer', () => {
+    const [first] = exampleGroup(0).brokers;
+    if (first === undefined) throw new TypeError('the group has no broker');
+    const withMaster = (index: number, known: readonly string[]) => {
+      const brokers = [first, { ...first, claims: [newClaim], facts: empty }].map((one, at) => ({
+        ...one,
+        membership: { group: 'it-0', isInSync: undefined, isLeader: at === index },
+      }));
+      return knownVolumes({ name: 'it-0', brokers, was: was(...known) }, {});
+    };
+    expect(withMaster(1, withMaster(0, [OLD, 'new']).uids)).toEqual({ uids: [OLD, 'new'] });
+  });
 });

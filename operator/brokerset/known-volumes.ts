@@ -27,12 +27,27 @@ export function knownVolumes(
   const [claim] = claims;
   if (claim === undefined) return { uids: known };
   // The others have copied the messages from a broker that had them.
-  if (uids.some((uid) => known.includes(uid))) return { uids };
+  if (uids.some((uid) => known.includes(uid))) return { uids: withUnknown(uids, brokers, known) };
   if (known.length === 0) return { uids: holders.some(hasMessages) ? uids : [] };
   const seen = listedNames(written[annotations.lossSeen.name]);
   if (uids.some((uid) => seen.has(uid)) || holders.some(isRestored)) return { uids };
   const message = `${name} began with an empty volume at ${timeText(claim.createdAtMs)}: all messages that it had are lost. When you have seen this, annotate the BrokerSet with ${annotations.lossSeen.name}=${claim.uid}`;
   return { uids: known, loss: { reason: 'Emptied', message } };
+}
+
+/** While the controllers do not answer, a replica that had every message still counts. */
+function withUnknown(
+  uids: readonly string[],
+  brokers: readonly ObservedBroker[],
+  known: readonly string[],
+): string[] {
+  return brokers.flatMap(({ claims, membership }) =>
+    claims
+      .map(({ uid }) => uid)
+      .filter(
+        (uid) => uids.includes(uid) || (membership?.isInSync === undefined && known.includes(uid)),
+      ),
+  );
 }
 
 function holdsAll({ answers, membership }: ObservedBroker): boolean {

@@ -6,6 +6,7 @@ export const gates = {
   ReplicasInSync: {
     doc: 'For brokers: all others of the group have every acknowledged message. For controllers: all others answer.',
   },
+  ControllersSettled: { doc: 'For brokers: the pods of their controllers are not being replaced.' },
   NoOtherOperation: { doc: 'No other step of the same object is under way.' },
   LastPodSettled: { doc: 'The pod that was replaced last has been ready for `update.settle`.' },
   BackOffOver: { doc: 'The pod was not replaced recently; the delay grows each time.' },

@@ -41,6 +41,7 @@ import { type LostPodFacts, lostPodUid } from './lost-pods.ts';
 import { type GroupObjects, groupOf, hasObjects, type Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
+import { areControllersRolling } from './rolling-controllers.ts';
 
 export async function observe(
   object: LiveBrokerSet,
@@ -82,6 +83,7 @@ export async function observe(
     nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),
     controllers: findControllers(queried),
     leader,
+    areControllersRolling: areControllersRolling(brokerSet, context.caches),
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),
     conditions: object.status?.conditions ?? [],
   };

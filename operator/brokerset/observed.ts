@@ -83,6 +83,7 @@ export interface Observed {
   readonly controllers: readonly string[] | undefined;
   /** Address of the controller that leads; undefined if none answers as the leader. */
   readonly leader: string | undefined;
+  readonly areControllersRolling?: boolean;
   /** By index. */
   readonly groups: readonly ObservedGroup[];
   /** Queried only while a group is to be removed. */

@@ -73,7 +73,7 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
       mustAnswer: 'Itself',
       isRisky: isRisky(observed),
       dataOwnerOf: ({ setName }) => brokerDataOwner(brokerSet, setName, version),
-      held: heldByScaling(scaling, replicas),
+      held: [...heldByScaling(scaling, replicas), ...heldByControllers(observed)],
     },
   );
   const disruptive = afterHandOver(
@@ -168,6 +168,11 @@ function heldByScaling({ disruptive }: ScalingPlan, replicas: ReplicaPlan): Held
   }
   if (replicas.disruptive === undefined) return [];
   return [{ gate, message: `group ${replicas.disruptive.group} loses a broker` }];
+}
+
+function heldByControllers({ areControllersRolling }: Observed): HeldGate[] {
+  const message = 'the controllers are replaced first';
+  return areControllersRolling === true ? [{ gate: 'ControllersSettled', message }] : [];
 }
 
 /** A master hands over to another broker before its pod is replaced. */

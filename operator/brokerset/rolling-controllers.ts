@@ -1,0 +1,26 @@
+/**
+ * Brokers are replaced after their controllers. While controllers elect a leader, a master can
+ * neither drop a stopped replica nor count one that has joined, so it would refuse messages.
+ */
+import type { BrokerSet, ControllerStatus } from '../../manifest/mod.ts';
+import { type Caches, type KubeObject, resources } from '../kube/mod.ts';
+
+interface LiveController extends KubeObject {
+  readonly status?: ControllerStatus;
+}
+
+/** A rolling update that is paused or has failed holds up nobody. */
+export function areControllersRolling({ metadata, spec }: BrokerSet, caches: Caches): boolean {
+  const name = spec.controllers?.ref?.name;
+  if (name === undefined) return false;
+  const live = caches
+    .of<LiveController>(resources.controllers)
+    .find({ namespace: metadata.namespace, name });
+  if (live?.status === undefined) return false;
+  const { observedGeneration, conditions = [] } = live.status;
+  if (conditions.some(({ type, status }) => type === 'Paused' && status === 'True')) return false;
+  return (
+    observedGeneration !== live.metadata.generation ||
+    conditions.some(({ type, reason }) => type === 'Reconciling' && reason === 'RollingUpdate')
+  );
+}

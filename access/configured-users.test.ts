@@ -40,3 +40,12 @@ test('a server does not start with a folder that has no password', () =>
     await sleep(runtime.clock, 1);
     expect(() => new ConfiguredUsers(runtime, settings)).toThrow('from /user: expected the files');
   }));
+
+test('no request may change a user that comes from files', () =>
+  simulated(1, async (runtime) => {
+    write(runtime, { username: 'boss', password: 'text' });
+    await sleep(runtime.clock, 1);
+    const fromFiles = { ...settings, adminUserPath: '/user', serverUserPath: '' };
+    expect(new ConfiguredUsers(runtime, fromFiles).find('boss')?.fixedBy).toBe('adminUserPath');
+    expect(new ConfiguredUsers(runtime, settings).find('admin')?.fixedBy).toBeUndefined();
+  }));

@@ -81,8 +81,12 @@ export class ConfiguredUsers {
         'otherSecretKey',
       ]);
     this.#users = new Map();
-    this.#add(admin, {});
-    this.#add(own, { role: 'any' });
+    // A stored copy would keep a password valid that was replaced in the files.
+    this.#add(admin, settings.adminUserPath === '' ? {} : { fixedBy: 'adminUserPath' });
+    const fixedBy = settings.serverUserPath
+      ? 'serverUserPath'
+      : 'innerClientAuthenticationCredentials';
+    this.#add(own, { role: 'any', fixedBy });
     const [accessKey, secretKey, otherKey] = own;
     this.#own = accessKey && secretKey ? { accessKey, secretKey } : undefined;
     if (this.#own === undefined) return;
@@ -90,13 +94,13 @@ export class ConfiguredUsers {
       const first = roleCredentials(this.#own, role);
       const other =
         otherKey && roleCredentials({ ...this.#own, secretKey: otherKey }, role).secretKey;
-      this.#add([first.accessKey, first.secretKey, other ?? ''], { role });
+      this.#add([first.accessKey, first.secretKey, other ?? ''], { role, fixedBy });
     }
   }
 
-  #add([name, password, otherPassword]: Account, role: Pick<KnownUser, 'role'>): void {
+  #add([name, password, otherPassword]: Account, more: Partial<KnownUser>): void {
     if (!name || !password) return;
-    const kind = { userType: 'Super', userStatus: 'enable', policies: [], ...role };
+    const kind = { userType: 'Super', userStatus: 'enable', policies: [], ...more };
     this.#users.set(name, { password, otherPassword: otherPassword || undefined, ...kind });
   }
 

@@ -5,6 +5,8 @@ import type { brokerRequests, RequestRow, ServerRole } from '../protocol/mod.ts'
 export interface KnownUser extends StoredUser {
   /** Only for the user of the servers (`any`), and for the identities that follow from it. */
   readonly role?: ServerRole | 'any';
+  /** The option that defines the user, if no request may change it. */
+  readonly fixedBy?: string;
 }
 
 /** What a proxy asks brokers for itself, beside the requests that it passes on. */

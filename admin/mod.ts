@@ -1,3 +1,4 @@
+export { resourceOf } from '../access/mod.ts';
 export { AdminError, type AdminErrorCode } from './admin-error.ts';
 export {
   applyForcedElection,

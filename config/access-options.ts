@@ -33,7 +33,7 @@ export const accessOptions = {
   }),
   adminUserPath: text({
     ...folder,
-    doc: 'Replaces `initAuthenticationUser`: a folder with the files `username`, `password` and perhaps `otherPassword`, such as a mounted Secret. Changes apply within five seconds.',
+    doc: 'Replaces `initAuthenticationUser`: a folder with the files `username`, `password` and perhaps `otherPassword`, such as a mounted Secret. Changes apply within five seconds. No request can change this user.',
   }),
   serverUserPath: text({
     ...folder,

@@ -3,6 +3,7 @@
  * adds the write side.
  */
 
+import type { DecodedRecord } from '../protocol/mod.ts';
 import type { QueueOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
 import type { ZeroCopyBytes } from './log/zero-copy.ts';
@@ -130,6 +131,21 @@ export class StoredMessages {
     const record = this.records.find(offset, memory);
     if (record === undefined || !repair.shouldVerify(offset)) return record;
     return repair.verify(record.subarray(0, record.readInt32BE(0)), offset) ? record : undefined;
+  }
+
+  /**
+   * Whether the record was appended as a message. For offsets from clients: `findRecord` also finds
+   * a body that looks like a record, and such a one can span the messages of others.
+   */
+  isMessage({ logOffset, queueId, queueOffset, topic }: DecodedRecord): boolean {
+    const { dispatch } = this.parts;
+    if (logOffset >= dispatch.end) return dispatch.pending.hasStart(logOffset);
+    if (!this.topicNames.has(topic)) return false;
+    const isNamed = (one: ConsumeQueue): boolean => one.queueId === queueId;
+    const queue =
+      this.topic(topic).openQueues().find(isNamed) ?? this.queuesOf(topic).find(isNamed);
+    if (queue === undefined || queueOffset >= queue.maxOffset) return false;
+    return queueOffset >= queue.minOffset && queue.logOffsetOf(queueOffset) === logOffset;
   }
 
   /** Whether a record that was not found may come from another broker. If so, ask again later. */

@@ -7,6 +7,7 @@ import {
   encodeCommand,
   nameServerRequests,
   parseOffsetMessageId,
+  RECORD,
   responseCodes,
   roleCredentials,
   SERVER_ROLES,
@@ -26,11 +27,12 @@ import {
 const { SUCCESS, NO_PERMISSION } = responseCodes;
 const { AUTH_GET_USER, AUTH_LIST_USER, CONSUMER_SEND_MSG_BACK, VIEW_MESSAGE_BY_ID } =
   brokerRequests;
+const SEND = { a: 'p', c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0' };
 const offsetOf = ({ fields }: Command) =>
   String(parseOffsetMessageId(fields['msgId'] ?? '').logOffset);
 
 function sendFrame(who: typeof ADMIN, topic: string, more: object = {}): Buffer {
-  const fields = { a: 'p', b: topic, c: 'TBW102', d: '1', e: '0', f: '0', g: '1', h: '0', ...more };
+  const fields = { ...SEND, b: topic, ...more };
   const header = { code: 310, language: 0, version: 479, opaque: 1, flag: 0, fields };
   return encodeCommand(
     signed({ ...header, body: Buffer.from('x'), serialization: 'ROCKETMQ' }, who),
@@ -205,6 +207,57 @@ describe('a closed cluster', () => {
         ];
         expect((await Promise.all(answers)).map((one) => one.code)).toEqual([code, code, code]);
       }
+    }));
+
+  test('does not take a body that looks like a record for one, confirmed or not', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const user = await cluster.addUser('user', 'Allow All Topic:own');
+      await cluster.send(user, 'own');
+      const store = cluster.brokers.get(cluster.masterHost)?.store;
+      for (const isConfirmed of [true, false]) {
+        if (!isConfirmed) store?.confirmBy(() => 0);
+        const real = Number(offsetOf(await cluster.send(user, 'own')));
+        const body = Buffer.from(store?.findRecord(real) ?? '');
+        const forged = (store?.writtenEnd ?? 0) + body.indexOf('for own');
+        body.writeBigInt64BE(BigInt(forged), RECORD.logOffset);
+        await cluster.call(user, { code: 310, fields: { ...SEND, b: 'own' }, body });
+        const codeAt = async (who: typeof ADMIN, offset: number) =>
+          (await cluster.call(who, { code: 33, fields: { topic: 'own', offset: `${offset}` } }))
+            .code;
+        const codes = [codeAt(ADMIN, forged), codeAt(user, forged), codeAt(user, real)];
+        expect(await Promise.all(codes)).toEqual([SUCCESS, NO_PERMISSION, SUCCESS]);
+        expect((store?.confirmOffset ?? 0) > real).toBe(isConfirmed);
+      }
+    }));
+
+  test('lets nobody find or recall the messages of another topic by their keys', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      // The two names have the same hash.
+      const user = await cluster.addUser('user', 'Allow All Topic:Aa');
+      const due = `TIMER_DELIVER_MS\u0001${cluster.plain.clock.wallMs() + 5000}\u0002`;
+      const sendTo = (who: typeof ADMIN, b: string, i: string) =>
+        cluster.call(who, { code: 310, fields: { ...SEND, b, i }, body: Buffer.from('x') });
+      await sendTo(ADMIN, 'BB', `${due}UNIQ_KEY\u0001A\u0002KEYS\u0001order\u0002`);
+      expect((await sendTo(user, 'Aa', `${due}TIMER_DEL_UNIQKEY\u0001BB+A\u0002`)).code).toBe(
+        SUCCESS,
+      );
+      await cluster.sleep(8000);
+      const query = { key: 'order', maxNum: '9', beginTimestamp: '0', endTimestamp: `${2 ** 50}` };
+      const found = async (who: typeof ADMIN, topic: string) =>
+        (await cluster.call(who, { code: 12, fields: { ...query, topic } })).body.length > 0;
+      expect([await found(ADMIN, 'BB'), await found(user, 'Aa')]).toEqual([true, false]);
+    }));
+
+  test('serves a user through the proxy while a new broker group lacks it', () =>
+    ClosedCluster.run({}, async (cluster) => {
+      const shop = await cluster.addUser('shop', 'Allow Pub Topic:orders');
+      await cluster.send(shop, 'orders');
+      await cluster.addGroup('added');
+      expect(codeOf(await send(await cluster.grpcClient(shop), message('gRPC')))).toBe('OK');
+      await cluster.users.deleteUser(cluster.master, 'shop');
+      await cluster.sleep(11_000);
+      const refused = await send(await cluster.grpcClient(shop), message('gRPC'));
+      expect(codeOf(refused)).toBe('UNAUTHORIZED');
     }));
 
   test('lets only a producer of its topic end a transaction, also by the topic of checks', () =>

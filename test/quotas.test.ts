@@ -174,6 +174,14 @@ test('a user has at most its quota of connections to each server, and a stranger
     expect(codes).toEqual(['OK', 'TOO_MANY_REQUESTS', 'OK']);
   }));
 
+test('a refused message uses no quota', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    await setQuota(cluster, 'topic', { sendBytes: 1000 });
+    const large = await cluster.call(ADMIN, { ...single, body: Buffer.alloc(50_000) });
+    const small = await cluster.call(ADMIN, single);
+    expect([large.code, small.code]).toEqual([responseCodes.MESSAGE_ILLEGAL, SUCCESS]);
+  }));
+
 test('a wrong quota is refused with what would be right', () =>
   ClosedCluster.run({}, async (cluster) => {
     await cluster.addUser('shop');

@@ -1,6 +1,12 @@
 /** Requests for single messages: by key, by log offset, or by queue offset. */
 import { consumeQueueAnswer } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure, responseCodes } from '../../protocol/mod.ts';
+import {
+  type brokerRequests,
+  decodeRecord,
+  Failure,
+  MalformedFrame,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import { type MessageStore, QueueEntries } from '../../store/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
@@ -35,7 +41,7 @@ export function lookupHandlers(parts: LookupParts): Pick<Handlers<typeof brokerR
         beginMs: header.beginTimestamp,
         endMs: header.endTimestamp,
       });
-      const records = readAll(store, offsets);
+      const records = readAll(store, header.topic, offsets);
       const { logOffset, timestamp } = store.keys.end;
       const answer = {
         header: { indexLastUpdateTimestamp: timestamp, indexLastUpdatePhyoffset: logOffset },
@@ -90,17 +96,31 @@ function filterIn({ consumers }: LookupParts, group: string, topic: string) {
   return { filterData: 'null', subscriptionData: subscriptionData(subscription) };
 }
 
-function readAll(store: Pick<MessageStore, 'findRecord'>, offsets: readonly number[]): Buffer[] {
+/** The index knows only hashes, so it also finds messages of topics that the client may not read. */
+function readAll(
+  store: Pick<MessageStore, 'findRecord'>,
+  topic: string,
+  offsets: readonly number[],
+): Buffer[] {
   const records: Buffer[] = [];
   let bytes = 0;
   for (const offset of offsets) {
     const record = store.findRecord(offset);
-    if (record === undefined) continue;
+    if (record === undefined || !hasTopic(record, topic)) continue;
     bytes += record.length;
     if (bytes > ANSWER_BYTES_MAX && records.length > 0) break;
     records.push(record);
   }
   return records;
+}
+
+function hasTopic(record: Buffer, topic: string): boolean {
+  try {
+    return decodeRecord(record).topic === topic;
+  } catch (error) {
+    if (error instanceof MalformedFrame) return false;
+    throw error;
+  }
 }
 
 /** Throws a `Failure` if the server has no memory for such an answer now. */

@@ -61,12 +61,18 @@ const sentProperties = new PropertyList();
 
 export function sendHandlers(parts: SlowSendParts): Pick<Handlers<Table>, SendName> {
   const sendWithinQuota = (request: SendRequest) => {
-    const { header, body, connection } = request;
+    const { header, body } = request;
+    const { userName } = request.connection;
     const topic = parts.topics.find(header.topic);
-    parts.quotas.requireCredit(topic, connection.userName);
+    parts.quotas.requireCredit(topic, userName);
     const isBatch = isCalledBatch(request) || (header.sysFlag & SYS_FLAG.innerBatch) !== 0;
-    parts.quotas.count(topic, connection.userName, isBatch ? countBatch(body) : 1, body.length);
-    return send(parts, request);
+    // A refused message must not use up the quota.
+    const count = (stored: Answer<Table, SendName>): typeof stored => {
+      parts.quotas.count(topic, userName, isBatch ? countBatch(body) : 1, body.length);
+      return stored;
+    };
+    const sent = send(parts, request);
+    return sent instanceof Promise ? sent.then(count) : count(sent);
   };
   return {
     SEND_MESSAGE: sendWithinQuota,

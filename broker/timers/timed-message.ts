@@ -69,11 +69,13 @@ export function readTimed(
   const endMs = outMs + precisionMs;
   // A message that was stored again has its delay counted from the first time, which is lost.
   const askedMs = requestedMs(properties, storeTimestamp);
+  const recalled = properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
   return {
     outMs,
     dueMs: askedMs > outMs && askedMs < endMs ? askedMs : endMs,
     storedMs: Math.floor(storeTimestamp / precisionMs) * precisionMs,
-    recalls: properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY),
+    // A producer can set this property, but may recall only in the topic that it sends to.
+    recalls: recalled === undefined || recalled.startsWith(`${topic}+`) ? recalled : '',
     topic,
     bornMs: Number(record.bornTimestamp),
   };

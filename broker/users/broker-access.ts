@@ -9,7 +9,6 @@ import {
 import {
   brokerRequests,
   CLIENT_USER,
-  crc32,
   isSystemTopic,
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
@@ -76,9 +75,8 @@ function topicAt(store: MessageStore, logOffset: number): string | undefined {
   if (!Number.isSafeInteger(logOffset)) return FORBIDDEN;
   const message = findMessage(store, logOffset);
   if (message === undefined) return store.findRecord(logOffset) ? FORBIDDEN : undefined;
-  const { body, bodyCrc, properties, topic } = message;
-  // The body of a message can look like a record that spans the messages of others.
-  if (crc32(body, 0, body.length) !== bodyCrc) return FORBIDDEN;
+  if (!store.isMessage(message)) return FORBIDDEN;
+  const { properties, topic } = message;
   if (!isSystemTopic(topic)) return topic;
   return parseProperties(properties).get(PROPERTY.REAL_TOPIC) ?? topic;
 }

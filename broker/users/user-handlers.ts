@@ -138,7 +138,7 @@ async function save(
   const { metadata, users } = parts;
   const what = `change user ${name}`;
   const before = users.find(name);
-  if (before?.role !== undefined) refuse(what, 'innerClientAuthenticationCredentials defines it');
+  if (before?.fixedBy !== undefined) refuse(what, `${before.fixedBy} defines it`);
   if (user === undefined && before !== undefined && !users.stored.has(name)) {
     refuse(what, 'initAuthenticationUser defines it. Disable it, or remove that option');
   }

@@ -17,10 +17,9 @@ export class Users {
     return this.#stored;
   }
 
-  /** Only the options define the users with which servers call each other. */
   find(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
-    return configured?.role === undefined ? (this.#stored.get(name) ?? configured) : configured;
+    return configured?.fixedBy === undefined ? (this.#stored.get(name) ?? configured) : configured;
   }
 
   /** Sorted. */

@@ -3,24 +3,32 @@ import { ConfiguredUsers } from '../../access/mod.ts';
 import { aclInfo, type StoredUser, userInfo } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
+import { ignoreFailure } from '../api/status.ts';
 import type { ProxyConfig } from '../config.ts';
 import { Cache } from './cache.ts';
 import type { Cluster } from './cluster.ts';
+import { noBroker } from './masters.ts';
 
 /** A change of a user or its rules applies after this time, at most twice as long. */
 const REFRESH_MS = 5000;
 const NAME_LENGTH_MAX = 128;
 const TIMEOUT_MS = 1200;
 
+/** Empty if there is no such user. */
+interface Found {
+  readonly user?: StoredUser;
+  readonly brokerName?: string;
+}
+
 export class Users {
   readonly #cluster: Cluster;
-  readonly #cache: Cache<{ readonly user: StoredUser | undefined }>;
+  readonly #cache: Cache<Found>;
   readonly #configured: ConfiguredUsers;
 
   constructor(runtime: Runtime, config: ProxyConfig, cluster: Cluster) {
     const { clock } = runtime;
     this.#cluster = cluster;
-    this.#cache = new Cache(clock, REFRESH_MS, async (name) => ({ user: await this.#load(name) }));
+    this.#cache = new Cache(clock, REFRESH_MS, (name, before) => this.#load(name, before));
     this.#configured = new ConfiguredUsers(runtime, config);
   }
 
@@ -32,32 +40,47 @@ export class Users {
     return known ?? this.#cache.fresh(name).then(({ user }) => user);
   }
 
-  async #load(username: string): Promise<StoredUser | undefined> {
-    const { masters, remoting } = this.#cluster;
+  /**
+   * A new broker group lacks users for a while, so masters are asked until one has the user. Throws
+   * if the one that had it does not answer; the cache then keeps the user.
+   */
+  async #load(name: string, before: Found = {}): Promise<Found> {
+    const { masters } = this.#cluster;
+    const rank = (one: string) => (masters.hasFailed(one) ? 2 : Number(one !== before.brokerName));
+    const names = (await masters.names()).sort((one, other) => rank(one) - rank(other));
+    const failures = new Map<string, unknown>();
+    for (const brokerName of names) {
+      try {
+        const user = await masters.callOnce(brokerName, (address) => this.#read(address, name));
+        if (user !== undefined) return { user, brokerName };
+      } catch (error) {
+        ignoreFailure(error);
+        failures.set(brokerName, error);
+      }
+    }
+    if (failures.size < names.length && !failures.has(before.brokerName ?? '')) return {};
+    throw failures.values().next().value ?? noBroker();
+  }
+
+  async #read(address: string, username: string): Promise<StoredUser | undefined> {
+    const { remoting } = this.#cluster;
     const common = { what: 'read a user', timeoutMs: TIMEOUT_MS };
-    return masters.callAny(await masters.names(), async (address) => {
-      const [user, acl] = await Promise.all([
-        remoting.request(address, brokerRequests.AUTH_GET_USER, {
-          ...common,
-          header: { username },
-        }),
-        remoting.request(address, brokerRequests.AUTH_GET_ACL, {
-          ...common,
-          header: { subject: `User:${username}` },
-        }),
-      ]);
-      if (user.body.length === 0) return undefined;
-      const {
-        password,
-        otherPassword,
-        quota,
-        userType = '',
-        userStatus = '',
-      } = userInfo.decode(user.body);
-      const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
-      return password
-        ? { password, otherPassword, quota, userType, userStatus, policies }
-        : undefined;
-    });
+    const subject = `User:${username}`;
+    const [user, acl] = await Promise.all([
+      remoting.request(address, brokerRequests.AUTH_GET_USER, { ...common, header: { username } }),
+      remoting.request(address, brokerRequests.AUTH_GET_ACL, { ...common, header: { subject } }),
+    ]);
+    if (user.body.length === 0) return undefined;
+    const {
+      password,
+      otherPassword,
+      quota,
+      userType = '',
+      userStatus = '',
+    } = userInfo.decode(user.body);
+    const policies = acl.body.length === 0 ? [] : aclInfo.decode(acl.body).policies;
+    return password
+      ? { password, otherPassword, quota, userType, userStatus, policies }
+      : undefined;
   }
 }

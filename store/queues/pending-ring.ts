@@ -137,6 +137,19 @@ export class PendingRing {
     return false;
   }
 
+  /** Whether a message begins at this log offset. */
+  hasStart(offset: number): boolean {
+    for (let [low, high] = [this.#head, this.#tail]; low < high; ) {
+      const middle = Math.floor((low + high) / 2);
+      const place = middle & this.#mask;
+      const start = (this.#ends[place] as number) - (this.#sizes[place] as number);
+      if (start === offset) return true;
+      if (start < offset) low = middle + 1;
+      else high = middle;
+    }
+    return false;
+  }
+
   /** Log offset of the newest message; undefined if there is none. */
   get newestStart(): number | undefined {
     const place = (this.#tail - 1) & this.#mask;

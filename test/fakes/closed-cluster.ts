@@ -82,6 +82,14 @@ export class ClosedCluster {
     return sleep(this.plain.clock, durationMs);
   }
 
+  /** Starts a group of one broker, without TLS. */
+  async addGroup(name: string): Promise<void> {
+    const host = this.simulation.host(name);
+    const settings = [...CLOSED, `namesrvAddr=${NAME_SERVER}`, ...servers.SMALL_FILES];
+    this.#boot(host, servers.brokerProgram(host, settings));
+    await this.sleep(5000);
+  }
+
   /** Each rule is written like `Allow Pub,Sub Topic:orders`, perhaps with addresses after it. */
   async addUser(name: string, ...rules: string[]): Promise<Credentials> {
     const secretKey = `${name}-password`;

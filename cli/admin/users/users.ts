@@ -116,8 +116,14 @@ export async function putRule(
   const { user, resource, actions, from } = options;
   const entry = { decision, resource, actions: actions.split(','), sourceIps: from?.split(',') };
   const policies = [{ policyType: policyTypeOf(options), entries: [entry] }];
+  const before = await withMasters(invocation, options, (it) => admin.listRules(it, user));
   await onAll(invocation, options, (users, address) => users.putRules(address, user, policies));
   invocation.note(`Saved the rule of ${user} for ${resource}`);
+  for (const old of before) {
+    const isSameKind = old.policyType === policyTypeOf(options);
+    if (!isSameKind || old.resource !== admin.resourceOf(resource)) continue;
+    invocation.note(`It replaces: ${old.decision} ${old.actions.join(',')}`);
+  }
 }
 
 export async function removeRule(invocation: Invocation, options: RuleOptions): Promise<void> {
@@ -171,9 +177,18 @@ async function onAll(
   selection: Selection,
   change: (users: admin.Masters['users'], address: string) => Promise<void>,
 ): Promise<void> {
-  await withMasters(invocation, selection, (masters) =>
-    masters.askAll(({ address }) => change(masters.users, address)),
-  );
+  await withMasters(invocation, selection, async (masters) => {
+    const changed: string[] = [];
+    const changes = masters.all.map(async ({ address, brokerName }) => {
+      await change(masters.users, address);
+      changed.push(brokerName);
+    });
+    await Promise.allSettled(changes);
+    if (changed.length > 0 && changed.length < changes.length) {
+      invocation.note(`Changed only on ${changed.toSorted().join(', ')}`);
+    }
+    await Promise.all(changes);
+  });
 }
 
 /** Without the line end that editors add. */

@@ -27,7 +27,7 @@ const leftOut = byForm({
   gate: [
     'test/kubernetes/campaigns/fifty-clusters.test.ts',
     'test/kubernetes/with-api-server/{api-server,kubelet}.test.ts',
-    'test/kubernetes/with-nodes/backup.test.ts',
+    'test/kubernetes/with-nodes/{backup,closing}.test.ts',
   ],
   long: [],
 });

@@ -18,6 +18,8 @@ export interface RealNodes extends ApiServer {
   node(what: NodeChange, node: string): Promise<void>;
   /** Runs a program in the cluster's network, with its names, until its scope is left. */
   inside(command: readonly string[]): Running;
+  /** The same on a host that reaches only the addresses of the nodes. */
+  outside(command: readonly string[]): Running;
   /** Returns an address of this machine that leads to a host:port of the cluster. */
   forward(address: string): Promise<string>;
 }
@@ -41,5 +43,6 @@ export async function startNodes(count: number): Promise<RealNodes> {
     },
     forward: async (address) => (await run(CLUSTER, ['forward', address, ...named])).trim(),
     inside: (command) => new Running([CLUSTER, 'exec', ...named, ...command]),
+    outside: (command) => new Running([CLUSTER, 'exec', ...named, '--outside', ...command]),
   };
 }

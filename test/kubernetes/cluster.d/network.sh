@@ -3,6 +3,7 @@
 # clusters use the same ones.
 
 control_address=10.200.0.1
+outside_address=10.200.0.100
 service_range=10.96.0.0/16
 service_kubernetes=10.96.0.1
 service_dns=10.96.0.10
@@ -34,6 +35,19 @@ make_network() {
 		nsenter "--net=/run/netns/$network-$one" sysctl -qw net.ipv4.ip_forward=1
 		node_routes "$one"
 	done
+	make_outside_host
+}
+
+# A host on the same bridge that has a route to each node, and to nothing else.
+make_outside_host() {
+	local i host=$network-outside
+	ip netns add "$host"
+	ip -n "$network" link add outside type veth peer name eth0 netns "$host"
+	ip -n "$network" link set outside master nodes up
+	ip -n "$host" link set lo up
+	ip -n "$host" address add "$outside_address/32" dev eth0
+	ip -n "$host" link set eth0 up
+	for ((i = 1; i <= nodes; i++)); do ip -n "$host" route add "$(node_address "node$i")" dev eth0; done
 }
 
 node_routes() { # NODE
@@ -47,7 +61,7 @@ node_routes() { # NODE
 remove_network() {
 	local one
 	for one in $(ip netns list 2>/dev/null | awk '{print $1}'); do
-		case $one in "$network" | "$network"-node[1-9]) ip netns delete "$one" ;; esac
+		case $one in "$network" | "$network"-node[1-9] | "$network"-outside) ip netns delete "$one" ;; esac
 	done
 	if [ -e "$run/made-run-netns" ] && [ -z "$(ls -A /run/netns 2>/dev/null)" ]; then
 		umount /run/netns 2>/dev/null || true
@@ -71,8 +85,8 @@ expose_port() { # LOCAL-PORT
 	echo "$control_address:$1"
 }
 
-# run_among_names replaces this process by a command that uses the cluster's network and names.
-run_among_names() { # COMMAND [ARGUMENT]...
-	exec nsenter "--net=/run/netns/$network" unshare --mount --propagation private \
-		sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$run/resolv.conf" "$@"
+# run_among_names replaces this process by a command that asks the cluster's server for names.
+run_among_names() { # NAMESPACE COMMAND [ARGUMENT]...
+	exec nsenter "--net=/run/netns/$1" unshare --mount --propagation private \
+		sh -c 'mount --bind "$0" /etc/resolv.conf && exec "$@"' "$run/resolv.conf" "${@:2}"
 }

@@ -27,6 +27,8 @@ const BROKERS = 'app.kubernetes.io/component=broker';
 const RESOURCES = new Map<string, readonly [string, string]>([
   ['pod', ['/api/v1', 'pods']],
   ['pods', ['/api/v1', 'pods']],
+  ['secrets', ['/api/v1', 'secrets']],
+  ['services', ['/api/v1', 'services']],
   ['pvc', ['/api/v1', 'persistentvolumeclaims']],
   ['sts', ['/apis/apps/v1', 'statefulsets']],
   ['deployment', ['/apis/apps/v1', 'deployments']],

@@ -122,8 +122,9 @@ test.each([
     ]);
     const send = async () => (await client.ask('SEND_MESSAGE', sendHeader() as Fields, 'x'))?.code;
     expect(await simulation.settle(send())).toBe(SUCCESS);
-    for (const { diskFaults } of group.controllers)
+    for (const { diskFaults } of group.controllers) {
       diskFaults.syncUsMin = diskFaults.syncUsMax = 50_000;
+    }
     const answer = askToHandOver(group, roles[1]);
     await simulation.run(20);
     const tries = [await simulation.settle(send()), await simulation.settle(send())];

@@ -2,7 +2,6 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { environmentName } from '../../config/mod.ts';
 import type { Address } from '../../runtime/mod.ts';
 import { ownVersion } from '../version.ts';
 import { type Prepared, prepare } from './cluster.ts';
@@ -45,20 +44,14 @@ describe('what a manifest asks of this machine', () => {
     expect(notes).toEqual([]);
   });
 
-  test.each([
-    ['external: { type: LoadBalancer, allowUnauthenticated: true }'],
-    ['nameServer: { external: {} }'],
-  ])('%s is taken, and opens no port', async (field) => {
+  test('`external` is taken, and opens no port', async () => {
     const head = 'apiVersion: gantrymq.io/v1alpha1\nkind: RocketMQCluster\nmetadata: { name: it }';
+    const external = '{ type: LoadBalancer, allowUnauthenticated: true }';
     const { desired, notes } = await wanted(
-      `${head}\nspec: { brokerSets: [{ name: a }], ${field} }`,
+      `${head}\nspec: { brokerSets: [{ name: a }], external: ${external} }`,
     );
     expect(notes).toEqual([expect.stringContaining('`external` has no effect here')]);
-    const [{ env = {}, files = [] } = {}] = desired.processes;
-    const hasPort = files.some(({ text }) => text.includes('externalListenPort'));
-    expect(env[environmentName('nameserver', 'externalListenPort')]).toBe(
-      hasPort ? '0' : undefined,
-    );
+    expect(JSON.stringify(desired)).not.toContain('externalListenPort');
   });
 
   test.each([

@@ -123,8 +123,8 @@ function clusterName(components: Components): string {
   return first.metadata.name;
 }
 
-function notesOnExternal({ clusters, nameServers }: Components): string[] {
-  const isSet = [...clusters, ...nameServers].some(({ spec }) => spec.external !== undefined);
+function notesOnExternal({ clusters }: Components): string[] {
+  const isSet = clusters.some(({ spec }) => spec.external !== undefined);
   return isSet
     ? ['`external` has no effect here: a local cluster has no Services and no outer addresses']
     : [];

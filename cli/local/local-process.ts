@@ -242,8 +242,9 @@ function addressesFor(
     }),
     // All brokers are on this machine, so the master can take over the address of the group.
     ...(role === 'broker' && { groupListenPort: '0' }),
-    // Nothing is outside of a local cluster.
-    ...(container.ports.some(({ name }) => name === 'external') && { externalListenPort: '0' }),
+    ...(container.ports.some(({ name }) => name === 'external') && {
+      externalListenPort: port('external'),
+    }),
     managementAddress: address,
     managementPort: port('management'),
   };

@@ -39,8 +39,9 @@ export async function expose(
   const services = context.caches.of<LiveService>(resources.services);
   if (external === undefined) {
     await sweep(context, object, resources.services, []);
-    if (services.ownedBy(object.metadata.uid).length === 0)
+    if (services.ownedBy(object.metadata.uid).length === 0) {
       return { cluster: wanted, podPorts: [] };
+    }
     const pending = 'external waits until its Services are gone';
     return { cluster: keepingAuth(wanted, sets), podPorts: [], pending };
   }
@@ -57,8 +58,9 @@ export async function expose(
     const problem = await applyService(object, outerService(metadata, external, target), context);
     problems.push(problem);
     const address = findAddress(findService(target), external, target);
-    if (address !== undefined && problem?.reason !== 'ForeignObject')
+    if (address !== undefined && problem?.reason !== 'ForeignObject') {
       addresses.set(target.name, address);
+    }
   }
   const address = addresses.get(outerNameServers(metadata).name);
   return {

@@ -102,7 +102,7 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
         some({ name: word(3), auth: oneOf({}) }).filter((set) => 'name' in set),
         { minLength: 1, maxLength: 3 },
       ),
-      nameServer: ofComponent,
+      nameServer: fc.oneof(ofComponent, oneOf({ external: {} })),
       controller: ofComponent,
       proxy: ofComponent,
       tls: some({
@@ -113,7 +113,16 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
           issuerRef: oneOf({}, { name: 'a' }),
         }),
       }),
-      auth: some({ enabled: fc.boolean() }),
+      auth: some({ enabled: fc.boolean(), logOnly: fc.boolean() }),
+      external: fc.record(
+        {
+          type: oneOf('NodePort', 'LoadBalancer'),
+          host: oneOf('{name}.example.com'),
+          sourceRanges: oneOf(['192.0.2.0/24']),
+          allowUnauthenticated: fc.boolean(),
+        },
+        { requiredKeys: ['type'] },
+      ),
     },
     { requiredKeys: ['brokerSets'] },
   ),

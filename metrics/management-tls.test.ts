@@ -61,7 +61,11 @@ test.each([
 
 test('with authorities, only their clients get metrics', async () => {
   await using it = await serve('enforcing', pem.authority);
-  const stranger = makeCertificate({ commonName: 'stranger', nowMs: Date.now(), validDays: 1 });
+  const stranger = makeCertificate({
+    commonName: 'stranger',
+    nowMs: nodeRuntime().clock.wallMs(),
+    validDays: 1,
+  });
   const clients = [{}, stranger, { cert: pem.clientCertificate, key: pem.clientKey }];
   const statuses = clients.map((tls) => it.statusOf('/metrics', tls));
   expect(await Promise.all(statuses)).toEqual([403, 403, 200]);

@@ -147,6 +147,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
   readonly #gathering: Gathering;
   readonly #scans = new HeaderScans();
   readonly #fast: ReadonlyMap<number, FastHandler>;
+  readonly #fastAccess: FastHandler;
   readonly #connections = new Set<ServerConnection>();
   readonly #listeners = new Map<ListenerOptions, Listener>();
   readonly #warning: SampledWarning;
@@ -189,6 +190,7 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     };
     this.#turn = new Turn(runtime.clock, hooks, TURN_MS_MAX);
     this.#fast = parts.fast ?? new Map();
+    this.#fastAccess = parts.fastAccess ?? (() => false);
     this.#warning = new SampledWarning(runtime, 'Closed connections that sent malformed frames');
     const idleMs = options.idleMs ?? 120_000;
     this.#sweeps =
@@ -344,13 +346,13 @@ export class RemotingServer implements AsyncDisposable, LimitFacts {
     if (!connection.isAdmitted && !this.#admit(connection, buffer.subarray(start, end))) return;
     this.counts.bytesIn += end - start;
     this.#gathering.count(connection.recentRequests);
-    const { access, fastAccess } = this.#parts;
+    const { access } = this.#parts;
     const scan = this.#scans.for(buffer, start);
     let refusal: Failure | undefined;
     let isAsked = false;
     const fast = scan.scan(buffer, start, end) ? this.#findFast(connection, scan) : undefined;
     if (fast !== undefined) {
-      if (access !== undefined && fastAccess?.(scan, buffer, connection) !== true) {
+      if (access !== undefined && !this.#fastAccess(scan, buffer, connection)) {
         refusal = access(decodeCommand(buffer.subarray(start, end)), connection);
       }
       isAsked = true;

@@ -60,7 +60,7 @@ test('input comes in one borrowed buffer, in order, and not during a pause', asy
     memories.push(bytes.buffer);
     if (parts.push(Buffer.from(bytes)) % 20 === 0) {
       server.pause();
-      setTimeout(() => server.resume(), 5);
+      void nextTurn().then(() => server.resume());
     }
     if (Buffer.concat(parts).length === sent.length) all.resolve();
   });

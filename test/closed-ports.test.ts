@@ -112,12 +112,6 @@ const CLOSED: Outcome[] = ['refused', 'refused', 'refused', 'served'];
 const OPEN: Outcome[] = ['served', 'served', 'served', 'served'];
 const UNKNOWN: Outcome[] = ['unknown', 'unknown', 'unknown', 'unknown'];
 
-/** A server may lack a request of its table, but then serves it to nobody. */
-function expectOutcomes(name: string, outcomes: Outcome[], wanted: Outcome[]): void {
-  const allowed = outcomes.at(-1) === 'unknown' ? [UNKNOWN, CLOSED.with(3, 'unknown')] : [wanted];
-  expect(allowed, name).toContainEqual(outcomes);
-}
-
 const slaveOf = (it: ClosedCluster) => it.brokerHosts.find((host) => host !== it.masterHost)?.name;
 
 describe.each([
@@ -136,7 +130,7 @@ describe.each([
         if (row.onlyFrom) callers.splice(2, 2, ADMIN, roleCredentials(SERVERS, row.onlyFrom));
         const request = requestOf(name, row, index % 2 === 0);
         const outcomes = await outcomesOf(cluster, callers, request, () => addressOf(cluster));
-        expectOutcomes(name, outcomes, CLOSED);
+        expect(outcomes, name).toEqual(CLOSED);
         note(port, name, row.onlyFrom ?? row.actions?.join(', ') ?? '', outcomes);
         if (name === 'HAND_OVER') await cluster.sleep(5000);
       }
@@ -175,7 +169,12 @@ describe.each([
 
 test.each([
   ['name server 9876', NAME_SERVER, nameServerRequests, /^GET_(?!NAMESRV_CONFIG)/],
-  ['name server 9877, for outside', 'names:9877', nameServerRequests, /^GET_/],
+  [
+    'name server 9877, for outside',
+    'names:9877',
+    nameServerRequests,
+    /^GET_(ROUTE|BROKER_CLUSTER|.*TOPIC)/,
+  ],
   ['controller 9878', 'controller:9878', controllerRequests, /GET_(REPLICA|METADATA|SYNC_STATE)/],
 ])('%s is open only for questions that change nothing', (port, address, requests, open) =>
   ClosedCluster.run(OPTIONS, async (cluster) => {
@@ -191,8 +190,14 @@ test.each([
         requestOf(name, row, false),
         () => address,
       );
-      expectOutcomes(name, outcomes, open.test(name) ? OPEN : CLOSED);
-      note(port, name, open.test(name) ? '' : (row.onlyFrom ?? 'a configured user'), outcomes);
+      const others = address === NAME_SERVER || requests === controllerRequests ? CLOSED : UNKNOWN;
+      expect(outcomes, name).toEqual(open.test(name) ? OPEN : others);
+      note(
+        port,
+        name,
+        outcomes[0] === 'refused' ? (row.onlyFrom ?? 'a configured user') : '',
+        outcomes,
+      );
     }
   }),
 );

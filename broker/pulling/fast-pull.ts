@@ -28,8 +28,7 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
     const commitOffset = knownTerms.number(scan, buffer, 'commitOffset');
     const suspendMs = knownTerms.number(scan, buffer, 'suspendTimeoutMillis');
     const bytesMax = knownTerms.number(scan, buffer, 'maxMsgBytes', INT32_MAX);
-    const areInts = isInt32(sysFlag) && isInt32(queueId) && isInt32(messagesMax);
-    if (!areInts || !isInt32(bytesMax)) return false;
+    if (!areInt32(sysFlag, queueId) || !areInt32(messagesMax, bytesMax)) return false;
     if (Number.isNaN(offset + commitOffset + suspendMs)) return false;
     // A refusal is counted, so only one path may make it.
     if (!quotas.hasCredit(topics.find(terms.topic), connection.userName)) return false;
@@ -57,6 +56,6 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
   };
 }
 
-function isInt32(value: number): boolean {
-  return value === (value | 0);
+function areInt32(one: number, other: number): boolean {
+  return one === (one | 0) && other === (other | 0);
 }

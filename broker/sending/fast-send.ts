@@ -77,14 +77,13 @@ export interface SendParts extends DestinationParts {
 
 /** Returns the fast handler of SEND_MESSAGE_V2. */
 export function fastSend(parts: SendParts): FastHandler {
-  const { admission, intake, quotas, uniqueKeys } = parts;
+  const { intake, quotas, uniqueKeys } = parts;
   const { input, output } = intake;
   const properties = new PropertyList();
   return (scan, buffer, connection) => {
     intake.makeRoom();
-    if (!admission.isOpen || !isPlainRequest(scan, buffer)) return false;
-    const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
-    if (topic?.isPlain !== true || !quotas.hasCredit(topic, connection.userName)) return false;
+    const topic = findPlainTopic(parts, scan, buffer);
+    if (topic === undefined || !quotas.hasCredit(topic, connection.userName)) return false;
     if (!fillNumbers(input, scan, buffer, topic.queuesMax)) return false;
     input.topic = topic.stored;
     fillBytes(input, scan, buffer);
@@ -109,6 +108,13 @@ export function fastSend(parts: SendParts): FastHandler {
     quotas.count(topic, connection.userName, 1, scan.bodyEnd - scan.bodyStart);
     return true;
   };
+}
+
+/** Undefined unless the broker, the request and its topic allow the fast path. */
+function findPlainTopic(parts: SendParts, scan: HeaderScan, buffer: Buffer): Topic | undefined {
+  if (!parts.admission.isOpen || !isPlainRequest(scan, buffer)) return undefined;
+  const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
+  return topic?.isPlain === true ? topic : undefined;
 }
 
 /** Undoes the append and returns false if the message may have been stored before. */

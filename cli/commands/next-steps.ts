@@ -12,14 +12,13 @@ export interface UpArguments {
 export function nextSteps(
   { nameServers, pods }: Pick<ClusterStatus, 'nameServers' | 'pods'>,
   { file, ...cluster }: UpArguments,
-  hasTls = false,
+  hasTls?: boolean,
 ): string {
   const [nameServer = ''] = nameServers;
   const nameServerOption = nameServer === DEFAULT_NAME_SERVER ? '' : ` --nameserver ${nameServer}`;
   const fileOption = file === undefined ? '' : ` -f ${file}`;
   const found = pods.find(({ master }) => master) ?? pods.find(({ role }) => role === 'broker');
   const broker = found?.name;
-  const measured = found ?? pods[0];
   const stopped = pods.find(({ state }) => state === 'stopped')?.name;
   const proxies = pods.filter(({ role }) => role === 'proxy').map(({ address }) => address);
   const steps: (readonly [string, string])[] = [
@@ -27,14 +26,7 @@ export function nextSteps(
     ['consume', hint(`admin consume -n ${nameServer} --topic Hello`)],
     ...(proxies.length === 0 ? [] : [['gRPC endpoints', proxies.join(' or ')] as const]),
     ['from Java', `producer.setNamesrvAddr("${nameServers.join(';')}");`],
-    ...(measured === undefined
-      ? []
-      : [
-          [
-            'metrics',
-            `curl ${hasTls ? '--insecure https' : 'http'}://${measured.management}/metrics`,
-          ] as const,
-        ]),
+    ...metricsSteps(found ?? pods[0], hasTls),
     ...(broker === undefined ? [] : [['try a failure', hint(`kill ${broker}`, cluster)] as const]),
     ...(stopped === undefined
       ? []
@@ -44,4 +36,9 @@ export function nextSteps(
   ];
   const width = Math.max(...steps.map(([what]) => what.length));
   return steps.map(([what, how]) => `${what.padEnd(width)}  ${how}`).join('\n');
+}
+
+function metricsSteps(pod: ClusterStatus['pods'][number] | undefined, hasTls = false) {
+  const start = hasTls ? 'curl --insecure https' : 'curl http';
+  return pod === undefined ? [] : [['metrics', `${start}://${pod.management}/metrics`] as const];
 }

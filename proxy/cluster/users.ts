@@ -48,14 +48,14 @@ export class Users {
     const { masters } = this.#cluster;
     const rank = (one: string) => (masters.hasFailed(one) ? 2 : Number(one !== before.brokerName));
     const names = (await masters.names()).sort((one, other) => rank(one) - rank(other));
-    const failures = new Map<string, unknown>();
+    const failures = new Map<string, Error>();
     for (const brokerName of names) {
       try {
         const user = await masters.callOnce(brokerName, (address) => this.#read(address, name));
         if (user !== undefined) return { user, brokerName };
       } catch (error) {
         ignoreFailure(error);
-        failures.set(brokerName, error);
+        failures.set(brokerName, error as Error);
       }
     }
     if (failures.size < names.length && !failures.has(before.brokerName ?? '')) return {};

@@ -104,11 +104,25 @@ export class Guard {
   }
 }
 
+/** Whether the user may do this, if its address does not matter. */
+export function isEverPermitted(user: StoredUser | undefined, need: Need): boolean {
+  if (user?.userStatus !== 'enable') return false;
+  if (user.userType === 'Super') return true;
+  const rules = compiledRulesOf(user)
+    .filter(({ isAllowed, sources }) => isAllowed || sources.length === 0)
+    .map((rule) => (rule.sources.length === 0 ? rule : { ...rule, sources: [] }));
+  return findRule(rules, need, '')?.isAllowed === true;
+}
+
 /** The rule that decides what a user needs; without one, it is denied. */
 function findRuleOf(user: StoredUser, need: Need, host: string): Rule | undefined {
+  return findRule(compiledRulesOf(user), need, host);
+}
+
+function compiledRulesOf(user: StoredUser): readonly Rule[] {
   let rules = compiled.get(user);
   if (rules === undefined) compiled.set(user, (rules = rulesOf(user.policies)));
-  return findRule(rules, need, host);
+  return rules;
 }
 
 /** The texts keep the key words of RocketMQ's, which applications look for. */

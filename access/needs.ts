@@ -43,6 +43,10 @@ const storedAt =
   (key: string): FindNames =>
   ({ fields }, { topicAt }) => ({ topics: [topicAt(Number(fields[key]))] });
 
+const withId: FindNames = ({ fields }, { topicAt }) => ({
+  topics: [topicAt(parseOffsetMessageId(fields['msgId'] ?? '').logOffset)],
+});
+
 const ofLocks: FindNames = ({ body }) => {
   const { consumerGroup, mqSet } = lockRequest.decode(body);
   return { groups: [consumerGroup], topics: mqSet.map(({ topic }) => topic) };
@@ -82,8 +86,10 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
   CONSUMER_SEND_MSG_BACK: storedAt('offset'),
   END_TRANSACTION: storedAt('commitLogOffset'),
-  CONSUME_MESSAGE_DIRECTLY: ({ fields }, { topicAt }) => ({
-    topics: [topicAt(parseOffsetMessageId(fields['msgId'] ?? '').logOffset)],
+  CONSUME_MESSAGE_DIRECTLY: withId,
+  RESUME_CHECK_HALF_MESSAGE: withId,
+  GET_CONSUME_STATS: ({ fields: { topicList = '' } }) => ({
+    topics: topicList.split(';').filter((name) => name.trim() !== ''),
   }),
 } satisfies Partial<Record<keyof typeof brokerRequests, FindNames>>;
 

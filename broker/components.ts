@@ -235,10 +235,12 @@ const MEMORY_PER_LOCK = 2048;
 
 function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): ClientParts {
   const { clock, disk } = runtime;
-  const { topics, groups, locks } = tables;
+  const { topics, groups, locks, users } = tables;
   const rebalances = new RebalanceNotices({ clock, config, groups });
   const consumers = new Consumers((group) => rebalances.changed(group));
-  const producers = new Producers();
+  const producers = new Producers(
+    (userName, topic) => !config.authorizationEnabled || users.maySendTo(userName, topic),
+  );
   const bytesMax = bufferBytesMaxOf(disk);
   const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });
   const locksMax = Math.floor(disk.memoryBytes / MEMORY_PER_LOCK);

@@ -178,8 +178,9 @@ test('a refused message uses no quota', () =>
   ClosedCluster.run({}, async (cluster) => {
     await setQuota(cluster, 'topic', { sendBytes: 1000 });
     const large = await cluster.call(ADMIN, { ...single, body: Buffer.alloc(50_000) });
+    const reply = await cluster.call(ADMIN, { ...single, code: 325, body: Buffer.alloc(50_000) });
     const small = await cluster.call(ADMIN, single);
-    expect([large.code, small.code]).toEqual([responseCodes.MESSAGE_ILLEGAL, SUCCESS]);
+    expect([large, reply, small].map(({ code }) => code === SUCCESS)).toEqual([false, false, true]);
   }));
 
 test('a wrong quota is refused with what would be right', () =>

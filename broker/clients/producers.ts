@@ -14,6 +14,14 @@ export class Producers {
   readonly #transactionTopics = new WeakMap<ServerConnection, Set<string>>();
   /** The same by client id, the oldest first. A client that connects again gets them back. */
   readonly #leftTopics = new Map<string, Set<string>>();
+  /** The user of each connection's last heartbeat; empty if it was not verified. */
+  readonly #userNames = new WeakMap<ServerConnection, string>();
+  readonly #maySendTo: (userName: string, topic: string) => boolean;
+
+  /** `maySendTo` is a port to the access rules. */
+  constructor(maySendTo: (userName: string, topic: string) => boolean) {
+    this.#maySendTo = maySendTo;
+  }
 
   noteTransaction(connection: ServerConnection, topic: string): void {
     const topics = this.#transactionTopics.get(connection);
@@ -28,6 +36,7 @@ export class Producers {
   join(group: string, member: Member): void {
     const members = this.#groups.get(group) ?? new Map<ServerConnection, Member>();
     this.#groups.set(group, members);
+    this.#userNames.set(member.connection, member.connection.userName);
     // A connection belongs to the first client that used it.
     const known = members.get(member.connection);
     members.set(member.connection, known ? { ...known, seenMs: member.seenMs } : member);
@@ -71,6 +80,14 @@ export class Producers {
   find(group: string): readonly Member[] | undefined {
     const members = this.#groups.get(group);
     return members && [...members.values()];
+  }
+
+  /** Any user can join any group. Only those that may send to the topic learn of its messages. */
+  findSendersTo(topic: string, group: string): readonly Member[] {
+    return (this.find(group) ?? []).filter(({ connection }) => {
+      const userName = this.#userNames.get(connection);
+      return !userName || this.#maySendTo(userName, topic);
+    });
   }
 
   findClient(clientId: string): ServerConnection | undefined {

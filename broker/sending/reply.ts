@@ -40,11 +40,12 @@ async function reply(parts: ReplyParts, request: ReplyRequest) {
   const topic = requireTopic(parts, request);
   const { userName } = request.connection;
   parts.quotas.requireCredit(topic, userName);
-  parts.quotas.count(topic, userName, 1, request.body.length);
   const outcome = await push(parts, request);
   const stored = parts.config.storeReplyMessageEnable
     ? await store(parts, request, topic)
     : undefined;
+  const isTaken = stored !== undefined || outcome.code === undefined;
+  if (isTaken) parts.quotas.count(topic, userName, 1, request.body.length);
   const { queueId } = request.header;
   const { regionId, traceOn } = parts.config;
   return {

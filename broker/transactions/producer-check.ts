@@ -126,8 +126,8 @@ function findBest(
   { bornHost }: DecodedRecord,
   properties: PropertyLookup,
 ): readonly Member[] {
-  const group = producers.find(properties.get(PROPERTY.PRODUCER_GROUP) ?? '') ?? [];
   const topic = properties.get(PROPERTY.REAL_TOPIC) ?? '';
+  const group = producers.findSendersTo(topic, properties.get(PROPERTY.PRODUCER_GROUP) ?? '');
   const isEarly = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES)) <= SENDER_CHECKS_MAX;
   const ofHost = group.filter(
     ({ connection }) => isEarly && parseIp(connection.remote.host).equals(bornHost.address),

@@ -1,5 +1,10 @@
 /** The users of a broker group with their access rules, stored in `gantry-users.json`. */
-import type { ConfiguredUsers, KnownUser } from '../../access/mod.ts';
+import {
+  type ConfiguredUsers,
+  isEverPermitted,
+  type KnownUser,
+  topicNeed,
+} from '../../access/mod.ts';
 import type { StoredUser, UserTable } from '../../protocol/bodies/mod.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
@@ -20,6 +25,10 @@ export class Users {
   find(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
     return configured?.fixedBy === undefined ? (this.#stored.get(name) ?? configured) : configured;
+  }
+
+  maySendTo(name: string, topic: string): boolean {
+    return isEverPermitted(this.find(name), topicNeed(topic, ['pub']));
   }
 
   /** Sorted. */

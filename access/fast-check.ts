@@ -38,9 +38,6 @@ let signature: ScannedSignature | undefined;
 
 /** For one kind of request. */
 export class FastCheck {
-  /** Of the last allowed request: the user that has signed it, and the one that a proxy has named. */
-  signerName = '';
-  clientName: string | undefined;
   readonly #parts: FastCheckParts;
   readonly #name: string;
   readonly #row: RequestRow;
@@ -73,10 +70,9 @@ export class FastCheck {
   allows(scan: HeaderScan, buffer: Buffer, host: string): boolean {
     if (!this.#readValues(scan, buffer)) return false;
     const { findUser } = this.#parts;
-    this.signerName = this.#values[SIGNER] ?? '';
-    this.clientName = this.#values[CLIENT];
+    const clientName = this.#values[CLIENT];
     const signer = findUser(this.signerName);
-    const client = this.clientName === undefined ? undefined : findUser(this.clientName);
+    const client = clientName === undefined ? undefined : findUser(clientName);
     if (signer === undefined || !this.#isSignedBy(signer, scan, buffer)) return false;
     if (signer !== this.#signer || client !== this.#client || host !== this.#host) {
       this.#isPermitted = this.#decide(signer, client, host);
@@ -85,6 +81,20 @@ export class FastCheck {
       this.#host = host;
     }
     return this.#isPermitted;
+  }
+
+  /** Of the last allowed request, like the next two. */
+  get signerName(): string {
+    return this.#values[SIGNER] ?? '';
+  }
+
+  /** The user that a proxy has named, or else the signer. */
+  get userName(): string {
+    return this.#values[CLIENT] ?? this.signerName;
+  }
+
+  get hasQuota(): boolean {
+    return (this.#signer?.quota ?? this.#client?.quota) !== undefined;
   }
 
   /** False if a value has escapes. */

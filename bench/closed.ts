@@ -1,70 +1,120 @@
-/** The parts with authentication and TLS. They warm both sides up in full, with their own load. */
+/**
+ * Sends with authentication, with TLS and with both, beside a fully warm Java broker. Both brokers
+ * stay up and get short loads in turn, so that changes in the speed of the machine hit both alike.
+ */
+import { hash } from 'node:crypto';
+import { Scratch } from '../test/processes/scratch.ts';
 import { makeProducer } from './admin.ts';
-import type { Figures } from './figures.ts';
-import { PRODUCER } from './frames.ts';
+import { ADMIN, PRODUCER } from './frames.ts';
 import { closedLoad, type Load, type Shape } from './load.ts';
 import { settleDisk } from './machine.ts';
-import { closed, type Part, type Run } from './run.ts';
+import { type Bench, startSide } from './sides.ts';
 
-const ways = {
-  open: { hasTls: false },
-  tls: { hasTls: true },
-  signed: { hasTls: false, user: PRODUCER },
-  both: { hasTls: true, user: PRODUCER },
-} as const;
-type Way = keyof typeof ways;
+const JAVA_AUTH = 'org.apache.rocketmq.auth';
+const CLOSED = {
+  authenticationEnabled: true,
+  authorizationEnabled: true,
+  authenticationMetadataProvider: `${JAVA_AUTH}.authentication.provider.LocalAuthenticationMetadataProvider`,
+  authorizationMetadataProvider: `${JAVA_AUTH}.authorization.provider.LocalAuthorizationMetadataProvider`,
+  initAuthenticationUser: JSON.stringify(ADMIN),
+  innerClientAuthenticationCredentials: '{"accessKey":"servers","secretKey":"servers-password"}',
+};
 
-/** In units of the usual warm-up. With the default, the Java broker gets the 90 s that it needs. */
-const WARM_UPS = [8, 1];
-const WARM_ANSWERS_MAX = 2_000_000;
-/** A broker that is warm is measured several times, since its warm-up takes so long. */
-const ROUNDS = 3;
+const SHAPES = [
+  { connections: 1, depth: 64 },
+  { connections: 16, depth: 16 },
+];
+const ROUNDS = 5;
+const MEASURED = { seconds: 1.5, warmSeconds: 0.3 };
+const WARM_UP = { connections: 4, depth: 32, warmSeconds: 0 };
+/** The values of the load's header, and its body. */
+const SIGNED_BYTES = 1200;
 
-async function load(run: Run, way: Way, shape: Shape): Promise<Load> {
-  const result = await closedLoad(run.bench, { ...shape, ...ways[way] }, run.folder);
-  run.ran(result);
-  if (result.accepted > 0) return result;
-  throw new Error(`All sends were refused: ${JSON.stringify(result.refused)}`);
+async function load(bench: Bench, shape: Parameters<typeof closedLoad>[1], folder: string) {
+  const result = await closedLoad(bench, shape, folder);
+  if (result.accepted === 0 || result.answered !== result.sent) {
+    throw new Error(`The load failed: ${JSON.stringify(result)}\n${bench.stateAndOutput}`);
+  }
+  return result;
 }
 
-async function measure(run: Run, ...chosen: Way[]): Promise<Figures> {
-  for (const [index, way] of chosen.entries()) {
-    const seconds = run.size.warmSeconds * (WARM_UPS[index] ?? 1);
-    const answersMax = WARM_ANSWERS_MAX / 4 ** index;
-    await load(run, way, { ...closed(run, 4, 32), seconds, warmSeconds: 0, answersMax });
-  }
-  const figures: Figures = {};
-  for (const way of chosen) {
-    for (const [name, connections, depth] of [
-      [`${way}64`, 1, 64],
-      [`${way}256`, 16, 16],
+const rateOf = ({ perSecond, accepted, answered }: Load) => (perSecond * accepted) / answered;
+
+function spread(values: readonly number[], digits: number): string {
+  const sorted = values.toSorted((one, other) => one - other).map((one) => one.toFixed(digits));
+  return `${sorted[sorted.length >> 1]} (${sorted[0]}–${sorted.at(-1)})`;
+}
+
+function rowOf(
+  title: string,
+  { connections, depth }: Pick<Shape, 'connections' | 'depth'>,
+  pairs: readonly (readonly [Load, Load])[],
+) {
+  const cells = [
+    `${title}, ${connections} × ${depth}`,
+    spread(
+      pairs.map(([ours]) => rateOf(ours) / 1000),
+      0,
+    ),
+    spread(
+      pairs.map(([, java]) => rateOf(java) / 1000),
+      1,
+    ),
+    spread(
+      pairs.map(([ours, java]) => rateOf(ours) / rateOf(java)),
+      1,
+    ),
+    spread(
+      pairs.map(([ours]) => ours.brokerCpuUs),
+      1,
+    ),
+    spread(
+      pairs.map(([, java]) => java.brokerCpuUs),
+      0,
+    ),
+  ];
+  return `| ${cells.join(' | ')} |`;
+}
+
+async function compare(isClosed: boolean, titles: readonly [string, string]): Promise<void> {
+  using scratch = new Scratch();
+  const settings = { hasTls: true, options: isClosed ? CLOSED : {} };
+  await using gantry = await startSide('gantry', settings, scratch.path);
+  await using java = await startSide('java', settings, scratch.path);
+  const user = isClosed ? PRODUCER : undefined;
+  for (const bench of [java, gantry]) {
+    if (isClosed) await makeProducer(bench.address);
+    for (const [hasTls, seconds] of [
+      [true, 75],
+      [false, 15],
     ] as const) {
-      settleDisk();
-      const shape = {
-        ...closed(run, connections, depth),
-        seconds: run.size.seconds / 2,
-        warmSeconds: 0.3,
-      };
-      const loads: Load[] = [];
-      for (let round = 0; round < ROUNDS; round++) loads.push(await load(run, way, shape));
-      const middle = loads.sort((one, other) => one.perSecond - other.perSecond)[1] as Load;
-      figures[name] = (middle.perSecond * middle.accepted) / middle.answered;
-      figures[`${name}Cpu`] = middle.brokerCpuUs;
+      const bounds = { seconds, answersMax: bench === java ? 2_000_000 : 400_000 };
+      await load(bench, { ...WARM_UP, ...bounds, hasTls, user }, scratch.path);
     }
   }
-  return figures;
+  for (const [index, title] of titles.entries()) {
+    for (const shape of SHAPES) {
+      const all = { ...shape, ...MEASURED, hasTls: index === 1, user };
+      const pairs: [Load, Load][] = [];
+      settleDisk();
+      while (pairs.length < ROUNDS) {
+        pairs.push([await load(gantry, all, scratch.path), await load(java, all, scratch.path)]);
+      }
+      console.log(rowOf(title, shape, pairs));
+    }
+  }
 }
 
-const common = { whole: true, isLong: true, isCold: true } as const;
+/** Microseconds that SHA-1 needs for the bytes of one message, without any call. */
+function hashUs(): number {
+  const messages = Buffer.alloc(SIGNED_BYTES * 100);
+  const startMs = performance.now();
+  for (let count = 0; count < 1000; count++) hash('sha1', messages);
+  return (performance.now() - startMs) / 100;
+}
 
-export const closedParts = {
-  tls: { ...common, session: 'tls', run: (run) => measure(run, 'tls', 'open') },
-  closed: {
-    ...common,
-    session: 'closed',
-    async run(run) {
-      await makeProducer(run.bench.address);
-      return measure(run, 'both', 'signed');
-    },
-  },
-} as const satisfies Readonly<Record<string, Part>>;
+console.log("| load | Gantry, k/s | Java, k/s | ratio | Gantry's CPU, µs | Java's CPU, µs |");
+console.log('|---|---|---|---|---|---|');
+await compare(false, ['open', 'TLS']);
+await compare(true, ['authentication', 'both']);
+console.log(`SHA-1 alone, for one message: ${spread(Array.from({ length: 9 }, hashUs), 1)} µs`);

@@ -57,17 +57,6 @@ function proxied<N extends string>(name: N, title: string, wanted?: typeof SEND_
   return rows as Record<`${N}${'' | 'Cpu' | 'BothCpu' | 'PerCore'}`, Figure>;
 }
 
-/** Figures of sends to a fully warm broker. */
-function warm<N extends string>(name: N, title: string, wanted?: string) {
-  const rows = {
-    [`${name}64`]: rate(`${title}: send 1 × 64`, wanted),
-    [`${name}64Cpu`]: cpu('  CPU a message'),
-    [`${name}256`]: rate(`${title}: send 16 × 16`, wanted),
-    [`${name}256Cpu`]: cpu('  CPU a message'),
-  };
-  return rows as Record<`${N}${64 | 256}${'' | 'Cpu'}`, Figure>;
-}
-
 const SEND_GOALS = { rate: '≥ 4×', perCore: '≥ 60,000, ≥ 4×' };
 
 export const figures = {
@@ -115,10 +104,6 @@ export const figures = {
   client256: rate('Java client 16 × 16'),
   client256P99: latency('  p99'),
   clientOpenP99: latency('Java client open loop 5,000/s: p99'),
-  ...warm('open', 'fully warm'),
-  ...warm('signed', 'authentication', '≥ 4×'),
-  ...warm('tls', 'TLS', '≥ 4×'),
-  ...warm('both', 'authentication and TLS', '≥ 4×'),
   quorum64: rate('3 replicas, all acknowledge: send 1 × 64', '≥ 20×'),
   quorum64P50: latency('  p50'),
   quorum64Cpu: cpu('  CPU of the master a message'),

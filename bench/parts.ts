@@ -2,7 +2,6 @@
  * The parts of the benchmark: the loads that run against a broker and the figures they produce.
  * Parts of one session share a broker process and run in the order of this table.
  */
-import { closedParts } from './closed.ts';
 import { featureParts } from './features.ts';
 import type { Figures } from './figures.ts';
 import { growthParts } from './growth.ts';
@@ -200,7 +199,6 @@ export const parts = {
       return { async64: one.perSecond, async64P50: one.p50Ms, async64Cpu: one.brokerCpuUs };
     },
   },
-  ...closedParts,
   ...featureParts,
   ...proxyParts,
   ...growthParts,

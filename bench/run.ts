@@ -4,21 +4,11 @@
 
 import { storedByQueue } from './admin.ts';
 import type { Figures } from './figures.ts';
-import { ADMIN, PULL_MESSAGES } from './frames.ts';
+import { PULL_MESSAGES } from './frames.ts';
 import { type Load, type Shape, sendLoad } from './load.ts';
 import type { Bench, SideOptions } from './sides.ts';
 
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
-
-const JAVA_AUTH = 'org.apache.rocketmq.auth';
-const CLOSED = {
-  authenticationEnabled: true,
-  authorizationEnabled: true,
-  authenticationMetadataProvider: `${JAVA_AUTH}.authentication.provider.LocalAuthenticationMetadataProvider`,
-  authorizationMetadataProvider: `${JAVA_AUTH}.authorization.provider.LocalAuthorizationMetadataProvider`,
-  initAuthenticationUser: JSON.stringify(ADMIN),
-  innerClientAuthenticationCredentials: '{"accessKey":"servers","secretKey":"servers-password"}',
-};
 
 /** The options of brokers. Parts with the same session share a broker. */
 export const sessions = {
@@ -28,8 +18,6 @@ export const sessions = {
   async: { replicas: 3, options: { allAckInSyncStateSet: 'false' } },
   features: { options: { enablePropertyFilter: 'true' } },
   proxy: { hasProxy: true },
-  tls: { hasTls: true },
-  closed: { hasTls: true, options: CLOSED },
   pending: {},
   topics: {},
   create: {},

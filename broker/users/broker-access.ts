@@ -63,9 +63,10 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
       const check = fastChecks.get(scan.code);
       if (check?.allows(scan, buffer, connection.remote.host) !== true) return false;
       // Quotas of users apply only while others cannot claim their names.
-      const name = config.accessLogOnly ? '' : check.signerName;
-      connection.userName = name && (check.clientName ?? name);
-      return connections.admits(name, findUser(name), connection);
+      const isCounted = check.hasQuota && !config.accessLogOnly;
+      connection.userName = isCounted ? check.userName : '';
+      const { signerName } = check;
+      return !isCounted || connections.admits(signerName, findUser(signerName), connection);
     },
   };
 }

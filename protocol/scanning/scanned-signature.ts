@@ -86,9 +86,11 @@ export class ScannedSignature {
   #copyValue(scan: HeaderScan, buffer: Buffer, index: number, at: number): number {
     const start = scan.valueStart(index);
     const end = scan.valueEnd(index);
-    return scan.escaped[index] === 1
-      ? copyUnescaped(this.#memory.buffer, at, buffer, start, end)
-      : copyShort(this.#views.of(buffer), start, end - start, this.#memory.view, at);
+    const { buffer: content, view } = this.#memory;
+    if (scan.escaped[index] === 1) return copyUnescaped(content, at, buffer, start, end);
+    if (end - start !== 1) return copyShort(this.#views.of(buffer), start, end - start, view, at);
+    content[at] = buffer[start] as number;
+    return at + 1;
   }
 
   #readGiven(scan: HeaderScan, buffer: Buffer): boolean {

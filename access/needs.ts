@@ -84,7 +84,10 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     groups: subscriptionGroupList.decode(body).groupConfigList.map(({ groupName }) => groupName),
   }),
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
-  CONSUMER_SEND_MSG_BACK: storedAt('offset'),
+  CONSUMER_SEND_MSG_BACK: ({ fields: { group = '', offset } }, { topicAt }) => {
+    const stored = topicAt(Number(offset));
+    return { topics: [stored === undefined ? undefined : poppedTopic(stored, group)] };
+  },
   END_TRANSACTION: storedAt('commitLogOffset'),
   CONSUME_MESSAGE_DIRECTLY: withId,
   RESUME_CHECK_HALF_MESSAGE: withId,
@@ -163,8 +166,12 @@ function pairOf({ topic, consumerGroup }: { topic: string; consumerGroup: string
   return { topics: [topic], groups: [consumerGroup] };
 }
 
-/** A group's POP retry topic in the first format looks like the retry topic of another group. */
 function settledTopic({ fields: { topic = '', consumerGroup = '' } }: Command): string {
-  const prefix = popRetryTopicV1(consumerGroup, '');
-  return topic.startsWith(prefix) ? topic.slice(prefix.length) : topic;
+  return poppedTopic(topic, consumerGroup);
+}
+
+/** A group's POP retry topic in the first format looks like the retry topic of another group. */
+function poppedTopic(stored: string, group: string): string {
+  const prefix = popRetryTopicV1(group, '');
+  return stored.startsWith(prefix) ? stored.slice(prefix.length) : stored;
 }

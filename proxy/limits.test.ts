@@ -22,7 +22,7 @@ test('the connection with the most clients makes room for those of others', () =
       bytesMax: 100_000,
     });
     const touch = (id: string, host: string) =>
-      clients.touch(id, { remote: { host, port: 1 } } as never);
+      clients.touch({ clientId: id, call: { remote: { host, port: 1 } } } as never);
     for (const id of 'abcdef') touch(id, 'greedy');
     expect(() => touch('g', 'greedy')).toThrow('100000 bytes for all clients');
     touch('good', 'other');
@@ -69,7 +69,8 @@ test('clients that have left make room for new ones', () =>
   simulated(1, async ({ clock }) => {
     const parts = { clock, cluster: {} as never, noteRefusal: () => undefined };
     const clients = new Clients({ ...parts, silenceMsMax: 60_000, bytesMax: 50_000 });
-    const touch = (id: string) => clients.touch(id, { remote: { host: id, port: 1 } } as never);
+    const touch = (id: string) =>
+      clients.touch({ clientId: id, call: { remote: { host: id, port: 1 } } } as never);
     const calls = Array.from('abc', (id) => {
       const call = { end: () => undefined, onCancel: () => undefined };
       touch(id).attach(call as never, {} as never);

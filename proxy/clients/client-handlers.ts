@@ -27,13 +27,14 @@ export function clientHandlers({
   leases,
 }: ClientParts): Handlers<'Telemetry' | 'Heartbeat' | 'NotifyClientTermination'> {
   return {
-    async Telemetry(command, { call, clientId }) {
+    async Telemetry(command, context) {
+      const { call } = context;
       if (command.settings === undefined) {
-        clients.find(clientId)?.commands.settle(command);
+        clients.find(context)?.commands.settle(command);
         return undefined;
       }
       checkSettings(command.settings);
-      const client = clients.touch(clientId, call, command.settings);
+      const client = clients.touch(context, command.settings);
       const isNew = client.telemetry !== call;
       client.attach(call, command.settings);
       const response = {
@@ -47,8 +48,8 @@ export function clientHandlers({
       return response;
     },
 
-    async Heartbeat({ clientType }, { call, clientId }) {
-      const client = clients.touch(clientId, call);
+    async Heartbeat({ clientType }, context) {
+      const client = clients.touch(context);
       // After a change of proxy, several libraries go on without a telemetry stream.
       if (client.settings === undefined && clientType === 0) {
         throw new StatusError(
@@ -60,8 +61,8 @@ export function clientHandlers({
       return { status: OK };
     },
 
-    async NotifyClientTermination(_, { clientId }) {
-      const client = clients.find(clientId);
+    async NotifyClientTermination(_, context) {
+      const client = clients.find(context);
       if (client !== undefined) {
         clients.remove(client);
         leases.releaseAll(client);

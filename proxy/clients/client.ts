@@ -6,9 +6,16 @@
 
 import type { Call } from '../../grpc/mod.ts';
 import { type ConsumerData, heartbeatData } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, javaHash, languageCode, versionNumber } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  CLIENT_USER,
+  javaHash,
+  languageCode,
+  versionNumber,
+} from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
+import type { CallContext } from '../api/calls.ts';
 import { filterOf } from '../api/checks.ts';
 import { CLIENT_TYPE, LANGUAGES, type Settings } from '../api/messages.ts';
 import { ignoreFailure } from '../api/status.ts';
@@ -23,12 +30,13 @@ const VERSION_LENGTH_MAX = 32;
 export class Client {
   readonly id: string;
   readonly commands: BrokerRequests;
-  /** Open calls of ReceiveMessage. */
   /** The open receives, with their topics. */
   readonly receives = new Map<Call, string>();
   /** Topics in which the client has used transactions. */
   readonly transactionTopics = new Set<string>();
   seenMs = 0;
+  /** Those of its last call. */
+  clientFields: CallContext['clientFields'];
   /** Unknown while the client's telemetry stream goes to another proxy. */
   settings: Settings | undefined;
   telemetry: Call | undefined;
@@ -52,6 +60,11 @@ export class Client {
       mayRead: (bytes) => this.#cluster.largeTopics.mayFetch(bytes, this.receives.values()),
       onRequest: (command, connection) => this.commands.serve(command, connection),
     }));
+  }
+
+  /** Undefined while users are not verified. */
+  get userName(): string | undefined {
+    return this.clientFields?.[CLIENT_USER];
   }
 
   get language(): string {
@@ -116,6 +129,7 @@ export class Client {
     this.#findingBrokers = undefined;
     const request = {
       code: brokerRequests.HEART_BEAT.code,
+      fields: { ...this.clientFields },
       language: languageCode(this.language),
       version: versionNumber(this.settings?.userAgent.version ?? ''),
       body: heartbeatData.encode({

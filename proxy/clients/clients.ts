@@ -6,9 +6,10 @@
  * oldest clients.
  */
 import { type Call, GRPC_STATUS } from '../../grpc/mod.ts';
+import { CLIENT_USER } from '../../protocol/mod.ts';
 import type { NoteRefusal } from '../../remoting/mod.ts';
 import { assert, type Clock, formatAddress, Lanes, Shares, type Timer } from '../../runtime/mod.ts';
-import { calls, respond } from '../api/calls.ts';
+import { type CallContext, calls, respond } from '../api/calls.ts';
 import type { Settings } from '../api/messages.ts';
 import { NO_MESSAGE, StatusError } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -60,18 +61,25 @@ export class Clients {
     return this.#clients.values();
   }
 
-  find(id: string): Client | undefined {
-    return this.#clients.get(id);
+  /** Throws if the client with this id belongs to another user. */
+  find({ clientId, clientFields }: CallContext): Client | undefined {
+    const client = this.#clients.get(clientId);
+    const [owner, caller] = [client?.userName, clientFields?.[CLIENT_USER]];
+    if (owner === undefined || caller === undefined || owner === caller) return client;
+    throw new StatusError('FORBIDDEN', 'Cannot serve this client: another user has its id');
   }
 
   /** Notes that the client is alive, and adds it if it is new. Throws if there is no room for it. */
-  touch(id: string, call: Call, settings?: Settings): Client {
+  touch(context: CallContext, settings?: Settings): Client {
     const { clock, cluster } = this.#parts;
-    const known = this.#clients.get(id);
+    const { call, clientId: id, clientFields } = context;
+    const known = this.find(context);
     if (known === undefined && this.#isClosed) {
       throw new StatusError('TOO_MANY_REQUESTS', 'Cannot serve this client: the proxy is stopping');
     }
-    const client = known ?? new Client(id, clock, cluster, (topic) => this.#findChecker(topic));
+    const client: Client =
+      known ?? new Client(id, clock, cluster, (topic) => this.#findChecker(topic, client));
+    client.clientFields = clientFields;
     if (known === undefined || settings !== undefined) {
       const bytes = CLIENT_BYTES + id.length + settingsBytes(settings);
       this.#admit(client, { owner: formatAddress(call.remote), bytes });
@@ -141,9 +149,11 @@ export class Clients {
     this.#charges.delete(client);
   }
 
-  #findChecker(topic: string): Call | undefined {
-    for (const { telemetry, transactionTopics } of this.all) {
-      if (telemetry !== undefined && transactionTopics.has(topic)) return telemetry;
+  /** The broker has checked the rights of one user, so the check stays with its clients. */
+  #findChecker(topic: string, asked: Client): Call | undefined {
+    for (const { telemetry, transactionTopics, userName } of this.all) {
+      const isFitting = userName === asked.userName && transactionTopics.has(topic);
+      if (telemetry !== undefined && isFitting) return telemetry;
     }
     return undefined;
   }

@@ -162,7 +162,7 @@ function check(
         ),
     pollEndMs:
       clock.monotonicMs() + pollingTime(config, request.longPollingTimeout, context.call.timeoutMs),
-    client: clients.touch(context.clientId, context.call),
+    client: clients.touch(context),
   };
 }
 

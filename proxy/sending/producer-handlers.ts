@@ -37,7 +37,7 @@ export function producerHandlers(
   return {
     SendMessage: (request, context) => send(parts, request, context),
 
-    async EndTransaction(request, { clientId, clientFields }) {
+    async EndTransaction(request, context) {
       const topic = topicName(request.topic);
       const { brokerName, queueOffset, logOffset } = parseTransactionId(request.transactionId);
       const commitOrRollback = DECISIONS.get(request.resolution);
@@ -45,7 +45,7 @@ export function producerHandlers(
       if (commitOrRollback === undefined) return { status: OK };
       await cluster.request(brokerName, brokerRequests.END_TRANSACTION, {
         what: 'end the transaction',
-        fields: clientFields,
+        fields: context.clientFields,
         header: {
           topic,
           producerGroup: topic,
@@ -56,7 +56,7 @@ export function producerHandlers(
           msgId: request.messageId.slice(0, ID_LENGTH_MAX),
         },
       });
-      parts.clients.find(clientId)?.noteTransaction(topic);
+      parts.clients.find(context)?.noteTransaction(topic);
       return { status: OK };
     },
 
@@ -96,7 +96,7 @@ async function send(
     const topic =
       cluster.findTopicFor(first.topic, first.type) ??
       (await cluster.requireTopicFor(first.topic, first.type));
-    if (first.type === 'TRANSACTION') clients.find(context.clientId)?.noteTransaction(topic.name);
+    if (first.type === 'TRANSACTION') clients.find(context)?.noteTransaction(topic.name);
     const entries =
       messages.length === 1
         ? [await sender.send(topic, first, context)]

@@ -1,0 +1,113 @@
+/** Requests that name a topic, a message or a client in another way than by a field of the header. */
+import { expect, test } from 'vitest';
+import { Admin } from '../client/mod.ts';
+import { type Command, type Credentials, responseCodes } from '../protocol/mod.ts';
+import { RemotingClient } from '../remoting/mod.ts';
+import {
+  codeOf,
+  GROUP,
+  message,
+  receive,
+  send,
+  TOPIC,
+} from '../simulation/clusters/proxied-cluster.ts';
+import { ADMIN, ClosedCluster, NAME_SERVER } from './fakes/closed-cluster.ts';
+
+const { SUCCESS, NO_PERMISSION } = responseCodes;
+const QUICK_CHECKS = ['transactionCheckInterval=1000', 'transactionTimeOut=1000'];
+const HALF = {
+  code: 310,
+  fields: {
+    a: 'shop',
+    b: 'orders',
+    c: 'TBW102',
+    d: '1',
+    e: '0',
+    f: '4',
+    g: '1',
+    h: '0',
+    i: 'TRAN_MSG\u0001true\u0002PGROUP\u0001shop\u0002UNIQ_KEY\u0001A\u0002',
+  },
+  body: Buffer.from('x'),
+};
+
+/** Joins the producer group, and returns the list that gets its checks. */
+async function join(cluster: ClosedCluster, user: Credentials): Promise<Command[]> {
+  const checks: Command[] = [];
+  const onRequest = (command: Command): void => void checks.push(command);
+  const client = new RemotingClient(cluster.runtimeOf(user), { onRequest });
+  const beat = { clientID: user.accessKey, producerDataSet: [{ groupName: 'shop' }] };
+  const body = Buffer.from(JSON.stringify(beat));
+  expect((await client.call(cluster.master, { code: 34, body }, { timeoutMs: 5000 })).code).toBe(0);
+  return checks;
+}
+
+test('only producers that may send to its topic are asked about a transaction', () =>
+  ClosedCluster.run({ brokers: QUICK_CHECKS }, async (cluster) => {
+    const other = await join(cluster, await cluster.addUser('other', 'Allow All Topic:bills'));
+    const fields = { ...HALF.fields, g: String(cluster.plain.clock.wallMs()) };
+    await cluster.call(ADMIN, { ...HALF, fields });
+    await cluster.sleep(4000);
+    const shop = await join(
+      cluster,
+      await cluster.addUser('shop', 'Allow Pub Topic:orders 192.0.2.0/24'),
+    );
+    await cluster.sleep(3000);
+    expect([other.length, shop.length > 0]).toEqual([0, true]);
+  }));
+
+test('the topic in a header does not stand for the message or the list that follows it', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const other = await cluster.addUser('other', 'Allow All Topic:bills', 'Allow All Group:*');
+    const msgId = (await cluster.call(ADMIN, HALF)).fields['msgId'] ?? '';
+    await cluster.sleep(100);
+    for (const request of [
+      { code: 323, fields: { topic: 'bills', msgId } },
+      { code: 208, fields: { consumerGroup: 'billing', topicList: 'bills;orders' } },
+    ]) {
+      const answers = [await cluster.call(other, request), await cluster.call(ADMIN, request)];
+      expect(answers.map(({ code }) => code)).toEqual([NO_PERMISSION, SUCCESS]);
+    }
+  }));
+
+const PRODUCER = { settings: { clientType: 1, publishing: { topics: [TOPIC] } } };
+
+test('a gRPC producer is asked only while it may send to the topic, and keeps its id', () =>
+  ClosedCluster.run({ brokers: QUICK_CHECKS }, async (cluster) => {
+    await using admin = Admin.start(cluster.runtimeOf(ADMIN), { nameServers: NAME_SERVER });
+    await admin.putTopic({ topic: 'orders', attributes: { 'message.type': 'TRANSACTION' } });
+    const client = await cluster.grpcClient(
+      await cluster.addUser('shop', 'Allow Pub Topic:orders'),
+    );
+    const { responses } = client.open('Telemetry', PRODUCER);
+    await cluster.sleep(500);
+    await send(client, message('half', { messageType: 4 }));
+    const checksIn = async (durationMs: number): Promise<number> => {
+      responses.length = 0;
+      await cluster.sleep(durationMs);
+      return responses.filter((one) => one.recoverOrphanedTransactionCommand).length;
+    };
+    const other = await cluster.grpcClient(await cluster.addUser('other'));
+    expect(
+      codeOf(await other.call('Telemetry', { settings: { clientType: 1, publishing: {} } })),
+    ).toBe('FORBIDDEN');
+    expect(codeOf(await other.call('NotifyClientTermination', {}))).toBe('FORBIDDEN');
+    expect(await checksIn(3000)).toBeGreaterThan(0);
+    await cluster.users.deleteRules(cluster.master, 'shop');
+    await cluster.sleep(100);
+    expect(await checksIn(3000)).toBe(0);
+  }));
+
+test('a gRPC consumer moves a message that came again to its dead letters', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const rules = ['Allow Sub Topic:orders', 'Allow Sub Group:billing'];
+    const client = await cluster.grpcClient(await cluster.addUser('billing', ...rules));
+    await cluster.send(ADMIN, 'orders');
+    await cluster.sleep(1000);
+    await receive(client);
+    await cluster.sleep(12_000);
+    const [again] = await receive(client);
+    expect(again?.systemProperties.deliveryAttempt).toBe(2);
+    const request = { group: GROUP, topic: TOPIC, ...again?.systemProperties };
+    expect(codeOf(await client.call('ForwardMessageToDeadLetterQueue', request))).toBe('OK');
+  }));

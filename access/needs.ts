@@ -30,6 +30,8 @@ export interface NeedContext {
   readonly clusterName: string;
   /** The topic of the message at a log offset; undefined if there is none, or no log. */
   readonly topicAt: (logOffset: number) => string | undefined;
+  /** Whether pops read retry topics with names in the first format. */
+  readonly popsOldRetryTopics?: () => boolean;
 }
 
 interface Names {
@@ -84,9 +86,10 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     groups: subscriptionGroupList.decode(body).groupConfigList.map(({ groupName }) => groupName),
   }),
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
-  CONSUMER_SEND_MSG_BACK: ({ fields: { group = '', offset } }, { topicAt }) => {
-    const stored = topicAt(Number(offset));
-    return { topics: [stored === undefined ? undefined : poppedTopic(stored, group)] };
+  CONSUMER_SEND_MSG_BACK: ({ fields: { group = '', offset } }, context) => {
+    const stored = context.topicAt(Number(offset));
+    const mayBePopped = stored !== undefined && context.popsOldRetryTopics?.() === true;
+    return { topics: [mayBePopped ? poppedTopic(stored, group) : stored] };
   },
   END_TRANSACTION: storedAt('commitLogOffset'),
   CONSUME_MESSAGE_DIRECTLY: withId,

@@ -1,7 +1,12 @@
 /** Requests that name a topic, a message or a client in another way than by a field of the header. */
 import { expect, test } from 'vitest';
 import { Admin } from '../client/mod.ts';
-import { type Command, type Credentials, responseCodes } from '../protocol/mod.ts';
+import {
+  type Command,
+  type Credentials,
+  parseOffsetMessageId,
+  responseCodes,
+} from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import {
   codeOf,
@@ -111,3 +116,47 @@ test('a gRPC consumer moves a message that came again to its dead letters', () =
     const request = { group: GROUP, topic: TOPIC, ...again?.systemProperties };
     expect(codeOf(await client.call('ForwardMessageToDeadLetterQueue', request))).toBe('OK');
   }));
+
+const offsetOf = ({ fields }: Command) =>
+  String(parseOffsetMessageId(fields['msgId'] ?? '').logOffset);
+
+test('a transaction does not end with one of another topic that has the same key', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    const other = await cluster.addUser('other', 'Allow Pub Topic:bills');
+    const begin = async (who: Credentials, topic: string) => {
+      const half = await cluster.call(who, {
+        ...HALF,
+        fields: { ...HALF.fields, b: topic, g: String(cluster.plain.clock.wallMs()) },
+      });
+      const place = {
+        commitLogOffset: offsetOf(half),
+        tranStateTableOffset: half.fields['queueOffset'] ?? '',
+      };
+      await cluster.sleep(100);
+      return async (commitOrRollback: string) => {
+        const fields = { topic, producerGroup: 'shop', ...place, commitOrRollback };
+        return (await cluster.call(who, { code: 37, fields })).code;
+      };
+    };
+    const [endOrder, endBill] = [await begin(ADMIN, 'orders'), await begin(other, 'bills')];
+    expect([await endBill('12'), await endOrder('8')]).toEqual([SUCCESS, SUCCESS]);
+    const store = cluster.brokers.get(cluster.masterHost)?.store;
+    expect(['orders', 'bills'].map((name) => store?.topic(name).queue(0).nextOffset)).toEqual([
+      1, 0,
+    ]);
+  }));
+
+test('without the old names of retry topics, a group gets no retry of a group with a longer name', () =>
+  ClosedCluster.run(
+    { brokers: ['enableRetryTopicV2=true', 'retrieveMessageFromPopRetryTopicV1=false'] },
+    async (cluster) => {
+      const user = await cluster.addUser(
+        'user',
+        'Allow Sub Topic:orders',
+        'Allow Sub Group:billing',
+      );
+      const offset = offsetOf(await cluster.send(ADMIN, '%RETRY%billing_orders'));
+      const back = { code: 36, fields: { group: 'billing', offset, delayLevel: '0' } };
+      expect((await cluster.call(user, back)).remark).toContain('access Group:billing_orders');
+    },
+  ));

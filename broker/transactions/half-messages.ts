@@ -4,7 +4,7 @@
  * ended, in RocketMQ's format: `7,8,`.
  *
  * A half message may be stored several times: again with each check of its producer, and when a
- * producer repeats the send. All copies have the same unique key and end together.
+ * producer repeats the send. All copies have the same topic and unique key, and end together.
  */
 import {
   HALF_TOPIC,
@@ -117,9 +117,9 @@ export class HalfMessages {
   /** Returns the copies of the message that was read last. */
   #add({ queueOffset, logOffset, storeTimestamp }: RecordView): readonly number[] {
     const { properties } = this.#reader;
-    const key = keyOf(properties, logOffset);
-    this.#nextHalf = queueOffset + 1;
     const topic = topicOf(properties);
+    const key = keyOf(properties, logOffset, topic);
+    this.#nextHalf = queueOffset + 1;
     let copies = this.#copies.get(key);
     if (copies === undefined) {
       copies = [queueOffset];
@@ -257,9 +257,18 @@ export class HalfMessages {
   }
 }
 
-/** Identifies all copies of a message. */
-export function keyOf(properties: PropertyLookup, logOffset: number): string {
-  return properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`;
+/** Identifies all copies of a message. Producers of other topics may use the same unique key. */
+export function keyOf(
+  properties: PropertyLookup,
+  logOffset: number,
+  topic = topicOf(properties),
+): string {
+  return `${topic} ${properties.get(PROPERTY.UNIQUE_KEY) ?? `at ${logOffset}`}`;
+}
+
+/** For the log. */
+export function factsOf({ key, topic }: HalfMessage) {
+  return { topic, key: key.slice(topic.length + 1) };
 }
 
 /** The topic that the consumers of a half message read. */

@@ -35,6 +35,7 @@ import type { TimerTopic } from '../timers/timer-topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import {
   encodeEnded,
+  factsOf,
   type HalfMessage,
   HalfMessages,
   keyOf,
@@ -196,8 +197,7 @@ export class Transactions {
 
   /** Throws a `Failure` if there is no memory for another open transaction in `topic`. */
   requireRoom(topic: string, properties: PropertyLookup): void {
-    const key = properties.get(PROPERTY.UNIQUE_KEY);
-    if (key !== undefined && this.#loaded.countCopies(key) >= COPIES_MAX) {
+    if (this.#loaded.countCopies(keyOf(properties, -1, topic)) >= COPIES_MAX) {
       throw new Failure(
         'IllegalMessage',
         `Cannot begin a transaction: ${COPIES_MAX} open ones have the same ${PROPERTY.UNIQUE_KEY}. Create a new message for each transaction`,
@@ -395,7 +395,7 @@ export class Transactions {
     const message = findMessage(store, half.logOffset);
     if (message === undefined) {
       if (store.awaitsRepair(half.logOffset)) return false;
-      log.warn('The message of an open transaction has expired', { key: half.key });
+      log.warn('The message of an open transaction has expired', factsOf(half));
       this.#halves.forget(half.queueOffset);
       return true;
     }
@@ -405,7 +405,10 @@ export class Transactions {
     if (checks === 0 && nowMs - half.storeTimestamp < immunityMs(properties)) return true;
     const ageMs = nowMs - Number(message.bornTimestamp);
     if (checks >= config.transactionCheckMax || ageMs > config.fileReservedTime * HOUR_MS) {
-      log.warn('Gave up a transaction that its producer never decided', { key: half.key, checks });
+      log.warn('Gave up a transaction that its producer never decided', {
+        ...factsOf(half),
+        checks,
+      });
       const topic = ownTopic(topics, TRANSACTION_EXPIRED_TOPIC);
       return this.#end(this.#halves.copiesOf(half.key), [{ ...message, topic, queueId: 0 }]);
     }

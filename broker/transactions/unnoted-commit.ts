@@ -2,7 +2,7 @@
 import { HALF_TOPIC, parseProperties, SYS_FLAG } from '../../protocol/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { findMessage } from '../storing/store-message.ts';
-import { keyOf } from './half-messages.ts';
+import { keyOf, topicOf } from './half-messages.ts';
 
 export interface UnnotedCommit {
   readonly key: string;
@@ -20,8 +20,9 @@ export function findUnnotedCommit(
   const half = findMessage(store, last.preparedTransactionOffset);
   // Retries and delivered delayed messages have the flag too, but name no half message.
   if (half?.topic !== HALF_TOPIC) return undefined;
-  const key = keyOf(parseProperties(half.properties), half.logOffset);
-  const isCopy =
-    key === keyOf(parseProperties(last.properties), half.logOffset) && last.body.equals(half.body);
+  const properties = parseProperties(half.properties);
+  const key = keyOf(properties, half.logOffset);
+  const lastKey = keyOf(parseProperties(last.properties), half.logOffset, topicOf(properties));
+  const isCopy = key === lastKey && last.body.equals(half.body);
   return isCopy ? { key, halvesEnd: store.topic(HALF_TOPIC).queue(0).nextOffset } : undefined;
 }

@@ -38,7 +38,12 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
   showAccessMetrics(metrics);
   if (!config.authenticationEnabled) return {};
   const clusterName = config.brokerClusterName;
-  const context = { clusterName, topicAt: (logOffset: number) => topicAt(store, logOffset) };
+  const context = {
+    clusterName,
+    topicAt: (logOffset: number) => topicAt(store, logOffset),
+    popsOldRetryTopics: () =>
+      !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1,
+  };
   const tables = [brokerRequests];
   const remoting = new RemotingGuard({ clock, log, metrics, settings: config, tables, ...context });
   const { guard } = remoting;

@@ -30,7 +30,7 @@ export interface NeedContext {
   readonly clusterName: string;
   /** The topic of the message at a log offset; undefined if there is none, or no log. */
   readonly topicAt: (logOffset: number) => string | undefined;
-  /** Whether pops read retry topics with names in the first format. */
+  /** Whether pops read retry topics with names in the first format. Absent: they may. */
   readonly popsOldRetryTopics?: () => boolean;
 }
 
@@ -40,6 +40,9 @@ interface Names {
 }
 
 type FindNames = (command: Command, context: NeedContext) => Names;
+
+/** Bounds the work for a name; no topic is longer. */
+const TOPIC_LENGTH_MAX = 255;
 
 const storedAt =
   (key: string): FindNames =>
@@ -86,11 +89,7 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
     groups: subscriptionGroupList.decode(body).groupConfigList.map(({ groupName }) => groupName),
   }),
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
-  CONSUMER_SEND_MSG_BACK: ({ fields: { group = '', offset } }, context) => {
-    const stored = context.topicAt(Number(offset));
-    const mayBePopped = stored !== undefined && context.popsOldRetryTopics?.() === true;
-    return { topics: [mayBePopped ? poppedTopic(stored, group) : stored] };
-  },
+  CONSUMER_SEND_MSG_BACK: storedAt('offset'),
   END_TRANSACTION: storedAt('commitLogOffset'),
   CONSUME_MESSAGE_DIRECTLY: withId,
   RESUME_CHECK_HALF_MESSAGE: withId,
@@ -99,15 +98,13 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
   }),
 } satisfies Partial<Record<keyof typeof brokerRequests, FindNames>>;
 
-/** The topic that counts, where the header may name another one. Undefined: none. */
-const meantTopics: Readonly<
-  Record<string, ((command: Command) => string | undefined) | undefined>
-> = {
-  ACK_MESSAGE: settledTopic,
-  CHANGE_MESSAGE_INVISIBLETIME: settledTopic,
-  // The answer to a check names the topic in which the message waits.
-  END_TRANSACTION: ({ fields: { topic } }) => (topic === HALF_TOPIC ? undefined : topic),
-};
+/** These give no message away, whichever group a retry topic belongs to. */
+const WITHOUT_MESSAGES: ReadonlySet<string> = new Set([
+  'ACK_MESSAGE',
+  'CHANGE_MESSAGE_INVISIBLETIME',
+  'HEART_BEAT',
+  'QUERY_ASSIGNMENT',
+] satisfies (keyof typeof brokerRequests)[]);
 
 /** Throws a `Failure` if the request is malformed. */
 export function needsOf(
@@ -117,45 +114,27 @@ export function needsOf(
   context: NeedContext,
 ): Need[] {
   const { actions = [] } = row;
-  const needs = needsOfHeader(name, row, command);
   const more = moreNames[name]?.(command, context);
-  if (more === undefined) {
-    return needs.length > 0 ? needs : [{ type: 'Cluster', name: context.clusterName, actions }];
+  const groups = namesOf(inHeader(row, command, 'group'), more?.groups);
+  // The answer to a check names the topic in which the message waits.
+  const isNamed = (topic: string): boolean => name !== 'END_TRANSACTION' || topic !== HALF_TOPIC;
+  const topics = namesOf(inHeader(row, command, 'topic').filter(isNamed), more?.topics);
+  if (more === undefined && groups.size + topics.size === 0) {
+    return [{ type: 'Cluster', name: context.clusterName, actions }];
   }
-  for (const group of new Set(more.groups)) {
-    if (group !== undefined) needs.push({ type: 'Group', name: group, actions });
-  }
-  for (const topic of new Set(more.topics)) {
-    if (topic !== undefined) needs.push(topicNeed(topic, actions));
-  }
-  return needs;
+  const mayBePopped = WITHOUT_MESSAGES.has(name) || context.popsOldRetryTopics?.() !== false;
+  return [
+    ...Array.from(topics, (one) =>
+      topicNeed(mayBePopped ? poppedTopic(one, groups) : one, actions),
+    ),
+    ...Array.from(groups, (group): Need => ({ type: 'Group', name: group, actions })),
+  ];
 }
 
 /** The keys of the fields from which alone the needs of a request follow; undefined if they do not. */
 export function resourceKeysOf(name: string, { request }: RequestRow): string[] | undefined {
   if (moreNames[name] !== undefined) return undefined;
-  if (meantTopics[name] !== undefined) return undefined;
   return request.rows.flatMap(({ key, field }) => (field.resource === undefined ? [] : key));
-}
-
-function needsOfHeader(
-  name: string,
-  { actions = [], request }: RequestRow,
-  command: Command,
-): Need[] {
-  const needs: Need[] = [];
-  for (const { key, field } of request.rows) {
-    if (field.resource === undefined) continue;
-    const meant = field.resource === 'topic' ? meantTopics[name] : undefined;
-    const value = meant === undefined ? command.fields[key] : meant(command);
-    if (value === undefined || (value === '' && !field.required)) continue;
-    needs.push(
-      field.resource === 'topic'
-        ? topicNeed(value, actions)
-        : { type: 'Group', name: value, actions },
-    );
-  }
-  return needs;
 }
 
 /** A retry topic counts as its group, whose consumers may also send to it. */
@@ -165,16 +144,33 @@ export function topicNeed(topic: string, actions: readonly Action[]): Need {
   return { type: 'Group', name, actions: actions.map((one) => (one === 'pub' ? 'sub' : one)) };
 }
 
+function inHeader({ request }: RequestRow, { fields }: Command, resource: string): string[] {
+  return request.rows.flatMap(({ key, field }) => {
+    const value = field.resource === resource ? fields[key] : undefined;
+    return value === undefined || (value === '' && !field.required) ? [] : value;
+  });
+}
+
+function namesOf(first: readonly string[], more: Names['topics'] = []): Set<string> {
+  return new Set([...first, ...more.filter((one) => one !== undefined)]);
+}
+
 function pairOf({ topic, consumerGroup }: { topic: string; consumerGroup: string }): Names {
   return { topics: [topic], groups: [consumerGroup] };
 }
 
-function settledTopic({ fields: { topic = '', consumerGroup = '' } }: Command): string {
-  return poppedTopic(topic, consumerGroup);
-}
-
-/** A group's POP retry topic in the first format looks like the retry topic of another group. */
-function poppedTopic(stored: string, group: string): string {
-  const prefix = popRetryTopicV1(group, '');
-  return stored.startsWith(prefix) ? stored.slice(prefix.length) : stored;
+/**
+ * A POP retry topic in the first format, `%RETRY%group_topic`, looks like the retry topic of another
+ * group. In a request of its own group, it counts as the topic that was popped.
+ */
+function poppedTopic(topic: string, groups: ReadonlySet<string>): string {
+  if (!isRetryTopic(topic)) return topic;
+  const rest = topic.slice(topic.indexOf('%', 1) + 1, TOPIC_LENGTH_MAX);
+  // A name with a plus is in the second format.
+  if (groups.has(rest) || rest.includes('+')) return topic;
+  for (let end = rest.indexOf('_'); end > 0; end = rest.indexOf('_', end + 1)) {
+    const group = rest.slice(0, end);
+    if (groups.has(group)) return topic.slice(popRetryTopicV1(group, '').length);
+  }
+  return topic;
 }

@@ -4,6 +4,8 @@ import { Admin } from '../client/mod.ts';
 import {
   type Command,
   type Credentials,
+  decodeHandle,
+  formatProperties,
   parseOffsetMessageId,
   responseCodes,
 } from '../protocol/mod.ts';
@@ -160,3 +162,21 @@ test('without the old names of retry topics, a group gets no retry of a group wi
       expect((await cluster.call(user, back)).remark).toContain('access Group:billing_orders');
     },
   ));
+
+test('a recall is not taken for done because of a message of another topic', () =>
+  ClosedCluster.run({ brokers: ['recallMessageEnable=true'] }, async (cluster) => {
+    const sendTo = (b: string, properties: Record<string, string>) => {
+      const i = formatProperties(new Map(Object.entries({ UNIQ_KEY: 'A', ...properties })));
+      return cluster.call(ADMIN, { ...HALF, fields: { ...HALF.fields, b, f: '0', i } });
+    };
+    const { recallHandle = '' } = (await sendTo('orders', { TIMER_DELAY_SEC: '5' })).fields;
+    const TIMER_DELIVER_MS = String(decodeHandle(recallHandle).timeMs);
+    await sendTo('bills', { TIMER_DELIVER_MS, TIMER_DEL_UNIQKEY: 'orders+A' });
+    await cluster.sleep(100);
+    const recall = { code: 370, fields: { topic: 'orders', recallHandle } };
+    expect((await cluster.call(ADMIN, recall)).code).toBe(SUCCESS);
+    await cluster.sleep(8000);
+    expect(cluster.brokers.get(cluster.masterHost)?.store.topic('orders').queue(0).nextOffset).toBe(
+      0,
+    );
+  }));

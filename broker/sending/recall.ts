@@ -106,6 +106,7 @@ function isRecalled(
   });
   const properties = parseProperties(findMessage(store, offsets[0] ?? -1)?.properties ?? '');
   return (
+    properties.get(PROPERTY.REAL_TOPIC) === topic &&
     properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) === `${topic}+${key}` &&
     properties.get(PROPERTY.TIMER_DELIVER_MS) === String(timeMs)
   );

@@ -115,7 +115,8 @@ test('decides like the guard, whatever requests came before', () => {
     for (const request of list) {
       const [fast, ordinary] = decide(frameOf(request), request.host);
       // Only a proxy names a client. For others, the guard ignores the fields.
-      expect(fast).toBe(ordinary && (request.client === null || request.accessKey === 'root'));
+      const isUsual = request.client === null || request.accessKey === 'root';
+      expect(fast).toBe(ordinary && isUsual && !request.topic.startsWith('%RETRY%'));
       seen.add(fast);
     }
   });

@@ -9,6 +9,7 @@ import {
   CLIENT_USER,
   type Command,
   type HeaderScan,
+  isRetryTopic,
   type RequestRow,
   ScannedSignature,
   SigningKey,
@@ -97,7 +98,7 @@ export class FastCheck {
     return (this.#signer?.quota ?? this.#client?.quota) !== undefined;
   }
 
-  /** False if a value has escapes. */
+  /** False if a value has escapes, or is left to the guard for another reason. */
   #readValues(scan: HeaderScan, buffer: Buffer): boolean {
     const indexes = this.#indexes;
     if (scan !== this.#scan || scan.layout !== this.#layout) {
@@ -115,8 +116,7 @@ export class FastCheck {
         index < 0
           ? undefined
           : this.#texts.read(place, buffer, view, scan.valueStart(index), scan.valueEnd(index));
-      // The decoder may take an empty value for a missing one.
-      if (value === '') return false;
+      if (value !== undefined && !isUsual(value)) return false;
       if (value !== this.#values[place]) this.#signer = undefined;
       this.#values[place] = value;
     }
@@ -144,6 +144,14 @@ export class FastCheck {
     if (client === undefined || signer.userType !== 'Super') return false;
     return guard.permits(client, needs, parseAddress(values[ADDRESS] ?? '')?.host ?? host);
   }
+}
+
+/**
+ * The decoder may take an empty value for a missing one. What a retry topic needs depends on options,
+ * which may change.
+ */
+function isUsual(value: string): boolean {
+  return value !== '' && !isRetryTopic(value);
 }
 
 function prepareKeys(user: StoredUser): readonly SigningKey[] {

@@ -172,6 +172,9 @@ test('a recall is not taken for done because of a message of another topic', () 
     const { recallHandle = '' } = (await sendTo('orders', { TIMER_DELAY_SEC: '5' })).fields;
     const TIMER_DELIVER_MS = String(decodeHandle(recallHandle).timeMs);
     await sendTo('bills', { TIMER_DELIVER_MS, TIMER_DEL_UNIQKEY: 'orders+A' });
+    // With this prefix, the key has the hash of `A` in the topic of timers.
+    const forged = { UNIQ_KEY: 'CCTPKLPA', REAL_TOPIC: 'orders', TIMER_OUT_MS: '1' };
+    await sendTo('ta', { ...forged, TIMER_DELIVER_MS, TIMER_DEL_UNIQKEY: 'orders+A' });
     await cluster.sleep(100);
     const recall = { code: 370, fields: { topic: 'orders', recallHandle } };
     expect((await cluster.call(ADMIN, recall)).code).toBe(SUCCESS);

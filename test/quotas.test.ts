@@ -2,7 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { Admin, Consumer } from '../client/mod.ts';
 import type { Quota } from '../protocol/bodies/mod.ts';
-import { brokerRequests, type Credentials, encodeBatch, responseCodes } from '../protocol/mod.ts';
+import {
+  brokerRequests,
+  type Credentials,
+  encodeBatch,
+  encodeHandle,
+  responseCodes,
+} from '../protocol/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { codeOf, message, receive, send } from '../simulation/clusters/proxied-cluster.ts';
 import { pullHeader } from './fakes/broker-world.ts';
@@ -181,6 +187,26 @@ test('a refused message uses no quota', () =>
     const reply = await cluster.call(ADMIN, { ...single, code: 325, body: Buffer.alloc(50_000) });
     const small = await cluster.call(ADMIN, single);
     expect([large, reply, small].map(({ code }) => code === SUCCESS)).toEqual([false, false, true]);
+  }));
+
+test('a recall counts as a send', () =>
+  ClosedCluster.run({ brokers: ['recallMessageEnable=true'] }, async (cluster) => {
+    const shop = await cluster.addUser('shop', 'Allow All *');
+    await setQuota(cluster, 'user', { sendMessages: 1 });
+    const timeMs = cluster.plain.clock.wallMs() + 60_000;
+    const codes: number[] = [];
+    for (const uniqueKey of ['A', 'B']) {
+      const recallHandle = encodeHandle({
+        topic: 'orders',
+        brokerName: 'group',
+        timeMs,
+        uniqueKey,
+      });
+      codes.push(
+        (await cluster.call(shop, { code: 370, fields: { topic: 'orders', recallHandle } })).code,
+      );
+    }
+    expect(codes).toEqual([SUCCESS, FLOW_CONTROL]);
   }));
 
 test('a wrong quota is refused with what would be right', () =>

@@ -104,7 +104,10 @@ function isRecalled(
     beginMs: 0,
     endMs: timeMs,
   });
-  const properties = parseProperties(findMessage(store, offsets[0] ?? -1)?.properties ?? '');
+  // The index knows only hashes, and outside of this topic a client sets all properties.
+  const found = findMessage(store, offsets[0] ?? -1);
+  if (found?.topic !== TIMER_TOPIC) return false;
+  const properties = parseProperties(found.properties);
   return (
     properties.get(PROPERTY.REAL_TOPIC) === topic &&
     properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) === `${topic}+${key}` &&
@@ -119,6 +122,7 @@ function storeRecall(
 ): void {
   const { addedProperties, bornHosts, clock, config, intake, timerTopic, topics } = parts;
   const topic = topics.find(name);
+  parts.quotas.requireCredit(topic, connection.userName);
   const properties = new Map([
     [PROPERTY.TAGS, TAG],
     [PROPERTY.TIMER_DELETE_UNIQUE_KEY, `${name}+${uniqueKey}`],
@@ -141,5 +145,7 @@ function storeRecall(
     preparedTransactionOffset: 0,
     body: BODY,
   });
+  const bytes = destination.properties.length;
   requirePutOk(intake.append(destination.topic), config);
+  parts.quotas.count(topic, connection.userName, 1, bytes);
 }

@@ -60,7 +60,7 @@ export function producerHandlers(
       return { status: OK };
     },
 
-    async RecallMessage({ topic, recallHandle }) {
+    async RecallMessage({ topic, recallHandle }, { clientFields }) {
       const { name } = await cluster.requireTopicFor(topicName(topic), 'DELAY');
       if (recallHandle.length > ID_LENGTH_MAX) {
         throw new StatusError(
@@ -71,6 +71,7 @@ export function producerHandlers(
       const { brokerName } = decodeHandle(recallHandle);
       const { header } = await cluster.request(brokerName, brokerRequests.RECALL_MESSAGE, {
         what: 'recall the message',
+        fields: clientFields,
         header: { topic: name, recallHandle, bname: brokerName },
       });
       return { status: OK, messageId: header.msgId };

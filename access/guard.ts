@@ -24,6 +24,8 @@ export interface Attempt {
   readonly needs: () => readonly Need[];
   /** Whether the request is logged when it is allowed. */
   readonly isChange: boolean;
+  /** Refused also with `accessLogOnly`. */
+  readonly isAlwaysChecked?: boolean;
   /** What it changes, if that is no topic or group: a user, a broker or a key. */
   readonly subject?: string | undefined;
 }
@@ -67,7 +69,7 @@ export class Guard {
       return undefined;
     } catch (error) {
       if (!(error instanceof Failure)) throw error;
-      return this.#settings.accessLogOnly ? undefined : error;
+      return this.#onlyLogs(attempt) ? undefined : error;
     }
   }
 
@@ -83,6 +85,10 @@ export class Guard {
     return needs.every((need) => findRuleOf(user, need, host)?.isAllowed === true);
   }
 
+  #onlyLogs({ isAlwaysChecked = false }: Attempt): boolean {
+    return this.#settings.accessLogOnly && !isAlwaysChecked;
+  }
+
   #noteChange(attempt: Attempt): void {
     const needs = attempt.needs().slice(0, RESOURCES_SHOWN_MAX);
     const resources = needs.map(({ type, name }) => `${type}:${shown(name)}`);
@@ -95,9 +101,9 @@ export class Guard {
     reason: string,
     attempt: Attempt,
   ): Failure | undefined {
-    const { accessLogOnly } = this.#settings;
-    this.#audit.noteRefusal(check, accessLogOnly, { ...factsOf(attempt), reason });
-    if (accessLogOnly) return undefined;
+    const isServed = this.#onlyLogs(attempt);
+    this.#audit.noteRefusal(check, isServed, { ...factsOf(attempt), reason });
+    if (isServed) return undefined;
     const isStranger = check === 'authentication' && attempt.userName !== '';
     // Only the log says whether the user exists.
     return new Failure('NoPermission', isStranger ? wrongSignature(attempt.userName) : reason);

@@ -105,6 +105,8 @@ export class RemotingGuard {
       forbidden: whyForbidden(request, row, user),
       needs,
       isChange,
+      // A password that a stranger adds would stay valid after the cluster is closed.
+      isAlwaysChecked: isChange && request.startsWith('AUTH_'),
       subject: isChange ? subjectOf(command) : undefined,
     });
   }

@@ -42,6 +42,9 @@ function parseObject(source: string): Record<string, unknown> | string {
     return isObject ? (value as Record<string, unknown>) : 'the file holds another kind of value';
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    return error.message.replace(/\s+/g, ' ');
+    const message = error.message.replace(/\s+/g, ' ');
+    // This kind of message quotes the text around the fault.
+    const mayTellSecret = /secretKey|password/i.test(source) && message.endsWith('not valid JSON');
+    return mayTellSecret ? 'a value is not valid JSON: texts need double quotes' : message;
   }
 }

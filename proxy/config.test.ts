@@ -26,6 +26,7 @@ test.each(['utf8', 'utf16le'] as const)(
 test.each([
   ['grpcServerPort=1', 'expected a JSON object'],
   ['[]', 'expected a JSON object'],
+  ['{"initAuthenticationUser": {"password": hidden}}', /^(?!.*hidden).*need double quotes/s],
   ['{\n"grpcServerPorts": 1}', /rmq-proxy.json:2.*did you mean "grpcServerPort"/],
   ['{"grpcServerPort": {}}', 'grpcServerPort is "{}"'],
   ['{"authenticationEnabled": true}', 'innerClientAuthenticationCredentials'],

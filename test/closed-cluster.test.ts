@@ -330,11 +330,14 @@ describe('a closed cluster', () => {
       expect(lines.join()).toContain('"leftOut":80');
     }));
 
-  test('with accessLogOnly serves everybody, and logs whom it would refuse', () =>
+  test('with accessLogOnly serves everybody and logs whom it would refuse, but lets no stranger change a user', () =>
     ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
       expect((await cluster.send(undefined, 'orders')).code).toBe(SUCCESS);
       expect((await cluster.send(undefined, 'orders', 'proxy:8080')).code).toBe(SUCCESS);
       expect(JSON.stringify(cluster.simulation.history.lines)).toContain('Would refuse a request');
+      const body = Buffer.from('{"otherPassword":"mine"}');
+      const change = { code: 3002, fields: { username: 'admin' }, body };
+      expect((await cluster.call(undefined, change)).code).toBe(NO_PERMISSION);
     }));
 });
 

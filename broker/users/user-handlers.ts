@@ -154,7 +154,7 @@ async function save(
 }
 
 function mayChangeSuperUsers({ config, users }: UserParts, { fields }: Command): boolean {
-  if (!config.authenticationEnabled || config.accessLogOnly) return true;
+  if (!config.authenticationEnabled) return true;
   return users.find(fields[ACCESS_KEY] ?? '')?.userType === 'Super';
 }
 

@@ -42,3 +42,17 @@ test("a broker says how to take RocketMQ's users over, until it has users", () =
     prepare,
   );
 });
+
+test('a damaged file of users is reported without its passwords', () => {
+  const prepare = (disk: Disk): void => {
+    makeDurableFolder(disk, `${STORE}/config`);
+    replaceFile(disk, `${STORE}/config/gantry-users.json`, '{"users":{"a":{"password":"SECRET');
+    replaceFile(disk, `${STORE}/config/gantry-users.json.bak`, '{"users":{}}');
+  };
+  const check: Parameters<typeof withBroker>[1] = ({ simulation }) => {
+    const log = JSON.stringify(simulation.history.lines);
+    expect(log).toMatch(/^(?!.*SECRET).*expected a table of users/);
+    return Promise.resolve();
+  };
+  return withBroker([], check, 1, prepare);
+});

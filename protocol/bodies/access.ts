@@ -1,5 +1,6 @@
 /** Users and their access rules. The names of choices are texts, so that a wrong one is refused. */
 import { type BodyOf, body, codec, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
+import { Failure } from '../failures/failures.ts';
 
 /** Only in Gantry: limits on one server. All but `connections` are for each second. */
 const quota = body({
@@ -61,5 +62,18 @@ export const storedUser = body({
 });
 export type StoredUser = BodyOf<typeof storedUser>;
 
-export const userTable = body({ users: tableOf(storedUser) });
+const users = body({ users: tableOf(storedUser) });
+
+/** Its errors do not quote the text, which has passwords. */
+export const userTable: typeof users = {
+  ...users,
+  decode(bytes) {
+    try {
+      return users.decode(bytes);
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      throw new Failure(error.name, 'expected a table of users in JSON');
+    }
+  },
+};
 export type UserTable = BodyOf<typeof userTable>;

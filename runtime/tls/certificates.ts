@@ -106,14 +106,23 @@ export function contextOf(texts: PemTexts, files: PemFiles, selfSigned?: KeyPair
   checkTexts(texts, files);
   const { certificate, key, trusted } = texts;
   const { keyPassword = '' } = files;
-  return tlsModule().createSecureContext({
-    ...selfSigned,
-    ...(files.certificate && { cert: certificate, key }),
-    ...(keyPassword !== '' && { passphrase: keyPassword }),
-    ...(files.trusted && { ca: trusted }),
-    // Without it, clients with a certificate could not resume a session by ticket.
-    sessionIdContext: 'gantry',
-  });
+  try {
+    return tlsModule().createSecureContext({
+      ...selfSigned,
+      ...(files.certificate && { cert: certificate, key }),
+      ...(keyPassword !== '' && { passphrase: keyPassword }),
+      ...(files.trusted && { ca: trusted }),
+      // Without it, clients with a certificate could not resume a session by ticket.
+      sessionIdContext: 'gantry',
+    });
+  } catch (cause) {
+    // The first certificate of each file is good, so this is about a later one.
+    const names = [files.certificate, files.trusted].filter(Boolean).join(' or ');
+    const reason = cause instanceof Error ? cause.message : String(cause);
+    throw new TlsError(`Cannot use TLS: expected whole certificates in ${names}: ${reason}`, {
+      cause,
+    });
+  }
 }
 
 function checkTexts({ certificate, key, trusted }: PemTexts, files: PemFiles): void {

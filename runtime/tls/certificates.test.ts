@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { simulated } from '../../simulation/mod.ts';
+import { authority, serverCertificate, writeServerFiles } from '../../test/fakes/certificates.ts';
+import { sleep } from '../clock.ts';
+import { replaceFile } from '../durable-file.ts';
+import { Certificates } from './certificates.ts';
+
+test('a chain that is cut anywhere leaves the old certificates in use, and stops a start', () =>
+  simulated(1, async (runtime) => {
+    runtime.disk.makeFolder('/tls');
+    const files = writeServerFiles(runtime, '/tls');
+    const certificates = new Certificates(runtime, files);
+    const { context } = certificates;
+    for (const bytes of [100, serverCertificate.length + 200]) {
+      replaceFile(runtime.disk, files.certificate, (serverCertificate + authority).slice(0, bytes));
+      await sleep(runtime.clock, 5000);
+      expect(certificates.context).toBe(context);
+      expect(() => new Certificates(runtime, files)).toThrow(files.certificate);
+    }
+  }));

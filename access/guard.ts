@@ -3,7 +3,7 @@
  * protocol, so that remoting and gRPC get the same decisions.
  */
 import type { StoredUser } from '../protocol/bodies/mod.ts';
-import { Failure } from '../protocol/mod.ts';
+import { Failure, METADATA_JOURNAL_TOPIC } from '../protocol/mod.ts';
 import { type Address, formatAddress } from '../runtime/mod.ts';
 import { Audit, type AuditParts } from './audit.ts';
 import { findRule, type Need, type Rule, rulesOf } from './rules.ts';
@@ -85,8 +85,8 @@ export class Guard {
     return needs.every((need) => findRuleOf(user, need, host)?.isAllowed === true);
   }
 
-  #onlyLogs({ isAlwaysChecked = false }: Attempt): boolean {
-    return this.#settings.accessLogOnly && !isAlwaysChecked;
+  #onlyLogs(attempt: Attempt): boolean {
+    return this.#settings.accessLogOnly && !attempt.isAlwaysChecked && !namesJournal(attempt);
   }
 
   #noteChange(attempt: Attempt): void {
@@ -140,6 +140,16 @@ function whyUnknown({ userName, user, isSignedWith }: Attempt): string | undefin
     return 'The signature is wrong.';
   }
   return userStatus === 'enable' ? undefined : `User:${shown(userName)} is disabled.`;
+}
+
+/** The journal holds the passwords, which stay valid after the cluster is closed. */
+function namesJournal({ needs }: Attempt): boolean {
+  try {
+    return needs().some(({ type, name }) => type === 'Topic' && name === METADATA_JOURNAL_TOPIC);
+  } catch (error) {
+    if (error instanceof Failure) return false;
+    throw error;
+  }
 }
 
 function wrongSignature(userName: string): string {

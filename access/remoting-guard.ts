@@ -105,8 +105,8 @@ export class RemotingGuard {
       forbidden: whyForbidden(request, row, user),
       needs,
       isChange,
-      // A password that a stranger adds would stay valid after the cluster is closed.
-      isAlwaysChecked: isChange && request.startsWith('AUTH_'),
+      // A password that a stranger adds or reads would stay valid after the cluster is closed.
+      isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request === 'COPY_LOG_RECORD',
       subject: isChange ? subjectOf(command) : undefined,
     });
   }

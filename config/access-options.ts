@@ -17,7 +17,7 @@ export const accessOptions = {
   accessLogOnly: flag({
     fallback: false,
     live: true,
-    doc: 'Serves the requests that would be refused, and only logs and counts them. Changes of users and rules are still refused.',
+    doc: 'Serves the requests that would be refused, and only logs and counts them. Requests that change users or could read passwords are still refused.',
   }),
   initAuthenticationUser: secret({
     fallback: '',

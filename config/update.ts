@@ -55,6 +55,10 @@ function whyFixed<T extends Options>(
 ): string | undefined {
   const option = options[key];
   if (reading.kind !== 'value' || option === undefined || option.live) return undefined;
+  // A secret is printed as empty, so an empty one is no change.
+  if (option.type === 'secret' && reading.value !== '' && reading.value !== config[key]) {
+    return `${key} is read at start only: change it in the file, and restart`;
+  }
   const now = option.print(config[key]);
   if (option.print(reading.value) === now) return undefined;
   return `${key} is read at start only: it stays "${now}" until a restart`;

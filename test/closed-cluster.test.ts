@@ -159,6 +159,10 @@ describe('a closed cluster', () => {
         const view = { code: VIEW_MESSAGE_BY_ID.code, fields: { topic: 'a', offset: `${offset}` } };
         shown.push(await bodyOf(reader, view));
       }
+      const body = Buffer.from('initAuthenticationUser={"username":"a","password":"b-password"}');
+      const { remark = '' } = await cluster.call(ADMIN, { code: 25, body });
+      expect(remark).toContain('at start only');
+      shown.push(remark);
       await cluster.send({ ...reader, secretKey: 'wrong-password' }, 'a');
       const log = JSON.stringify(cluster.simulation.history.lines);
       expect(log).toMatch(
@@ -330,14 +334,17 @@ describe('a closed cluster', () => {
       expect(lines.join()).toContain('"leftOut":80');
     }));
 
-  test('with accessLogOnly serves everybody and logs whom it would refuse, but lets no stranger change a user', () =>
+  test('with accessLogOnly serves everybody and logs whom it would refuse, but lets no stranger change or read a user', () =>
     ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
       expect((await cluster.send(undefined, 'orders')).code).toBe(SUCCESS);
       expect((await cluster.send(undefined, 'orders', 'proxy:8080')).code).toBe(SUCCESS);
       expect(JSON.stringify(cluster.simulation.history.lines)).toContain('Would refuse a request');
       const body = Buffer.from('{"otherPassword":"mine"}');
       const change = { code: 3002, fields: { username: 'admin' }, body };
-      expect((await cluster.call(undefined, change)).code).toBe(NO_PERMISSION);
+      const journal = { code: VIEW_MESSAGE_BY_ID.code, fields: { offset: '0' } };
+      for (const request of [change, journal]) {
+        expect((await cluster.call(undefined, request)).code).toBe(NO_PERMISSION);
+      }
     }));
 });
 

@@ -11,6 +11,8 @@ test('a chain that is cut anywhere leaves the old certificates in use, and stops
     const files = writeServerFiles(runtime, '/tls');
     const certificates = new Certificates(runtime, files);
     const { context } = certificates;
+    replaceFile(runtime.disk, '/tls/ca.pem', (authority + authority).slice(0, -200));
+    expect(() => new Certificates(runtime, { trusted: '/tls/ca.pem' })).toThrow('is cut off');
     for (const bytes of [100, serverCertificate.length + 200]) {
       replaceFile(runtime.disk, files.certificate, (serverCertificate + authority).slice(0, bytes));
       await sleep(runtime.clock, 5000);

@@ -142,6 +142,12 @@ function checkTexts({ certificate, key, trusted }: PemTexts, files: PemFiles): v
 }
 
 function requireCertificate(text: string, path: string): X509Certificate {
+  // Node skips an authority that is cut off.
+  const [begun, ended] = [/-----BEGIN /g, /-----END [A-Z\d ]+-----/g].map(
+    (mark) => text.match(mark)?.length,
+  );
+  if (begun !== ended)
+    throw new TlsError(`Cannot use TLS: ${path} is cut off, expected whole certificates`);
   try {
     return new X509Certificate(text);
   } catch (cause) {

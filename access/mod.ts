@@ -5,6 +5,6 @@ export { FastCheck } from './fast-check.ts';
 export { isEverPermitted } from './guard.ts';
 export { topicNeed } from './needs.ts';
 export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
-export { type KnownUser, mayReadPasswords } from './roles.ts';
+export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';
 export { choose, findRule, type Need, needOf, policyTypeOf, resourceOf, rulesOf } from './rules.ts';
 export { proxySendersOf } from './settings.ts';

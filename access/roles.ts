@@ -24,12 +24,13 @@ export function whyForbidden(
   { onlyFrom, servedBy }: RequestRow,
   user: KnownUser | undefined,
 ): string | undefined {
-  const role = user?.role;
-  if (onlyFrom !== undefined && role !== onlyFrom && role !== 'any') {
-    return `only a ${onlyFrom} may send it`;
-  }
+  if (onlyFrom !== undefined && !hasRole(user, onlyFrom)) return `only a ${onlyFrom} may send it`;
   const isOfProxies = servedBy.includes('proxy') || OF_PROXIES.has(request);
-  return role === 'proxy' && !isOfProxies ? 'a proxy does not need it' : undefined;
+  return user?.role === 'proxy' && !isOfProxies ? 'a proxy does not need it' : undefined;
+}
+
+export function hasRole(user: KnownUser | undefined, role: ServerRole): boolean {
+  return user?.role === role || user?.role === 'any';
 }
 
 /** Proxies check the signatures of clients, and the operator copies users to new broker groups. */

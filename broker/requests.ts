@@ -1,5 +1,6 @@
 /** The table of request handlers: all handlers of a broker and the parts that they need. */
 
+import { hasRole } from '../access/mod.ts';
 import { type brokerRequests, isSystemTopic } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
@@ -127,6 +128,7 @@ function replicaGroupHandlers(parts: BrokerParts, registration: Registration): B
       journal: parts.journal,
       role,
       wallMs,
+      isFromBroker: (command) => hasRole(parts.tables.users.findSigner(command), 'broker'),
     }),
     ...roleHandlers({ address, config, store, role, membership }),
     ...memberHandlers(registration),

@@ -443,4 +443,27 @@ describe('the replication port', () => {
       }
       expect(served).toEqual([false, true, false]);
     }));
+
+  test('drops a stranger, but not the replica, when accessLogOnly is switched off', () =>
+    ClosedCluster.run({ all: ['accessLogOnly=true'] }, async (cluster) => {
+      const { PREPARE_REPLICA, UPDATE_BROKER_CONFIG } = brokerRequests;
+      const prepare = { code: PREPARE_REPLICA.code, fields: { needsSnapshot: 'false' } };
+      for (const who of [undefined, ADMIN, { ...SERVERS, secretKey: 'guessed' }]) {
+        const { code, fields } = await cluster.call(who, prepare);
+        expect([code, fields['ticket']]).toEqual([SUCCESS, undefined]);
+      }
+      let isClosed = false;
+      const events = { onData() {}, onDrain() {}, onClose: () => void (isClosed = true) };
+      const address = { host: cluster.masterHost.name, port: 10_912 };
+      (await cluster.plain.network.dial(address, events, 1000)).write(REPLICA_HANDSHAKE);
+      await cluster.sleep(2000);
+      expect(isClosed).toBe(false);
+      const body = Buffer.from('accessLogOnly=false');
+      await cluster.call(ADMIN, { code: UPDATE_BROKER_CONFIG.code, body });
+      await cluster.sleep(1500);
+      expect(isClosed).toBe(true);
+      const { sentences } = cluster.simulation.history;
+      expect(sentences.get('Would refuse a replica: it has no valid ticket')).toBe(1);
+      expect(cluster.isInSync).toBe(true);
+    }));
 });

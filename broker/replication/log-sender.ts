@@ -39,7 +39,7 @@ export interface LogSenderParts {
 }
 
 export class LogSender implements ConnectionEvents {
-  readonly #connection: Connection;
+  readonly connection: Connection;
   readonly #parts: LogSenderParts;
   /** Log offset of the next byte to send; undefined until the replica has said where it is. */
   #next: number | undefined;
@@ -57,13 +57,13 @@ export class LogSender implements ConnectionEvents {
   replicaEnd = -1;
 
   constructor(connection: Connection, parts: LogSenderParts) {
-    this.#connection = connection;
+    this.connection = connection;
     this.#parts = parts;
     this.#lastReadMs = this.#lastWriteMs = parts.clock.monotonicMs();
   }
 
   get replica(): string {
-    return formatAddress(this.#connection.remote);
+    return formatAddress(this.connection.remote);
   }
 
   /** The replica's id in its group, if it has sent one. */
@@ -96,7 +96,7 @@ export class LogSender implements ConnectionEvents {
       const buffers = this.#take();
       if (buffers.length === 0) return;
       this.#lastWriteMs = this.#parts.clock.monotonicMs();
-      if (this.#connection.writeAll(buffers)) this.#giveBack();
+      if (this.connection.writeAll(buffers)) this.#giveBack();
       else this.#isBusy = true;
     }
   }
@@ -123,7 +123,7 @@ export class LogSender implements ConnectionEvents {
   #sendEmptyFrame(): void {
     this.#lastWriteMs = this.#parts.clock.monotonicMs();
     const frame = this.#parts.protocol.header(this.#next ?? 0, 0);
-    if (!this.#connection.write(frame)) this.#isBusy = true;
+    if (!this.connection.write(frame)) this.#isBusy = true;
   }
 
   end(reason: string): void {
@@ -131,7 +131,7 @@ export class LogSender implements ConnectionEvents {
     const facts = { replica: this.replica, reason };
     if (this.#next === undefined) this.#parts.strangers.raise(facts);
     else this.#parts.log.warn(CLOSED, facts);
-    this.#connection.destroy();
+    this.connection.destroy();
   }
 
   onData(bytes: Buffer): void {
@@ -171,7 +171,7 @@ export class LogSender implements ConnectionEvents {
 
   #read(bytes: Buffer): number | undefined {
     try {
-      return this.#parts.protocol.read(bytes, (answer) => this.#connection.write(answer));
+      return this.#parts.protocol.read(bytes, (answer) => this.connection.write(answer));
     } catch (error) {
       if (!(error instanceof StoreError)) throw error;
       this.end(error.message);

@@ -263,8 +263,8 @@ export abstract class MasterSlaveReplication implements Replication {
     if (confirmsMore || this.#safeEnd > this.#acknowledgedEnd) this.recheckWaiting();
   }
 
-  offer(): Offer {
-    return this.replicas.offer();
+  offer(isForBroker: boolean): Offer {
+    return this.replicas.offer(isForBroker);
   }
 
   /** Resolves with whether this log can follow the master's. */

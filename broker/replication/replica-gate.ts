@@ -44,6 +44,8 @@ const TICKETS_MAX = 256;
 const OPENING_MS_MAX = 10_000;
 /** One more replaces the oldest. */
 const OPENINGS_MAX = 32;
+const ADVICE = 'Replicas of RocketMQ need replicationPortOpen=true';
+export const NO_TICKET = `it has no valid ticket. ${ADVICE}`;
 
 export class ReplicaGate {
   readonly #parts: GateParts;
@@ -51,6 +53,7 @@ export class ReplicaGate {
   readonly #tickets = new Map<string, number>();
   /** Each function ends a connection that has not been admitted yet. */
   readonly #openings = new Set<(reason: string) => void>();
+  readonly #tolerated = new WeakSet<Connection>();
   readonly #refusals: SampledWarning;
 
   constructor(parts: GateParts) {
@@ -58,10 +61,10 @@ export class ReplicaGate {
     this.#refusals = new SampledWarning(parts, 'Refused a connection to the replication port');
   }
 
-  offer(): Offer {
+  offer(isForBroker: boolean): Offer {
     const { clock, config, random, tls } = this.#parts;
     const takesTls = tls === undefined ? undefined : true;
-    if (!config.authenticationEnabled) return { takesTls };
+    if (!config.authenticationEnabled || !isForBroker) return { takesTls };
     const [oldest = ''] = this.#tickets.keys();
     if (this.#tickets.size >= TICKETS_MAX) this.#tickets.delete(oldest);
     const ticket = String.fromCodePoint(TICKET_START) + random.bytes(16).toString('hex');
@@ -93,6 +96,11 @@ export class ReplicaGate {
     for (const refuse of this.#openings) refuse('this broker is no longer the master');
   }
 
+  /** Whether it was admitted only because of `accessLogOnly`, which is off now. */
+  isNoLongerTolerated(connection: Connection): boolean {
+    return !this.#parts.config.accessLogOnly && this.#tolerated.has(connection);
+  }
+
   #readOpening(connection: Connection, isSecure: boolean, opening: Opening): ConnectionEvents {
     const { clock, tls } = this.#parts;
     const { admit, leave, refuse } = opening;
@@ -106,7 +114,11 @@ export class ReplicaGate {
       }
       const ticketBytes = all[0] === TICKET_START ? TICKET_BYTES : 0;
       if (all.length < ticketBytes) return;
-      const refusal = this.#findRefusal(all.toString('latin1', 0, ticketBytes), isSecure);
+      const refusal = this.#findRefusal(
+        connection,
+        all.toString('latin1', 0, ticketBytes),
+        isSecure,
+      );
       if (refusal !== undefined) refuse(refusal);
       else if (leave()) {
         const events = admit(connection);
@@ -117,15 +129,15 @@ export class ReplicaGate {
     return { onData, onDrain: () => undefined, onClose: () => void leave() };
   }
 
-  #findRefusal(ticket: string, isSecure: boolean): string | undefined {
+  #findRefusal(connection: Connection, ticket: string, isSecure: boolean): string | undefined {
     const { clock, config, tls } = this.#parts;
     const isValid = (this.#tickets.get(ticket) ?? 0) > clock.monotonicMs();
     this.#tickets.delete(ticket);
     if (config.replicationPortOpen) return undefined;
-    const advice = 'Replicas of RocketMQ need replicationPortOpen=true';
-    if (tls?.isEnforced === true && !isSecure) return `it has no TLS. ${advice}`;
+    if (tls?.isEnforced === true && !isSecure) return `it has no TLS. ${ADVICE}`;
     if (isValid || !config.authenticationEnabled) return undefined;
-    if (!config.accessLogOnly) return `it has no valid ticket. ${advice}`;
+    if (!config.accessLogOnly) return NO_TICKET;
+    this.#tolerated.add(connection);
     this.#parts.log.warn('Would refuse a replica: it has no valid ticket');
     return undefined;
   }

@@ -12,7 +12,7 @@ import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.t
 import type { BrokerConfig } from '../config.ts';
 import { CLOSED, LogSender, type SentLog } from './log-sender.ts';
 import type { ReplicaProtocol } from './protocols.ts';
-import type { Offer, ReplicaGate } from './replica-gate.ts';
+import { NO_TICKET, type Offer, type ReplicaGate } from './replica-gate.ts';
 
 const TICK_MS = 1000;
 /** Connections that do not follow the log yet. One more replaces the oldest. */
@@ -57,16 +57,17 @@ export class Replicas {
   }
 
   /** What a replica needs to connect. */
-  offer(): Offer {
-    return this.#parts.gate.offer();
+  offer(isForBroker: boolean): Offer {
+    return this.#parts.gate.offer(isForBroker);
   }
 
   start(): void {
-    const { clock, config } = this.#parts;
+    const { clock, config, gate } = this.#parts;
     this.#listener ??= this.#listen({ host: config.bindAddress, port: config.haListenPort });
     this.#timer = clock.every(TICK_MS, () => {
       for (const sender of this.#senders) {
-        sender.tick(config.haSendHeartbeatInterval, config.haHousekeepingInterval);
+        if (gate.isNoLongerTolerated(sender.connection)) sender.end(NO_TICKET);
+        else sender.tick(config.haSendHeartbeatInterval, config.haHousekeepingInterval);
       }
     });
   }

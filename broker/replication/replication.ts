@@ -21,7 +21,7 @@ export interface Replication {
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
   /** What a replica needs for the replication port. */
-  offer(): Offer;
+  offer(isForBroker: boolean): Offer;
   /** How long senders wait at present, and the response code that they get after that time. */
   readonly sendTimeout: SendTimeout;
   /** Sends the log to slaves. Runs while this broker is the master. */

@@ -1,6 +1,6 @@
 /** Requests about replication: of the other brokers of a group, and of `mqadmin haStatus`. */
 import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
-import { type brokerRequests, Failure } from '../../protocol/mod.ts';
+import { type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
@@ -18,10 +18,13 @@ export interface StatusParts {
   readonly journal: Pick<MetadataJournal, 'isOn' | 'writeSnapshot'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly wallMs: () => number;
+  /** A broker that only logs refusals also serves requests that no broker has signed. */
+  readonly isFromBroker: (command: Command) => boolean;
 }
 
 export function replicationStatusHandlers({
   config,
+  isFromBroker,
   journal,
   replication,
   role,
@@ -46,7 +49,7 @@ export function replicationStatusHandlers({
     };
   };
   return {
-    PREPARE_REPLICA: async ({ header: { needsSnapshot, ...options } }) => {
+    PREPARE_REPLICA: async ({ command, header: { needsSnapshot, ...options } }) => {
       if (!role.isMaster) {
         throw new Failure(
           'ServiceNotAvailable',
@@ -56,7 +59,7 @@ export function replicationStatusHandlers({
       requireSameOptions(config, options);
       const snapshot = needsSnapshot || !journal.isOn ? await journal.writeSnapshot() : undefined;
       const facts = { minOffset: store.minOffset, mayLackTail: replication.mayLackTail };
-      return { header: { ...facts, ...snapshot, ...replication.offer() } };
+      return { header: { ...facts, ...snapshot, ...replication.offer(isFromBroker(command)) } };
     },
 
     COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {

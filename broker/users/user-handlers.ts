@@ -13,13 +13,7 @@ import {
   userInfo,
   userList,
 } from '../../protocol/bodies/mod.ts';
-import {
-  ACCESS_KEY,
-  type brokerRequests,
-  type Command,
-  Failure,
-  isSignedWith,
-} from '../../protocol/mod.ts';
+import { ACCESS_KEY, type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
@@ -244,11 +238,9 @@ function sizeOf(user: StoredUser): number {
   return size;
 }
 
-/** Checks the signature itself, because authentication may be off. */
 function getsPasswords(users: Users, command: Command): boolean {
-  const caller = users.find(command.fields[ACCESS_KEY] ?? '');
-  if (caller === undefined || !mayReadPasswords(caller)) return false;
-  return [caller.password, caller.otherPassword].some((one) => one && isSignedWith(command, one));
+  const caller = users.findSigner(command);
+  return caller !== undefined && mayReadPasswords(caller);
 }
 
 function matching(users: Users, filter: string): (readonly [string, StoredUser])[] {

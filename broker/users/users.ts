@@ -6,6 +6,7 @@ import {
   topicNeed,
 } from '../../access/mod.ts';
 import type { StoredUser, UserTable } from '../../protocol/bodies/mod.ts';
+import { ACCESS_KEY, type Command, isSignedWith } from '../../protocol/mod.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
 export class Users {
@@ -25,6 +26,13 @@ export class Users {
   find(name: string): KnownUser | undefined {
     const configured = this.#configured.find(name);
     return configured?.fixedBy === undefined ? (this.#stored.get(name) ?? configured) : configured;
+  }
+
+  /** Checks the signature itself, because authentication may be off or may only log. */
+  findSigner(command: Command): KnownUser | undefined {
+    const user = this.find(command.fields[ACCESS_KEY] ?? '');
+    const passwords = [user?.password, user?.otherPassword];
+    return passwords.some((one) => one && isSignedWith(command, one)) ? user : undefined;
   }
 
   maySendTo(name: string, topic: string): boolean {

@@ -13,6 +13,9 @@ import { TlsError } from './tls-error.ts';
 import { tlsModule } from './tls-module.ts';
 
 const RELOAD_MS = 5_000;
+const PEM_BLOCK =
+  /^\uFEFF?-----BEGIN ([A-Z\d ]+)-----[ \t]*$(?:(?!-----)[^])*^-----END \1-----[ \t]*$/gm;
+const PEM_MARK = /-----(?:B|END )/;
 /** For clients that want TLS and accept any certificate. */
 const SELF_SIGNED = { commonName: 'localhost', names: ['localhost'], validDays: 3650 };
 
@@ -142,16 +145,27 @@ function checkTexts({ certificate, key, trusted }: PemTexts, files: PemFiles): v
 }
 
 function requireCertificate(text: string, path: string): X509Certificate {
-  // Node skips an authority that is cut off.
-  const [begun, ended] = [/-----BEGIN /g, /-----END [A-Z\d ]+-----/g].map(
-    (mark) => text.match(mark)?.length,
-  );
-  if (begun !== ended)
-    throw new TlsError(`Cannot use TLS: ${path} is cut off, expected whole certificates`);
+  let first: X509Certificate;
   try {
-    return new X509Certificate(text);
+    first = new X509Certificate(text);
   } catch (cause) {
     throw new TlsError(`Cannot use TLS: ${path} holds no certificate in PEM form`, { cause });
+  }
+  // Node skips an authority that it cannot read, and all authorities after it.
+  const blocks = text.match(PEM_BLOCK) ?? [];
+  if (PEM_MARK.test(text.replace(PEM_BLOCK, '')) || !blocks.every(isReadable)) {
+    throw new TlsError(
+      `Cannot use TLS: ${path} is cut off or damaged, expected whole certificates`,
+    );
+  }
+  return first;
+}
+
+function isReadable(block: string): boolean {
+  try {
+    return !block.includes('CERTIFICATE-----') || new X509Certificate(block).raw.length > 0;
+  } catch {
+    return false;
   }
 }
 

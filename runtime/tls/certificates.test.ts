@@ -21,20 +21,21 @@ test('a chain that is cut anywhere leaves the old certificates in use, and stops
     }
   }));
 
+const trust = (trusted: string) =>
+  contextOf({ certificate: '', key: '', trusted }, { trusted: 'ca.pem' });
+
 test.each([
-  ['an indented authority', authority + authority.replaceAll(/^/gm, '  '), false],
-  ['no line break between authorities', authority + authority.trim() + authority, false],
-  ['a lost line', authority + authority.split('\n').toSpliced(3, 1).join('\n'), false],
-  ['a cut first line', `${authority}-----BEG`, false],
-  [
-    'comments and Windows line ends',
-    `${authority}# ------\n${authority}`.replaceAll('\n', '\r\n'),
-    true,
-  ],
-  ['a byte order mark and no last line break', `\uFEFF${authority}${authority.trim()}`, true],
-])('a file of authorities with %s', (_name, trusted, isTaken) => {
-  const texts = { certificate: '', key: '', trusted };
-  const read = () => contextOf(texts, { trusted: 'ca.pem' });
-  if (isTaken) expect(read).not.toThrow();
-  else expect(read).toThrow('ca.pem is cut off or damaged');
+  ['an indented authority', authority + authority.replaceAll(/^/gm, '  ')],
+  ['no line break between authorities', authority + authority.trim() + authority],
+  ['a lost line', authority + authority.split('\n').toSpliced(3, 1).join('\n')],
+  ['a cut first line', `${authority}-----BEG`],
+])('refuses a file of authorities with %s', (_name, text) => {
+  expect(() => trust(text)).toThrow('ca.pem is cut off or damaged');
+});
+
+test.each([
+  ['a comment and CRLF', `${authority}# ------\n${authority}`.replaceAll('\n', '\r\n')],
+  ['a byte order mark and no last line break', `\uFEFF${authority}${authority.trim()}`],
+])('takes a file of authorities with %s', (_name, text) => {
+  expect(() => trust(text)).not.toThrow();
 });

@@ -38,6 +38,18 @@ const NAME_SHOWN_MAX = 128;
 const RESOURCES_SHOWN_MAX = 20;
 const compiled = new WeakMap<StoredUser, readonly Rule[]>();
 
+/** Rights are checked when a request arrives, so with authentication none may wait for long. */
+export function waitMsMaxOf({ authenticationEnabled }: AccessSettings): number {
+  return authenticationEnabled ? 30_000 : Number.POSITIVE_INFINITY;
+}
+
+/** Whether strangers are served requests of this kind. */
+export function isOpenToAll(settings: AccessSettings, listedAs: string): boolean {
+  const { accessLogOnly, authenticationEnabled, authenticationWhitelist } = settings;
+  if (!authenticationEnabled || accessLogOnly) return true;
+  return listOf(authenticationWhitelist).includes(listedAs);
+}
+
 export class Guard {
   readonly #settings: AccessSettings;
   readonly #audit: Audit;

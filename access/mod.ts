@@ -2,7 +2,7 @@ export { type AuditParts, accessMetrics, showAccessMetrics } from './audit.ts';
 export { ConfiguredUsers, ownCredentialsOf } from './configured-users.ts';
 export { ConnectionQuota, type CountedConnection } from './connection-quota.ts';
 export { FastCheck } from './fast-check.ts';
-export { isEverPermitted } from './guard.ts';
+export { isEverPermitted, isOpenToAll, waitMsMaxOf } from './guard.ts';
 export { topicNeed } from './needs.ts';
 export { clientFieldsOf, configuredAccess, RemotingGuard } from './remoting-guard.ts';
 export { hasRole, type KnownUser, mayReadPasswords } from './roles.ts';

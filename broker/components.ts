@@ -238,9 +238,7 @@ function createClients({ runtime, config, noteRefusal }: Base, tables: Tables): 
   const { topics, groups, locks, users } = tables;
   const rebalances = new RebalanceNotices({ clock, config, groups });
   const consumers = new Consumers((group) => rebalances.changed(group));
-  const producers = new Producers(
-    (userName, topic) => !config.authorizationEnabled || users.maySendTo(userName, topic),
-  );
+  const producers = new Producers((userName, topic) => users.mayGetChecks(config, userName, topic));
   const bytesMax = bufferBytesMaxOf(disk);
   const memory = new MemberMemory({ bytesMax, consumers, producers, noteRefusal });
   const locksMax = Math.floor(disk.memoryBytes / MEMORY_PER_LOCK);

@@ -11,7 +11,7 @@ export function replaceFile(disk: Disk, path: string, content: string | Buffer):
   const folder = slash < 0 ? '.' : path.slice(0, Math.max(1, slash));
   const beside = `${path}.tmp`;
   makeDurableFolder(disk, folder);
-  const file = disk.open(beside, 'create');
+  const file = disk.open(beside, 'create', path);
   try {
     file.resize(0);
     file.write(typeof content === 'string' ? Buffer.from(content) : content, 0);

@@ -63,6 +63,56 @@ test('only producers that may send to its topic are asked about a transaction', 
     expect([other.length, shop.length > 0]).toEqual([0, true]);
   }));
 
+test('a producer that joined while the broker only logged is asked only after its next heartbeat', () =>
+  ClosedCluster.run({ brokers: [...QUICK_CHECKS, 'accessLogOnly=true'] }, async (cluster) => {
+    const stranger = await join(cluster, { accessKey: 'admin', secretKey: 'guessed' });
+    await cluster.call(ADMIN, { code: 25, body: Buffer.from('accessLogOnly=false') });
+    const fields = { ...HALF.fields, g: String(cluster.plain.clock.wallMs()) };
+    await cluster.call(ADMIN, { ...HALF, fields });
+    await cluster.sleep(4000);
+    const admin = await join(cluster, ADMIN);
+    await cluster.sleep(3000);
+    expect([stranger.length, admin.length > 0]).toEqual([0, true]);
+  }));
+
+test('a pull and a pop wait for 30 s at most, so that they do not outlive the rights of their user', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    await cluster.send(ADMIN, 'orders');
+    await cluster.call(ADMIN, {
+      code: 17,
+      fields: {
+        topic: 'quiet',
+        defaultTopic: 'TBW102',
+        readQueueNums: '1',
+        writeQueueNums: '1',
+        perm: '6',
+        topicFilterType: 'SINGLE_TAG',
+        order: 'false',
+      },
+    });
+    const client = new RemotingClient(cluster.runtimeOf(ADMIN));
+    const common = { consumerGroup: 'billing', topic: 'orders', queueId: '0', maxMsgNums: '1' };
+    const day = '86400000';
+    const pull = {
+      queueOffset: '1',
+      sysFlag: '6',
+      commitOffset: '0',
+      subVersion: '0',
+      subscription: '*',
+    };
+    const pop = { invisibleTime: '60000', bornTime: '0', initMode: '1', consumerGroup: 'audit' };
+    await cluster.call(ADMIN, { code: 200, body: Buffer.from('{"groupName":"audit"}') });
+    const startMs = cluster.plain.clock.monotonicMs();
+    const seconds = [
+      { code: 11, fields: { ...common, ...pull, suspendTimeoutMillis: day } },
+      { code: 200_050, fields: { ...common, ...pop, topic: 'quiet', pollTime: day } },
+    ].map(async (request) => {
+      await client.call(cluster.master, request, { timeoutMs: 40_000 });
+      return Math.round((cluster.plain.clock.monotonicMs() - startMs) / 5000) * 5;
+    });
+    expect(await Promise.all(seconds)).toEqual([30, 30]);
+  }));
+
 test('the topic in a header does not stand for the message or the list that follows it', () =>
   ClosedCluster.run({}, async (cluster) => {
     const other = await cluster.addUser('other', 'Allow All Topic:bills', 'Allow All Group:*');

@@ -84,10 +84,9 @@ export class Producers {
 
   /** Any user can join any group. Only those that may send to the topic learn of its messages. */
   findSendersTo(topic: string, group: string): readonly Member[] {
-    return (this.find(group) ?? []).filter(({ connection }) => {
-      const userName = this.#userNames.get(connection);
-      return !userName || this.#maySendTo(userName, topic);
-    });
+    return (this.find(group) ?? []).filter(({ connection }) =>
+      this.#maySendTo(this.#userNames.get(connection) ?? '', topic),
+    );
   }
 
   findClient(clientId: string): ServerConnection | undefined {

@@ -137,7 +137,7 @@ export class MetadataFile<T> implements SavedFile<T> {
   #begin(content: T): NextVersion {
     const { disk } = this.#parts;
     makeDurableFolder(disk, this.#folder);
-    const file = disk.open(this.#nextPath, 'create');
+    const file = disk.open(this.#nextPath, 'create', this.path);
     this.#next = new NextVersion(file, this.#codec.encodeInParts(content));
     return this.#next;
   }

@@ -1,4 +1,5 @@
 /** Requests that read messages or wait for them: pop, peek and notification. */
+import { waitMsMaxOf } from '../../access/mod.ts';
 import { type brokerRequests, Failure, isOneway, responseCodes } from '../../protocol/mod.ts';
 import {
   type Handlers,
@@ -171,7 +172,8 @@ function poll<T>(
   if (connection.closed) return search.nothing(false);
   const first = search.find(pop.requireSession());
   if (typeof first !== 'number') return first;
-  const waitMs = Math.min(timeLeftMs(pop.parts, header) - EARLY_MS, POLL_MS_MAX);
+  const leftMs = timeLeftMs(pop.parts, header) - EARLY_MS;
+  const waitMs = Math.min(leftMs, POLL_MS_MAX, waitMsMaxOf(pop.parts.config));
   if (waitMs <= 0) return search.nothing(false);
   const { promise, resolve, reject } = Promise.withResolvers<T>();
   const { topic, consumerGroup: group, queueId, order = false } = header;

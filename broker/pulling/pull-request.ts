@@ -1,4 +1,5 @@
 /** Shared by all handlers of pulls. */
+import { waitMsMaxOf } from '../../access/mod.ts';
 import { PULL_FLAG } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { OffsetLimit } from '../offsets/offset-limit.ts';
@@ -25,5 +26,5 @@ export function deadlineOf(
 ): number {
   if ((sysFlag & PULL_FLAG.suspend) === 0 || suspendTimeoutMillis <= 0) return 0;
   const waitMs = config.longPollingEnable ? suspendTimeoutMillis : config.shortPollingTimeMills;
-  return startMs + waitMs;
+  return startMs + Math.min(waitMs, waitMsMaxOf(config));
 }

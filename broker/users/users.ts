@@ -2,11 +2,13 @@
 import {
   type ConfiguredUsers,
   isEverPermitted,
+  isOpenToAll,
   type KnownUser,
   topicNeed,
 } from '../../access/mod.ts';
 import type { StoredUser, UserTable } from '../../protocol/bodies/mod.ts';
-import { ACCESS_KEY, type Command, isSignedWith } from '../../protocol/mod.ts';
+import { ACCESS_KEY, brokerRequests, type Command, isSignedWith } from '../../protocol/mod.ts';
+import type { BrokerConfig } from '../config.ts';
 import type { OnChange } from '../metadata/recent-changes.ts';
 
 export class Users {
@@ -35,8 +37,12 @@ export class Users {
     return passwords.some((one) => one && isSignedWith(command, one)) ? user : undefined;
   }
 
-  maySendTo(name: string, topic: string): boolean {
-    return isEverPermitted(this.find(name), topicNeed(topic, ['pub']));
+  /** A transaction check shows the message. `name` is empty after a heartbeat that was not verified. */
+  mayGetChecks(config: BrokerConfig, name: string, topic: string): boolean {
+    if (isOpenToAll(config, String(brokerRequests.HEART_BEAT.code))) return true;
+    const user = this.find(name);
+    if (!config.authorizationEnabled) return user?.userStatus === 'enable';
+    return isEverPermitted(user, topicNeed(topic, ['pub']));
   }
 
   /** Sorted. */

@@ -1,9 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Disk, DiskError } from '../disk.ts';
-import { readText } from '../durable-file.ts';
+import { readText, replaceFile } from '../durable-file.ts';
+import { nodeDisk } from './disk.ts';
 import { openFile } from './open-file.ts';
 
 // Kubernetes mounts certificates read-only.
@@ -22,3 +23,17 @@ test('reading a whole file asks for no right to write', () => {
   };
   expect(readText(disk as Disk, path)).toBe('text');
 });
+
+// A file of options can hold passwords.
+test.each([false, true])(
+  'a private file stays private when it is replaced; leftover: %s',
+  (has) => {
+    const folder = mkdtempSync(join(tmpdir(), 'gantry-open-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const path = join(folder, 'broker.conf');
+    writeFileSync(path, 'old', { mode: 0o600 });
+    if (has) writeFileSync(`${path}.tmp`, 'leftover', { mode: 0o644 });
+    replaceFile(nodeDisk, path, 'new');
+    expect([readText(nodeDisk, path), statSync(path).mode & 0o777]).toEqual(['new', 0o600]);
+  },
+);

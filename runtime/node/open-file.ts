@@ -9,6 +9,8 @@ import {
   openSync,
   read,
   readSync,
+  statSync,
+  unlinkSync,
   writeSync,
   writevSync,
 } from 'node:fs';
@@ -22,11 +24,22 @@ const FLAGS = {
   read: constants.O_RDONLY,
 };
 
-export function openFile(path: string, mode: keyof typeof FLAGS): OpenFile {
-  return new NodeFile(
-    path,
-    translated(`open ${path}`, () => openSync(path, FLAGS[mode], 0o644)),
-  );
+const RIGHTS = { usual: 0o644, ofOwner: 0o600 };
+
+export function openFile(path: string, mode: keyof typeof FLAGS, replaced?: string): OpenFile {
+  const descriptor = translated(`open ${path}`, () => {
+    const rights = replaced === undefined ? RIGHTS.usual : rightsToReplace(path, replaced);
+    return openSync(path, FLAGS[mode], rights);
+  });
+  return new NodeFile(path, descriptor);
+}
+
+/** Removes a leftover at `path` that has more rights, because opening it would keep them. */
+function rightsToReplace(path: string, replaced: string): number {
+  const [old, leftover] = [replaced, path].map((one) => statSync(one, { throwIfNoEntry: false }));
+  const rights = RIGHTS.ofOwner | ((old?.mode ?? RIGHTS.usual) & RIGHTS.usual);
+  if (leftover?.isFile() && (leftover.mode & RIGHTS.usual & ~rights) !== 0) unlinkSync(path);
+  return rights;
 }
 
 class NodeFile implements OpenFile {

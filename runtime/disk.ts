@@ -66,7 +66,8 @@ export interface Disk {
   /**
    * Opens for reading and writing; `create` makes it when it is missing (its folder must exist).
    * `read` opens only for reading, which also works on a read-only file system.
-   * If the file `replaced` exists, other accounts get no more rights to this file than to that one.
+   * If the file `replaced` exists, this file is readable by its group and by others only if that
+   * one is. The owner and the group themselves are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */

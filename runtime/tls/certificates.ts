@@ -15,6 +15,7 @@ import { tlsModule } from './tls-module.ts';
 const RELOAD_MS = 5_000;
 const PEM_BLOCK =
   /^\uFEFF?-----BEGIN ([A-Z\d ]+)-----[ \t]*$(?:(?!-----)[^])*^-----END \1-----[ \t]*$/gm;
+/** A first or last line of a block, or a first line that is cut off at the end of the file. */
 const PEM_MARK = /-----(?:BEGIN |END |B[EGIN]*$)/;
 /** For clients that want TLS and accept any certificate. */
 const SELF_SIGNED = { commonName: 'localhost', names: ['localhost'], validDays: 3650 };

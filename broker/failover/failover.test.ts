@@ -151,7 +151,7 @@ test('a broker keeps its id, and takes nothing before a controller has answered'
   expect(readText(host.boot().disk, '/data/store/brokerIdentity')).toBe('c#orders#1');
 });
 
-test('with too few replicas in sync a message is refused at once, and taken when there are enough', async () => {
+test('with too few replicas in sync a message is refused, and taken when there are enough', async () => {
   const world = new World();
   world.add('a', ['minInSyncReplicas=2']);
   await world.simulation.run(1000);
@@ -163,6 +163,20 @@ test('with too few replicas in sync a message is refused at once, and taken when
   world.add('b', ['minInSyncReplicas=2']);
   await world.simulation.run(3000);
   expect((await world.send('a')).code).toBe(responseCodes.SUCCESS);
+});
+
+test('while its replicas are late, a new master lets each send wait a moment, for ten seconds', async () => {
+  const world = new World();
+  world.add('a', ['minInSyncReplicas=2']);
+  await world.simulation.run(1000);
+  const waits: number[] = [];
+  for (let attempt = 0; attempt < 15; attempt++) {
+    const sinceMs = world.simulation.nowMs;
+    expect((await world.send('a')).code).toBe(responseCodes.SYSTEM_ERROR);
+    waits.push(Math.round((world.simulation.nowMs - sinceMs) / 1000));
+  }
+  expect(waits.slice(1, 8)).toEqual([1, 1, 1, 1, 1, 1, 1]);
+  expect(waits.slice(-3)).toEqual([0, 0, 0]);
 });
 
 test('a master that stops lets another one take over, and one that is asked does too', async () => {

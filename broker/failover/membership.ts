@@ -254,8 +254,9 @@ export class Membership {
   }
 
   #lead(state: GroupState): void {
-    const { journal, role, runtime, store, topics } = this.#parts;
+    const { admission, journal, role, runtime, store, topics } = this.#parts;
     const { masterEpoch } = state;
+    admission.onElected();
     runtime.log.info('This broker is the master', { masterEpoch, logEnd: store.writtenEnd });
     this.#syncStateSetUpdater.begin(masterEpoch, state);
     this.#handOver.forget();

@@ -93,7 +93,13 @@ function send(
 ): Answer<Table, SendName> | Promise<Answer<Table, SendName>> {
   parts.intake.makeRoom();
   const { hold } = parts.admission;
-  if (hold !== undefined) return hold.then(() => sendAfterWait(parts, request, hasWaited));
+  if (hold !== undefined) {
+    return hold.then(() => {
+      // A send waits for replicas only once, so that its client has time to try another group.
+      parts.admission.requireReplicas();
+      return sendAfterWait(parts, request, hasWaited);
+    });
+  }
   const topic = requireTopic(parts, request);
   if (mustWait(topic, hasWaited)) return sendLater(parts, request, topic);
   const isBatch = isCalledBatch(request) || isWholeBatch(request, topic);

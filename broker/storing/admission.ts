@@ -5,6 +5,11 @@ import type { Clock } from '../../runtime/mod.ts';
 /** How long sends wait for replicas, or for the end of a hand-over, before they are refused. */
 const HOLD_MS = 1000;
 /**
+ * How long the replicas of a new master may need to connect on a busy machine. Until then every
+ * send waits before it is refused, not only those of the first second.
+ */
+const ELECTED_MS = 10_000;
+/**
  * Within this time after a hand-over, connections to the address of the group are closed. Their
  * clients then try the new master; after a refusal they would try this one again.
  */
@@ -16,6 +21,7 @@ export class Admission {
   #isStopping = false;
   #lacksReplicas: string | undefined;
   #hold: PromiseWithResolvers<void> | undefined;
+  #holdsUntilMs = 0;
   #handOverHold: PromiseWithResolvers<void> | undefined;
   #isHandingOver = false;
   /**
@@ -49,7 +55,7 @@ export class Admission {
         'Cannot store the message: another master takes over',
       );
     }
-    if (this.#lacksReplicas !== undefined) throw new Failure('InternalError', this.#lacksReplicas);
+    this.requireReplicas();
     if (this.#clock.wallMs() < this.#startMs) {
       throw new Failure(
         'InternalError',
@@ -59,12 +65,21 @@ export class Admission {
     this.isOpen = true;
   }
 
+  /** Throws if too few replicas are in sync. */
+  requireReplicas(): void {
+    if (this.#lacksReplicas !== undefined) throw new Failure('InternalError', this.#lacksReplicas);
+  }
+
   /**
    * The reason why the broker must not store anything that clients rely on; undefined if it may.
    */
   get whyUnsafe(): string | undefined {
     if (this.#isStopping) return 'the broker is stopping';
     return this.#isHandingOver ? 'another master takes over' : this.#lacksReplicas;
+  }
+
+  onElected(): void {
+    this.#holdsUntilMs = this.#clock.monotonicMs() + ELECTED_MS;
   }
 
   /** Messages are refused while fewer than `min` replicas are in sync. */
@@ -92,7 +107,9 @@ export class Admission {
     const hold = Promise.withResolvers<void>();
     this.#hold = hold;
     this.#clock.after(HOLD_MS, () => {
-      if (this.#hold === hold) this.#endHold();
+      if (this.#hold !== hold) return;
+      this.#endHold();
+      if (this.#clock.monotonicMs() < this.#holdsUntilMs) this.#beginHold();
     });
   }
 

@@ -24,6 +24,7 @@ export {
   type TopicUpdate,
 } from './admin/direct-admin.ts';
 export { type CommittedOffset, isOwnGroup, topicKind } from './admin/direct-answers.ts';
+export { type ElectionLoss, lossOfElection } from './admin/election-loss.ts';
 export type { GroupMember, GroupMembers, GroupSubscription } from './admin/group-answers.ts';
 export type {
   AssignedQueue,

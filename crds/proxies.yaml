@@ -417,7 +417,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -470,7 +470,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:

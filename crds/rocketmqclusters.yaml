@@ -393,7 +393,7 @@ spec:
                           maxLength: 253
                         migrate:
                           type: boolean
-                          description: Lets `storageClassName` change, moving the data.
+                          description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                         volumeAttributesClassName:
                           type: string
                           description: VolumeAttributesClass of the claims.
@@ -551,6 +551,41 @@ spec:
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
+                    spread:
+                      type: object
+                      description: How the name servers are spread.
+                      properties:
+                        zone:
+                          type: string
+                          description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      description: What the operator repairs by itself.
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                          description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                        after:
+                          type: string
+                          description: How long a pod waits for its volume before that.
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                          description: Force-deletes pods whose node does not exist any more.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -647,7 +682,7 @@ spec:
                             maxLength: 4096
                         resources:
                           type: object
-                          description: Requests and limits of the container.
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
                           x-kubernetes-preserve-unknown-fields: true
                         env:
                           type: array
@@ -695,7 +730,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           type: array
-                          description: As in a Pod; replaces what `spread` renders.
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                           maxItems: 256
                           items:
                             type: object
@@ -768,6 +803,10 @@ spec:
                   type: object
                   description: "The controllers: a Controller of the name of the cluster. Left out, groups of several brokers have three, and groups of one broker none."
                   x-kubernetes-validations:
+                    - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                      message: expected a time from 400ms to 10m
+                      reason: FieldValueForbidden
+                      fieldPath: .heartbeatTimeout
                     - rule: "!has(self.config) || !('bindAddress' in self.config)"
                       message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
                       reason: FieldValueForbidden
@@ -817,7 +856,7 @@ spec:
                       reason: FieldValueForbidden
                       fieldPath: .config.rocketmqHome
                     - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                      message: "enableElectUncleanMaster is rendered from the spec: electing a broker that lacks messages comes later; leave it out"
+                      message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
                       reason: FieldValueForbidden
                       fieldPath: .config.enableElectUncleanMaster
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
@@ -873,7 +912,7 @@ spec:
                           maxLength: 253
                         migrate:
                           type: boolean
-                          description: Lets `storageClassName` change, moving the data.
+                          description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                         volumeAttributesClassName:
                           type: string
                           description: VolumeAttributesClass of the claims.
@@ -921,12 +960,12 @@ spec:
                       maxLength: 32
                     heartbeatTimeout:
                       type: string
-                      description: Silence before a broker is lost.
+                      description: Silence of a master before another one is elected. For the BrokerSets that refer to these controllers by name, unless their `config` says otherwise.
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
                     profile:
                       type: string
-                      description: Time-outs as a set.
+                      description: Fast halves both time-outs, for nodes and networks that never pause. A change restarts the brokers.
                       enum:
                         - Standard
                         - Fast
@@ -1007,6 +1046,41 @@ spec:
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
+                    spread:
+                      type: object
+                      description: How the controllers are spread.
+                      properties:
+                        zone:
+                          type: string
+                          description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      description: What the operator repairs by itself.
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                          description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                        after:
+                          type: string
+                          description: How long a pod waits for its volume before that.
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                          description: Force-deletes pods whose node does not exist any more.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -1103,7 +1177,7 @@ spec:
                             maxLength: 4096
                         resources:
                           type: object
-                          description: Requests and limits of the container.
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
                           x-kubernetes-preserve-unknown-fields: true
                         env:
                           type: array
@@ -1151,7 +1225,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           type: array
-                          description: As in a Pod; replaces what `spread` renders.
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                           maxItems: 256
                           items:
                             type: object
@@ -1571,7 +1645,7 @@ spec:
                             maxLength: 4096
                         resources:
                           type: object
-                          description: Requests and limits of the container.
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
                           x-kubernetes-preserve-unknown-fields: true
                         env:
                           type: array
@@ -1619,7 +1693,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           type: array
-                          description: As in a Pod; replaces what `spread` renders.
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                           maxItems: 256
                           items:
                             type: object
@@ -1917,7 +1991,7 @@ spec:
                           - Sync
                       uncleanElection:
                         type: string
-                        description: Whether a replica that misses messages may become master.
+                        description: "Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command."
                         enum:
                           - Never
                           - Manual
@@ -1936,7 +2010,7 @@ spec:
                             maxLength: 253
                           migrate:
                             type: boolean
-                            description: Lets `storageClassName` change, moving the data.
+                            description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                           volumeAttributesClassName:
                             type: string
                             description: VolumeAttributesClass of the claims.
@@ -2121,22 +2195,36 @@ spec:
                             description: A Secret with the `username` and `password` with which servers call each other.
                       spread:
                         type: object
-                        description: How the pods of the set are spread.
+                        description: How the brokers of each group are spread.
                         properties:
                           zone:
                             type: string
-                            description: "Groups of the set in different zones, and replicas of a group. Required: of a group."
+                            description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                             enum:
                               - Preferred
                               - Required
+                              - Exclusive
                               - Disabled
                           host:
                             type: string
-                            description: "Groups of the set on different nodes, and replicas of a group. Required: of a group."
+                            description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                             enum:
                               - Preferred
                               - Required
+                              - Exclusive
                               - Disabled
+                      masters:
+                        type: object
+                        description: Which broker of each group is its master.
+                        properties:
+                          balance:
+                            type: boolean
+                            description: Spreads the masters of the set evenly over nodes, by hand-overs.
+                          preferredZone:
+                            type: string
+                            description: Masters move to this zone if their group has a broker there. The operator must be allowed to read nodes.
+                            minLength: 1
+                            maxLength: 63
                       update:
                         type: object
                         description: How changes reach running pods.
@@ -2148,22 +2236,22 @@ spec:
                             maximum: 64
                           supervised:
                             type: boolean
-                            description: Waits for approval before each group.
+                            description: Waits for approval before each group; the status shows the command.
                           handover:
                             type: object
                             description: Planned change of master.
                             properties:
                               enabled:
                                 type: boolean
-                                description: Hands the master role over before its pod is deleted.
+                                description: The pod of a master is deleted only after a hand-over. Otherwise the master tries one while it stops.
                               timeout:
                                 type: string
-                                description: Longest hand-over.
+                                description: When hand-overs that fail need a person.
                                 pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                                 maxLength: 32
                               maxLagBytes:
                                 type: string
-                                description: Most the next master may lack.
+                                description: A hand-over waits until a replica lacks no more of the log than this.
                                 pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                                 maxLength: 32
                           settle:
@@ -2187,14 +2275,14 @@ spec:
                         properties:
                           policy:
                             type: string
-                            description: Who empties a group that is removed.
+                            description: "Automatic: a group is removed once it is empty. Manual: a person must then approve it. Forbid: no group is removed."
                             enum:
                               - Automatic
                               - Manual
                               - Forbid
                           timeout:
                             type: string
-                            description: When to give up; 0 is never.
+                            description: A group that is not empty after this time stays, and takes messages again; 0 is never.
                             pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                             maxLength: 32
                           settle:
@@ -2220,10 +2308,10 @@ spec:
                         properties:
                           replaceLostVolumes:
                             type: boolean
-                            description: Replaces a volume that is permanently lost.
+                            description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
                           after:
                             type: string
-                            description: When it counts as gone.
+                            description: How long a pod waits for its volume before that.
                             pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                             maxLength: 32
                           forceDeletePodsOfDeletedNodes:
@@ -2335,7 +2423,7 @@ spec:
                               maxLength: 4096
                           resources:
                             type: object
-                            description: Requests and limits of the container.
+                            description: Requests and limits of the container. Without either, CPU and memory get a small request.
                             x-kubernetes-preserve-unknown-fields: true
                           env:
                             type: array
@@ -2383,7 +2471,7 @@ spec:
                             x-kubernetes-list-type: atomic
                           topologySpreadConstraints:
                             type: array
-                            description: As in a Pod; replaces what `spread` renders.
+                            description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                             maxItems: 256
                             items:
                               type: object

@@ -394,7 +394,7 @@ spec:
                           maxLength: 253
                         migrate:
                           type: boolean
-                          description: Lets `storageClassName` change, moving the data.
+                          description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                         volumeAttributesClassName:
                           type: string
                           description: VolumeAttributesClass of the claims.
@@ -552,6 +552,41 @@ spec:
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
+                    spread:
+                      type: object
+                      description: How the name servers are spread.
+                      properties:
+                        zone:
+                          type: string
+                          description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      description: What the operator repairs by itself.
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                          description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                        after:
+                          type: string
+                          description: How long a pod waits for its volume before that.
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                          description: Force-deletes pods whose node does not exist any more.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -648,7 +683,7 @@ spec:
                             maxLength: 4096
                         resources:
                           type: object
-                          description: Requests and limits of the container.
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
                           x-kubernetes-preserve-unknown-fields: true
                         env:
                           type: array
@@ -696,7 +731,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           type: array
-                          description: As in a Pod; replaces what `spread` renders.
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                           maxItems: 256
                           items:
                             type: object
@@ -769,6 +804,10 @@ spec:
                   type: object
                   description: "The controllers: a Controller of the name of the cluster. Left out, groups of several brokers have three, and groups of one broker none."
                   x-kubernetes-validations:
+                    - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                      message: expected a time from 400ms to 10m
+                      reason: FieldValueForbidden
+                      fieldPath: .heartbeatTimeout
                     - rule: "!has(self.config) || !('bindAddress' in self.config)"
                       message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
                       reason: FieldValueForbidden
@@ -818,7 +857,7 @@ spec:
                       reason: FieldValueForbidden
                       fieldPath: .config.rocketmqHome
                     - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                      message: "enableElectUncleanMaster is rendered from the spec: electing a broker that lacks messages comes later; leave it out"
+                      message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
                       reason: FieldValueForbidden
                       fieldPath: .config.enableElectUncleanMaster
                     - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
@@ -874,7 +913,7 @@ spec:
                           maxLength: 253
                         migrate:
                           type: boolean
-                          description: Lets `storageClassName` change, moving the data.
+                          description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                         volumeAttributesClassName:
                           type: string
                           description: VolumeAttributesClass of the claims.
@@ -922,12 +961,12 @@ spec:
                       maxLength: 32
                     heartbeatTimeout:
                       type: string
-                      description: Silence before a broker is lost.
+                      description: Silence of a master before another one is elected. For the BrokerSets that refer to these controllers by name, unless their `config` says otherwise.
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
                     profile:
                       type: string
-                      description: Time-outs as a set.
+                      description: Fast halves both time-outs, for nodes and networks that never pause. A change restarts the brokers.
                       enum:
                         - Standard
                         - Fast
@@ -1008,6 +1047,41 @@ spec:
                         serverSecretName:
                           type: string
                           description: A Secret with the `username` and `password` with which servers call each other.
+                    spread:
+                      type: object
+                      description: How the controllers are spread.
+                      properties:
+                        zone:
+                          type: string
+                          description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                        host:
+                          type: string
+                          description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                          enum:
+                            - Preferred
+                            - Required
+                            - Exclusive
+                            - Disabled
+                    recovery:
+                      type: object
+                      description: What the operator repairs by itself.
+                      properties:
+                        replaceLostVolumes:
+                          type: boolean
+                          description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                        after:
+                          type: string
+                          description: How long a pod waits for its volume before that.
+                          pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                          maxLength: 32
+                        forceDeletePodsOfDeletedNodes:
+                          type: boolean
+                          description: Force-deletes pods whose node does not exist any more.
                     probes:
                       type: object
                       description: Probes of the container.
@@ -1104,7 +1178,7 @@ spec:
                             maxLength: 4096
                         resources:
                           type: object
-                          description: Requests and limits of the container.
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
                           x-kubernetes-preserve-unknown-fields: true
                         env:
                           type: array
@@ -1152,7 +1226,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           type: array
-                          description: As in a Pod; replaces what `spread` renders.
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                           maxItems: 256
                           items:
                             type: object
@@ -1572,7 +1646,7 @@ spec:
                             maxLength: 4096
                         resources:
                           type: object
-                          description: Requests and limits of the container.
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
                           x-kubernetes-preserve-unknown-fields: true
                         env:
                           type: array
@@ -1620,7 +1694,7 @@ spec:
                           x-kubernetes-list-type: atomic
                         topologySpreadConstraints:
                           type: array
-                          description: As in a Pod; replaces what `spread` renders.
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                           maxItems: 256
                           items:
                             type: object
@@ -1918,7 +1992,7 @@ spec:
                           - Sync
                       uncleanElection:
                         type: string
-                        description: Whether a replica that misses messages may become master.
+                        description: "Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command."
                         enum:
                           - Never
                           - Manual
@@ -1937,7 +2011,7 @@ spec:
                             maxLength: 253
                           migrate:
                             type: boolean
-                            description: Lets `storageClassName` change, moving the data.
+                            description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                           volumeAttributesClassName:
                             type: string
                             description: VolumeAttributesClass of the claims.
@@ -2122,22 +2196,36 @@ spec:
                             description: A Secret with the `username` and `password` with which servers call each other.
                       spread:
                         type: object
-                        description: How the pods of the set are spread.
+                        description: How the brokers of each group are spread.
                         properties:
                           zone:
                             type: string
-                            description: "Groups of the set in different zones, and replicas of a group. Required: of a group."
+                            description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                             enum:
                               - Preferred
                               - Required
+                              - Exclusive
                               - Disabled
                           host:
                             type: string
-                            description: "Groups of the set on different nodes, and replicas of a group. Required: of a group."
+                            description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                             enum:
                               - Preferred
                               - Required
+                              - Exclusive
                               - Disabled
+                      masters:
+                        type: object
+                        description: Which broker of each group is its master.
+                        properties:
+                          balance:
+                            type: boolean
+                            description: Spreads the masters of the set evenly over nodes, by hand-overs.
+                          preferredZone:
+                            type: string
+                            description: Masters move to this zone if their group has a broker there. The operator must be allowed to read nodes.
+                            minLength: 1
+                            maxLength: 63
                       update:
                         type: object
                         description: How changes reach running pods.
@@ -2149,22 +2237,22 @@ spec:
                             maximum: 64
                           supervised:
                             type: boolean
-                            description: Waits for approval before each group.
+                            description: Waits for approval before each group; the status shows the command.
                           handover:
                             type: object
                             description: Planned change of master.
                             properties:
                               enabled:
                                 type: boolean
-                                description: Hands the master role over before its pod is deleted.
+                                description: The pod of a master is deleted only after a hand-over. Otherwise the master tries one while it stops.
                               timeout:
                                 type: string
-                                description: Longest hand-over.
+                                description: When hand-overs that fail need a person.
                                 pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                                 maxLength: 32
                               maxLagBytes:
                                 type: string
-                                description: Most the next master may lack.
+                                description: A hand-over waits until a replica lacks no more of the log than this.
                                 pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                                 maxLength: 32
                           settle:
@@ -2188,14 +2276,14 @@ spec:
                         properties:
                           policy:
                             type: string
-                            description: Who empties a group that is removed.
+                            description: "Automatic: a group is removed once it is empty. Manual: a person must then approve it. Forbid: no group is removed."
                             enum:
                               - Automatic
                               - Manual
                               - Forbid
                           timeout:
                             type: string
-                            description: When to give up; 0 is never.
+                            description: A group that is not empty after this time stays, and takes messages again; 0 is never.
                             pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                             maxLength: 32
                           settle:
@@ -2221,10 +2309,10 @@ spec:
                         properties:
                           replaceLostVolumes:
                             type: boolean
-                            description: Replaces a volume that is permanently lost.
+                            description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
                           after:
                             type: string
-                            description: When it counts as gone.
+                            description: How long a pod waits for its volume before that.
                             pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                             maxLength: 32
                           forceDeletePodsOfDeletedNodes:
@@ -2336,7 +2424,7 @@ spec:
                               maxLength: 4096
                           resources:
                             type: object
-                            description: Requests and limits of the container.
+                            description: Requests and limits of the container. Without either, CPU and memory get a small request.
                             x-kubernetes-preserve-unknown-fields: true
                           env:
                             type: array
@@ -2384,7 +2472,7 @@ spec:
                             x-kubernetes-list-type: atomic
                           topologySpreadConstraints:
                             type: array
-                            description: As in a Pod; replaces what `spread` renders.
+                            description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                             maxItems: 256
                             items:
                               type: object
@@ -2853,7 +2941,7 @@ spec:
                       maxLength: 253
                     migrate:
                       type: boolean
-                      description: Lets `storageClassName` change, moving the data.
+                      description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                       default: false
                     volumeAttributesClassName:
                       type: string
@@ -3035,6 +3123,48 @@ spec:
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
+                spread:
+                  type: object
+                  description: How the name servers are spread.
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  description: What the operator repairs by itself.
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                      default: false
+                    after:
+                      type: string
+                      description: How long a pod waits for its volume before that.
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      description: Force-deletes pods whose node does not exist any more.
+                      default: true
                 probes:
                   type: object
                   description: Probes of the container.
@@ -3150,7 +3280,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -3203,7 +3333,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:
@@ -3654,7 +3784,7 @@ spec:
                       maxLength: 253
                     migrate:
                       type: boolean
-                      description: Lets `storageClassName` change, moving the data.
+                      description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                       default: false
                     volumeAttributesClassName:
                       type: string
@@ -3709,13 +3839,13 @@ spec:
                   maxLength: 32
                 heartbeatTimeout:
                   type: string
-                  description: Silence before a broker is lost.
-                  default: 2s
+                  description: Silence of a master before another one is elected. For the BrokerSets that refer to these controllers by name, unless their `config` says otherwise.
+                  default: 1200ms
                   pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                   maxLength: 32
                 profile:
                   type: string
-                  description: Time-outs as a set.
+                  description: Fast halves both time-outs, for nodes and networks that never pause. A change restarts the brokers.
                   default: Standard
                   enum:
                     - Standard
@@ -3809,6 +3939,48 @@ spec:
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
+                spread:
+                  type: object
+                  description: How the controllers are spread.
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  description: What the operator repairs by itself.
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                      default: false
+                    after:
+                      type: string
+                      description: How long a pod waits for its volume before that.
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      description: Force-deletes pods whose node does not exist any more.
+                      default: true
                 probes:
                   type: object
                   description: Probes of the container.
@@ -3924,7 +4096,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -3977,7 +4149,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:
@@ -4052,6 +4224,10 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               x-kubernetes-list-type: atomic
               x-kubernetes-validations:
+                - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                  message: expected a time from 400ms to 10m
+                  reason: FieldValueForbidden
+                  fieldPath: .heartbeatTimeout
                 - rule: "!has(self.config) || !('bindAddress' in self.config)"
                   message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
                   reason: FieldValueForbidden
@@ -4101,7 +4277,7 @@ spec:
                   reason: FieldValueForbidden
                   fieldPath: .config.rocketmqHome
                 - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                  message: "enableElectUncleanMaster is rendered from the spec: electing a broker that lacks messages comes later; leave it out"
+                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.enableElectUncleanMaster
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
@@ -4128,8 +4304,8 @@ spec:
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden
                   fieldPath: .storage.ephemeral
-                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)
-                  message: it cannot change without moving the data
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
             status:
@@ -4561,7 +4737,7 @@ spec:
                     - Sync
                 uncleanElection:
                   type: string
-                  description: Whether a replica that misses messages may become master.
+                  description: "Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command."
                   default: Never
                   enum:
                     - Never
@@ -4583,7 +4759,7 @@ spec:
                       maxLength: 253
                     migrate:
                       type: boolean
-                      description: Lets `storageClassName` change, moving the data.
+                      description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                       default: false
                     volumeAttributesClassName:
                       type: string
@@ -4798,25 +4974,41 @@ spec:
                       description: A Secret with the `username` and `password` with which servers call each other.
                 spread:
                   type: object
-                  description: How the pods of the set are spread.
+                  description: How the brokers of each group are spread.
                   default: {}
                   properties:
                     zone:
                       type: string
-                      description: "Groups of the set in different zones, and replicas of a group. Required: of a group."
+                      description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                       default: Preferred
                       enum:
                         - Preferred
                         - Required
+                        - Exclusive
                         - Disabled
                     host:
                       type: string
-                      description: "Groups of the set on different nodes, and replicas of a group. Required: of a group."
+                      description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                       default: Preferred
                       enum:
                         - Preferred
                         - Required
+                        - Exclusive
                         - Disabled
+                masters:
+                  type: object
+                  description: Which broker of each group is its master.
+                  default: {}
+                  properties:
+                    balance:
+                      type: boolean
+                      description: Spreads the masters of the set evenly over nodes, by hand-overs.
+                      default: true
+                    preferredZone:
+                      type: string
+                      description: Masters move to this zone if their group has a broker there. The operator must be allowed to read nodes.
+                      minLength: 1
+                      maxLength: 63
                 update:
                   type: object
                   description: How changes reach running pods.
@@ -4830,7 +5022,7 @@ spec:
                       maximum: 64
                     supervised:
                       type: boolean
-                      description: Waits for approval before each group.
+                      description: Waits for approval before each group; the status shows the command.
                       default: false
                     handover:
                       type: object
@@ -4839,17 +5031,17 @@ spec:
                       properties:
                         enabled:
                           type: boolean
-                          description: Hands the master role over before its pod is deleted.
+                          description: The pod of a master is deleted only after a hand-over. Otherwise the master tries one while it stops.
                           default: true
                         timeout:
                           type: string
-                          description: Longest hand-over.
+                          description: When hand-overs that fail need a person.
                           default: 30s
                           pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                           maxLength: 32
                         maxLagBytes:
                           type: string
-                          description: Most the next master may lack.
+                          description: A hand-over waits until a replica lacks no more of the log than this.
                           default: 1Mi
                           pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                           maxLength: 32
@@ -4878,7 +5070,7 @@ spec:
                   properties:
                     policy:
                       type: string
-                      description: Who empties a group that is removed.
+                      description: "Automatic: a group is removed once it is empty. Manual: a person must then approve it. Forbid: no group is removed."
                       default: Automatic
                       enum:
                         - Automatic
@@ -4886,7 +5078,7 @@ spec:
                         - Forbid
                     timeout:
                       type: string
-                      description: When to give up; 0 is never.
+                      description: A group that is not empty after this time stays, and takes messages again; 0 is never.
                       default: "0"
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
@@ -4917,11 +5109,11 @@ spec:
                   properties:
                     replaceLostVolumes:
                       type: boolean
-                      description: Replaces a volume that is permanently lost.
+                      description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
                       default: false
                     after:
                       type: string
-                      description: When it counts as gone.
+                      description: How long a pod waits for its volume before that.
                       default: 10m
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
@@ -5057,7 +5249,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -5110,7 +5302,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:
@@ -5379,8 +5571,8 @@ spec:
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden
                   fieldPath: .storage.ephemeral
-                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)
-                  message: it cannot change without moving the data
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
             status:
@@ -5577,6 +5769,21 @@ spec:
                             maximum: 9007199254740991
                         required:
                           - pod
+                      noMasterSince:
+                        type: string
+                        description: Since when the controllers know no master.
+                        format: date-time
+                        maxLength: 40
+                      handOverSince:
+                        type: string
+                        description: Since when its master is to hand over, so that its pod can be replaced.
+                        format: date-time
+                        maxLength: 40
+                      balancedAt:
+                        type: string
+                        description: When the operator last moved its master to a better node.
+                        format: date-time
+                        maxLength: 40
                       masterEpoch:
                         type: integer
                         description: How often the group has changed its master.
@@ -5700,6 +5907,11 @@ spec:
                           since:
                             type: string
                             description: Since when.
+                            format: date-time
+                            maxLength: 40
+                          startedAt:
+                            type: string
+                            description: When the removal began.
                             format: date-time
                             maxLength: 40
                           blockers:
@@ -6213,7 +6425,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -6266,7 +6478,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:

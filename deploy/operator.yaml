@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 551862dc74e6b3f4
-# text cbcf415ad10e9dd5
+# chart 197f1eb4916de81d
+# text 2375312d58dc0c5c
 ---
 apiVersion: v1
 kind: Namespace
@@ -109,6 +109,7 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - persistentvolumeclaims
       - pods
     verbs:
       - get
@@ -150,15 +151,6 @@ rules:
       - create
       - patch
       - delete
-  - apiGroups:
-      - ""
-    resources:
-      - persistentvolumeclaims
-    verbs:
-      - get
-      - list
-      - watch
-      - patch
   - apiGroups:
       - policy
     resources:
@@ -212,9 +204,16 @@ rules:
       - ""
     resources:
       - namespaces
+      - persistentvolumes
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resources:
       - nodes
     verbs:
       - get
+      - list
   - apiGroups:
       - storage.k8s.io
     resources:

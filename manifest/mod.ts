@@ -6,6 +6,7 @@ export type { ClusterReference } from './fields/cluster-reference.ts';
 export type { ExternalSpec } from './fields/external.ts';
 export type { ImageSpec } from './fields/image.ts';
 export { API_VERSION, type Metadata } from './fields/metadata.ts';
+export type { RecoverySpec } from './fields/operations.ts';
 export { limitsOf } from './fields/quota.ts';
 export type { Reference } from './fields/references.ts';
 export type { StorageSpec } from './fields/storage.ts';
@@ -24,7 +25,7 @@ export {
 } from './kinds/cluster-children.ts';
 export { securityNames } from './kinds/cluster-security.ts';
 export { type ConsumerGroup, consumerGroupName } from './kinds/consumer-group.ts';
-export type { Controller } from './kinds/controller.ts';
+export { type Controller, timeoutsOf } from './kinds/controller.ts';
 export { type Definition, definitions } from './kinds/definitions.ts';
 export {
   type ComponentManifest,
@@ -53,6 +54,7 @@ export {
   brokerGroupName,
   type GroupShape,
   groupObjects,
+  keptInSync,
 } from './objects/broker-set.ts';
 export { componentObjects } from './objects/components.ts';
 export {
@@ -104,6 +106,7 @@ export {
 export { networkPolicy } from './objects/network-policy.ts';
 export { DATA_VOLUME } from './objects/pod-template.ts';
 export { PROXY_FILE, proxyName, proxyObjects } from './objects/proxy.ts';
+export { ZONE_LABEL } from './objects/spread.ts';
 export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts';
 export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';

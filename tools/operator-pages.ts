@@ -34,7 +34,7 @@ function kindPage(kind: KindName): string {
       : ['', '## What cannot change', '', ...ruleTable(transitions)]),
     ...(unimplemented.length === 0
       ? []
-      : ['', '## Refused for now', '', ...unimplementedTable(unimplemented)]),
+      : ['', '## Refused fields', '', ...unimplementedTable(unimplemented)]),
     '',
     '## Status',
     '',

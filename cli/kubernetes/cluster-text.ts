@@ -19,6 +19,8 @@ export function clusterText(view: ClusterView, nowMs: number): string {
     [...warnings(view, nowMs), headline(view)].join('\n'),
     section('Needs a person', needsAction),
     section('Not ready', without(notReady, `${needsAction}\n${work}`)),
+    section('At risk', view.atRisk),
+    section('Node drains wait', view.blockedEvictions.join('\n')),
     section('Upgrade waits', waitingUpgrade),
     section('Under way', work),
     componentTable(view),
@@ -67,10 +69,10 @@ function workText({ work }: ClusterView): string {
 }
 
 function componentTable({ components }: ClusterView): string {
-  const rows = components.map(({ kind, name, phase, readyPods, pods, version }) => [
+  const rows = components.map(({ kind, name, phase, readyPods, wantedPods, version }) => [
     `${kind}/${name}`,
     phase ?? '-',
-    `${readyPods} of ${pods}`,
+    `${readyPods} of ${wantedPods}`,
     version ?? '-',
   ]);
   return rows.length === 0 ? '' : table(['COMPONENT', 'PHASE', 'READY PODS', 'VERSION'], rows);

@@ -26,6 +26,10 @@ export interface ClusterView {
   readonly needsAction: string | null;
   /** Why it is not ready. */
   readonly notReady: string | null;
+  /** Why it would not survive the loss of a node or zone. */
+  readonly atRisk: string | null;
+  /** Why the drain of a node has to wait. */
+  readonly blockedEvictions: readonly string[];
   readonly waitingUpgrade: string | null;
   readonly work: readonly WorkView[];
   readonly components: readonly ComponentView[];
@@ -47,6 +51,8 @@ interface ComponentView {
   readonly name: string;
   readonly phase: string | null;
   readonly pods: number;
+  /** The pods that the spec asks for, and those of groups that are being removed. */
+  readonly wantedPods: number;
   readonly readyPods: number;
   readonly version: string | null;
 }
@@ -82,6 +88,11 @@ export function clusterView(
     operator,
     needsAction: messageIf(conditions, 'NeedsAction') ?? messageIf(conditions, 'Stalled'),
     notReady: ready?.status === 'True' ? null : (ready?.message ?? 'no operator has looked at it'),
+    atRisk: messageIf(conditions, 'Redundant', 'False'),
+    blockedEvictions: components.flatMap((one) => {
+      const message = messageIf(one.status?.conditions, 'EvictionBlocked');
+      return message === null ? [] : [`${shownName(one)}: ${message}`];
+    }),
     waitingUpgrade: messageIf(conditions, 'UpgradePending'),
     work: components.flatMap(workOf),
     components: components.map(componentView),
@@ -103,13 +114,14 @@ export function findCondition(
   return conditions?.find((one) => one.type === type);
 }
 
-/** The message of a condition that is true. */
+/** The message of a condition with this status. */
 function messageIf(
   conditions: readonly Condition[] | undefined,
   type: ConditionType,
+  status: Condition['status'] = 'True',
 ): string | null {
   const found = findCondition(conditions, type);
-  return found?.status === 'True' ? found.message : null;
+  return found?.status === status ? found.message : null;
 }
 
 /** Also of sets that do not exist yet; without groups that are being removed. */
@@ -162,12 +174,20 @@ function gateView(name: string): WorkView['gates'][number] {
   return { name, opens: Object.hasOwn(gates, name) ? gates[name as Gate].doc : '' };
 }
 
-function componentView({ kind, metadata, status = {} }: ComponentObject): ComponentView {
+function wantedPods(component: ComponentObject): number {
+  if (!isBrokerSet(component)) return component.spec?.replicas ?? component.status?.replicas ?? 0;
+  const { spec, status } = component;
+  return spec.suspend === true ? 0 : Math.max(spec.groups, status?.groups ?? 0) * spec.replicas;
+}
+
+function componentView(component: ComponentObject): ComponentView {
+  const { kind, metadata, status = {} } = component;
   return {
     kind,
     name: metadata.name,
     phase: status.phase ?? null,
     pods: status.replicas ?? 0,
+    wantedPods: wantedPods(component),
     readyPods: status.readyReplicas ?? 0,
     version: status.version ?? null,
   };

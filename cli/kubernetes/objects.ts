@@ -38,6 +38,7 @@ export interface BrokerSetObject extends KubeObject {
 
 export interface ServersObject extends KubeObject {
   readonly kind: 'NameServer' | 'Controller' | 'Proxy';
+  readonly spec?: { readonly replicas?: number };
   readonly status?: NameServerStatus & ControllerStatus;
 }
 

@@ -83,7 +83,7 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
     notes: [
       ...notes,
       ...notesOnVersions(components),
-      ...notesOn(objects),
+      ...notesOn(objects, components),
       ...notesOnExternal(components),
       ...notesOnSecrets(processes),
       ...remarksOn(processes),
@@ -210,16 +210,22 @@ function notesOnSecrets(processes: readonly LocalProcess[]): string[] {
 }
 
 /** These limits are reported, so that the user does not assume that they apply. */
-function notesOn(objects: readonly Rendered[]): string[] {
+function notesOn(objects: readonly Rendered[], components: Components): string[] {
   const sets = workloadsOf(objects);
+  const specs = componentsOf(components).map(({ spec }) => spec);
+  // Every pod has an affinity by default.
   const has = (field: string): boolean =>
-    sets.some(({ spec }) => spec.template.spec[field] !== undefined);
+    field === 'affinity'
+      ? specs.some(
+          ({ pod, overrides }) => field in { ...(overrides.pod?.['spec'] as object), ...pod },
+        )
+      : sets.some(({ spec }) => spec.template.spec[field] !== undefined);
   const containers = sets.map(({ spec }) => spec.template.spec.containers[0]);
   const ignored = [
     ...['nodeSelector', 'affinity', 'tolerations', 'runtimeClassName', 'priorityClassName'].filter(
       has,
     ),
-    ...(containers.some(({ resources }) => Object.keys(resources).length > 0) ? ['resources'] : []),
+    ...(specs.some(({ pod }) => Object.keys(pod.resources).length > 0) ? ['resources'] : []),
     ...(containers.some(({ image }) => !image.startsWith('gantry:')) ? ['image'] : []),
   ];
   if (ignored.length === 0) return [];

@@ -353,8 +353,8 @@ export class DirectAdmin implements AsyncDisposable {
   }
 
   /** The master at `broker` lets a replica that is in sync take its place. */
-  async handOver(broker: string, limits: CallOptions): Promise<void> {
-    const request = { header: {}, what: 'hand over', ...limits };
+  async handOver(broker: string, limits: CallOptions, to?: number): Promise<void> {
+    const request = { header: { brokerId: to }, what: 'hand over', ...limits };
     await this.#calls.ask(broker, brokerRequests.HAND_OVER, request);
   }
 

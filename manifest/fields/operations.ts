@@ -1,5 +1,5 @@
 /** Fields that control how the operator acts on brokers: rolling updates, drains and repairs. */
-import Type from 'typebox';
+import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { duration, integer, oneOf, quantity } from '../schema/scalars.ts';
 
@@ -12,16 +12,23 @@ export const updateBlock = () =>
       }),
       supervised: Type.Boolean({
         default: false,
-        description: 'Waits for approval before each group.',
+        description: 'Waits for approval before each group; the status shows the command.',
       }),
       handover: block(
         {
           enabled: Type.Boolean({
             default: true,
-            description: 'Hands the master role over before its pod is deleted.',
+            description:
+              'The pod of a master is deleted only after a hand-over. Otherwise the master tries one while it stops.',
           }),
-          timeout: duration({ default: '30s', description: 'Longest hand-over.' }),
-          maxLagBytes: quantity({ default: '1Mi', description: 'Most the next master may lack.' }),
+          timeout: duration({
+            default: '30s',
+            description: 'When hand-overs that fail need a person.',
+          }),
+          maxLagBytes: quantity({
+            default: '1Mi',
+            description: 'A hand-over waits until a replica lacks no more of the log than this.',
+          }),
         },
         { default: {}, description: 'Planned change of master.' },
       ),
@@ -37,9 +44,14 @@ export const drainBlock = () =>
     {
       policy: oneOf(['Automatic', 'Manual', 'Forbid'], {
         default: 'Automatic',
-        description: 'Who empties a group that is removed.',
+        description:
+          'Automatic: a group is removed once it is empty. Manual: a person must then approve it. Forbid: no group is removed.',
       }),
-      timeout: duration({ default: '0', description: 'When to give up; 0 is never.' }),
+      timeout: duration({
+        default: '0',
+        description:
+          'A group that is not empty after this time stays, and takes messages again; 0 is never.',
+      }),
       settle: duration({ default: '2m', description: 'How long a group must stay empty.' }),
       orderedTopics: oneOf(['Block', 'Allow'], {
         default: 'Block',
@@ -59,9 +71,13 @@ export const recoveryBlock = () =>
     {
       replaceLostVolumes: Type.Boolean({
         default: false,
-        description: 'Replaces a volume that is permanently lost.',
+        description:
+          'Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.',
       }),
-      after: duration({ default: '10m', description: 'When it counts as gone.' }),
+      after: duration({
+        default: '10m',
+        description: 'How long a pod waits for its volume before that.',
+      }),
       forceDeletePodsOfDeletedNodes: Type.Boolean({
         default: true,
         description: 'Force-deletes pods whose node does not exist any more.',
@@ -69,3 +85,5 @@ export const recoveryBlock = () =>
     },
     { default: {}, description: 'What the operator repairs by itself.' },
   );
+
+export type RecoverySpec = Static<ReturnType<typeof recoveryBlock>>;

@@ -1,22 +1,39 @@
-/** Fields for where brokers run, and for how clients outside of the cluster reach them. */
-import Type from 'typebox';
+/** Fields for where pods and masters run, and for how clients outside of the cluster reach them. */
+import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { oneOf, textMap } from '../schema/scalars.ts';
 
-const spreading = (description: string) =>
-  oneOf(['Preferred', 'Required', 'Disabled'], { default: 'Preferred', description });
+const spreading = (place: string) =>
+  oneOf(['Preferred', 'Required', 'Exclusive', 'Disabled'], {
+    default: 'Preferred',
+    description: `Preferred: in different ${place} if possible. Required: evenly over the ${place} that exist, or a pod waits. Exclusive: never two in one, or a pod waits.`,
+  });
 
-export const spreadBlock = () =>
+export const spreadBlock = (what: string) =>
+  block(
+    { zone: spreading('zones'), host: spreading('nodes') },
+    { default: {}, description: `How ${what} are spread.` },
+  );
+
+export type SpreadSpec = Static<ReturnType<typeof spreadBlock>>;
+
+export const mastersBlock = () =>
   block(
     {
-      zone: spreading(
-        'Groups of the set in different zones, and replicas of a group. Required: of a group.',
-      ),
-      host: spreading(
-        'Groups of the set on different nodes, and replicas of a group. Required: of a group.',
+      balance: Type.Boolean({
+        default: true,
+        description: 'Spreads the masters of the set evenly over nodes, by hand-overs.',
+      }),
+      preferredZone: Type.Optional(
+        Type.String({
+          minLength: 1,
+          maxLength: 63,
+          description:
+            'Masters move to this zone if their group has a broker there. The operator must be allowed to read nodes.',
+        }),
       ),
     },
-    { default: {}, description: 'How the pods of the set are spread.' },
+    { default: {}, description: 'Which broker of each group is its master.' },
   );
 
 export const externalBlock = () =>

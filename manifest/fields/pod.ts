@@ -8,7 +8,11 @@ export const podBlock = (graceSeconds: number) =>
     {
       labels: textMap({ default: {}, description: 'More labels of the pods.' }),
       annotations: textMap({ default: {}, description: 'More annotations of the pods.' }),
-      resources: opaque({ default: {}, description: 'Requests and limits of the container.' }),
+      resources: opaque({
+        default: {},
+        description:
+          'Requests and limits of the container. Without either, CPU and memory get a small request.',
+      }),
       env: opaqueList({ default: [], description: 'More environment variables.' }),
       nodeSelector: textMap({ default: {}, description: 'Labels a node must have.' }),
       priorityClassName: Type.Optional(Type.String({ description: 'Priority of the pods.' })),
@@ -25,7 +29,7 @@ export const podBlock = (graceSeconds: number) =>
       tolerations: opaqueList({ default: [], description: 'As in a Pod.' }),
       topologySpreadConstraints: opaqueList({
         default: [],
-        description: 'As in a Pod; replaces what `spread` renders.',
+        description: 'As in a Pod; replaces what `spread` renders, except for `Exclusive`.',
       }),
       volumes: opaqueList({ default: [], description: 'More volumes, as in a Pod.' }),
       volumeMounts: opaqueList({ default: [], description: 'More mounts, as in a container.' }),

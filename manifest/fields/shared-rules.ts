@@ -7,7 +7,12 @@ interface WithStorage {
   readonly storage: StorageSpec;
 }
 
-export function storageTransitions<Spec extends WithStorage>(): TransitionRule<Spec>[] {
+/** `canMigrate`: whether its pods copy their data from each other. */
+export function storageTransitions<Spec extends WithStorage>(
+  canMigrate = true,
+): TransitionRule<Spec>[] {
+  const same = unchanged('storage.storageClassName');
+  const advice = canMigrate ? ': name the new class and set `storage.migrate: true`' : '';
   return [
     {
       path: 'spec.storage.size',
@@ -32,12 +37,15 @@ export function storageTransitions<Spec extends WithStorage>(): TransitionRule<S
     },
     {
       path: 'spec.storage.storageClassName',
-      cel: unchanged('storage.storageClassName'),
-      holds: (now, before) =>
-        now.spec.storage.storageClassName === before.spec.storage.storageClassName,
+      cel: canMigrate
+        ? `${same} || self.storage.migrate && has(self.storage.storageClassName)`
+        : same,
+      holds: ({ spec: { storage } }, before) =>
+        storage.storageClassName === before.spec.storage.storageClassName ||
+        (canMigrate && storage.migrate && storage.storageClassName !== undefined),
       message: (_now, before) =>
-        `it was ${before.spec.storage.storageClassName ?? 'left out'} and cannot change without moving the data`,
-      stated: 'it cannot change without moving the data',
+        `it was ${before.spec.storage.storageClassName ?? 'left out'} and cannot change without moving the data${advice}`,
+      stated: `it cannot change without moving the data${advice}`,
     },
   ];
 }
@@ -59,16 +67,27 @@ function atLeast(floor: string): string {
   return `quantity(self.spec.storage.size).compareTo(quantity(${floor})) >= 0`;
 }
 
-/** Features that neither name servers nor brokers have yet. */
+/** Rows for fields that `gantry up` refuses because only the operator `does` that. */
+export function operatorOnly(does: string, ...fields: readonly string[]): UnimplementedField[] {
+  return fields.map((field) => ({
+    path: `spec.${field}`,
+    reason: `only the operator ${does}`,
+    remedy: 'leave it out',
+    onlyIn: 'operator',
+  }));
+}
+
+/** Fields that name servers, controllers and brokers all refuse. */
 export const unimplementedInEveryRole: readonly UnimplementedField[] = [
   {
     path: 'spec.tls.issuer.issuerRef',
     reason: 'only a RocketMQCluster asks cert-manager for a certificate',
     remedy: 'create a Certificate, and name its Secret with `type: Secret` and `secretName`',
   },
-  {
-    path: 'spec.storage.migrate',
-    reason: 'moving data between storage classes comes later',
-    remedy: 'leave it out',
-  },
+  ...operatorOnly(
+    'makes repairs',
+    'recovery.replaceLostVolumes',
+    'recovery.after',
+    'recovery.forceDeletePodsOfDeletedNodes',
+  ),
 ];

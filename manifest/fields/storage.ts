@@ -15,7 +15,8 @@ export const storageBlock = (size: string) =>
       ),
       migrate: Type.Boolean({
         default: false,
-        description: 'Lets `storageClassName` change, moving the data.',
+        description:
+          'Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others.',
       }),
       volumeAttributesClassName: Type.Optional(
         Type.String({ description: 'VolumeAttributesClass of the claims.' }),

@@ -1,8 +1,9 @@
-/** Rules for a `BrokerSet` across its fields, and its fields that are not implemented yet. */
+/** Rules for a `BrokerSet` across its fields, and the fields that are refused. */
 import { isDeepStrictEqual } from 'node:util';
 import { authRule } from '../fields/access.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
 import {
+  operatorOnly,
   storageTransitions,
   unchangedName,
   unimplementedInEveryRole,
@@ -194,61 +195,30 @@ export const brokerSetLocalTransitions: readonly LocalTransition<BrokerSetSpec>[
 export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   {
     path: 'spec.uncleanElection',
-    reason: 'electing a broker that lacks messages comes later',
-    remedy: 'leave it out',
-  },
-  {
-    path: 'spec.retire',
-    reason: 'only the operator can retire a group',
-    remedy: 'leave it out',
+    reason: 'only the operator waits for approvals',
+    remedy: 'use `gantry admin broker force-election`',
     onlyIn: 'operator',
   },
+  ...operatorOnly('can retire a group', 'retire'),
   {
     path: 'spec.drain.policy',
-    reason: 'a group is removed when it is empty, or not at all: emptying one comes later',
-    remedy: 'say Automatic or Forbid',
+    reason: 'only the operator can remove a group',
+    remedy: 'leave it out',
     works: ['Automatic', 'Forbid'],
-  },
-  { path: 'spec.drain.timeout', reason: 'emptying a group comes later', remedy: 'leave it out' },
-  ...['settle', 'orderedTopics', 'noSubscriberTopics'].map(
-    (field): UnimplementedField => ({
-      path: `spec.drain.${field}`,
-      reason: 'only the operator can remove a group',
-      remedy: 'leave it out',
-      onlyIn: 'operator',
-    }),
-  ),
-  {
-    path: 'spec.update.handover',
-    reason: 'the master role is always handed over, with fixed limits',
-    remedy: 'leave it out',
-  },
-  {
-    path: 'spec.update.supervised',
-    reason: 'approval before each group comes later',
-    remedy: 'leave it out',
-  },
-  ...['maxUnavailableGroups', 'settle', 'progressDeadline'].map(
-    (field): UnimplementedField => ({
-      path: `spec.update.${field}`,
-      reason: 'only the operator makes rolling updates',
-      remedy: 'leave it out',
-      onlyIn: 'operator',
-    }),
-  ),
-  ...['replaceLostVolumes', 'after'].map(
-    (field): UnimplementedField => ({
-      path: `spec.recovery.${field}`,
-      reason: 'replacing a volume comes later',
-      remedy: 'leave it out',
-    }),
-  ),
-  {
-    path: 'spec.recovery.forceDeletePodsOfDeletedNodes',
-    reason: 'only the operator makes repairs',
-    remedy: 'leave it out',
     onlyIn: 'operator',
   },
+  ...operatorOnly(
+    'can remove a group',
+    ...['timeout', 'settle', 'orderedTopics', 'noSubscriberTopics'].map((one) => `drain.${one}`),
+  ),
+  ...operatorOnly(
+    'makes rolling updates',
+    ...['maxUnavailableGroups', 'supervised', 'handover', 'settle', 'progressDeadline'].map(
+      (one) => `update.${one}`,
+    ),
+  ),
+  ...operatorOnly('moves masters', 'masters'),
+  ...operatorOnly('moves volumes', 'storage.migrate'),
   {
     path: 'spec.external',
     reason: 'the name servers must know the outer addresses of all sets',

@@ -7,7 +7,7 @@ import { authBlock, networkPolicyBlock } from '../fields/access.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { drainBlock, recoveryBlock, updateBlock } from '../fields/operations.ts';
-import { externalBlock, spreadBlock } from '../fields/placement.ts';
+import { externalBlock, mastersBlock, spreadBlock } from '../fields/placement.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
 import { probesBlock } from '../fields/probes.ts';
 import { referenceBlock } from '../fields/references.ts';
@@ -58,7 +58,8 @@ export const brokerSetSpec = block({
   }),
   uncleanElection: oneOf(['Never', 'Manual'], {
     default: 'Never',
-    description: 'Whether a replica that misses messages may become master.',
+    description:
+      'Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command.',
   }),
   storage: storageBlock('20Gi'),
   retentionHours: integer(1, 8760, {
@@ -104,7 +105,8 @@ export const brokerSetSpec = block({
   external: externalBlock(),
   tls: serverTlsBlock(),
   auth: authBlock(),
-  spread: spreadBlock(),
+  spread: spreadBlock('the brokers of each group'),
+  masters: mastersBlock(),
   update: updateBlock(),
   drain: drainBlock(),
   recovery: recoveryBlock(),

@@ -5,6 +5,8 @@ import Type, { type Static } from 'typebox';
 import { authBlock, authRule } from '../fields/access.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
+import { recoveryBlock } from '../fields/operations.ts';
+import { spreadBlock } from '../fields/placement.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
 import { probesBlock } from '../fields/probes.ts';
 import {
@@ -13,10 +15,15 @@ import {
   type ReservedKeys,
   reservedRule,
 } from '../fields/role-config.ts';
-import { storageTransitions, unimplementedInEveryRole } from '../fields/shared-rules.ts';
+import {
+  operatorOnly,
+  storageTransitions,
+  unimplementedInEveryRole,
+} from '../fields/shared-rules.ts';
 import { storageBlock } from '../fields/storage.ts';
 import { serverTlsBlock, serverTlsRules } from '../fields/tls.ts';
 import { block } from '../schema/block.ts';
+import { parseDurationMs } from '../schema/duration.ts';
 import type { LocalTransition, Rule, TransitionRule, UnimplementedField } from '../schema/rule.ts';
 import { duration, oneOf } from '../schema/scalars.ts';
 
@@ -28,11 +35,21 @@ export const controllerSpec = block({
     default: '500ms',
     description: 'Silence of the leading controller before another one takes over.',
   }),
-  heartbeatTimeout: duration({ default: '2s', description: 'Silence before a broker is lost.' }),
-  profile: oneOf(['Standard', 'Fast'], { default: 'Standard', description: 'Time-outs as a set.' }),
+  heartbeatTimeout: duration({
+    default: '1200ms',
+    description:
+      'Silence of a master before another one is elected. For the BrokerSets that refer to these controllers by name, unless their `config` says otherwise.',
+  }),
+  profile: oneOf(['Standard', 'Fast'], {
+    default: 'Standard',
+    description:
+      'Fast halves both time-outs, for nodes and networks that never pause. A change restarts the brokers.',
+  }),
   config: configField(),
   tls: serverTlsBlock(),
   auth: authBlock(),
+  spread: spreadBlock('the controllers'),
+  recovery: recoveryBlock(),
   probes: probesBlock(),
   pod: podBlock(30),
   overrides: overridesBlock(),
@@ -58,10 +75,26 @@ export const reservedControllerKeys: ReservedKeys = {
   controllerStorePath: 'it is on the volume of the pod',
   configStorePath: 'it is on the volume of the pod',
   rocketmqHome: 'it is on the volume of the pod',
-  enableElectUncleanMaster: 'electing a broker that lacks messages comes later',
+  enableElectUncleanMaster: 'use `uncleanElection` of the BrokerSet',
 };
 
+/** The time-outs in milliseconds, as the profile changes them. */
+export function timeoutsOf({ electionTimeout, heartbeatTimeout, profile }: ControllerSpec) {
+  const scaled = (text: string): number =>
+    Math.ceil(parseDurationMs(text) / (profile === 'Fast' ? 2 : 1));
+  return { electionMs: scaled(electionTimeout), heartbeatMs: scaled(heartbeatTimeout) };
+}
+
 export const controllerRules: readonly Rule<ControllerSpec>[] = [
+  {
+    path: 'spec.heartbeatTimeout',
+    cel: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')",
+    holds: ({ spec }) => {
+      const timeoutMs = parseDurationMs(spec.heartbeatTimeout);
+      return timeoutMs >= 400 && timeoutMs <= 600_000;
+    },
+    message: 'expected a time from 400ms to 10m',
+  },
   ...Object.entries(reservedControllerKeys).map(([key, why]) =>
     reservedRule<ControllerSpec>(key, why),
   ),
@@ -84,15 +117,6 @@ export const controllerLocalTransitions: readonly LocalTransition<ControllerSpec
 ];
 
 export const controllerUnimplemented: readonly UnimplementedField[] = [
-  {
-    path: 'spec.heartbeatTimeout',
-    reason: 'brokers tell their controllers how long to wait',
-    remedy: 'use `controllerHeartBeatTimeoutMills` in `config` of the BrokerSet',
-  },
-  {
-    path: 'spec.profile',
-    reason: 'sets of time-outs come later',
-    remedy: 'use `electionTimeout`',
-  },
+  ...operatorOnly('moves volumes', 'storage.migrate'),
   ...unimplementedInEveryRole,
 ];

@@ -61,9 +61,18 @@ function withValue(
   return { ...values, [name]: rest.length === 0 ? value : withValue(inner, rest, value) };
 }
 
+/** Brokers tell their controllers how long to wait for a heartbeat. */
+const BROKERS_OF_CONTROLLER = stringify({
+  apiVersion: 'gantrymq.io/v1alpha1',
+  kind: 'BrokerSet',
+  metadata: { name: 'it' },
+  spec: { nameServers: { addresses: ['10.0.0.1:9876'] }, controllers: { ref: { name: 'it' } } },
+});
+
 function rendered(kind: string, spec: Values): string {
   const metadata = { name: 'it' };
-  const text = stringify({ apiVersion: 'gantrymq.io/v1alpha1', kind, metadata, spec });
+  const own = stringify({ apiVersion: 'gantrymq.io/v1alpha1', kind, metadata, spec });
+  const text = kind === 'Controller' ? `${own}---\n${BROKERS_OF_CONTROLLER}` : own;
   return JSON.stringify(componentObjects(readManifest(text, { file: 'it.yaml' }), '1.2.3'));
 }
 

@@ -7,6 +7,8 @@ import { authBlock, authRule } from '../fields/access.ts';
 import { nameServerExternalBlock } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
+import { recoveryBlock } from '../fields/operations.ts';
+import { spreadBlock } from '../fields/placement.ts';
 import { overridesBlock, podBlock } from '../fields/pod.ts';
 import { probesBlock } from '../fields/probes.ts';
 import {
@@ -32,6 +34,8 @@ export const nameServerSpec = block({
   config: configField(),
   tls: serverTlsBlock(),
   auth: authBlock(),
+  spread: spreadBlock('the name servers'),
+  recovery: recoveryBlock(),
   probes: probesBlock(),
   pod: podBlock(30),
   overrides: overridesBlock(),
@@ -66,6 +70,13 @@ export const nameServerRules: readonly Rule<NameServerSpec>[] = [
 ];
 
 export const nameServerTransitions: readonly TransitionRule<NameServerSpec>[] =
-  storageTransitions<NameServerSpec>();
+  storageTransitions<NameServerSpec>(false);
 
-export const nameServerUnimplemented: readonly UnimplementedField[] = unimplementedInEveryRole;
+export const nameServerUnimplemented: readonly UnimplementedField[] = [
+  {
+    path: 'spec.storage.migrate',
+    reason: 'name servers do not copy from each other, so their key-value settings would be lost',
+    remedy: 'leave it out',
+  },
+  ...unimplementedInEveryRole,
+];

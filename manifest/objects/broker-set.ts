@@ -2,21 +2,34 @@
  * The Kubernetes objects of a `BrokerSet`: for each group a StatefulSet, a headless Service, a
  * ConfigMap and a PodDisruptionBudget, all with the name of the group. Pure.
  */
-import { activeGroups, type BrokerSet, clusterName, groupPrefix } from '../kinds/broker-set.ts';
-import { brokerProperties, GROUP_PORT, masterServiceName } from '../role-files/broker-conf.ts';
+import {
+  activeGroups,
+  type BrokerSet,
+  type BrokerSetSpec,
+  clusterName,
+  groupPrefix,
+} from '../kinds/broker-set.ts';
+import {
+  brokerProperties,
+  GROUP_PORT,
+  inSyncReplicas,
+  masterServiceName,
+} from '../role-files/broker-conf.ts';
 import { everyKeyRestarts, type KeyTable, type Properties } from '../role-files/key-table.ts';
 import { restartHash } from '../role-files/role-file.ts';
 import { findBytes } from '../schema/quantity.ts';
+import { labels } from '../vocabulary/labels.ts';
 import type {
   ClaimTemplate,
   EnvironmentVariable,
+  PodDisruptionBudget,
   Rendered,
   Service,
   ServiceAccount,
 } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
 import type { Role } from './pod-template.ts';
-import { spreadConstraints } from './spread.ts';
+import { spreadingOf } from './spread.ts';
 import {
   configMap,
   disruptionBudget,
@@ -36,6 +49,8 @@ export interface BrokerContext {
   readonly nameServers: readonly string[];
   /** host:port of every controller in `spec.controllers`. */
   readonly controllers: readonly string[];
+  /** How long these are to wait for a heartbeat. */
+  readonly heartbeatMs?: number | undefined;
 }
 
 /** The values that differ between the groups of a set, and over time. */
@@ -45,7 +60,7 @@ export interface GroupShape {
   readonly properties: Properties;
   /** Number of pods; by default that of the spec. */
   readonly replicas?: number | undefined;
-  /** Whether its pod may be evicted now, as for the drain of a node. */
+  /** Whether a pod that it needs may be evicted now, as for the drain of a node. */
   readonly isEvictable?: boolean;
   /** The templates of an existing StatefulSet, which cannot be changed. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
@@ -61,12 +76,12 @@ export interface GroupContext {
 
 /** All objects of a set whose groups are open, as for `gantry up`. */
 export function brokerSetObjects(brokerSet: BrokerSet, context: BrokerContext): Rendered[] {
-  const { version, nameServers, controllers } = context;
+  const { version, ...servers } = context;
   return [
     brokerAccount(brokerSet, version),
     ...activeGroups(brokerSet.spec).flatMap((index) => {
       const name = brokerGroupName(brokerSet, index);
-      const properties = brokerProperties(brokerSet, { group: name, nameServers, controllers });
+      const properties = brokerProperties(brokerSet, { group: name, ...servers });
       return groupObjects(brokerSet, { name, properties }, { version, keys: everyKeyRestarts });
     }),
   ];
@@ -99,16 +114,13 @@ export function groupObjects(
     assignments: [`brokerIP1=${advertised(brokerSet, name)}`],
     env: heapLimit(brokerSet),
     serviceAccount: accountName(brokerSet),
-    spreadConstraints: spreadConstraints(spec.spread, {
-      all: selectorOf(set),
-      group: selectorOf(owner),
-    }),
+    spreading: spreadingOf(spec.spread, { group: selectorOf(owner), set: selectorOf(set) }),
   };
   return [
     configMap(role, properties),
     headlessService(role, name),
     ...(spec.controllers === undefined ? [] : [masterService(role, name)]),
-    disruptionBudget(role, name, isEvictable ? 1 : 0),
+    groupBudget(role, spec, isEvictable),
     statefulSet(role, {
       name,
       serviceName: name,
@@ -117,6 +129,25 @@ export function groupObjects(
       retention: shape.retention,
     }),
   ];
+}
+
+/** The number of brokers in sync that an eviction must leave to a group of several. */
+export function keptInSync(spec: BrokerSetSpec): number {
+  const majority = Math.floor(spec.replicas / 2) + 1;
+  // A group that needs all of its brokers must not block every drain.
+  return Math.min(spec.replicas - 1, Math.max(majority, inSyncReplicas(spec)));
+}
+
+/**
+ * A replica is ready before it has copied the log, so the budget counts only pods that the operator
+ * has labelled as in sync. A new pod has no label, so this is safe while no operator runs.
+ */
+function groupBudget(role: Role, spec: BrokerSetSpec, isEvictable: boolean): PodDisruptionBudget {
+  const budget = disruptionBudget(role, role.file.configMap, isEvictable ? 1 : 0);
+  if (spec.replicas === 1) return budget;
+  const matchLabels = { ...selectorOf(role.owner), [labels.inSync.name]: 'true' };
+  const minAvailable = isEvictable ? keptInSync(spec) : spec.replicas;
+  return { ...budget, spec: { minAvailable, selector: { matchLabels } } };
 }
 
 /** Leads clients to the master, whichever broker it chooses. */

@@ -70,7 +70,7 @@ describe('what a manifest renders', () => {
     await expect(asYaml(render(text))).toMatchFileSnapshot('testdata/cluster.yaml');
   });
 
-  test('pods of a set are spread over nodes, those of a group as strictly as the spec says', () => {
+  test('the pods of each group are spread as strictly as the spec says', () => {
     const sets = render(MANY_FIELDS).filter((object) => object.kind === 'StatefulSet');
     const constraints = sets.map(({ spec }) =>
       (spec.template.spec['topologySpreadConstraints'] as readonly Spread[]).map((one) => [
@@ -79,10 +79,7 @@ describe('what a manifest renders', () => {
         one.labelSelector.matchLabels['gantrymq.io/broker-group'] ?? 'all',
       ]),
     );
-    const brokers = (group: string) => [
-      ['zone', 'DoNotSchedule', group],
-      ['zone', 'ScheduleAnyway', 'all'],
-    ];
+    const brokers = (group: string) => [['zone', 'DoNotSchedule', group]];
     expect(constraints).toEqual([
       [
         ['zone', 'ScheduleAnyway', 'all'],

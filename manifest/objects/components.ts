@@ -1,6 +1,7 @@
 /** All objects of the components in a manifest file, with resolved references. Pure. */
 import type { Metadata } from '../fields/metadata.ts';
 import type { Reference } from '../fields/references.ts';
+import { timeoutsOf } from '../kinds/controller.ts';
 import { proxyNameServers } from '../kinds/proxy.ts';
 import type { Components } from '../reading/manifest-file.ts';
 import { proxyProperties } from '../role-files/proxy-json.ts';
@@ -26,8 +27,14 @@ export function componentObjects(components: Components, version: string): Rende
     ...controllers.flatMap((controller) => controllerObjects(controller, version)),
     ...brokerSets.flatMap((brokerSet) => {
       const { metadata, spec } = brokerSet;
+      const own = controllers.find(
+        (one) =>
+          one.metadata.namespace === metadata.namespace &&
+          one.metadata.name === spec.controllers?.ref?.name,
+      );
       return brokerSetObjects(brokerSet, {
         version,
+        heartbeatMs: own && timeoutsOf(own.spec).heartbeatMs,
         nameServers: resolve('NameServer', metadata, spec.nameServers),
         controllers: resolve('Controller', metadata, spec.controllers ?? {}),
       });

@@ -6,7 +6,7 @@ import { restartHash } from '../role-files/role-file.ts';
 import type { Rendered } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
 import type { Role } from './pod-template.ts';
-import { APART, spreadConstraints } from './spread.ts';
+import { spreadingOf } from './spread.ts';
 import {
   configMap,
   disruptionBudget,
@@ -50,7 +50,7 @@ export function controllerObjects(
     assignments: [`controllerDLegerSelfId=${peerId('$(POD_INDEX)')}`],
     env: [POD_INDEX],
     serviceAccount: name,
-    spreadConstraints: spreadConstraints(APART, { all: selectorOf(owner) }),
+    spreading: spreadingOf(spec.spread, { group: selectorOf(owner) }),
   };
   return [
     serviceAccount(metadataOf(owner, name)),

@@ -135,7 +135,8 @@ export interface ServiceAccount extends KubernetesObject<'ServiceAccount'> {
 
 export interface PodDisruptionBudget extends KubernetesObject<'PodDisruptionBudget'> {
   readonly spec: {
-    readonly maxUnavailable: number;
+    readonly maxUnavailable?: number;
+    readonly minAvailable?: number;
     readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
   };
 }

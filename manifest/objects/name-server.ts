@@ -6,10 +6,11 @@ import { restartHash } from '../role-files/role-file.ts';
 import type { Rendered } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
 import type { Role } from './pod-template.ts';
-import { APART, spreadConstraints } from './spread.ts';
+import { spreadingOf } from './spread.ts';
 import {
   clientService,
   configMap,
+  disruptionBudget,
   headlessService,
   metadataOf,
   podAddresses,
@@ -41,7 +42,7 @@ export function nameServerObjects(
     assignments: [],
     env: [],
     serviceAccount: name,
-    spreadConstraints: spreadConstraints(APART, { all: selectorOf(owner) }),
+    spreading: spreadingOf(spec.spread, { group: selectorOf(owner) }),
   };
   const serviceName = headlessName(nameServer);
   return [
@@ -53,6 +54,7 @@ export function nameServerObjects(
       port: NAME_SERVER_PORT,
       targetPort: 'remoting',
     }),
+    disruptionBudget(role, name, 1),
     statefulSet(role, {
       name,
       serviceName,

@@ -20,8 +20,9 @@ import type {
   Probe,
   Volume,
 } from './kubernetes.ts';
-import { dataOwner, labelsOf, type Owner, selectorOf } from './labels.ts';
+import { type Component, dataOwner, labelsOf, type Owner, selectorOf } from './labels.ts';
 import { mergePatch } from './merge-patch.ts';
+import { type Spreading, withAntiAffinity } from './spread.ts';
 
 export const MANAGEMENT_PORT = 8090;
 
@@ -47,7 +48,7 @@ export interface PodRole {
   readonly assignments: readonly string[];
   readonly env: readonly EnvironmentVariable[];
   readonly serviceAccount: string;
-  readonly spreadConstraints: readonly Readonly<Record<string, unknown>>[];
+  readonly spreading: Spreading;
   /** Ports besides those for remoting and management. */
   readonly morePorts?: Container['ports'];
   readonly lifecycle?: Container['lifecycle'];
@@ -82,10 +83,9 @@ export function podTemplate(role: PodRole): PodTemplate {
 }
 
 function podSpec(role: PodRole): PodSpec {
-  const { spec, serviceAccount, spreadConstraints } = role;
+  const { spec, serviceAccount, spreading } = role;
   const { pod } = spec;
-  const spread =
-    pod.topologySpreadConstraints.length > 0 ? pod.topologySpreadConstraints : spreadConstraints;
+  const hasOwnSpread = pod.topologySpreadConstraints.length > 0;
   return {
     serviceAccountName: pod.serviceAccountName ?? serviceAccount,
     automountServiceAccountToken: false,
@@ -108,9 +108,14 @@ function podSpec(role: PodRole): PodSpec {
       priorityClassName: pod.priorityClassName,
       runtimeClassName: pod.runtimeClassName,
       schedulerName: pod.schedulerName,
-      affinity: pod.affinity,
+      affinity: withAntiAffinity(
+        pod.affinity,
+        hasOwnSpread ? { ...spreading, preferred: [] } : spreading,
+      ),
       tolerations: pod.tolerations,
-      topologySpreadConstraints: spread,
+      topologySpreadConstraints: hasOwnSpread
+        ? pod.topologySpreadConstraints
+        : spreading.constraints,
     }),
     containers: [container(role), ...pod.sidecars],
     volumes: volumesOf(role),
@@ -137,7 +142,7 @@ function container(role: PodRole): Container {
       { name: 'management', containerPort: MANAGEMENT_PORT },
       ...morePorts,
     ],
-    resources: pod.resources,
+    resources: withRequests(pod.resources, owner.component),
     startupProbe: probe('/readyz', probes.startup),
     readinessProbe: probe('/readyz', probes.readiness),
     livenessProbe: probe('/livez', probes.liveness),
@@ -162,6 +167,23 @@ function container(role: PodRole): Container {
       ...(pod.volumeMounts as readonly unknown[] as Container['volumeMounts']),
     ],
   };
+}
+
+/** A pod without requests gets almost no CPU on a busy node, and is the first to be evicted. */
+const REQUESTS: Readonly<Record<Component, Readonly<Record<string, string>>>> = {
+  nameserver: { cpu: '50m', memory: '128Mi' },
+  controller: { cpu: '100m', memory: '128Mi' },
+  broker: { cpu: '200m', memory: '256Mi' },
+  proxy: { cpu: '100m', memory: '128Mi' },
+};
+
+/** Kubernetes takes a limit as the request, so a resource with a limit gets no default. */
+function withRequests(resources: PodOptions['resources'], component: Component) {
+  const { limits, requests } = resources as Readonly<Record<string, object | undefined>>;
+  const given = { ...limits, ...requests };
+  const missing = Object.entries(REQUESTS[component]).filter(([name]) => !(name in given));
+  if (missing.length === 0) return resources;
+  return { ...resources, requests: { ...Object.fromEntries(missing), ...requests } };
 }
 
 function probe(path: string, times: ProbesSpec['startup']): Probe {

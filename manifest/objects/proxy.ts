@@ -17,7 +17,7 @@ import { annotations } from '../vocabulary/annotations.ts';
 import type { Container, Deployment, Rendered, Service } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
 import { type PodRole, podTemplate } from './pod-template.ts';
-import { APART, spreadConstraints } from './spread.ts';
+import { APART, spreadingOf } from './spread.ts';
 import {
   clientService,
   configMap,
@@ -49,7 +49,7 @@ export function proxyObjects(proxy: Proxy, version: string, properties: Properti
     assignments: [],
     env: [],
     serviceAccount: name,
-    spreadConstraints: spreadConstraints(APART, { all: selectorOf(owner) }),
+    spreading: spreadingOf(APART, { group: selectorOf(owner) }),
     lifecycle: pauseBeforeStop(spec.pod.terminationGracePeriodSeconds),
   };
   return [

@@ -1,49 +1,69 @@
 /**
- * Spreads the pods of a set over nodes and zones, because all pods on a node or in a zone may fail
- * together. Pure.
+ * Spreads pods over nodes and zones, because all pods on a node or in a zone may fail together. Pure.
  */
-import type { BrokerSetSpec } from '../kinds/broker-set.ts';
+import type { SpreadSpec } from '../fields/placement.ts';
 import type { Labels } from './labels.ts';
 
-export type SpreadConstraint = Readonly<Record<string, unknown>>;
-
-type Spread = BrokerSetSpec['spread'];
-
-/** For name servers, controllers and proxies, which must run even where they cannot be spread. */
-export const APART: Spread = { zone: 'Preferred', host: 'Preferred' };
+type Term = Readonly<Record<string, unknown>>;
 
 export interface Spreading {
-  /** Selects the pods to spread if possible. */
-  readonly all: Labels;
-  /** Selects the pods that `Required` keeps apart; by default `all`. */
-  readonly group?: Labels;
+  readonly constraints: readonly Term[];
+  /** The terms of `podAntiAffinity`. */
+  readonly preferred: readonly Term[];
+  readonly required: readonly Term[];
+}
+
+/** For proxies, which must run even where they cannot be spread. */
+export const APART: SpreadSpec = { zone: 'Preferred', host: 'Preferred' };
+
+export const ZONE_LABEL = 'topology.kubernetes.io/zone';
+
+interface Selectors {
+  /** Selects the pods that stand in for each other. */
+  readonly group: Labels;
+  /** Selects these and the pods of other groups, if there are several. */
+  readonly set?: Labels;
 }
 
 /**
- * `Preferred` spreads all pods if possible. `Required` also keeps the pods of a group apart: a pod
- * waits if that is impossible. Between groups it stays a preference, because otherwise groups could
- * not start on a small cluster.
+ * The scheduler adds up scores, so a constraint alone can lose against a node with more free memory.
+ * An anti-affinity beside it cannot. Other groups of the set have a low weight: they only decide
+ * between nodes that are equally good for the group.
  */
-export function spreadConstraints(
-  { zone, host }: Spread,
-  { all, group = all }: Spreading,
-): SpreadConstraint[] {
+export function spreadingOf({ zone, host }: SpreadSpec, { group, set }: Selectors): Spreading {
   const wanted = [
-    { topologyKey: 'topology.kubernetes.io/zone', strength: zone },
+    { topologyKey: ZONE_LABEL, strength: zone },
     { topologyKey: 'kubernetes.io/hostname', strength: host },
-  ];
-  return wanted
-    .filter(({ strength }) => strength !== 'Disabled')
-    .flatMap(({ topologyKey, strength }) => [
-      ...(strength === 'Required' ? [constraint(topologyKey, 'DoNotSchedule', group)] : []),
-      constraint(topologyKey, 'ScheduleAnyway', all),
-    ]);
+  ].filter(({ strength }) => strength !== 'Disabled');
+  return {
+    constraints: wanted.map(({ topologyKey, strength }) => ({
+      maxSkew: 1,
+      whenUnsatisfiable: strength === 'Required' ? 'DoNotSchedule' : 'ScheduleAnyway',
+      ...term(topologyKey, group),
+    })),
+    preferred: wanted.flatMap(({ topologyKey }) => [
+      { weight: 100, podAffinityTerm: term(topologyKey, group) },
+      ...(set === undefined ? [] : [{ weight: 1, podAffinityTerm: term(topologyKey, set) }]),
+    ]),
+    required: wanted
+      .filter(({ strength }) => strength === 'Exclusive')
+      .map(({ topologyKey }) => term(topologyKey, group)),
+  };
 }
 
-function constraint(
-  topologyKey: string,
-  whenUnsatisfiable: 'DoNotSchedule' | 'ScheduleAnyway',
-  matchLabels: Labels,
-): SpreadConstraint {
-  return { maxSkew: 1, topologyKey, whenUnsatisfiable, labelSelector: { matchLabels } };
+function term(topologyKey: string, matchLabels: Labels): Term {
+  return { topologyKey, labelSelector: { matchLabels } };
+}
+
+/** The user's `affinity`, with our terms after those that it has. */
+export function withAntiAffinity(affinity: Term = {}, { preferred, required }: Spreading): Term {
+  const given = (affinity['podAntiAffinity'] ?? {}) as Term;
+  const lists = Object.entries({
+    preferredDuringSchedulingIgnoredDuringExecution: preferred,
+    requiredDuringSchedulingIgnoredDuringExecution: required,
+  })
+    .filter(([, ours]) => ours.length > 0)
+    .map(([name, ours]) => [name, [given[name] ?? [], ours].flat()]);
+  if (lists.length === 0) return affinity;
+  return { ...affinity, podAntiAffinity: { ...given, ...Object.fromEntries(lists) } };
 }

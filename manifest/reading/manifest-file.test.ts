@@ -197,7 +197,7 @@ hello
   });
 });
 
-describe('what comes later', () => {
+describe('what `gantry up` cannot do', () => {
   test('is refused with its name, its reason and what to write', () => {
     const text = cluster(`  controller: { tls: { mode: Enforcing } }
   brokerSets:
@@ -211,7 +211,7 @@ describe('what comes later', () => {
     expect(problemsIn(text)).toMatchInlineSnapshot(`
       [
         "5:17 spec.controller.tls: only a RocketMQCluster gets certificates issued: set \`tls\` there, or set \`issuer.type: Secret\`, \`issuer.secretName\` and \`serverName\`",
-        "8:38 spec.brokerSets[0].update.handover.timeout: "3s" is not possible yet: the master role is always handed over, with fixed limits; leave it out",
+        "8:38 spec.brokerSets[0].update.handover.timeout: "3s" is not possible with \`gantry up\`: only the operator makes rolling updates; leave it out",
         "9:12 spec.proxy.auth: only a RocketMQCluster gets passwords generated: set \`auth\` there, or set \`serverSecretName\`",
         "10:29 spec.monitoring.dashboards: true is not possible with \`gantry up\`: only the operator creates monitoring objects; metrics are served already; leave it out",
         "11:29 spec.networkPolicy.enabled: true is not possible with \`gantry up\`: only Kubernetes has network policies; leave it out",

@@ -76,8 +76,8 @@ describe('an object of the API server', () => {
 });
 
 describe('what cannot be made real', () => {
-  test('is wrong: every problem is in the message, what comes later is not', () => {
-    const raw = brokerSet({ durability: 'All', retire: [9], uncleanElection: 'Manual' });
+  test('is wrong: every problem is in the message, a refused field is not', () => {
+    const raw = brokerSet({ durability: 'All', retire: [9], networkPolicy: { enabled: true } });
     expect(readObject('BrokerSet', raw)).toMatchObject({
       reason: 'InvalidSpec',
       message:
@@ -87,19 +87,17 @@ describe('what cannot be made real', () => {
   });
 
   test.each([
-    [brokerSet({ drain: { policy: 'Manual' } }), 'spec.drain.policy: "Manual" is not possible yet'],
-    [brokerSet({ update: { supervised: true } }), 'spec.update.supervised: true is not possible'],
     [brokerSet({ networkPolicy: { enabled: true } }), 'spec.networkPolicy.enabled: true is not'],
     [
       cluster({ proxy: { auth: { adminSecretName: 'a' } } }),
-      'spec.proxy.auth.adminSecretName: "a" is not possible yet',
+      'spec.proxy.auth.adminSecretName: "a" is not possible here',
     ],
-    [object('Controller', { profile: 'Fast' }), 'spec.profile: "Fast" is not possible yet'],
+    [object('NameServer', { storage: { migrate: true } }), 'key-value settings would be lost'],
     [
       object('Proxy', { clusterRef: { name: 'a', namespace: 'b' } }),
-      'spec.clusterRef.namespace: "b" is not possible yet',
+      'spec.clusterRef.namespace: "b" is not possible here',
     ],
-  ] as const)('comes later: %j', (raw, message) => {
+  ] as const)('is refused: %j', (raw, message) => {
     expect(readObject(raw.kind as 'Proxy', raw)).toMatchObject({
       reason: 'NotImplemented',
       message: expect.stringContaining(message) as unknown,

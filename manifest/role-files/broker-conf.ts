@@ -8,6 +8,8 @@ interface GroupFacts {
   readonly nameServers: readonly string[];
   /** host:port of each; none if the group has no controllers. */
   readonly controllers?: readonly string[];
+  /** How long its controllers are to wait for a heartbeat. */
+  readonly heartbeatMs?: number | undefined;
   /** `Open` by default. */
   readonly access?: WriteAccess | undefined;
 }
@@ -23,12 +25,13 @@ export function masterServiceName(group: string): string {
 /** `config` has no rendered keys, because a rule refuses them. */
 export function brokerProperties(
   brokerSet: BrokerSet,
-  { group, nameServers, controllers = [], access = 'Open' }: GroupFacts,
+  { group, nameServers, controllers = [], heartbeatMs, access = 'Open' }: GroupFacts,
 ): Record<string, string> {
   const { spec } = brokerSet;
   const permission = PERMISSIONS[access];
   return {
     ...(controllers.length > 0 && groupAddressOf(brokerSet, group)),
+    ...(controllers.length > 0 && heartbeatsOf(spec, heartbeatMs)),
     ...spec.config,
     ...securityProperties(spec),
     ...(permission !== undefined && { brokerPermission: permission }),
@@ -60,6 +63,21 @@ function replicationOf(
     controllerAddr: controllers.join(';'),
     allAckInSyncStateSet: String(spec.durability !== 'Async'),
     minInSyncReplicas: String(inSyncReplicas(spec)),
+  };
+}
+
+/** The defaults of brokers. */
+const HEARTBEAT = { timeoutMs: 1200, intervalMs: 250 };
+
+/** Brokers tell their controllers how long to wait. They send at least four heartbeats in that time. */
+function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs) {
+  const isGiven =
+    'controllerHeartBeatTimeoutMills' in config || 'brokerHeartbeatInterval' in config;
+  if (isGiven || timeoutMs === HEARTBEAT.timeoutMs) return {};
+  const intervalMs = Math.floor(timeoutMs / 4);
+  return {
+    controllerHeartBeatTimeoutMills: String(timeoutMs),
+    ...(intervalMs < HEARTBEAT.intervalMs && { brokerHeartbeatInterval: String(intervalMs) }),
   };
 }
 

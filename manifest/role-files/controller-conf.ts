@@ -1,6 +1,5 @@
 /** The `controller.conf` of a quorum, from the fields of its Controller. */
-import type { Controller } from '../kinds/controller.ts';
-import { parseDurationMs } from '../schema/duration.ts';
+import { type Controller, timeoutsOf } from '../kinds/controller.ts';
 import { DATA_FOLDER } from './role-file.ts';
 import { securityProperties } from './security.ts';
 
@@ -11,7 +10,7 @@ export function controllerProperties(
 ): Record<string, string> {
   const peers = addresses.map((address, ordinal) => `${peerId(ordinal)}-${address}`);
   return {
-    electionMs: String(parseDurationMs(spec.electionTimeout)),
+    electionMs: String(timeoutsOf(spec).electionMs),
     ...spec.config,
     ...securityProperties(spec),
     controllerDLegerGroup: metadata.name,

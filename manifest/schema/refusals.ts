@@ -64,7 +64,7 @@ export function unimplementedFields(
 
 /** By the only runner that has it. */
 const POSSIBLE = {
-  nowhere: 'possible yet',
+  nowhere: 'possible here',
   operator: 'possible with `gantry up`',
 } as const;
 

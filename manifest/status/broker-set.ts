@@ -73,6 +73,7 @@ const drain = block(
   {
     step: Type.String({ maxLength: 64, description: 'How far it is.' }),
     since: time({ description: 'Since when.' }),
+    startedAt: Type.Optional(time({ description: 'When the removal began.' })),
     blockers: Type.Array(Type.String({ maxLength: 512 }), {
       default: [],
       maxItems: 5,
@@ -96,6 +97,15 @@ const group = block({
       },
       { description: 'Who takes messages.' },
     ),
+  ),
+  noMasterSince: Type.Optional(time({ description: 'Since when the controllers know no master.' })),
+  handOverSince: Type.Optional(
+    time({
+      description: 'Since when its master is to hand over, so that its pod can be replaced.',
+    }),
+  ),
+  balancedAt: Type.Optional(
+    time({ description: 'When the operator last moved its master to a better node.' }),
   ),
   masterEpoch: count('How often the group has changed its master.'),
   syncStateSetEpoch: count('How often the set of members in sync has changed.'),

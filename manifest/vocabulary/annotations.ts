@@ -39,6 +39,11 @@ export const annotations = {
     by: 'person',
     doc: 'On a BrokerSet: the UIDs of new, empty claims, separated by commas. Their groups have lost their messages, and the status no longer says so.',
   },
+  approve: {
+    name: 'gantrymq.io/approve',
+    by: 'person',
+    doc: 'On a BrokerSet: steps that may be taken, separated by commas. The status shows the value for an update of a group, its removal, or an election that may lose messages. Each value approves one step only.',
+  },
   upgradeTo: {
     name: 'gantrymq.io/upgrade-to',
     by: 'person',

@@ -17,6 +17,7 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       AllReady: 'Everything is there and answers.',
+      Degraded: 'Everything serves, but a broker group has too few copies; the message names it.',
       Creating: 'It is being made for the first time.',
       NotReady: 'A pod is not there or does not serve; the message names it.',
       NotRouted: 'A broker group serves, but a name server does not know it yet.',
@@ -44,6 +45,7 @@ export const conditionTypes = {
       Draining: 'A group is being removed, once all of its messages are read.',
       ScaleIn: 'Groups or pods are being removed.',
       ExpandingVolumes: 'Claims are growing.',
+      ReplacingVolumes: 'Pods get new volumes, one after another.',
       Suspending: 'Pods are being stopped, keeping their data.',
       Upgrading: 'Components get a new version, in their order.',
       Securing: 'The components go through the steps to another mode of `tls` or `auth`.',
@@ -76,6 +78,11 @@ export const conditionTypes = {
       IdentityMismatch: 'A volume holds the data of another group or cluster.',
       ForeignObject: 'An object of the wanted name belongs to somebody else.',
       Evicted: 'A pod is evicted again and again.',
+      VolumeLost: 'No node can reach the volume of a pod; the message says what to do.',
+      NodeUnreachable: 'The node of a pod has been silent for `recovery.after`.',
+      UncleanElectionNeeded:
+        'A group has no master, and no running broker surely has every acknowledged message.',
+      HandOverFailed: 'A master has not handed over within `update.handover.timeout`.',
       Conflict: 'The topic or group exists with other settings and may not be adopted.',
       Duplicate: 'An older object names the same topic or group.',
       NamespaceNotAllowed: 'The cluster does not allow objects of this namespace to point at it.',
@@ -113,6 +120,34 @@ export const conditionTypes = {
       Unknown: 'A group could not be asked.',
     },
   },
+  Spread: {
+    doc: 'Whether its pods are placed so that it survives the loss of any one node or zone.',
+    isAsked: false,
+    reasons: {
+      Apart: 'They are.',
+      SharedNode: 'Too many pods run on one node; the message says what its loss would cost.',
+      SharedZone: 'Too many pods run in one zone; the message says what its loss would cost.',
+      NoSpare: 'It needs every one of its pods.',
+      Unknown: 'Not every pod has a node yet.',
+    },
+  },
+  Redundant: {
+    doc: 'Of a RocketMQCluster: whether it would survive the loss of any one node or zone now.',
+    isAsked: true,
+    reasons: {
+      Survives: 'No component reports a risk.',
+      AtRisk: 'A component lacks copies, or has them in one place; the message names each.',
+    },
+  },
+  EvictionBlocked: {
+    doc: 'Whether a disruption budget keeps pods from being evicted, so that the drain of their node waits.',
+    isAsked: true,
+    reasons: {
+      TooFewLeft: 'Too few other pods are ready or in sync; the message names them.',
+      Busy: 'Pods are being created or replaced.',
+      NotBlocked: 'One pod of each group may be evicted.',
+    },
+  },
   ConfigApplied: {
     doc: 'Whether every running process has the configuration of the spec.',
     isAsked: true,
@@ -140,6 +175,8 @@ export const conditionTypes = {
       ForeignClaim: 'A claim of the wanted name belongs to another cluster.',
       Emptied: 'A group began again with an empty volume; the message says how to confirm it.',
       Lost: 'The volume of a claim is gone.',
+      Replacing: 'A claim is lost or has another storage class, and is going to be replaced.',
+      NoCopy: 'A claim cannot move to another storage class: no other pod has its data.',
       BeingDeleted: 'A claim is being deleted; the message says whether its data would be lost.',
     },
   },
@@ -178,6 +215,8 @@ export const conditionTypes = {
       NotEmpty: 'It has messages that consumers may still need.',
       LastGroup: 'It is the last group that takes messages.',
       Forbidden: '`drain.policy` forbids it.',
+      AwaitsApproval: 'It is empty, and `drain.policy` is Manual; the message has the command.',
+      TimedOut: 'It was not empty after `drain.timeout`, and takes messages again.',
       Unknown: 'Its messages could not be checked.',
       NotBlocked: 'Nothing is in the way.',
     },
@@ -196,6 +235,7 @@ export const conditionTypes = {
     reasons: {
       ByAnnotation: 'The annotation `gantrymq.io/paused` is set.',
       RollFailed: 'A pod did not come back; change or revert the spec.',
+      AwaitsApproval: '`update.supervised` is set; the message has the command.',
       NotPaused: 'Changes are made.',
     },
   },

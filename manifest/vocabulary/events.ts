@@ -31,6 +31,22 @@ export const eventReasons = {
   PodRepaired: { type: 'Normal', doc: 'A broken pod was deleted so that it starts afresh.' },
   PodForceDeleted: { type: 'Warning', doc: 'A pod on a deleted node was force-deleted.' },
   HandedOver: { type: 'Normal', doc: 'Another broker of a group became its master.' },
+  UncleanElection: {
+    type: 'Warning',
+    doc: 'A person approved a master that may lack acknowledged messages.',
+  },
+  VolumeReplaced: {
+    type: 'Normal',
+    doc: 'A claim was deleted, so that its pod gets a new volume and copies the data of the others.',
+  },
+  EvictionBlocked: {
+    type: 'Normal',
+    doc: 'The drain of a node has to wait; the message says why.',
+  },
+  ScaleUndone: {
+    type: 'Warning',
+    doc: 'A component was scaled, but its RocketMQCluster has another number.',
+  },
   ScaledOut: { type: 'Normal', doc: 'A group or pod was added and serves.' },
   ScaledIn: { type: 'Normal', doc: 'A group or pod was removed.' },
   DrainBlocked: { type: 'Warning', doc: 'A group cannot be removed; the message says why.' },

@@ -7,6 +7,10 @@ export const gates = {
     doc: 'For brokers: all others of the group have every acknowledged message. For controllers: all others answer.',
   },
   ControllersSettled: { doc: 'For brokers: the pods of their controllers are not being replaced.' },
+  SuccessorCaughtUp: {
+    doc: 'For a master: a replica lacks no more than `update.handover.maxLagBytes` of its log.',
+  },
+  Approved: { doc: 'With `update.supervised`: a person has approved the update of the group.' },
   NoOtherOperation: { doc: 'No other step of the same object is under way.' },
   LastPodSettled: { doc: 'The pod that was replaced last has been ready for `update.settle`.' },
   BackOffOver: { doc: 'The pod was not replaced recently; the delay grows each time.' },

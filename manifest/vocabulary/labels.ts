@@ -27,6 +27,10 @@ export const labels = {
     name: 'gantrymq.io/role',
     doc: 'On a pod of a broker: `master` or `slave` of its group; for Services and people.',
   },
+  inSync: {
+    name: 'gantrymq.io/in-sync',
+    doc: 'On a pod of a broker with replicas: `true` while it has every acknowledged message. The disruption budget counts these pods.',
+  },
   brokerGroup: { name: 'gantrymq.io/broker-group', doc: 'Name of the broker group.' },
 } as const satisfies Readonly<Record<string, LabelRow>>;
 

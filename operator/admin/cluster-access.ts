@@ -6,7 +6,7 @@
  * unknown and never "bad"; no method throws because of it. A refusal is returned as `{ refused }`.
  * Every call has a short timeout and is cancelled by its signal.
  */
-import type { Credentials, StoredUser, TlsOptions } from '../../client/mod.ts';
+import type { Credentials, ElectionLoss, StoredUser, TlsOptions } from '../../client/mod.ts';
 
 export interface ClusterAccess extends AsyncDisposable {
   /** The same access for the servers of a closed cluster. It is closed together with this one. */
@@ -23,7 +23,7 @@ export interface ClusterAccess extends AsyncDisposable {
   ): Promise<ChangeAnswer | undefined>;
 
   /** The master lets a replica that is in sync take its place; senders wait for a moment. */
-  handOver(address: string, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
+  handOver(address: string, to?: number, signal?: AbortSignal): Promise<ChangeAnswer | undefined>;
 
   /** The current leader, as the controller at this address sees it. */
   controllerFacts(address: string, signal?: AbortSignal): Promise<ControllerFacts | undefined>;
@@ -43,6 +43,19 @@ export interface ClusterAccess extends AsyncDisposable {
   forgetReplicas(
     controller: string,
     replicas: ForgottenReplicas,
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined>;
+
+  /** What a forced election would do now; undefined also if no broker of the group is alive. */
+  previewElection(
+    controller: string,
+    group: string,
+    signal?: AbortSignal,
+  ): Promise<ElectionPreview | undefined>;
+  /** Elects a broker that may lack messages, unless there was an election since `masterEpoch`. */
+  forceElection(
+    controller: string,
+    election: { readonly group: string; readonly brokerId: number; readonly masterEpoch: number },
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined>;
 
@@ -200,6 +213,14 @@ export interface Replica {
   readonly isAlive: boolean;
   /** Whether it has every acknowledged message. */
   readonly isInSync: boolean;
+}
+
+export interface ElectionPreview extends ElectionLoss {
+  readonly masterEpoch: number;
+  /** The broker that would be elected. */
+  readonly brokerId: number;
+  /** Whether a running broker had every confirmed record when it last served. */
+  readonly hasCompleteBroker: boolean;
 }
 
 export interface ForgottenReplicas {

@@ -9,6 +9,7 @@ import {
   DirectAdmin,
   Failure,
   isOwnGroup,
+  lossOfElection,
   newGroupConfig,
   RemoteRefusal,
   type StoredUser,
@@ -35,6 +36,7 @@ import type {
   ControllerFacts,
   Copied,
   CopyRoute,
+  ElectionPreview,
   ForgottenReplicas,
   Found,
   GroupSettings,
@@ -115,9 +117,9 @@ class LiveAccess implements ClusterAccess {
     return change(signal, () => this.#admin.updateBrokerConfig(address, changes, { signal }));
   }
 
-  handOver(address: string, signal?: AbortSignal): Promise<ChangeAnswer | undefined> {
+  handOver(address: string, to?: number, signal?: AbortSignal): Promise<ChangeAnswer | undefined> {
     const limits = { signal, timeoutMs: HANDOVER_TIMEOUT_MS };
-    return change(signal, () => this.#admin.handOver(address, limits));
+    return change(signal, () => this.#admin.handOver(address, limits, to));
   }
 
   controllerFacts(address: string, signal?: AbortSignal): Promise<ControllerFacts | undefined> {
@@ -155,6 +157,33 @@ class LiveAccess implements ClusterAccess {
     signal?: AbortSignal,
   ): Promise<ChangeAnswer | undefined> {
     return change(signal, () => this.#admin.forgetReplicas(controller, replicas, { signal }));
+  }
+
+  previewElection(
+    controller: string,
+    brokerName: string,
+    signal?: AbortSignal,
+  ): Promise<ElectionPreview | undefined> {
+    return ask(signal, async () => {
+      const election = await this.#admin.forceElection(controller, { brokerName }, { signal });
+      const { brokerId, masterEpoch, replicas } = election;
+      const hasCompleteBroker = replicas.some((one) => one.isAlive && one.wasComplete);
+      return { brokerId, masterEpoch, hasCompleteBroker, ...lossOfElection(election) };
+    });
+  }
+
+  forceElection(
+    controller: string,
+    { group: brokerName, brokerId, masterEpoch }: Parameters<ClusterAccess['forceElection']>[1],
+    signal?: AbortSignal,
+  ): Promise<ChangeAnswer | undefined> {
+    return change(signal, async () => {
+      await this.#admin.forceElection(
+        controller,
+        { brokerName, brokerId, masterEpoch },
+        { signal },
+      );
+    });
   }
 
   routedBrokers(

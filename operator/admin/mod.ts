@@ -5,6 +5,7 @@ export type {
   ControllerFacts,
   Copied,
   CopyRoute,
+  ElectionPreview,
   ForgottenReplicas,
   Found,
   GroupSettings,

@@ -6,6 +6,7 @@ import {
   annotations,
   BROKER_PORT,
   type BrokerSet,
+  type EventReason,
   groupObjects,
   labels,
   MANAGED_BY,
@@ -13,17 +14,20 @@ import {
   type Properties,
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
-import type { Settings } from '../admin/mod.ts';
+import type { ChangeAnswer, Settings } from '../admin/mod.ts';
 import { applyChild, resources, sweep, timeText } from '../kube/mod.ts';
 import { report } from '../workload/events.ts';
 import type { ReconcilePass } from '../workload/reconciler.ts';
 import { NO_REFUSALS, type Refusals } from '../workload/refusals.ts';
 import { actOnUnit } from '../workload/unit-actions.ts';
 import { type Action, type CopyMetadata, isOfSet, type SetAction } from './actions.ts';
+import type { MarkInSync } from './budget.ts';
+import type { HandOver } from './masters.ts';
 import type { Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import type { Plan } from './plan.ts';
-import type { ForgetBrokers, HandOver } from './scaling/replicas.ts';
+import type { ForgetBrokers } from './scaling/replicas.ts';
+import type { ForceElection } from './unclean-election.ts';
 
 type Acting = ReconcilePass<LiveBrokerSet, BrokerSet, Observed, Plan>;
 
@@ -58,6 +62,10 @@ async function actOnSet(action: SetAction, acting: Acting): Promise<void> {
       for (const claim of action.claims) await markClaim(acting, claim, { drainedAt });
       return;
     }
+    case 'MarkInSync':
+      return markInSync(action, acting);
+    case 'ForceElection':
+      return forceElection(action, acting);
     case 'HandOver':
       return handOver(action, acting);
     case 'ForgetBrokers':
@@ -72,21 +80,40 @@ async function actOnSet(action: SetAction, acting: Acting): Promise<void> {
   }
 }
 
-async function handOver(
-  { kind, address, message }: HandOver,
+async function handOver(action: HandOver, acting: Acting): Promise<void> {
+  const { access, signal } = acting.context;
+  const answer = await access.handOver(action.address, action.to, signal);
+  reportAnswer(answer, { ...action, reason: 'HandedOver' }, acting);
+}
+
+async function forceElection(action: ForceElection, acting: Acting): Promise<void> {
+  const { observed, context } = acting;
+  if (observed.leader === undefined) return;
+  const answer = await context.access.forceElection(observed.leader, action, context.signal);
+  reportAnswer(answer, { ...action, reason: 'UncleanElection' }, acting);
+}
+
+/** `reason` is that of the event for a success. */
+function reportAnswer(
+  answer: ChangeAnswer | undefined,
+  { kind: action, message, reason }: { kind: string; message: string; reason: EventReason },
   { object, context }: Acting,
-): Promise<void> {
-  const answer = await context.access.handOver(address, context.signal);
+): void {
   if (answer === 'done') {
-    report(context, object, { reason: 'HandedOver', action: kind, message });
+    report(context, object, { reason, action, message });
     return;
   }
   const why = answer === undefined ? 'it does not answer' : answer.refused;
-  report(context, object, {
-    reason: 'ReconcileFailed',
-    action: kind,
-    message: `${message}: ${why}`,
-  });
+  report(context, object, { reason: 'ReconcileFailed', action, message: `${message}: ${why}` });
+}
+
+async function markInSync(
+  { pod: name, uid, isInSync }: MarkInSync,
+  { object, context: { client } }: Acting,
+): Promise<void> {
+  const metadata = { labels: { [labels.inSync.name]: String(isInSync) } };
+  const key = { namespace: object.metadata.namespace, name };
+  await client.patch(resources.pods, key, { metadata }, { uid });
 }
 
 /** Removes replicas from the controllers' state. Returns whether that succeeded. */

@@ -7,14 +7,24 @@ import type {
   QuietUnitAction,
   UnitAction,
 } from '../workload/unit-actions.ts';
+import type { MarkInSync } from './budget.ts';
 import type { MarkClaim } from './claim-owners.ts';
-import type { ForgetBrokers, HandOver, RemoveBroker } from './scaling/replicas.ts';
+import type { HandOver } from './masters.ts';
+import type { ForgetBrokers, RemoveBroker } from './scaling/replicas.ts';
+import type { ForceElection } from './unclean-election.ts';
 
-export type QuietAction = QuietUnitAction | CopyMetadata | ForgetBrokers | MarkClaim | MarkDrained;
+export type QuietAction =
+  | QuietUnitAction
+  | CopyMetadata
+  | ForgetBrokers
+  | MarkClaim
+  | MarkDrained
+  | MarkInSync;
 
 /** Removes something that clients may be using: at most one per reconcile. */
 export type DisruptiveAction =
   | DisruptiveUnitAction
+  | ForceElection
   | HandOver
   | RemoveBroker
   | RemoveGroup
@@ -26,10 +36,12 @@ export type SetAction = Exclude<Action, UnitAction>;
 
 const ofSet: Readonly<Record<SetAction['kind'], true>> = {
   CopyMetadata: true,
+  ForceElection: true,
   ForgetBrokers: true,
   HandOver: true,
   MarkClaim: true,
   MarkDrained: true,
+  MarkInSync: true,
   RemoveBroker: true,
   RemoveGroup: true,
   StopGroup: true,

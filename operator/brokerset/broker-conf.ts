@@ -43,7 +43,16 @@ function serversOf(group: ObservedGroup, observed: Observed) {
   const nameServers = observed.nameServers ?? file?.['namesrvAddr']?.split(';');
   const controllers = observed.controllers ?? file?.['controllerAddr']?.split(';');
   if (nameServers === undefined || controllers === undefined) return undefined;
-  return { nameServers, controllers: waitsForLeader(group, observed) ? [] : controllers };
+  return {
+    nameServers,
+    controllers: waitsForLeader(group, observed) ? [] : controllers,
+    heartbeatMs: observed.controllers === undefined ? heartbeatIn(file) : observed.heartbeatMs,
+  };
+}
+
+function heartbeatIn(file: Properties | undefined): number | undefined {
+  const timeout = file?.['controllerHeartBeatTimeoutMills'];
+  return timeout === undefined ? undefined : Number(timeout);
 }
 
 const MIN = 'minInSyncReplicas';

@@ -11,6 +11,7 @@ import {
   labels,
   NAME_SERVER_PORT,
   readObject,
+  timeoutsOf,
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
 import type { ReplicaSet, RoutedBroker } from '../admin/mod.ts';
@@ -18,6 +19,7 @@ import { type Context, resources } from '../kube/mod.ts';
 import type { LivePod } from '../workload/pod-facts.ts';
 import { isRunning, isServing } from '../workload/unit.ts';
 import {
+  type Observed,
   type ObservedBroker,
   type ObservedGroup,
   type OtherGroup,
@@ -34,18 +36,17 @@ export interface QueriedSet {
   readonly context: Context;
 }
 
-/** Undefined when the Controller that the spec names does not exist, and empty when it names none. */
 export function findControllers({
   brokerSet: { metadata, spec },
   context: { caches },
-}: QueriedSet): string[] | undefined {
+}: QueriedSet): Pick<Observed, 'controllers' | 'heartbeatMs'> {
   const { ref, addresses = [] } = spec.controllers ?? {};
-  if (ref === undefined) return [...addresses];
-  const key = { namespace: metadata.namespace, name: ref.name };
-  const live = caches.of(resources.controllers).find(key);
-  if (live === undefined) return undefined;
-  const read = readObject('Controller', live);
-  return 'manifest' in read ? controllerAddresses(read.manifest) : undefined;
+  if (ref === undefined) return { controllers: [...addresses] };
+  const live = caches.of(resources.controllers).find({ ...ref, namespace: metadata.namespace });
+  const read = live && readObject('Controller', live);
+  if (read === undefined || !('manifest' in read)) return { controllers: undefined };
+  const { heartbeatMs } = timeoutsOf(read.manifest.spec);
+  return { controllers: controllerAddresses(read.manifest), heartbeatMs };
 }
 
 interface Servers {
@@ -93,6 +94,19 @@ export async function queryControllers(
     }),
   );
   return answers.find((answer) => answer !== undefined) ?? NO_LEADER;
+}
+
+/** Adds to a group without a master what a forced election would do. */
+export async function queryElection(
+  group: ObservedGroup,
+  leader: string | undefined,
+  { context: { access, signal } }: QueriedSet,
+): Promise<ObservedGroup> {
+  const { name, replicas } = group;
+  if (leader === undefined || replicas === undefined || replicas.masterId !== undefined) {
+    return group;
+  }
+  return { ...group, preview: await access.previewElection(leader, name, signal) };
 }
 
 const NO_LEADER = { leader: undefined, replicas: new Map<string, ReplicaSet>() };

@@ -2,7 +2,12 @@
  * The conditions of a broker set: those of every workload, and its own about replication and
  * drains. Pure.
  */
-import { type BrokerSet, type StatedCondition, writeAccessOf } from '../../manifest/mod.ts';
+import {
+  type BrokerSet,
+  inSyncReplicas,
+  type StatedCondition,
+  writeAccessOf,
+} from '../../manifest/mod.ts';
 import type { Findings } from '../workload/carry-out.ts';
 import {
   notReadyCondition,
@@ -12,7 +17,9 @@ import {
   workloadConditions,
 } from '../workload/conditions.ts';
 import { evictedStall } from '../workload/pod-events.ts';
+import { evictionCondition, spreadCondition } from '../workload/risks.ts';
 import { isServing, whyNotServing } from '../workload/unit.ts';
+import { findEvictionBlock } from './budget.ts';
 import { evictionsOf } from './lost-pods.ts';
 import {
   isMissingRoutes,
@@ -36,9 +43,16 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
   return workloadConditions(workload, {
     ready: (isStalled) => readyCondition(observed, plan, isStalled),
     reconciling: () => reconcilingCondition(workload, facts),
-    stuck: evictedStall(evictionsOf(plan.losses, observed)),
+    stuck: plan.stall ?? evictedStall(evictionsOf(plan.losses, observed)),
     isRisky: isRisky(observed),
-    more: [replicationCondition(facts), drainCondition(facts)],
+    more: [
+      replicationCondition(facts),
+      spreadCondition(workload.workload.units, inSyncReplicas(observed.brokerSet.spec)),
+      evictionCondition(
+        observed.groups.flatMap((one) => findEvictionBlock(one, observed, plan.roll.busy) ?? []),
+      ),
+      drainCondition(facts),
+    ],
   });
 }
 
@@ -54,6 +68,7 @@ function reconcilingCondition(
     steps.repairing ??
     draining ??
     steps.rolling ??
+    steps.replacing ??
     scalingOut ??
     changingReplicas(replicas, observed) ??
     steps.starting ??
@@ -136,14 +151,24 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
     const message = 'no controller says which brokers are in sync';
     return { type, status: 'Unknown', reason: 'Unknown', message };
   }
-  const late = wanted.filter((group) => (inSyncOf(group) ?? 0) < replicas);
-  if (late.length > 0) {
-    const message = late.map((group) => `${group.name}: ${inSyncOf(group)} of ${replicas}`);
-    const shown = `in sync are ${message.join(', ')}`;
-    return { type, status: 'False', reason: 'UnderReplicated', message: shown };
+  const late = findMissingCopies(observed);
+  if (late !== undefined) {
+    return { type, status: 'False', reason: 'UnderReplicated', message: late };
   }
   const message = `every group has its master and ${replicas} brokers in sync`;
   return { type, status: 'True', reason: 'AllInSync', message };
+}
+
+/** Whether fewer of its brokers are known to be in sync than the spec asks for. */
+export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
+  return group.isWanted && (inSyncOf(group) ?? spec.replicas) < spec.replicas;
+}
+
+function findMissingCopies(observed: Observed): string | undefined {
+  const late = observed.groups
+    .filter((group) => lacksCopies(group, observed))
+    .map((group) => `${group.name}: ${inSyncOf(group)} of ${observed.brokerSet.spec.replicas}`);
+  return late.length === 0 ? undefined : `in sync are ${late.join(', ')}`;
 }
 
 function drainCondition({ plan: { scaling } }: StatusFacts): StatedCondition {
@@ -187,7 +212,9 @@ function readyCondition(observed: Observed, plan: Plan, isStalled: boolean): Sta
     return { type, status: 'False', reason: 'NotRouted', message };
   }
   const message = `${wanted.length} of ${wanted.length} groups take messages`;
-  return { type, status: 'True', reason: 'AllReady', message };
+  const late = findMissingCopies(observed);
+  if (late === undefined) return { type, status: 'True', reason: 'AllReady', message };
+  return { type, status: 'True', reason: 'Degraded', message: `${message}, but ${late}` };
 }
 
 /** Whether it takes messages and name servers have routes to it. */

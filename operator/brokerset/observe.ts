@@ -32,6 +32,7 @@ import {
   queryBroker,
   queryContents,
   queryControllers,
+  queryElection,
   queryNameServers,
   queryOtherGroups,
   routesTo,
@@ -70,9 +71,10 @@ export async function observe(
     const known = replicas.get(group.name);
     const own = brokers.filter((broker) => broker.group === group.name);
     const routes = routesTo(group.name, cluster, answers);
-    return groupOf({ ...group, routes }, withReplicas(own, known), known);
+    const whole = groupOf({ ...group, routes }, withReplicas(own, known), known);
+    return queryElection(whole, leader, queried);
   });
-  const groups = await queryContents(running, queried);
+  const groups = await queryContents(await Promise.all(running), queried);
   return {
     brokerSet,
     isDeleting: object.metadata.deletionTimestamp !== undefined,
@@ -81,7 +83,7 @@ export async function observe(
     nowMs: context.clock.wallMs(),
     version: context.version,
     nameServers: findNameServers(brokerSet.spec.nameServers, brokerSet.metadata.namespace, context),
-    controllers: findControllers(queried),
+    ...findControllers(queried),
     leader,
     areControllersRolling: areControllersRolling(brokerSet, context.caches),
     isExpandable: await findGrowable(groups, brokerSet.spec.storage, context),

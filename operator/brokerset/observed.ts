@@ -5,6 +5,7 @@
 import type { BrokerSet, Condition, GroupStatus, Properties } from '../../manifest/mod.ts';
 import type {
   BrokerFacts,
+  ElectionPreview,
   Replica,
   ReplicaSet,
   Settings,
@@ -41,6 +42,8 @@ export interface ObservedGroup extends ObservedUnit {
   readonly brokers: readonly ObservedBroker[];
   /** What the controllers know of the group; undefined if they do not answer or do not know it. */
   readonly replicas: ReplicaSet | undefined;
+  /** What a forced election would do; queried only while it has no master. */
+  readonly preview?: ElectionPreview | undefined;
   /** What its master says about its store. */
   readonly facts: BrokerFacts | undefined;
   /** The group's current `broker.conf`. */
@@ -81,6 +84,8 @@ export interface Observed {
    * when it names none.
    */
   readonly controllers: readonly string[] | undefined;
+  /** How long the Controller that the spec names waits for a heartbeat. */
+  readonly heartbeatMs?: number | undefined;
   /** Address of the controller that leads; undefined if none answers as the leader. */
   readonly leader: string | undefined;
   readonly areControllersRolling?: boolean;

@@ -10,11 +10,13 @@ import {
   BROKER_PORT,
   clusterName,
   type GroupShape,
+  hashText,
   inSyncReplicas,
   type KeyTable,
   type Properties,
   parseDurationMs,
 } from '../../manifest/mod.ts';
+import type { Stall } from '../kube/mod.ts';
 import type { HeldGate } from '../workload/gates.ts';
 import {
   chooseDisruption,
@@ -28,13 +30,17 @@ import {
 } from '../workload/plan.ts';
 import { plainTemplates } from '../workload/stateful-set-facts.ts';
 import type { DisruptiveAction, QuietAction } from './actions.ts';
+import { approvalCommand, isApproved } from './approvals.ts';
 import { filesOf } from './broker-conf.ts';
+import { findHold, inSyncMarks } from './budget.ts';
 import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
+import { planBalance, planRollHandOver, type RollHandOver, successorGates } from './masters.ts';
 import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
-import { handOverOf, planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
+import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
+import { planElections } from './unclean-election.ts';
 
 export interface PlannedGroup extends GroupShape {
   readonly index: number;
@@ -45,6 +51,11 @@ export interface Plan extends WorkloadPlan<QuietAction, DisruptiveAction> {
   readonly groups: readonly PlannedGroup[];
   readonly scaling: ScalingPlan;
   readonly replicas: ReplicaPlan;
+  readonly handOver: RollHandOver | undefined;
+  /** The group whose master moves to a better node now. */
+  readonly balanced: string | undefined;
+  /** A problem with a master that only a person can solve. */
+  readonly stall: Stall | undefined;
   readonly losses: ReadonlyMap<string, Losses>;
   /** By group. */
   readonly knownVolumes: ReadonlyMap<string, KnownVolumes>;
@@ -56,37 +67,21 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
   const scaling = planScaling({
     groups,
     otherGroups,
+    metadata,
     spec,
     clusterName: clusterName(brokerSet),
     nowMs,
   });
   const replicas = planReplicas(groups, spec);
   const brokers = groups.flatMap((group) => group.brokers);
-  const expected = groups.flatMap((group) => expectedBrokers(group, replicas));
-  const units = planUnits(
-    { ...workloadOf(observed), units: expected },
-    {
-      unavailableMax: spec.update.maxUnavailableGroups,
-      settleMs: parseDurationMs(spec.update.settle),
-      progressDeadlineMs: parseDurationMs(spec.update.progressDeadline),
-      othersGate: 'OtherGroupsHealthy',
-      mustAnswer: 'Itself',
-      isRisky: isRisky(observed),
-      dataOwnerOf: ({ setName }) => brokerDataOwner(brokerSet, setName, version),
-      held: [...heldByScaling(scaling, replicas), ...heldByControllers(observed)],
-    },
-  );
-  const disruptive = afterHandOver(
-    chooseDisruption(brokers, units, {
-      own: scaling.disruptive ?? replicas.disruptive,
-      freesLostPods: spec.recovery.forceDeletePodsOfDeletedNodes,
-    }),
-    brokers,
-  );
+  const units = planBrokers(observed, scaling, replicas);
+  const steps = planDisruption(observed, units, scaling.disruptive ?? replicas.disruptive);
+  const { disruptive } = steps;
   const files = filesOf(observed, scaling, keys);
   const settingsPlans = planSettings(brokers, ({ group }) => files.properties.get(group), {
     annotations: metadata.annotations,
     keys,
+    version,
     port: BROKER_PORT,
     roleOf: ({ brokerId, membership, pod }) =>
       brokerId === undefined ? pod?.roleLabel : membership?.isLeader === true ? 'master' : 'slave',
@@ -103,19 +98,78 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
     quiet: units.isPaused
       ? []
       : [
+          ...inSyncMarks(observed),
           ...claimMarks(observed, replicas),
           ...quietActions(units, settingsPlans),
           ...(scaling.copy === undefined ? [] : [scaling.copy]),
           ...(scaling.mark === undefined ? [] : [scaling.mark]),
           ...replicas.forget,
         ],
-    disruptive,
+    ...steps,
     scaling,
     replicas,
     refusedKeys: files.refused,
     settingsHashes: hashesOf(settingsPlans),
     losses: lossesOf(observed),
   };
+}
+
+function planBrokers(observed: Observed, scaling: ScalingPlan, replicas: ReplicaPlan): UnitPlan {
+  const { brokerSet, groups, version } = observed;
+  const { update } = brokerSet.spec;
+  const expected = groups.flatMap((group) => expectedBrokers(group, replicas));
+  const gates = groups.flatMap((group) =>
+    group.brokers.map((broker) => {
+      const held = [...heldByPerson(group, observed), ...successorGates(broker, group, observed)];
+      return [broker.name, held] as const;
+    }),
+  );
+  return planUnits(
+    { ...workloadOf(observed), units: expected },
+    {
+      unavailableMax: update.maxUnavailableGroups,
+      settleMs: parseDurationMs(update.settle),
+      progressDeadlineMs: parseDurationMs(update.progressDeadline),
+      othersGate: 'OtherGroupsHealthy',
+      mustAnswer: 'Itself',
+      isRisky: isRisky(observed),
+      dataOwnerOf: ({ setName }) => brokerDataOwner(brokerSet, setName, version),
+      held: [...heldByScaling(scaling, replicas), ...heldByControllers(observed)],
+      heldByUnit: new Map(gates),
+    },
+  );
+}
+
+/** An approved election comes first, and masters move only when nothing else is to be done. */
+function planDisruption(
+  observed: Observed,
+  units: UnitPlan,
+  scaling: DisruptiveAction | undefined,
+): Pick<Plan, 'balanced' | 'disruptive' | 'handOver' | 'stall'> {
+  const { groups, brokerSet } = observed;
+  const elections = planElections(observed);
+  const handOver = planRollHandOver(units.roll, observed);
+  const chosen = chooseDisruption(
+    groups.flatMap(({ brokers }) => brokers),
+    units,
+    {
+      own: elections.action ?? scaling,
+      freesLostPods: brokerSet.spec.recovery.forceDeletePodsOfDeletedNodes,
+    },
+  );
+  const balance =
+    chosen === undefined && isIdle(observed, units) ? planBalance(observed) : undefined;
+  const step = chosen === units.roll.action ? (handOver?.action ?? chosen) : chosen;
+  return {
+    disruptive: step ?? balance,
+    balanced: balance?.group,
+    handOver,
+    stall: elections.stall ?? handOver?.stall,
+  };
+}
+
+function isIdle({ areControllersRolling }: Observed, { isUpToDate, roll }: UnitPlan): boolean {
+  return isUpToDate && roll.outdated.length === 0 && areControllersRolling !== true;
 }
 
 function volumesOf(
@@ -135,6 +189,7 @@ export function workloadOf({ brokerSet, groups, ...observed }: Observed): Worklo
   return {
     annotations: brokerSet.metadata.annotations,
     storage: brokerSet.spec.storage,
+    recovery: brokerSet.spec.recovery,
     units: groups.flatMap(({ brokers }) => brokers),
     isSuspended: brokerSet.spec.suspend,
     keepsPods: observed.keepsPods,
@@ -175,17 +230,14 @@ function heldByControllers({ areControllersRolling }: Observed): HeldGate[] {
   return areControllersRolling === true ? [{ gate: 'ControllersSettled', message }] : [];
 }
 
-/** A master hands over to another broker before its pod is replaced. */
-function afterHandOver(
-  action: DisruptiveAction | undefined,
-  brokers: readonly ObservedBroker[],
-): DisruptiveAction | undefined {
-  if (action?.kind !== 'DeletePod' || action.reason !== 'Outdated') return action;
-  const broker = brokers.find(({ name }) => name === action.unit);
-  if (broker?.membership?.isLeader !== true) return action;
-  const others = brokers.filter((other) => other !== broker && other.group === broker.group);
-  if (!others.some(({ membership }) => membership?.isInSync === true)) return action;
-  return handOverOf(broker, 'its pod is to be replaced') ?? action;
+function heldByPerson({ name, set }: ObservedGroup, { brokerSet }: Observed): HeldGate[] {
+  const { metadata, spec } = brokerSet;
+  if (!spec.update.supervised || set?.updateRevision === undefined) return [];
+  const change = hashText(`${set.updateRevision} ${spec.storage.storageClassName}`);
+  const step = `update-${name}-${change.slice(0, 8)}`;
+  if (isApproved(step, metadata)) return [];
+  const message = `to replace the pods of ${name}, run ${approvalCommand(step, metadata)}`;
+  return [{ gate: 'Approved', message }];
 }
 
 interface ShapeParts {
@@ -196,10 +248,11 @@ interface ShapeParts {
 }
 
 function shapeOf(
-  { index, name, isWanted, set, was, brokers }: ObservedGroup,
+  group: ObservedGroup,
   { brokerSet: { spec } }: Observed,
   { properties, disruptive, replicas, units: { lastCopies, roll } }: ShapeParts,
 ): PlannedGroup {
+  const { index, name, isWanted, set, was, brokers } = group;
   const isLeaving = !isWanted && was?.drain?.step === 'Stopping';
   const isStopped = isLeaving && (set?.replicas === 0 || isStopping(disruptive, name));
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
@@ -210,7 +263,7 @@ function shapeOf(
     name,
     properties,
     replicas: (spec.suspend && maySuspend) || isStopped ? 0 : pods - leavingNow(disruptive, name),
-    isEvictable: !brokers.some((broker) => roll.busy.has(broker.name)),
+    isEvictable: findHold(group, spec, roll.busy) === undefined,
     claimTemplates: plainTemplates(set),
     // The StatefulSet is deleted as a whole; its claims are kept or deleted as `whenScaled` says.
     retention: isLeaving ? { whenScaled, whenDeleted: whenScaled } : undefined,

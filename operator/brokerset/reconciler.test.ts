@@ -120,8 +120,8 @@ describe('a broker set', () => {
     ).toEqual([]);
   });
 
-  test('that asks for what comes later is stalled with the reason, and changes nothing', async () => {
-    putSet({ uncleanElection: 'Manual' });
+  test('that asks for a refused field is stalled with the reason, and changes nothing', async () => {
+    putSet({ networkPolicy: { enabled: true } });
     const status = await reconcileOnce();
     expect(conditionOf(status, 'Stalled')?.reason).toBe('NotImplemented');
     expect(kube.writes).toEqual(['status brokersets shop/it']);

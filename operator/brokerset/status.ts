@@ -9,11 +9,12 @@ import type {
 import { timeText } from '../kube/mod.ts';
 import { commonStatus, operationNote, recreateNote } from '../workload/status.ts';
 import { isNew, isServing } from '../workload/unit.ts';
-import { conditionsOf, isReadyGroup, type StatusFacts } from './conditions.ts';
+import { conditionsOf, isReadyGroup, lacksCopies, type StatusFacts } from './conditions.ts';
 import { showLosses } from './lost-pods.ts';
 import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
 import { type Plan, workloadOf } from './plan.ts';
 import { inSyncOf } from './replication.ts';
+import { noMasterSince } from './unclean-election.ts';
 
 export function statusOf(facts: StatusFacts): BrokerSetStatus {
   const { observed, plan } = facts;
@@ -55,6 +56,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...(pod?.revision !== undefined && { revision: pod.revision }),
     ...(operation !== undefined && { operation }),
     ...notesOf(group, plan),
+    ...masterNotes(group, observed, plan),
     members: group.brokers.flatMap((broker) => memberOf(broker) ?? []),
   };
 }
@@ -76,9 +78,24 @@ function notesOf(
       drain: {
         step: drain.step,
         since: timeText(drain.sinceMs),
+        startedAt: timeText(drain.startedMs),
         blockers: [...drain.blockers],
       },
     }),
+  };
+}
+
+function masterNotes(
+  group: ObservedGroup,
+  observed: Observed,
+  { balanced, handOver }: Plan,
+): Pick<GroupStatus, 'balancedAt' | 'handOverSince' | 'noMasterSince'> {
+  const since = noMasterSince(group, observed);
+  const balancedAt = balanced === group.name ? timeText(observed.nowMs) : group.was?.balancedAt;
+  return {
+    ...(since !== undefined && { noMasterSince: since }),
+    ...(handOver?.group === group.name && { handOverSince: timeText(handOver.sinceMs) }),
+    ...(balancedAt !== undefined && { balancedAt }),
   };
 }
 
@@ -93,7 +110,7 @@ function idOf({ brokerId, replica }: ObservedBroker): number | undefined {
 }
 
 function memberOf(broker: ObservedBroker): MemberStatus | undefined {
-  const { claims, membership, pod } = broker;
+  const { claims, membership, pod, zone } = broker;
   if (pod === undefined) return undefined;
   const { name, uid, isReady, revision, node } = pod;
   const [claim] = claims;
@@ -108,6 +125,7 @@ function memberOf(broker: ObservedBroker): MemberStatus | undefined {
     ...(revision !== undefined && { revision }),
     ...(claim !== undefined && { volume: claim.name }),
     ...(node !== undefined && { node }),
+    ...(zone !== undefined && { zone }),
   };
 }
 
@@ -122,7 +140,7 @@ function groupPhase(group: ObservedGroup, observed: Observed, plan: Plan): Phase
   if (!isWanted) return 'Draining';
   if (observed.brokerSet.spec.suspend) return 'Suspended';
   if (plan.scaling.access.get(name) === 'Closed') return 'Creating';
-  if (isReadyGroup(group, plan)) return 'Ready';
+  if (isReadyGroup(group, plan) && !lacksCopies(group, observed)) return 'Ready';
   if (isNew(group)) return 'Creating';
   return was?.operation === undefined ? 'Degraded' : 'Updating';
 }

@@ -23,7 +23,7 @@ export interface GivenSecurity {
 
 export interface LiveComponent extends KubeObject {
   readonly kind: Child['kind'];
-  readonly spec: { readonly version?: string; readonly image?: string } & GivenSecurity;
+  readonly spec: Release & GivenSecurity & { readonly groups?: number; readonly replicas?: number };
   readonly status?: {
     readonly observedGeneration?: number;
     readonly phase?: Phase;
@@ -68,9 +68,13 @@ export interface LiveChild {
   readonly stalled: { readonly reason: StalledReason; readonly message: string } | undefined;
   /** Problems that a person has to solve; it may be ready all the same. */
   readonly problems: readonly string[];
+  /** Why it would not survive the loss of a node or zone. */
+  readonly risks: readonly string[];
   /** What is under way in it. */
   readonly work: Work | undefined;
   readonly version: string | undefined;
+  /** The number in its spec that `kubectl scale` changes. */
+  readonly scale?: number | undefined;
   readonly groups: number;
   readonly readyGroups: number;
   readonly addresses: readonly string[];
@@ -97,6 +101,8 @@ export function liveChild(component: LiveComponent): LiveChild {
     isReady: said.isReady && !isDeleting,
     isSettled: isSettled && !isOfOtherVersion(component),
     phase: status.phase,
+    risks: risksOf(component),
+    scale: spec[scaleField(kind)],
     version: status.version,
     groups,
     readyGroups,
@@ -106,6 +112,10 @@ export function liveChild(component: LiveComponent): LiveChild {
     security: { tls: spec.tls, brokerTls: spec.brokerTls, auth: spec.auth },
     ...(kind === 'BrokerSet' && { groupCount: groupCountOf(metadata.name, component) }),
   };
+}
+
+export function scaleField(kind: Child['kind']): 'groups' | 'replicas' {
+  return kind === 'BrokerSet' ? 'groups' : 'replicas';
 }
 
 interface Grouped {
@@ -162,20 +172,31 @@ const UNSOLVED: readonly (readonly [type: ConditionType, ...reasons: readonly st
     'ExpansionFailed',
     'ForeignClaim',
     'Lost',
+    'NoCopy',
     'NoStorageClass',
     'NotExpandable',
     'QuotaExceeded',
   ],
-  ['DrainBlocked', 'LastGroup', 'Forbidden'],
+  ['DrainBlocked', 'LastGroup', 'Forbidden', 'AwaitsApproval', 'TimedOut'],
   ['ConfigApplied', 'Refused'],
-  ['Paused', 'RollFailed'],
+  ['Paused', 'RollFailed', 'AwaitsApproval'],
 ];
 
 function problemsOf(conditions: readonly Condition[]): string[] {
-  return UNSOLVED.flatMap(([type, ...reasons]) => {
+  const messages = UNSOLVED.flatMap(([type, ...reasons]) => {
     const condition = conditions.find((one) => one.type === type && reasons.includes(one.reason));
     return condition === undefined ? [] : [condition.message];
   });
+  return [...new Set(messages)];
+}
+
+const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies ConditionType[];
+
+/** The last ones count also for a newer spec, because a new spec moves no pod at once. */
+function risksOf({ status }: LiveComponent): string[] {
+  return (status?.conditions ?? [])
+    .filter(({ type, status: is }) => SAFE.includes(type) && is === 'False')
+    .map(({ message }) => message);
 }
 
 /** Why it is not ready, including pending claims, without which there are no pods. */

@@ -37,6 +37,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   message: 'all is well',
   stalled: undefined,
   problems: [],
+  risks: [],
   work: undefined,
   version: '1.0.0',
   groups: 1,

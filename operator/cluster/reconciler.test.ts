@@ -45,6 +45,22 @@ beforeEach(() => {
   world = new KubeContext();
 });
 
+test('a number that kubectl scale has changed is set back with an event; a new spec is not', async () => {
+  const undone = () => world.events.filter((event) => event.startsWith('ScaleUndone'));
+  put({ brokerSets: [{ ...main, groups: 1 }] });
+  await settle();
+  await becomeReady(nameServers, 'orders');
+  put({ brokerSets: [{ ...main, groups: 2 }] });
+  await settle();
+  expect(undone()).toEqual([]);
+  const set = world.find(brokerSets, 'orders-main');
+  world.put({ ...set, spec: { ...(set?.spec as object), groups: 5 } } as never);
+  await settle();
+  expect(undone()).toEqual([
+    'ScaleUndone: BrokerSet/orders-main was scaled to 5, and has 2 groups again: spec.brokerSets[0].groups says so. Change that field, or leave it out to use kubectl scale',
+  ]);
+});
+
 describe('a cluster', () => {
   test('is created, becomes ready, and is not written to any more', async () => {
     put({ brokerSets: [main] });

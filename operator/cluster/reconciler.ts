@@ -24,6 +24,7 @@ import {
   type LiveComponent,
   liveChild,
   notYetObserved,
+  scaleField,
 } from './components.ts';
 import { type Exposure, expose } from './external.ts';
 import { applyMonitoring } from './monitoring.ts';
@@ -72,6 +73,7 @@ async function reconcile(
   const observed = { ...seen, manifest: security?.cluster ?? seen.manifest, renewed };
   const plan = planCluster(observed);
   const results = await act(object, plan.actions, context);
+  reportUndoneScaling(object, observed, results, context);
   // The object is gone with its last finalizer.
   if (plan.actions.some(({ kind }) => kind === 'DropFinalizer')) return {};
   const { manifest, isPaused, isDeleting } = observed;
@@ -209,4 +211,26 @@ function reportUpgrade(object: LiveCluster, now: ClusterStatus, { events }: Cont
   if (before === undefined || now.upgrade !== undefined) return;
   const message = `Every component runs ${before.to}`;
   events.record(object, { type: 'Normal', reason: 'Upgraded', action: 'Upgrade', message });
+}
+
+/** If the spec of the cluster was applied before, somebody else has changed the number. */
+function reportUndoneScaling(
+  object: LiveCluster,
+  { manifest, children, version }: Observed,
+  { changed }: ActionResults,
+  { events }: Context,
+): void {
+  const { observedGeneration, conditions = [] } = object.status ?? {};
+  const wasPaused = conditions.some(({ type, status }) => type === 'Paused' && status === 'True');
+  if (manifest === undefined || wasPaused || observedGeneration !== object.metadata.generation) {
+    return;
+  }
+  for (const child of wantedChildren(manifest, version)) {
+    const [name, field] = [childName(child), scaleField(child.kind)];
+    const wanted = (child.manifest['spec'] as LiveComponent['spec'])[field];
+    const found = children.find((one) => shownChild(one) === name)?.scale ?? wanted;
+    if (!changed.includes(name) || wanted === undefined || found === wanted) continue;
+    const message = `${name} was scaled to ${found}, and has ${wanted} ${field} again: ${child.placeOf(field)} says so. Change that field, or leave it out to use kubectl scale`;
+    events.record(object, { type: 'Warning', reason: 'ScaleUndone', action: 'Reconcile', message });
+  }
 }

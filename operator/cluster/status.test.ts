@@ -25,6 +25,7 @@ const child = (kind: LiveChild['kind'], name: string, changes: Partial<LiveChild
   message: 'all is well',
   stalled: undefined,
   problems: [],
+  risks: [],
   work: undefined,
   version: '1.0.0',
   groups: kind === 'BrokerSet' ? 2 : 0,

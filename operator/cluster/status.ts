@@ -175,7 +175,9 @@ function phaseOfChildren(children: StatusFacts['observed']['children'], before?:
     ({ phase }) => phase !== undefined && AT_WORK.includes(phase),
   );
   if (working?.phase !== undefined) return working.phase;
-  if (unready.length === 0) return 'Ready';
+  if (unready.length === 0) {
+    return children.some(({ phase }) => phase === 'Degraded') ? 'Degraded' : 'Ready';
+  }
   return before === undefined || before === 'Pending' ? 'Creating' : 'Degraded';
 }
 
@@ -210,6 +212,7 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
       ? []
       : [{ type: 'UpgradePending', status: 'True', ...facts.wait } as const]),
     needsAction(observed),
+    redundancyOf(observed),
     monitoringOf(facts),
   ];
 }
@@ -222,6 +225,16 @@ function needsAction({ children }: StatusFacts['observed']): StatedCondition {
   return each.length === 0
     ? { type, status: 'False', reason: 'None', message: 'no component has a problem' }
     : { type, status: 'True', reason: 'ComponentProblem', message: each.join('\n') };
+}
+
+function redundancyOf({ children }: StatusFacts['observed']): StatedCondition {
+  const type = 'Redundant';
+  const each = children.flatMap((child) =>
+    child.risks.map((one) => `${shownChild(child)}: ${one}`),
+  );
+  return each.length === 0
+    ? { type, status: 'True', reason: 'Survives', message: 'no component reports a risk' }
+    : { type, status: 'False', reason: 'AtRisk', message: each.join('\n') };
 }
 
 const PAUSED = `nothing is changed while the annotation ${annotations.paused.name} is "true"`;
@@ -258,8 +271,17 @@ function readyOf(facts: StatusFacts, { missing, upgrade }: PhaseFacts): StatedCo
   }
   const pending = facts.security?.pending ?? facts.exposure?.pending;
   if (pending !== undefined) return ready('ComponentsNotReady', pending);
-  const message = `all ${observed.children.length} components are ready`;
-  return { type: 'Ready', status: 'True', reason: 'AllReady', message };
+  return allReady(observed.children);
+}
+
+function allReady(children: readonly LiveChild[]): StatedCondition {
+  const weak = children.filter(({ reason }) => reason === 'Degraded');
+  const message = [
+    `all ${children.length} components are ready`,
+    ...weak.map((child) => `${shownChild(child)}: ${child.message}`),
+  ].join('\n');
+  const reason = weak.length > 0 ? 'Degraded' : 'AllReady';
+  return { type: 'Ready', status: 'True', reason, message };
 }
 
 function reconcilingOf(

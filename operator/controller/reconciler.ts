@@ -182,6 +182,7 @@ function statusOf(facts: ServersFacts<Observed>): ControllerStatus {
     ...serversStatus(facts, {
       component,
       noun: 'controllers',
+      needed: Math.floor(facts.observed.manifest.spec.replicas / 2) + 1,
       isRisky: false,
       lacks: leader === undefined ? 'the controllers have no leader' : undefined,
       joining: joiningNote(members),

@@ -42,6 +42,7 @@ export function nameServerReconciler(
       resources.statefulSets,
       resources.services,
       resources.configMaps,
+      resources.disruptionBudgets,
       resources.serviceAccounts,
     ],
     follows: followUnits(component),

@@ -26,7 +26,7 @@ export function proxyStatus(observed: Observed, plan: Plan, findings: Findings):
   const stalled = findStall(observed, plan, findings);
   const work = stalled === undefined && !plan.isPaused ? findWork(observed, findings) : undefined;
   const ready = readyCondition(observed, stalled !== undefined);
-  const paused = pausedCondition({ stuck: undefined, outdated: [] }, plan.isPaused);
+  const paused = pausedCondition({ stuck: undefined, outdated: [], gates: [] }, plan.isPaused);
   const conditions = [ready, work, stalled, paused].filter((one) => one !== undefined);
   const targetVersion = manifest.spec.version ?? version;
   // A cluster has a version only while each of its components has one.

@@ -2,7 +2,7 @@
  * The facts about a claim that plans need: whose data it holds, its size and its requested size.
  * Pure.
  */
-import { annotations, findBytes, leftByArgoCd } from '../../manifest/mod.ts';
+import { annotations, findBytes, leftByArgoCd, type StorageSpec } from '../../manifest/mod.ts';
 import type { KubeObject } from '../kube/mod.ts';
 
 /** The fields that are read of a PersistentVolumeClaim. */
@@ -41,7 +41,7 @@ export interface ClaimFacts {
   /** The actual size; undefined before there is a volume. */
   readonly capacityBytes: number | undefined;
   readonly storageClass: string | undefined;
-  /** Whether its storage class does not exist; left out when that was not checked. */
+  /** Whether the storage class that it needs next does not exist; left out when that was not checked. */
   readonly isClassMissing?: boolean;
   readonly volumeAttributesClass: string | undefined;
   /** Since when the file system has been waiting to grow to the size of its volume. */
@@ -76,6 +76,11 @@ export function claimFacts({ metadata, spec, status = {} }: LiveClaim): ClaimFac
     createdAtMs: timeOf(metadata.creationTimestamp),
     isDeleting: metadata.deletionTimestamp !== undefined,
   };
+}
+
+/** Whether it is to be replaced by a claim of another storage class. */
+export function isMoving({ storageClass }: ClaimFacts, storage: StorageSpec): boolean {
+  return storage.migrate && (storage.storageClassName ?? storageClass) !== storageClass;
 }
 
 /** The API server sets this time on every claim. */

@@ -53,7 +53,7 @@ export function workloadConditions(facts: WorkloadFacts, own: OwnConditions): St
       ...[...failures].flatMap((failure) => creationProblem(failure) ?? []),
     ],
     refused: [...plan.refusedKeys, ...refusals.settings],
-    stuck: own.stuck ?? plan.roll.stuck,
+    stuck: own.stuck ?? plan.replacements.stall ?? plan.roll.stuck,
   });
   const reconciling = stalled === undefined && !plan.isPaused ? own.reconciling() : undefined;
   return [
@@ -73,6 +73,7 @@ export function workloadConditions(facts: WorkloadFacts, own: OwnConditions): St
         ...refusals.volumes,
         ...foreignClaims(wanted),
         ...plan.volumes.problems,
+        ...plan.replacements.units.values().map(({ problem }) => problem),
         ...beingDeleted(wanted, plan),
       ],
       missing: namesOf(wanted.filter(({ claims }) => claims.length === 0)),
@@ -106,11 +107,12 @@ function foreignClaims(units: readonly ObservedUnit[]): VolumeProblem[] {
 /** Claims of running pods that are being deleted. */
 function beingDeleted(
   units: readonly ObservedUnit[],
-  { lastCopies }: WorkloadFacts['plan'],
+  { lastCopies, replacements }: WorkloadFacts['plan'],
 ): VolumeProblem[] {
   return units.flatMap(({ name, claims, pod }) => {
     const claim = claims.find(({ isDeleting }) => isDeleting);
     if (claim === undefined || pod === undefined) return [];
+    if (replacements.units.has(name) && !lastCopies.has(name)) return [];
     const copied = `claim ${claim.name} is being deleted: pod ${pod.name} gets an empty volume with its next start, and copies the data of the others`;
     return [{ reason: 'BeingDeleted', message: lastCopies.get(name) ?? copied } as const];
   });
@@ -138,7 +140,14 @@ export function underWay(
   return { type: 'Reconciling', status: 'True', reason, message };
 }
 
-type Steps = 'repairing' | 'rolling' | 'starting' | 'applying' | 'expanding' | 'configuring';
+type Steps =
+  | 'repairing'
+  | 'rolling'
+  | 'replacing'
+  | 'starting'
+  | 'applying'
+  | 'expanding'
+  | 'configuring';
 
 /**
  * The steps that every kind of workload has, each undefined unless it is under way. A kind puts
@@ -153,6 +162,7 @@ export function stepsUnderWay({
   return {
     repairing: repairing(plan),
     rolling: rollingCondition(plan.roll, replacedButDown(units, plan)),
+    replacing: replacing(plan),
     starting: starting(units.filter(({ isWanted }) => isWanted)),
     applying: unseenCondition(
       unsettled,
@@ -177,6 +187,15 @@ function repairing({
   const { kind, reason, message = '' } = disruptive ?? {};
   const isRepair = kind === 'ForceDeletePod' || (kind === 'DeletePod' && reason === 'Broken');
   return isRepair ? underWay('Repairing', message) : undefined;
+}
+
+function replacing({
+  replacements,
+}: WorkloadFacts['plan']): StatedCondition<'Reconciling'> | undefined {
+  const problems = [...replacements.units.values()].map(({ problem }) => problem);
+  const waiting = problems.filter(({ reason }) => reason === 'Replacing');
+  if (waiting.length === 0) return undefined;
+  return underWay('ReplacingVolumes', waiting.map(({ message }) => message).join('; '));
 }
 
 function starting(wanted: readonly ObservedUnit[]): StatedCondition<'Reconciling'> | undefined {

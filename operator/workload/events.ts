@@ -71,6 +71,11 @@ const ROWS: readonly Row[] = [
     reason: 'RollPaused',
   },
   {
+    type: 'EvictionBlocked',
+    isSaid: (before, after) => became('TooFewLeft', before, after),
+    reason: 'EvictionBlocked',
+  },
+  {
     type: 'DrainBlocked',
     isSaid: (before, after) => isTrue(after) && after?.reason !== before?.reason,
     reason: 'DrainBlocked',

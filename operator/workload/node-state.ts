@@ -1,6 +1,7 @@
-/** Finds out, for a pod that does not serve, whether its node still exists and can run it. */
+/** What the node of a pod says: its zone, and whether it still exists and can run the pod. */
+import { ZONE_LABEL } from '../../manifest/mod.ts';
 import { type Context, KubeError, type KubeObject, resources } from '../kube/mod.ts';
-import type { PodFacts } from './pod-facts.ts';
+import type { LivePod, PodFacts } from './pod-facts.ts';
 
 /**
  * Pods may be force-deleted only when their node is `Gone` or `OutOfService`, because then it
@@ -9,7 +10,7 @@ import type { PodFacts } from './pod-facts.ts';
  */
 export type NodeState = 'Present' | 'Unreachable' | 'Gone' | 'OutOfService' | 'Unknown';
 
-interface Node extends KubeObject {
+export interface LiveNode extends KubeObject {
   readonly spec?: { readonly taints?: readonly { readonly key: string }[] };
 }
 
@@ -22,8 +23,8 @@ export async function nodeState(
 ): Promise<NodeState> {
   if (isReady || name === undefined) return 'Unknown';
   try {
-    const node = await client.find<Node>(resources.nodes, { name });
-    const state = node === undefined ? 'Gone' : stateOf(node);
+    const node = await client.find<LiveNode>(resources.nodes, { name });
+    const state = node === undefined ? 'Gone' : stateOfNode(node);
     return state === 'Present' && isCutOff ? 'Unreachable' : state;
   } catch (error) {
     if (error instanceof KubeError && error.status === 403) {
@@ -34,8 +35,33 @@ export async function nodeState(
   }
 }
 
-function stateOf({ spec }: Node): NodeState {
+export function stateOfNode({ spec }: LiveNode): NodeState {
   const taints = spec?.taints?.map(({ key }) => key) ?? [];
   if (taints.includes(OUT_OF_SERVICE)) return 'OutOfService';
   return taints.includes(UNREACHABLE) ? 'Unreachable' : 'Present';
+}
+
+/** By the cached object of a pod, so that its node is read once for each change of the pod. */
+const zones = new WeakMap<LivePod, string | undefined>();
+
+/** Undefined if the pod has no node, the node has no zone, or it may not be read. */
+export async function findZone(
+  { client }: Pick<Context, 'client'>,
+  pod: LivePod | undefined,
+): Promise<string | undefined> {
+  const name = pod?.spec?.nodeName;
+  if (pod === undefined || name === undefined) return undefined;
+  // Newer versions of Kubernetes copy the label to the pod.
+  if (zones.has(pod) || zoneOf(pod) !== undefined) return zoneOf(pod) ?? zones.get(pod);
+  try {
+    const node = await client.find(resources.nodes, { name });
+    zones.set(pod, zoneOf(node));
+  } catch (error) {
+    if (!(error instanceof KubeError && error.status === 403)) throw error;
+  }
+  return zones.get(pod);
+}
+
+function zoneOf(object: KubeObject | undefined): string | undefined {
+  return object?.metadata.labels?.[ZONE_LABEL];
 }

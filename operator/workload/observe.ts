@@ -13,16 +13,17 @@ import {
 } from '../../manifest/mod.ts';
 import { type Context, type KubeObject, resources } from '../kube/mod.ts';
 import { type ClaimFacts, claimFacts, type LiveClaim } from './claim-facts.ts';
-import { nodeState } from './node-state.ts';
+import { findZone, nodeState } from './node-state.ts';
 import { findCreationFailure, withWarning } from './pod-events.ts';
 import type { LivePod } from './pod-facts.ts';
 import { findExpandable, withClass } from './storage-class.ts';
 import type { ObservedUnit } from './unit.ts';
+import { findVolumeLoss } from './volumes/reach.ts';
 
-type Troubles = Pick<ObservedUnit, 'creationFailure' | 'node'>;
-type UnitObjects = Pick<ObservedUnit, 'name' | 'set' | 'pod' | 'was'>;
+type Troubles = Pick<ObservedUnit, 'creationFailure' | 'node' | 'volumeLoss' | 'zone'>;
+type UnitObjects = Pick<ObservedUnit, 'name' | 'set' | 'pod' | 'claims' | 'was'>;
 
-/** Adds to each unit why it has no pod, or the state of the node that runs its pod. */
+/** Adds to each unit why it has no pod, or what is known of its node and its volume. */
 export function withTroubles<Unit extends UnitObjects>(
   units: readonly Unit[],
   namespace: string,
@@ -41,12 +42,17 @@ export function withTroubles<Unit extends UnitObjects>(
     const pod = await context.client.find(resources.pods, { namespace, name });
     return pod === undefined ? failure : undefined;
   };
+  const pods = context.caches.of<LivePod>(resources.pods);
+  const zoneOf = ({ name, set }: UnitObjects): Promise<string | undefined> =>
+    findZone(context, (set?.replicas ?? 0) > 1 ? pods.find({ namespace, name }) : undefined);
   return Promise.all(
     units.map(async (unit) => ({
       ...unit,
       pod: unit.pod && (await withWarning(context, namespace, unit.pod)),
       creationFailure: unit.pod === undefined ? await failureOf(unit) : undefined,
       node: unit.pod === undefined ? 'Unknown' : await nodeState(context, unit.pod),
+      zone: await zoneOf(unit),
+      volumeLoss: await findVolumeLoss(context, unit),
     })),
   );
 }
@@ -77,7 +83,7 @@ export async function claimsOf(
   const cached = context.caches.of<LiveClaim>(resources.claims).find(key);
   const live =
     cached ?? (isNew ? await context.client.find<LiveClaim>(resources.claims, key) : undefined);
-  return live === undefined ? [] : [await withClass(context, claimFacts(live))];
+  return live === undefined ? [] : [await withClass(context, claimFacts(live), storage)];
 }
 
 /** Whether the storage class lets volumes grow; looked up only when one has to. */

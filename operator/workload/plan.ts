@@ -9,6 +9,7 @@ import {
   type Condition,
   type KeyTable,
   type Properties,
+  type RecoverySpec,
   type StorageSpec,
 } from '../../manifest/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
@@ -16,12 +17,13 @@ import { type HeldGate, listedNames, pauseGates, skippedGates } from './gates.ts
 import { replacedBefore } from './rolling-update/attempts.ts';
 import { isRiskAnnounced } from './rolling-update/conditions.ts';
 import { findLostPod } from './rolling-update/lost-pod.ts';
-import { planRoll, type RollOptions, type RollPlan } from './rolling-update/plan.ts';
+import { planRoll, type RollOptions, type RollPlan, type RollUnit } from './rolling-update/plan.ts';
 import { planUnitSettings, type SettingsPlan } from './settings/live-settings.ts';
 import { isRunning, type ObservedUnit } from './unit.ts';
 import type { DisruptiveUnitAction, QuietUnitAction } from './unit-actions.ts';
 import { lastCopies } from './volumes/last-copies.ts';
 import { planVolumes, type VolumeOwner, type VolumePlan } from './volumes/plan.ts';
+import { planReplacements, type ReplacementPlan } from './volumes/replacement.ts';
 
 /** The observed facts that every kind of workload is planned from. */
 export interface Workload {
@@ -31,6 +33,7 @@ export interface Workload {
    */
   readonly annotations: Readonly<Record<string, string>>;
   readonly storage: StorageSpec;
+  readonly recovery: RecoverySpec;
   readonly units: readonly ObservedUnit[];
   /** Whether it should have no pods for now. */
   readonly isSuspended: boolean;
@@ -57,10 +60,13 @@ export interface PlanRules
   readonly isRisky: boolean;
   /** Further gates that keep pods from being replaced. */
   readonly held?: readonly HeldGate[];
+  /** The same for single units, by name. */
+  readonly heldByUnit?: ReadonlyMap<string, readonly HeldGate[]>;
 }
 
 export interface UnitPlan {
   readonly volumes: VolumePlan;
+  readonly replacements: ReplacementPlan;
   readonly roll: RollPlan;
   /** Why the pod of a unit must not stop, by its name. */
   readonly lastCopies: ReadonlyMap<string, string>;
@@ -85,9 +91,10 @@ export function planUnits(workload: Workload, rules: PlanRules): UnitPlan {
   const isPaused = workload.annotations[annotations.paused.name] === 'true';
   const volumes = planVolumes(volumeOwners(workload, rules), { storage, nowMs, isExpandable });
   const copies = lastCopies(workload.units);
-  const roll = rollOf(workload, volumes, { ...rules, isPaused, lastCopies: copies });
+  const parts = { volumes, replacements: planReplacements(workload), lastCopies: copies, isPaused };
+  const roll = rollOf(workload, parts, rules);
   const isUpToDate = !isPaused && roll.busy.size === 0 && workload.units.every(needsNoNewPod);
-  return { volumes, roll, lastCopies: copies, isPaused, isUpToDate };
+  return { ...parts, roll, isUpToDate };
 }
 
 function needsNoNewPod({ isWanted, pod, set }: ObservedUnit): boolean {
@@ -105,18 +112,14 @@ function volumeOwners({ units }: Workload, { dataOwnerOf }: PlanRules): VolumeOw
   });
 }
 
+type Parts = Omit<UnitPlan, 'roll' | 'isUpToDate'>;
+
 function rollOf(
   { annotations: own, units, isSuspended, keepsPods = false, nowMs, conditions }: Workload,
-  { recreate, restart }: VolumePlan,
-  {
-    isPaused,
-    held = [],
-    isRisky,
-    lastCopies: copies,
-    ...rules
-  }: PlanRules & Pick<UnitPlan, 'isPaused' | 'lastCopies'>,
+  parts: Parts,
+  { held = [], heldByUnit, isRisky, ...rules }: PlanRules,
 ): RollPlan {
-  const remade = [...recreate.keys()].join(', ');
+  const remade = [...parts.volumes.recreate.keys()].join(', ');
   const rolled = units.filter(({ isWanted, foreign }) => isWanted && foreign === undefined);
   return planRoll(
     (isSuspended ? [] : rolled).map((unit) => ({
@@ -128,18 +131,15 @@ function rollOf(
       answers: unit.answers,
       node: unit.node,
       membership: unit.membership,
-      lastCopy: copies.get(unit.name),
-      ...(restart.has(unit.setName) &&
-        unit.claims.some(({ fileSystemPendingSinceMs: since }) => since !== undefined) && {
-          restart: 'its file system has to grow',
-        }),
+      held: heldByUnit?.get(unit.name),
+      ...volumeFacts(unit, parts),
     })),
     {
       ...rules,
       nowMs,
       skip: skippedGates(own),
       held: [
-        ...pauseGates(isPaused),
+        ...pauseGates(parts.isPaused),
         ...held,
         ...(remade === ''
           ? []
@@ -154,6 +154,23 @@ function rollOf(
       wasRolling: units.some(({ was }) => was?.operation?.kind === 'Roll'),
     },
   );
+}
+
+/** What the volume of a unit means for its pod. */
+function volumeFacts(
+  { name, setName, claims }: ObservedUnit,
+  { volumes, replacements, lastCopies: copies }: Parts,
+): Pick<RollUnit, 'claim' | 'isVolumeLost' | 'lastCopy' | 'restart'> {
+  const { due, isLost = false } = replacements.units.get(name) ?? {};
+  const mustGrow =
+    volumes.restart.has(setName) &&
+    claims.some(({ fileSystemPendingSinceMs: since }) => since !== undefined);
+  return {
+    lastCopy: copies.get(name),
+    isVolumeLost: isLost,
+    restart: due?.why ?? (mustGrow ? 'its file system has to grow' : undefined),
+    claim: due && { name: due.claim, uid: due.uid },
+  };
 }
 
 interface DisruptionRules<Own> {
@@ -198,6 +215,8 @@ function notedRecreate(
 export interface SettingsRules<Unit> {
   readonly annotations: Workload['annotations'];
   readonly keys: KeyTable;
+  /** Version of the operator, whose defaults `keys` has. */
+  readonly version: string;
   /** Port of the processes. */
   readonly port: number;
   /** Role for the label of the pod; the label stays unchanged without it. */
@@ -208,7 +227,7 @@ export interface SettingsRules<Unit> {
 export function planSettings<Unit extends ObservedUnit>(
   units: readonly Unit[],
   propertiesOf: (unit: Unit) => Properties | undefined,
-  { annotations: own, keys, port, roleOf }: SettingsRules<Unit>,
+  { annotations: own, keys, version, port, roleOf }: SettingsRules<Unit>,
 ): ReadonlyMap<string, SettingsPlan> {
   const unmanaged = listedNames(own[annotations.unmanagedConfig.name]);
   const settingsPlans = new Map<string, SettingsPlan>();
@@ -218,8 +237,12 @@ export function planSettings<Unit extends ObservedUnit>(
     const { name, pod, settings: shown } = unit;
     const address = formatAddress({ host: pod.ip, port });
     const role = roleOf === undefined ? pod.roleLabel : roleOf(unit);
+    const isOtherVersion = (pod.version ?? version) !== version;
     const asked = { name, pod, address, shown, role };
-    settingsPlans.set(name, planUnitSettings(asked, properties, { keys, unmanaged }));
+    settingsPlans.set(
+      name,
+      planUnitSettings(asked, properties, { keys, unmanaged, isOtherVersion }),
+    );
   }
   return settingsPlans;
 }

@@ -69,6 +69,7 @@ export interface PodFacts {
   /** Hash of the settings it has confirmed. */
   readonly configApplied: string | undefined;
   readonly roleLabel: string | undefined;
+  readonly hasInSyncLabel?: boolean;
   /** Version of Gantry that it runs. */
   readonly version: string | undefined;
   readonly owners: readonly OwnerReference[];
@@ -91,6 +92,7 @@ export function podFacts({ metadata, spec = {}, status = {} }: LivePod): PodFact
     trouble: troubleOf(status),
     configApplied: marks[annotations.configApplied.name],
     roleLabel: own[ROLE_LABEL],
+    hasInSyncLabel: own[labels.inSync.name] === 'true',
     version: own[labels.version.name],
     owners: metadata.ownerReferences ?? [],
   };

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, test } from 'vitest';
+import type { StorageSpec } from '../../manifest/mod.ts';
 import { AssertionError } from '../../runtime/mod.ts';
 import { KubeContext } from '../../test/fakes/kube-context.ts';
 import { ForeignObjectError, KubeError, type KubeObject, resources } from '../kube/mod.ts';
@@ -221,13 +222,16 @@ test('a claim that waits for a missing storage class says so, if classes may be 
   };
   const named = (phase: string) =>
     claimFacts({ ...owner, spec: { storageClassName: 'fast' }, status: { phase } });
+  const storage = { migrate: false } as StorageSpec;
   const missing = of(() => Promise.resolve(undefined));
-  expect((await withClass(missing, named('Pending'))).isClassMissing).toBe(true);
-  expect((await withClass(missing, named('Bound'))).isClassMissing).toBeUndefined();
+  const moving = { ...storage, migrate: true, storageClassName: 'new' };
+  expect((await withClass(missing, named('Bound'), moving)).isClassMissing).toBe(true);
+  expect((await withClass(missing, named('Pending'), storage)).isClassMissing).toBe(true);
+  expect((await withClass(missing, named('Bound'), storage)).isClassMissing).toBeUndefined();
   const there = of(() => Promise.resolve({}));
-  expect((await withClass(there, named('Pending'))).isClassMissing).toBe(false);
+  expect((await withClass(there, named('Pending'), storage)).isClassMissing).toBe(false);
   const forbidden = of(() => Promise.reject(refusedWith(403, 'no right')));
-  expect((await withClass(forbidden, named('Pending'))).isClassMissing).toBe(false);
+  expect((await withClass(forbidden, named('Pending'), storage)).isClassMissing).toBe(false);
 });
 
 test('a changed condition is reported once, and a gate when it begins to hold', () => {

@@ -1,6 +1,7 @@
 /** Whether the storage class of a claim exists, and whether it lets volumes grow. */
+import type { StorageSpec } from '../../manifest/mod.ts';
 import { type Context, KubeError, type KubeObject, resources } from '../kube/mod.ts';
-import type { ClaimFacts } from './claim-facts.ts';
+import { type ClaimFacts, isMoving } from './claim-facts.ts';
 
 interface StorageClass extends KubeObject {
   readonly allowVolumeExpansion?: boolean;
@@ -20,11 +21,16 @@ export async function findExpandable(
     : found.allowVolumeExpansion === true;
 }
 
-/** Adds to a pending claim whether its storage class is missing. */
-export async function withClass(context: Asking, claim: ClaimFacts): Promise<ClaimFacts> {
-  const { phase, storageClass } = claim;
-  if (phase !== 'Pending' || storageClass === undefined) return claim;
-  const isClassMissing = (await findClass(context, storageClass)) === undefined;
+/** Adds whether the storage class is missing that a claim waits for, or that it is to move to. */
+export async function withClass(
+  context: Asking,
+  claim: ClaimFacts,
+  storage: StorageSpec,
+): Promise<ClaimFacts> {
+  const awaited = claim.phase === 'Pending' ? claim.storageClass : undefined;
+  const name = isMoving(claim, storage) ? storage.storageClassName : awaited;
+  if (name === undefined) return claim;
+  const isClassMissing = (await findClass(context, name)) === undefined;
   return { ...claim, isClassMissing };
 }
 

@@ -9,6 +9,7 @@ import type { ClaimFacts } from './claim-facts.ts';
 import type { NodeState } from './node-state.ts';
 import type { PodFacts } from './pod-facts.ts';
 import type { SetFacts } from './stateful-set-facts.ts';
+import type { VolumeLoss } from './volumes/reach.ts';
 
 export interface ObservedUnit {
   readonly name: string;
@@ -27,6 +28,10 @@ export interface ObservedUnit {
   /** Why Kubernetes cannot create its pod or claims; looked up only while there is no pod. */
   readonly creationFailure: string | undefined;
   readonly node: NodeState;
+  /** The zone of its node; looked up only if its StatefulSet has several pods. */
+  readonly zone?: string | undefined;
+  /** Present if no node can reach its volume. */
+  readonly volumeLoss?: VolumeLoss | undefined;
   /** Whether its process answers and has the expected identity. */
   readonly answers: boolean | undefined;
   /** The current settings of its process. */

@@ -78,6 +78,7 @@ watched:
   - apiGroups:
       - ""
     resources:
+      - persistentvolumeclaims
       - pods
     verbs:
       - get
@@ -102,15 +103,6 @@ watched:
     resources:
       - networkpolicies
     verbs: *a1
-  - apiGroups:
-      - ""
-    resources:
-      - persistentvolumeclaims
-    verbs:
-      - get
-      - list
-      - watch
-      - patch
   - apiGroups:
       - policy
     resources:
@@ -159,9 +151,16 @@ cluster:
       - ""
     resources:
       - namespaces
+      - persistentvolumes
+    verbs:
+      - get
+  - apiGroups:
+      - ""
+    resources:
       - nodes
     verbs:
       - get
+      - list
   - apiGroups:
       - storage.k8s.io
     resources:

@@ -204,7 +204,7 @@ spec:
                     - Sync
                 uncleanElection:
                   type: string
-                  description: Whether a replica that misses messages may become master.
+                  description: "Manual: a broker that may lack acknowledged messages becomes the master if a person approves it; the status shows the command."
                   default: Never
                   enum:
                     - Never
@@ -226,7 +226,7 @@ spec:
                       maxLength: 253
                     migrate:
                       type: boolean
-                      description: Lets `storageClassName` change, moving the data.
+                      description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                       default: false
                     volumeAttributesClassName:
                       type: string
@@ -441,25 +441,41 @@ spec:
                       description: A Secret with the `username` and `password` with which servers call each other.
                 spread:
                   type: object
-                  description: How the pods of the set are spread.
+                  description: How the brokers of each group are spread.
                   default: {}
                   properties:
                     zone:
                       type: string
-                      description: "Groups of the set in different zones, and replicas of a group. Required: of a group."
+                      description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                       default: Preferred
                       enum:
                         - Preferred
                         - Required
+                        - Exclusive
                         - Disabled
                     host:
                       type: string
-                      description: "Groups of the set on different nodes, and replicas of a group. Required: of a group."
+                      description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
                       default: Preferred
                       enum:
                         - Preferred
                         - Required
+                        - Exclusive
                         - Disabled
+                masters:
+                  type: object
+                  description: Which broker of each group is its master.
+                  default: {}
+                  properties:
+                    balance:
+                      type: boolean
+                      description: Spreads the masters of the set evenly over nodes, by hand-overs.
+                      default: true
+                    preferredZone:
+                      type: string
+                      description: Masters move to this zone if their group has a broker there. The operator must be allowed to read nodes.
+                      minLength: 1
+                      maxLength: 63
                 update:
                   type: object
                   description: How changes reach running pods.
@@ -473,7 +489,7 @@ spec:
                       maximum: 64
                     supervised:
                       type: boolean
-                      description: Waits for approval before each group.
+                      description: Waits for approval before each group; the status shows the command.
                       default: false
                     handover:
                       type: object
@@ -482,17 +498,17 @@ spec:
                       properties:
                         enabled:
                           type: boolean
-                          description: Hands the master role over before its pod is deleted.
+                          description: The pod of a master is deleted only after a hand-over. Otherwise the master tries one while it stops.
                           default: true
                         timeout:
                           type: string
-                          description: Longest hand-over.
+                          description: When hand-overs that fail need a person.
                           default: 30s
                           pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                           maxLength: 32
                         maxLagBytes:
                           type: string
-                          description: Most the next master may lack.
+                          description: A hand-over waits until a replica lacks no more of the log than this.
                           default: 1Mi
                           pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                           maxLength: 32
@@ -521,7 +537,7 @@ spec:
                   properties:
                     policy:
                       type: string
-                      description: Who empties a group that is removed.
+                      description: "Automatic: a group is removed once it is empty. Manual: a person must then approve it. Forbid: no group is removed."
                       default: Automatic
                       enum:
                         - Automatic
@@ -529,7 +545,7 @@ spec:
                         - Forbid
                     timeout:
                       type: string
-                      description: When to give up; 0 is never.
+                      description: A group that is not empty after this time stays, and takes messages again; 0 is never.
                       default: "0"
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
@@ -560,11 +576,11 @@ spec:
                   properties:
                     replaceLostVolumes:
                       type: boolean
-                      description: Replaces a volume that is permanently lost.
+                      description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
                       default: false
                     after:
                       type: string
-                      description: When it counts as gone.
+                      description: How long a pod waits for its volume before that.
                       default: 10m
                       pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                       maxLength: 32
@@ -700,7 +716,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -753,7 +769,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:
@@ -1022,8 +1038,8 @@ spec:
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden
                   fieldPath: .storage.ephemeral
-                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)
-                  message: it cannot change without moving the data
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
             status:
@@ -1220,6 +1236,21 @@ spec:
                             maximum: 9007199254740991
                         required:
                           - pod
+                      noMasterSince:
+                        type: string
+                        description: Since when the controllers know no master.
+                        format: date-time
+                        maxLength: 40
+                      handOverSince:
+                        type: string
+                        description: Since when its master is to hand over, so that its pod can be replaced.
+                        format: date-time
+                        maxLength: 40
+                      balancedAt:
+                        type: string
+                        description: When the operator last moved its master to a better node.
+                        format: date-time
+                        maxLength: 40
                       masterEpoch:
                         type: integer
                         description: How often the group has changed its master.
@@ -1343,6 +1374,11 @@ spec:
                           since:
                             type: string
                             description: Since when.
+                            format: date-time
+                            maxLength: 40
+                          startedAt:
+                            type: string
+                            description: When the removal began.
                             format: date-time
                             maxLength: 40
                           blockers:

@@ -281,6 +281,7 @@ spec:
             - apiGroups:
                 - ""
               resources:
+                - persistentvolumeclaims
                 - pods
               verbs:
                 - get
@@ -322,15 +323,6 @@ spec:
                 - create
                 - patch
                 - delete
-            - apiGroups:
-                - ""
-              resources:
-                - persistentvolumeclaims
-              verbs:
-                - get
-                - list
-                - watch
-                - patch
             - apiGroups:
                 - policy
               resources:
@@ -387,9 +379,16 @@ spec:
                 - ""
               resources:
                 - namespaces
+                - persistentvolumes
+              verbs:
+                - get
+            - apiGroups:
+                - ""
+              resources:
                 - nodes
               verbs:
                 - get
+                - list
             - apiGroups:
                 - storage.k8s.io
               resources:

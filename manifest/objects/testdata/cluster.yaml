@@ -83,6 +83,27 @@ spec:
       port: 9876
       targetPort: remoting
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: shop-nameserver
+  namespace: default
+  labels:
+    app.kubernetes.io/component: nameserver
+    app.kubernetes.io/instance: shop
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: shop
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: nameserver
+      app.kubernetes.io/instance: shop
+      app.kubernetes.io/name: gantry
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -135,18 +156,37 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: nameserver
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: nameserver
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: nameserver
               app.kubernetes.io/instance: shop
               app.kubernetes.io/name: gantry
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: nameserver
@@ -176,7 +216,10 @@ spec:
               containerPort: 9876
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -374,18 +417,37 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: controller
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: controller
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: controller
               app.kubernetes.io/instance: shop
               app.kubernetes.io/name: gantry
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: controller
@@ -420,7 +482,10 @@ spec:
               containerPort: 9878
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 100m
+              memory: 128Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -606,13 +671,14 @@ metadata:
     gantrymq.io/cluster: shop
     gantrymq.io/broker-set: shop-main
 spec:
-  maxUnavailable: 1
+  minAvailable: 2
   selector:
     matchLabels:
       app.kubernetes.io/component: broker
       app.kubernetes.io/instance: shop-main
       app.kubernetes.io/name: gantry
       gantrymq.io/broker-group: shop-main-0
+      gantrymq.io/in-sync: "true"
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -671,23 +737,62 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: shop-main-0
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: shop-main-0
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
           topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: shop-main
               app.kubernetes.io/name: gantry
+              gantrymq.io/broker-group: shop-main-0
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: shop-main
               app.kubernetes.io/name: gantry
+              gantrymq.io/broker-group: shop-main-0
       containers:
         - name: broker
           image: gantry:1.2.3
@@ -713,7 +818,10 @@ spec:
               containerPort: 10911
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 200m
+              memory: 256Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -884,13 +992,14 @@ metadata:
     gantrymq.io/cluster: shop
     gantrymq.io/broker-set: shop-main
 spec:
-  maxUnavailable: 1
+  minAvailable: 2
   selector:
     matchLabels:
       app.kubernetes.io/component: broker
       app.kubernetes.io/instance: shop-main
       app.kubernetes.io/name: gantry
       gantrymq.io/broker-group: shop-main-1
+      gantrymq.io/in-sync: "true"
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -949,23 +1058,62 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: shop-main-1
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: shop-main-1
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: shop-main
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
           topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: shop-main
               app.kubernetes.io/name: gantry
+              gantrymq.io/broker-group: shop-main-1
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: shop-main
               app.kubernetes.io/name: gantry
+              gantrymq.io/broker-group: shop-main-1
       containers:
         - name: broker
           image: gantry:1.2.3
@@ -991,7 +1139,10 @@ spec:
               containerPort: 10911
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 200m
+              memory: 256Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -1180,7 +1331,7 @@ metadata:
     app.kubernetes.io/version: 1.2.3
     gantrymq.io/cluster: shop
   annotations:
-    gantrymq.io/template-hash: caaa15c94e014c68
+    gantrymq.io/template-hash: 5e5f2fa199d16c25
 spec:
   replicas: 2
   strategy:
@@ -1218,18 +1369,37 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: proxy
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: proxy
+                    app.kubernetes.io/instance: shop
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: proxy
               app.kubernetes.io/instance: shop
               app.kubernetes.io/name: gantry
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: proxy
@@ -1261,7 +1431,10 @@ spec:
               containerPort: 8090
             - name: grpc
               containerPort: 8081
-          resources: {}
+          resources:
+            requests:
+              cpu: 100m
+              memory: 128Mi
           startupProbe:
             httpGet:
               path: /readyz

@@ -84,6 +84,27 @@ spec:
       port: 9876
       targetPort: remoting
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: routes-nameserver
+  namespace: messaging
+  labels:
+    app.kubernetes.io/component: nameserver
+    app.kubernetes.io/instance: routes
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: routes
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: nameserver
+      app.kubernetes.io/instance: routes
+      app.kubernetes.io/name: gantry
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -136,18 +157,37 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: nameserver
+                    app.kubernetes.io/instance: routes
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: nameserver
+                    app.kubernetes.io/instance: routes
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: nameserver
               app.kubernetes.io/instance: routes
               app.kubernetes.io/name: gantry
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: nameserver
@@ -177,7 +217,10 @@ spec:
               containerPort: 9876
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -389,24 +432,36 @@ spec:
         - name: registry
       nodeSelector:
         disk: nvme
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: hot
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: orders-hot-0
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: hot
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: DoNotSchedule
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: hot
               app.kubernetes.io/name: gantry
               gantrymq.io/broker-group: orders-hot-0
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/component: broker
-              app.kubernetes.io/instance: hot
-              app.kubernetes.io/name: gantry
       containers:
         - name: broker
           image: registry.example.com/gantry@sha256:1234
@@ -439,6 +494,8 @@ spec:
           resources:
             limits:
               memory: 4Gi
+            requests:
+              cpu: 200m
           startupProbe:
             httpGet:
               path: /readyz
@@ -650,24 +707,36 @@ spec:
         - name: registry
       nodeSelector:
         disk: nvme
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: hot
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: orders-hot-1
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: hot
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: DoNotSchedule
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: hot
               app.kubernetes.io/name: gantry
               gantrymq.io/broker-group: orders-hot-1
-        - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
-          labelSelector:
-            matchLabels:
-              app.kubernetes.io/component: broker
-              app.kubernetes.io/instance: hot
-              app.kubernetes.io/name: gantry
       containers:
         - name: broker
           image: registry.example.com/gantry@sha256:1234
@@ -700,6 +769,8 @@ spec:
           resources:
             limits:
               memory: 4Gi
+            requests:
+              cpu: 200m
           startupProbe:
             httpGet:
               path: /readyz

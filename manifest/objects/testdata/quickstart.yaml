@@ -83,6 +83,27 @@ spec:
       port: 9876
       targetPort: remoting
 ---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quickstart-nameserver
+  namespace: default
+  labels:
+    app.kubernetes.io/component: nameserver
+    app.kubernetes.io/instance: quickstart
+    app.kubernetes.io/name: gantry
+    app.kubernetes.io/managed-by: gantry-operator
+    app.kubernetes.io/part-of: gantry
+    app.kubernetes.io/version: 1.2.3
+    gantrymq.io/cluster: quickstart
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels:
+      app.kubernetes.io/component: nameserver
+      app.kubernetes.io/instance: quickstart
+      app.kubernetes.io/name: gantry
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -135,18 +156,37 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: nameserver
+                    app.kubernetes.io/instance: quickstart
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: nameserver
+                    app.kubernetes.io/instance: quickstart
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: nameserver
               app.kubernetes.io/instance: quickstart
               app.kubernetes.io/name: gantry
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: nameserver
@@ -176,7 +216,10 @@ spec:
               containerPort: 9876
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 50m
+              memory: 128Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -393,23 +436,62 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: quickstart-broker
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: quickstart-broker-0
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: quickstart-broker
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: quickstart-broker
+                    app.kubernetes.io/name: gantry
+                    gantrymq.io/broker-group: quickstart-broker-0
+            - weight: 1
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: broker
+                    app.kubernetes.io/instance: quickstart-broker
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
           topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: quickstart-broker
               app.kubernetes.io/name: gantry
+              gantrymq.io/broker-group: quickstart-broker-0
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: broker
               app.kubernetes.io/instance: quickstart-broker
               app.kubernetes.io/name: gantry
+              gantrymq.io/broker-group: quickstart-broker-0
       containers:
         - name: broker
           image: gantry:1.2.3
@@ -435,7 +517,10 @@ spec:
               containerPort: 10911
             - name: management
               containerPort: 8090
-          resources: {}
+          resources:
+            requests:
+              cpu: 200m
+              memory: 256Mi
           startupProbe:
             httpGet:
               path: /readyz
@@ -624,7 +709,7 @@ metadata:
     app.kubernetes.io/version: 1.2.3
     gantrymq.io/cluster: quickstart
   annotations:
-    gantrymq.io/template-hash: ded4b250abac52f0
+    gantrymq.io/template-hash: 30fc20268bff8e9c
 spec:
   replicas: 1
   strategy:
@@ -662,18 +747,37 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: proxy
+                    app.kubernetes.io/instance: quickstart
+                    app.kubernetes.io/name: gantry
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/component: proxy
+                    app.kubernetes.io/instance: quickstart
+                    app.kubernetes.io/name: gantry
       topologySpreadConstraints:
         - maxSkew: 1
-          topologyKey: topology.kubernetes.io/zone
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: topology.kubernetes.io/zone
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: proxy
               app.kubernetes.io/instance: quickstart
               app.kubernetes.io/name: gantry
         - maxSkew: 1
-          topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway
+          topologyKey: kubernetes.io/hostname
           labelSelector:
             matchLabels:
               app.kubernetes.io/component: proxy
@@ -705,7 +809,10 @@ spec:
               containerPort: 8090
             - name: grpc
               containerPort: 8081
-          resources: {}
+          resources:
+            requests:
+              cpu: 100m
+              memory: 128Mi
           startupProbe:
             httpGet:
               path: /readyz

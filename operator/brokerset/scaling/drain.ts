@@ -5,16 +5,25 @@
 import { PERMISSIONS, parseDurationMs, type WriteAccess } from '../../../manifest/mod.ts';
 import { timeText } from '../../kube/mod.ts';
 import type { CopyMetadata, MarkDrained, RemoveGroup, StopGroup } from '../actions.ts';
+import { approvalCommand, isApproved } from '../approvals.ts';
 import { isUnrouted, type ObservedGroup } from '../observed.ts';
 import { type Block, type DrainBlock, findBlock, findTopicsToCopy } from './drain-blockers.ts';
 import type { ScalingFacts } from './leaving-groups.ts';
 import { leavingAccess } from './new-groups.ts';
 
-export type DrainStep = 'Waiting' | 'Checking' | 'Emptying' | 'WriteClosed' | 'Stopping';
+export type DrainStep =
+  | 'Waiting'
+  | 'Checking'
+  | 'Emptying'
+  | 'WriteClosed'
+  | 'Stopping'
+  | 'TimedOut';
 
 export interface DrainNote {
   readonly step: DrainStep;
   readonly sinceMs: number;
+  /** When it became the group that is removed next. */
+  readonly startedMs: number;
   readonly blockers: readonly string[];
 }
 
@@ -36,6 +45,7 @@ export function planDrain(leaving: ObservedGroup, facts: ScalingFacts): Draining
   // Clients never had a route to it, so it is empty and does not have to be queried.
   if (access === 'Closed') return stopNext(leaving, facts);
   const blocked = findBlock(leaving, facts);
+  if (isTimedOut(leaving, blocked, facts)) return giveUp(leaving, facts);
   if (blocked?.isUnread === false) return stay(leaving, { ...facts, blocked, access });
   const copy = findTopicsToCopy(leaving, facts);
   if (copy !== undefined) {
@@ -59,6 +69,35 @@ function isPastChecking(leaving: ObservedGroup, access: WriteAccess): boolean {
 
 function isToStop({ was }: ObservedGroup): boolean {
   return was?.drain?.step === 'Stopping';
+}
+
+/** A group that has timed out stays so even if it is empty for a moment: it takes messages again. */
+function isTimedOut(leaving: ObservedGroup, blocked: Block | undefined, facts: ScalingFacts) {
+  const timeoutMs = parseDurationMs(facts.spec.drain.timeout);
+  const isLate = timeoutMs > 0 && facts.nowMs - startOf(leaving, facts) >= timeoutMs;
+  return isLate && (blocked?.reason === 'NotEmpty' || leaving.was?.drain?.step === 'TimedOut');
+}
+
+function giveUp(leaving: ObservedGroup, facts: ScalingFacts): Draining {
+  const blockers = leaving.was?.drain?.blockers ?? [];
+  const why = blockers.length === 0 ? '' : ` (${blockers.join('; ')})`;
+  const message = `${leaving.name} was not empty after ${facts.spec.drain.timeout}${why}, and takes messages again. Raise drain.timeout to go on, or raise groups to keep it`;
+  return {
+    note: noteOf(leaving, 'TimedOut', facts, blockers),
+    access: 'Open',
+    blocked: { reason: 'TimedOut', message },
+    waiting: [message],
+  };
+}
+
+function findMissingApproval(
+  { name, set }: ObservedGroup,
+  { metadata, spec }: ScalingFacts,
+): DrainBlock | undefined {
+  const step = `remove-${name}-${set?.uid.slice(0, 8) ?? 'stopped'}`;
+  if (spec.drain.policy !== 'Manual' || isApproved(step, metadata)) return undefined;
+  const message = `${name} is empty. To remove it, run ${approvalCommand(step, metadata)}`;
+  return { reason: 'AwaitsApproval', message };
 }
 
 interface Blocked extends ScalingFacts {
@@ -90,7 +129,11 @@ function planSettle(leaving: ObservedGroup, facts: ScalingFacts): Draining {
   const note = noteOf(leaving, 'WriteClosed', facts);
   const sinceMs = isClosed ? note.sinceMs : nowMs;
   const untilMs = sinceMs + parseDurationMs(spec.drain.settle);
-  if (isClosed && nowMs >= untilMs) return stopNext(leaving, facts);
+  if (isClosed && nowMs >= untilMs) {
+    const blocked = findMissingApproval(leaving, facts);
+    if (blocked === undefined) return stopNext(leaving, facts);
+    return { note, access: 'ReadOnly', blocked, waiting: [blocked.message] };
+  }
   const until = isClosed ? `until ${timeText(untilMs)}` : 'once its broker knows it';
   return {
     note: { ...note, sinceMs },
@@ -137,11 +180,18 @@ function planStop(leaving: ObservedGroup, facts: ScalingFacts): Draining {
 }
 
 export function noteOf(
-  { was }: ObservedGroup,
+  group: ObservedGroup,
   step: DrainStep,
-  { nowMs }: ScalingFacts,
+  facts: ScalingFacts,
   blockers: readonly string[] = [],
 ): DrainNote {
-  const sinceMs = was?.drain?.step === step ? Date.parse(was.drain.since) : nowMs;
-  return { step, sinceMs, blockers };
+  const { drain } = group.was ?? {};
+  const sinceMs = drain?.step === step ? Date.parse(drain.since) : facts.nowMs;
+  const startedMs = step === 'Waiting' ? sinceMs : startOf(group, facts);
+  return { step, sinceMs, startedMs, blockers };
+}
+
+function startOf({ was }: ObservedGroup, { nowMs }: ScalingFacts): number {
+  const { step, startedAt } = was?.drain ?? {};
+  return startedAt === undefined || step === 'Waiting' ? nowMs : Date.parse(startedAt);
 }

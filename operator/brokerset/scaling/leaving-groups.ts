@@ -1,5 +1,6 @@
 /** The facts that scaling is planned from, and which group is removed next. Pure. */
 import type { BrokerSetSpec } from '../../../manifest/mod.ts';
+import type { Approver } from '../approvals.ts';
 import { hasObjects, type ObservedGroup, type OtherGroup } from '../observed.ts';
 
 type Spec = Pick<BrokerSetSpec, 'drain' | 'storage' | 'suspend'>;
@@ -8,6 +9,7 @@ export interface ScalingFacts {
   readonly groups: readonly ObservedGroup[];
   /** Groups of other sets of the cluster. */
   readonly otherGroups: readonly OtherGroup[];
+  readonly metadata: Approver;
   readonly spec: Spec;
   readonly clusterName: string;
   readonly nowMs: number;

@@ -6,9 +6,9 @@ import { exampleGroup, exampleSet } from '../fixtures/observed.ts';
 import type { ObservedGroup, OtherGroup } from '../observed.ts';
 import { planScaling } from './plan.ts';
 
-const { spec } = exampleSet();
+const { metadata, spec } = exampleSet();
 const plan = (...groups: ObservedGroup[]) =>
-  planScaling({ groups, otherGroups: [], spec, clusterName: 'it', nowMs: NOW_MS });
+  planScaling({ groups, otherGroups: [], metadata, spec, clusterName: 'it', nowMs: NOW_MS });
 
 const fileOf = (index: number, access: WriteAccess) =>
   brokerProperties(exampleSet(), { group: `it-${index}`, nameServers: ['ns-0:9876'], access });
@@ -117,7 +117,7 @@ describe('a group that is being removed', () => {
       clusterName: 'it',
       nowMs: NOW_MS,
     };
-    const { blocked } = planScaling({ ...facts, spec: { ...spec, suspend: true } });
+    const { blocked } = planScaling({ ...facts, metadata, spec: { ...spec, suspend: true } });
     expect(blocked?.message).toContain('suspended');
   });
 
@@ -260,7 +260,14 @@ describe('the last group of a set that is deleted', () => {
   });
   const beside = (...otherGroups: OtherGroup[]) => {
     const leaving = exampleGroup(0, { ...emptied, topics: [topic('a'), topic('b')] });
-    return planScaling({ groups: [leaving], otherGroups, spec, clusterName: 'it', nowMs: NOW_MS });
+    return planScaling({
+      groups: [leaving],
+      otherGroups,
+      metadata,
+      spec,
+      clusterName: 'it',
+      nowMs: NOW_MS,
+    });
   };
 
   test('is removed when another set of the cluster accepts messages', () => {

@@ -9,18 +9,11 @@
  * sync. A master hands over first. Brokers that are gone, such as those whose volume was lost, are
  * removed from the controllers' state, where they would look like replicas that may come back.
  */
-import { BROKER_PORT, type BrokerSetSpec } from '../../../manifest/mod.ts';
-import { formatAddress } from '../../../runtime/mod.ts';
+import type { BrokerSetSpec } from '../../../manifest/mod.ts';
+import type { Replica } from '../../admin/mod.ts';
+import { type HandOver, handOverOf } from '../masters.ts';
 import type { ObservedBroker, ObservedGroup } from '../observed.ts';
 import { inSyncMin } from '../replication.ts';
-
-/** The master lets another broker take its place. */
-export interface HandOver {
-  readonly kind: 'HandOver';
-  readonly group: string;
-  readonly address: string;
-  readonly message: string;
-}
 
 /** Done by applying the group with one pod less. */
 export interface RemoveBroker {
@@ -137,13 +130,6 @@ function shrink(group: ObservedGroup, pods: number): GroupPlan {
   return { group, pods, waiting, step: { kind: 'RemoveBroker', group: group.name, pod: name } };
 }
 
-/** Undefined if its pod cannot be reached. */
-export function handOverOf({ group, pod }: ObservedBroker, why: string): HandOver | undefined {
-  if (pod?.ip === undefined) return undefined;
-  const address = formatAddress({ host: pod.ip, port: BROKER_PORT });
-  return { kind: 'HandOver', group, address, message: `${pod.name} hands over: ${why}` };
-}
-
 /**
  * The replicas to remove from the controllers' state. Only while all brokers of the group are
  * present, because a missing one may come back with its id. A new group may have the name of a
@@ -153,9 +139,17 @@ function staleReplicas(group: ObservedGroup): ForgetBrokers | undefined {
   const { brokers, name, replicas } = group;
   const known = replicas?.replicas ?? [];
   const isComplete = brokers.every(({ replica }) => replica?.isAlive === true);
-  const gone = isNew(group)
-    ? known
-    : known.filter(({ isAlive, isInSync }) => isComplete && !isAlive && !isInSync);
+  const dead = known.filter(({ isAlive }) => isComplete && !isAlive);
+  const gone = isNew(group) ? known : dead.filter((replica) => isOfNoUse(replica, group));
   if (gone.length === 0) return undefined;
   return { kind: 'ForgetBrokers', group: name, ids: gone.map(({ id }) => id) };
+}
+
+/**
+ * Controllers wait for a dead broker that may have more messages than a complete one that runs. They
+ * cannot see that its pod has a new volume if the address has changed too. Without a complete broker,
+ * the dead ones show what an election would lose.
+ */
+function isOfNoUse({ isInSync }: Replica, { replicas, preview }: ObservedGroup): boolean {
+  return replicas?.masterId === undefined ? preview?.hasCompleteBroker === true : !isInSync;
 }

@@ -20,6 +20,8 @@ const effects: { readonly [V in Verb]: EffectOf<V> } = {
   updateControllerConfig: 'changes',
   replicas: 'asks',
   forgetReplicas: 'changes',
+  previewElection: 'asks',
+  forceElection: 'changes',
   routedBrokers: 'asks',
   nameServerConfig: 'asks',
   updateNameServerConfig: 'changes',

@@ -15,7 +15,7 @@ test('watched kinds may be listed and watched, cluster-wide kinds may only be re
   for (const { plural, watched, verbs, scope } of all) {
     const mayWatch = verbs.includes('list') && verbs.includes('watch');
     expect(mayWatch, plural).toBe(watched !== 'no');
-    const isOnlyRead = verbs.length === 1 && verbs[0] === 'get';
+    const isOnlyRead = verbs.every((verb) => verb === 'get' || verb === 'list');
     expect(scope === 'Namespaced' || isOnlyRead, plural).toBe(true);
   }
 });

@@ -114,7 +114,7 @@ export const resources = {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     plural: 'persistentvolumeclaims',
-    verbs: [...watching, 'patch'],
+    verbs: [...watching, 'patch', 'delete'],
   },
   serviceAccounts: {
     ...MANAGED,
@@ -155,7 +155,8 @@ export const resources = {
   // Only events of this version may have `lastTimestamp`, by which people sort them.
   writtenEvents: unwatched('v1', 'Event', 'events', ['create', 'patch']),
   namespaces: ofTheCluster('v1', 'Namespace', 'namespaces'),
-  nodes: ofTheCluster('v1', 'Node', 'nodes'),
+  nodes: { ...ofTheCluster('v1', 'Node', 'nodes'), verbs: ['get', 'list'] },
+  volumes: ofTheCluster('v1', 'PersistentVolume', 'persistentvolumes'),
   storageClasses: ofTheCluster('storage.k8s.io/v1', 'StorageClass', 'storageclasses'),
 } as const satisfies Readonly<Record<string, Resource>>;
 
@@ -169,7 +170,7 @@ function unwatched(
 }
 
 /**
- * Cluster-wide resources are only read, one object at a time. With namespaced Roles these reads are
+ * Cluster-wide resources are only read, and not watched. With namespaced Roles these reads are
  * refused, so callers must work without them.
  */
 function ofTheCluster(apiVersion: string, kind: string, plural: string): Resource {

@@ -14,7 +14,7 @@ export function riskCondition({ outdated }: Pick<RollPlan, 'outdated'>): StatedC
     const message = 'nothing that is planned interrupts clients';
     return { type, status: 'False', reason: 'None', message };
   }
-  const message = `each of these is unavailable while its pod is replaced: ${outdated.join(', ')}`;
+  const message = `each of these is unavailable while its pod is replaced: ${outdated.join(', ')}. Java clients may need 30 s more to find the new pod`;
   return { type, status: 'True', reason: 'SingleReplica', message };
 }
 
@@ -23,7 +23,7 @@ export function isRiskAnnounced(written: readonly Condition[]): boolean {
 }
 
 export function pausedCondition(
-  { stuck, outdated }: Pick<RollPlan, 'stuck' | 'outdated'>,
+  { stuck, outdated, gates }: Pick<RollPlan, 'stuck' | 'outdated' | 'gates'>,
   isPaused: boolean,
 ): StatedCondition {
   const type = 'Paused';
@@ -33,6 +33,10 @@ export function pausedCondition(
   }
   if (stuck !== undefined && outdated.length > 0) {
     return { type, status: 'True', reason: 'RollFailed', message: stuck.message };
+  }
+  const approval = gates.find(({ gate }) => gate === 'Approved');
+  if (approval !== undefined) {
+    return { type, status: 'True', reason: 'AwaitsApproval', message: approval.message };
   }
   return { type, status: 'False', reason: 'NotPaused', message: 'changes are made' };
 }

@@ -10,12 +10,13 @@ type Part = Pick<Context, 'client' | 'events'>;
 export async function deletePod(
   context: Part,
   owner: KubeObject,
-  { kind, pod: name, uid, reason: why, message }: DeletePod,
+  { kind, pod: name, uid, reason: why, message, claim }: DeletePod,
 ): Promise<void> {
   const key = { namespace: owner.metadata.namespace, name };
   const isReady = why === 'Outdated';
-  if (!(await removePod(context, { key, uid, isReady }))) return;
-  const reason = isReady ? 'PodReplaced' : 'PodRepaired';
+  if (!(await removePod(context, { key, uid, isReady, claim }))) return;
+  const replaced = isReady ? 'PodReplaced' : 'PodRepaired';
+  const reason = claim === undefined ? replaced : 'VolumeReplaced';
   report(context, owner, { reason, action: kind, message });
 }
 
@@ -36,6 +37,8 @@ export interface PodToDelete {
    * The readiness that the plan observed: a pod that has become ready since is no longer broken.
    */
   readonly isReady: boolean;
+  /** Deleted first: Kubernetes keeps it until the pod is gone, and makes the next pod a new one. */
+  readonly claim?: DeletePod['claim'] | undefined;
 }
 
 /**
@@ -45,12 +48,15 @@ export interface PodToDelete {
  */
 export async function removePod(
   { client }: Pick<Context, 'client'>,
-  { key, uid, isReady }: PodToDelete,
+  { key, uid, isReady, claim }: PodToDelete,
 ): Promise<boolean> {
   const live = await client.find<LivePod>(resources.pods, key);
   if (live?.metadata.uid !== uid) return false;
   const facts = podFacts(live);
   if (facts.isDeleting || facts.isReady !== isReady) return false;
+  if (claim !== undefined) {
+    await client.remove(resources.claims, { ...key, name: claim.name }, { uid: claim.uid });
+  }
   await client.remove(resources.pods, key, { uid });
   return true;
 }

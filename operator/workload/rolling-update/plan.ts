@@ -33,6 +33,12 @@ export interface RollUnit {
   readonly updateRevision: string | undefined;
   /** Why a pod must restart although its revision is current. */
   readonly restart?: string | undefined;
+  /** The claim that is deleted with its pod. */
+  readonly claim?: { readonly name: string; readonly uid: string } | undefined;
+  /** Whether its pod cannot start because its volume is lost, which is reported elsewhere. */
+  readonly isVolumeLost?: boolean;
+  /** Gates that hold only for this unit, while it serves. */
+  readonly held?: readonly HeldGate[] | undefined;
   /** How often its pod was replaced without success, and when last. */
   readonly replaced?: Replaced | undefined;
   /** Whether its process answers; undefined: no answer. */
@@ -69,6 +75,7 @@ export interface DeletePod {
   readonly pod: string;
   readonly uid: string;
   readonly reason: 'Outdated' | 'Broken';
+  readonly claim?: NonNullable<RollUnit['claim']>;
   readonly message: string;
 }
 
@@ -79,6 +86,8 @@ export interface Stuck {
 
 export interface RollPlan {
   readonly action: DeletePod | undefined;
+  /** The unit whose pod is replaced next. */
+  readonly next?: string | undefined;
   /** What the next pod waits for. */
   readonly gates: readonly HeldGate[];
   /** Gates that hold and that a person has skipped. */
@@ -102,6 +111,7 @@ export function planRoll(units: readonly RollUnit[], options: RollOptions): Roll
   const action = mayAct && mayInterrupt(next, options) ? deletionOf(next) : undefined;
   return {
     action,
+    next: next?.name,
     gates,
     skipped: mayAct ? held.map(({ gate }) => gate) : [],
     outdated: outdated.map(({ name }) => name),
@@ -184,11 +194,12 @@ function mayInterrupt({ pod }: PresentUnit, { isAnnounced }: RollOptions): boole
   return !pod.isReady || isAnnounced;
 }
 
-function deletionOf({ name, pod, restart }: PresentUnit): DeletePod {
+function deletionOf({ name, pod, restart, claim }: PresentUnit): DeletePod {
   const reason = pod.isReady ? 'Outdated' : 'Broken';
   const why = restart ?? (pod.isReady ? 'it is outdated' : 'it is outdated and not ready');
   const message = `pod ${pod.name} is replaced: ${why}`;
-  return { kind: 'DeletePod', unit: name, pod: pod.name, uid: pod.uid, reason, message };
+  const deletion = { unit: name, pod: pod.name, uid: pod.uid, reason, message } as const;
+  return { kind: 'DeletePod', ...deletion, ...(claim !== undefined && { claim }) };
 }
 
 interface GateInputs extends RollOptions {
@@ -211,6 +222,7 @@ function heldFor(
   return [
     ...held,
     ...own,
+    ...(next.held ?? []),
     ...(stuck === undefined ? [] : [{ gate: 'NoFailedRoll', message: stuck.message } as const]),
     ...expectations,
     ...heldByMembers(next, units, options),
@@ -327,5 +339,5 @@ export function findStuckPod(
 function isComingUp(unit: RollUnit): boolean {
   const { pod, updateRevision } = unit;
   if (pod === undefined || pod.isReady || pod.isDeleting) return false;
-  return updateRevision !== undefined && !isOutdated(unit);
+  return updateRevision !== undefined && !isOutdated(unit) && unit.isVolumeLost !== true;
 }

@@ -6,6 +6,7 @@ import {
   type KeyTable,
   type Metadata,
   type Properties,
+  type RecoverySpec,
   type StorageSpec,
 } from '../../../manifest/mod.ts';
 import {
@@ -43,7 +44,7 @@ export interface ServersRules extends Pick<PlanRules, 'isRisky' | 'mustAnswer' |
 
 interface Manifest {
   readonly metadata: Metadata;
-  readonly spec: { readonly storage: StorageSpec };
+  readonly spec: { readonly storage: StorageSpec; readonly recovery: RecoverySpec };
 }
 
 export const PROGRESS_DEADLINE_MS = 600_000;
@@ -64,12 +65,19 @@ export function planServers(
   });
   const { properties, refused } = checkProperties(wanted, file, keys);
   const { annotations } = metadata;
-  const settingsPlans = planSettings(servers, () => properties, { annotations, keys, port });
+  const settingsPlans = planSettings(servers, () => properties, {
+    annotations,
+    keys,
+    version,
+    port,
+  });
   return {
     ...units,
     shape: { properties, keys, claimTemplates: plainTemplates(set) },
     quiet: quietActions(units, settingsPlans),
-    disruptive: chooseDisruption(servers, units),
+    disruptive: chooseDisruption(servers, units, {
+      freesLostPods: manifest.spec.recovery.forceDeletePodsOfDeletedNodes,
+    }),
     refusedKeys: refused,
     settingsHashes: hashesOf(settingsPlans),
   };
@@ -84,6 +92,7 @@ export function serversWorkload({
   return {
     annotations: metadata.annotations,
     storage: spec.storage,
+    recovery: spec.recovery,
     units: servers,
     isSuspended: false,
     keepsPods: observed.keepsPods,

@@ -5,6 +5,7 @@ import type {
   Metadata,
   NameServerStatus,
   Phase,
+  RecoverySpec,
   StatedCondition,
   StorageSpec,
 } from '../../../manifest/mod.ts';
@@ -17,6 +18,7 @@ import {
   workloadConditions,
 } from '../conditions.ts';
 import { evictedStall } from '../pod-events.ts';
+import { blockedByUnready, evictionCondition, spreadCondition } from '../risks.ts';
 import { commonStatus, operationNote, recreateNote } from '../status.ts';
 import { isNew, isServing } from '../unit.ts';
 import type { ObservedServers } from './observe.ts';
@@ -24,7 +26,7 @@ import { type ServersPlan, serversWorkload } from './plan.ts';
 
 interface Manifest {
   readonly metadata: Metadata;
-  readonly spec: ImageSpec & { readonly storage: StorageSpec };
+  readonly spec: ImageSpec & { readonly storage: StorageSpec; readonly recovery: RecoverySpec };
 }
 
 export interface ServersFacts<Observed extends ObservedServers<Manifest>> extends Findings {
@@ -37,6 +39,8 @@ interface StatusRules {
   /** What the servers are, for people: `name servers`. */
   readonly noun: string;
   readonly isRisky: boolean;
+  /** How many servers must work; one by default. */
+  readonly needed?: number;
   /** The reason why the servers do not serve although each of them answers. */
   readonly lacks?: string | undefined;
   /** Which servers run and are not full members of the group yet. */
@@ -55,6 +59,10 @@ export function serversStatus(
     reconciling: () => reconcilingCondition(observed, facts, rules),
     stuck: evictedStall(observed.evictions),
     isRisky: rules.isRisky,
+    more: [
+      spreadCondition(servers, rules.needed ?? 1),
+      evictionCondition(blockedByUnready(servers)),
+    ],
   });
   const [pendingRecreate] = servers.flatMap((server) => recreateNote(server, facts.plan) ?? []);
   // At most one pod is replaced at a time, so the newest operation is the current one.
@@ -98,15 +106,20 @@ function reconcilingCondition(
   return (
     steps.repairing ??
     steps.rolling ??
+    steps.replacing ??
     (starting && !isFirst(observed) ? underWay('ScaleOut', starting.message) : starting) ??
     (leaving.length === 0
       ? undefined
       : underWay('ScaleIn', `being removed: ${leaving.map(({ name }) => name).join(', ')}`)) ??
-    (joining === undefined ? undefined : underWay('ScaleOut', joining)) ??
+    joiningCondition(joining) ??
     steps.applying ??
     steps.expanding ??
     steps.configuring
   );
+}
+
+function joiningCondition(joining: string | undefined): StatedCondition<'Reconciling'> | undefined {
+  return joining === undefined ? undefined : underWay('ScaleOut', joining);
 }
 
 function phaseOf(

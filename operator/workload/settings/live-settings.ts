@@ -5,7 +5,8 @@
  * A process is compared with the settings it would have if it started from the file now. So a key
  * that was removed returns to its default, and a value that was changed from outside is set again.
  * Keys that the process does not list, and those in the annotation `gantrymq.io/unmanaged-config`,
- * are left alone. Pure.
+ * are left alone. Another version has other defaults, and may refuse to change a key while it runs,
+ * so it gets only the keys that the operator has reason to set. Pure.
  */
 import { formatRoleFile, hashText, type KeyTable, type Properties } from '../../../manifest/mod.ts';
 import type { Settings } from '../../admin/mod.ts';
@@ -51,7 +52,12 @@ export interface SettingsPlan {
 export interface SettingsOptions {
   readonly keys: KeyTable;
   readonly unmanaged: ReadonlySet<string>;
+  /** Whether the process runs another version than the operator. */
+  readonly isOtherVersion?: boolean;
 }
+
+/** The operator opens a broker group by removing this key from its file. */
+const SET_BY_REMOVAL = 'brokerPermission';
 
 export function planUnitSettings(
   { name, pod, address, shown, role }: AskedUnit,
@@ -87,7 +93,9 @@ export function hashSettings(properties: Properties, options: SettingsOptions): 
 
 function managedSettings(
   properties: Properties,
-  { keys, unmanaged }: SettingsOptions,
+  { keys, unmanaged, isOtherVersion = false }: SettingsOptions,
 ): (readonly [string, string])[] {
-  return Object.entries(keys.liveSettings(properties)).filter(([key]) => !unmanaged.has(key));
+  return Object.entries(keys.liveSettings(properties))
+    .filter(([key]) => !unmanaged.has(key))
+    .filter(([key]) => !isOtherVersion || key in properties || key === SET_BY_REMOVAL);
 }

@@ -47,6 +47,18 @@ describe('the settings sent to a process', () => {
     );
   });
 
+  test('are only those of its file if it runs another version, whose defaults may differ', () => {
+    const shown = { traceOn: 'false', hours: '1' };
+    const { actions } = planUnitSettings(
+      unit(shown),
+      { hours: '5' },
+      { ...options, isOtherVersion: true },
+    );
+    expect(actions.map((one) => one.kind === 'SendSettings' && one.changes)).toEqual([
+      { hours: '5' },
+    ]);
+  });
+
   test('are noted on its pod once all are in effect; a later difference is a repair', () => {
     const properties = { hours: '5' };
     const hash = hashSettings(properties, options);

@@ -15,7 +15,7 @@ import {
   requireBytes,
   type StorageSpec,
 } from '../../../manifest/mod.ts';
-import type { ClaimFacts } from '../claim-facts.ts';
+import { type ClaimFacts, isMoving } from '../claim-facts.ts';
 import type { SetFacts } from '../stateful-set-facts.ts';
 import { claimsToGuard, type GuardClaim } from './guard.ts';
 
@@ -101,13 +101,18 @@ export function planVolumes(owners: readonly VolumeOwner[], options: VolumeOptio
     ),
     problems: [
       ...(isBlocked ? [notExpandable(wanted, storage)] : []),
-      ...owners.flatMap((owner) => owner.claims.flatMap((claim) => problemsOf(claim, owner))),
+      ...owners.flatMap((owner) =>
+        owner.claims
+          .filter((claim) => !isMoving(claim, storage))
+          .flatMap((claim) => problemsOf(claim, owner)),
+      ),
     ],
     floorBytes: claims.length === 0 ? undefined : Math.min(...claims.map(sizeOf)),
   };
 }
 
 function changeOf(claim: ClaimFacts, storage: StorageSpec): ChangeClaim | undefined {
+  if (isMoving(claim, storage)) return undefined;
   const { requestedBytes, volumeAttributesClass } = claim;
   const requestBytes = requestFor(claim, requireBytes(storage.size));
   const attributes = storage.volumeAttributesClassName;
@@ -166,14 +171,17 @@ function shapeOf({ spec }: ClaimTemplate): object {
     bytes: findBytes(requests?.requests?.storage) ?? 0,
     attributes: spec['volumeAttributesClassName'],
     modes: spec['accessModes'],
+    storageClass: spec['storageClassName'],
   };
 }
 
-function shapeWanted({ size, volumeAttributesClassName, accessModes }: StorageSpec): object {
+function shapeWanted(storage: StorageSpec): object {
+  const { size, volumeAttributesClassName, accessModes, storageClassName } = storage;
   return {
     bytes: requireBytes(size),
     attributes: volumeAttributesClassName,
     modes: accessModes,
+    storageClass: storageClassName,
   };
 }
 

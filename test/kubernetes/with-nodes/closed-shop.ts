@@ -17,7 +17,7 @@ const SET = 'it-main';
 export const EXTERNAL = { type: 'NodePort', host: '10.200.0.11' };
 
 const HEAD = 'apiVersion: gantrymq.io/v1alpha1';
-const TOPIC = `${HEAD}\nkind: Topic\nmetadata: { name: ledger }\nspec: { clusterRef: { name: it } }`;
+export const TOPIC = `${HEAD}\nkind: Topic\nmetadata: { name: ledger }\nspec: { clusterRef: { name: it } }`;
 export const USER = `${HEAD}
 kind: User
 metadata: { name: shop }

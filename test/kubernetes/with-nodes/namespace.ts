@@ -33,6 +33,7 @@ const RESOURCES = new Map<string, readonly [string, string]>([
   ['sts', ['/apis/apps/v1', 'statefulsets']],
   ['deployment', ['/apis/apps/v1', 'deployments']],
   ['events.events.k8s.io', ['/apis/events.k8s.io/v1', 'events']],
+  ['pdb', ['/apis/policy/v1', 'poddisruptionbudgets']],
   ['role', ['/apis/rbac.authorization.k8s.io/v1', 'roles']],
   ...Object.values(definitions).map(
     ({ shortName, plural }) => [shortName, ['/apis/gantrymq.io/v1alpha1', plural]] as const,

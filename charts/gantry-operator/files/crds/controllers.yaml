@@ -118,7 +118,7 @@ spec:
                       maxLength: 253
                     migrate:
                       type: boolean
-                      description: Lets `storageClassName` change, moving the data.
+                      description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                       default: false
                     volumeAttributesClassName:
                       type: string
@@ -173,13 +173,13 @@ spec:
                   maxLength: 32
                 heartbeatTimeout:
                   type: string
-                  description: Silence before a broker is lost.
-                  default: 2s
+                  description: Silence of a master before another one is elected. For the BrokerSets that refer to these controllers by name, unless their `config` says otherwise.
+                  default: 1200ms
                   pattern: ^(0|([0-9]+(ms|s|m|h))+)$
                   maxLength: 32
                 profile:
                   type: string
-                  description: Time-outs as a set.
+                  description: Fast halves both time-outs, for nodes and networks that never pause. A change restarts the brokers.
                   default: Standard
                   enum:
                     - Standard
@@ -273,6 +273,48 @@ spec:
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
+                spread:
+                  type: object
+                  description: How the controllers are spread.
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  description: What the operator repairs by itself.
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                      default: false
+                    after:
+                      type: string
+                      description: How long a pod waits for its volume before that.
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      description: Force-deletes pods whose node does not exist any more.
+                      default: true
                 probes:
                   type: object
                   description: Probes of the container.
@@ -388,7 +430,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -441,7 +483,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:
@@ -516,6 +558,10 @@ spec:
                                 x-kubernetes-preserve-unknown-fields: true
                               x-kubernetes-list-type: atomic
               x-kubernetes-validations:
+                - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
+                  message: expected a time from 400ms to 10m
+                  reason: FieldValueForbidden
+                  fieldPath: .heartbeatTimeout
                 - rule: "!has(self.config) || !('bindAddress' in self.config)"
                   message: "bindAddress is rendered from the spec: the pod decides it; leave it out"
                   reason: FieldValueForbidden
@@ -565,7 +611,7 @@ spec:
                   reason: FieldValueForbidden
                   fieldPath: .config.rocketmqHome
                 - rule: "!has(self.config) || !('enableElectUncleanMaster' in self.config)"
-                  message: "enableElectUncleanMaster is rendered from the spec: electing a broker that lacks messages comes later; leave it out"
+                  message: "enableElectUncleanMaster is rendered from the spec: use `uncleanElection` of the BrokerSet; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.enableElectUncleanMaster
                 - rule: "!has(self.overrides) || !has(self.overrides.pod) || !has(self.overrides.pod.spec) || !has(self.overrides.pod.spec.containers)"
@@ -592,8 +638,8 @@ spec:
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden
                   fieldPath: .storage.ephemeral
-                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName)
-                  message: it cannot change without moving the data
+                - rule: has(self.storage.storageClassName) == has(oldSelf.storage.storageClassName) && (!has(self.storage.storageClassName) || self.storage.storageClassName == oldSelf.storage.storageClassName) || self.storage.migrate && has(self.storage.storageClassName)
+                  message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
             status:

@@ -118,7 +118,7 @@ spec:
                       maxLength: 253
                     migrate:
                       type: boolean
-                      description: Lets `storageClassName` change, moving the data.
+                      description: "Lets `storageClassName` change: one replica after another gets a new volume and copies the data of the others."
                       default: false
                     volumeAttributesClassName:
                       type: string
@@ -300,6 +300,48 @@ spec:
                     serverSecretName:
                       type: string
                       description: A Secret with the `username` and `password` with which servers call each other.
+                spread:
+                  type: object
+                  description: How the name servers are spread.
+                  default: {}
+                  properties:
+                    zone:
+                      type: string
+                      description: "Preferred: in different zones if possible. Required: evenly over the zones that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                    host:
+                      type: string
+                      description: "Preferred: in different nodes if possible. Required: evenly over the nodes that exist, or a pod waits. Exclusive: never two in one, or a pod waits."
+                      default: Preferred
+                      enum:
+                        - Preferred
+                        - Required
+                        - Exclusive
+                        - Disabled
+                recovery:
+                  type: object
+                  description: What the operator repairs by itself.
+                  default: {}
+                  properties:
+                    replaceLostVolumes:
+                      type: boolean
+                      description: Deletes a claim whose volume no node can reach, if another pod has its data. The operator must be allowed to read nodes and volumes.
+                      default: false
+                    after:
+                      type: string
+                      description: How long a pod waits for its volume before that.
+                      default: 10m
+                      pattern: ^(0|([0-9]+(ms|s|m|h))+)$
+                      maxLength: 32
+                    forceDeletePodsOfDeletedNodes:
+                      type: boolean
+                      description: Force-deletes pods whose node does not exist any more.
+                      default: true
                 probes:
                   type: object
                   description: Probes of the container.
@@ -415,7 +457,7 @@ spec:
                         maxLength: 4096
                     resources:
                       type: object
-                      description: Requests and limits of the container.
+                      description: Requests and limits of the container. Without either, CPU and memory get a small request.
                       default: {}
                       x-kubernetes-preserve-unknown-fields: true
                     env:
@@ -468,7 +510,7 @@ spec:
                       x-kubernetes-list-type: atomic
                     topologySpreadConstraints:
                       type: array
-                      description: As in a Pod; replaces what `spread` renders.
+                      description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
                       default: []
                       maxItems: 256
                       items:

@@ -1,0 +1,47 @@
+# A cluster that survives the loss of any node or zone, and repairs itself. It needs three nodes in
+# three zones, and an operator with `rbac.readClusterObjects=true`. docs/guides/production.md explains
+# each field, and how to size it.
+#
+#   kubectl apply -n mq -f examples/production.yaml
+apiVersion: gantrymq.io/v1alpha1
+kind: RocketMQCluster
+metadata:
+  name: orders
+spec:
+  tls: { mode: Enforcing }
+  auth: { enabled: true }
+  nameServer:
+    replicas: 3
+    spread: { zone: Required, host: Exclusive }
+    recovery: { replaceLostVolumes: true }
+    pod:
+      resources:
+        requests: { cpu: 100m, memory: 256Mi }
+        limits: { memory: 256Mi }
+  controller:
+    replicas: 3
+    spread: { zone: Required, host: Exclusive }
+    recovery: { replaceLostVolumes: true }
+    pod:
+      resources:
+        requests: { cpu: 200m, memory: 256Mi }
+        limits: { memory: 256Mi }
+  brokerSets:
+    - name: main
+      groups: 2
+      replicas: 3
+      durability: Quorum
+      retentionHours: 72
+      storage: { size: 100Gi }
+      spread: { zone: Required, host: Exclusive }
+      recovery: { replaceLostVolumes: true, after: 10m }
+      config:
+        autoCreateTopicEnable: "false"
+        cleanFileForciblyEnable: "false" # A full disk refuses new messages, and keeps the old ones.
+      pod:
+        resources:
+          # No CPU limit: a throttled master misses its heartbeats.
+          requests: { cpu: 500m, memory: 2Gi }
+          limits: { memory: 2Gi }
+  monitoring: { dashboards: true }
+  deletionPolicy: Retain

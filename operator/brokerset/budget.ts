@@ -1,0 +1,66 @@
+/**
+ * The disruption budget of a group with replicas counts the pods that are labelled as in sync. This
+ * keeps the labels current, and says why evictions are blocked. Pure.
+ */
+import { type BrokerSetSpec, keptInSync } from '../../manifest/mod.ts';
+import type { Eviction } from '../workload/risks.ts';
+import { isNew } from '../workload/unit.ts';
+import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
+
+export interface MarkInSync {
+  readonly kind: 'MarkInSync';
+  readonly pod: string;
+  readonly uid: string;
+  readonly isInSync: boolean;
+}
+
+/** Labels stay as they are while the controllers do not answer. */
+export function inSyncMarks({ groups }: Observed): MarkInSync[] {
+  return groups
+    .filter(({ replicas, foreign }) => replicas !== undefined && foreign === undefined)
+    .flatMap(({ brokers }) => brokers)
+    .flatMap((broker) => {
+      const [{ pod }, isInSync] = [broker, counts(broker)];
+      if (pod?.isDeleting !== false || isInSync === (pod.hasInSyncLabel === true)) return [];
+      return [{ kind: 'MarkInSync', pod: pod.name, uid: pod.uid, isInSync } as const];
+    });
+}
+
+/** Why the budget allows no eviction, whoever is in sync. `busy`: units of a rolling update. */
+export function findHold(
+  { brokers, replicas }: ObservedGroup,
+  spec: BrokerSetSpec,
+  busy: ReadonlySet<string>,
+): Eviction | undefined {
+  if (brokers.some(({ name }) => busy.has(name))) {
+    return { reason: 'Busy', message: 'its pods are being replaced' };
+  }
+  if (spec.replicas === 1 || spec.suspend || replicas !== undefined) return undefined;
+  // Only controllers can remove an evicted broker from those that senders wait for.
+  return { reason: 'TooFewLeft', message: 'no controller answers, so senders would wait for it' };
+}
+
+/** Why no broker of the group that is in sync may be evicted. */
+export function findEvictionBlock(
+  group: ObservedGroup,
+  { brokerSet: { spec } }: Observed,
+  busy: ReadonlySet<string>,
+): Eviction | undefined {
+  const block = findHold(group, spec, busy) ?? findShortage(group, spec);
+  if (block === undefined) return undefined;
+  const message = `no broker of ${group.name} may be evicted: ${block.message}`;
+  return { reason: isNew(group) ? 'Busy' : block.reason, message };
+}
+
+function findShortage({ brokers }: ObservedGroup, spec: BrokerSetSpec): Eviction | undefined {
+  const late = brokers.filter((broker) => !counts(broker)).map(({ name }) => name);
+  const kept = keptInSync(spec);
+  if (spec.replicas === 1 || spec.suspend || brokers.length - late.length > kept) return undefined;
+  const message = `${kept} must stay in sync, and it waits for ${late.join(', ')}`;
+  return { reason: 'TooFewLeft', message };
+}
+
+/** Until its pod is ready, the controllers may mean the former pod of that name. */
+function counts({ membership, pod }: ObservedBroker): boolean {
+  return membership?.isInSync === true && pod?.isReady === true;
+}

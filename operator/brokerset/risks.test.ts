@@ -1,0 +1,68 @@
+import { describe, expect, test } from 'vitest';
+import { type Member, reconciled } from './fixtures/replicated.ts';
+
+const group = (...members: Member[]) => [{ members }];
+
+describe('the status says what one failure would cost', () => {
+  test.each([
+    [[{}, {}, {}], {}, 'Apart', 'it survives the loss of any node or zone'],
+    [
+      [{}, { pod: { node: 'node0' } }, {}],
+      {},
+      'SharedNode',
+      'losing node node0 would stop it-0: 2 of its 3 pods run there',
+    ],
+    [
+      [{}, { zone: 'zone0' }, { zone: 'zone0' }],
+      {},
+      'SharedZone',
+      'losing zone zone0 would stop it-0: all 3 pods run there',
+    ],
+    [[{}, {}, {}], { durability: 'All' }, 'NoSpare', 'it needs all 3 pods'],
+    [[{}, { pod: { node: 'node0' } }, {}, {}, {}], { replicas: 5 }, 'Apart', 'survives'],
+    [[{ zone: undefined }, {}, {}], {}, 'Apart', 'zones are unknown'],
+    [[{}, {}, { pod: { node: undefined } }], {}, 'Unknown', 'not every pod has a node'],
+  ] satisfies [Member[], object, string, string][])('%j %j: %s', (members, spec, reason, words) => {
+    const spread = reconciled(group(...members), spec).condition('Spread');
+    expect(spread?.reason).toBe(reason);
+    expect(spread?.message).toContain(words);
+  });
+});
+
+describe('a replica that is ready but not in sync', () => {
+  const late = reconciled(group({}, {}, { isInSync: false }));
+
+  test('stops counting for the disruption budget', () => {
+    expect(late.quiet.filter(({ kind }) => kind === 'MarkInSync')).toMatchObject([
+      { pod: 'it-0-2', isInSync: false },
+    ]);
+    expect(late.condition('EvictionBlocked')).toMatchObject({
+      status: 'True',
+      message: 'no broker of it-0 may be evicted: 2 must stay in sync, and it waits for it-0-2',
+    });
+  });
+
+  test('is named although the set is ready', () => {
+    expect(late.status.phase).toBe('Degraded');
+    expect(late.condition('Ready')).toMatchObject({
+      status: 'True',
+      reason: 'Degraded',
+      message: '1 of 1 groups take messages, but in sync are it-0: 2 of 3',
+    });
+  });
+
+  test('counts again when it has caught up', () => {
+    const whole = reconciled(group({}, {}, { pod: { hasInSyncLabel: false } }));
+    expect(whole.quiet.filter(({ kind }) => kind === 'MarkInSync')).toMatchObject([
+      { pod: 'it-0-2', isInSync: true },
+    ]);
+    expect(whole.condition('EvictionBlocked')?.status).toBe('False');
+  });
+});
+
+test('while no controller answers, the labels stay and no broker may be evicted', () => {
+  const { groups, quiet, condition } = reconciled([{ isUnknown: true }]);
+  expect(quiet.filter(({ kind }) => kind === 'MarkInSync')).toEqual([]);
+  expect(groups[0]?.isEvictable).toBe(false);
+  expect(condition('EvictionBlocked')?.message).toContain('no controller answers');
+});

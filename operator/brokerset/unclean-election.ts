@@ -1,0 +1,89 @@
+/**
+ * A group whose controllers elect nobody, because no running broker surely has every acknowledged
+ * message. The status says what is at stake; only a person may accept a loss. Pure.
+ */
+import type { ElectionPreview } from '../admin/mod.ts';
+import { type Stall, timeText } from '../kube/mod.ts';
+import { isNew } from '../workload/unit.ts';
+import { approvalCommand, isApproved } from './approvals.ts';
+import type { Observed, ObservedGroup } from './observed.ts';
+
+export interface ForceElection {
+  readonly kind: 'ForceElection';
+  readonly group: string;
+  readonly brokerId: number;
+  readonly masterEpoch: number;
+  readonly message: string;
+}
+
+export interface ElectionPlan {
+  readonly action: ForceElection | undefined;
+  readonly stall: Stall | undefined;
+}
+
+/** Controllers wait up to ten seconds for more brokers before they choose among those that run. */
+const ALL_RUNNING_MS = 15_000;
+/** A pod or node that restarts is back within this time. */
+const SOME_DOWN_MS = 60_000;
+
+/** Since when the controllers know no master; the last note stays while they do not answer. */
+export function noMasterSince(group: ObservedGroup, observed: Observed): string | undefined {
+  const { replicas, was } = group;
+  if (observed.brokerSet.spec.suspend || isNew(group)) return undefined;
+  if (replicas === undefined) return was?.noMasterSince;
+  if (replicas.masterId !== undefined) return undefined;
+  return was?.noMasterSince ?? timeText(observed.nowMs);
+}
+
+export function planElections(observed: Observed): ElectionPlan {
+  const { metadata, spec } = observed.brokerSet;
+  const isAllowed = spec.uncleanElection === 'Manual';
+  const waiting = observed.groups.flatMap((group) => {
+    const { name, preview } = group;
+    const since = noMasterSince(group, observed);
+    if (preview === undefined || since === undefined) return [];
+    const waitMs = downOf(group).length === 0 ? ALL_RUNNING_MS : SOME_DOWN_MS;
+    if (observed.nowMs - Date.parse(since) < waitMs) return [];
+    const step = `elect-${name}-epoch-${preview.masterEpoch}-broker-${preview.brokerId}`;
+    return [{ group, preview, since, step }];
+  });
+  const approved = waiting.find(({ step }) => isAllowed && isApproved(step, metadata));
+  const messages = waiting.map(({ group, preview, since, step }) => {
+    const allow = isAllowed ? '' : 'set uncleanElection to Manual and ';
+    const accept = `To accept that, ${allow}run ${approvalCommand(step, metadata)}`;
+    const situation = `${group.name} has had no master since ${since}. ${wayOut(group, preview)}`;
+    return `${situation}. Otherwise ${stakes(group, preview)}. ${accept}`;
+  });
+  return {
+    action: approved && forceElection(approved.group, approved.preview),
+    stall: waiting[0] && { reason: 'UncleanElectionNeeded', message: messages.join('\n') },
+  };
+}
+
+function forceElection(group: ObservedGroup, preview: ElectionPreview): ForceElection {
+  const { brokerId, masterEpoch } = preview;
+  const message = `as approved, ${stakes(group, preview)}`;
+  return { kind: 'ForceElection', group: group.name, brokerId, masterEpoch, message };
+}
+
+function downOf({ brokers }: ObservedGroup): string[] {
+  return brokers.filter(({ replica }) => replica?.isAlive !== true).map(({ name }) => name);
+}
+
+function wayOut(group: ObservedGroup, { hasCompleteBroker }: ElectionPreview): string {
+  const down = downOf(group).join(', ');
+  if (down === '') {
+    return 'The volumes with all acknowledged messages are gone: attach one again, or restore a backup';
+  }
+  const back = `No running broker surely has all acknowledged messages: bring back ${down}`;
+  return hasCompleteBroker ? `${back}, with a new volume if the old one is gone` : back;
+}
+
+function stakes({ brokers }: ObservedGroup, preview: ElectionPreview): string {
+  const { brokerId, lostBytes, unknown } = preview;
+  const nameOf = (id: number): string =>
+    brokers.find(({ replica }) => replica?.id === id)?.name ?? `the former broker ${id}`;
+  const holders = unknown.map(nameOf).join(' or ');
+  const more = holders === '' ? '' : `, and whatever else only ${holders} had`;
+  return `${nameOf(brokerId)} becomes the master, and ${lostBytes} confirmed bytes of the log are lost${more}`;
+}

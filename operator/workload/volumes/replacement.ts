@@ -1,0 +1,165 @@
+/**
+ * Gives a pod a new, empty volume: because no node can reach the old one, or because that has another
+ * storage class. The pod then copies the data of the others. A rolling update carries it out. Pure.
+ *
+ * Invariant: a claim is deleted only while another pod serves that has all of its data. No
+ * annotation skips this.
+ */
+import { parseDurationMs, type RecoverySpec, type StorageSpec } from '../../../manifest/mod.ts';
+import { type Stall, timeText } from '../../kube/mod.ts';
+import { type ClaimFacts, isMoving } from '../claim-facts.ts';
+import type { PodFacts } from '../pod-facts.ts';
+import { isServing, type ObservedUnit } from '../unit.ts';
+import type { VolumeProblem } from './plan.ts';
+
+export interface Replacement {
+  readonly claim: string;
+  readonly uid: string;
+  readonly why: string;
+}
+
+/** For a unit whose volume cannot stay. */
+export interface UnitVolume {
+  readonly isLost: boolean;
+  /** Present when its claim may be deleted now. */
+  readonly due?: Replacement;
+  readonly problem: VolumeProblem;
+}
+
+export interface ReplacementPlan {
+  /** By unit. */
+  readonly units: ReadonlyMap<string, UnitVolume>;
+  readonly stall: Stall | undefined;
+}
+
+export interface ReplacementFacts {
+  readonly units: readonly ObservedUnit[];
+  readonly storage: StorageSpec;
+  readonly recovery: RecoverySpec;
+  readonly nowMs: number;
+}
+
+/** An autoscaler may add a node within this time. */
+const GRACE_MS = 60_000;
+
+export function planReplacements(facts: ReplacementFacts): ReplacementPlan {
+  const ours = facts.units.filter(({ isWanted, foreign }) => isWanted && foreign === undefined);
+  const units = new Map(
+    ours.flatMap((unit) => {
+      const volume = planUnit(unit, facts);
+      return volume === undefined ? [] : [[unit.name, volume] as const];
+    }),
+  );
+  const lost = [...units.values()].filter(({ problem }) => problem.reason === 'Lost');
+  const message = lost.map(({ problem }) => problem.message).join('; ');
+  return {
+    units,
+    stall: lost.length > 0 ? { reason: 'VolumeLost', message } : findSilentNode(ours, facts),
+  };
+}
+
+function planUnit(unit: ObservedUnit, facts: ReplacementFacts): UnitVolume | undefined {
+  const { claims, pod, volumeLoss } = unit;
+  const [claim] = claims;
+  if (claim === undefined) return undefined;
+  if (volumeLoss !== undefined && pod !== undefined) {
+    return { isLost: true, ...planLost({ ...unit, pod }, claim, facts) };
+  }
+  if (!isMoving(claim, facts.storage)) return undefined;
+  return { isLost: false, ...planMove(unit, claim, facts) };
+}
+
+type Step = Omit<UnitVolume, 'isLost'>;
+
+function planLost(
+  unit: ObservedUnit & { readonly pod: PodFacts },
+  { name: claim, uid, isDeleting }: ClaimFacts,
+  { units, recovery, nowMs }: ReplacementFacts,
+): Step {
+  const { pod, volumeLoss } = unit;
+  const afterMs = parseDurationMs(recovery.after);
+  const what = `no node ${volumeLoss === 'Likely' ? 'seems to reach' : 'can reach'} the volume of pod ${pod.name}`;
+  const isSafe = hasCopy(unit, units);
+  if (isDeleting || (isSafe && recovery.replaceLostVolumes && volumeLoss === 'Certain')) {
+    const dueMs = pod.readinessSinceMs + afterMs;
+    const message = `${what}: it gets a new one at ${timeText(dueMs)}`;
+    const due = isSafe && nowMs >= dueMs && { claim, uid, why: 'no node can reach its volume' };
+    return { ...(due && { due }), problem: { reason: 'Replacing', message } };
+  }
+  if (nowMs < pod.readinessSinceMs + Math.min(afterMs, GRACE_MS)) {
+    return { problem: { reason: 'Pending', message: what } };
+  }
+  const command = `kubectl delete pvc/${claim} pod/${pod.name}`;
+  const advice = isSafe
+    ? `Other pods have its data. If its node is gone for good, run \`${command}\`. ${automation(unit)}`
+    : `No running pod is known to have all of its data. Bring its node back, or restore a backup. To go on without this volume, run \`${command}\``;
+  return { problem: { reason: 'Lost', message: `${what}. ${advice}` } };
+}
+
+function automation({ volumeLoss }: ObservedUnit): string {
+  const rights = volumeLoss === 'Likely' ? ', if the operator has rbac.readClusterObjects' : '';
+  return `With recovery.replaceLostVolumes that happens by itself${rights}`;
+}
+
+function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts): Step {
+  const { name, uid } = claim;
+  const { storageClassName: target } = facts.storage;
+  if (claim.isClassMissing === true) {
+    const message = `claim ${name} cannot move: the storage class ${target} does not exist`;
+    return { problem: { reason: 'NoStorageClass', message } };
+  }
+  if (othersOf(unit, facts.units).length === 0) {
+    const message = `claim ${name} cannot move to the storage class ${target}: no other pod has its data. Raise replicas first`;
+    return { problem: { reason: 'NoCopy', message } };
+  }
+  const isDue = mayMove(unit, claim, facts) && hasNewTemplate(unit, facts.storage);
+  const why = `its volume moves to the storage class ${target}`;
+  return {
+    ...(isDue && { due: { claim: name, uid, why } }),
+    problem: { reason: 'Replacing', message: `claim ${name} is to move to the class ${target}` },
+  };
+}
+
+/** A replica that does not follow may hold messages that its master lacks. */
+function mayMove(unit: ObservedUnit, claim: ClaimFacts, { units }: ReplacementFacts): boolean {
+  const isEmpty = claim.volume === undefined;
+  const isKnown = claim.isDeleting || unit.membership?.isInSync === true;
+  return isEmpty || (isKnown && hasCopy(unit, units));
+}
+
+/** Otherwise the StatefulSet would make a claim of the old class again. */
+function hasNewTemplate({ set }: ObservedUnit, { storageClassName }: StorageSpec): boolean {
+  const isNew = set?.claimTemplates[0]?.spec['storageClassName'] === storageClassName;
+  return isNew && set?.isDeleting === false;
+}
+
+function othersOf(unit: ObservedUnit, units: readonly ObservedUnit[]): ObservedUnit[] {
+  return units.filter((one) => one.setName === unit.setName && one.name !== unit.name);
+}
+
+/** Name servers have no leader; brokers register with them again. */
+function hasCopy(unit: ObservedUnit, units: readonly ObservedUnit[]): boolean {
+  return othersOf(unit, units)
+    .filter((other) => isServing(other) && !other.claims.some(({ isDeleting }) => isDeleting))
+    .some(({ membership }) => {
+      if (membership === undefined) return true;
+      // A leader that serves hands over before its pod is replaced.
+      const hasLeader =
+        membership.isLeader || (unit.membership?.isLeader === true && isServing(unit));
+      return hasLeader && membership.isInSync === true;
+    });
+}
+
+/** Only a person can know that a silent node will not come back. */
+function findSilentNode(
+  units: readonly ObservedUnit[],
+  { recovery, nowMs }: ReplacementFacts,
+): Stall | undefined {
+  const afterMs = Math.max(parseDurationMs(recovery.after), GRACE_MS);
+  const [pod] = units
+    .flatMap((unit) => (unit.node === 'Unreachable' && unit.pod) || [])
+    .filter(({ readinessSinceMs }) => nowMs - readinessSinceMs >= afterMs);
+  if (pod === undefined) return undefined;
+  const message = `node ${pod.node} of pod ${pod.name} has been silent since ${timeText(pod.readinessSinceMs)}. Bring it back; or, if it is switched off for good, run \`kubectl delete node ${pod.node}\``;
+  return { reason: 'NodeUnreachable', message };
+}

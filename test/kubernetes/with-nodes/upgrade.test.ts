@@ -1,0 +1,93 @@
+/**
+ * The operator and a replicated cluster of release 0.1.0 get this version, and go back, under the load
+ * of Java clients. Only in the long form.
+ */
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { checkOutEarlierRelease } from '../../processes/earlier-release.ts';
+import { Scratch } from '../../processes/scratch.ts';
+import { CLUSTER, run } from '../api-server.ts';
+import type { Application } from './applications.ts';
+import { ClosedShop, TOPIC } from './closed-shop.ts';
+import { Namespace, OPERATOR_CHART, SLOW_MS } from './namespace.ts';
+import { StatusLog } from './status-log.ts';
+
+const MANIFEST = `
+apiVersion: gantrymq.io/v1alpha1
+kind: RocketMQCluster
+metadata: { name: it }
+spec:
+  brokerSets: [{ name: main, replicas: 3, storage: { size: 1Gi }, update: { settle: 3s } }]
+`;
+
+let shop: ClosedShop;
+let scratch: Scratch;
+let application: Application;
+
+beforeAll(async () => {
+  scratch = new Scratch();
+  const earlier = checkOutEarlierRelease(scratch.path);
+  await run('npm', ['--prefix', earlier, 'run', 'image']);
+  shop = await ClosedShop.start(3);
+  await run(CLUSTER, ['load-image', '--name', shop.nodes.name, join(earlier, 'dist/image.tar')]);
+  await Namespace.create(shop.nodes, shop.name);
+  await shop.helm('install', 'gantry-operator', join(earlier, 'charts/gantry-operator'), '--wait');
+  await shop.apply(`${MANIFEST}---\n${TOPIC}`);
+  await shop.whole();
+  await shop.converged('rmqt', 'ledger');
+  const nameServers = shop.nameServer('it');
+  application = await shop.applications.start({ name: 'orders', place: 'inside', nameServers });
+});
+
+afterAll(async () => {
+  await shop[Symbol.asyncDispose]();
+  scratch[Symbol.dispose]();
+});
+
+/** Returns the statuses that asked for a person. */
+async function change(what: string, helm: readonly string[]) {
+  const versionOf = async () => (await shop.require('rmq', 'it'))['status'].version;
+  const before = await versionOf();
+  await using log = new StatusLog(shop);
+  await shop.applications.during(what, async () => {
+    await shop.helm(...helm, '--wait');
+    await expect.poll(versionOf, { timeout: 2 * SLOW_MS, interval: 1000 }).not.toBe(before);
+    await shop.whole();
+    await application.works();
+  });
+  return log.alarms;
+}
+
+/** The components in the order in which their present pods were created. */
+async function order(): Promise<string[]> {
+  const pods = await shop.list('pods', 'gantrymq.io/cluster=it');
+  return pods
+    .map(({ metadata }) => metadata as { creationTimestamp?: string; name: string })
+    .toSorted((one, other) =>
+      `${one.creationTimestamp}`.localeCompare(`${other.creationTimestamp}`),
+    )
+    .map(({ name }) => name.split('-')[1] ?? '');
+}
+
+test('an upgrade replaces each pod once, in order, and asks for nobody', async () => {
+  expect(await change('upgrade', ['upgrade', 'gantry-operator', OPERATOR_CHART])).toEqual([]);
+  expect((await order()).join(' ')).toBe(
+    'nameserver nameserver controller controller controller main main main',
+  );
+  const events = await shop.list('events.events.k8s.io');
+  expect(events.filter(({ reason }) => reason === 'PodReplaced')).toHaveLength(8);
+  expect(shop.applications.refused).toEqual([]);
+});
+
+test('so does the rollback', async () => {
+  expect(await change('rollback', ['rollback', 'gantry-operator'])).toEqual([]);
+  expect((await shop.require('rmq', 'it'))['status'].version).toBe('0.1.0');
+});
+
+test('a new consumer gets every acknowledged message', async () => {
+  await application.end();
+  const life = { name: 'reader', nameServers: shop.nameServer('it'), senders: 0 };
+  const reader = await shop.applications.start({ ...life, place: 'inside' });
+  await reader.receives(shop.applications.acknowledged);
+  expect(shop.applications.acknowledged.length).toBeGreaterThan(1000);
+});

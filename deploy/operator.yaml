@@ -1,6 +1,6 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 197f1eb4916de81d
+# chart 86033d65dffc85af
 # text 2375312d58dc0c5c
 ---
 apiVersion: v1

@@ -30,9 +30,9 @@ crds:
 rbac:
   # If false, an administrator must grant the rules of files/rbac.yaml.
   create: true
-  # Lets an operator without `watch.allNamespaces` read single namespaces, nodes and storage
-  # classes, through a ClusterRole. Without this it cannot tell a lost node from a slow one, or check
-  # in advance whether a volume can grow.
+  # Lets an operator without `watch.allNamespaces` read namespaces, nodes, volumes and storage
+  # classes, through a ClusterRole. Without this it knows no zones, and cannot tell a lost node from a
+  # slow one, replace a lost volume, or check in advance whether a volume can grow.
   readClusterObjects: false
 
 serviceAccount:

@@ -42,6 +42,8 @@ import {
 export const BROKER_PORT = 10_911;
 export const BROKER_FILE = 'broker.conf';
 
+const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
+
 export interface BrokerContext {
   /** Version of the operator, which applies when the spec names none. */
   readonly version: string;
@@ -62,6 +64,8 @@ export interface GroupShape {
   readonly replicas?: number | undefined;
   /** Whether a pod that it needs may be evicted now, as for the drain of a node. */
   readonly isEvictable?: boolean;
+  /** Pods that are known not to be in sync. */
+  readonly latePods?: readonly string[];
   /** The templates of an existing StatefulSet, which cannot be changed. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
   /** Retention of claims, if it differs from the spec. */
@@ -102,7 +106,7 @@ export function groupObjects(
   { version, keys }: GroupContext,
 ): Rendered[] {
   const { spec } = brokerSet;
-  const { name, properties, isEvictable = true } = shape;
+  const { name, properties } = shape;
   const set = ownerOf(brokerSet, version);
   const owner: Owner = { ...set, group: name, clusterName: clusterName(brokerSet) };
   const role: Role = {
@@ -120,7 +124,7 @@ export function groupObjects(
     configMap(role, properties),
     headlessService(role, name),
     ...(spec.controllers === undefined ? [] : [masterService(role, name)]),
-    groupBudget(role, spec, isEvictable),
+    groupBudget(role, spec, shape),
     statefulSet(role, {
       name,
       serviceName: name,
@@ -142,12 +146,16 @@ export function keptInSync(spec: BrokerSetSpec): number {
  * A replica is ready before it has copied the log, so the budget counts only pods that the operator
  * has labelled as in sync. A new pod has no label, so this is safe while no operator runs.
  */
-function groupBudget(role: Role, spec: BrokerSetSpec, isEvictable: boolean): PodDisruptionBudget {
-  const budget = disruptionBudget(role, role.file.configMap, isEvictable ? 1 : 0);
+function groupBudget(role: Role, spec: BrokerSetSpec, shape: GroupShape): PodDisruptionBudget {
+  const { name, isEvictable = true, latePods = [] } = shape;
+  const budget = disruptionBudget(role, name, isEvictable ? 1 : 0);
   if (spec.replicas === 1) return budget;
   const matchLabels = { ...selectorOf(role.owner), [labels.inSync.name]: 'true' };
   const minAvailable = isEvictable ? keptInSync(spec) : spec.replicas;
-  return { ...budget, spec: { minAvailable, selector: { matchLabels } } };
+  // Kubernetes does not count again when a pod loses a label, but it does when the budget changes.
+  const matchExpressions = [{ key: POD_NAME_LABEL, operator: 'NotIn', values: latePods }];
+  const selector = { matchLabels, ...(latePods.length > 0 && { matchExpressions }) };
+  return { ...budget, spec: { minAvailable, selector } };
 }
 
 /** Leads clients to the master, whichever broker it chooses. */

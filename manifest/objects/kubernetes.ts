@@ -137,7 +137,10 @@ export interface PodDisruptionBudget extends KubernetesObject<'PodDisruptionBudg
   readonly spec: {
     readonly maxUnavailable?: number;
     readonly minAvailable?: number;
-    readonly selector: { readonly matchLabels: Readonly<Record<string, string>> };
+    readonly selector: {
+      readonly matchLabels: Readonly<Record<string, string>>;
+      readonly matchExpressions?: readonly Opaque[];
+    };
   };
 }
 

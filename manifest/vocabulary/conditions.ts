@@ -40,6 +40,7 @@ export const conditionTypes = {
       Applying: 'Objects were just changed; the effect is not known yet.',
       ApplyingConfig: 'Running processes are getting their new configuration.',
       RollingUpdate: 'Pods are being replaced, one after another.',
+      WaitingForPods: 'Pods that have served before are missing or do not answer.',
       Repairing: 'A pod that is broken is being replaced.',
       ScaleOut: 'Groups or pods are being added.',
       Draining: 'A group is being removed, once all of its messages are read.',

@@ -52,8 +52,14 @@ export function findEvictionBlock(
   return { reason: isNew(group) ? 'Busy' : block.reason, message };
 }
 
-function findShortage({ brokers }: ObservedGroup, spec: BrokerSetSpec): Eviction | undefined {
-  const late = brokers.filter((broker) => !counts(broker)).map(({ name }) => name);
+/** Empty while the controllers do not answer. */
+export function latePods({ brokers, replicas }: ObservedGroup): string[] {
+  const late = replicas === undefined ? [] : brokers.filter((broker) => !counts(broker));
+  return late.map(({ name }) => name);
+}
+
+function findShortage(group: ObservedGroup, spec: BrokerSetSpec): Eviction | undefined {
+  const [{ brokers }, late] = [group, latePods(group)];
   const kept = keptInSync(spec);
   if (spec.replicas === 1 || spec.suspend || brokers.length - late.length > kept) return undefined;
   const message = `${kept} must stay in sync, and it waits for ${late.join(', ')}`;

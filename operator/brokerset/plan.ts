@@ -32,7 +32,7 @@ import { plainTemplates } from '../workload/stateful-set-facts.ts';
 import type { DisruptiveAction, QuietAction } from './actions.ts';
 import { approvalCommand, isApproved } from './approvals.ts';
 import { filesOf } from './broker-conf.ts';
-import { findHold, inSyncMarks } from './budget.ts';
+import { findHold, inSyncMarks, latePods } from './budget.ts';
 import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
@@ -264,6 +264,7 @@ function shapeOf(
     properties,
     replicas: (spec.suspend && maySuspend) || isStopped ? 0 : pods - leavingNow(disruptive, name),
     isEvictable: findHold(group, spec, roll.busy) === undefined,
+    latePods: latePods(group),
     claimTemplates: plainTemplates(set),
     // The StatefulSet is deleted as a whole; its claims are kept or deleted as `whenScaled` says.
     retention: isLeaving ? { whenScaled, whenDeleted: whenScaled } : undefined,

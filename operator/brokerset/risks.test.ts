@@ -36,6 +36,7 @@ describe('a replica that is ready but not in sync', () => {
     expect(late.quiet.filter(({ kind }) => kind === 'MarkInSync')).toMatchObject([
       { pod: 'it-0-2', isInSync: false },
     ]);
+    expect(late.groups[0]?.latePods).toEqual(['it-0-2']);
     expect(late.condition('EvictionBlocked')).toMatchObject({
       status: 'True',
       message: 'no broker of it-0 may be evicted: 2 must stay in sync, and it waits for it-0-2',

@@ -202,7 +202,8 @@ function starting(wanted: readonly ObservedUnit[]): StatedCondition<'Reconciling
   const down = wanted.filter((unit) => !isServing(unit));
   if (down.length === 0) return undefined;
   const isScaleOut = down.length < wanted.length && down.every(isNew);
-  return underWay(isScaleOut ? 'ScaleOut' : 'Creating', down.map(whyNotServing).join('; '));
+  const reason = down.some(isNew) ? 'Creating' : 'WaitingForPods';
+  return underWay(isScaleOut ? 'ScaleOut' : reason, down.map(whyNotServing).join('; '));
 }
 
 function expanding({ volumes }: WorkloadFacts['plan']): StatedCondition<'Reconciling'> | undefined {

@@ -178,7 +178,11 @@ function phaseOfChildren(children: StatusFacts['observed']['children'], before?:
   if (unready.length === 0) {
     return children.some(({ phase }) => phase === 'Degraded') ? 'Degraded' : 'Ready';
   }
-  return before === undefined || before === 'Pending' ? 'Creating' : 'Degraded';
+  if (before === undefined || before === 'Pending') return 'Creating';
+  const isOnlyChanged = unready.every(
+    (one) => one.phase === 'Ready' && one.work?.reason === 'Applying',
+  );
+  return isOnlyChanged ? 'Updating' : 'Degraded';
 }
 
 const AT_WORK: readonly Phase[] = ['Creating', 'Updating', 'Scaling', 'Draining', 'Suspended'];
@@ -303,7 +307,10 @@ function reconcilingOf(
   }
   if (missing.length > 0) return reconciling('Creating', `${missing.join(', ')}${after}`);
   if (upgrade !== undefined) {
-    return reconciling('Upgrading', `${upgrade.step} gets ${upgrade.to}${after}`);
+    return reconciling(
+      'Upgrading',
+      `${upgrade.step} gets ${upgrade.to}${progressOf(upgrade.step, observed) ?? after}`,
+    );
   }
   if (going.length > 0) {
     const each = going.map((child) => `${shownChild(child)}: ${child.message}`);
@@ -314,6 +321,11 @@ function reconcilingOf(
   }
   const work = stalled === undefined ? workOf(facts) : undefined;
   return work && reconciling(work.reason, work.message);
+}
+
+function progressOf(name: string, { children }: Observed): string | undefined {
+  const work = children.find((child) => shownChild(child) === name)?.work;
+  return work && `: ${work.message}`;
 }
 
 function workOf({ observed: { children }, security, exposure }: StatusFacts): Work | undefined {

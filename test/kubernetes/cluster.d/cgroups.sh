@@ -25,6 +25,9 @@ make_cgroups() { # NODE
 			done
 			path=$path/$part
 		done
+		# By default all pods together would get as much processor time as one busy process beside them.
+		value=${folder}gantry-kubernetes/cpu.shares
+		if [ -e "$value" ]; then echo 6144 >"$value"; fi
 	done
 }
 

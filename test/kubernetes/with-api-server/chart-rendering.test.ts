@@ -203,6 +203,16 @@ describe('the cluster', () => {
     expect(cluster?.['spec']).not.toHaveProperty('name');
   });
 
+  test.each([
+    ['monitoring.dashboards=true', { monitoring: { dashboards: true } }],
+    ['monitoring.podMonitor=Disabled', { monitoring: { podMonitor: 'Disabled' } }],
+    ['tls.mode=Permissive', { tls: { mode: 'Permissive' } }],
+    ['controller.storage.size=2Gi', { controller: { storage: { size: '2Gi' } } }],
+    ['external.type=LoadBalancer', { external: { type: 'LoadBalancer' } }],
+  ])('takes %s alone', async (value, spec) => {
+    expect(parse(await manifest('--set', value))).toMatchObject({ spec });
+  });
+
   test('leaves the number of groups to whoever scales, until somebody says one', async () => {
     const groupsOf = async (...options: readonly string[]) => {
       const [cluster] = parseAllDocuments(await manifest(...options)).map(

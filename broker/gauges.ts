@@ -21,6 +21,7 @@ import type { Delivered } from './clients/delivery-counts.ts';
 import type { BrokerParts } from './components.ts';
 import { type Lag, Lags } from './offsets/lag.ts';
 import { observePop } from './pop/pop-gauges.ts';
+import { observeReplication } from './replication/replication-gauges.ts';
 import { observeTimers } from './timers/timer-gauges.ts';
 
 const STORAGE = { storage_type: 'local', storage_medium: 'disk' } as const;
@@ -32,7 +33,8 @@ export function observe(parts: BrokerParts, server: RemotingServer): void {
   observeConnections(parts);
   observeLag(parts);
   observeStorage(parts);
-  const { metrics } = parts;
+  const { config, group, metrics } = parts;
+  observeReplication({ config, metrics, ...group });
   const { pop, timers } = parts.delivery;
   observePop(pop);
   if (timers !== undefined) observeTimers(metrics, timers, parts.tables.timerCounts);

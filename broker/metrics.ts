@@ -10,6 +10,7 @@ const lag = ['consumer_group', 'topic', 'is_retry', 'is_system'] as const;
 const popped = ['topic', 'consumer_group'] as const;
 const creation = [10, 100, 1000, 3000, 5000];
 const storage = ['storage_type', 'storage_medium'] as const;
+const replicated = ['broker_group'] as const;
 const timed = [...storage, 'topic'] as const;
 
 export const brokerMetrics = {
@@ -157,6 +158,22 @@ export const brokerMetrics = {
   ),
   gantry_index_missing_bytes: gauge(
     'Bytes of the log whose messages cannot be found by key yet, because a lost index is being built.',
+  ),
+  gantry_broker_master: gauge(
+    'Whether this broker is the master of its group: 1 or 0.',
+    replicated,
+  ),
+  gantry_replicas_in_sync: gauge(
+    'Brokers of the group that are in sync, including the master. Only on a master with controllers.',
+    replicated,
+  ),
+  gantry_replicas_in_sync_min: gauge(
+    'With fewer brokers in sync, the group refuses messages. Only on a master with controllers.',
+    replicated,
+  ),
+  gantry_replication_lag_bytes: gauge(
+    'Bytes of the log that the slowest connected replica lacks. Only on a master.',
+    replicated,
   ),
   ...limitMetrics,
   ...accessMetrics,

@@ -157,6 +157,11 @@ export class Membership {
     return !role.isMaster && replication.logState !== 'complete';
   }
 
+  /** On a master, the brokers that are in sync, including itself. */
+  get inSyncCount(): number {
+    return this.#syncStateSetUpdater.inSyncCount;
+  }
+
   /** Where each master of the log began to write. */
   get epochs(): readonly Epoch[] {
     return this.#parts.replication.epochs.all;

@@ -55,6 +55,11 @@ export class SyncStateSetUpdater {
     this.#parts = parts;
   }
 
+  /** The members of the set, or the brokers that are caught up now if those are fewer. */
+  get inSyncCount(): number {
+    return Math.min(this.#caughtUpCount, this.#parts.replication.syncStateSet.members.length);
+  }
+
   /** Whether fewer brokers are caught up than a send needs, or at most half of the set. */
   get isInMinority(): boolean {
     const { config, replication } = this.#parts;
@@ -174,9 +179,8 @@ export class SyncStateSetUpdater {
 
   /** A master that has lost its replicas refuses messages before the controllers shrink the set. */
   #updateAdmission(): void {
-    const { admission, config, replication } = this.#parts;
-    const brokers = Math.min(this.#caughtUpCount, replication.syncStateSet.members.length);
-    admission.inSync(brokers, config.minInSyncReplicas);
+    const { admission, config } = this.#parts;
+    admission.inSync(this.inSyncCount, config.minInSyncReplicas);
   }
 
   async #propose(wanted: readonly number[], requiredCopies: number): Promise<void> {

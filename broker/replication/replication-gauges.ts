@@ -1,0 +1,35 @@
+/**
+ * The gauges of a broker's role and replicas. They are read at each scrape, from state that
+ * replication keeps anyway. Only a master knows its replicas, so slaves show only their role.
+ */
+import type { BrokerConfig } from '../config.ts';
+import type { BrokerMeter } from '../metrics.ts';
+import type { BrokerRole } from '../role.ts';
+import type { Replication } from './replication.ts';
+
+export interface ReplicationGaugeParts {
+  readonly metrics: BrokerMeter;
+  readonly config: Pick<BrokerConfig, 'brokerName' | 'minInSyncReplicas'>;
+  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly replication: Pick<Replication, 'replicaFacts'>;
+  /** Undefined without controllers. */
+  readonly membership: { readonly inSyncCount: number } | undefined;
+}
+
+export function observeReplication(parts: ReplicationGaugeParts): void {
+  const { config, membership, metrics, replication, role } = parts;
+  const labels = { broker_group: config.brokerName };
+  const ofMaster = (value: () => number) => () =>
+    role.isMaster ? [{ labels, value: value() }] : [];
+  metrics.gantry_broker_master.observe(() => [{ labels, value: Number(role.isMaster) }]);
+  metrics.gantry_replication_lag_bytes.observe(
+    ofMaster(() => {
+      // A connection that has not reported the end of its log may not be a replica at all.
+      const replicas = replication.replicaFacts().filter(({ replicaEnd }) => replicaEnd >= 0);
+      return Math.max(0, ...replicas.map(({ behindBytes }) => behindBytes));
+    }),
+  );
+  if (membership === undefined) return;
+  metrics.gantry_replicas_in_sync.observe(ofMaster(() => membership.inSyncCount));
+  metrics.gantry_replicas_in_sync_min.observe(ofMaster(() => config.minInSyncReplicas));
+}

@@ -55,6 +55,9 @@ export interface ElectionRequest {
 /** The result of a decision: a new master, or the reason why there is none. */
 type Decide = (situation: Situation) => Choice | Failure;
 
+/** Elections of a group after its first, by the state of the master that they replaced. */
+type Replacements = Readonly<Record<'alive' | 'lost', number>>;
+
 export class MasterElection {
   readonly #parts: MasterElectionParts;
   readonly #stalled = new StalledMasters();
@@ -62,6 +65,7 @@ export class MasterElection {
   readonly #underWay = new Set<string>();
   /** Since when a group has needed a master, and the reason that was logged last. */
   readonly #waiting = new Map<string, { readonly sinceMs: number; reason: string }>();
+  readonly #replacements = new Map<string, Replacements>();
   /** When this controller became the leader; undefined while it is not the leader. */
   #leaderSinceMs: number | undefined;
   #scannedMs: number;
@@ -70,6 +74,11 @@ export class MasterElection {
   constructor(parts: MasterElectionParts) {
     this.#parts = parts;
     this.#scannedMs = parts.clock.monotonicMs();
+  }
+
+  /** The masters of a group that this controller has replaced. */
+  replacementsIn(brokerName: string): Replacements {
+    return this.#replacements.get(brokerName) ?? { alive: 0, lost: 0 };
   }
 
   /** Expires silent brokers, and starts an election for each group without a working master. */
@@ -152,11 +161,13 @@ export class MasterElection {
 
   async #record(situation: Situation, choice: Choice, propose: Propose): Promise<BrokerGroup> {
     const { client, clock, config, live, log } = this.#parts;
+    const former = live.hasMaster(situation.group) ? 'alive' : 'lost';
     const group = await propose(commandFor(situation, choice, clock.wallMs()));
     const { master, acceptsLoss } = choice;
     assert(!(group instanceof Failure) && group.masterId === master.brokerId, 'the chosen master');
     const { brokerName, masterEpoch, masterId, syncStateSet, syncStateSetEpoch } = group;
     this.electionCount++;
+    if (situation.group.masterEpoch > 0) this.#countReplacement(brokerName, former);
     this.#waiting.delete(brokerName);
     log.info('Elected a master', { brokerName, masterId, masterEpoch });
     if (acceptsLoss) log.warn('The new master may lack messages', { brokerName, masterId });
@@ -168,6 +179,15 @@ export class MasterElection {
       client.notify(address, { code: notice.code, fields, body }).catch(() => undefined);
     }
     return group;
+  }
+
+  /** Also drops the counts of groups that were removed, so that there is a bound. */
+  #countReplacement(brokerName: string, former: keyof Replacements): void {
+    const counts = this.replacementsIn(brokerName);
+    this.#replacements.set(brokerName, { ...counts, [former]: counts[former] + 1 });
+    for (const name of this.#replacements.keys()) {
+      if (this.#parts.groups.find(name) === undefined) this.#replacements.delete(name);
+    }
   }
 
   #situationOf(group: BrokerGroup): Situation {

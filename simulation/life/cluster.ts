@@ -112,6 +112,11 @@ export class Cluster {
     return started !== undefined && isLife(host, started.life) ? started.broker : undefined;
   }
 
+  controllerOn(host: Host): Controller | undefined {
+    const started = this.#controllers.get(host);
+    return started !== undefined && isLife(host, started.life) ? started.server : undefined;
+  }
+
   /** 0 if it is down, or has none yet. */
   idOf(host: Host): number {
     return this.#replicationOn(host)?.ownId ?? 0;

@@ -2686,6 +2686,11 @@ spec:
                         type: string
                         description: Why it is not, for a person.
                         maxLength: 1024
+                      volumeFloor:
+                        type: string
+                        description: "Largest size that every claim has: `storage.size` may go back to it."
+                        pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                        maxLength: 32
                     required:
                       - kind
                       - name
@@ -2819,3 +2824,44 @@ spec:
                       - address
               default:
                 observedGeneration: -1
+          x-kubernetes-validations:
+            - rule: "quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.size)) ? oldSelf.spec.nameServer.storage.size : '1Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'NameServer' && has(entry.volumeFloor) && quantity(((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.size)) ? self.spec.nameServer.storage.size : '1Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.size
+            - rule: (has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.ephemeral)) == (has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.ephemeral)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.ephemeral
+            - rule: "((has(self.spec.nameServer) && has(self.spec.nameServer.storage) && has(self.spec.nameServer.storage.storageClassName)) ? self.spec.nameServer.storage.storageClassName : ' ') == ((has(oldSelf.spec.nameServer) && has(oldSelf.spec.nameServer.storage) && has(oldSelf.spec.nameServer.storage.storageClassName)) ? oldSelf.spec.nameServer.storage.storageClassName : ' ') || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: it cannot change without moving the data
+              reason: FieldValueForbidden
+              fieldPath: .spec.nameServer.storage.storageClassName
+            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.size
+            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.ephemeral
+            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.controller.storage.storageClassName
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(((has(old.storage) && has(old.storage.size)) ? old.storage.size : '20Gi'))) >= 0)) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'BrokerSet' && (size(entry.name) == size(self.metadata.name) + 1 + size(set.name) && entry.name.endsWith('-' + set.name) && entry.name.substring(0, size(self.metadata.name)) == self.metadata.name) && has(entry.volumeFloor) && quantity(((has(set.storage) && has(set.storage.size)) ? set.storage.size : '20Gi')).compareTo(quantity(entry.volumeFloor)) >= 0)) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: in a set, `storage.size` was changed, but a volume can only grow, or go back to its `volumeFloor` in `status.components`
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.storage) && has(set.storage.ephemeral)) == (has(old.storage) && has(old.storage.ephemeral))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: in a set, `storage.ephemeral` was changed, but a volume cannot become ephemeral, nor the other way round
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (((has(set.storage) && has(set.storage.storageClassName)) ? set.storage.storageClassName : ' ') == ((has(old.storage) && has(old.storage.storageClassName)) ? old.storage.storageClassName : ' '))) || ((has(set.storage) && has(set.storage.migrate)) ? set.storage.migrate : false) && (has(set.storage) && has(set.storage.storageClassName))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "in a set, `storage.storageClassName` was changed, but it cannot change without moving the data: name the new class and set `storage.migrate: true`"
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.groupPrefix)) ? ((has(old.groupPrefix)) ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!(has(old.groupPrefix)) || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: in a set, `groupPrefix` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets

@@ -31,6 +31,7 @@ import {
   brokerSetTransitions,
   brokerSetUnimplemented,
 } from './broker-set-rules.ts';
+import { clusterTransitions } from './cluster-transitions.ts';
 import {
   consumerGroupManifest,
   consumerGroupRules,
@@ -132,7 +133,7 @@ export const kinds = {
     schema: clusterManifest,
     status: clusterStatus,
     rules: clusterRules,
-    transitions: [],
+    transitions: clusterTransitions,
     unimplemented: clusterUnimplemented,
   }),
   NameServer: kind({

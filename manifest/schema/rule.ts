@@ -11,7 +11,17 @@
 export interface Named<Spec> {
   readonly metadata: { readonly name: string; readonly namespace: string };
   readonly spec: Spec;
-  readonly status?: { readonly volumeFloor?: string | undefined } | undefined;
+  readonly status?: RuleStatus | undefined;
+}
+
+interface WithFloor {
+  readonly volumeFloor?: string | undefined;
+}
+
+/** The fields of a status that rules read. */
+interface RuleStatus extends WithFloor {
+  readonly conditions?: readonly { readonly type: string; readonly reason: string }[];
+  readonly components?: readonly (WithFloor & { readonly kind: string; readonly name: string })[];
 }
 
 /**

@@ -3,7 +3,7 @@ import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap, oneOf, time } from '../schema/scalars.ts';
 import { conditionList } from './conditions.ts';
-import { count, observedGeneration, phase, rotation, text } from './shared.ts';
+import { count, observedGeneration, phase, rotation, text, volumeFloor } from './shared.ts';
 
 /** The name in `endpoints` of the name servers' address for outside clients. */
 export const OUTER_ENDPOINT = 'nameserver-external';
@@ -16,6 +16,7 @@ const component = block({
   ready: Type.Boolean({ description: 'Whether it is ready with its current spec.' }),
   reason: text('Why it is not.', 64),
   message: text('Why it is not, for a person.', 1024),
+  volumeFloor: volumeFloor(),
 });
 
 export const clusterStatus = block({

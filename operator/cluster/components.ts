@@ -30,6 +30,7 @@ export interface LiveComponent extends KubeObject {
     readonly conditions?: readonly Condition[];
     readonly version?: string;
     readonly renderedBy?: RenderedBy;
+    readonly volumeFloor?: string;
     readonly groups?: number;
     readonly readyGroups?: number;
     readonly addresses?: readonly string[];
@@ -75,6 +76,7 @@ export interface LiveChild {
   readonly version: string | undefined;
   /** The number in its spec that `kubectl scale` changes. */
   readonly scale?: number | undefined;
+  readonly volumeFloor?: string | undefined;
   readonly groups: number;
   readonly readyGroups: number;
   readonly addresses: readonly string[];
@@ -104,6 +106,7 @@ export function liveChild(component: LiveComponent): LiveChild {
     risks: risksOf(component),
     scale: spec[scaleField(kind)],
     version: status.version,
+    volumeFloor: status.volumeFloor,
     groups,
     readyGroups,
     addresses,

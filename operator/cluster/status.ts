@@ -88,10 +88,11 @@ function absentComponent(child: Child) {
 }
 
 function componentOf(child: LiveChild) {
-  const { kind, name, isReady, isDeleting, reason, message } = child;
-  if (isReady) return { kind, name, ready: true };
+  const { kind, name, isReady, isDeleting, reason, message, volumeFloor } = child;
+  const always = { kind, name, ...(volumeFloor !== undefined && { volumeFloor }) };
+  if (isReady) return { ...always, ready: true };
   const why = isDeleting ? 'Deleting' : reason;
-  return { kind, name, ready: false, reason: why, message: message.slice(0, MESSAGE_MAX) };
+  return { ...always, ready: false, reason: why, message: message.slice(0, MESSAGE_MAX) };
 }
 
 /** The version of all components; undefined while they differ. */

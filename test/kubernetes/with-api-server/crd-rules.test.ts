@@ -186,6 +186,32 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
   ),
 };
 
+const withStorage = some({
+  storage: fc.oneof(
+    storage,
+    some({ storageClassName: oneOf('', 'a'), migrate: fc.boolean(), size: oneOf('5Gi', '20Gi') }),
+  ),
+});
+const ofSet = some({ replicas: oneOf(1, 3), groupPrefix: oneOf('it-a', 'it-b', 'xx-a') });
+
+/** For the tests of changes, where other fields matter than in `specs`. */
+const changedSpecs: typeof specs = {
+  ...specs,
+  RocketMQCluster: fc.record(
+    {
+      nameServer: withStorage,
+      controller: withStorage,
+      brokerSets: fc.uniqueArray(
+        fc
+          .tuple(oneOf('a', 'b'), withStorage, ofSet)
+          .map(([name, one, more]) => ({ name, ...one, ...more })),
+        { minLength: 1, selector: ({ name }) => name },
+      ),
+    },
+    { requiredKeys: ['brokerSets'] },
+  ),
+};
+
 const NAMES = ['it', 'with-a-name-that-is-quite-long-for-one-40', 'b'];
 const names = (kind: KindName): fc.Arbitrary<string> =>
   ['Topic', 'ConsumerGroup', 'User'].includes(kind)
@@ -196,12 +222,12 @@ interface Written {
   readonly metadata: { readonly name: string };
 }
 
-const written = (kind: KindName): fc.Arbitrary<Written> =>
+const written = (kind: KindName, spec = specs[kind]): fc.Arbitrary<Written> =>
   fc.record({
     apiVersion: fc.constant(API_VERSION),
     kind: fc.constant(kind),
     metadata: fc.record({ name: names(kind) }),
-    spec: specs[kind],
+    spec,
   });
 
 const kindOf = (kind: KindName): Kind<Named> => kinds[kind] as unknown as Kind<Named>;
@@ -311,7 +337,9 @@ const changing = kindNames.filter((kind) => kinds[kind].transitions.length > 0);
 
 describe.each(changing)('the API server refuses for a %s', (kind) => {
   const { transitions } = kinds[kind];
-  const right = written(kind).filter((value) => mistakesIn(kind, read(kind, value)).length === 0);
+  const right = written(kind, changedSpecs[kind]).filter(
+    (value) => mistakesIn(kind, read(kind, value)).length === 0,
+  );
   /** Undefined if the changed manifest itself is invalid. */
   const changed = (before: Written, after: Written): Named | undefined => {
     const manifest = read(kind, { ...after, metadata: before.metadata });

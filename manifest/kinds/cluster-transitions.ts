@@ -1,0 +1,223 @@
+/**
+ * Changes of a RocketMQCluster that one of its components would refuse. With these rules the API
+ * server refuses them at once, and not only when the operator passes them on.
+ *
+ * The cluster has no defaults for its components, so each rule supplies them. The rules are at the
+ * root, because they need the status: a cluster that is stalled by an invalid spec may already
+ * differ from its components, and must be able to go back. Then only the components decide.
+ */
+import type { TSchema } from 'typebox';
+import { withDefaults } from '../schema/check.ts';
+import { requireBytes } from '../schema/quantity.ts';
+import type { Named, TransitionRule } from '../schema/rule.ts';
+import { brokerSetSpec } from './broker-set.ts';
+import { controllerSpec } from './controller.ts';
+import { nameServerSpec } from './name-server.ts';
+import type { ClusterSpec } from './rocketmq-cluster.ts';
+
+type Cluster = Named<ClusterSpec>;
+
+/** The part of the cluster's spec for one component. */
+type Block = Partial<Pick<ClusterSpec['brokerSets'][number], 'storage' | 'groupPrefix'>>;
+
+/** A component before and after a change. */
+interface Change {
+  readonly now: Block;
+  readonly before: Block;
+  readonly name: string;
+  /** From the status of the cluster. */
+  readonly volumeFloor: string | undefined;
+}
+
+/** The same in CEL. */
+interface CelChange {
+  readonly now: CelBlock;
+  readonly before: CelBlock;
+  /** Whether `entry` of `status.components` is this component. */
+  readonly isEntry: string;
+}
+
+interface CelBlock {
+  readonly has: (field: string) => string;
+  /** The value of a field, or `fallback` if it is left out. */
+  readonly value: (field: string, fallback: string) => string;
+}
+
+/** A rule about one component. */
+interface ComponentRule {
+  readonly field: string;
+  readonly cel: (change: CelChange) => string;
+  /** An exception that does not look at `before`. It is apart, because nested loops cost too much. */
+  readonly unless?: (change: CelChange) => string;
+  readonly holds: (change: Change) => boolean;
+  readonly message: string;
+}
+
+const IS_STALLED =
+  "has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')";
+
+const HAD_CONTROLLERS = [
+  'has(oldSelf.spec.controller)',
+  'oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1)',
+  someEntry("entry.kind == 'Controller'"),
+].join(' || ');
+
+const groupPrefixRule: ComponentRule = {
+  field: 'groupPrefix',
+  cel: ({ now, before }) =>
+    `${now.has('groupPrefix')} ? (${before.has('groupPrefix')} ? set.groupPrefix == old.groupPrefix : ${isSetName('set.groupPrefix')}) : (!${before.has('groupPrefix')} || ${isSetName('old.groupPrefix')})`,
+  holds: ({ now, before, name }) => (now.groupPrefix ?? name) === (before.groupPrefix ?? name),
+  message: 'it cannot change',
+};
+
+export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
+  ...storageRules(nameServerSpec, false).map((rule) => ofServers(rule, 'nameServer', 'NameServer')),
+  ...storageRules(controllerSpec).map((rule) => ofServers(rule, 'controller', 'Controller')),
+  ...[...storageRules(brokerSetSpec), groupPrefixRule].map(ofBrokerSets),
+];
+
+/** As `storageTransitions` of the component with this `spec`. */
+function storageRules(spec: TSchema, canMigrate = true): ComponentRule[] {
+  const { size } = (withDefaults(spec, {}) as { storage: { size: string } }).storage;
+  const bytesOf = ({ storage }: Block): number => requireBytes(storage?.size ?? size);
+  const sizeOf = (block: CelBlock): string => block.value('storage.size', `'${size}'`);
+  const atLeast = (block: CelBlock, floor: string): string =>
+    `quantity(${sizeOf(block)}).compareTo(quantity(${floor})) >= 0`;
+  return [
+    {
+      field: 'storage.size',
+      cel: ({ now, before }) => atLeast(now, sizeOf(before)),
+      unless: ({ now, isEntry }) =>
+        someEntry(`${isEntry} && has(entry.volumeFloor) && ${atLeast(now, 'entry.volumeFloor')}`),
+      holds: ({ now, before, volumeFloor }) =>
+        bytesOf(now) >= bytesOf(before) ||
+        (volumeFloor !== undefined && bytesOf(now) >= requireBytes(volumeFloor)),
+      message: 'a volume can only grow, or go back to its `volumeFloor` in `status.components`',
+    },
+    {
+      field: 'storage.ephemeral',
+      cel: ({ now, before }) =>
+        `${now.has('storage.ephemeral')} == ${before.has('storage.ephemeral')}`,
+      holds: ({ now, before }) =>
+        (now.storage?.ephemeral === undefined) === (before.storage?.ephemeral === undefined),
+      message: 'a volume cannot become ephemeral, nor the other way round',
+    },
+    storageClassRule(canMigrate),
+  ];
+}
+
+function storageClassRule(canMigrate: boolean): ComponentRule {
+  const field = 'storage.storageClassName';
+  // An empty name is a value of its own, and no class has a name with a space.
+  const classOf = (block: CelBlock): string => block.value(field, "' '");
+  const migrates = ({ now }: CelChange): string =>
+    `${now.value('storage.migrate', 'false')} && ${now.has(field)}`;
+  const advice = canMigrate ? ': name the new class and set `storage.migrate: true`' : '';
+  return {
+    field,
+    cel: ({ now, before }) => `${classOf(now)} == ${classOf(before)}`,
+    ...(canMigrate && { unless: migrates }),
+    holds: ({ now: { storage }, before }) =>
+      storage?.storageClassName === before.storage?.storageClassName ||
+      (canMigrate && storage?.migrate === true && storage.storageClassName !== undefined),
+    message: `it cannot change without moving the data${advice}`,
+  };
+}
+
+/** A cluster keeps its controllers once it has them, also without the block `controller`. */
+function ofServers(
+  rule: ComponentRule,
+  block: 'nameServer' | 'controller',
+  kind: string,
+): TransitionRule<ClusterSpec> {
+  const change = {
+    now: celBlock('self.spec', block),
+    before: celBlock('oldSelf.spec', block),
+    isEntry: `entry.kind == '${kind}'`,
+  };
+  const isNew = block === 'controller' ? `!(${HAD_CONTROLLERS})` : undefined;
+  return {
+    path: `spec.${block}.${rule.field}`,
+    at: 'root',
+    cel: anyOf(rule.cel(change), rule.unless?.(change), isNew, IS_STALLED),
+    holds: (now, before) => {
+      const { name } = now.metadata;
+      const blocks = { now: now.spec[block] ?? {}, before: before.spec[block] ?? {} };
+      return (
+        rule.holds({ ...blocks, name, volumeFloor: findFloor(before, kind, name) }) ||
+        (block === 'controller' && !hasControllers(before)) ||
+        isStalled(before)
+      );
+    },
+    message: rule.message,
+  };
+}
+
+/** The path of a rule cannot name an entry of a list, so its message names the field. */
+function ofBrokerSets(rule: ComponentRule): TransitionRule<ClusterSpec> {
+  const change = {
+    now: celBlock('set'),
+    before: celBlock('old'),
+    isEntry: `entry.kind == 'BrokerSet' && ${isSetName('entry.name')}`,
+  };
+  const ofSet = `oldSelf.spec.brokerSets.all(old, old.name != set.name || (${rule.cel(change)}))`;
+  return {
+    path: 'spec.brokerSets',
+    at: 'root',
+    cel: anyOf(`self.spec.brokerSets.all(set, ${anyOf(ofSet, rule.unless?.(change))})`, IS_STALLED),
+    holds: (now, before) =>
+      now.spec.brokerSets.every((set) => {
+        const old = before.spec.brokerSets.find((one) => one.name === set.name);
+        const name = `${now.metadata.name}-${set.name}`;
+        const volumeFloor = findFloor(before, 'BrokerSet', name);
+        return old === undefined || rule.holds({ now: set, before: old, name, volumeFloor });
+      }) || isStalled(before),
+    message: `in a set, \`${rule.field}\` was changed, but ${rule.message}`,
+  };
+}
+
+/** The fields below `steps` of the variable `base`. Any step on the way may be left out. */
+function celBlock(base: string, ...steps: readonly string[]): CelBlock {
+  const pathsTo = (field: string): string[] =>
+    [...steps, ...field.split('.')].map((_, at, all) => [base, ...all.slice(0, at + 1)].join('.'));
+  const has = (field: string): string => {
+    const checks = pathsTo(field).map((path) => `has(${path})`);
+    return `(${checks.join(' && ')})`;
+  };
+  return {
+    has,
+    value: (field, fallback) => `(${has(field)} ? ${pathsTo(field).at(-1)} : ${fallback})`,
+  };
+}
+
+function anyOf(...conditions: readonly (string | undefined)[]): string {
+  return conditions.filter((one) => one !== undefined).join(' || ');
+}
+
+/** CEL: `condition` is true for an `entry` of `status.components`. */
+function someEntry(condition: string): string {
+  return `has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, ${condition})`;
+}
+
+/** CEL: `text` is the name of the BrokerSet for `set`. Joining the names costs too much. */
+function isSetName(text: string): string {
+  const length = 'size(self.metadata.name)';
+  return `(size(${text}) == ${length} + 1 + size(set.name) && ${text}.endsWith('-' + set.name) && ${text}.substring(0, ${length}) == self.metadata.name)`;
+}
+
+function findFloor({ status }: Cluster, kind: string, name: string): string | undefined {
+  return status?.components?.find((one) => one.kind === kind && one.name === name)?.volumeFloor;
+}
+
+function hasControllers({ spec, status }: Cluster): boolean {
+  return (
+    spec.controller !== undefined ||
+    spec.brokerSets.some(({ replicas = 1 }) => replicas > 1) ||
+    status?.components?.some(({ kind }) => kind === 'Controller') === true
+  );
+}
+
+function isStalled({ status }: Cluster): boolean {
+  const conditions = status?.conditions ?? [];
+  return conditions.some(({ type, reason }) => type === 'Stalled' && reason === 'InvalidSpec');
+}

@@ -2,13 +2,16 @@
  * Alerts about a cluster. Disk thresholds match those of the broker, which deletes early above 85 %
  * and refuses messages above 90 %.
  */
+import { withoutSlaves } from './masters.ts';
 import { proxyAlerts } from './proxies.ts';
+import { brokersDown, replicationAlerts } from './replication.ts';
 import type { AlertRule } from './rule.ts';
 
 /** `selector` selects the series, as from `seriesOf`. */
 export function clusterAlerts(selector: string): AlertRule[] {
   return [
     ...serviceAlerts(selector),
+    ...replicationAlerts(selector),
     ...processAlerts(selector),
     ...diskAlerts(selector),
     ...trafficAlerts(selector),
@@ -21,11 +24,11 @@ const serviceAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryBrokerDown',
     severity: 'critical',
-    expr: `up{${selector}, component="broker"} == 0`,
+    expr: brokersDown(selector, 'withoutMaster'),
     for: '2m',
     summary: 'Broker {{ $labels.pod }} does not answer.',
     description:
-      'Its group serves nobody, unless it has another replica. Look at `kubectl describe pod` and the log of the pod.',
+      'No other broker is the master of its group, so the group takes no messages. Look at `kubectl describe pod` and the log of the pod.',
     action:
       '`kubectl describe pod` says whether the pod could not be placed, cannot mount its volume, or ends again and again; `kubectl logs --previous` has the last output of the process. The operator starts lost pods again by itself.',
   },
@@ -63,7 +66,7 @@ const serviceAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryBrokerReadOnly',
     severity: 'warning',
-    expr: `rocketmq_broker_permission{${selector}} < 6`,
+    expr: withoutSlaves(`rocketmq_broker_permission{${selector}} < 6`, selector),
     for: '15m',
     summary: 'Broker {{ $labels.pod }} takes no messages or gives none.',
     description:
@@ -77,7 +80,7 @@ const processAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryEventLoopBlocked',
     severity: 'warning',
-    expr: `nodejs_eventloop_lag_p99_seconds{${selector}, component=~"broker|nameserver|proxy"} > 0.5`,
+    expr: `nodejs_eventloop_lag_p99_seconds{${selector}, component=~"broker|controller|nameserver|proxy"} > 0.5`,
     for: '10m',
     summary: '{{ $labels.pod }} stalls for {{ $value | humanizeDuration }}.',
     description: 'It lacks processor or memory: raise the requests and limits of `pod.resources`.',
@@ -87,7 +90,7 @@ const processAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryConnectionsNearLimit',
     severity: 'warning',
-    expr: `process_open_fds{${selector}, component=~"broker|nameserver|proxy"} / process_max_fds{${selector}} > 0.8`,
+    expr: `process_open_fds{${selector}, component=~"broker|controller|nameserver|proxy"} / process_max_fds{${selector}} > 0.8`,
     for: '10m',
     summary: '{{ $labels.pod }} uses {{ $value | humanizePercentage }} of its file descriptors.',
     description: 'Without a free one it accepts no connection and opens no file.',
@@ -136,8 +139,9 @@ const diskAlerts = (selector: string): AlertRule[] => [
     expr: `gantry:disk_used:ratio{${selector}} > 0.9`,
     for: '0m',
     summary:
-      '{{ $labels.pod }} refuses messages: its disk is {{ $value | humanizePercentage }} full.',
-    description: 'It takes messages again below 90 %. Raise `storage.size` now.',
+      'The disk of {{ $labels.pod }} is {{ $value | humanizePercentage }} full: too full for sends.',
+    description:
+      'A master refuses messages above 90 %, and a replica stops copying at 98 %. Raise `storage.size` now.',
     action:
       'As for [GantryDiskAlmostFull](#gantrydiskalmostfull). Consumers still get their messages (with POP or gRPC, up to 98 %), and producers send to the other groups.',
   },
@@ -179,7 +183,7 @@ const trafficAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryLagNotShown',
     severity: 'warning',
-    expr: `gantry_consumer_lag_groups_left_out{${selector}} > 0`,
+    expr: withoutSlaves(`gantry_consumer_lag_groups_left_out{${selector}} > 0`, selector),
     for: '30m',
     summary: '{{ $labels.pod }} does not show the lag of all consumer groups.',
     description:
@@ -200,7 +204,7 @@ const trafficAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryDeadLetters',
     severity: 'warning',
-    expr: `${deadLetters(selector)} > (${deadLetters(selector, ' offset 10m')} or 0 * ${deadLetters(selector)})`,
+    expr: newDeadLetters(selector),
     for: '0m',
     summary: '{{ $labels.consumer_group }} gave up messages of {{ $labels.topic }}.',
     description: 'They failed all retries and are now among the dead letters of the group.',
@@ -219,8 +223,13 @@ const trafficAlerts = (selector: string): AlertRule[] => [
   },
 ];
 
-/** `increase` would miss the first messages, because their series begins with them. */
-function deadLetters(selector: string, when = ''): string {
-  const series = `rocketmq_send_to_dlq_messages_total{${selector}}${when}`;
-  return `sum by (namespace, gantry_cluster, consumer_group, topic) (${series})`;
+/**
+ * `increase` would miss the first messages, because their series begins with them. Each broker is
+ * compared with its own past: in a sum, the count of a master that is gone would hide those of the
+ * next one. The past is the last known value, in case the broker did not answer at that time.
+ */
+function newDeadLetters(selector: string): string {
+  const series = `rocketmq_send_to_dlq_messages_total{${selector}}`;
+  const changed = `${series} > 0 unless ${series} == last_over_time(${series}[10m] offset 10m)`;
+  return `sum by (namespace, gantry_cluster, consumer_group, topic) (${changed})`;
 }

@@ -1,11 +1,13 @@
 /**
- * The dashboard of a cluster: traffic, lag, latency and disks. One dashboard lets its reader choose
+ * The dashboard of a cluster: traffic, lag, replication, latency and disks. One dashboard lets its reader choose
  * a cluster; a cluster can also have its own.
  */
 import { createHash } from 'node:crypto';
 import type { Dashboard } from './dashboard.ts';
+import { withoutSlaves } from './masters.ts';
 import { proxyRow } from './proxies.ts';
 import { incoming } from './recording-rules.ts';
+import { replicationRow } from './replication.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 
 const anyComponent = 'component=~"broker|nameserver"';
@@ -13,7 +15,7 @@ const anyComponent = 'component=~"broker|nameserver"';
 export const clusterDashboard: Dashboard = {
   uid: 'gantry-cluster',
   title: 'Gantry / Cluster',
-  description: 'Brokers, name servers and proxies of a RocketMQCluster.',
+  description: 'Brokers, controllers, name servers and proxies of a RocketMQCluster.',
   variables: [
     {
       name: 'namespace',
@@ -39,7 +41,7 @@ export function dashboardOf(cluster: MonitoredCluster): Dashboard {
   return {
     uid: `gantry-${digest}`.slice(0, UID_CHARACTERS_MAX),
     title: `Gantry / ${namespace} / ${name}`,
-    description: `Brokers, name servers and proxies of the RocketMQCluster ${name} in ${namespace}.`,
+    description: `Brokers, controllers, name servers and proxies of the RocketMQCluster ${name} in ${namespace}.`,
     variables: [],
     rows: rowsOf(seriesOf(cluster)),
   };
@@ -53,6 +55,7 @@ function rowsOf(selector: string): Row[] {
     overview(selector),
     traffic(selector),
     consumers(selector),
+    replicationRow(selector),
     proxyRow(selector),
     disk(selector),
     processes(selector),
@@ -165,7 +168,7 @@ function traffic(selector: string): Row {
         unit: 'short',
         columns: 12,
         queries: [
-          { expr: `sum(rocketmq_half_messages{${selector}})`, legend: 'open' },
+          { expr: sumOfMasters('rocketmq_half_messages', selector), legend: 'open' },
           {
             expr: `sum(rate(rocketmq_commit_messages_total{${selector}}[5m]))`,
             legend: 'commits/s',
@@ -189,7 +192,7 @@ function consumers(selector: string): Row {
         kind: 'lines',
         unit: 'short',
         columns: 12,
-        description: 'Messages that are not committed, of groups with a connected member.',
+        description: 'Messages that are not committed, also of groups without members.',
         queries: [
           {
             expr: `topk(10, gantry:consumer_lag_messages:sum{${selector}})`,
@@ -214,9 +217,10 @@ function consumers(selector: string): Row {
         kind: 'lines',
         unit: 'short',
         columns: 12,
+        description: 'Of producers and consumers to masters, and of all programs to all servers.',
         queries: [
-          { expr: `sum(rocketmq_producer_connections{${selector}})`, legend: 'producers' },
-          { expr: `sum(rocketmq_consumer_connections{${selector}})`, legend: 'consumers' },
+          { expr: sumOfMasters('rocketmq_producer_connections', selector), legend: 'producers' },
+          { expr: sumOfMasters('rocketmq_consumer_connections', selector), legend: 'consumers' },
           { expr: `sum(gantry_remoting_connections{${selector}})`, legend: 'all' },
         ],
       },
@@ -307,4 +311,8 @@ function processes(selector: string): Row {
       },
     ],
   };
+}
+
+function sumOfMasters(metric: string, selector: string): string {
+  return `sum(${withoutSlaves(`${metric}{${selector}}`, selector)})`;
 }

@@ -96,7 +96,7 @@ test('rules and the dashboard of a cluster select no series of another cluster',
       );
     }
     expect(expr).toContain('namespace="mq", gantry_cluster="orders"');
-    expect(expr).not.toContain('$');
+    expect(expr).not.toMatch(/\$[a-z]/);
   }
 });
 

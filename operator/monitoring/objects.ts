@@ -11,6 +11,7 @@ import {
 } from '../../manifest/mod.ts';
 import { dashboardOf } from './cluster-dashboard.ts';
 import { formatDashboard } from './dashboard.ts';
+import type { WantedGroups } from './replication.ts';
 import { formatGroup } from './rule.ts';
 import { clusterRules } from './tables.ts';
 import { relabelings } from './target-labels.ts';
@@ -23,7 +24,7 @@ const DASHBOARD_LABEL = 'grafana_dashboard';
 
 const PROMETHEUS = 'monitoring.coreos.com/v1';
 
-type Cluster = Pick<RocketMQCluster, 'metadata'>;
+type Cluster = Pick<RocketMQCluster, 'metadata'> & Partial<Pick<RocketMQCluster, 'spec'>>;
 
 interface Head<Kind extends string> {
   readonly apiVersion: string;
@@ -42,7 +43,7 @@ interface PodMonitor extends Head<'PodMonitor'> {
   };
 }
 
-export function podMonitor(cluster: Cluster & Partial<Pick<RocketMQCluster, 'spec'>>): PodMonitor {
+export function podMonitor(cluster: Cluster): PodMonitor {
   const matchLabels = {
     [labels.name.name]: 'gantry',
     [labels.managedBy.name]: MANAGED_BY,
@@ -67,8 +68,15 @@ interface PrometheusRule extends Head<'PrometheusRule'> {
 }
 
 export function prometheusRule(cluster: Cluster): PrometheusRule {
-  const groups = clusterRules(cluster.metadata).map(formatGroup);
+  const groups = clusterRules(cluster.metadata, wantedGroups(cluster)).map(formatGroup);
   return { ...headOf(cluster, PROMETHEUS, 'PrometheusRule'), spec: { groups } };
+}
+
+function wantedGroups({ metadata, spec }: Cluster): WantedGroups[] | undefined {
+  return spec?.brokerSets.map(({ name, groupPrefix, replicas, suspend }) => ({
+    names: `${groupPrefix ?? `${metadata.name}-${name}`}-[0-9]+`,
+    replicas: suspend === true ? 0 : replicas,
+  }));
 }
 
 interface DashboardMap extends Head<'ConfigMap'> {

@@ -1,4 +1,5 @@
 /** Recording rules: the series that dashboards draw, by cluster. System topics are not counted. */
+import { onceForEachGroup } from './masters.ts';
 import type { RecordingRule } from './rule.ts';
 
 const byCluster = 'sum by (namespace, gantry_cluster)';
@@ -15,6 +16,8 @@ export function incoming(selector: string): string {
 /** `selector` selects the series, as from `seriesOf`. */
 export function recordingRules(selector: string): RecordingRule[] {
   const users = `{${selector}, is_system="false"}`;
+  const lag = (metric: string): string =>
+    onceForEachGroup(`${metric}${users}`, selector, 'consumer_group, topic');
   return [
     {
       record: 'gantry:messages_in:rate5m',
@@ -34,11 +37,11 @@ export function recordingRules(selector: string): RecordingRule[] {
     },
     {
       record: 'gantry:consumer_lag_messages:sum',
-      expr: `sum by (namespace, gantry_cluster, consumer_group, topic) (rocketmq_consumer_lag_messages${users})`,
+      expr: `sum by (namespace, gantry_cluster, consumer_group, topic) (${lag('rocketmq_consumer_lag_messages')})`,
     },
     {
       record: 'gantry:consumer_lag_milliseconds:max',
-      expr: `max by (namespace, gantry_cluster, consumer_group, topic) (rocketmq_consumer_lag_latency_milliseconds${users})`,
+      expr: `max by (namespace, gantry_cluster, consumer_group, topic) (${lag('rocketmq_consumer_lag_latency_milliseconds')})`,
     },
     {
       record: 'gantry:rpc_latency_milliseconds:p99_5m',

@@ -5,14 +5,20 @@ import type { Dashboard } from './dashboard.ts';
 import { operatorAlerts } from './operator-alerts.ts';
 import { operatorDashboard } from './operator-dashboard.ts';
 import { recordingRules } from './recording-rules.ts';
+import { replicationRules, type WantedGroups } from './replication.ts';
 import type { RuleGroup } from './rule.ts';
 import { type MonitoredCluster, seriesOf } from './target-labels.ts';
 
+const ANY_GROUPS: readonly WantedGroups[] = [{ names: '.+' }];
+
 /** Names of groups need to be unique only within a rule file, and each cluster has its own. */
-export function clusterRules(cluster: MonitoredCluster): RuleGroup[] {
+export function clusterRules(cluster: MonitoredCluster, wanted = ANY_GROUPS): RuleGroup[] {
   const selector = seriesOf(cluster);
   return [
-    { name: 'gantry-recorded', rules: recordingRules(selector) },
+    {
+      name: 'gantry-recorded',
+      rules: [...recordingRules(selector), ...replicationRules(selector, wanted)],
+    },
     { name: 'gantry-cluster', rules: clusterAlerts(selector) },
   ];
 }

@@ -19,36 +19,20 @@ import {
   operatorRules,
 } from '../../../operator/monitoring/mod.ts';
 import { root } from '../../../tools/tree.ts';
+import { replicationCases } from '../alerts/replication-series.ts';
+import { broker, type Case, cluster, MiB, series } from '../alerts/written-series.ts';
 
 const run = promisify(execFile);
 const ruleGroups = [...clusterRules({ namespace: 'mq', name: 'orders' }), ...operatorRules];
 const alerts = ruleGroups.flatMap(({ rules }) => rules).filter((rule) => 'alert' in rule);
 
-interface Case {
-  /** Series by selector, with one value per minute in promtool's notation. */
-  readonly series: Readonly<Record<string, string>>;
-  readonly quietAt: string;
-  readonly firesAt: string;
-  readonly labels: Readonly<Record<string, string>>;
-  /** Replaces `$value` in the alert's texts. */
-  readonly value?: string;
-}
-
-const cluster = { namespace: 'mq', gantry_cluster: 'orders' };
-const broker = { ...cluster, component: 'broker', pod: 'orders-broker-0-0' };
 const nameServer = { ...cluster, component: 'nameserver', pod: 'orders-nameserver-0' };
 const proxy = { ...cluster, component: 'proxy', pod: 'orders-proxy-a' };
 const job = { namespace: 'mq', job: 'mq/gantry-operator' };
 const operator = { ...job, component: 'operator', pod: 'gantry-operator-1' };
 const brokerSets = { ...operator, name: 'brokerset' };
 const secured = { cluster_namespace: 'shop', cluster: 'orders' };
-const MiB = 1024 * 1024;
 
-const series = (name: string, labels: Readonly<Record<string, string>>): string => {
-  return `${name}{${Object.entries(labels)
-    .map(([label, value]) => `${label}="${value}"`)
-    .join(',')}}`;
-};
 const disk = (free: string) => ({
   [series('gantry_disk_total_bytes', broker)]: '100x60',
   [series('gantry_disk_free_bytes', broker)]: free,
@@ -56,6 +40,7 @@ const disk = (free: string) => ({
 const lagging = { consumer_group: 'billing', topic: 'orders' };
 
 const cases: Readonly<Record<AlertRule['alert'], Case>> = {
+  ...replicationCases,
   GantryBrokerDown: {
     series: { [series('up', broker)]: '1x9 0x60' },
     quietAt: '11m',

@@ -4,13 +4,15 @@
  */
 import { expect, test } from 'vitest';
 import { clusterSituations, ordinaryCluster } from '../alerts/cluster-situations.ts';
+import { groupSituations, rolledGroup } from '../alerts/group-situations.ts';
 import { processSituations } from '../alerts/process-situations.ts';
 import { clusterAlertNames, firedIn } from '../alerts/verdict.ts';
 
 const situations = { ...clusterSituations, ...processSituations };
 
 test('every alert about a cluster has its situation, and there is no other', () => {
-  expect(Object.keys(situations).toSorted()).toEqual(clusterAlertNames.toSorted());
+  const names = Object.keys({ ...situations, ...groupSituations });
+  expect(names.toSorted()).toEqual(clusterAlertNames.toSorted());
 });
 
 test.each(Object.entries(situations))(
@@ -23,4 +25,12 @@ test.each(Object.entries(situations))(
 
 test('a cluster that serves causes no alert', async () => {
   expect(await firedIn(await ordinaryCluster())).toEqual([]);
+});
+
+test.each(Object.entries(groupSituations))('%s', async (alert, { play, others }) => {
+  expect(await firedIn(await play())).toEqual([alert, ...others].toSorted());
+});
+
+test('a rolling update of a replicated group causes no alert', async () => {
+  expect(await firedIn(await rolledGroup())).toEqual([]);
 });

@@ -36,6 +36,7 @@ check: ## the gate: everything a change must pass (needs root)
 test-long: $(STAMP) install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
 	@test/grpc-clients/install rust
 	@GANTRY_FORM=long tools/promtool >/dev/null
+	@tools/prometheus >/dev/null
 	@SEED=$(SEED) test/long
 
 install-clients:

@@ -26,7 +26,7 @@ const leftOut = byForm({
   ],
   gate: [
     'test/kubernetes/campaigns/fifty-clusters.test.ts',
-    'test/kubernetes/with-api-server/{api-server,kubelet}.test.ts',
+    'test/kubernetes/with-api-server/{api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-nodes/{backup,closing}.test.ts',
     'test/kubernetes/with-nodes/{placement,production,upgrade}.test.ts',
   ],

@@ -16,7 +16,7 @@ export interface WantedGroups {
 
 const CLUSTER = 'namespace, gantry_cluster';
 const GROUP = `${CLUSTER}, broker_group`;
-const NO_MASTER_GUIDE = '../guides/kubernetes-troubles.md#a-group-has-no-master';
+const NO_MASTER_GUIDE = '../guides/disaster-recovery.md#a-group-has-no-master';
 
 export function replicationRules(
   selector: string,
@@ -105,7 +105,7 @@ const replicaAlerts = (selector: string): AlertRule[] => [
     summary: 'Not all brokers of group {{ $labels.broker_group }} are in sync.',
     description: 'It has {{ $value }} in sync. One more fault may stop it.',
     action:
-      '`kubectl describe brokerset` shows the members of each group, and which are in sync. If the pod does not run, `kubectl describe pod` says why. If it runs, its log says why it does not copy. A new broker is in sync only when it has copied the whole log; the panel *Replication lag* shows how much is left. Do not drain the nodes of the other brokers meanwhile.',
+      '`kubectl describe brokerset` shows the members of each group, and which are in sync. If the pod does not run, `kubectl describe pod` says why. If it runs, its log says why it does not copy. A new broker is in sync only when it has copied the whole log; the panel *Replication lag* shows how much is left. For a pod whose node is gone, see [Disaster recovery](../guides/disaster-recovery.md#a-node-is-gone-for-good).',
   },
   {
     alert: 'GantryReplicaDown',
@@ -151,7 +151,7 @@ const controllerAlerts = (selector: string): AlertRule[] => [
     description:
       'Only {{ $value }} of them lead, or follow the leader. Without a majority, no master can be elected.',
     action:
-      'Look at the pods of the controllers as for [GantryBrokerDown](#gantrybrokerdown). One that runs and is not ready does not reach the others, or is copying their state after it lost its volume. Do not drain the nodes of the other controllers meanwhile.',
+      'Look at the pods of the controllers as for [GantryBrokerDown](#gantrybrokerdown). One that runs and is not ready does not reach the others, or is copying their state after it lost its volume. For a pod whose node is gone, see [Disaster recovery](../guides/disaster-recovery.md#a-node-is-gone-for-good).',
   },
 ];
 

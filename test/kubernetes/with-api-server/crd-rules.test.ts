@@ -127,7 +127,9 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
     { requiredKeys: ['brokerSets'] },
   ),
   NameServer: secured(some({ ...shared, storage })),
-  Controller: secured(some({ ...shared, storage })),
+  Controller: secured(
+    some({ ...shared, storage, heartbeatTimeout: oneOf('399ms', '400ms', '10m', '11m') }),
+  ),
   BrokerSet: fc
     .tuple(
       secured(fc.record({ nameServers: reference })),

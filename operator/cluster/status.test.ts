@@ -79,6 +79,15 @@ describe('a cluster', () => {
     });
   });
 
+  test('shows the size that the claims of a component have, ready or not', () => {
+    const children = [
+      servers({ volumeFloor: '1Gi' }),
+      main({ volumeFloor: '2Gi', isReady: false }),
+    ];
+    const { components = [] } = statusOf({ children });
+    expect(components.map(({ volumeFloor }) => volumeFloor)).toEqual(['1Gi', '2Gi']);
+  });
+
   test('that is healthy shows its versions and where clients connect', () => {
     expect(statusOf({})).toMatchObject({
       observedGeneration: 4,

@@ -15,7 +15,7 @@ import type { KubeObject } from '../kube-api.ts';
 import { until } from '../until.ts';
 import type { World } from '../world.ts';
 
-const ADDRESS = '127.0.38.3:9090';
+const ADDRESS = '127.0.39.1:9090';
 const DISCOVERY_MS = 500;
 
 export interface Sample {

@@ -148,6 +148,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'journal',
         'metadata',
         'config.ts',
+        'metrics.ts',
         'role.ts',
         'topics',
         'clients',

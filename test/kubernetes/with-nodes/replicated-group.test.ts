@@ -119,6 +119,13 @@ async function anotherMaster(before: string): Promise<void> {
   );
 }
 
+test('brokers, and controllers, each have a node and a zone of their own', async () => {
+  for (const [kind, name] of Object.entries({ rmqctl: 'it', rmqbs: SET })) {
+    const said = await shop.condition(kind, name, { type: 'Spread' });
+    expect(said).toBe('it survives the loss of any node or zone');
+  }
+});
+
 test('a client goes on without a new route when the pod of the master is killed', async () => {
   const { pod } = await master();
   const sinceMs = Date.now();

@@ -11,10 +11,11 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   remoting: ['runtime', 'protocol', 'metrics'],
   access: ['runtime', 'protocol', 'metrics'],
   grpc: ['runtime'],
+  bucket: ['runtime'],
   store: ['runtime', 'protocol', 'metrics'],
   raft: ['runtime', 'protocol'],
   nameserver: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access'],
-  broker: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'store'],
+  broker: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'store', 'bucket'],
   controller: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'raft'],
   proxy: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'access', 'grpc'],
   client: ['runtime', 'protocol', 'remoting'],
@@ -26,6 +27,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'protocol',
     'config',
     'metrics',
+    'bucket',
     'nameserver',
     'broker',
     'controller',
@@ -42,7 +44,7 @@ export const layers: readonly (readonly string[])[] = [
   ['cli'],
   ['operator', 'admin'],
   ['nameserver', 'broker', 'controller', 'proxy', 'client'],
-  ['remoting', 'access', 'grpc', 'store', 'raft', 'manifest'],
+  ['remoting', 'access', 'grpc', 'store', 'bucket', 'raft', 'manifest'],
   ['protocol', 'config', 'metrics'],
   ['runtime'],
 ];
@@ -62,7 +64,7 @@ export const inside: Readonly<Record<string, Layering>> = {
   broker: {
     mayImport: {
       options: [],
-      backup: [],
+      backup: ['options', 'config.ts', 'metrics.ts', 'storing'],
       metadata: [],
       'config.ts': ['options'],
       'metrics.ts': [],
@@ -196,11 +198,11 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['journal'],
       ['timers', 'registration', 'idempotence'],
       ['static-topics'],
-      ['offsets', 'delays', 'users'],
+      ['offsets', 'delays', 'users', 'backup'],
       ['clients', 'storing'],
       ['topics', 'filters', 'other-brokers.ts'],
       ['metadata', 'config.ts', 'metrics.ts', 'role.ts'],
-      ['options', 'backup'],
+      ['options'],
     ],
   },
   proxy: {
@@ -252,14 +254,15 @@ export const inside: Readonly<Record<string, Layering>> = {
       secrets: ['kube'],
       workload: ['admin', 'kube', 'secrets'],
       'topics-and-groups': ['admin', 'kube', 'secrets', 'workload'],
+      backup: ['admin', 'kube', 'workload'],
       proxy: ['kube', 'workload'],
       nameserver: ['admin', 'kube', 'workload'],
       controller: ['admin', 'kube', 'workload'],
-      brokerset: ['admin', 'kube', 'workload'],
+      brokerset: ['admin', 'kube', 'workload', 'backup'],
       topic: ['admin', 'kube', 'topics-and-groups'],
       consumergroup: ['admin', 'kube', 'topics-and-groups'],
       user: ['admin', 'kube', 'secrets', 'topics-and-groups'],
-      cluster: ['kube', 'monitoring', 'secrets', 'workload'],
+      cluster: ['kube', 'monitoring', 'secrets', 'workload', 'backup'],
     },
     layers: [
       [
@@ -272,7 +275,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'consumergroup',
         'user',
       ],
-      ['topics-and-groups'],
+      ['topics-and-groups', 'backup'],
       ['workload'],
       ['secrets'],
       ['kube'],
@@ -443,7 +446,10 @@ export const programs: readonly string[] = ['cli'];
 export const machineUsers = ['runtime/node/', 'cli/', 'metrics/management', 'operator/'];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
-export const tlsFiles = ['remoting/tls-', 'runtime/tls/'];
+export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'bucket/http.ts'];
+
+/** The same holds for this client of HTTP. */
+export const httpFiles = ['bucket/http.ts'];
 
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {
@@ -454,6 +460,8 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   typebox: ['manifest/'],
   yaml: ['manifest/', 'operator/', 'cli/'],
   commander: ['cli/'],
+  croner: ['broker/options/times.ts'],
+  s3mini: ['bucket/s3-bucket.ts'],
   tar: ['broker/backup/tar.ts'],
 };
 

@@ -1,6 +1,7 @@
 /** Checks the imports of a source file against the tables in `architecture.ts`. */
 import {
   beside,
+  httpFiles,
   inside,
   machineUsers,
   mayImport,
@@ -33,9 +34,7 @@ export function violations({ path, text }: Source): string[] {
 
 function wrongPackage(path: string, target: string): string[] {
   if (machine.test(target)) {
-    if (machineUsers.some((place) => path.startsWith(place))) return [];
-    if (target === 'node:tls' && tlsFiles.some((start) => path.startsWith(start))) return [];
-    return [`${path} uses ${target}: take it from the Runtime`];
+    return mayUseMachine(path, target) ? [] : [`${path} uses ${target}: take it from the Runtime`];
   }
   if (target.startsWith('node:')) return [];
   const name = target.split('/', target.startsWith('@') ? 2 : 1).join('/');
@@ -43,6 +42,15 @@ function wrongPackage(path: string, target: string): string[] {
   if (places.some((place) => path.startsWith(place))) return [];
   const right = places.length === 0 ? 'nowhere' : places.join(' and ');
   return [`${path} uses the package ${name}, which is for ${right}: see tools/architecture.ts`];
+}
+
+function mayUseMachine(path: string, target: string): boolean {
+  const places = [
+    ...machineUsers,
+    ...(target === 'node:tls' ? tlsFiles : []),
+    ...(target === 'node:http' ? httpFiles : []),
+  ];
+  return places.some((place) => path.startsWith(place));
 }
 
 function wrongPlace(path: string, target: string): string[] {

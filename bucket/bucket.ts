@@ -1,0 +1,27 @@
+/**
+ * The interface to a folder of objects in a bucket. An object appears as a whole or not at all.
+ * Every method rejects with a `BucketError`.
+ */
+
+export interface ListedObject {
+  readonly key: string;
+  readonly bytes: number;
+  /** By the clock of the storage. */
+  readonly writtenMs: number;
+}
+
+export interface Bucket {
+  /** The objects whose keys begin with `prefix`, in pages, so that a caller never works for long. */
+  list(prefix: string): AsyncIterable<readonly ListedObject[]>;
+  /** Undefined if there is no such object. */
+  find(key: string): Promise<Buffer | undefined>;
+  /** `bytes` belongs to the caller again when it has settled. */
+  write(key: string, bytes: Buffer): Promise<void>;
+  /** Fine if there is no such object. */
+  remove(key: string): Promise<void>;
+}
+
+/** The storage cannot be used. The message is shown in logs and statuses, so it has no credentials. */
+export class BucketError extends Error {
+  override readonly name = 'BucketError';
+}

@@ -1,0 +1,3 @@
+/** Objects in S3-compatible storage, reached through the `Runtime`. */
+export { type Bucket, BucketError, type ListedObject } from './bucket.ts';
+export { type BucketSettings, openBucket } from './opening.ts';

@@ -11,6 +11,7 @@ import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore } from '../store/mod.ts';
 import { Statistics } from './admin/statistics.ts';
 import { totals } from './admin/totals.ts';
+import { createBackups, type OpenBucket } from './backups.ts';
 import type { ClientParts } from './clients/client-handlers.ts';
 import { Consumers } from './clients/consumers.ts';
 import { DeliveryCounts } from './clients/delivery-counts.ts';
@@ -62,6 +63,8 @@ export interface PartsOptions {
   readonly membershipPorts: MembershipPorts;
   /** Port to all parts (`deletions.ts`): the master has deleted the topic. */
   readonly dropTopic: (name: string) => void;
+  /** Absent for parts that take no backups. */
+  readonly openBucket?: OpenBucket;
 }
 
 /** What exists before the first part. */
@@ -138,6 +141,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       sending: createSending(base, core, delivery),
       pulling: createPulling(base, core),
       statistics: new Statistics(clock, (key) => totals(counted, key)),
+      backups: options.openBucket && createBackups(base, core, options.openBucket),
       largeBodies: new LargeBodies(clock, noteRefusal),
     };
   } catch (error) {

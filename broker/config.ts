@@ -20,6 +20,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
+import { backingUp, checkBackups, restoring } from './options/backups.ts';
 import { idempotence } from './options/idempotence.ts';
 import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
@@ -373,6 +374,8 @@ const brokerOptions = {
   ...transacting,
   ...idempotence,
   ...electing,
+  ...backingUp,
+  ...restoring,
   ...tlsOptions,
   ...accessOptions,
   ...everyRole,
@@ -388,6 +391,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
   check: (config) => [
     ...checkTls(config),
     ...checkAccess(config),
+    ...checkBackups(config),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),

@@ -15,7 +15,9 @@ import { dispatcher, RemotingServer } from '../remoting/mod.ts';
 import { type Runtime, sleep } from '../runtime/mod.ts';
 import { Simulation } from '../simulation/mod.ts';
 import type { StoreOptions } from '../store/mod.ts';
+import { backupExperiments } from '../test/fakes/backup-experiments.ts';
 import { BROKER_AT, brokerConfig, pullHeader, sendHeader } from '../test/fakes/broker-world.ts';
+import { MemoryBucket } from '../test/fakes/memory-bucket.ts';
 import { type Experiment, OptionWorld as World } from '../test/fakes/option-world.ts';
 import { popExperiments } from '../test/fakes/pop-experiments.ts';
 import { replicaExperiments } from '../test/fakes/replica-experiments.ts';
@@ -88,6 +90,7 @@ async function waits(world: World): Promise<boolean> {
 }
 
 const experiments: Readonly<Record<string, Experiment>> = {
+  ...backupExperiments,
   ...popExperiments,
   ...replicaExperiments,
   ...sendingExperiments,
@@ -379,7 +382,8 @@ describe('a change by request takes effect at once:', () => {
       const hour = new Date(runtime.clock.wallMs()).getHours();
       const quiet = `deleteWhen=${(hour + 12) % 24}`;
       const config = brokerConfig([quiet, ...given]);
-      const broker = await startBroker(runtime, config);
+      const bucket = new MemoryBucket().openedBy('broker', runtime.clock);
+      const broker = await startBroker(runtime, config, { openBucket: async () => bucket });
       const world = new World(simulation, host, runtime, optionsOf(config, runtime));
       await prepare?.(world);
       expect(await observe(world)).toEqual(before);

@@ -9,6 +9,7 @@
  */
 
 import { ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
+import { openBucket as openS3 } from '../bucket/mod.ts';
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
 import { brokerRequests, loadNativeCrc32 } from '../protocol/mod.ts';
 import {
@@ -24,6 +25,7 @@ import {
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, parseAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
+import type { OpenBucket } from './backups.ts';
 import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
@@ -36,6 +38,7 @@ import { Registration } from './registration/registration.ts';
 import type { Replication } from './replication/replication.ts';
 import { timeOthers } from './request-times.ts';
 import { type BrokerHandlers, handlersOf } from './requests.ts';
+import { restoreAtStart } from './restoring.ts';
 import type { BrokerRole } from './role.ts';
 import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
@@ -51,6 +54,8 @@ export interface BrokerOptions {
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly; if absent, all were. */
   readonly given?: ReadonlySet<string>;
+  /** For backups and a restore; S3 if absent. */
+  readonly openBucket?: OpenBucket;
 }
 
 export interface Broker extends AsyncDisposable {
@@ -83,20 +88,17 @@ const DEPOSED = 'service not available now: this broker is no longer the master'
 export async function startBroker(
   machine: Runtime,
   asked: BrokerConfig,
-  { configFile, given }: BrokerOptions = {},
+  { configFile, given, openBucket = openS3.bind(undefined, machine) }: BrokerOptions = {},
 ): Promise<Broker> {
+  if (asked.restoreEndpoint !== '') await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
-  const registry = new MetricsRegistry({
-    cluster: config.brokerClusterName,
-    node_type: 'broker',
-    node_id: config.brokerName,
-    ...parseLabels(config.metricsLabel),
-  });
+  const registry = createRegistry(config);
   const checksums = loadNativeCrc32();
   let schedule = (): void => undefined;
   const parts: BrokerParts = await openParts(runtime, config, {
     registry,
+    openBucket,
     dropTopic: (name) => dropTopic(parts, name),
     schedule: () => schedule(),
     membershipPorts: {
@@ -146,6 +148,15 @@ export async function startBroker(
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+function createRegistry(config: BrokerConfig): MetricsRegistry {
+  return new MetricsRegistry({
+    cluster: config.brokerClusterName,
+    node_type: 'broker',
+    node_id: config.brokerName,
+    ...parseLabels(config.metricsLabel),
+  });
 }
 
 function createRegistration({

@@ -1,4 +1,6 @@
 export { backUp } from './backup/back-up.ts';
+export { listBackups } from './backup/catalog.ts';
+export { windowsOf } from './backup/coverage.ts';
 export { restore } from './backup/restore.ts';
 export { type BrokerConfig, brokerSchema } from './config.ts';
 export { readExpression } from './filters/expression.ts';
@@ -7,3 +9,4 @@ export { FilterSyntaxError } from './filters/words.ts';
 export { type Broker, type BrokerOptions, startBroker } from './main.ts';
 export { ElectedMasterReplication } from './replication/elected-master.ts';
 export { commonEnd, type Epoch } from './replication/epochs.ts';
+export { restoreFromBucket } from './restoring.ts';

@@ -14,6 +14,7 @@ import { brokerState } from './admin/state.ts';
 import { staticTopicHandlers } from './admin/static-topic-handlers.ts';
 import { statsHandlers } from './admin/stats-handlers.ts';
 import { topicHandlers } from './admin/topic-handlers.ts';
+import { backupInfo } from './backup/reporting.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
 import type { BrokerParts } from './components.ts';
 import { forgetGroup, forgetTopic } from './deletions.ts';
@@ -249,6 +250,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     intake,
     transactions,
     pop,
+    backups: parts.backups && backupInfo(parts.backups),
   });
 }
 

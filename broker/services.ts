@@ -27,7 +27,7 @@ export interface Endpoints {
 }
 
 export function servicesOf(parts: BrokerParts, { server, groupPort, registration }: Endpoints) {
-  const { config, store, journal, otherBrokers, statistics } = parts;
+  const { config, store, journal, otherBrokers, statistics, backups } = parts;
   const { role, replication, membership } = parts.group;
   const { metadata } = parts.tables;
   const { admission, intake } = parts.storing;
@@ -91,7 +91,8 @@ export function servicesOf(parts: BrokerParts, { server, groupPort, registration
     transactions: { after: ['registration'], stop: () => transactions.stop() },
     timerDelivery: { after: ['registration'], stop: () => timers?.beginClose() },
     delayLevels: { after: ['registration'], stop: () => delayService.stop() },
-    gauges: { after: ['role'], start: () => observe(parts, server) },
+    backups: { after: ['membership'], start: () => backups?.start(), stop: () => backups?.stop() },
+    gauges: { after: ['role', 'backups'], start: () => observe(parts, server) },
     clientSweep: {
       after: ['registration'],
       start: () => {

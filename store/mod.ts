@@ -10,6 +10,7 @@ export { StoreError, type StoreErrorCode } from './files/store-error.ts';
 export type { KeyQuery } from './index/message-index.ts';
 export type { ConfirmPolicy, Watermarks } from './log/confirm-offset.ts';
 export type { FlushMode } from './log/flusher.ts';
+export { BLANK, BLANK_BYTES, CUT, ScannedRecord } from './log/log-scan.ts';
 export { type LogOffset, type QueueOffset, queueOffset } from './log/offsets.ts';
 export { TOPIC_BYTES_MAX } from './log/record-layout.ts';
 export { MessageStore, STAGED_BYTES_MAX, type StoreFacts } from './message-store.ts';

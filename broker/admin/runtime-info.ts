@@ -46,6 +46,8 @@ export interface RuntimeFacts {
   /** What POP groups still need, if known, and the timed messages that only describe pops. */
   readonly pop: { readonly unacked: number | undefined; readonly waitingNotes: number };
   readonly disks: StoreDisks;
+  /** Entries about the backups of the group, if it has any. */
+  readonly backups?: Readonly<Record<string, string>> | undefined;
   /** Messages with a delivery time. */
   readonly timed: {
     readonly waiting: number;
@@ -95,6 +97,7 @@ export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
     openTransactions: String(facts.openTransactions),
     ...popped(facts.pop),
     ...storage(facts),
+    ...facts.backups,
     ...absent(),
   };
 }

@@ -13,7 +13,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { RuntimeFacts } from './runtime-info.ts';
 
 export interface StateParts
-  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics'> {
+  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics' | 'backups'> {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
@@ -40,6 +40,7 @@ export function brokerState(parts: StateParts): RuntimeFacts {
     isWritable: facts.isWritable,
     startAcceptMs: config.startAcceptSendRequestTimeStamp,
     cluster: config.brokerClusterName,
+    backups: parts.backups,
     sent,
     delivered,
     statistics,

@@ -27,7 +27,7 @@ import type { Admission } from '../storing/admission.ts';
 import { restoreTopics } from '../topics/restore-topics.ts';
 import type { Topics } from '../topics/topics.ts';
 import { ControllerRegistration } from './controller-registration.ts';
-import { Controllers, requireExpected } from './controllers.ts';
+import { Controllers, type Members, requireExpected } from './controllers.ts';
 import { FollowedMaster } from './followed-master.ts';
 import { ForcedCleaning } from './forced-cleaning.ts';
 import { type GroupState, stateOf } from './group-state.ts';
@@ -235,6 +235,13 @@ export class Membership {
       'The group has begun again without the log of this broker: see `gantry admin broker force-election`',
       { masterEpoch, ownEpoch: this.#parts.replication.epochs.last?.epoch },
     );
+  }
+
+  /** The brokers of the group as the controllers know them, and the id of this one. */
+  async askForMembers(): Promise<{ ownId: number; members: Members | undefined }> {
+    const { config, replication } = this.#parts;
+    const members = await this.#controllers.askForMembers(config.brokerName);
+    return { ownId: replication.ownId, members };
   }
 
   /** Lets a replica that is in sync become the master; see `HandOver`. */

@@ -3,7 +3,7 @@
  * records of the log. So they reach replicas in order with the messages, and are as safe as those.
  * The JSON files are a copy that spares a start from reading the whole journal.
  *
- * It is switched on when a replica first asks for it: a broker without replicas writes no records.
+ * It is switched on when a replica or a backup first asks for it: other brokers write no records.
  *
  * A master changes its tables first and appends the records in the same turn. So after a restart or
  * a lost election the tables may have changes that the log lacks. Such a broker needs a snapshot: as a

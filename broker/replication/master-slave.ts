@@ -174,6 +174,10 @@ export abstract class MasterSlaveReplication implements Replication {
     return this.logReceiver.connection;
   }
 
+  async askForSnapshot(): Promise<number | undefined> {
+    return this.#master && (await this.#askMaster(this.#master, true))?.snapshotEnd;
+  }
+
   get sendTimeout(): SendTimeout {
     const { slaveTimeout, syncFlushTimeout } = this.parts.config;
     const lacksSlaves = this.isSync && this.replicatedEnd < this.parts.store.flushedEnd;

@@ -40,6 +40,8 @@ export interface Replication {
   neededFrom(): number;
   /** The epoch of the record at `offset`. All brokers with that epoch there have the same record. */
   epochAt(offset: number): Epoch | undefined;
+  /** On a slave: has the master write a snapshot, and resolves with its end if it does. */
+  askForSnapshot(): Promise<number | undefined>;
   /** On a master, the state of each connected slave. */
   replicaFacts(): ReplicaFacts[];
   /** A name server has answered a registration with the master that it knows. */

@@ -23,7 +23,7 @@ const BLOCK_BYTES = 1024 * 1024;
 /** The size that a disk writes completely or not at all. */
 const SECTOR_BYTES = 512;
 /** A blank record has only a size and a magic number. */
-const BLANK_BYTES = 8;
+export const BLANK_BYTES = 8;
 
 /** Results of reading a record; a positive result is the size of the record. */
 const NOT_A_RECORD = 0;

@@ -1,0 +1,185 @@
+/**
+ * The objects of backups in a bucket, and their keys. This is a storage format.
+ *
+ *     CLUSTER/log/ID/GROUP/START_END_PREVIOUS_SUM                            a part of the log
+ *     CLUSTER/backups/ID/GROUP/TIME_FOLLOWS_START_END_HEAD_BYTES_SUM.json    a manifest
+ *
+ * A part has whole records from one file of the log. Its SUM is the SHA-256 of PREVIOUS and its bytes,
+ * and PREVIOUS is the beginning of the SUM of the part before it. So the parts form chains, and a log
+ * that has lost its tail and gone on makes a branch. A key always names the same bytes.
+ *
+ * A manifest is written last. Its key has all that schedule and retention need, so they only list.
+ */
+import { createHash, type Hash } from 'node:crypto';
+import type { Bucket } from '../../bucket/mod.ts';
+import { StoreError } from '../../store/mod.ts';
+
+/** Whose backups they are. */
+export interface Origin {
+  readonly cluster: string;
+  readonly id: string;
+  readonly group: string;
+}
+
+export interface Part {
+  /** Log offsets. The last part of a file ends with the file, without the bytes after its mark. */
+  readonly start: number;
+  readonly end: number;
+  /** The link of the part before it, or `NO_LINK`. */
+  readonly previous: string;
+  readonly sum: string;
+}
+
+export interface StoredPart extends Part {
+  readonly bytes: number;
+  readonly writtenMs: number;
+}
+
+export interface Backup extends Origin {
+  /** The store time of its last record, which ends a snapshot of all metadata. */
+  readonly timeMs: number;
+  /** The time of the backup whose log it continues; 0 if there is none. */
+  readonly followsMs: number;
+  /** The log that the broker had. */
+  readonly start: number;
+  readonly end: number;
+  /** The link of its last part. */
+  readonly head: string;
+  /** What it added to the bucket. */
+  readonly addedBytes: number;
+  readonly sum: string;
+}
+
+/** The content of a manifest. */
+export interface Manifest {
+  /** A store of this log needs the same values. */
+  readonly mappedFileSizeCommitLog: number;
+  readonly timerPrecisionMs: number;
+  readonly takenBy: string;
+  readonly role: 'master' | 'replica';
+}
+
+export const NO_LINK = '0'.repeat(16);
+const FORMAT_VERSION = 1;
+const PART_NAME = /^(\d{20})_(\d{20})_([\da-f]{16})_([\da-f]{64})$/;
+const BACKUP_KEY =
+  /^([^/]+)\/backups\/([^/]+)\/([^/]+)\/(\d+)_(\d+)_(\d+)_(\d+)_([\da-f]{16})_(\d+)_([\da-f]{16})\.json$/;
+
+export function linkOf({ sum }: Part): string {
+  return sum.slice(0, NO_LINK.length);
+}
+
+/** Add the bytes of the part to get its sum. */
+export function beginSum(previous: string): Hash {
+  return createHash('sha256').update(previous);
+}
+
+/** As in the names of log files. */
+export function offsetName(offset: number): string {
+  return String(offset).padStart(20, '0');
+}
+
+export function partKey(origin: Origin, { start, end, previous, sum }: Part): string {
+  return `${folderOf('log', origin)}${offsetName(start)}_${offsetName(end)}_${previous}_${sum}`;
+}
+
+export function backupKey(backup: Backup): string {
+  return `${folderOf('backups', backup)}${factsOf(backup)}_${backup.sum}.json`;
+}
+
+/** By their start. Other objects are ignored. */
+export async function listParts(bucket: Bucket, origin: Origin): Promise<StoredPart[]> {
+  const folder = folderOf('log', origin);
+  const parts: StoredPart[] = [];
+  for await (const page of bucket.list(folder)) {
+    for (const { key, bytes, writtenMs } of page) {
+      const [, start, end, previous, sum] = PART_NAME.exec(key.slice(folder.length)) ?? [];
+      if (previous === undefined || sum === undefined) continue;
+      parts.push({ start: Number(start), end: Number(end), previous, sum, bytes, writtenMs });
+    }
+  }
+  return parts.sort((one, other) => one.start - other.start);
+}
+
+/** The backups of one group, or of all groups of all clusters with a name; the oldest first. */
+export async function listBackups(bucket: Bucket, of: Origin | string): Promise<Backup[]> {
+  const folder = typeof of === 'string' ? `${of}/backups/` : folderOf('backups', of);
+  const backups: Backup[] = [];
+  for await (const page of bucket.list(folder)) {
+    backups.push(...page.flatMap(({ key }) => parseBackup(key) ?? []));
+  }
+  return backups.sort((one, other) => one.timeMs - other.timeMs);
+}
+
+export async function writeManifest(
+  bucket: Bucket,
+  facts: Omit<Backup, 'sum'>,
+  manifest: Manifest,
+): Promise<Backup> {
+  const bytes = Buffer.from(`${JSON.stringify({ formatVersion: FORMAT_VERSION, ...manifest })}\n`);
+  const backup = { ...facts, sum: manifestSum(facts, bytes) };
+  await bucket.write(backupKey(backup), bytes);
+  return backup;
+}
+
+export async function requireManifest(bucket: Bucket, backup: Backup): Promise<Manifest> {
+  const key = backupKey(backup);
+  const bytes = await bucket.find(key);
+  if (bytes === undefined || manifestSum(backup, bytes) !== backup.sum) {
+    throw unusableObject(key, bytes);
+  }
+  const manifest = JSON.parse(bytes.toString()) as Manifest & { readonly formatVersion: number };
+  if (manifest.formatVersion <= FORMAT_VERSION) return manifest;
+  throw new StoreError(
+    'Backup',
+    `the backup has format ${manifest.formatVersion}, this program knows formats up to ${FORMAT_VERSION}. Use the version that wrote it or a newer one`,
+  );
+}
+
+export async function requirePart(bucket: Bucket, origin: Origin, part: Part): Promise<Buffer> {
+  const key = partKey(origin, part);
+  const bytes = await bucket.find(key);
+  if (bytes !== undefined && beginSum(part.previous).update(bytes).digest('hex') === part.sum) {
+    return bytes;
+  }
+  throw unusableObject(key, bytes);
+}
+
+function unusableObject(key: string, bytes: Buffer | undefined): StoreError {
+  const state = bytes === undefined ? 'is missing' : 'is damaged: its checksum does not match';
+  return new StoreError(
+    'Backup',
+    `the object ${key} ${state}. Put it back, or choose another time`,
+  );
+}
+
+function folderOf(kind: 'log' | 'backups', { cluster, id, group }: Origin): string {
+  return `${cluster}/${kind}/${id}/${group}/`;
+}
+
+function factsOf({ timeMs, followsMs, start, end, head, addedBytes }: Omit<Backup, 'sum'>): string {
+  return [timeMs, followsMs, start, end, head, addedBytes].join('_');
+}
+
+function manifestSum(backup: Omit<Backup, 'sum'>, bytes: Buffer): string {
+  return beginSum(factsOf(backup)).update(bytes).digest('hex').slice(0, NO_LINK.length);
+}
+
+function parseBackup(key: string): Backup | undefined {
+  const match = BACKUP_KEY.exec(key);
+  if (match === null) return undefined;
+  const text = (index: number): string => match[index] ?? '';
+  const number = (index: number): number => Number(match[index]);
+  return {
+    cluster: text(1),
+    id: text(2),
+    group: text(3),
+    timeMs: number(4),
+    followsMs: number(5),
+    start: number(6),
+    end: number(7),
+    head: text(8),
+    addedBytes: number(9),
+    sum: text(10),
+  };
+}

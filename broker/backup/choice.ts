@@ -1,0 +1,82 @@
+/** Chooses the backups that a restore needs, or says why there are none. Pure. */
+import { StoreError } from '../../store/mod.ts';
+import { parseTime, showTime } from '../options/times.ts';
+import type { Backup } from './catalog.ts';
+import { findSpan, type Span, windowsOf } from './coverage.ts';
+
+/** As in the options; empty texts are not given. */
+export interface Wish {
+  readonly cluster: string;
+  readonly id: string;
+  readonly group: string;
+  readonly until: string;
+  /** The groups of the same set that the caller knows of. */
+  readonly setGroups: readonly string[];
+}
+
+export interface Chosen extends Span {
+  /** The last store time that is restored. */
+  readonly untilMs: number;
+}
+
+/** `all` are the backups of every cluster with the wished name. Throws a `StoreError`. */
+export function choose(all: readonly Backup[], wish: Wish): Chosen {
+  const untilMs = parseTime(wish.until);
+  if (wish.until !== '' && untilMs === undefined) {
+    throw refusal(`"${wish.until}" is no time, expected one such as 2030-01-31T12:00:00Z`);
+  }
+  const backups = ofOneGroup(all, wish);
+  const span = findSpan(backups, untilMs);
+  if (span === undefined) {
+    throw refusal(`the backups do not cover ${wish.until}, only ${showWindows(backups)}`);
+  }
+  const chosen = { ...span, untilMs: untilMs ?? span.top.timeMs };
+  requireWholeSet(all, wish, chosen);
+  return chosen;
+}
+
+function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backup[] {
+  if (all.length === 0) {
+    throw refusal(`there is no backup of a cluster "${cluster}". Check its name and the prefix`);
+  }
+  const ofGroup = all.filter((backup) => backup.group === group);
+  if (ofGroup.length === 0) {
+    const groups = [...new Set(all.map((backup) => backup.group))].sort().join(', ');
+    throw refusal(`there is no backup of it, only of ${groups}`);
+  }
+  const byId = Map.groupBy(ofGroup, (backup) => backup.id);
+  const found = id === '' && byId.size === 1 ? ofGroup : byId.get(id);
+  if (found !== undefined) return found;
+  const each = Array.from(byId, ([one, backups]) => `${one} (${showWindows(backups)})`);
+  throw refusal(`name the id of one of the clusters "${cluster}": ${each.join(', ')}`);
+}
+
+/** A cluster with fewer groups than the original would silently lack messages. */
+function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: Chosen): void {
+  if (wish.setGroups.length === 0) return;
+  const setOf = (group: string): string => group.replace(/\d+$/, '');
+  const others = all.filter(
+    ({ id, group }) =>
+      id === base.id && setOf(group) === setOf(base.group) && !wish.setGroups.includes(group),
+  );
+  // A group whose backups end earlier was removed before.
+  const forgotten = [...Map.groupBy(others, ({ group }) => group)]
+    .filter(([, backups]) => (backups[0]?.timeMs ?? 0) <= untilMs)
+    .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)
+    .map(([group]) => group);
+  if (forgotten.length === 0) return;
+  throw refusal(
+    `the backups also have ${forgotten.sort().join(', ')}. Raise \`groups\`, or name in \`retire\` what you want to leave out`,
+  );
+}
+
+function showWindows(backups: readonly Backup[]): string {
+  const each = windowsOf(backups).map(({ fromMs, untilMs }) =>
+    fromMs === untilMs ? showTime(fromMs) : `${showTime(fromMs)} to ${showTime(untilMs)}`,
+  );
+  return each.join(' and ');
+}
+
+function refusal(reason: string): StoreError {
+  return new StoreError('Backup', reason);
+}

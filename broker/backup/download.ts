@@ -1,0 +1,109 @@
+/**
+ * Writes the log of backups into files, up to a store time. Store times never go back within a log,
+ * so the log is cut before the first later record. Every part is checked before it is written.
+ */
+import type { Bucket } from '../../bucket/mod.ts';
+import { viewOf } from '../../protocol/mod.ts';
+import type { Runtime } from '../../runtime/mod.ts';
+import { ScannedRecord, StoreError } from '../../store/mod.ts';
+import { linkOf, listParts, offsetName, type Part, requirePart } from './catalog.ts';
+import type { Chosen } from './choice.ts';
+
+const PARTS_AT_ONCE = 4;
+
+export interface DownloadParts {
+  readonly runtime: Pick<Runtime, 'disk' | 'log'>;
+  readonly bucket: Bucket;
+  /** For the files of the log; it exists. */
+  readonly folder: string;
+  readonly fileBytes: number;
+}
+
+/** Resolves with the end of the last record when the log is on disk. */
+export async function download(parts: DownloadParts, chosen: Chosen): Promise<number> {
+  const { bucket, folder, runtime } = parts;
+  const { base, top, untilMs } = chosen;
+  const chain = chainOf(await listParts(bucket, top), chosen);
+  let end = base.end;
+  for await (const [part, bytes] of readAll(bucket, top, chain)) {
+    const isBase = part.end <= base.end;
+    const { recordBytes, isCut } = isBase ? WHOLE : cutAt(bytes, untilMs);
+    if (recordBytes > 0) end = part.start + recordBytes;
+    write(parts, part, isCut ? bytes.subarray(0, recordBytes) : bytes);
+    if (isCut) break;
+  }
+  for (const { name } of runtime.disk.list(folder)) {
+    const file = runtime.disk.open(`${folder}/${name}`, 'existing');
+    try {
+      file.syncNow();
+    } finally {
+      file.close();
+    }
+  }
+  runtime.disk.syncFolder(folder);
+  return end;
+}
+
+const WHOLE = { recordBytes: 0, isCut: false };
+
+/** The parts from the start of `base` to the end of `top`. */
+function chainOf(stored: readonly Part[], { base, top }: Chosen): Part[] {
+  const byLink = new Map(stored.map((part) => [linkOf(part), part]));
+  const chain: Part[] = [];
+  for (let [link, end] = [top.head, top.end]; end > base.start; ) {
+    const part = byLink.get(link);
+    if (part?.end !== end || part.start >= end) {
+      throw new StoreError(
+        'Backup',
+        `an object is missing: the part of the log that ends at ${offsetName(end)}. Put it back, or choose another time`,
+      );
+    }
+    chain.push(part);
+    [link, end] = [part.previous, part.start];
+  }
+  return chain.reverse();
+}
+
+/** In their order. A failure counts only when its part is needed: it may be after the cut. */
+async function* readAll(
+  bucket: Bucket,
+  origin: Chosen['top'],
+  chain: readonly Part[],
+): AsyncGenerator<readonly [Part, Buffer]> {
+  for (let at = 0; at < chain.length; at += PARTS_AT_ONCE) {
+    const some = chain.slice(at, at + PARTS_AT_ONCE);
+    const reads = some.map(
+      async (part) => [part, await requirePart(bucket, origin, part)] as const,
+    );
+    await Promise.allSettled(reads);
+    for (const read of reads) yield await read;
+  }
+}
+
+/** The bytes of the records that were stored until `untilMs`, and whether a later one follows. */
+function cutAt(bytes: Buffer, untilMs: number): typeof WHOLE {
+  const [record, view] = [new ScannedRecord(), viewOf(bytes)];
+  for (let recordBytes = 0; ; ) {
+    const size = record.read(bytes, view, recordBytes, bytes.length);
+    if (size <= 0) return { recordBytes, isCut: false };
+    if (record.storeTimestamp > untilMs) return { recordBytes, isCut: true };
+    recordBytes += size;
+  }
+}
+
+function write(
+  { runtime, folder, fileBytes }: DownloadParts,
+  { start }: Part,
+  bytes: Buffer,
+): void {
+  if (bytes.length === 0) return;
+  const position = start % fileBytes;
+  if (position === 0) runtime.log.info('Restoring a file of the log', { start });
+  const file = runtime.disk.open(`${folder}/${offsetName(start - position)}`, 'create');
+  try {
+    if (position === 0) file.resize(fileBytes);
+    file.write(bytes, position);
+  } finally {
+    file.close();
+  }
+}

@@ -1,0 +1,110 @@
+/**
+ * Reads parts of the log from its files while the broker serves. Reads happen off the broker's thread,
+ * and checks and sums in slices of about a millisecond. It holds one buffer, as large as a part or as
+ * the largest record.
+ */
+import { MAGIC_BLANK, RECORD, viewOf } from '../../protocol/mod.ts';
+import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
+import { BLANK, BLANK_BYTES, CUT, ScannedRecord, StoreError } from '../../store/mod.ts';
+import { beginSum, offsetName, type Part, type StoredPart } from './catalog.ts';
+
+const PART_BYTES = 8 * 1024 * 1024;
+const SLICE_BYTES = 256 * 1024;
+
+export interface LogFilesParts {
+  readonly runtime: Pick<Runtime, 'clock' | 'disk'>;
+  readonly folder: string;
+  readonly fileBytes: number;
+  /** Port to the store, which may get the record from another broker. */
+  readonly onDamage: (offset: number) => void;
+  /** The size at which a part ends, unless it has only one record. */
+  readonly partBytes?: number;
+}
+
+export class LogFiles {
+  readonly #parts: LogFilesParts;
+  #buffer: Buffer = Buffer.alloc(0);
+
+  constructor(parts: LogFilesParts) {
+    this.#parts = parts;
+  }
+
+  /**
+   * The next part of the log before `end`. `bytes` is valid until the next call. Rejects with a
+   * `DiskError`, or with a `StoreError` for a damaged record, at which a restore would end.
+   */
+  async readPart(
+    { start, previous }: Pick<Part, 'start' | 'previous'>,
+    end: number,
+  ): Promise<{ readonly part: Part; readonly bytes: Buffer }> {
+    const { fileBytes, partBytes = PART_BYTES } = this.#parts;
+    const fileEnd = start - (start % fileBytes) + fileBytes;
+    const left = Math.min(end, fileEnd) - start;
+    let block = await this.#read(start, Math.min(left, partBytes));
+    const firstBytes = block.length < BLANK_BYTES ? 0 : block.readInt32BE(0);
+    const isLarge = firstBytes > block.length && firstBytes <= left;
+    // The size of the mark at the end of a file is that of the unused rest.
+    if (isLarge && block.readInt32BE(RECORD.magic) !== MAGIC_BLANK) {
+      block = await this.#read(start, firstBytes);
+    }
+    const { used, endsFile } = await this.#check(block, start);
+    const bytes = block.subarray(0, used);
+    const sum = await this.#sumOf(previous, bytes);
+    return { part: { start, end: endsFile ? fileEnd : start + used, previous, sum }, bytes };
+  }
+
+  /** Whether the log has the same bytes. Records have their store times, so all before are equal too. */
+  async has({ start, end, bytes, previous, sum }: StoredPart): Promise<boolean> {
+    if (bytes > end - start) return false;
+    return (await this.#sumOf(previous, await this.#read(start, bytes))) === sum;
+  }
+
+  async #check(block: Buffer, start: number): Promise<{ used: number; endsFile: boolean }> {
+    const [record, view] = [new ScannedRecord(), viewOf(block)];
+    for (let used = 0, pauseAt = SLICE_BYTES; ; ) {
+      const size = record.read(block, view, used, block.length);
+      if (size === BLANK) return { used: used + BLANK_BYTES, endsFile: true };
+      if (size === CUT && used > 0) return { used, endsFile: false };
+      if (size <= 0 || record.logOffset !== start + used) throw this.#damaged(start + used);
+      used += size;
+      if (used < pauseAt) continue;
+      pauseAt = used + SLICE_BYTES;
+      await endOfTurn(this.#parts.runtime.clock);
+    }
+  }
+
+  #damaged(offset: number): StoreError {
+    this.#parts.onDamage(offset);
+    return new StoreError(
+      'Backup',
+      `Cannot read the log: its record at ${offset} is damaged. Unless another broker repairs it, replace the store of this one`,
+    );
+  }
+
+  async #sumOf(previous: string, bytes: Buffer): Promise<string> {
+    const hash = beginSum(previous);
+    for (let at = 0; at < bytes.length; at += SLICE_BYTES) {
+      hash.update(bytes.subarray(at, at + SLICE_BYTES));
+      await endOfTurn(this.#parts.runtime.clock);
+    }
+    return hash.digest('hex');
+  }
+
+  async #read(start: number, bytes: number): Promise<Buffer> {
+    const { fileBytes, folder, runtime } = this.#parts;
+    if (this.#buffer.length < bytes) this.#buffer = Buffer.allocUnsafeSlow(bytes);
+    const into = this.#buffer.subarray(0, bytes);
+    const position = start % fileBytes;
+    const file = runtime.disk.open(`${folder}/${offsetName(start - position)}`, 'read');
+    try {
+      return await new Promise((resolve, reject) => {
+        file.readLater(into, position, (error, count = 0) => {
+          if (error === undefined) resolve(into.subarray(0, count));
+          else reject(error);
+        });
+      });
+    } finally {
+      file.close();
+    }
+  }
+}

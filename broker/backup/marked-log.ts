@@ -1,0 +1,66 @@
+/**
+ * Lets the master write a snapshot of its metadata into the log, and waits until this broker has it
+ * confirmed. A backup ends there. So it needs no file but the log, and also an idle group has a record
+ * that shows until when the backup is complete.
+ */
+import { journalRecord } from '../../protocol/bodies/mod.ts';
+import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import { type Clock, sleep } from '../../runtime/mod.ts';
+import { type MessageStore, StoreError } from '../../store/mod.ts';
+import { findMessage } from '../storing/store-message.ts';
+import type { MarkedLog } from './upload.ts';
+
+const CONFIRM_MS = 30_000;
+const POLL_MS = 20;
+
+export interface MarkParts {
+  readonly clock: Clock;
+  readonly store: MessageStore;
+  /** Port to the master: resolves with the end of a new snapshot, or undefined if it writes none. */
+  readonly askForSnapshot: () => Promise<number | undefined>;
+  readonly signal: AbortSignal;
+}
+
+export async function markLog(parts: MarkParts): Promise<MarkedLog> {
+  const { askForSnapshot, clock, signal, store } = parts;
+  const end = await askForSnapshot();
+  signal.throwIfAborted();
+  if (end === undefined) {
+    throw unmarked('there is no master, its disk is full, or it is older than Gantry 0.2');
+  }
+  const untilMs = clock.monotonicMs() + CONFIRM_MS;
+  while (store.confirmOffset < end) {
+    if (clock.monotonicMs() > untilMs) throw unmarked('too few brokers are in sync to confirm it');
+    await sleep(clock, POLL_MS, signal);
+  }
+  const lastRecord = lastJournalRecordBefore(store, end);
+  const requireTime = (expectedMs?: number): number => {
+    signal.throwIfAborted();
+    const timeMs = findSnapshotTime(store, lastRecord, end);
+    if (timeMs !== undefined && timeMs === (expectedMs ?? timeMs)) return timeMs;
+    throw unmarked('the group got another master meanwhile');
+  };
+  const timeMs = requireTime();
+  return { start: store.minOffset, end, timeMs, requireUnchanged: () => void requireTime(timeMs) };
+}
+
+function lastJournalRecordBefore(store: MessageStore, end: number): number {
+  const queue = store.topic(METADATA_JOURNAL_TOPIC).queue(0);
+  for (let offset = queue.maxOffset - 1; offset >= queue.minOffset; offset--) {
+    if (queue.logOffsetOf(offset) < end) return queue.logOffsetOf(offset);
+  }
+  return -1;
+}
+
+/** Undefined unless the record at `offset` ends a snapshot at `end`. */
+function findSnapshotTime(store: MessageStore, offset: number, end: number): number | undefined {
+  const message = findMessage(store, offset);
+  if (message === undefined || store.rawLog.recordEnd(offset) !== end) return undefined;
+  const isLast =
+    message.topic === METADATA_JOURNAL_TOPIC && journalRecord.decode(message.body).endsSnapshot;
+  return isLast === true ? message.storeTimestamp : undefined;
+}
+
+function unmarked(reason: string): StoreError {
+  return new StoreError('Backup', `Cannot get a snapshot of the metadata: ${reason}`);
+}

@@ -1,0 +1,171 @@
+/**
+ * Takes the backups of a group when they are due. It runs on every broker of the group, and keeps
+ * nothing on disk: the bucket says when the last backup was. While one is due, the chosen broker takes
+ * it and the others watch the bucket. If two take one at the same time, both are good.
+ */
+import { type Bucket, BucketError } from '../../bucket/mod.ts';
+import { Failure } from '../../protocol/mod.ts';
+import { RemoteRefusal } from '../../remoting/mod.ts';
+import { type Clock, DiskError, type Log, NetworkError, type Timer } from '../../runtime/mod.ts';
+import { StoreError } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { nextScheduled, parseTime, showTime } from '../options/times.ts';
+import { type Backup, listBackups, type Origin } from './catalog.ts';
+import { type Window, windowsOf } from './coverage.ts';
+import { removeExpired } from './upload.ts';
+
+const TICK_MS = 1000;
+/** The pause between two attempts doubles up to this, while they fail or a backup stays due. */
+const PAUSE_MS_MAX = 30_000;
+/** A backup that is more than this ahead of the clock would hold up schedule and alert. */
+const CLOCK_ERROR_MS_MAX = 5 * 60_000;
+const NEVER = Number.POSITIVE_INFINITY;
+const EXPECTED = [BucketError, StoreError, DiskError, NetworkError, RemoteRefusal, Failure];
+
+export interface ScheduleParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly config: Pick<
+    BrokerConfig,
+    'backupRequestedAt' | 'backupRetentionDays' | 'backupSchedule' | 'backupSuspended'
+  >;
+  readonly origin: Origin;
+  readonly open: (signal: AbortSignal) => Promise<Bucket>;
+  /** Port to the group: whether this broker is the one to take a backup now. */
+  readonly isChosen: () => Promise<boolean>;
+  readonly take: (bucket: Bucket, backups: Backup[], signal: AbortSignal) => Promise<Backup>;
+}
+
+/** What the bucket had at the last look. */
+export interface Known {
+  readonly last: Backup | undefined;
+  readonly windows: readonly Window[];
+}
+
+export class ScheduledBackups {
+  readonly #parts: ScheduleParts;
+  readonly #stopping = new AbortController();
+  readonly #startMs: number;
+  #timer: Timer | undefined;
+  #isBusy = false;
+  #pauseMs = 0;
+  #nextTryMs = 0;
+  #scheduled = { key: '', timeMs: 0 };
+  /** Undefined until the bucket has answered. */
+  known: Known | undefined;
+  /** Why the last attempt failed; undefined if it did not. */
+  failure: string | undefined;
+  failures = 0;
+
+  constructor(parts: ScheduleParts) {
+    this.#parts = parts;
+    this.#startMs = parts.clock.wallMs();
+  }
+
+  start(): void {
+    this.#timer = this.#parts.clock.every(TICK_MS, () => void this.#tick());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#stopping.abort(new BucketError('The broker stops'));
+  }
+
+  /** When the next backup is due, or since when; infinite if none is planned. */
+  get dueMs(): number {
+    const { backupRequestedAt, backupSuspended } = this.#parts.config;
+    const lastMs = this.known?.last?.timeMs;
+    const requestedMs = parseTime(backupRequestedAt) ?? 0;
+    return Math.min(
+      backupSuspended ? NEVER : this.#nextAfter(lastMs),
+      requestedMs > (lastMs ?? 0) ? Math.max(requestedMs, lastMs ?? this.#startMs) : NEVER,
+    );
+  }
+
+  /** The log offset from which the next backup needs the log, to continue the last one. */
+  neededFrom(): number {
+    return this.#parts.config.backupSuspended ? NEVER : (this.known?.last?.end ?? 1) - 1;
+  }
+
+  #nextAfter(lastMs: number | undefined): number {
+    if (lastMs === undefined || this.#isInFuture(lastMs)) return this.#startMs;
+    const { backupSchedule } = this.#parts.config;
+    const key = `${lastMs} ${backupSchedule}`;
+    if (key !== this.#scheduled.key) {
+      this.#scheduled = { key, timeMs: nextScheduled(backupSchedule, lastMs) };
+    }
+    return this.#scheduled.timeMs;
+  }
+
+  #isInFuture(timeMs: number): boolean {
+    return timeMs > this.#parts.clock.wallMs() + CLOCK_ERROR_MS_MAX;
+  }
+
+  get #isDue(): boolean {
+    return this.dueMs <= this.#parts.clock.wallMs();
+  }
+
+  #isSettled(): boolean {
+    return this.known !== undefined && this.failure === undefined && !this.#isDue;
+  }
+
+  async #tick(): Promise<void> {
+    const { clock } = this.#parts;
+    if (this.#isBusy || this.#isSettled() || clock.monotonicMs() < this.#nextTryMs) return;
+    this.#isBusy = true;
+    try {
+      await this.#attempt();
+      this.failure = undefined;
+    } catch (error) {
+      if (!EXPECTED.some((kind) => error instanceof kind)) throw error;
+      this.#noteFailure((error as Error).message);
+    }
+    this.#pauseMs = this.#isSettled() ? 0 : Math.min(PAUSE_MS_MAX, 2 * this.#pauseMs + TICK_MS / 2);
+    this.#nextTryMs = clock.monotonicMs() + this.#pauseMs;
+    this.#isBusy = false;
+  }
+
+  async #attempt(): Promise<void> {
+    const { config, isChosen, open, origin, take } = this.#parts;
+    const { signal } = this.#stopping;
+    const bucket = await open(signal);
+    const backups = await listBackups(bucket, origin);
+    this.#note(backups);
+    if (!(this.#isDue || this.failure !== undefined) || !(await isChosen())) return;
+    signal.throwIfAborted();
+    if (this.#isDue) {
+      const backup = await take(bucket, backups, signal);
+      this.#report(backup, backups.at(-1));
+      backups.push(backup);
+      this.#note(backups.sort((one, other) => one.timeMs - other.timeMs));
+    }
+    this.#note(await removeExpired(bucket, origin, { backups, days: config.backupRetentionDays }));
+  }
+
+  #note(backups: readonly Backup[]): void {
+    const last = backups.at(-1);
+    this.known = { last, windows: windowsOf(backups) };
+    if (last === undefined || !this.#isInFuture(last.timeMs)) return;
+    throw new StoreError(
+      'Backup',
+      `Cannot go on from the last backup: its time ${showTime(last.timeMs)} is in the future. Check the clocks of the brokers`,
+    );
+  }
+
+  #report({ timeMs, followsMs, start, end, addedBytes }: Backup, before: Backup | undefined): void {
+    const { log } = this.#parts;
+    log.info('Took a backup', { until: showTime(timeMs), start, end, addedBytes });
+    if (before === undefined || followsMs !== 0) return;
+    log.warn(
+      'The backup does not continue the last one: the times between them cannot be restored',
+      { from: showTime(before.timeMs), until: showTime(timeMs), lastEnd: before.end },
+    );
+  }
+
+  #noteFailure(reason: string): void {
+    if (this.#stopping.signal.aborted) return;
+    if (reason !== this.failure) this.#parts.log.warn('Backups fail; trying again', { reason });
+    this.failure = reason;
+    this.failures++;
+  }
+}

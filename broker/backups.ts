@@ -1,0 +1,125 @@
+/** Connects the backups in a bucket (`backup/`) with the store, the journal and the group. */
+import type { Bucket, BucketSettings } from '../bucket/mod.ts';
+import type { Runtime } from '../runtime/mod.ts';
+import type { MessageStore } from '../store/mod.ts';
+import type { Manifest, Origin } from './backup/catalog.ts';
+import { LogFiles } from './backup/log-files.ts';
+import { markLog } from './backup/marked-log.ts';
+import { observeBackups } from './backup/reporting.ts';
+import { ScheduledBackups, type ScheduleParts } from './backup/scheduled-backups.ts';
+import { upload } from './backup/upload.ts';
+import type { BrokerConfig } from './config.ts';
+import type { MetadataJournal } from './journal/journal.ts';
+import type { BrokerMeter } from './metrics.ts';
+import { parseTime } from './options/times.ts';
+import type { ReplicaGroup } from './replication-mode.ts';
+
+const HOUR_MS = 3_600_000;
+
+export type OpenBucket = (settings: BucketSettings, signal?: AbortSignal) => Promise<Bucket>;
+
+interface Sources {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly metrics: BrokerMeter;
+}
+
+interface Group {
+  readonly group: ReplicaGroup;
+  readonly journal: MetadataJournal;
+}
+
+/** Undefined if the broker takes no backups. */
+export function createBackups(
+  sources: Sources,
+  { group, journal }: Group,
+  open: OpenBucket,
+): ScheduledBackups | undefined {
+  const { runtime, config, store, metrics } = sources;
+  keepRestored(sources);
+  if (config.backupEndpoint === '') return undefined;
+  const backups = new ScheduledBackups({
+    clock: runtime.clock,
+    log: runtime.log,
+    config,
+    origin: originOf(config),
+    open: (signal) => open(bucketOf(config, 'backup'), signal),
+    isChosen: () => isChosen(group),
+    take: takeFrom(sources, { group, journal }),
+  });
+  store.keepFor({ name: 'the next backup', neededFrom: () => backups.neededFrom() });
+  observeBackups(metrics, runtime.clock, backups);
+  return backups;
+}
+
+export function originOf({ brokerClusterName, backupId, brokerName }: BrokerConfig): Origin {
+  return { cluster: brokerClusterName, id: backupId, group: brokerName };
+}
+
+export function bucketOf(config: BrokerConfig, use: 'backup' | 'restore'): BucketSettings {
+  return {
+    endpoint: config[`${use}Endpoint`],
+    bucket: config[`${use}Bucket`],
+    prefix: config[`${use}Prefix`],
+    region: config[`${use}Region`],
+    isVirtualHost: config[`${use}VirtualHost`],
+    credentialsPath: config[`${use}CredentialsPath`],
+    trustCertPath: config[`${use}TrustCertPath`],
+  };
+}
+
+function keepRestored({ runtime, config, store }: Sources): void {
+  const startMs = parseTime(config.retentionStartsAt);
+  if (startMs === undefined) return;
+  const isKept = (): boolean =>
+    runtime.clock.wallMs() < startMs + config.fileReservedTime * HOUR_MS;
+  store.keepFor({
+    name: 'retentionStartsAt',
+    neededFrom: () => (isKept() ? 0 : Number.POSITIVE_INFINITY),
+  });
+}
+
+/**
+ * The live replica in sync with the lowest id, or else the master. Without controllers, each broker
+ * that has the options.
+ */
+async function isChosen({ membership }: ReplicaGroup): Promise<boolean> {
+  if (membership === undefined) return true;
+  if (!membership.hasRole) return false;
+  const { ownId, members } = await membership.askForMembers();
+  const replicas = (members?.inSyncReplicas ?? [])
+    .filter(({ brokerId, alive }) => alive !== false && brokerId !== members?.masterBrokerId)
+    .map(({ brokerId }) => brokerId);
+  return ownId === (replicas.length > 0 ? Math.min(...replicas) : members?.masterBrokerId);
+}
+
+function takeFrom(
+  { runtime, config, store, metrics }: Sources,
+  { group: { role, replication }, journal }: Group,
+): ScheduleParts['take'] {
+  const { mappedFileSizeCommitLog, timerPrecisionMs } = config;
+  let writtenBytes = 0;
+  metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
+  const onWritten = (bytes: number): void => void (writtenBytes += bytes);
+  const askForSnapshot = async (): Promise<number | undefined> =>
+    role.isMaster ? (await journal.writeSnapshot())?.snapshotEnd : replication.askForSnapshot();
+  return async (bucket, backups, signal) => {
+    const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
+    const files = new LogFiles({
+      runtime,
+      folder: config.storePathCommitLog,
+      fileBytes: mappedFileSizeCommitLog,
+      onDamage: (offset) => {
+        if (!signal.aborted) store.rawLog.check(offset);
+      },
+    });
+    const manifest: Manifest = {
+      mappedFileSizeCommitLog,
+      timerPrecisionMs,
+      takenBy: config.brokerIP1,
+      role: role.isMaster ? 'master' : 'replica',
+    };
+    return upload({ bucket, origin: originOf(config), files, manifest, onWritten }, log, backups);
+  };
+}

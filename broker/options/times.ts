@@ -1,0 +1,35 @@
+/** Times and cron expressions in options. Both mean the same in every time zone. Pure. */
+import { Cron } from 'croner';
+
+const TIME = /^(\d{4}-\d\d-\d\d)T\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d:\d\d)$/i;
+/** The library also takes a single date, and `?` for the time at which it was called. */
+const FIELDS = /^(?:@[a-z]+|[\w*,/#-]+(?: +[\w*,/#-]+){4,5})$/;
+
+/** Undefined unless it is a time of RFC 3339, which has a zone. The seconds may be left out. */
+export function parseTime(text: string): number | undefined {
+  const [, day] = TIME.exec(text) ?? [];
+  const timeMs = Date.parse(text.toUpperCase());
+  if (day === undefined || Number.isNaN(timeMs)) return undefined;
+  // `Date` takes 30 February for a day in March.
+  return new Date(day).toISOString().startsWith(day) ? timeMs : undefined;
+}
+
+export function showTime(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}
+
+/** Whether it is a cron expression that matches some time. */
+export function isSchedule(text: string): boolean {
+  try {
+    return FIELDS.test(text) && Number.isFinite(nextScheduled(text, 0));
+  } catch {
+    // The library throws several kinds of errors for a field that it cannot read.
+    return false;
+  }
+}
+
+/** The first time after `afterMs` that matches; infinite if there is none. */
+export function nextScheduled(schedule: string, afterMs: number): number {
+  const next = new Cron(schedule, { utcOffset: 0 }).nextRun(new Date(afterMs));
+  return next?.getTime() ?? Number.POSITIVE_INFINITY;
+}

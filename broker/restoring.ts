@@ -1,0 +1,128 @@
+/**
+ * Makes a store from the backups in a bucket, as the options `restore…` say. It gets the log, and the
+ * queues and index that follow from it. The first start reads all other metadata from the journal in
+ * the log. The store has no owner and no epochs, so it can begin a group of any name and kind.
+ *
+ * The folder gets its name only when everything is on disk, so no broker starts on a part of it.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { type Bucket, BucketError } from '../bucket/mod.ts';
+import { parseIp } from '../protocol/mod.ts';
+import { DiskError, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
+import { MessageStore, StoreError } from '../store/mod.ts';
+import { listBackups, requireManifest } from './backup/catalog.ts';
+import { type Chosen, choose } from './backup/choice.ts';
+import { download } from './backup/download.ts';
+import { bucketOf, type OpenBucket, originOf } from './backups.ts';
+import type { BrokerConfig } from './config.ts';
+import { showTime } from './options/times.ts';
+import { storeOptions } from './store-options.ts';
+
+/** Does nothing if the store has files: it was restored at an earlier start. */
+export async function restoreAtStart(
+  runtime: Runtime,
+  config: BrokerConfig,
+  open: OpenBucket,
+): Promise<void> {
+  if (isEmpty(runtime, config)) await restoreFromBucket(runtime, config, open);
+}
+
+/** Resolves with the last store time that is restored. After a `StoreError` there is no store. */
+export async function restoreFromBucket(
+  runtime: Runtime,
+  config: BrokerConfig,
+  open: OpenBucket,
+): Promise<string> {
+  const { restoreCluster: cluster, restoreGroup: group, restoreUntil: until } = config;
+  try {
+    requireRoom(runtime, config);
+    const bucket = await open(bucketOf(config, 'restore'));
+    const setGroups = config.restoreSetGroups.split(';').filter((name) => name !== '');
+    const wish = { cluster, id: config.restoreId, group, until, setGroups };
+    const chosen = choose(await listBackups(bucket, cluster), wish);
+    await requireFittingOptions(bucket, config, chosen);
+    await makeStore(runtime, config, bucket, chosen);
+    const restoredUntil = showTime(chosen.untilMs);
+    runtime.log.info('Restored the store', { cluster, group, until: restoredUntil });
+    return restoredUntil;
+  } catch (error) {
+    if (![BucketError, StoreError, DiskError].some((kind) => error instanceof kind)) throw error;
+    const message = `Cannot restore group "${group}": ${(error as Error).message}`;
+    throw new StoreError('Backup', message, { cause: error });
+  }
+}
+
+function isEmpty({ disk }: Runtime, config: BrokerConfig): boolean {
+  return disk.list(config.storePathRootDir).length === 0;
+}
+
+function requireRoom(runtime: Runtime, config: BrokerConfig): void {
+  const { storePathRootDir: folder, storePathCommitLog } = config;
+  if (!isEmpty(runtime, config)) {
+    throw new StoreError('Backup', `${folder} is not empty. Name a new folder, or remove this one`);
+  }
+  if (storePathCommitLog === `${folder}/commitlog`) return;
+  throw new StoreError(
+    'Backup',
+    'storePathCommitLog names another folder. Restore without it, then move the folder commitlog there',
+  );
+}
+
+async function requireFittingOptions(
+  bucket: Bucket,
+  config: BrokerConfig,
+  { top }: Chosen,
+): Promise<void> {
+  const manifest = await requireManifest(bucket, top);
+  for (const name of ['mappedFileSizeCommitLog', 'timerPrecisionMs'] as const) {
+    if (config[name] === manifest[name]) continue;
+    const reason = `${name} is ${config[name]}, the backups need ${manifest[name]}. Set it to that`;
+    throw new StoreError('Backup', reason);
+  }
+  const { cluster, id, group } = top;
+  const isSameOrigin = isDeepStrictEqual(originOf(config), { cluster, id, group });
+  if (!isSameOrigin || config.backupEndpoint === '') return;
+  throw new StoreError(
+    'Backup',
+    `this broker would mix its backups with those of the original. Set another backupId than "${id}"`,
+  );
+}
+
+async function makeStore(
+  runtime: Runtime,
+  config: BrokerConfig,
+  bucket: Bucket,
+  chosen: Chosen,
+): Promise<void> {
+  const { disk } = runtime;
+  const store = config.storePathRootDir.replace(/\/+$/, '');
+  const beside = `${store}.restoring`;
+  const folder = `${beside}/commitlog`;
+  if (disk.exists(beside)) await disk.remove(beside);
+  makeDurableFolder(disk, folder);
+  try {
+    const fileBytes = config.mappedFileSizeCommitLog;
+    const end = await download({ runtime, bucket, folder, fileBytes }, chosen);
+    await buildQueues(runtime, config, beside, end);
+    disk.rename(beside, store);
+  } catch (error) {
+    await disk.remove(beside);
+    throw error;
+  }
+  disk.syncFolder(store.slice(0, store.lastIndexOf('/')) || '/');
+}
+
+/** After a clean close the whole log counts as confirmed, also in a group with controllers. */
+async function buildQueues(
+  runtime: Runtime,
+  config: BrokerConfig,
+  folder: string,
+  end: number,
+): Promise<void> {
+  const host = { address: parseIp(config.storeHostAddress), port: config.listenPort };
+  const { owner: _owner, ...options } = storeOptions(config, host, runtime.disk.memoryBytes);
+  const commitLogFolder = `${folder}/commitlog`;
+  await using store = await MessageStore.open(runtime, { ...options, folder, commitLogFolder });
+  if (store.writtenEnd >= end) return;
+  throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
+}

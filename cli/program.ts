@@ -2,6 +2,7 @@
 
 import { Command, Option } from 'commander';
 import { addAdmin } from './admin/commands.ts';
+import { addBackups } from './backup-commands.ts';
 import { DEFAULT_NAME_SERVER } from './default-name-server.ts';
 import { DEFAULT_STATE, PLUGIN } from './hint.ts';
 import { addKubernetes, KUBERNETES_DOC } from './kubernetes/commands.ts';
@@ -31,6 +32,7 @@ export function program(): Command {
   addCluster(gantry);
   addPods(gantry);
   addStores(gantry);
+  addBackups(gantry, outputOption());
   addAdmin(gantry);
   addKubernetes(gantry.command('kubernetes').description(KUBERNETES_DOC));
   gantry

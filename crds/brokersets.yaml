@@ -302,6 +302,145 @@ spec:
                       default: 90
                       minimum: 35
                       maximum: 100
+                backup:
+                  type: object
+                  description: Scheduled backups of every broker group. Left out, there are none.
+                  properties:
+                    s3:
+                      type: object
+                      description: Where the backups are.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          description: It must exist.
+                          pattern: ^[a-z0-9][-.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          description: The folder in the bucket.
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          description: us-east-1 when left out.
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          description: Where requests name the bucket; Path when left out.
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          description: A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                        - secretName
+                    schedule:
+                      type: string
+                      description: A cron expression in UTC, with five fields, or six with seconds first. Every hour when left out.
+                      pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                      maxLength: 253
+                    retentionDays:
+                      type: integer
+                      description: For how many days before the last backup a restore stays possible; 30 when left out.
+                      minimum: 1
+                      maximum: 3650
+                    suspend:
+                      type: boolean
+                      description: Whether `schedule` is ignored.
+                    requestedAt:
+                      type: string
+                      description: A backup is taken at this time, or at once if it is past and no backup is newer.
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                restore:
+                  type: object
+                  description: The backups that the first groups begin with. It cannot be added later.
+                  properties:
+                    s3:
+                      type: object
+                      description: Where the backups are.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          description: It must exist.
+                          pattern: ^[a-z0-9][-.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          description: The folder in the bucket.
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          description: us-east-1 when left out.
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          description: Where requests name the bucket; Path when left out.
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          description: A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                        - secretName
+                    cluster:
+                      type: string
+                      description: The name of the cluster that was backed up.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    id:
+                      type: string
+                      description: Its `status.backup.id`; needed if the bucket has several clusters of that name.
+                      pattern: ^[-a-zA-Z0-9]+$
+                      maxLength: 40
+                    until:
+                      type: string
+                      description: Messages that were stored later are left out. Without it, the whole last backup.
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                    groupPrefix:
+                      type: string
+                      description: The prefix of the groups that were backed up. When left out `cluster`; in a RocketMQCluster that with the name of the set.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                  required:
+                    - s3
+                    - cluster
                 config:
                   type: object
                   description: Options of the role's own file, by RocketMQ's names; values are text.
@@ -990,6 +1129,10 @@ spec:
                   message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .config.enableAutoInSyncReplicas
+                - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
+                  message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .config.restoreEndpoint
                 - rule: "!has(self.config) || !('flushDiskType' in self.config)"
                   message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
                   reason: FieldValueForbidden
@@ -1042,6 +1185,10 @@ spec:
                   message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
+                - rule: has(oldSelf.restore) || !has(self.restore)
+                  message: "it cannot be added to brokers that exist: restore into a new cluster"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
             status:
               type: object
               properties:
@@ -1188,6 +1335,24 @@ spec:
                   description: "Largest size that every claim has: `storage.size` may go back to it."
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
+                backup:
+                  type: object
+                  description: Present with `backup`.
+                  properties:
+                    id:
+                      type: string
+                      description: Tells these backups from those of other clusters with the same name.
+                      maxLength: 40
+                    lastAt:
+                      type: string
+                      description: Every group has a backup until this time.
+                      format: date-time
+                      maxLength: 40
+                    restorableFrom:
+                      type: string
+                      description: Every time from this one to `lastAt` can be restored in all groups.
+                      format: date-time
+                      maxLength: 40
                 groupStatus:
                   type: array
                   description: Each group, by its index.
@@ -1393,6 +1558,36 @@ spec:
                         required:
                           - step
                           - since
+                      backup:
+                        type: object
+                        description: Present when the group has a backup.
+                        properties:
+                          lastAt:
+                            type: string
+                            description: The last good backup has the messages until this time.
+                            format: date-time
+                            maxLength: 40
+                          restorableFrom:
+                            type: string
+                            description: Every time from this one to `lastAt` can be restored.
+                            format: date-time
+                            maxLength: 40
+                          lastBytes:
+                            type: integer
+                            description: What the last backup added to the bucket.
+                            minimum: 0
+                            maximum: 9007199254740991
+                        required:
+                          - lastAt
+                          - restorableFrom
+                          - lastBytes
+                      restore:
+                        type: string
+                        description: "With `restore`, for the first groups. Skipped: it had volumes already."
+                        enum:
+                          - Restoring
+                          - Restored
+                          - Skipped
                       members:
                         type: array
                         description: Brokers of the group.

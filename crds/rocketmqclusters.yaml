@@ -45,6 +45,10 @@ spec:
         - name: Upgrade
           type: string
           jsonPath: .status.conditions[?(@.type=="UpgradePending")].reason
+        - name: Last-Backup
+          type: date
+          jsonPath: .status.backup.lastAt
+          priority: 1
         - name: Name-Server
           type: string
           jsonPath: .status.endpoints[?(@.name=="nameserver-service")].address
@@ -238,6 +242,140 @@ spec:
                       description: "Makes the Services even if `auth` refuses nobody: whoever reaches them may send, read and delete everything."
                   required:
                     - type
+                backup:
+                  type: object
+                  description: Scheduled backups of every broker group. Left out, there are none.
+                  properties:
+                    s3:
+                      type: object
+                      description: Where the backups are.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          description: It must exist.
+                          pattern: ^[a-z0-9][-.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          description: The folder in the bucket.
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          description: us-east-1 when left out.
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          description: Where requests name the bucket; Path when left out.
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          description: A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                        - secretName
+                    schedule:
+                      type: string
+                      description: A cron expression in UTC, with five fields, or six with seconds first. Every hour when left out.
+                      pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                      maxLength: 253
+                    retentionDays:
+                      type: integer
+                      description: For how many days before the last backup a restore stays possible; 30 when left out.
+                      minimum: 1
+                      maximum: 3650
+                    suspend:
+                      type: boolean
+                      description: Whether `schedule` is ignored.
+                    requestedAt:
+                      type: string
+                      description: A backup is taken at this time, or at once if it is past and no backup is newer.
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                restore:
+                  type: object
+                  description: The backups that the first groups begin with. It cannot be added later.
+                  properties:
+                    s3:
+                      type: object
+                      description: Where the backups are.
+                      properties:
+                        endpoint:
+                          type: string
+                          description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                          pattern: ^https?://[^/@?# ]+/?$
+                          maxLength: 253
+                        bucket:
+                          type: string
+                          description: It must exist.
+                          pattern: ^[a-z0-9][-.a-z0-9]*$
+                          maxLength: 63
+                        prefix:
+                          type: string
+                          description: The folder in the bucket.
+                          pattern: ^[-_./a-zA-Z0-9]*$
+                          maxLength: 253
+                        region:
+                          type: string
+                          description: us-east-1 when left out.
+                          pattern: ^[-_a-zA-Z0-9]+$
+                          maxLength: 63
+                        addressing:
+                          type: string
+                          description: Where requests name the bucket; Path when left out.
+                          enum:
+                            - Path
+                            - VirtualHost
+                        secretName:
+                          type: string
+                          description: A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        caSecretName:
+                          type: string
+                          description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                      required:
+                        - endpoint
+                        - bucket
+                        - secretName
+                    cluster:
+                      type: string
+                      description: The name of the cluster that was backed up.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                      maxLength: 63
+                    id:
+                      type: string
+                      description: Its `status.backup.id`; needed if the bucket has several clusters of that name.
+                      pattern: ^[-a-zA-Z0-9]+$
+                      maxLength: 40
+                    until:
+                      type: string
+                      description: Messages that were stored later are left out. Without it, the whole last backup.
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                      maxLength: 40
+                  required:
+                    - s3
+                    - cluster
                 monitoring:
                   type: object
                   description: What the monitoring stack is given, with the labels of the cluster.
@@ -1896,6 +2034,10 @@ spec:
                         message: "enableAutoInSyncReplicas is rendered from the spec: use `durability`; leave it out"
                         reason: FieldValueForbidden
                         fieldPath: .config.enableAutoInSyncReplicas
+                      - rule: "!has(self.config) || !('restoreEndpoint' in self.config)"
+                        message: "restoreEndpoint is rendered from the spec: use `restore`; leave it out"
+                        reason: FieldValueForbidden
+                        fieldPath: .config.restoreEndpoint
                       - rule: "!has(self.config) || !('flushDiskType' in self.config)"
                         message: "flushDiskType is rendered from the spec: use `flush`; leave it out"
                         reason: FieldValueForbidden
@@ -2075,6 +2217,132 @@ spec:
                             description: Percent above which sends are refused.
                             minimum: 35
                             maximum: 100
+                      backup:
+                        type: object
+                        description: Scheduled backups of every broker group. Left out, there are none.
+                        properties:
+                          s3:
+                            type: object
+                            description: Where the backups are.
+                            properties:
+                              endpoint:
+                                type: string
+                                description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                description: It must exist.
+                                pattern: ^[a-z0-9][-.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                description: The folder in the bucket.
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                description: us-east-1 when left out.
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                description: Where requests name the bucket; Path when left out.
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                description: A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              caSecretName:
+                                type: string
+                                description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          schedule:
+                            type: string
+                            description: A cron expression in UTC, with five fields, or six with seconds first. Every hour when left out.
+                            pattern: ^(@[a-z]+|[-*,/#a-zA-Z0-9]+( +[-*,/#a-zA-Z0-9]+){4,5})$
+                            maxLength: 253
+                          retentionDays:
+                            type: integer
+                            description: For how many days before the last backup a restore stays possible; 30 when left out.
+                            minimum: 1
+                            maximum: 3650
+                          suspend:
+                            type: boolean
+                            description: Whether `schedule` is ignored.
+                          requestedAt:
+                            type: string
+                            description: A backup is taken at this time, or at once if it is past and no backup is newer.
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                            maxLength: 40
+                      restore:
+                        type: object
+                        description: The backups that the first groups begin with. It cannot be added later.
+                        properties:
+                          s3:
+                            type: object
+                            description: Where the backups are.
+                            properties:
+                              endpoint:
+                                type: string
+                                description: The server, such as `https://s3.eu-west-1.amazonaws.com`.
+                                pattern: ^https?://[^/@?# ]+/?$
+                                maxLength: 253
+                              bucket:
+                                type: string
+                                description: It must exist.
+                                pattern: ^[a-z0-9][-.a-z0-9]*$
+                                maxLength: 63
+                              prefix:
+                                type: string
+                                description: The folder in the bucket.
+                                pattern: ^[-_./a-zA-Z0-9]*$
+                                maxLength: 253
+                              region:
+                                type: string
+                                description: us-east-1 when left out.
+                                pattern: ^[-_a-zA-Z0-9]+$
+                                maxLength: 63
+                              addressing:
+                                type: string
+                                description: Where requests name the bucket; Path when left out.
+                                enum:
+                                  - Path
+                                  - VirtualHost
+                              secretName:
+                                type: string
+                                description: A Secret with `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`.
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                              caSecretName:
+                                type: string
+                                description: A Secret whose `ca.crt` has the authorities of the server, if not public ones.
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                maxLength: 253
+                          cluster:
+                            type: string
+                            description: The name of the cluster that was backed up.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
+                          id:
+                            type: string
+                            description: Its `status.backup.id`; needed if the bucket has several clusters of that name.
+                            pattern: ^[-a-zA-Z0-9]+$
+                            maxLength: 40
+                          until:
+                            type: string
+                            description: Messages that were stored later are left out. Without it, the whole last backup.
+                            pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}(:[0-9]{2}([.][0-9]+)?)?(Z|[+-][0-9]{2}:[0-9]{2})$
+                            maxLength: 40
+                          groupPrefix:
+                            type: string
+                            description: The prefix of the groups that were backed up. When left out `cluster`; in a RocketMQCluster that with the name of the set.
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            maxLength: 63
                       config:
                         type: object
                         description: Options of the role's own file, by RocketMQ's names; values are text.
@@ -2585,6 +2853,10 @@ spec:
                   message: "`external` of the cluster sets it: remove one of them"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.external
+                - rule: has(oldSelf.restore) || !has(self.restore)
+                  message: "it cannot be added to brokers that exist: restore into a new cluster"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
             status:
               type: object
               properties:
@@ -2801,6 +3073,24 @@ spec:
                         - until
                   required:
                     - mode
+                backup:
+                  type: object
+                  description: Present with `backup`.
+                  properties:
+                    id:
+                      type: string
+                      description: Tells these backups from those of other clusters with the same name.
+                      maxLength: 40
+                    lastAt:
+                      type: string
+                      description: Every group has a backup until this time.
+                      format: date-time
+                      maxLength: 40
+                    restorableFrom:
+                      type: string
+                      description: Every time from this one to `lastAt` can be restored in all groups.
+                      format: date-time
+                      maxLength: 40
                 endpoints:
                   type: array
                   description: Where clients connect.

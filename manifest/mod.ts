@@ -110,6 +110,7 @@ export { ZONE_LABEL } from './objects/spread.ts';
 export { ManifestError, type ManifestProblem } from './reading/manifest-error.ts';
 export { type Components, readManifest } from './reading/manifest-file.ts';
 export { readObject, type Unusable } from './reading/read-object.ts';
+export { backupProperties, isRestoring, restoreProperties } from './role-files/backup.ts';
 export {
   brokerProperties,
   GROUP_PORT,
@@ -134,6 +135,7 @@ export { check } from './schema/check.ts';
 export { parseDurationMs } from './schema/duration.ts';
 export { findBytes, isSameAmount, requireBytes } from './schema/quantity.ts';
 export type { TransitionRule } from './schema/rule.ts';
+export type { BackupSummary, GroupBackup, GroupRestore } from './status/backup.ts';
 export {
   type BrokerSetStatus,
   EVICTIONS_MAX,

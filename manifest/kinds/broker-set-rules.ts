@@ -1,6 +1,7 @@
 /** Rules for a `BrokerSet` across its fields, and the fields that are refused. */
 import { isDeepStrictEqual } from 'node:util';
 import { authRule } from '../fields/access.ts';
+import { backupsUnimplemented, restoreTransition } from '../fields/backup.ts';
 import { overrideRules, type ReservedKeys, reservedRule } from '../fields/role-config.ts';
 import {
   operatorOnly,
@@ -53,6 +54,7 @@ export const reservedBrokerKeys: ReservedKeys = {
   minInSyncReplicas: 'use `durability`',
   allAckInSyncStateSet: 'use `durability`',
   enableAutoInSyncReplicas: 'use `durability`',
+  restoreEndpoint: 'use `restore`',
   flushDiskType: 'use `flush`',
   fileReservedTime: 'use `retentionHours`',
   diskMaxUsedSpaceRatio: 'use `diskWatermarks.cleanAt`',
@@ -162,6 +164,7 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
       'it cannot change once it is set: other controllers do not know which brokers have every message',
   },
   ...storageTransitions<BrokerSetSpec>(),
+  restoreTransition<BrokerSetSpec>(),
 ];
 
 /** Changes that only the operator can make. */
@@ -229,6 +232,7 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
     reason: 'one policy covers all pods of a cluster',
     remedy: 'set `networkPolicy` of the RocketMQCluster',
   },
+  ...backupsUnimplemented,
   ...unimplementedInEveryRole,
 ];
 

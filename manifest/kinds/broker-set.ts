@@ -4,6 +4,7 @@
  */
 import Type, { type Static } from 'typebox';
 import { authBlock, networkPolicyBlock } from '../fields/access.ts';
+import { backupBlock, restoreBlock } from '../fields/backup.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
 import { drainBlock, recoveryBlock, updateBlock } from '../fields/operations.ts';
@@ -83,6 +84,8 @@ export const brokerSetSpec = block({
     },
     { default: {}, description: 'Thresholds for a volume that fills up.' },
   ),
+  backup: backupBlock(),
+  restore: restoreBlock(),
   config: configField(),
   memory: block(
     {

@@ -2,6 +2,7 @@
  * Turns a RocketMQCluster into manifests of its components: exactly what its user wrote, plus
  * references and labels. Defaults are added later, when a component is read. Pure.
  */
+import { inheritedBackupFields } from '../fields/backup.ts';
 import { API_VERSION } from '../fields/metadata.ts';
 import { labels } from '../vocabulary/labels.ts';
 import { securityFields } from './cluster-security.ts';
@@ -40,6 +41,7 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
       path: `spec.brokerSets[${index}]`,
       given,
       extra: {
+        ...inheritedBackupFields(spec, { name, ...given }),
         clusterName: metadata.name,
         nameServers: { ref },
         ...((isWanted || isReplicated(given)) && { controllers: { ref } }),
@@ -106,7 +108,10 @@ function child(
     },
     placeOf: (field) => {
       const [top = ''] = field.split(/[.[]/, 1);
-      return inherited.has(top) ? `spec.${field}` : `${path}${field === '' ? '' : `.${field}`}`;
+      const isShared = (top === 'backup' || top === 'restore') && given[top] === undefined;
+      return inherited.has(top) || isShared
+        ? `spec.${field}`
+        : `${path}${field === '' ? '' : `.${field}`}`;
     },
   };
 }

@@ -71,6 +71,7 @@ const groupPrefixRule: ComponentRule = {
 };
 
 export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
+  restoreTransition<ClusterSpec>(),
   ...storageRules(nameServerSpec, false).map((rule) => ofServers(rule, 'nameServer', 'NameServer')),
   ...storageRules(controllerSpec).map((rule) => ofServers(rule, 'controller', 'Controller')),
   ...[...storageRules(brokerSetSpec), groupPrefixRule].map(ofBrokerSets),

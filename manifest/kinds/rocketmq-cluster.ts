@@ -5,6 +5,7 @@
  */
 import Type, { type Static } from 'typebox';
 import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
+import { backupBlock, clusterRestoreBlock } from '../fields/backup.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
@@ -56,6 +57,8 @@ const clusterSpec = block({
   ),
   auth: template(clusterAuthBlock(), 'Authentication and authorization at all components.'),
   external: Type.Optional(clusterExternalBlock()),
+  backup: backupBlock(),
+  restore: clusterRestoreBlock(),
   monitoring: monitoringBlock(),
   networkPolicy: template(clusterNetworkPolicyBlock(), 'A NetworkPolicy for all pods.'),
   allowedNamespaces: Type.Array(dnsLabel(), {

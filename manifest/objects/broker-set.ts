@@ -9,6 +9,7 @@ import {
   clusterName,
   groupPrefix,
 } from '../kinds/broker-set.ts';
+import { withBuckets, withoutRestore } from '../role-files/backup.ts';
 import {
   brokerProperties,
   GROUP_PORT,
@@ -111,9 +112,9 @@ export function groupObjects(
   const owner: Owner = { ...set, group: name, clusterName: clusterName(brokerSet) };
   const role: Role = {
     owner,
-    spec,
+    spec: withBuckets(spec),
     file: { name: BROKER_FILE, configMap: name },
-    restartHash: restartHash(properties, keys),
+    restartHash: restartHash(withoutRestore(properties), keys),
     listenPort: BROKER_PORT,
     assignments: [`brokerIP1=${advertised(brokerSet, name)}`],
     env: heapLimit(brokerSet),

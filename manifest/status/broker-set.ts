@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { integer, listMap, oneOf, time } from '../schema/scalars.ts';
+import { backupSummary, groupBackupFields } from './backup.ts';
 import { conditionList } from './conditions.ts';
 import {
   count,
@@ -128,6 +129,7 @@ const group = block({
   operation: Type.Optional(operation),
   losses: Type.Optional(losses),
   drain: Type.Optional(drain),
+  ...groupBackupFields,
   members: listMap(member, ['pod'], {
     default: [],
     maxItems: MEMBERS_MAX,
@@ -151,6 +153,7 @@ export const brokerSetStatus = block({
   updateRevision: text('Revision that all pods are to have.'),
   renderedBy: renderedBy(),
   volumeFloor: volumeFloor(),
+  backup: backupSummary(),
   groupStatus: Type.Optional(
     listMap(group, ['index'], { maxItems: GROUPS_MAX, description: 'Each group, by its index.' }),
   ),

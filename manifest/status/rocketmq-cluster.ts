@@ -2,6 +2,7 @@
 import Type, { type Static } from 'typebox';
 import { block } from '../schema/block.ts';
 import { listMap, oneOf, time } from '../schema/scalars.ts';
+import { backupSummary } from './backup.ts';
 import { conditionList } from './conditions.ts';
 import { count, observedGeneration, phase, rotation, text, volumeFloor } from './shared.ts';
 
@@ -69,6 +70,7 @@ export const clusterStatus = block({
       { description: 'Present while the components check requests.' },
     ),
   ),
+  backup: backupSummary(),
   endpoints: Type.Optional(
     listMap(
       block({

@@ -1,7 +1,8 @@
 /**
  * Every condition that the operator writes into a status, with all of its reasons. Code with
  * another type or reason does not compile. `Reconciling`, `Stalled` and `UpgradePending` exist only
- * while they are true, as in kstatus; the others always exist, with status Unknown if necessary.
+ * while they are true, as in kstatus, and `BackedUp` and `Restored` only with their fields; the others
+ * always exist, with status Unknown if necessary.
  */
 
 interface ConditionRow {
@@ -220,6 +221,28 @@ export const conditionTypes = {
       TimedOut: 'It was not empty after `drain.timeout`, and takes messages again.',
       Unknown: 'Its messages could not be checked.',
       NotBlocked: 'Nothing is in the way.',
+    },
+  },
+  BackedUp: {
+    doc: 'With `backup`: whether every group has a good backup that is as new as the schedule says.',
+    isAsked: true,
+    reasons: {
+      Current: 'Every group has one.',
+      Gap: 'Every group has one, but some earlier times cannot be restored; the message names them.',
+      NoBackupYet: 'The first backup of a group is not complete yet.',
+      Failed: 'The last attempt failed; the message says why. Brokers try again by themselves.',
+      Overdue: 'A backup has been due for more than half an hour.',
+      Unknown: 'No broker of a group has read the bucket yet.',
+    },
+  },
+  Restored: {
+    doc: 'With `restore`: whether the groups have begun with the messages of the backups.',
+    isAsked: true,
+    reasons: {
+      Done: 'They have.',
+      Restoring: 'The first broker of a group is copying its backups.',
+      Failed: 'A group cannot be restored; the message says why. Its broker tries again.',
+      Skipped: 'A group had volumes already, and goes on with their messages.',
     },
   },
   QueueShrink: {

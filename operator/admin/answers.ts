@@ -8,6 +8,7 @@ import type {
   ReplicasByGroup,
   TopicDetails,
 } from '../../client/mod.ts';
+import { backupFactsOf } from './backup-facts.ts';
 import type {
   BrokerFacts,
   GroupSettings,
@@ -46,6 +47,7 @@ export function brokerFactsOf(
     diskUsed: diskUsed === undefined || diskUsed < 0 ? undefined : diskUsed,
     bootTimestamp: numberOf(state.get('bootTimestamp')) ?? 0,
     pending: pendingOf(config, state),
+    ...backupFactsOf(state),
   };
 }
 

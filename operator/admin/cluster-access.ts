@@ -7,6 +7,7 @@
  * Every call has a short timeout and is cancelled by its signal.
  */
 import type { Credentials, ElectionLoss, StoredUser, TlsOptions } from '../../client/mod.ts';
+import type { BackupFacts } from './backup-facts.ts';
 
 export interface ClusterAccess extends AsyncDisposable {
   /** The same access for the servers of a closed cluster. It is closed together with this one. */
@@ -176,6 +177,7 @@ export interface BrokerFacts {
   readonly diskUsed: number | undefined;
   readonly bootTimestamp: number;
   readonly pending: PendingMessages;
+  readonly backup?: BackupFacts;
 }
 
 /** Messages that a broker keeps for itself, until it delivers them to their topics. */

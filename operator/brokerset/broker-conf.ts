@@ -29,7 +29,7 @@ export function filesOf(
     const servers = serversOf(group, observed);
     if (!isRendered(group) || servers === undefined || isRemoved) continue;
     const facts = { group: name, access: access.get(name), ...servers };
-    const wanted = brokerProperties(observed.brokerSet, facts);
+    const wanted = { ...brokerProperties(observed.brokerSet, facts), ...group.bucket?.properties };
     const judged = checkProperties(withReachedMin(wanted, group), file, keys);
     properties.set(name, judged.properties);
     for (const [key, why] of judged.refused) refused.set(key, why);

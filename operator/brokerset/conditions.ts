@@ -8,6 +8,7 @@ import {
   type StatedCondition,
   writeAccessOf,
 } from '../../manifest/mod.ts';
+import { backupConditions } from '../backup/set-status.ts';
 import type { Findings } from '../workload/carry-out.ts';
 import {
   notReadyCondition,
@@ -52,6 +53,7 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
         observed.groups.flatMap((one) => findEvictionBlock(one, observed, plan.roll.busy) ?? []),
       ),
       drainCondition(facts),
+      ...backupConditions(observed),
     ],
   });
 }

@@ -11,6 +11,7 @@ import {
   groupPrefix,
   labels,
 } from '../../manifest/mod.ts';
+import { withBuckets } from '../backup/groups.ts';
 import { type Context, controllerOf, type KubeObject, resources } from '../kube/mod.ts';
 import type { ClaimFacts } from '../workload/claim-facts.ts';
 import {
@@ -74,7 +75,8 @@ export async function observe(
     const whole = groupOf({ ...group, routes }, withReplicas(own, known), known);
     return queryElection(whole, leader, queried);
   });
-  const groups = await queryContents(await Promise.all(running), queried);
+  const withOptions = withBuckets(await Promise.all(running), object, brokerSet.spec);
+  const groups = await queryContents(withOptions, queried);
   return {
     brokerSet,
     isDeleting: object.metadata.deletionTimestamp !== undefined,

@@ -12,6 +12,7 @@ import type {
   TopicContents,
   TopicSettings,
 } from '../admin/mod.ts';
+import type { GroupBucket } from '../backup/groups.ts';
 import { isNew, isServing, type ObservedUnit } from '../workload/unit.ts';
 
 /** How many name servers there are, how many answered, and how many have routes to the group. */
@@ -58,6 +59,8 @@ export interface ObservedGroup extends ObservedUnit {
   /** Queried only for the group that is removed next. */
   readonly contents: readonly TopicContents[] | undefined;
   readonly was: GroupStatus | undefined;
+  /** Only with `backup` or `restore`. */
+  readonly bucket?: GroupBucket;
 }
 
 /** A group of another set of the same cluster, whose broker answers. */

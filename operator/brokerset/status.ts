@@ -6,6 +6,7 @@ import type {
   Phase,
   StatedCondition,
 } from '../../manifest/mod.ts';
+import { groupBackupStatus, setBackupStatus } from '../backup/set-status.ts';
 import { timeText } from '../kube/mod.ts';
 import { commonStatus, operationNote, recreateNote } from '../workload/status.ts';
 import { isNew, isServing } from '../workload/unit.ts';
@@ -28,6 +29,7 @@ export function statusOf(facts: StatusFacts): BrokerSetStatus {
     groups: groups.filter(({ set }) => set !== undefined).length,
     readyGroups: groups.filter((group) => group.isWanted && isReadyGroup(group, plan)).length,
     ...(masters.length > 0 && { masters: masters.join(',').slice(0, MASTERS_CHARACTERS_MAX) }),
+    ...setBackupStatus(observed),
     groupStatus: groups.map((group) => groupStatus(group, facts)),
   };
 }
@@ -57,6 +59,7 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
     ...(operation !== undefined && { operation }),
     ...notesOf(group, plan),
     ...masterNotes(group, observed, plan),
+    ...groupBackupStatus(group, observed),
     members: group.brokers.flatMap((broker) => memberOf(broker) ?? []),
   };
 }

@@ -11,6 +11,7 @@ import {
   type SecuritySpec,
   type StalledReason,
 } from '../../manifest/mod.ts';
+import { backupsOfComponent, type SetBackups } from '../backup/summary.ts';
 import { type Condition, controllerOf, type KubeObject } from '../kube/mod.ts';
 import type { RenderedBy } from '../workload/rendered-by.ts';
 
@@ -83,6 +84,7 @@ export interface LiveChild {
   readonly endpoints?: ProxyStatus['endpoints'];
   readonly annotations: Readonly<Record<string, string>>;
   readonly security: GivenSecurity;
+  readonly backups?: SetBackups;
   /** Of a broker set: the prefix of its groups, and how many indexes are in use. */
   readonly groupCount?: readonly [string, number];
 }
@@ -113,6 +115,7 @@ export function liveChild(component: LiveComponent): LiveChild {
     endpoints: status.endpoints,
     annotations: metadata.annotations ?? {},
     security: { tls: spec.tls, brokerTls: spec.brokerTls, auth: spec.auth },
+    ...backupsOfComponent(status),
     ...(kind === 'BrokerSet' && { groupCount: groupCountOf(metadata.name, component) }),
   };
 }
@@ -183,6 +186,7 @@ const UNSOLVED: readonly (readonly [type: ConditionType, ...reasons: readonly st
   ['DrainBlocked', 'LastGroup', 'Forbidden', 'AwaitsApproval', 'TimedOut'],
   ['ConfigApplied', 'Refused'],
   ['Paused', 'RollFailed', 'AwaitsApproval'],
+  ['BackedUp', 'Failed', 'Overdue'],
 ];
 
 function problemsOf(conditions: readonly Condition[]): string[] {

@@ -9,6 +9,7 @@ import {
   type ReasonOf,
   type StatedCondition,
 } from '../../manifest/mod.ts';
+import { clusterBackupConditions, clusterBackupStatus } from '../backup/summary.ts';
 import { stampConditions } from '../kube/mod.ts';
 import type { LiveChild, Release, Work } from './components.ts';
 import type { Exposure } from './external.ts';
@@ -68,6 +69,7 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
     ...(upgrade === undefined ? {} : { upgrade }),
     ...(endpoints.length > 0 && { endpoints }),
     ...securityOf(facts),
+    ...clusterBackupStatus(sets),
   };
 }
 
@@ -219,6 +221,7 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
     needsAction(observed),
     redundancyOf(observed),
     monitoringOf(facts),
+    ...clusterBackupConditions(observed.children),
   ];
 }
 

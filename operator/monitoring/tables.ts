@@ -1,4 +1,5 @@
 /** All groups of rules and all dashboards, for clusters and for the operator. */
+import { backupAlerts } from './backup-alerts.ts';
 import { clusterAlerts } from './cluster-alerts.ts';
 import { clusterDashboard } from './cluster-dashboard.ts';
 import type { Dashboard } from './dashboard.ts';
@@ -20,6 +21,7 @@ export function clusterRules(cluster: MonitoredCluster, wanted = ANY_GROUPS): Ru
       rules: [...recordingRules(selector), ...replicationRules(selector, wanted)],
     },
     { name: 'gantry-cluster', rules: clusterAlerts(selector) },
+    { name: 'gantry-backups', rules: backupAlerts(selector) },
   ];
 }
 

@@ -75,6 +75,9 @@ interface GroupPlan {
 }
 
 function planGroup(group: ObservedGroup, replicas: number): GroupPlan {
+  if (group.bucket?.restore === 'Restoring') {
+    return { group, pods: 1, waiting: `${group.name} is being restored` };
+  }
   const pods = podsOf(group);
   if (pods === undefined || pods === replicas) return { group, pods: replicas };
   return pods < replicas ? grow(group, pods, replicas) : shrink(group, pods);

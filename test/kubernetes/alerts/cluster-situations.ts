@@ -83,6 +83,9 @@ export const clusterSituations: Readonly<Record<string, () => Promise<Recording>
     });
     return cluster.recording;
   },
+  // The files with its credentials are missing.
+  GantryBackupOverdue: async () =>
+    pass(await started(['backupEndpoint=http://s3', 'backupBucket=mq', 'backupId=one']), 30),
   GantryDiskFilling: async () => pass(await filled(0.82), 15),
   GantryDiskAlmostFull: async () => pass(await filled(0.895), 6),
   GantryDiskFull: async () => pass(await filled(0.93), 4),

@@ -1,0 +1,93 @@
+import { expect, test } from 'vitest';
+import { childrenOf } from '../kinds/cluster-children.ts';
+import { kinds } from '../kinds/kinds.ts';
+import { brokerSetObjects } from '../objects/broker-set.ts';
+import { readKind, readObject } from '../reading/read-object.ts';
+import { backupProperties, restoreProperties } from '../role-files/backup.ts';
+
+const s3 = { endpoint: 'https://s3.example.com', bucket: 'mq', secretName: 'keys' };
+const restore = { s3: { ...s3, caSecretName: 'ca' }, cluster: 'shop' };
+
+const written = (spec: object) => ({
+  apiVersion: 'gantrymq.io/v1alpha1',
+  kind: 'RocketMQCluster',
+  metadata: { name: 'drill' },
+  spec: { brokerSets: [{ name: 'main' }], ...spec },
+});
+
+function clusterOf(spec: object) {
+  const read = readObject('RocketMQCluster', written(spec));
+  if ('manifest' in read) return read.manifest;
+  throw new Error(read.message);
+}
+
+function setsOf(spec: object) {
+  const children = childrenOf(clusterOf(spec)).filter(({ kind }) => kind === 'BrokerSet');
+  const reads = children.map(({ manifest }) => readObject('BrokerSet', manifest));
+  return reads.flatMap((read) => ('manifest' in read ? [read.manifest] : []));
+}
+
+test('sets get the fields of their cluster, unless they have their own', () => {
+  const own = {
+    name: 'renamed',
+    groups: 2,
+    retire: [0],
+    backup: { s3: { ...s3, bucket: 'other', addressing: 'VirtualHost' } },
+    restore: { ...restore, groupPrefix: 'former' },
+  };
+  const [main, renamed] = setsOf({ backup: { s3 }, restore, brokerSets: [{ name: 'main' }, own] });
+  const options = [main, renamed].map(
+    (set) => set && { ...backupProperties(set.spec, 'id'), ...restoreProperties(set.spec, 1) },
+  );
+  expect(options).toMatchObject([
+    { backupBucket: 'mq', restoreGroup: 'shop-main-1', restoreSetGroups: 'shop-main-0' },
+    {
+      backupBucket: 'other',
+      backupVirtualHost: 'true',
+      restoreGroup: 'former-1',
+      restoreSetGroups: 'former-1;former-2;former-0',
+    },
+  ]);
+});
+
+test('pods have the Secrets where the options name them, and start without them', () => {
+  const [set] = setsOf({ backup: { s3 }, restore });
+  if (set === undefined) throw new Error('There is no set');
+  const last = brokerSetObjects(set, { version: '1', nameServers: [], controllers: [] }).at(-1);
+  const pod = last?.kind === 'StatefulSet' ? last.spec.template.spec : undefined;
+  const [container] = pod?.containers ?? [];
+  const secretAt = (path = '') => {
+    const mount = container?.volumeMounts.find(({ mountPath }) => mountPath === path);
+    return pod?.volumes.find(({ name }) => name === mount?.name);
+  };
+  const options = { ...backupProperties(set.spec, 'id'), ...restoreProperties(set.spec, 0) };
+  const paths = [options['backupCredentialsPath'], options['restoreCredentialsPath']];
+  const caFolder = options['restoreTrustCertPath']?.replace('/ca.crt', '');
+  expect([...paths, caFolder].map((path) => secretAt(path))).toMatchObject(
+    ['keys', 'keys', 'ca'].map((secretName) => ({ secret: { secretName, optional: true } })),
+  );
+  expect(container?.startupProbe).toMatchObject({ periodSeconds: 1, failureThreshold: 86_400 });
+});
+
+test('`restore` can be corrected or removed, but not added', () => {
+  const { forbidden } = kinds.RocketMQCluster;
+  const [plain, restored] = [clusterOf({}), clusterOf({ restore })];
+  expect(forbidden(clusterOf({ restore: { ...restore, id: 'one' } }), restored)).toEqual([]);
+  expect(forbidden(plain, restored)).toEqual([]);
+  expect(forbidden(restored, plain)).toMatchObject([{ path: 'spec.restore' }]);
+});
+
+test.each([
+  [{ backup: { s3: { ...s3, endpoint: 'https://me:pw@s3' } } }, 'spec.backup.s3.endpoint'],
+  [{ backup: { s3, schedule: 'hourly' } }, 'spec.backup.schedule'],
+  [{ restore: { ...restore, until: '2030-01-31 12:00' } }, 'spec.restore.until'],
+])('%o is refused', (spec, path) => {
+  expect(readObject('RocketMQCluster', written(spec))).toMatchObject({ problems: [{ path }] });
+});
+
+test('`gantry up` refuses both fields', () => {
+  const cluster = written({ backup: { s3 }, restore });
+  expect(readKind('RocketMQCluster', cluster, 'gantry up')).toMatchObject({
+    problems: ['spec.backup', 'spec.restore'].map((path) => ({ path, isUnimplemented: true })),
+  });
+});

@@ -1,0 +1,98 @@
+/** The options and the volumes that follow from `backup` and `restore` of a BrokerSet. Pure. */
+import type { BackupSpecs, S3Spec } from '../fields/backup.ts';
+import { activeGroups, type BrokerSetSpec } from '../kinds/broker-set.ts';
+import type { Properties } from './key-table.ts';
+
+/** A broker restores before it answers probes. */
+const RESTORE_SECONDS_MAX = 24 * 3600;
+const RESTORE_KEY = /^restore[A-Z]/;
+
+type Use = keyof BackupSpecs;
+
+/** `id` keeps these backups apart from those of other clusters with the same name. */
+export function backupProperties({ backup }: BackupSpecs, id: string): Properties {
+  if (backup === undefined) return {};
+  return given({
+    ...bucketProperties('backup', backup.s3),
+    backupId: id,
+    backupSchedule: backup.schedule,
+    backupRetentionDays: backup.retentionDays,
+    backupSuspended: backup.suspend,
+    backupRequestedAt: backup.requestedAt,
+  });
+}
+
+/** For the group with this index, until its first broker has started. */
+export function restoreProperties(spec: BrokerSetSpec, index: number): Properties {
+  const { restore, retire } = spec;
+  if (restore === undefined) return {};
+  const nameOf = (one: number): string => `${restore.groupPrefix ?? restore.cluster}-${one}`;
+  return given({
+    ...bucketProperties('restore', restore.s3),
+    restoreCluster: restore.cluster,
+    restoreId: restore.id,
+    restoreGroup: nameOf(index),
+    restoreUntil: restore.until,
+    restoreSetGroups: [...activeGroups(spec), ...retire].map(nameOf).join(';'),
+  });
+}
+
+export function isRestoring(properties: Properties): boolean {
+  return properties['restoreEndpoint'] !== undefined;
+}
+
+/** These options matter only for one start, so their removal restarts no broker. */
+export function withoutRestore(properties: Properties): Properties {
+  return Object.fromEntries(Object.entries(properties).filter(([key]) => !RESTORE_KEY.test(key)));
+}
+
+/** The spec of the pods. Brokers serve while a Secret of a bucket is missing, so those are optional. */
+export function withBuckets(spec: BrokerSetSpec): BrokerSetSpec {
+  const { pod, probes, restore } = spec;
+  const secrets = (['backup', 'restore'] as const).flatMap((use) => {
+    const { secretName, caSecretName } = spec[use]?.s3 ?? {};
+    return Object.entries(given({ [`${use}-keys`]: secretName, [`${use}-ca`]: caSecretName }));
+  });
+  const volumes = secrets.map(([name, secretName]) => ({
+    name,
+    secret: { secretName, optional: true },
+  }));
+  const mounts = secrets.map(([name]) => ({ name, mountPath: folderOf(name), readOnly: true }));
+  const { periodSeconds, failureThreshold: usual } = probes.startup;
+  const failureThreshold = Math.max(usual, Math.ceil(RESTORE_SECONDS_MAX / periodSeconds));
+  return {
+    ...spec,
+    pod: {
+      ...pod,
+      volumes: [...volumes, ...pod.volumes],
+      volumeMounts: [...mounts, ...pod.volumeMounts],
+    },
+    ...(restore && { probes: { ...probes, startup: { ...probes.startup, failureThreshold } } }),
+  };
+}
+
+function bucketProperties(use: Use, s3: S3Spec): Readonly<Record<string, Value>> {
+  return {
+    [`${use}Endpoint`]: s3.endpoint,
+    [`${use}Bucket`]: s3.bucket,
+    [`${use}Prefix`]: s3.prefix,
+    [`${use}Region`]: s3.region,
+    [`${use}VirtualHost`]: s3.addressing && s3.addressing === 'VirtualHost',
+    [`${use}CredentialsPath`]: folderOf(`${use}-keys`),
+    [`${use}TrustCertPath`]: s3.caSecretName && `${folderOf(`${use}-ca`)}/ca.crt`,
+  };
+}
+
+function folderOf(volume: string): string {
+  return `/etc/gantry-${volume}`;
+}
+
+type Value = string | number | boolean | undefined;
+
+function given(values: Readonly<Record<string, Value>>): Properties {
+  return Object.fromEntries(
+    Object.entries(values).flatMap(([key, value]) =>
+      value === undefined ? [] : [[key, String(value)]],
+    ),
+  );
+}

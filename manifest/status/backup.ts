@@ -1,0 +1,42 @@
+/** The status of backups and of a restore: for a group, and summed up for a set and a cluster. */
+import Type, { type Static } from 'typebox';
+import { block } from '../schema/block.ts';
+import { integer, oneOf, time } from '../schema/scalars.ts';
+import { text } from './shared.ts';
+
+const groupBackup = block(
+  {
+    lastAt: time({ description: 'The last good backup has the messages until this time.' }),
+    restorableFrom: time({ description: 'Every time from this one to `lastAt` can be restored.' }),
+    lastBytes: integer(0, Number.MAX_SAFE_INTEGER, {
+      description: 'What the last backup added to the bucket.',
+    }),
+  },
+  { description: 'Present when the group has a backup.' },
+);
+
+const groupRestore = oneOf(['Restoring', 'Restored', 'Skipped'], {
+  description: 'With `restore`, for the first groups. Skipped: it had volumes already.',
+});
+
+export const groupBackupFields = {
+  backup: Type.Optional(groupBackup),
+  restore: Type.Optional(groupRestore),
+};
+
+const summary = block(
+  {
+    id: text('Tells these backups from those of other clusters with the same name.', 40),
+    lastAt: Type.Optional(time({ description: 'Every group has a backup until this time.' })),
+    restorableFrom: Type.Optional(
+      time({ description: 'Every time from this one to `lastAt` can be restored in all groups.' }),
+    ),
+  },
+  { description: 'Present with `backup`.' },
+);
+
+export const backupSummary = () => Type.Optional(summary);
+
+export type GroupBackup = Static<typeof groupBackup>;
+export type GroupRestore = Static<typeof groupRestore>;
+export type BackupSummary = Static<typeof summary>;

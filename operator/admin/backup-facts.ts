@@ -1,0 +1,40 @@
+/** What a broker says about the backups of its group. Pure. */
+
+export interface BackupFacts {
+  /** Whether it has read the bucket since its start. */
+  readonly isKnown: boolean;
+  readonly last: LastBackup | undefined;
+  /** When the next one is due, or since when; undefined if none is planned. */
+  readonly dueMs: number | undefined;
+  /** Why its last attempt failed. */
+  readonly failure: string | undefined;
+}
+
+interface LastBackup {
+  readonly timeMs: number;
+  readonly bytes: number;
+  /** Every time since then can be restored. */
+  readonly fromMs: number;
+  /** The last time before that which can be restored; undefined if there is no gap. */
+  readonly gapMs: number | undefined;
+}
+
+/** Empty for a broker without backups. */
+export function backupFactsOf(state: ReadonlyMap<string, string>): { backup?: BackupFacts } {
+  const timeOf = (key: string): number | undefined => {
+    const timeMs = new Date(Number(state.get(key))).getTime();
+    return Number.isNaN(timeMs) ? undefined : timeMs;
+  };
+  const [timeMs, fromMs] = [timeOf('backupLastTimestamp'), timeOf('backupFromTimestamp')];
+  const bytes = Number(state.get('backupLastBytes')) || 0;
+  const backup = {
+    isKnown: state.has('backupWindows'),
+    last:
+      timeMs === undefined || fromMs === undefined
+        ? undefined
+        : { timeMs, bytes, fromMs, gapMs: timeOf('backupGapTimestamp') },
+    dueMs: timeOf('backupDueTimestamp'),
+    failure: state.get('backupFailure'),
+  };
+  return Object.values(backup).some(Boolean) ? { backup } : {};
+}

@@ -1,0 +1,95 @@
+/**
+ * Decides for each group of a broker set which options for backups and for a restore it gets. Brokers
+ * do the work themselves. Pure.
+ *
+ * Invariant: only the groups that a set begins with are restored, and each at most once. Its file has
+ * the options of the restore until its first broker has started, and until then it has no other broker.
+ * So no empty broker is elected, and a later empty volume is filled by the group, not from the bucket.
+ */
+import {
+  type BrokerSetSpec,
+  type BrokerSetStatus,
+  backupProperties,
+  type GroupRestore,
+  type GroupStatus,
+  isRestoring,
+  type Properties,
+  restoreProperties,
+} from '../../manifest/mod.ts';
+import type { BrokerFacts, ReplicaSet } from '../admin/mod.ts';
+import { controllerOf, type KubeObject } from '../kube/mod.ts';
+import type { ObservedUnit } from '../workload/unit.ts';
+
+/** What is read of an observed broker group. */
+export interface Group extends Pick<ObservedUnit, 'name' | 'isWanted' | 'set' | 'claims'> {
+  readonly index: number;
+  readonly file: Properties | undefined;
+  readonly was: GroupStatus | undefined;
+  readonly replicas: ReplicaSet | undefined;
+  readonly brokers: readonly (Pick<ObservedUnit, 'name' | 'answers' | 'pod'> & {
+    readonly facts: Pick<BrokerFacts, 'backup'> | undefined;
+  })[];
+  /** Absent if the set has neither `backup` nor `restore`. */
+  readonly bucket?: GroupBucket;
+}
+
+export interface GroupBucket {
+  readonly id: string;
+  readonly restore: GroupRestore | undefined;
+  /** For its `broker.conf`. */
+  readonly properties: Properties;
+}
+
+interface LiveSet extends KubeObject {
+  readonly status?: Pick<BrokerSetStatus, 'conditions' | 'groupStatus'>;
+}
+
+const ID_LENGTH = 8;
+
+export function withBuckets<G extends Group>(
+  groups: readonly G[],
+  object: LiveSet,
+  spec: BrokerSetSpec,
+): readonly G[] {
+  if (spec.backup === undefined && spec.restore === undefined) return groups;
+  // The sets of a cluster share it, and a cluster that is created again gets another one.
+  const id = (controllerOf(object) ?? object.metadata).uid.slice(0, ID_LENGTH);
+  const { conditions = [], groupStatus = [] } = object.status ?? {};
+  const isNew = groupStatus.length === 0 && !conditions.some(({ type }) => type === 'Restored');
+  // A restore with too few groups is refused, and a person then adds the others.
+  const isBeginning = isNew || groupStatus.some(({ restore }) => restore === 'Restoring');
+  return groups.map((group) => {
+    const restore = spec.restore && restoreOf(group, isBeginning);
+    const properties = {
+      ...backupProperties(spec, id),
+      ...(spec.restore && { retentionStartsAt: object.metadata.creationTimestamp }),
+      ...(restore === 'Restoring' && restoreProperties(spec, group.index)),
+    };
+    return { ...group, bucket: { id, restore, properties } };
+  });
+}
+
+function restoreOf(group: Group, isBeginning: boolean): GroupRestore | undefined {
+  const { file, was } = group;
+  const before = was?.restore;
+  if (before === 'Restored' || before === 'Skipped') return before;
+  if (file !== undefined && isRestoring(file)) return hasStarted(group) ? 'Restored' : 'Restoring';
+  // The status is written after the file, so it may be one step behind.
+  if (before === 'Restoring') return file || hasStarted(group) ? 'Restored' : 'Restoring';
+  if (!isBeginning) return undefined;
+  return isUnused(group) ? 'Restoring' : 'Skipped';
+}
+
+/** A broker listens only when its store is complete. */
+function hasStarted({ brokers, replicas, set }: Group): boolean {
+  if (set === undefined) return false;
+  return (
+    set.replicas > 1 ||
+    brokers.some(({ answers }) => answers === true) ||
+    replicas?.replicas.some(({ isAlive }) => isAlive) === true
+  );
+}
+
+function isUnused({ claims, file, set }: Group): boolean {
+  return claims.length === 0 && file === undefined && set === undefined;
+}

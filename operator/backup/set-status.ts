@@ -1,0 +1,125 @@
+/** The status of the backups and of the restore of a broker set, from what its brokers say. Pure. */
+import type {
+  BackupSummary,
+  BrokerSetSpec,
+  GroupBackup,
+  GroupStatus,
+  StatedCondition,
+} from '../../manifest/mod.ts';
+import type { Group } from './groups.ts';
+import { summaryOf, worstOf } from './summary.ts';
+
+/** The alert `GantryBackupOverdue` has the same limit. */
+const OVERDUE_MS = 30 * 60_000;
+const FAILURE_CHARACTERS_MAX = 1024;
+
+interface ObservedSet {
+  readonly brokerSet: { readonly spec: Pick<BrokerSetSpec, 'backup' | 'restore'> };
+  readonly groups: readonly Group[];
+  readonly nowMs: number;
+}
+
+export function groupBackupStatus(
+  group: Group,
+  { brokerSet }: Pick<ObservedSet, 'brokerSet'>,
+): Pick<GroupStatus, 'backup' | 'restore'> {
+  const backup = brokerSet.spec.backup && backupOf(group);
+  const restore = group.bucket?.restore;
+  return { ...(backup && { backup }), ...(restore && { restore }) };
+}
+
+export function setBackupStatus({ brokerSet, groups }: ObservedSet): { backup?: BackupSummary } {
+  if (brokerSet.spec.backup === undefined) return {};
+  const id = groups[0]?.bucket?.id;
+  const each = groups.filter(({ isWanted }) => isWanted).map(backupOf);
+  return { backup: { ...(id && { id }), ...summaryOf(each) } };
+}
+
+export function backupConditions({ brokerSet, groups, nowMs }: ObservedSet): StatedCondition[] {
+  const { backup, restore } = brokerSet.spec;
+  const wanted = groups.filter(({ isWanted }) => isWanted);
+  const backedUp = backup && worstOf(wanted.map((group) => backedUpOf(group, nowMs)));
+  const restored = restore && (worstOf(wanted.flatMap(restoredOf)) ?? NOTHING_RESTORED);
+  return [backedUp, restored].filter((condition) => condition !== undefined);
+}
+
+function factsOf({ brokers }: Group) {
+  return brokers.flatMap(({ name, facts }) => (facts?.backup ? [{ name, ...facts.backup }] : []));
+}
+
+/** The broker that has seen the newest backup. */
+function bestInformed(group: Group) {
+  return factsOf(group)
+    .filter(({ isKnown }) => isKnown)
+    .toSorted((one, other) => (other.last?.timeMs ?? 0) - (one.last?.timeMs ?? 0))[0];
+}
+
+/** The last status stays while no broker has read the bucket. */
+function backupOf(group: Group): GroupBackup | undefined {
+  const best = bestInformed(group);
+  if (best === undefined) return group.was?.backup;
+  const { last } = best;
+  return (
+    last && { lastAt: show(last.timeMs), restorableFrom: show(last.fromMs), lastBytes: last.bytes }
+  );
+}
+
+function backedUpOf(group: Group, nowMs: number): StatedCondition<'BackedUp'> {
+  const [type, { name }] = ['BackedUp' as const, group];
+  const failed = factsOf(group).find(({ failure }) => failure !== undefined);
+  if (failed !== undefined) {
+    const message = `${failed.name}: ${failed.failure?.slice(0, FAILURE_CHARACTERS_MAX)}`;
+    return { type, status: 'False', reason: 'Failed', message };
+  }
+  const best = bestInformed(group);
+  if (best === undefined) {
+    const message = `no broker of ${name} has read the bucket yet`;
+    return { type, status: 'Unknown', reason: 'Unknown', message };
+  }
+  const { dueMs = nowMs, last } = best;
+  if (nowMs - dueMs > OVERDUE_MS) {
+    const message = `a backup of ${name} is due since ${show(dueMs)}: it is still being copied, or the group has no master`;
+    return { type, status: 'False', reason: 'Overdue', message };
+  }
+  if (last === undefined) {
+    return { type, status: 'False', reason: 'NoBackupYet', message: `${name} has no backup yet` };
+  }
+  if (last.gapMs === undefined) {
+    return { type, status: 'True', reason: 'Current', message: 'every group has a good backup' };
+  }
+  const message = `${name} cannot be restored to times between ${show(last.gapMs)} and ${show(last.fromMs)}: a part of its log, or of its backups, was lost`;
+  return { type, status: 'True', reason: 'Gap', message };
+}
+
+const NOTHING_RESTORED: StatedCondition<'Restored'> = {
+  type: 'Restored',
+  status: 'False',
+  reason: 'Skipped',
+  message: 'none of the present groups began with a backup',
+};
+
+function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<'Restored'>[] {
+  const type = 'Restored';
+  switch (bucket?.restore) {
+    case undefined:
+      return [];
+    case 'Restored':
+      return [{ type, status: 'True', reason: 'Done', message: 'the groups are restored' }];
+    case 'Skipped': {
+      const message = `${name} is not restored, because it has volumes from before: use another name for the cluster, or delete the cluster and its claims first`;
+      return [{ type, status: 'False', reason: 'Skipped', message }];
+    }
+    case 'Restoring': {
+      // The last lines of a broker's output are in the status of its pod.
+      const [message] = /Cannot restore group .*/.exec(first?.pod?.trouble?.message ?? '') ?? [];
+      return message === undefined
+        ? [{ type, status: 'False', reason: 'Restoring', message: `${name} is being restored` }]
+        : [{ type, status: 'False', reason: 'Failed', message }];
+    }
+  }
+}
+
+/** With milliseconds, because the time is meant for `restore.until`. */
+function show(timeMs: number): string {
+  return new Date(timeMs).toISOString();
+}

@@ -5,7 +5,7 @@
 STAMP := node_modules/.current
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -26,25 +26,28 @@ down: $(STAMP) ## stops that cluster; its data stays
 test: $(STAMP) ## the quick form of unit, architecture, integration and simulation tests
 	@npm test -- $(ARGS)
 
-coverage: $(STAMP) ## which share of each component these tests run
+coverage: $(STAMP) install-s3 ## which share of each component these tests run
 	@GANTRY_FORM=gate npm test -- --coverage
 	@npm run --silent coverage
 
 check: ## the gate: everything a change must pass (needs root)
 	@bash .ci/run
 
-test-long: $(STAMP) install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
+test-long: $(STAMP) install-s3 install-clients install-gitops ## all long forms, with a new seed in each run (hours; SEED=n)
 	@test/grpc-clients/install rust
 	@GANTRY_FORM=long tools/promtool >/dev/null
 	@tools/prometheus >/dev/null
 	@SEED=$(SEED) test/long
+
+install-s3:
+	@test/s3/install >/dev/null
 
 install-clients:
 	@test/java/install
 	@test/clients/install
 	@test/grpc-clients/install
 
-install-kubernetes:
+install-kubernetes: install-s3
 	@test/kubernetes/install
 	@tools/promtool >/dev/null
 

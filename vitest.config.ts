@@ -23,12 +23,14 @@ const leftOut = byForm({
     'simulation/life/versions.test.ts',
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',
+    'test/integration/s3-backups.test.ts',
   ],
   gate: [
     'test/kubernetes/campaigns/fifty-clusters.test.ts',
     'test/kubernetes/with-api-server/{api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-nodes/{backup,closing}.test.ts',
     'test/kubernetes/with-nodes/{placement,production,upgrade}.test.ts',
+    'test/kubernetes/with-nodes/s3-backups.test.ts',
   ],
   long: [],
 });

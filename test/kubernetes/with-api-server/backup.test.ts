@@ -41,7 +41,7 @@ spec:
   nameServer: { replicas: 1 }
   brokerSets: [{ name: main, replicas: 1, storage: { size: 1Gi }, update: { settle: 1s } }]
 `;
-const PAGE = 'backup';
+const PAGE = 'copying-stores';
 /** Brokers save offsets every five seconds. */
 const OFFSETS_SAVED_MS = 6000;
 

@@ -7,7 +7,7 @@ import { stepsOf } from '../manual.ts';
 import { type RealNodes, startNodes } from '../real-nodes.ts';
 import { Namespace, SLOW_MS } from './namespace.ts';
 
-const PAGE = 'backup';
+const PAGE = 'copying-stores';
 const NEW = 'Restore into a new cluster';
 const CLUSTER = `
 apiVersion: gantrymq.io/v1alpha1

@@ -1,0 +1,84 @@
+/** A broker backs up to a real S3 server with TLS, and the commands list and restore its backups. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { gantry, optionFile, startBroker } from '../processes/gantry.ts';
+import { send, served } from '../processes/numbered-messages.ts';
+import { Scratch } from '../processes/scratch.ts';
+import { BUCKET, KEYS, startSeaweed } from '../s3/seaweed.ts';
+
+const SIZES = { mappedFileSizeCommitLog: 16 * 1024 * 1024 };
+/** These messages fill more than one part. */
+const EARLY = 1000;
+
+interface Listed {
+  readonly time: string;
+  readonly logBytes: number;
+  readonly addedBytes: number;
+}
+
+test('backups in S3 restore the messages up to a time, unless an object is damaged', async () => {
+  using scratch = new Scratch();
+  await using s3 = await startSeaweed(join(scratch.path, 's3'));
+  const [endpoint, ca] = [`https://127.0.0.1:${s3.port}`, join(s3.credentialsPath, 'ca.crt')];
+  const run = async (command: readonly string[], code = 0, keys = s3.credentialsPath) => {
+    const place = ['--endpoint', endpoint, '--bucket', BUCKET, '--prefix', 'mq/one', '--ca', ca];
+    const flags = [...place, '--credentials', keys, '--cluster', 'DefaultCluster'];
+    await using running = gantry(['backups', ...command, ...flags]);
+    return await running.done(code);
+  };
+  const list = async () => JSON.parse(await run(['list', '-o', 'json'])) as Listed[];
+  await using original = await startBroker({
+    address: '127.0.183.1:10911',
+    folder: join(scratch.path, 'original'),
+    options: {
+      ...SIZES,
+      backupEndpoint: endpoint,
+      backupBucket: BUCKET,
+      backupPrefix: 'mq/one',
+      backupCredentialsPath: s3.credentialsPath,
+      backupTrustCertPath: ca,
+      backupId: 'first',
+      backupSchedule: '*/3 * * * * *',
+    },
+  });
+  await original.process.seen(/Took a backup/);
+  await send(original, 0, EARLY);
+  const until = new Date().toISOString();
+  await sleep(5);
+  await send(original, EARLY, EARLY + 50);
+  const sentAt = new Date().toISOString();
+  await expect.poll(async () => ((await list()).at(-1)?.time ?? '') > sentAt).toBe(true);
+  await original.process.stop();
+  const backups = await list();
+  const added = backups.reduce((sum, { addedBytes }) => sum + addedBytes, 0);
+  expect(added).toBe(backups.at(-1)?.logBytes);
+
+  const restoreInto = (name: string) => {
+    const store = { ...SIZES, storePathRootDir: join(scratch.path, name, 'store') };
+    const file = optionFile(join(scratch.path, `${name}.conf`), store);
+    return ['restore', '-c', file, '--group', 'broker-a', '--until', until];
+  };
+  expect(await run(restoreInto('copy'))).toContain(`messages of broker-a until ${until}`);
+  await using copy = await startBroker({
+    address: '127.0.183.2:10911',
+    folder: join(scratch.path, 'copy'),
+    options: { ...SIZES, brokerName: 'another' },
+  });
+  await send(copy, 5000, 5001);
+  const expected = [...Array(EARLY).keys(), 5000].map((number) => `message ${number}`);
+  expect(await served(copy, 'message 5000')).toEqual(expected);
+
+  const [first] = (await s3.client.listObjects('/', 'mq/one/DefaultCluster/log/')) ?? [];
+  await s3.client.putObject(first?.Key ?? '', 'damaged');
+  expect(await run(restoreInto('damaged'), 1)).toContain('is damaged: its checksum does not match');
+
+  const wrong = join(scratch.path, 'wrong');
+  mkdirSync(wrong);
+  writeFileSync(join(wrong, 'AWS_ACCESS_KEY_ID'), KEYS.AWS_ACCESS_KEY_ID);
+  writeFileSync(join(wrong, 'AWS_SECRET_ACCESS_KEY'), 'mistyped');
+  const refusal = await run(['list'], 1, wrong);
+  expect(refusal).toContain('403 SignatureDoesNotMatch; check the access key and its secret');
+  expect(`${refusal}${original.process.output}`).not.toContain('of-the-tests');
+});

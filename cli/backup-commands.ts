@@ -1,37 +1,38 @@
 /** The command line of `gantry backups`. Its code is loaded only when it runs. */
-import type { Command, Option } from 'commander';
+import { type Command, Option } from 'commander';
+import { needs } from './needed-option.ts';
 
 export function addBackups(gantry: Command, outputOption: Option): void {
   const backups = gantry
     .command('backups')
     .description('the scheduled backups of a cluster in S3-compatible storage');
-  withBucket(backups.command('list'))
+  withBucket(backups.command('list'), {})
     .description('list the backups of all groups, with the times that can be restored')
     .addOption(outputOption)
     .action(async (flags) => (await import('./commands/backups.ts')).list(flags));
-  withBucket(backups.command('restore'))
+  withBucket(backups.command('restore'), {
+    '--group <name>': 'the group that was backed up: its brokerName',
+    '-c, --config-file <file>': 'the broker.conf of the new broker, whose store is empty',
+  })
     .description('make the store of a broker from the backups of a group')
-    .requiredOption(
-      '-c, --config-file <file>',
-      'the broker.conf of the broker, with an empty store',
-    )
-    .requiredOption('--group <name>', 'the group that was backed up: its brokerName')
     .option('--id <id>', 'the id of the cluster; needed if several had that name')
     .option('--until <time>', 'such as 2030-01-31T12:00:00Z; the whole last backup when left out')
     .action(async (flags) => (await import('./commands/backups.ts')).restore(flags));
 }
 
-function withBucket(command: Command): Command {
+/** `more` has the meanings of further options that are needed. */
+function withBucket(command: Command, more: Readonly<Record<string, string>>): Command {
+  const needed = {
+    '--endpoint <url>': 'the S3 server, such as https://s3.example.com',
+    '--bucket <name>': 'the bucket',
+    '--credentials <folder>': 'has the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+    '--cluster <name>': 'the cluster that was backed up',
+    ...more,
+  };
+  for (const [flags, meaning] of Object.entries(needed)) needs(command, new Option(flags, meaning));
   return command
-    .requiredOption('--endpoint <url>', 'the S3 server, such as https://s3.example.com')
-    .requiredOption('--bucket <name>', 'the bucket')
     .option('--prefix <folder>', 'the folder in the bucket')
     .option('--region <name>', 'the region of the bucket', 'us-east-1')
     .option('--virtual-host', 'name the bucket in the host name, not in the path')
-    .requiredOption(
-      '--credentials <folder>',
-      'has the files AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
-    )
-    .option('--ca <file>', 'the authorities of the server (PEM); the public ones when left out')
-    .requiredOption('--cluster <name>', 'the cluster that was backed up');
+    .option('--ca <file>', 'the authorities of the server (PEM); the public ones when left out');
 }

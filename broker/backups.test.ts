@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { expire } from '../simulation/life/events.ts';
 import type { Host } from '../simulation/mod.ts';
-import { BACKED_UP, BackupWorld } from '../test/fakes/backup-world.ts';
 import { metricsPageOf } from '../test/fakes/metrics-page.ts';
+import { BACKED_UP, BackupWorld } from '../test/s3/backup-world.ts';
 import { windowsOf } from './backup/coverage.ts';
 
 const DAY_MS = 86_400_000;

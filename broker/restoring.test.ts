@@ -4,8 +4,8 @@ import { decodeRecords, responseCodes } from '../protocol/mod.ts';
 import { STORE } from '../simulation/clusters/servers.ts';
 import type { Host } from '../simulation/mod.ts';
 import { seeds } from '../simulation/seeds.ts';
-import { BACKED_UP, BackupWorld } from '../test/fakes/backup-world.ts';
 import { brokerConfig } from '../test/fakes/broker-world.ts';
+import { BACKED_UP, BackupWorld } from '../test/s3/backup-world.ts';
 import { restoreFromBucket } from './restoring.ts';
 
 const QUEUE = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };

@@ -1,14 +1,19 @@
 /** Through the plan of a broker set, which turns the decisions into files and numbers of pods. */
 import { describe, expect, test } from 'vitest';
-import { brokerSchema } from '../../broker/mod.ts';
-import { type GroupRestore, groupObjects, keyTable } from '../../manifest/mod.ts';
+import { type GroupRestore, groupObjects, type KeyTable } from '../../manifest/mod.ts';
 import { exampleGroup, exampleObserved, exampleSet } from '../brokerset/fixtures/observed.ts';
 import type { ObservedGroup } from '../brokerset/observed.ts';
 import { plan } from '../brokerset/plan.ts';
 import { exampleClaim } from '../workload/fixtures/facts.ts';
 import { withBuckets } from './groups.ts';
 
-const keys = keyTable(brokerSchema);
+/** `test/backup-options.test.ts` checks the keys with the options of a real broker. */
+const keys: KeyTable = {
+  isLive: () => false,
+  refusals: () => new Map(),
+  remarks: () => [],
+  liveSettings: () => ({}),
+};
 const s3 = { endpoint: 'https://s3.example.com', bucket: 'mq', secretName: 's3' };
 const brokerSet = exampleSet({
   groups: 1,
@@ -38,10 +43,9 @@ function planned(facts: Parameters<typeof exampleGroup>[1], more: object = {}) {
   const object = { apiVersion: '', kind: '', metadata, status, ...more };
   const groups: readonly ObservedGroup[] = withBuckets([group], object, brokerSet.spec);
   const observed = exampleObserved(groups, { brokerSet, controllers: ['c:9878'], leader: 'c' });
-  const { groups: shapes, refusedKeys } = plan(observed, keys);
+  const { groups: shapes } = plan(observed, keys);
   const [shape] = shapes;
   if (shape === undefined) throw new Error('The group is not planned');
-  expect(refusedKeys.size).toBe(0);
   const set = groupObjects(brokerSet, shape, { version: '1', keys }).at(-1);
   const template = set?.kind === 'StatefulSet' ? set.spec.template : undefined;
   const { replicas: pods, properties: file } = shape;

@@ -37,11 +37,11 @@ const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
 /** Values that only rules refuse: changes of an object's identity, and contradictions. */
 const forbidden: Partial<Record<Plural, RegExp>> = {
   rocketmqclusters:
-    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$|^tls\.issuer\.(?:secretName|issuerRef\..*)$|\.storage\.(?:storageClassName|ephemeral\..*)$|\.groupPrefix$/,
+    /^(?:nameServer|controller|proxy|brokerSets\[\])\.overrides\.pod\.(?:metadata\.labels|spec\.containers)$|^tls\.issuer\.(?:secretName|issuerRef\..*)$|\.storage\.(?:storageClassName|ephemeral\..*)$|\.groupPrefix$|^restore\./,
   nameservers:
     /^(?:tls\.mode|auth\.enabled|storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
-    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses)$/,
+    /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|restore\..*)$/,
   topics: /^(?:clusterRef\..*|topicName|messageType|queues\.write)$/,
   consumergroups: /^(?:clusterRef\..*|groupName)$/,
 };

@@ -174,7 +174,9 @@ function withValue(
 
 function required(schema: Schema): Values {
   const names = schema.required ?? [];
-  return Object.fromEntries(
-    names.map((name) => [name, otherValue(schema.properties?.[name] ?? {}, undefined)]),
-  );
+  const valueOf = (name: string, inner: Schema = {}): unknown =>
+    inner.required === undefined
+      ? (samplesOf(name)?.[0] ?? otherValue(inner, undefined))
+      : required(inner);
+  return Object.fromEntries(names.map((name) => [name, valueOf(name, schema.properties?.[name])]));
 }

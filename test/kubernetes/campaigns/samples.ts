@@ -37,6 +37,7 @@ const others: Readonly<Record<string, readonly unknown[]>> = {
   // `ref` has to go if there are `addresses`.
   nameServers: [{ addresses: [NOBODY] }],
   'overrides.pod': [{ spec: { terminationGracePeriodSeconds: 7 } }, { spec: UNKNOWN }],
+  endpoint: [`http://${NOBODY}`],
   version: ['1.2.3'],
   image: ['gantry:other', 'other'],
 };

@@ -40,7 +40,7 @@ export function containerProcess(pod: KubeObject, around: Surroundings): LocalPr
     networks: { [name]: { address, host: address, ports: {} } },
     // Claims have absolute paths, because the folder of a claim is that of its volume.
     folders: { claims: '/', pods: join(folder, namespace, 'pods') },
-    secretOf: (_volume, secretName) => secretOf(namespace, secretName, around),
+    secretOf: (volume, secretName) => secretOf(pod, { volume, name: secretName }, around),
   });
   if (process === undefined) throw new TypeError(`Pod ${name} has no process`);
   return { ...process, env: { ...process.env, ...resolving(seed, process.env['NODE_OPTIONS']) } };
@@ -91,7 +91,7 @@ function probeOf(probe: Probe | undefined): Probe {
 interface PodVolume {
   readonly name: string;
   readonly persistentVolumeClaim?: { readonly claimName: string };
-  readonly secret?: object;
+  readonly secret?: { readonly optional?: boolean };
   readonly configMap?: { readonly name: string; readonly optional?: boolean };
 }
 
@@ -134,14 +134,16 @@ function configMapsOf(pod: KubeObject, { configMaps }: Surroundings): KubeObject
 }
 
 function secretOf(
-  namespace: string,
-  name: string,
+  pod: KubeObject,
+  { volume, name }: { readonly volume: string; readonly name: string },
   { secrets }: Surroundings,
 ): Record<string, string> {
+  const { namespace } = pod.metadata;
   const found = secrets.find(
     ({ metadata }) => metadata.namespace === namespace && metadata.name === name,
   );
   if (found === undefined) {
+    if (volumesOf(pod).find((one) => one.name === volume)?.secret?.optional === true) return {};
     throw new NotStartable('ContainerCreating', `secret "${name}" not found`);
   }
   const entries = Object.entries<string>(found['data'] ?? {});

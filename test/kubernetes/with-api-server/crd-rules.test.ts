@@ -68,6 +68,10 @@ const listener = some({
   advertised: oneOf('a:1'),
   service: some({ type: oneOf('ClusterIP', 'NodePort') }),
 });
+const restore = oneOf({
+  s3: { endpoint: 'https://s3.example.com', bucket: 'a', secretName: 'a' },
+  cluster: 'a',
+});
 const percent = fc.integer({ min: 35, max: 95 });
 const clusterRef = oneOf({ name: 'a' }, { name: 'b' }, { name: 'a', namespace: 'c' });
 const clientName = fc.oneof(
@@ -105,6 +109,7 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       nameServer: fc.oneof(ofComponent, oneOf({ external: {} })),
       controller: ofComponent,
       proxy: ofComponent,
+      restore,
       tls: some({
         mode: oneOf('Disabled', 'Enforcing'),
         issuer: some({
@@ -137,6 +142,7 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
         ...shared,
         storage,
         controllers: reference,
+        restore,
         groupPrefix: word(40),
         clusterName: oneOf('it', 'that'),
         groups: fc.integer({ min: 0, max: 64 }),

@@ -131,7 +131,7 @@ export class S3Bucket implements Bucket {
       // The library takes any other page for an empty list.
       const isList = url.searchParams.has('list-type');
       if (isList && !answer.body.includes('ListBucketResult')) throw new Error('no list');
-      return new Response(new Uint8Array(answer.body));
+      return new Response(answer.body);
     }
     const code = codeOf(answer);
     if (status !== 404 || code === 'NoSuchBucket' || method === 'PUT') {

@@ -9,7 +9,8 @@ import { ScannedRecord, StoreError } from '../../store/mod.ts';
 import { linkOf, listParts, offsetName, type Part, requirePart } from './catalog.ts';
 import type { Chosen } from './choice.ts';
 
-const PARTS_AT_ONCE = 4;
+/** Each takes several times its size in memory, until the garbage is collected. */
+const PARTS_AT_ONCE = 2;
 
 export interface DownloadParts {
   readonly runtime: Pick<Runtime, 'disk' | 'log'>;

@@ -63,6 +63,42 @@ test('a replica takes the backups, and another one goes on after a failover', as
   expect(await world.bodiesOf(copy)).toEqual([...first.bodies, ...second.bodies]);
 });
 
+test('the first backup of a restored group is taken once, by the replica that joins', async () => {
+  const world = new BackupWorld();
+  const host = await world.startAlone(BACKED_UP);
+  await fill(world, host, 'first');
+  await world.backUp(host);
+  const from = world.bucket.writes.length;
+  world.groupSettings = [...BACKED_UP, ...world.restoring()];
+  world.grow(1);
+  await world.heal();
+  await world.simulation.run(3000);
+  world.groupSettings = [...BACKED_UP, 'brokerClusterName=copy'];
+  world.grow(2);
+  await world.heal();
+  await world.simulation.run(20_000);
+  const writers = new Set(world.bucket.writes.slice(from).map(({ by }) => by));
+  expect([...writers]).toEqual(world.replicas().map(({ name }) => name));
+  expect(world.bucket.keys('copy/backups/')).toHaveLength(1);
+});
+
+test('a backup that another one has overtaken leaves no manifest, and so no gap', async () => {
+  const world = new BackupWorld();
+  const host = await world.startAlone([...BACKED_UP, 'backupSuspended=true']);
+  await world.backUp(host);
+  const overtaking = [...world.bucket.objects];
+  world.bucket.objects.clear();
+  await fill(world, host, 'first');
+  world.bucket.refuses = (verb) => {
+    if (verb !== 'write') return false;
+    for (const [key, object] of overtaking) world.bucket.objects.set(key, object);
+    return false;
+  };
+  await world.backUp(host);
+  expect(await world.backups()).toHaveLength(2);
+  expect(windowsOf(await world.backups())).toHaveLength(1);
+});
+
 test('a master without replicas takes no backup of what is not confirmed', async () => {
   const world = await groupOfThree();
   const before = await world.backups();

@@ -96,8 +96,9 @@ async function isChosen({ membership }: ReplicaGroup): Promise<boolean> {
 
 function takeFrom(
   { runtime, config, store, metrics }: Sources,
-  { group: { role, replication }, journal }: Group,
+  { group, journal }: Group,
 ): ScheduleParts['take'] {
+  const { role, replication } = group;
   const { mappedFileSizeCommitLog, timerPrecisionMs } = config;
   let writtenBytes = 0;
   metrics.gantry_backup_written_bytes_total.observe(() => [{ labels: {}, value: writtenBytes }]);
@@ -106,6 +107,8 @@ function takeFrom(
     role.isMaster ? (await journal.writeSnapshot())?.snapshotEnd : replication.askForSnapshot();
   return async (bucket, backups, signal) => {
     const log = await markLog({ clock: runtime.clock, store, askForSnapshot, signal });
+    // The master of a new group has waited for a replica, which is the better choice now.
+    if (!(await isChosen(group))) return undefined;
     const files = new LogFiles({
       runtime,
       folder: config.storePathCommitLog,

@@ -1,7 +1,7 @@
 /**
  * Takes the backups of a group when they are due. It runs on every broker of the group, and keeps
  * nothing on disk: the bucket says when the last backup was. While one is due, the chosen broker takes
- * it and the others watch the bucket. If two take one at the same time, both are good.
+ * it and the others watch the bucket. If two take one at the same time, the first to end counts.
  */
 import { type Bucket, BucketError } from '../../bucket/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
@@ -33,7 +33,12 @@ export interface ScheduleParts {
   readonly open: (signal: AbortSignal) => Promise<Bucket>;
   /** Port to the group: whether this broker is the one to take a backup now. */
   readonly isChosen: () => Promise<boolean>;
-  readonly take: (bucket: Bucket, backups: Backup[], signal: AbortSignal) => Promise<Backup>;
+  /** Resolves with undefined if it has left the backup to another broker. */
+  readonly take: (
+    bucket: Bucket,
+    backups: Backup[],
+    signal: AbortSignal,
+  ) => Promise<Backup | undefined>;
 }
 
 /** What the bucket had at the last look. */
@@ -135,6 +140,7 @@ export class ScheduledBackups {
     signal.throwIfAborted();
     if (this.#isDue) {
       const backup = await take(bucket, backups, signal);
+      if (backup === undefined) return;
       this.#report(backup, backups.at(-1));
       backups.push(backup);
       this.#note(backups.sort((one, other) => one.timeMs - other.timeMs));

@@ -9,6 +9,7 @@ import {
   type Backup,
   backupKey,
   linkOf,
+  listBackups,
   listParts,
   type Manifest,
   NO_LINK,
@@ -45,12 +46,15 @@ interface Beginning {
   readonly last: StoredPart | undefined;
 }
 
-/** `backups` are those that the group has. */
+/**
+ * `backups` are those that the group has. Resolves with undefined if another broker has added one
+ * meanwhile: neither would continue the other, which would look like a gap.
+ */
 export async function upload(
   { bucket, origin, files, manifest, onWritten }: UploadParts,
   log: MarkedLog,
   backups: readonly Backup[],
-): Promise<Backup> {
+): Promise<Backup | undefined> {
   const { end, timeMs } = log;
   const before = backups.findLast((backup) => backup.timeMs < timeMs);
   const stored = (await listParts(bucket, origin)).filter((part) => part.end <= end);
@@ -63,6 +67,8 @@ export async function upload(
     [at, head] = [part.end, linkOf(part)];
     addedBytes += bytes.length;
   }
+  const known = new Set(backups.map(({ sum }) => sum));
+  if ((await listBackups(bucket, origin)).some(({ sum }) => !known.has(sum))) return undefined;
   log.requireUnchanged();
   const facts = { ...origin, timeMs, followsMs, start, end, head, addedBytes };
   return writeManifest(bucket, facts, manifest);

@@ -6,7 +6,9 @@
  * root, because they need the status: a cluster that is stalled by an invalid spec may already
  * differ from its components, and must be able to go back. Then only the components decide.
  */
+
 import type { TSchema } from 'typebox';
+import { restoreTransition } from '../fields/backup.ts';
 import { withDefaults } from '../schema/check.ts';
 import { requireBytes } from '../schema/quantity.ts';
 import type { Named, TransitionRule } from '../schema/rule.ts';

@@ -42,15 +42,21 @@ function askedFor(schema: Schema, defaults: unknown): string[] {
   return [...new Set(asked)].toSorted();
 }
 
+const bucketOf = (field: string): string[] =>
+  ['', '/bucket', '/endpoint', '/secretName'].map((name) => `/${field}/s3${name}`);
+
 describe('with any one value set,', () => {
   test('gantry-cluster asks only for fields that cannot have a default', () => {
     const schema = clusterValuesSchema();
     expect(leavesOf(schema)).toContainEqual(['monitoring', 'dashboards']);
     expect(askedFor(schema, parse(read('gantry-cluster/values.yaml')))).toEqual([
+      ...bucketOf('backup'),
       '/brokerSets/0/name',
       '/external/ports/0/name',
       '/external/ports/0/port',
       '/external/type',
+      '/restore/cluster',
+      ...bucketOf('restore'),
     ]);
   });
 

@@ -109,7 +109,6 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       nameServer: fc.oneof(ofComponent, oneOf({ external: {} })),
       controller: ofComponent,
       proxy: ofComponent,
-      restore,
       tls: some({
         mode: oneOf('Disabled', 'Enforcing'),
         issuer: some({
@@ -209,6 +208,7 @@ const changedSpecs: typeof specs = {
     {
       nameServer: withStorage,
       controller: withStorage,
+      restore,
       brokerSets: fc.uniqueArray(
         fc
           .tuple(oneOf('a', 'b'), withStorage, ofSet)

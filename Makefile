@@ -47,7 +47,7 @@ install-clients:
 	@test/clients/install
 	@test/grpc-clients/install
 
-install-kubernetes: install-s3
+install-kubernetes:
 	@test/kubernetes/install
 	@tools/promtool >/dev/null
 

@@ -43,5 +43,8 @@ spec:
           # No CPU limit: a throttled master misses its heartbeats.
           requests: { cpu: 500m, memory: 2Gi }
           limits: { memory: 2Gi }
+  # backup: # Needs a bucket and a Secret: see docs/guides/backup.md.
+  #   schedule: "*/5 * * * *"
+  #   s3: { endpoint: https://s3.example.com, bucket: backups, secretName: s3 }
   monitoring: { dashboards: true }
   deletionPolicy: Retain

@@ -129,8 +129,7 @@ export const conditionTypes = {
       Apart: 'They are.',
       SharedNode: 'Too many pods run on one node; the message says what its loss would cost.',
       SharedZone: 'Too many pods run in one zone; the message says what its loss would cost.',
-      NoSpare: 'It needs every one of its pods.',
-      Unknown: 'Not every pod has a node yet.',
+      NoSpare: 'It needs every pod that is ready.',
     },
   },
   Redundant: {
@@ -138,6 +137,7 @@ export const conditionTypes = {
     isAsked: true,
     reasons: {
       Survives: 'No component reports a risk.',
+      Unknown: 'A component has no status yet.',
       AtRisk: 'A component lacks copies, or has them in one place; the message names each.',
     },
   },
@@ -147,6 +147,7 @@ export const conditionTypes = {
     reasons: {
       TooFewLeft: 'Too few other pods are ready or in sync; the message names them.',
       Busy: 'Pods are being created or replaced.',
+      Paused: 'Changes are paused, so the budgets do not follow who is in sync.',
       NotBlocked: 'One pod of each group may be evicted.',
     },
   },

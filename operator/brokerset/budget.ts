@@ -37,7 +37,9 @@ export function findHold(
   }
   if (spec.replicas === 1 || spec.suspend || replicas !== undefined) return undefined;
   // Only controllers can remove an evicted broker from those that senders wait for.
-  return { reason: 'TooFewLeft', message: 'no controller answers, so senders would wait for it' };
+  const message =
+    'no controller answers, so senders would wait for it. If the only controller was evicted, uncordon its node and evict the brokers first';
+  return { reason: 'TooFewLeft', message };
 }
 
 /** Why no broker of the group that is in sync may be evicted. */

@@ -49,9 +49,7 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
     more: [
       replicationCondition(facts),
       spreadCondition(workload.workload.units, inSyncReplicas(observed.brokerSet.spec)),
-      evictionCondition(
-        observed.groups.flatMap((one) => findEvictionBlock(one, observed, plan.roll.busy) ?? []),
-      ),
+      evictionsCondition(facts),
       drainCondition(facts),
       ...backupConditions(observed),
     ],
@@ -163,7 +161,10 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
 
 /** Whether fewer of its brokers are known to be in sync than the spec asks for. */
 export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
-  return group.isWanted && (inSyncOf(group) ?? spec.replicas) < spec.replicas;
+  // A group that is being removed has messages until it is stopped.
+  const hasMessages = group.isWanted || group.was?.drain?.step !== 'Stopping';
+  const wanted = group.isWanted ? spec.replicas : Math.min(spec.replicas, group.set?.replicas ?? 0);
+  return hasMessages && (inSyncOf(group) ?? wanted) < wanted;
 }
 
 function findMissingCopies(observed: Observed): string | undefined {
@@ -171,6 +172,18 @@ function findMissingCopies(observed: Observed): string | undefined {
     .filter((group) => lacksCopies(group, observed))
     .map((group) => `${group.name}: ${inSyncOf(group)} of ${observed.brokerSet.spec.replicas}`);
   return late.length === 0 ? undefined : `in sync are ${late.join(', ')}`;
+}
+
+function evictionsCondition({ observed, plan }: StatusFacts): StatedCondition {
+  if (plan.isPaused && observed.brokerSet.spec.replicas > 1) {
+    const message =
+      'changes are paused, so the budgets do not follow who is in sync: drain no node';
+    return { type: 'EvictionBlocked', status: 'Unknown', reason: 'Paused', message };
+  }
+  const { busy } = plan.roll;
+  return evictionCondition(
+    observed.groups.flatMap((one) => findEvictionBlock(one, observed, busy) ?? []),
+  );
 }
 
 function drainCondition({ plan: { scaling } }: StatusFacts): StatedCondition {

@@ -39,7 +39,7 @@ describe('masters', () => {
     expect(balanced([0, 0, 0], { masters: { balance: false } })).toEqual([0, 0, 0]);
   });
 
-  const full = { facts: exampleFacts({ isWritable: false }) };
+  const full = { facts: exampleFacts({ diskUsed: 0.9 }) };
   test.each([
     ['a replica is not in sync', { members: [{}, {}, { isInSync: false }] }],
     ['a pod has just started', { members: [{}, {}, { pod: { readinessSinceMs: NOW_MS } }] }],

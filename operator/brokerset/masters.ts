@@ -107,7 +107,7 @@ export function planBalance(observed: Observed): HandOver | undefined {
   for (const group of groups.filter((one) => isAtRest(one, observed))) {
     const master = masterOf(group);
     const [best] = replicasInSync(group)
-      .filter((one) => one.facts?.isWritable === true && isCaughtUp(one, group, observed))
+      .filter((one) => hasRoom(one, observed) && isCaughtUp(one, group, observed))
       .toSorted((one, other) => rankOf(other) - rankOf(one) || loadOf(one) - loadOf(other));
     if (master === undefined || best?.replica === undefined) continue;
     const gain = rankOf(best) - rankOf(master);
@@ -118,6 +118,11 @@ export function planBalance(observed: Observed): HandOver | undefined {
     return handOver && { ...handOver, to: best.replica.id };
   }
   return undefined;
+}
+
+/** A replica never says that it is writable, so its disk decides. */
+function hasRoom({ facts }: ObservedBroker, { brokerSet: { spec } }: Observed): boolean {
+  return 100 * (facts?.diskUsed ?? 0) < spec.diskWatermarks.forceCleanAt;
 }
 
 function isAtRest({ brokers, was }: ObservedGroup, { brokerSet, nowMs }: Observed): boolean {

@@ -37,7 +37,7 @@ describe('a volume that no node can reach', () => {
     expect(condition('Stalled')).toMatchObject({
       reason: 'VolumeLost',
       message:
-        'no node can reach the volume of pod it-0-2. Other pods have its data. If its node is gone for good, run `kubectl delete pvc/data-it-0-2 pod/it-0-2`. With recovery.replaceLostVolumes that happens by itself',
+        'no node can reach the volume of pod it-0-2. Other pods have its data. If its node is gone for good, run `kubectl delete -n mq pvc/data-it-0-2 pod/it-0-2`. With recovery.replaceLostVolumes that happens by itself',
     });
   });
 
@@ -98,6 +98,26 @@ describe('a move to another storage class', () => {
   test('waits until the last pod has copied everything', () => {
     const { disruptive, status } = moving({ members: [{}, { ...moved, isInSync: false }, {}] });
     expect([disruptive, status.gates]).toEqual([undefined, ['ReplicasInSync']]);
+  });
+
+  test('counts on no broker that is being removed, and removes none in favour of one that moves', () => {
+    const going = { isWanted: false };
+    const one = { replicas: 1, ...MIGRATING };
+    const { replacements } = moving({ members: [{}, going], master: 1 }, one);
+    expect(replacements.units.get('it-0-0')?.due).toBeUndefined();
+    const deleted = { claims: [exampleClaim('it-0', { isDeleting: true })] };
+    expect(
+      moving({ members: [deleted, going], master: 1 }, one).replicas.disruptive,
+    ).toBeUndefined();
+  });
+
+  test('leaves a broker alone that is not ready or not in sync, and says how to move it', () => {
+    const unready = moving({ members: [{}, { pod: { isReady: false } }, moved] });
+    expect(unready.disruptive).toBeUndefined();
+    const late = moving({ members: [moved, { isInSync: false }, moved] });
+    expect(late.condition('Reconciling')?.message).toContain(
+      'if it cannot copy, run `kubectl delete',
+    );
   });
 
   test('needs a second copy, and a class that exists', () => {

@@ -175,6 +175,8 @@ function brokersOf(
     .map((pod) => pod.metadata.name)
     .filter((name) => name.startsWith(`${group}-`) && /^\d+$/.test(name.slice(group.length + 1)))
     .map((name) => Number(name.slice(group.length + 1)));
+  // A group whose removal has timed out takes messages, so its brokers are looked after again.
+  const isKept = isWanted || was?.drain?.step === 'TimedOut';
   const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
   return [...new Set([...wanted, ...ordinals])]
     .toSorted((one, other) => one - other)
@@ -184,7 +186,7 @@ function brokersOf(
       return {
         name,
         group,
-        isWanted: isWanted && ordinal < spec.replicas,
+        isWanted: isKept && ordinal < spec.replicas,
         setName: group,
         set,
         pod: pod && podFacts(pod),

@@ -188,6 +188,7 @@ function volumesOf(
 export function workloadOf({ brokerSet, groups, ...observed }: Observed): Workload {
   return {
     annotations: brokerSet.metadata.annotations,
+    namespace: brokerSet.metadata.namespace,
     storage: brokerSet.spec.storage,
     recovery: brokerSet.spec.recovery,
     units: groups.flatMap(({ brokers }) => brokers),

@@ -21,7 +21,7 @@ describe('the status says what one failure would cost', () => {
     [[{}, {}, {}], { durability: 'All' }, 'NoSpare', 'it needs all 3 pods'],
     [[{}, { pod: { node: 'node0' } }, {}, {}, {}], { replicas: 5 }, 'Apart', 'survives'],
     [[{ zone: undefined }, {}, {}], {}, 'Apart', 'zones are unknown'],
-    [[{}, {}, { pod: { node: undefined } }], {}, 'Unknown', 'not every pod has a node'],
+    [[{}, {}, { pod: { isReady: false } }], {}, 'NoSpare', 'no pod to spare: 2 of 3 are ready'],
   ] satisfies [Member[], object, string, string][])('%j %j: %s', (members, spec, reason, words) => {
     const spread = reconciled(group(...members), spec).condition('Spread');
     expect(spread?.reason).toBe(reason);
@@ -66,4 +66,10 @@ test('while no controller answers, the labels stay and no broker may be evicted'
   expect(quiet.filter(({ kind }) => kind === 'MarkInSync')).toEqual([]);
   expect(groups[0]?.isEvictable).toBe(false);
   expect(condition('EvictionBlocked')?.message).toContain('no controller answers');
+});
+
+test('a group that is being removed is still said to lack copies', () => {
+  const leaving = { isLeaving: true, members: [{}, {}, { isInSync: false }] };
+  const { condition } = reconciled([{}, leaving], { groups: 1 });
+  expect(condition('ReplicationHealthy')?.message).toBe('in sync are it-1: 2 of 3');
 });

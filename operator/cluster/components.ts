@@ -202,7 +202,7 @@ const SAFE: readonly string[] = ['ReplicationHealthy', 'Spread'] satisfies Condi
 /** The last ones count also for a newer spec, because a new spec moves no pod at once. */
 function risksOf({ status }: LiveComponent): string[] {
   return (status?.conditions ?? [])
-    .filter(({ type, status: is }) => SAFE.includes(type) && is === 'False')
+    .filter(({ type, status: is }) => SAFE.includes(type) && is !== 'True')
     .map(({ message }) => message);
 }
 

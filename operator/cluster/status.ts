@@ -219,7 +219,7 @@ function conditionsOf(facts: StatusFacts, standing: PhaseFacts): StatedCondition
       ? []
       : [{ type: 'UpgradePending', status: 'True', ...facts.wait } as const]),
     needsAction(observed),
-    redundancyOf(observed),
+    redundancyOf(observed, standing),
     monitoringOf(facts),
     ...clusterBackupConditions(observed.children),
   ];
@@ -235,8 +235,11 @@ function needsAction({ children }: StatusFacts['observed']): StatedCondition {
     : { type, status: 'True', reason: 'ComponentProblem', message: each.join('\n') };
 }
 
-function redundancyOf({ children }: StatusFacts['observed']): StatedCondition {
+function redundancyOf({ children }: Observed, { missing }: PhaseFacts): StatedCondition {
   const type = 'Redundant';
+  if (missing.length > 0 || children.some(({ phase }) => phase === undefined)) {
+    return { type, status: 'Unknown', reason: 'Unknown', message: 'a component has no status yet' };
+  }
   const each = children.flatMap((child) =>
     child.risks.map((one) => `${shownChild(child)}: ${one}`),
   );

@@ -32,6 +32,7 @@ export interface Workload {
    * unmanaged.
    */
   readonly annotations: Readonly<Record<string, string>>;
+  readonly namespace: string;
   readonly storage: StorageSpec;
   readonly recovery: RecoverySpec;
   readonly units: readonly ObservedUnit[];

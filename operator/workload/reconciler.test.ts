@@ -56,6 +56,7 @@ const plain: WorkloadKind<typeof live, NameServer, Workload, Plan, UnitAction, S
     Promise.resolve({
       annotations: metadata.annotations,
       storage: { ...spec.storage, size: '20Gi' },
+      namespace: metadata.namespace,
       recovery: spec.recovery,
       units,
       isSuspended: false,

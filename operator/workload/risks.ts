@@ -15,9 +15,6 @@ export function spreadCondition(units: readonly ObservedUnit[], needed: number):
     const message = risks.map((risk) => risk.message).join('; ');
     return { type, status: 'False', reason: first.reason, message };
   }
-  if (wanted.some(({ pod }) => pod?.node === undefined)) {
-    return { type, status: 'Unknown', reason: 'Unknown', message: 'not every pod has a node' };
-  }
   const message = wanted.every(({ zone }) => zone !== undefined)
     ? 'it survives the loss of any node or zone'
     : 'it survives the loss of any node; zones are unknown, because nodes have none or the operator may not read them';
@@ -35,9 +32,14 @@ function findRisk(
   needed: number,
 ): Pick<Spread, 'reason' | 'message'> | undefined {
   const all = members.length;
+  const ready = members.filter(({ pod }) => pod?.isReady === true);
+  if (ready.length < all && ready.length <= needed) {
+    const message = `${name} has no pod to spare: ${ready.length} of ${all} are ready`;
+    return { reason: 'NoSpare', message };
+  }
   for (const { reason, noun, of } of PLACES) {
-    for (const [place, { length: count }] of Map.groupBy(members, of)) {
-      if (place === undefined || count < 2 || all - count >= needed) continue;
+    for (const [place, { length: count }] of Map.groupBy(ready, of)) {
+      if (place === undefined || count < 2 || ready.length - count >= needed) continue;
       const cost = count === all ? `all ${all} pods` : `${count} of its ${all} pods`;
       return { reason, message: `losing ${noun} ${place} would stop ${name}: ${cost} run there` };
     }

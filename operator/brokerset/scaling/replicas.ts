@@ -111,10 +111,14 @@ function grow(group: ObservedGroup, pods: number, replicas: number): GroupPlan {
   return { group, pods: Math.max(pods, 1), waiting };
 }
 
+function keepsCopy({ claims, membership }: ObservedBroker): boolean {
+  return membership?.isInSync === true && !claims.some(({ isDeleting }) => isDeleting);
+}
+
 function shrink(group: ObservedGroup, pods: number): GroupPlan {
   const leaving = group.brokers.find(({ name }) => name === `${group.name}-${pods - 1}`);
   const others = group.brokers.filter((broker) => broker !== leaving);
-  const inSync = others.filter(({ membership }) => membership?.isInSync === true).length;
+  const inSync = others.filter(keepsCopy).length;
   const needed = inSyncMin(group);
   const isMaster = leaving?.membership?.isLeader === true;
   if (!isMaster && group.answers !== true) {

@@ -91,6 +91,7 @@ export function serversWorkload({
 }: ObservedServers<Manifest>): Workload {
   return {
     annotations: metadata.annotations,
+    namespace: metadata.namespace,
     storage: spec.storage,
     recovery: spec.recovery,
     units: servers,

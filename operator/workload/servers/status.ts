@@ -20,7 +20,7 @@ import {
 import { evictedStall } from '../pod-events.ts';
 import { blockedByUnready, evictionCondition, spreadCondition } from '../risks.ts';
 import { commonStatus, operationNote, recreateNote } from '../status.ts';
-import { isNew, isServing } from '../unit.ts';
+import { isNew, isServing, type ObservedUnit } from '../unit.ts';
 import type { ObservedServers } from './observe.ts';
 import { type ServersPlan, serversWorkload } from './plan.ts';
 
@@ -107,7 +107,7 @@ function reconcilingCondition(
     steps.repairing ??
     steps.rolling ??
     steps.replacing ??
-    (starting && !isFirst(observed) ? underWay('ScaleOut', starting.message) : starting) ??
+    (starting && isGrowing(observed) ? underWay('ScaleOut', starting.message) : starting) ??
     (leaving.length === 0
       ? undefined
       : underWay('ScaleIn', `being removed: ${leaving.map(({ name }) => name).join(', ')}`)) ??
@@ -134,6 +134,15 @@ function phaseOf(
   if (work === 'ScaleIn') return 'Scaling';
   return isReady ? 'Ready' : 'Degraded';
 }
+
+/** A server that has run before has a volume, unless its data is ephemeral. */
+function isGrowing(observed: ObservedServers<Manifest>): boolean {
+  const isAdded = ({ claims: [claim] }: ObservedUnit): boolean =>
+    claim === undefined || observed.nowMs - claim.createdAtMs < NEW_CLAIM_MS;
+  return !isFirst(observed) && observed.servers.filter((one) => !isServing(one)).some(isAdded);
+}
+
+const NEW_CLAIM_MS = 60_000;
 
 /** Whether the workload has never had all its servers. */
 function isFirst({ was }: ObservedServers<Manifest>): boolean {

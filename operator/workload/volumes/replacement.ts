@@ -33,6 +33,7 @@ export interface ReplacementPlan {
 }
 
 export interface ReplacementFacts {
+  readonly namespace: string;
   readonly units: readonly ObservedUnit[];
   readonly storage: StorageSpec;
   readonly recovery: RecoverySpec;
@@ -74,7 +75,7 @@ type Step = Omit<UnitVolume, 'isLost'>;
 function planLost(
   unit: ObservedUnit & { readonly pod: PodFacts },
   { name: claim, uid, isDeleting }: ClaimFacts,
-  { units, recovery, nowMs }: ReplacementFacts,
+  { namespace, units, recovery, nowMs }: ReplacementFacts,
 ): Step {
   const { pod, volumeLoss } = unit;
   const afterMs = parseDurationMs(recovery.after);
@@ -89,11 +90,15 @@ function planLost(
   if (nowMs < pod.readinessSinceMs + Math.min(afterMs, GRACE_MS)) {
     return { problem: { reason: 'Pending', message: what } };
   }
-  const command = `kubectl delete pvc/${claim} pod/${pod.name}`;
+  const command = deletionCommand(namespace, claim, pod.name);
   const advice = isSafe
     ? `Other pods have its data. If its node is gone for good, run \`${command}\`. ${automation(unit)}`
     : `No running pod is known to have all of its data. Bring its node back, or restore a backup. To go on without this volume, run \`${command}\``;
   return { problem: { reason: 'Lost', message: `${what}. ${advice}` } };
+}
+
+function deletionCommand(namespace: string, claim: string, pod: string): string {
+  return `kubectl delete -n ${namespace} pvc/${claim} pod/${pod}`;
 }
 
 function automation({ volumeLoss }: ObservedUnit): string {
@@ -114,17 +119,25 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
   }
   const isDue = mayMove(unit, claim, facts) && hasNewTemplate(unit, facts.storage);
   const why = `its volume moves to the storage class ${target}`;
+  const isLate =
+    unit.membership?.isInSync === false && !claim.isDeleting && hasCopy(unit, facts.units);
+  const command = deletionCommand(facts.namespace, name, unit.name);
+  const when = isLate ? ` once it is in sync; if it cannot copy, run \`${command}\`` : '';
   return {
     ...(isDue && { due: { claim: name, uid, why } }),
-    problem: { reason: 'Replacing', message: `claim ${name} is to move to the class ${target}` },
+    problem: {
+      reason: 'Replacing',
+      message: `claim ${name} is to move to the class ${target}${when}`,
+    },
   };
 }
 
 /** A replica that does not follow may hold messages that its master lacks. */
 function mayMove(unit: ObservedUnit, claim: ClaimFacts, { units }: ReplacementFacts): boolean {
-  const isEmpty = claim.volume === undefined;
-  const isKnown = claim.isDeleting || unit.membership?.isInSync === true;
-  return isEmpty || (isKnown && hasCopy(unit, units));
+  if (claim.volume === undefined) return true;
+  const isShrinking = units.some((one) => one.setName === unit.setName && !one.isWanted);
+  const isKnown = isServing(unit) && unit.membership?.isInSync === true && !isShrinking;
+  return (claim.isDeleting || isKnown) && hasCopy(unit, units);
 }
 
 /** Otherwise the StatefulSet would make a claim of the old class again. */
@@ -133,8 +146,9 @@ function hasNewTemplate({ set }: ObservedUnit, { storageClassName }: StorageSpec
   return isNew && set?.isDeleting === false;
 }
 
-function othersOf(unit: ObservedUnit, units: readonly ObservedUnit[]): ObservedUnit[] {
-  return units.filter((one) => one.setName === unit.setName && one.name !== unit.name);
+/** Without those that are being removed: their copies do not stay. */
+function othersOf({ name, setName }: ObservedUnit, units: readonly ObservedUnit[]): ObservedUnit[] {
+  return units.filter((one) => one.isWanted && one.setName === setName && one.name !== name);
 }
 
 /** Name servers have no leader; brokers register with them again. */

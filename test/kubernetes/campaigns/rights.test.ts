@@ -22,6 +22,10 @@ const UNUSUAL = [
   'get namespaces',
   'get nodes',
   'get pods',
+  // For volumes that are lost or move.
+  'list nodes',
+  'get persistentvolumes',
+  'delete persistentvolumeclaims',
   // If an object exists already, the operator reads it directly, even if it watches the kind.
   ...table.filter(({ watched }) => watched !== 'no').map(({ plural }) => `get ${plural}`),
   ...table

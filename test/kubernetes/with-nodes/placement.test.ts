@@ -67,7 +67,7 @@ test('after the loss of a node the status asks for a person, and its commands he
   const node = operator?.['spec'].nodeName === 'node3' ? 'node2' : 'node3';
   await shop.nodes.node('kill', node);
   await shop.nodes.kubectl(['delete', 'node', node]);
-  const commands = /`kubectl (delete pvc\S+ pod\S+)`/g;
+  const commands = /`kubectl (delete -n shop pvc\S+ pod\S+)`/g;
   const stalled = { type: 'Stalled', reason: 'VolumeLost' };
   const lost = async (kind: string, name: string) =>
     [...(await shop.condition(kind, name, stalled)).matchAll(commands)].map(([, words]) => words);

@@ -19,12 +19,16 @@ let shop: ClosedShop;
 let application: Application;
 
 /** The example with shorter waits and smaller volumes. */
-function manifest(storage: object = {}): string {
+function manifest(storage: object = {}, masters: object = {}): string {
   const path = new URL('../../../examples/production.yaml', import.meta.url);
   const cluster = parse(readFileSync(path, 'utf8'));
   const { nameServer, controller, brokerSets } = cluster.spec;
   for (const one of [nameServer, controller, ...brokerSets]) one.recovery.after = '10s';
-  Object.assign(brokerSets[0], { storage: { size: '4Gi', ...storage }, update: { settle: '3s' } });
+  Object.assign(brokerSets[0], {
+    storage: { size: '4Gi', ...storage },
+    masters,
+    update: { settle: '3s' },
+  });
   return JSON.stringify({ ...cluster, metadata: { name: 'it' } });
 }
 
@@ -57,13 +61,14 @@ interface Group {
   readonly members: readonly { readonly node: string; readonly role: string }[];
 }
 
-async function mastersAreApart(): Promise<void> {
+async function untilMasters(isSo: (nodes: readonly string[]) => boolean): Promise<void> {
   await shop.until('rmqbs', SET, ({ status }) => {
     const members = (status.groupStatus as Group[]).flatMap((group) => group.members);
-    const masters = members.filter(({ role }) => role === 'Master');
-    return new Set(masters.map(({ node }) => node)).size === 2;
+    return isSo(members.filter(({ role }) => role === 'Master').map(({ node }) => node));
   });
 }
+
+const mastersAreApart = () => untilMasters((nodes) => new Set(nodes).size === 2);
 
 /** Returns the statuses that asked for a person. */
 async function step(what: string, act: () => Promise<void>) {
@@ -82,6 +87,16 @@ test('the cluster says that it survives the loss of any node or zone', async () 
     expect(said).toBe('it survives the loss of any node or zone');
   }
   await mastersAreApart();
+});
+
+test('masters move to the preferred zone, and apart again without one', async () => {
+  const alarms = await step('masters moved', async () => {
+    await shop.apply(manifest({}, { preferredZone: 'zone-2' }));
+    await untilMasters((nodes) => nodes.join() === 'node2,node2');
+    await shop.apply(manifest());
+    await mastersAreApart();
+  });
+  expect(alarms).toEqual([]);
 });
 
 test('each node is drained, without waiting for the pods of the last one', async () => {

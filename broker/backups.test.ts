@@ -210,7 +210,7 @@ test('a log that has lost its end makes a branch, and both can be restored', asy
   const restored = async (untilMs?: number) =>
     world.bodiesOf(await world.startAlone(world.restoring(untilMs)));
   expect(await restored(lostMs)).toEqual([...shared, ...lost]);
-  expect(await restored()).toEqual([...shared, ...next]);
+  expect(await restored(branch?.timeMs)).toEqual([...shared, ...next]);
 });
 
 test('retention frees the bucket, and leaves a cluster of the same name alone', async () => {
@@ -247,9 +247,15 @@ test('a part that has gone from the bucket is written again', async () => {
   const bodies = await fill(world, host, 'first');
   await world.backUp(host);
   world.bucket.objects.delete(world.bucket.keys('/log/')[1] ?? '');
-  await expect(world.startAlone(world.restoring())).rejects.toThrow('an object is missing');
+  await expect(
+    world.startAlone(world.restoring((await world.backups()).at(-1)?.timeMs)),
+  ).rejects.toThrow('an object is missing');
   await world.backUp(host);
-  expect(await world.bodiesOf(await world.startAlone(world.restoring()))).toEqual(bodies);
+  expect(
+    await world.bodiesOf(
+      await world.startAlone(world.restoring((await world.backups()).at(-1)?.timeMs)),
+    ),
+  ).toEqual(bodies);
 });
 
 test('a backup from the future is a failure, and the next one counts as due', async () => {

@@ -205,3 +205,33 @@ test('the command refuses a store that has files', async () => {
   const restoring = restoreFromBucket(runtime, brokerConfig(world.restoring()), open);
   await expect(restoring).rejects.toThrow(`${STORE} is not empty`);
 });
+
+test('after a lost disk, a restore needs a time, so that it is not that of the empty group', async () => {
+  const world = new BackupWorld();
+  const first = await world.startAlone(BACKED_UP);
+  await world.send(first, 'before');
+  await world.backUp(first);
+  const lastMs = (await world.backups()).at(-1)?.timeMs;
+  first.kill();
+  await world.backUp(await world.startAlone(BACKED_UP));
+  await expect(world.startAlone(world.restoring())).rejects.toThrow('Name a time with `until`');
+  expect(await world.bodiesOf(await world.startAlone(world.restoring(lastMs)))).toEqual(['before']);
+});
+
+test('an open transaction stays open in a restore after the retention time', async () => {
+  const world = new BackupWorld();
+  const checks = ['transactionTimeOut=500', 'transactionCheckInterval=700'];
+  const original = await world.startAlone(BACKED_UP);
+  await world.send(original, 'makes the topic');
+  const properties = 'TRAN_MSG\u0001true\u0002PGROUP\u0001p\u0002UNIQ_KEY\u0001A\u0002';
+  const queue = { topic: 'orders', defaultTopic: 'TBW102', defaultTopicQueueNums: 1, queueId: 0 };
+  const half = { producerGroup: 'p', sysFlag: 4, flag: 0, bornTimestamp: world.nowMs, properties };
+  await world.call(original, 'SEND_MESSAGE', { ...queue, ...half }, {});
+  await world.backUp(original);
+  const copy = world.newHost();
+  copy.wallClock.offsetMs = 4 * 86_400_000;
+  const now = new Date(world.nowMs + copy.wallClock.offsetMs).toISOString();
+  await world.startAlone([...world.restoring(), ...checks, `retentionStartsAt=${now}`], copy);
+  await world.simulation.run(3000);
+  expect((await world.infoOf(copy)).get('openTransactions')).toBe('1');
+});

@@ -26,6 +26,7 @@ export function choose(all: readonly Backup[], wish: Wish): Chosen {
     throw refusal(`"${wish.until}" is no time, expected one such as 2030-01-31T12:00:00Z`);
   }
   const backups = ofOneGroup(all, wish);
+  if (untilMs === undefined) requireSameLog(backups);
   const span = findSpan(backups, untilMs);
   if (span === undefined) {
     throw refusal(`the backups do not cover ${wish.until}, only ${showWindows(backups)}`);
@@ -51,6 +52,17 @@ function ofOneGroup(all: readonly Backup[], { cluster, id, group }: Wish): Backu
   throw refusal(`name the id of one of the clusters "${cluster}": ${each.join(', ')}`);
 }
 
+/** After a lost disk, the last backup is that of the empty group, which nobody wants by default. */
+function requireSameLog(backups: readonly Backup[]): void {
+  const restart = backups.findLast(
+    ({ followsMs, start }, at) => followsMs === 0 && start < (backups[at - 1]?.end ?? 0),
+  );
+  if (restart === undefined) return;
+  throw refusal(
+    `the backups from ${showTime(restart.timeMs)} on may lack earlier messages, as after a lost disk. Name a time with \`until\`: ${showWindows(backups)}`,
+  );
+}
+
 /** A cluster with fewer groups than the original would silently lack messages. */
 function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: Chosen): void {
   if (wish.setGroups.length === 0) return;
@@ -61,7 +73,7 @@ function requireWholeSet(all: readonly Backup[], wish: Wish, { base, untilMs }: 
   );
   // A group whose backups end earlier was removed before.
   const forgotten = [...Map.groupBy(others, ({ group }) => group)]
-    .filter(([, backups]) => (backups[0]?.timeMs ?? 0) <= untilMs)
+    .filter(([, backups]) => wish.until === '' || (backups[0]?.timeMs ?? 0) <= untilMs)
     .filter(([, backups]) => (backups.at(-1)?.timeMs ?? 0) > base.followsMs)
     .map(([group]) => group);
   if (forgotten.length === 0) return;

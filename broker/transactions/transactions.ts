@@ -28,6 +28,7 @@ import { delayLevelOf } from '../delays/delay-levels.ts';
 import type { DelayTopic, Destination } from '../delays/delay-topic.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import { parseTime } from '../options/times.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { SendAnswer } from '../storing/send-answer.ts';
 import { copyOf, findMessage, storeTogether, type WholeMessage } from '../storing/store-message.ts';
@@ -403,7 +404,9 @@ export class Transactions {
     const properties = parseProperties(message.properties);
     const checks = Number(properties.get(PROPERTY.TRANSACTION_CHECK_TIMES) ?? 0);
     if (checks === 0 && nowMs - half.storeTimestamp < immunityMs(properties)) return true;
-    const ageMs = nowMs - Number(message.bornTimestamp);
+    // The producer of a restored transaction has not been asked since the backup.
+    const restoredMs = parseTime(config.retentionStartsAt) ?? 0;
+    const ageMs = nowMs - Math.max(Number(message.bornTimestamp), restoredMs);
     if (checks >= config.transactionCheckMax || ageMs > config.fileReservedTime * HOUR_MS) {
       log.warn('Gave up a transaction that its producer never decided', {
         ...factsOf(half),

@@ -106,7 +106,7 @@ function restoredOf({ name, bucket, brokers: [first] }: Group): StatedCondition<
     case 'Restored':
       return [{ type, status: 'True', reason: 'Done', message: 'the groups are restored' }];
     case 'Skipped': {
-      const message = `${name} is not restored, because it has volumes from before: use another name for the cluster, or delete the cluster and its claims first`;
+      const message = `${name} is not restored, because it has volumes from before. If these have the data that you want, remove \`restore\`. Otherwise use another name for the cluster, or delete the cluster and its claims first`;
       return [{ type, status: 'False', reason: 'Skipped', message }];
     }
     case 'Restoring': {

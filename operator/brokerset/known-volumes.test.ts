@@ -29,7 +29,7 @@ describe('a group', () => {
     expect(loss).toEqual({
       reason: 'Emptied',
       message:
-        'it-0 began with an empty volume at 1970-01-12T13:45:40Z: all messages that it had are lost. When you have seen this, annotate the BrokerSet with gantrymq.io/loss-seen=new',
+        'it-0 began with an empty volume at 1970-01-12T13:45:40Z: all messages that it had are lost, unless you restore a backup from before that time. When you have seen this, annotate the BrokerSet with gantrymq.io/loss-seen=new',
     });
     const later = { brokers: [{ facts: exampleFacts({ oldestMessageMs: NOW_MS - 1000 }) }] };
     expect(volumesOf({ ...facts, ...later }).loss).toBeDefined();

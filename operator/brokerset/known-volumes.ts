@@ -31,7 +31,7 @@ export function knownVolumes(
   if (known.length === 0) return { uids: holders.some(hasMessages) ? uids : [] };
   const seen = listedNames(written[annotations.lossSeen.name]);
   if (uids.some((uid) => seen.has(uid)) || holders.some(isRestored)) return { uids };
-  const message = `${name} began with an empty volume at ${timeText(claim.createdAtMs)}: all messages that it had are lost. When you have seen this, annotate the BrokerSet with ${annotations.lossSeen.name}=${claim.uid}`;
+  const message = `${name} began with an empty volume at ${timeText(claim.createdAtMs)}: all messages that it had are lost, unless you restore a backup from before that time. When you have seen this, annotate the BrokerSet with ${annotations.lossSeen.name}=${claim.uid}`;
   return { uids: known, loss: { reason: 'Emptied', message } };
 }
 

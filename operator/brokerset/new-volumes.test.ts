@@ -57,6 +57,18 @@ describe('a volume that no node can reach', () => {
     expect(condition('Stalled')?.message).toContain('rbac.readClusterObjects');
   });
 
+  test('is replaced before the group shrinks, with the data of a broker that is to go', () => {
+    const members = [lost(600), { isWanted: false }, { isWanted: false }];
+    const { disruptive, replicas } = reconciled([{ members, master: 1 }], {
+      ...AUTOMATIC,
+      replicas: 1,
+    });
+    expect([disruptive, replicas.disruptive]).toMatchObject([
+      { claim: { name: 'data-it-0-0' } },
+      undefined,
+    ]);
+  });
+
   test('stays if it may have the only copy', () => {
     const members = [lost(600), { isInSync: false }, { isInSync: false }];
     const { condition, disruptive } = reconciled([{ members, master: -1 }], AUTOMATIC);

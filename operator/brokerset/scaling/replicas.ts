@@ -124,6 +124,14 @@ function shrink(group: ObservedGroup, pods: number): GroupPlan {
   if (!isMaster && group.answers !== true) {
     return { group, pods, waiting: `${group.name} keeps its brokers until it has a master` };
   }
+  const lost = others.find(({ isWanted, volumeLoss }) => isWanted && volumeLoss !== undefined);
+  if (lost !== undefined) {
+    return {
+      group,
+      pods,
+      waiting: `${group.name} keeps its brokers until ${lost.name} has a volume`,
+    };
+  }
   if (inSync < needed) {
     const waiting = `${group.name} keeps its brokers until ${needed} of those that stay are in sync`;
     return { group, pods, waiting };

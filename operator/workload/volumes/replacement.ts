@@ -113,7 +113,7 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
     const message = `claim ${name} cannot move: the storage class ${target} does not exist`;
     return { problem: { reason: 'NoStorageClass', message } };
   }
-  if (othersOf(unit, facts.units).length === 0) {
+  if (!othersOf(unit, facts.units).some(({ isWanted }) => isWanted)) {
     const message = `claim ${name} cannot move to the storage class ${target}: no other pod has its data. Raise replicas first`;
     return { problem: { reason: 'NoCopy', message } };
   }
@@ -135,6 +135,7 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
 /** A replica that does not follow may hold messages that its master lacks. */
 function mayMove(unit: ObservedUnit, claim: ClaimFacts, { units }: ReplacementFacts): boolean {
   if (claim.volume === undefined) return true;
+  // The copies of pods that are being removed do not stay.
   const isShrinking = units.some((one) => one.setName === unit.setName && !one.isWanted);
   const isKnown = isServing(unit) && unit.membership?.isInSync === true && !isShrinking;
   return (claim.isDeleting || isKnown) && hasCopy(unit, units);
@@ -146,9 +147,8 @@ function hasNewTemplate({ set }: ObservedUnit, { storageClassName }: StorageSpec
   return isNew && set?.isDeleting === false;
 }
 
-/** Without those that are being removed: their copies do not stay. */
 function othersOf({ name, setName }: ObservedUnit, units: readonly ObservedUnit[]): ObservedUnit[] {
-  return units.filter((one) => one.isWanted && one.setName === setName && one.name !== name);
+  return units.filter((one) => one.setName === setName && one.name !== name);
 }
 
 /** Name servers have no leader; brokers register with them again. */

@@ -167,6 +167,14 @@ const cases: Readonly<Record<AlertRule['alert'], Case>> = {
     firesAt: '40m',
     labels: { ...cluster, pod: broker.pod, limit: 'memory' },
   },
+  GantryBackupOverdue: {
+    series: {
+      [series('gantry_backup_overdue_seconds', { ...broker, node_id: 'main-0' })]: '0+60x60',
+    },
+    quietAt: '30m',
+    firesAt: '33m',
+    labels: { ...cluster, node_id: 'main-0' },
+  },
   GantryDeadLetters: {
     series: {
       [series('rocketmq_send_to_dlq_messages_total', { ...broker, ...lagging })]: '0x9 3x60',

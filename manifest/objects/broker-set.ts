@@ -108,6 +108,7 @@ export function groupObjects(
 ): Rendered[] {
   const { spec } = brokerSet;
   const { name, properties } = shape;
+  const replicas = shape.replicas ?? (spec.suspend ? 0 : spec.replicas);
   const set = ownerOf(brokerSet, version);
   const owner: Owner = { ...set, group: name, clusterName: clusterName(brokerSet) };
   const role: Role = {
@@ -129,11 +130,16 @@ export function groupObjects(
     statefulSet(role, {
       name,
       serviceName: name,
-      replicas: shape.replicas ?? (spec.suspend ? 0 : spec.replicas),
+      replicas,
       claimTemplates: shape.claimTemplates,
-      retention: shape.retention,
+      retention: shape.retention ?? retentionOf(spec, replicas),
     }),
   ];
+}
+
+/** Kubernetes would delete the claims of pods that are only stopped for now, as by `suspend`. */
+function retentionOf({ replicas, storage: { retention } }: BrokerSetSpec, running: number) {
+  return running < replicas ? ({ ...retention, whenScaled: 'Retain' } as const) : retention;
 }
 
 /** The number of brokers in sync that an eviction must leave to a group of several. */

@@ -108,6 +108,7 @@ const group = block({
   balancedAt: Type.Optional(
     time({ description: 'When the operator last moved its master to a better node.' }),
   ),
+  brokers: count('Brokers that it has, also while they are suspended.'),
   masterEpoch: count('How often the group has changed its master.'),
   syncStateSetEpoch: count('How often the set of members in sync has changed.'),
   inSync: count('Members that have all confirmed messages.'),

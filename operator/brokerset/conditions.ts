@@ -23,6 +23,7 @@ import { isServing, whyNotServing } from '../workload/unit.ts';
 import { findEvictionBlock } from './budget.ts';
 import { evictionsOf } from './lost-pods.ts';
 import {
+  holdsMessages,
   isMissingRoutes,
   type Observed,
   type ObservedGroup,
@@ -136,9 +137,9 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
   const type = 'ReplicationHealthy';
   const { controllers, replicas } = observed.brokerSet.spec;
   const wanted = observed.groups.filter(({ isWanted }) => isWanted);
-  const without = wanted.filter((group) => !isServing(group));
+  const without = observed.groups.filter((group) => holdsMessages(group) && !isServing(group));
   if (without.length > 0) {
-    const unknown = without.filter(({ pod }) => pod?.isReady === true);
+    const unknown = without.filter((one) => one.pod?.isReady === true && !isMasterless(one));
     const names = without.map(({ name }) => name).join(', ');
     return unknown.length === without.length
       ? { type, status: 'Unknown', reason: 'Unknown', message: `cannot be asked: ${names}` }
@@ -159,18 +160,25 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
   return { type, status: 'True', reason: 'AllInSync', message };
 }
 
+function isMasterless({ replicas }: ObservedGroup): boolean {
+  return replicas !== undefined && replicas.masterId === undefined;
+}
+
 /** Whether fewer of its brokers are known to be in sync than the spec asks for. */
 export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
-  // A group that is being removed has messages until it is stopped.
-  const hasMessages = group.isWanted || group.was?.drain?.step !== 'Stopping';
-  const wanted = group.isWanted ? spec.replicas : Math.min(spec.replicas, group.set?.replicas ?? 0);
-  return hasMessages && (inSyncOf(group) ?? wanted) < wanted;
+  return holdsMessages(group) && (inSyncOf(group) ?? Infinity) < copiesOf(group, spec);
+}
+
+function copiesOf({ isWanted, set }: ObservedGroup, { replicas }: BrokerSet['spec']): number {
+  return isWanted ? replicas : (set?.replicas ?? 0);
 }
 
 function findMissingCopies(observed: Observed): string | undefined {
   const late = observed.groups
     .filter((group) => lacksCopies(group, observed))
-    .map((group) => `${group.name}: ${inSyncOf(group)} of ${observed.brokerSet.spec.replicas}`);
+    .map(
+      (group) => `${group.name}: ${inSyncOf(group)} of ${copiesOf(group, observed.brokerSet.spec)}`,
+    );
   return late.length === 0 ? undefined : `in sync are ${late.join(', ')}`;
 }
 

@@ -40,7 +40,7 @@ import {
 } from './broker-queries.ts';
 import { brokerDataOwner } from './claim-owners.ts';
 import { type LostPodFacts, lostPodUid } from './lost-pods.ts';
-import { type GroupObjects, groupOf, hasObjects, type Observed } from './observed.ts';
+import { brokerCount, type GroupObjects, groupOf, hasObjects, type Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
 import { withReplicas } from './replication.ts';
 import { areControllersRolling } from './rolling-controllers.ts';
@@ -177,7 +177,8 @@ function brokersOf(
     .map((name) => Number(name.slice(group.length + 1)));
   // A group whose removal has timed out takes messages, so its brokers are looked after again.
   const isKept = isWanted || was?.drain?.step === 'TimedOut';
-  const wanted = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
+  const count = isWanted ? spec.replicas : (brokerCount({ set, was }) ?? spec.replicas);
+  const wanted = Array.from({ length: count }, (_, ordinal) => ordinal);
   return [...new Set([...wanted, ...ordinals])]
     .toSorted((one, other) => one - other)
     .map((ordinal) => {
@@ -186,7 +187,7 @@ function brokersOf(
       return {
         name,
         group,
-        isWanted: isKept && ordinal < spec.replicas,
+        isWanted: isKept && ordinal < count,
         setName: group,
         set,
         pod: pod && podFacts(pod),

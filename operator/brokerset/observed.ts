@@ -134,6 +134,16 @@ export function groupOf(
   };
 }
 
+/** How many brokers it has, also while they are suspended; undefined if it never had any. */
+export function brokerCount({ set, was }: Pick<ObservedGroup, 'set' | 'was'>): number | undefined {
+  return set !== undefined && set.replicas > 0 ? set.replicas : was?.brokers;
+}
+
+/** A group that is being removed has messages until it is stopped. */
+export function holdsMessages({ isWanted, was }: ObservedGroup): boolean {
+  return isWanted || was?.drain?.step !== 'Stopping';
+}
+
 /** Whether it has any object in Kubernetes besides claims. */
 export function hasObjects({
   set,

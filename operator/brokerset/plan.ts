@@ -37,7 +37,7 @@ import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
 import { planBalance, planRollHandOver, type RollHandOver, successorGates } from './masters.ts';
-import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
+import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
 import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
 import { planElections } from './unclean-election.ts';
@@ -258,7 +258,8 @@ function shapeOf(
   const isStopped = isLeaving && (set?.replicas === 0 || isStopping(disruptive, name));
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
   const { whenScaled } = spec.storage.retention;
-  const pods = replicas.pods.get(name) ?? spec.replicas;
+  // A group that is being removed keeps its brokers: nothing would make a change of them safe.
+  const pods = replicas.pods.get(name) ?? brokerCount(group) ?? spec.replicas;
   return {
     index,
     name,

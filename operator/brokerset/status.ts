@@ -12,7 +12,7 @@ import { commonStatus, operationNote, recreateNote } from '../workload/status.ts
 import { isNew, isServing } from '../workload/unit.ts';
 import { conditionsOf, isReadyGroup, lacksCopies, type StatusFacts } from './conditions.ts';
 import { showLosses } from './lost-pods.ts';
-import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
+import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
 import { type Plan, workloadOf } from './plan.ts';
 import { inSyncOf } from './replication.ts';
 import { noMasterSince } from './unclean-election.ts';
@@ -68,12 +68,14 @@ function groupStatus(group: ObservedGroup, { observed, plan }: StatusFacts): Gro
 function notesOf(
   group: ObservedGroup,
   plan: Plan,
-): Pick<GroupStatus, 'drain' | 'losses' | 'pendingRecreate' | 'volumes'> {
+): Pick<GroupStatus, 'brokers' | 'drain' | 'losses' | 'pendingRecreate' | 'volumes'> {
   const recreate = recreateNote(group, plan);
   const drain = plan.scaling.drains.get(group.name);
   const losses = plan.losses.get(group.name);
+  const brokers = brokerCount(group);
   const { uids: volumes = [] } = plan.knownVolumes.get(group.name) ?? {};
   return {
+    ...(brokers !== undefined && { brokers }),
     ...(volumes.length > 0 && { volumes: [...volumes] }),
     ...(recreate !== undefined && { pendingRecreate: recreate }),
     ...(losses !== undefined && { losses: showLosses(losses) }),

@@ -12,7 +12,7 @@
 import type { BrokerSetSpec } from '../../../manifest/mod.ts';
 import type { Replica } from '../../admin/mod.ts';
 import { type HandOver, handOverOf } from '../masters.ts';
-import type { ObservedBroker, ObservedGroup } from '../observed.ts';
+import { brokerCount, type ObservedBroker, type ObservedGroup } from '../observed.ts';
 import { inSyncMin } from '../replication.ts';
 
 /** Done by applying the group with one pod less. */
@@ -80,6 +80,9 @@ function planGroup(group: ObservedGroup, replicas: number): GroupPlan {
   }
   const pods = podsOf(group);
   if (pods === undefined || pods === replicas) return { group, pods: replicas };
+  // After a suspension all former brokers start, because only they may have all messages.
+  const former = brokerCount(group) ?? 0;
+  if (pods === 0 && former > replicas) return { group, pods: former };
   return pods < replicas ? grow(group, pods, replicas) : shrink(group, pods);
 }
 

@@ -172,7 +172,8 @@ spec: { clusterRef: { name: orders }, deletionPolicy: Delete }
 });
 
 test('a cluster whose spec cannot be used says why, and is well again when that is put right', async () => {
-  await world.server.apply(manifest(`  brokerSets: [{ name: main, uncleanElection: Manual }]`));
+  const refused = MAIN.replace('{', '{ networkPolicy: { enabled: true },');
+  await world.server.apply(manifest(`  brokerSets: [${refused}]`));
   await world.awaitCondition('rocketmqclusters', 'orders', { type: 'Stalled', status: 'True' });
   const { status } = await world.require('rocketmqclusters', 'orders');
   expect(status).toMatchObject({
@@ -185,12 +186,9 @@ test('a cluster whose spec cannot be used says why, and is well again when that 
   await world.awaitReady('rocketmqclusters', 'orders');
 });
 
-test('a cluster whose volumes are to shrink says that they cannot', async () => {
+test('a cluster whose volumes are to shrink is refused at once', async () => {
   const shrinking = MAIN.replace('{', '{ storage: { size: 500Mi },');
-  await world.server.apply(manifest(`  brokerSets: [${shrinking}]`));
-  await world.awaitCondition('rocketmqclusters', 'orders', { type: 'Stalled', status: 'True' });
-  const { status } = await world.require('rocketmqclusters', 'orders');
-  const { conditions = [] } = status as { conditions?: { type: string; message: string }[] };
-  const { message = '' } = conditions.find(({ type }) => type === 'Stalled') ?? {};
-  expect(message).toMatch(/^BrokerSet\S* "orders-main" is invalid: .*a volume can only grow/);
+  await expect(world.server.apply(manifest(`  brokerSets: [${shrinking}]`))).rejects.toThrow(
+    'a volume can only grow',
+  );
 });

@@ -10,7 +10,8 @@ const SPEC = {
   name: 'main',
   groups: 1,
   replicas: 3,
-  storage: { size: '1Gi' },
+  // A suspension must keep the claims all the same.
+  storage: { size: '1Gi', retention: { whenScaled: 'Delete' } },
   update: { settle: '1s' },
   probes: { readiness: { failureThreshold: 100 }, liveness: { failureThreshold: 100 } },
 };

@@ -1416,6 +1416,11 @@ spec:
                         description: When the operator last moved its master to a better node.
                         format: date-time
                         maxLength: 40
+                      brokers:
+                        type: integer
+                        description: Brokers that it has, also while they are suspended.
+                        minimum: 0
+                        maximum: 2147483647
                       masterEpoch:
                         type: integer
                         description: How often the group has changed its master.

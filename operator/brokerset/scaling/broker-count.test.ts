@@ -1,0 +1,44 @@
+/** No change of the spec stops or adds brokers without the checks of `replicas.ts`. */
+import { expect, test } from 'vitest';
+import { groupObjects } from '../../../manifest/mod.ts';
+import { exampleKeys, exampleSet } from '../fixtures/observed.ts';
+import { type Group, reconciled } from '../fixtures/replicated.ts';
+
+const countsOf = (groups: readonly Group[], spec: object) =>
+  reconciled(groups, spec).groups.map(({ replicas }) => replicas);
+
+test('a group that is being removed keeps its number of brokers', () => {
+  const leaving = { isLeaving: true };
+  expect(countsOf([{}, leaving], { groups: 1, replicas: 1 })[1]).toBe(3);
+  expect(countsOf([{}, { ...leaving, members: [{}] }], { groups: 1, replicas: 3 })[1]).toBe(1);
+});
+
+test('after a suspension all former brokers start, also if replicas was lowered meanwhile', () => {
+  const stopped = { set: { replicas: 0 }, was: { brokers: 3 } };
+  const { status } = reconciled([{}], { suspend: true });
+  const { status: later } = reconciled([stopped], { suspend: true, replicas: 1 });
+  expect([status, later].map(({ groupStatus }) => groupStatus?.[0]?.brokers)).toEqual([3, 3]);
+  expect(countsOf([stopped], { replicas: 1 })).toEqual([3]);
+  expect(countsOf([{}, { ...stopped, isLeaving: true }], { groups: 1, replicas: 1 })[1]).toBe(3);
+});
+
+test.each([
+  [0, 'Retain'],
+  [1, 'Retain'],
+  [3, 'Delete'],
+])('with %i of 3 pods, whenScaled: Delete is rendered as %s', (replicas, whenScaled) => {
+  const storage = { retention: { whenScaled: 'Delete' } };
+  const set = exampleSet({ replicas: 3, controllers: { addresses: ['c:1'] }, storage });
+  const shape = { name: 'it-0', properties: {}, replicas };
+  expect(groupObjects(set, shape, { version: '1', keys: exampleKeys }).at(-1)).toMatchObject({
+    spec: { persistentVolumeClaimRetentionPolicy: { whenScaled } },
+  });
+});
+
+test('a group whose controllers know no master is said to have none, also while it is removed', () => {
+  const { condition } = reconciled([{}, { isLeaving: true, master: -1 }], { groups: 1 });
+  expect(condition('ReplicationHealthy')).toMatchObject({
+    reason: 'NoMaster',
+    message: 'no master: it-1',
+  });
+});

@@ -2587,7 +2587,7 @@ spec:
                             description: Force-deletes pods whose node does not exist any more.
                       suspend:
                         type: boolean
-                        description: Stops all brokers, keeping the data.
+                        description: Stops all brokers, keeping their volumes. Ephemeral data is lost.
                       probes:
                         type: object
                         description: Probes of the container.

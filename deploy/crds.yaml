@@ -2588,7 +2588,7 @@ spec:
                             description: Force-deletes pods whose node does not exist any more.
                       suspend:
                         type: boolean
-                        description: Stops all brokers, keeping the data.
+                        description: Stops all brokers, keeping their volumes. Ephemeral data is lost.
                       probes:
                         type: object
                         description: Probes of the container.
@@ -5598,7 +5598,7 @@ spec:
                       default: true
                 suspend:
                   type: boolean
-                  description: Stops all brokers, keeping the data.
+                  description: Stops all brokers, keeping their volumes. Ephemeral data is lost.
                   default: false
                 probes:
                   type: object

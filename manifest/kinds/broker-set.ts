@@ -113,7 +113,10 @@ export const brokerSetSpec = block({
   update: updateBlock(),
   drain: drainBlock(),
   recovery: recoveryBlock(),
-  suspend: Type.Boolean({ default: false, description: 'Stops all brokers, keeping the data.' }),
+  suspend: Type.Boolean({
+    default: false,
+    description: 'Stops all brokers, keeping their volumes. Ephemeral data is lost.',
+  }),
   probes: probesBlock(),
   networkPolicy: networkPolicyBlock(),
   pod: podBlock(120),

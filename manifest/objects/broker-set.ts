@@ -65,6 +65,8 @@ export interface GroupShape {
   readonly replicas?: number | undefined;
   /** Whether a pod that it needs may be evicted now, as for the drain of a node. */
   readonly isEvictable?: boolean;
+  /** The number of brokers that its budget is made for; by default that of the spec. */
+  readonly copies?: number;
   /** Pods that are known not to be in sync. */
   readonly latePods?: readonly string[];
   /** The templates of an existing StatefulSet, which cannot be changed. */
@@ -126,7 +128,7 @@ export function groupObjects(
     configMap(role, properties),
     headlessService(role, name),
     ...(spec.controllers === undefined ? [] : [masterService(role, name)]),
-    groupBudget(role, spec, shape),
+    groupBudget(role, { ...spec, replicas: shape.copies ?? spec.replicas }, shape),
     statefulSet(role, {
       name,
       serviceName: name,

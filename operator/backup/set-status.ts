@@ -31,19 +31,19 @@ export function groupBackupStatus(
 export function setBackupStatus({ brokerSet, groups }: ObservedSet): { backup?: BackupSummary } {
   if (brokerSet.spec.backup === undefined) return {};
   const id = groups[0]?.bucket?.id;
-  const each = groups.filter(takesMessages).map(backupOf);
+  const each = groups.filter(holdsMessages).map(backupOf);
   return { backup: { ...(id && { id }), ...summaryOf(each) } };
 }
 
-function takesMessages({ isWanted, was }: Group): boolean {
-  return isWanted || was?.drain?.step === 'TimedOut';
+function holdsMessages({ isWanted, was }: Group): boolean {
+  return isWanted || was?.drain?.step !== 'Stopping';
 }
 
 export function backupConditions({ brokerSet, groups, nowMs }: ObservedSet): StatedCondition[] {
   const { backup, restore } = brokerSet.spec;
   const wanted = groups.filter(({ isWanted }) => isWanted);
   const backedUp =
-    backup && worstOf(groups.filter(takesMessages).map((group) => backedUpOf(group, nowMs)));
+    backup && worstOf(groups.filter(holdsMessages).map((group) => backedUpOf(group, nowMs)));
   const restored = restore && (worstOf(wanted.flatMap(restoredOf)) ?? NOTHING_RESTORED);
   return [backedUp, restored].filter((condition) => condition !== undefined);
 }

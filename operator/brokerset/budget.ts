@@ -5,7 +5,7 @@
 import { type BrokerSetSpec, keptInSync } from '../../manifest/mod.ts';
 import type { Eviction } from '../workload/risks.ts';
 import { isNew } from '../workload/unit.ts';
-import type { Observed, ObservedBroker, ObservedGroup } from './observed.ts';
+import { type Observed, type ObservedBroker, type ObservedGroup, specOf } from './observed.ts';
 
 export interface MarkInSync {
   readonly kind: 'MarkInSync';
@@ -45,9 +45,10 @@ export function findHold(
 /** Why no broker of the group that is in sync may be evicted. */
 export function findEvictionBlock(
   group: ObservedGroup,
-  { brokerSet: { spec } }: Observed,
+  { brokerSet }: Observed,
   busy: ReadonlySet<string>,
 ): Eviction | undefined {
+  const spec = specOf(group, brokerSet.spec);
   const block = findHold(group, spec, busy) ?? findShortage(group, spec);
   if (block === undefined) return undefined;
   const message = `no broker of ${group.name} may be evicted: ${block.message}`;

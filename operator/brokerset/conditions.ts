@@ -27,6 +27,7 @@ import {
   isMissingRoutes,
   type Observed,
   type ObservedGroup,
+  specOf,
   takesWrites,
   waitsForLeader,
 } from './observed.ts';
@@ -166,18 +167,15 @@ function isMasterless({ replicas }: ObservedGroup): boolean {
 
 /** Whether fewer of its brokers are known to be in sync than the spec asks for. */
 export function lacksCopies(group: ObservedGroup, { brokerSet: { spec } }: Observed): boolean {
-  return holdsMessages(group) && (inSyncOf(group) ?? Infinity) < copiesOf(group, spec);
-}
-
-function copiesOf({ isWanted, set }: ObservedGroup, { replicas }: BrokerSet['spec']): number {
-  return isWanted ? replicas : (set?.replicas ?? 0);
+  return holdsMessages(group) && (inSyncOf(group) ?? Infinity) < specOf(group, spec).replicas;
 }
 
 function findMissingCopies(observed: Observed): string | undefined {
   const late = observed.groups
     .filter((group) => lacksCopies(group, observed))
     .map(
-      (group) => `${group.name}: ${inSyncOf(group)} of ${copiesOf(group, observed.brokerSet.spec)}`,
+      (group) =>
+        `${group.name}: ${inSyncOf(group)} of ${specOf(group, observed.brokerSet.spec).replicas}`,
     );
   return late.length === 0 ? undefined : `in sync are ${late.join(', ')}`;
 }

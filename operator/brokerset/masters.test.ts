@@ -118,7 +118,7 @@ describe('a group without a master', () => {
     expect(reconciled(since(14)).condition('Stalled')).toBeUndefined();
     expect(reconciled(since(15)).condition('Stalled')).toMatchObject({
       reason: 'UncleanElectionNeeded',
-      message: `it-0 has had no master since ${ago(15)}. The volumes with all acknowledged messages are gone: attach one again, or restore a backup. Otherwise it-0-1 becomes the master, and 640 confirmed bytes of the log are lost, and whatever else only the former broker 9 had. To accept that, set uncleanElection to Manual and run \`kubectl annotate brokerset it -n mq --overwrite gantrymq.io/approve=elect-it-0-epoch-7-broker-2\``,
+      message: `it-0 has had no master since ${ago(15)}. The volumes with all acknowledged messages are not in use. If replicas was lowered, raise it again; or attach one of them, or restore a backup. Otherwise it-0-1 becomes the master, and 640 confirmed bytes of the log are lost, and whatever else only the former broker 9 had. To accept that, set uncleanElection to Manual and run \`kubectl annotate brokerset it -n mq --overwrite gantrymq.io/approve=elect-it-0-epoch-7-broker-2\``,
     });
   });
 

@@ -139,6 +139,11 @@ export function brokerCount({ set, was }: Pick<ObservedGroup, 'set' | 'was'>): n
   return set !== undefined && set.replicas > 0 ? set.replicas : was?.brokers;
 }
 
+/** The spec as it applies to a group: one that is being removed keeps its number of brokers. */
+export function specOf(group: ObservedGroup, spec: BrokerSet['spec']): BrokerSet['spec'] {
+  return group.isWanted ? spec : { ...spec, replicas: brokerCount(group) ?? spec.replicas };
+}
+
 /** A group that is being removed has messages until it is stopped. */
 export function holdsMessages({ isWanted, was }: ObservedGroup): boolean {
   return isWanted || was?.drain?.step !== 'Stopping';

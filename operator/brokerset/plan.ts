@@ -37,7 +37,14 @@ import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
 import { planBalance, planRollHandOver, type RollHandOver, successorGates } from './masters.ts';
-import { brokerCount, type Observed, type ObservedBroker, type ObservedGroup } from './observed.ts';
+import {
+  brokerCount,
+  holdsMessages,
+  type Observed,
+  type ObservedBroker,
+  type ObservedGroup,
+  specOf,
+} from './observed.ts';
 import { planScaling, type ScalingPlan } from './scaling/plan.ts';
 import { planReplicas, type ReplicaPlan } from './scaling/replicas.ts';
 import { planElections } from './unclean-election.ts';
@@ -253,8 +260,8 @@ function shapeOf(
   { brokerSet: { spec } }: Observed,
   { properties, disruptive, replicas, units: { lastCopies, roll } }: ShapeParts,
 ): PlannedGroup {
-  const { index, name, isWanted, set, was, brokers } = group;
-  const isLeaving = !isWanted && was?.drain?.step === 'Stopping';
+  const { index, name, set, brokers } = group;
+  const isLeaving = !holdsMessages(group);
   const isStopped = isLeaving && (set?.replicas === 0 || isStopping(disruptive, name));
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
   const { whenScaled } = spec.storage.retention;
@@ -265,7 +272,8 @@ function shapeOf(
     name,
     properties,
     replicas: (spec.suspend && maySuspend) || isStopped ? 0 : pods - leavingNow(disruptive, name),
-    isEvictable: findHold(group, spec, roll.busy) === undefined,
+    isEvictable: findHold(group, specOf(group, spec), roll.busy) === undefined,
+    copies: specOf(group, spec).replicas,
     latePods: latePods(group),
     claimTemplates: plainTemplates(set),
     // The StatefulSet is deleted as a whole; its claims are kept or deleted as `whenScaled` says.

@@ -73,7 +73,7 @@ function downOf({ brokers }: ObservedGroup): string[] {
 function wayOut(group: ObservedGroup, { hasCompleteBroker }: ElectionPreview): string {
   const down = downOf(group).join(', ');
   if (down === '') {
-    return 'The volumes with all acknowledged messages are gone: attach one again, or restore a backup';
+    return 'The volumes with all acknowledged messages are not in use. If replicas was lowered, raise it again; or attach one of them, or restore a backup';
   }
   const back = `No running broker surely has all acknowledged messages: bring back ${down}`;
   return hasCompleteBroker ? `${back}, with a new volume if the old one is gone` : back;

@@ -729,7 +729,7 @@ spec:
                       default: true
                 suspend:
                   type: boolean
-                  description: Stops all brokers, keeping the data.
+                  description: Stops all brokers, keeping their volumes. Ephemeral data is lost.
                   default: false
                 probes:
                   type: object

@@ -22,6 +22,28 @@ test('after a suspension all former brokers start, also if replicas was lowered 
   expect(countsOf([{}, { ...stopped, isLeaving: true }], { groups: 1, replicas: 1 })[1]).toBe(3);
 });
 
+test('brokers that resume start together, so that silent controllers later see all of them', () => {
+  const stopped = { set: { replicas: 0 }, was: { brokers: 3 }, isUnknown: true };
+  expect(countsOf([stopped], {})).toEqual([3]);
+});
+
+test('a StatefulSet that is made again during a shrink keeps the count, although a pod is missing', () => {
+  const members = [{ isInSync: false }, {}];
+  const group = { isOrphan: true, members, master: 1, was: { brokers: 3 } };
+  expect(reconciled([group], { replicas: 2 }).replicas.pods.get('it-0')).toBe(3);
+});
+
+test('a shrink does not count on the broker that it has just removed', () => {
+  const members = [{ isInSync: false }, { isWanted: false }, { isWanted: false }];
+  const { replicas } = reconciled([{ members, master: 1, set: { replicas: 2 } }], { replicas: 1 });
+  expect(replicas).toMatchObject({ disruptive: undefined, waiting: ['it-0-2 is being removed'] });
+});
+
+test('the budget of a group that is being removed fits its own number of brokers', () => {
+  const { groups, condition } = reconciled([{}, { isLeaving: true, members: [{}] }], { groups: 1 });
+  expect([groups[1]?.copies, condition('EvictionBlocked')?.status]).toEqual([1, 'False']);
+});
+
 test.each([
   [0, 'Retain'],
   [1, 'Retain'],

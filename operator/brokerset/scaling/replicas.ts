@@ -81,16 +81,30 @@ function planGroup(group: ObservedGroup, replicas: number): GroupPlan {
   const pods = podsOf(group);
   if (pods === undefined || pods === replicas) return { group, pods: replicas };
   // After a suspension all former brokers start, because only they may have all messages.
-  const former = brokerCount(group) ?? 0;
-  if (pods === 0 && former > replicas) return { group, pods: former };
+  const former = isNew(group) ? 0 : (brokerCount(group) ?? 0);
+  if (pods === 0 && (former > replicas || hasAllClaims(group, former))) {
+    return { group, pods: former };
+  }
   return pods < replicas ? grow(group, pods, replicas) : shrink(group, pods);
+}
+
+/** A group that lacks a claim may have been restored, and its first broker then starts alone. */
+function hasAllClaims({ brokers }: ObservedGroup, count: number): boolean {
+  return count > 0 && brokers.slice(0, count).every(({ claims }) => claims[0]?.owner !== undefined);
+}
+
+function ordinalOf({ name, group }: ObservedBroker): number {
+  return Number(name.slice(group.length + 1));
 }
 
 /** Undefined for a new group, whose brokers can all start at once. */
 function podsOf(group: ObservedGroup): number | undefined {
   const { set, brokers } = group;
   if (isWithoutData(group)) return undefined;
-  return set?.replicas ?? brokers.filter(({ pod }) => pod !== undefined).length;
+  if (set !== undefined) return set.replicas;
+  // While its StatefulSet is made again, a pod may be missing.
+  const counts = brokers.filter(({ pod }) => pod !== undefined).map((one) => ordinalOf(one) + 1);
+  return counts.length === 0 ? 0 : Math.max(brokerCount(group) ?? 0, ...counts);
 }
 
 function isWithoutData(group: ObservedGroup): boolean {
@@ -114,31 +128,31 @@ function grow(group: ObservedGroup, pods: number, replicas: number): GroupPlan {
   return { group, pods: Math.max(pods, 1), waiting };
 }
 
-function keepsCopy({ claims, membership }: ObservedBroker): boolean {
-  return membership?.isInSync === true && !claims.some(({ isDeleting }) => isDeleting);
+function keepsCopy({ claims, membership, pod }: ObservedBroker): boolean {
+  const isGoing = pod?.isDeleting === true || claims.some(({ isDeleting }) => isDeleting);
+  return membership?.isInSync === true && !isGoing;
+}
+
+/** Why its last broker cannot be removed now. */
+function findShrinkBlock(group: ObservedGroup, pods: number): string | undefined {
+  const { brokers, name } = group;
+  const removed = brokers.find((one) => ordinalOf(one) >= pods && one.pod !== undefined);
+  if (removed !== undefined) return `${removed.name} is being removed`;
+  const others = brokers.filter((broker) => ordinalOf(broker) < pods - 1);
+  const lost = others.find(({ isWanted, volumeLoss }) => isWanted && volumeLoss !== undefined);
+  const needed = inSyncMin(group);
+  const keeps = `${name} keeps its brokers until`;
+  if (group.answers !== true) return `${keeps} it has a master`;
+  if (lost !== undefined) return `${keeps} ${lost.name} has a volume`;
+  if (others.filter(keepsCopy).length >= needed) return undefined;
+  return `${keeps} ${needed} of those that stay are in sync`;
 }
 
 function shrink(group: ObservedGroup, pods: number): GroupPlan {
-  const leaving = group.brokers.find(({ name }) => name === `${group.name}-${pods - 1}`);
-  const others = group.brokers.filter((broker) => broker !== leaving);
-  const inSync = others.filter(keepsCopy).length;
-  const needed = inSyncMin(group);
+  const block = findShrinkBlock(group, pods);
+  if (block !== undefined) return { group, pods, waiting: block };
+  const leaving = group.brokers.find((broker) => ordinalOf(broker) === pods - 1);
   const isMaster = leaving?.membership?.isLeader === true;
-  if (!isMaster && group.answers !== true) {
-    return { group, pods, waiting: `${group.name} keeps its brokers until it has a master` };
-  }
-  const lost = others.find(({ isWanted, volumeLoss }) => isWanted && volumeLoss !== undefined);
-  if (lost !== undefined) {
-    return {
-      group,
-      pods,
-      waiting: `${group.name} keeps its brokers until ${lost.name} has a volume`,
-    };
-  }
-  if (inSync < needed) {
-    const waiting = `${group.name} keeps its brokers until ${needed} of those that stay are in sync`;
-    return { group, pods, waiting };
-  }
   const name = leaving?.name ?? '';
   const waiting = `${name} is being removed`;
   if (leaving !== undefined && isMaster) {

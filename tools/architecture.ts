@@ -99,6 +99,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'timers',
       ],
       transactions: [
+        'options',
         'config.ts',
         'metrics.ts',
         'role.ts',

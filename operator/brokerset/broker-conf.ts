@@ -1,7 +1,13 @@
 /** Computes the `broker.conf` of each broker group. Pure. */
 import { brokerProperties, type KeyTable, type Properties } from '../../manifest/mod.ts';
 import { checkProperties } from '../workload/settings/refused-settings.ts';
-import { hasObjects, type Observed, type ObservedGroup, waitsForLeader } from './observed.ts';
+import {
+  hasObjects,
+  type Observed,
+  type ObservedGroup,
+  specOf,
+  waitsForLeader,
+} from './observed.ts';
 import { inSyncOf } from './replication.ts';
 import type { ScalingPlan } from './scaling/plan.ts';
 
@@ -21,6 +27,7 @@ export function filesOf(
   { access, disruptive }: ScalingPlan,
   keys: KeyTable,
 ): Files {
+  const { brokerSet } = observed;
   const properties = new Map<string, Properties>();
   const refused = new Map<string, string>();
   for (const group of observed.groups) {
@@ -29,7 +36,10 @@ export function filesOf(
     const servers = serversOf(group, observed);
     if (!isRendered(group) || servers === undefined || isRemoved) continue;
     const facts = { group: name, access: access.get(name), ...servers };
-    const wanted = { ...brokerProperties(observed.brokerSet, facts), ...group.bucket?.properties };
+    const wanted = {
+      ...brokerProperties({ ...brokerSet, spec: specOf(group, brokerSet.spec) }, facts),
+      ...group.bucket?.properties,
+    };
     const judged = checkProperties(withReachedMin(wanted, group), file, keys);
     properties.set(name, judged.properties);
     for (const [key, why] of judged.refused) refused.set(key, why);

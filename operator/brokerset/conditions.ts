@@ -136,7 +136,7 @@ function missingServers(observed: Observed): string[] {
 
 function replicationCondition({ observed }: StatusFacts): StatedCondition {
   const type = 'ReplicationHealthy';
-  const { controllers, replicas } = observed.brokerSet.spec;
+  const { controllers } = observed.brokerSet.spec;
   const wanted = observed.groups.filter(({ isWanted }) => isWanted);
   const without = observed.groups.filter((group) => holdsMessages(group) && !isServing(group));
   if (without.length > 0) {
@@ -157,7 +157,7 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
   if (late !== undefined) {
     return { type, status: 'False', reason: 'UnderReplicated', message: late };
   }
-  const message = `every group has its master and ${replicas} brokers in sync`;
+  const message = 'every group has its master and all of its brokers in sync';
   return { type, status: 'True', reason: 'AllInSync', message };
 }
 

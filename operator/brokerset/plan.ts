@@ -100,7 +100,15 @@ export function plan(observed: Observed, keys: KeyTable): Plan {
       const properties = files.properties.get(group.name);
       return properties === undefined || replicas.notYet.has(group.name)
         ? []
-        : [shapeOf(group, observed, { properties, disruptive, replicas, units })];
+        : [
+            shapeOf(group, observed, {
+              properties,
+              disruptive,
+              drains: scaling.drains,
+              replicas,
+              units,
+            }),
+          ];
     }),
     quiet: units.isPaused
       ? []
@@ -251,6 +259,7 @@ function heldByPerson({ name, set }: ObservedGroup, { brokerSet }: Observed): He
 interface ShapeParts {
   readonly properties: Properties;
   readonly disruptive: DisruptiveAction | undefined;
+  readonly drains: ScalingPlan['drains'];
   readonly replicas: ReplicaPlan;
   readonly units: Pick<UnitPlan, 'lastCopies' | 'roll'>;
 }
@@ -258,11 +267,11 @@ interface ShapeParts {
 function shapeOf(
   group: ObservedGroup,
   { brokerSet: { spec } }: Observed,
-  { properties, disruptive, replicas, units: { lastCopies, roll } }: ShapeParts,
+  { properties, disruptive, drains, replicas, units: { lastCopies, roll } }: ShapeParts,
 ): PlannedGroup {
   const { index, name, set, brokers } = group;
-  const isLeaving = !holdsMessages(group);
-  const isStopped = isLeaving && (set?.replicas === 0 || isStopping(disruptive, name));
+  const isLeaving = !holdsMessages(group) && drains.get(name)?.step === 'Stopping';
+  const isStopped = isLeaving && isStopping(disruptive, group);
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
   const { whenScaled } = spec.storage.retention;
   // A group that is being removed keeps its brokers: nothing would make a change of them safe.
@@ -285,6 +294,6 @@ function leavingNow(action: DisruptiveAction | undefined, group: string): 0 | 1 
   return action?.kind === 'RemoveBroker' && action.group === group ? 1 : 0;
 }
 
-function isStopping(action: DisruptiveAction | undefined, group: string): boolean {
-  return action?.kind === 'StopGroup' && action.group === group;
+function isStopping(action: DisruptiveAction | undefined, { name, set }: ObservedGroup): boolean {
+  return set?.replicas === 0 || (action?.kind === 'StopGroup' && action.group === name);
 }

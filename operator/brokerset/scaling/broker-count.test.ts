@@ -64,3 +64,15 @@ test('a group whose controllers know no master is said to have none, also while 
     message: 'no master: it-1',
   });
 });
+
+test('and so does the number of brokers that it needs in sync', () => {
+  const { groups } = reconciled([{}, { isLeaving: true }], { groups: 1, replicas: 5 });
+  expect(groups[1]?.properties['minInSyncReplicas']).toBe('2');
+});
+
+test('a suspension that interrupts the stop of a group keeps its claims', () => {
+  const drain = { step: 'Stopping', since: '1970-01-01T00:00:00Z', blockers: [] };
+  const spec = { groups: 1, suspend: true, storage: { retention: { whenScaled: 'Delete' } } };
+  const { groups } = reconciled([{}, { isLeaving: true, was: { drain } }], spec);
+  expect(groups[1]).toMatchObject({ replicas: 0, retention: undefined });
+});

@@ -55,7 +55,7 @@ export function planReplacements(facts: ReplacementFacts): ReplacementPlan {
   const message = lost.map(({ problem }) => problem.message).join('; ');
   return {
     units,
-    stall: lost.length > 0 ? { reason: 'VolumeLost', message } : findSilentNode(ours, facts),
+    stall: lost.length > 0 ? { reason: 'VolumeLost', message } : findSilentNode(facts),
   };
 }
 
@@ -165,10 +165,7 @@ function hasCopy(unit: ObservedUnit, units: readonly ObservedUnit[]): boolean {
 }
 
 /** Only a person can know that a silent node will not come back. */
-function findSilentNode(
-  units: readonly ObservedUnit[],
-  { recovery, nowMs }: ReplacementFacts,
-): Stall | undefined {
+function findSilentNode({ units, recovery, nowMs }: ReplacementFacts): Stall | undefined {
   const afterMs = Math.max(parseDurationMs(recovery.after), GRACE_MS);
   const [pod] = units
     .flatMap((unit) => (unit.node === 'Unreachable' && unit.pod) || [])

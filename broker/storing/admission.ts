@@ -78,6 +78,7 @@ export class Admission {
     return this.#isHandingOver ? 'another master takes over' : this.#lacksReplicas;
   }
 
+  /** Call when this broker becomes the master: sends then wait while its replicas connect. */
   onElected(): void {
     this.#holdsUntilMs = this.#clock.monotonicMs() + ELECTED_MS;
   }

@@ -40,6 +40,11 @@ export interface GroupBucket {
   readonly properties: Properties;
 }
 
+/** A group that is being removed has messages until it is stopped. */
+export function holdsMessages({ isWanted, was }: Group): boolean {
+  return isWanted || was?.drain?.step !== 'Stopping';
+}
+
 interface LiveSet extends KubeObject {
   readonly status?: Pick<BrokerSetStatus, 'conditions' | 'groupStatus'>;
 }

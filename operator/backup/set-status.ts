@@ -6,7 +6,7 @@ import type {
   GroupStatus,
   StatedCondition,
 } from '../../manifest/mod.ts';
-import type { Group } from './groups.ts';
+import { type Group, holdsMessages } from './groups.ts';
 import { summaryOf, worstOf } from './summary.ts';
 
 /** The alert `GantryBackupOverdue` has the same limit. */
@@ -33,10 +33,6 @@ export function setBackupStatus({ brokerSet, groups }: ObservedSet): { backup?: 
   const id = groups[0]?.bucket?.id;
   const each = groups.filter(holdsMessages).map(backupOf);
   return { backup: { ...(id && { id }), ...summaryOf(each) } };
-}
-
-function holdsMessages({ isWanted, was }: Group): boolean {
-  return isWanted || was?.drain?.step !== 'Stopping';
 }
 
 export function backupConditions({ brokerSet, groups, nowMs }: ObservedSet): StatedCondition[] {

@@ -27,7 +27,7 @@ export function inSyncMarks({ groups }: Observed): MarkInSync[] {
 }
 
 /** Why the budget allows no eviction, whoever is in sync. `busy`: units of a rolling update. */
-export function findHold(
+export function findFullBlock(
   { brokers, replicas }: ObservedGroup,
   spec: BrokerSetSpec,
   busy: ReadonlySet<string>,
@@ -49,7 +49,7 @@ export function findEvictionBlock(
   busy: ReadonlySet<string>,
 ): Eviction | undefined {
   const spec = specOf(group, brokerSet.spec);
-  const block = findHold(group, spec, busy) ?? findShortage(group, spec);
+  const block = findFullBlock(group, spec, busy) ?? findShortage(group, spec);
   if (block === undefined) return undefined;
   const message = `no broker of ${group.name} may be evicted: ${block.message}`;
   return { reason: isNew(group) ? 'Busy' : block.reason, message };

@@ -2,12 +2,14 @@
  * The conditions of a broker set: those of every workload, and its own about replication and
  * drains. Pure.
  */
+
 import {
   type BrokerSet,
   inSyncReplicas,
   type StatedCondition,
   writeAccessOf,
 } from '../../manifest/mod.ts';
+import { holdsMessages } from '../backup/groups.ts';
 import { backupConditions } from '../backup/set-status.ts';
 import type { Findings } from '../workload/carry-out.ts';
 import {
@@ -23,7 +25,6 @@ import { isServing, whyNotServing } from '../workload/unit.ts';
 import { findEvictionBlock } from './budget.ts';
 import { evictionsOf } from './lost-pods.ts';
 import {
-  holdsMessages,
   isMissingRoutes,
   type Observed,
   type ObservedGroup,
@@ -51,7 +52,7 @@ export function conditionsOf(facts: StatusFacts): StatedCondition[] {
     more: [
       replicationCondition(facts),
       spreadCondition(workload.workload.units, inSyncReplicas(observed.brokerSet.spec)),
-      evictionsCondition(facts),
+      budgetCondition(facts),
       drainCondition(facts),
       ...backupConditions(observed),
     ],
@@ -180,7 +181,7 @@ function findMissingCopies(observed: Observed): string | undefined {
   return late.length === 0 ? undefined : `in sync are ${late.join(', ')}`;
 }
 
-function evictionsCondition({ observed, plan }: StatusFacts): StatedCondition {
+function budgetCondition({ observed, plan }: StatusFacts): StatedCondition {
   if (plan.isPaused && observed.brokerSet.spec.replicas > 1) {
     const message =
       'changes are paused, so the budgets do not follow who is in sync: drain no node';

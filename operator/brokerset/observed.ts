@@ -144,11 +144,6 @@ export function specOf(group: ObservedGroup, spec: BrokerSet['spec']): BrokerSet
   return group.isWanted ? spec : { ...spec, replicas: brokerCount(group) ?? spec.replicas };
 }
 
-/** A group that is being removed has messages until it is stopped. */
-export function holdsMessages({ isWanted, was }: ObservedGroup): boolean {
-  return isWanted || was?.drain?.step !== 'Stopping';
-}
-
 /** Whether it has any object in Kubernetes besides claims. */
 export function hasObjects({
   set,

@@ -6,6 +6,7 @@
  * keeps its pod unless that action deletes it; a step that waits has a gate or a reason in the
  * status.
  */
+
 import {
   BROKER_PORT,
   clusterName,
@@ -16,6 +17,7 @@ import {
   type Properties,
   parseDurationMs,
 } from '../../manifest/mod.ts';
+import { holdsMessages } from '../backup/groups.ts';
 import type { Stall } from '../kube/mod.ts';
 import type { HeldGate } from '../workload/gates.ts';
 import {
@@ -32,14 +34,13 @@ import { plainTemplates } from '../workload/stateful-set-facts.ts';
 import type { DisruptiveAction, QuietAction } from './actions.ts';
 import { approvalCommand, isApproved } from './approvals.ts';
 import { filesOf } from './broker-conf.ts';
-import { findHold, inSyncMarks, latePods } from './budget.ts';
+import { findFullBlock, inSyncMarks, latePods } from './budget.ts';
 import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
 import { planBalance, planRollHandOver, type RollHandOver, successorGates } from './masters.ts';
 import {
   brokerCount,
-  holdsMessages,
   type Observed,
   type ObservedBroker,
   type ObservedGroup,
@@ -274,6 +275,7 @@ function shapeOf(
   const isStopped = isLeaving && isStopping(disruptive, group);
   const maySuspend = !brokers.some((broker) => lastCopies.has(broker.name));
   const { whenScaled } = spec.storage.retention;
+  const groupSpec = specOf(group, spec);
   // A group that is being removed keeps its brokers: nothing would make a change of them safe.
   const pods = replicas.pods.get(name) ?? brokerCount(group) ?? spec.replicas;
   return {
@@ -281,8 +283,8 @@ function shapeOf(
     name,
     properties,
     replicas: (spec.suspend && maySuspend) || isStopped ? 0 : pods - leavingNow(disruptive, name),
-    isEvictable: findHold(group, specOf(group, spec), roll.busy) === undefined,
-    copies: specOf(group, spec).replicas,
+    isEvictable: findFullBlock(group, groupSpec, roll.busy) === undefined,
+    copies: groupSpec.replicas,
     latePods: latePods(group),
     claimTemplates: plainTemplates(set),
     // The StatefulSet is deleted as a whole; its claims are kept or deleted as `whenScaled` says.

@@ -2,8 +2,8 @@
  * Gives a pod a new, empty volume: because no node can reach the old one, or because that has another
  * storage class. The pod then copies the data of the others. A rolling update carries it out. Pure.
  *
- * Invariant: a claim is deleted only while another pod serves that has all of its data. No
- * annotation skips this.
+ * Invariant: a claim that has a volume is deleted only while another pod serves that has all of its
+ * data. No annotation skips this. A claim that never got a volume has no data.
  */
 import { parseDurationMs, type RecoverySpec, type StorageSpec } from '../../../manifest/mod.ts';
 import { type Stall, timeText } from '../../kube/mod.ts';
@@ -132,7 +132,10 @@ function planMove(unit: ObservedUnit, claim: ClaimFacts, facts: ReplacementFacts
   };
 }
 
-/** A replica that does not follow may hold messages that its master lacks. */
+/**
+ * Whether the claim may be deleted to change its storage class. Its pod must be in sync: otherwise it
+ * may hold messages that its master lacks.
+ */
 function mayMove(unit: ObservedUnit, claim: ClaimFacts, { units }: ReplacementFacts): boolean {
   if (claim.volume === undefined) return true;
   // The copies of pods that are being removed do not stay.

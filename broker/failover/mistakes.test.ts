@@ -305,3 +305,27 @@ test('two brokers serve after all three were stopped under load, and their machi
   await group.simulation.run(5000);
   expect(await group.send('orders')).toBeGreaterThan(offset ?? 0);
 });
+
+test.each([
+  { kept: 'last', isElected: true },
+  { kept: 'first', isElected: false },
+])(
+  'of brokers that stopped in turn, only the $kept keeps its disk',
+  async ({ kept, isElected }) => {
+    const group = await Group.ofThree();
+    await group.send('orders');
+    const [last, first, second] = group.roles;
+    for (const host of [first, second, last]) {
+      await group.stop(host);
+      await group.simulation.run(200);
+    }
+    const survivor = kept === 'last' ? last : first;
+    for (const host of group.brokers) {
+      if (host !== survivor) host.replaceDisk();
+      group.start(host);
+    }
+    await group.simulation.run(3000);
+    // The other two could confirm records after the first had left.
+    expect(group.state?.masterId).toBe(isElected ? group.idOf(survivor) : undefined);
+  },
+);

@@ -1,11 +1,15 @@
 /** A group of three brokers in trouble: what Kubernetes allows, and what a person is told. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Admin } from '../../../client/mod.ts';
+import { brokerNames, brokerReplicas } from '../../../protocol/bodies/mod.ts';
+import { controllerRequests } from '../../../protocol/mod.ts';
+import { RemotingClient } from '../../../remoting/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
 
 const SET = 'it-main';
+const BROKERS = ['it-main-0-0', 'it-main-0-1', 'it-main-0-2'];
 const SPEC = {
   name: 'main',
   groups: 1,
@@ -71,12 +75,27 @@ async function obey(message: string): Promise<void> {
   await world.server.kubectl(command.split(' '));
 }
 
-async function restartWithEmptyVolumes(empty: readonly string[]): Promise<void> {
+async function suspend(): Promise<void> {
   await change({ suspend: true });
   await until(
     async () => (await world.list('pods')).length === 2,
     () => 'brokers still run',
   );
+}
+
+/** A broker that stopped before the others may have left the SyncStateSet, and is not complete. */
+async function findCompleteBroker(): Promise<string | undefined> {
+  await using client = new RemotingClient(nodeRuntime(), { callTimeoutMs: 30_000 });
+  const { body } = await client.request(
+    `${world.nodes[0]?.address('it-controller-0')}:9878`,
+    controllerRequests.CONTROLLER_GET_SYNC_STATE_DATA,
+    { header: {}, body: brokerNames.encode(['it-main-0']) },
+  );
+  const group = brokerReplicas.decode(body).replicasInfoTable.get('it-main-0');
+  return BROKERS.find((pod) => group?.inSyncReplicas[0]?.brokerAddress.startsWith(`${pod}.`));
+}
+
+async function resumeWithEmptyVolumes(empty: readonly string[]): Promise<void> {
   await world.server.kubectl(['delete', 'pvc', ...empty.map((pod) => `data-${pod}`)]);
   await change({});
 }
@@ -129,14 +148,18 @@ test('two brokers return empty: the third is elected, with its messages', async 
   await admin.putTopic({ topic: 'orders', cluster: 'it' });
   const { nameServers } = options;
   await world.gantry(['admin', 'send', '-t', 'orders', '--body', 'kept', '-n', nameServers]);
-  await restartWithEmptyVolumes(['it-main-0-0', 'it-main-0-1']);
+  await suspend();
+  const complete = await findCompleteBroker();
+  expect(complete).toBeDefined();
+  await resumeWithEmptyVolumes(BROKERS.filter((pod) => pod !== complete));
   await whole();
   const consume = ['admin', 'consume', '-t', 'orders', '--from', 'first', '--count', '1'];
   expect(await world.gantry([...consume, '-n', nameServers])).toContain('kept');
 });
 
 test('all return empty: a person is told what is lost, and the command gives the group a master', async () => {
-  await restartWithEmptyVolumes(['it-main-0-0', 'it-main-0-1', 'it-main-0-2']);
+  await suspend();
+  await resumeWithEmptyVolumes(BROKERS);
   const told = await said('set', 'Stalled', 'UncleanElectionNeeded');
   expect(told).toMatch(/becomes the master, and [1-9]\d* confirmed bytes of the log are lost/);
   expect(told).toContain('set uncleanElection to Manual');

@@ -113,12 +113,13 @@ export class RemotingGuard {
 }
 
 function subjectOf({ fields }: Command): string | undefined {
-  return fields['username'] ?? fields['subject'] ?? fields['brokerName'] ?? fields['key'];
+  const { username, subject, brokerName, key, configPath } = fields;
+  return username ?? subject ?? brokerName ?? key ?? configPath;
 }
 
 /**
- * The check of a name server or a controller, which know only the users of their options. So the
- * requests of applications are open. Undefined if authentication is off.
+ * The check of a name server, a controller or a container, which know only the users of their
+ * options. So the requests of applications are open. Undefined if authentication is off.
  */
 export function configuredAccess(
   parts: GuardParts & { readonly disk: Disk },

@@ -395,7 +395,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),
-    ...(config.brokerRole === 'SLAVE' && config.brokerId === 0
+    ...(config.brokerRole === 'SLAVE' && config.brokerId === 0 && !config.enableControllerMode
       ? ['brokerId is 0, which is the master; expected another number for each SLAVE']
       : []),
   ],

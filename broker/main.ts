@@ -37,7 +37,7 @@ import { pullNames } from './pulling/pull-request.ts';
 import { Registration } from './registration/registration.ts';
 import type { Replication } from './replication/replication.ts';
 import { timeOthers } from './request-times.ts';
-import { type BrokerHandlers, handlersOf } from './requests.ts';
+import { type BrokerHandlers, handlersOf, takeOverSettings } from './requests.ts';
 import { restoreAtStart } from './restoring.ts';
 import type { BrokerRole } from './role.ts';
 import { fastSend } from './sending/fast-send.ts';
@@ -54,6 +54,8 @@ export interface BrokerOptions {
   readonly configFile?: string | undefined;
   /** Names of the options that were set explicitly; if absent, all were. */
   readonly given?: ReadonlySet<string>;
+  /** Further labels of all its metrics. */
+  readonly labels?: Readonly<Record<string, string>>;
   /** For backups and a restore; S3 if absent. */
   readonly openBucket?: OpenBucket;
 }
@@ -71,6 +73,8 @@ export interface Broker extends AsyncDisposable {
   readonly replication: Replication;
   /** Whether the broker is running and clients can find it. */
   ready(): boolean;
+  /** Takes over values of options that may change while it runs. Its file stays as it is. */
+  follow(changes: Partial<BrokerConfig>): void;
   close(): Promise<void>;
 }
 
@@ -88,12 +92,12 @@ const DEPOSED = 'service not available now: this broker is no longer the master'
 export async function startBroker(
   machine: Runtime,
   asked: BrokerConfig,
-  { configFile, given, openBucket = openS3.bind(undefined, machine) }: BrokerOptions = {},
+  { configFile, given, labels, openBucket = openS3.bind(undefined, machine) }: BrokerOptions = {},
 ): Promise<Broker> {
   if (asked.restoreEndpoint !== '') await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
-  const registry = createRegistry(config);
+  const registry = createRegistry(config, labels);
   const checksums = loadNativeCrc32();
   let schedule = (): void => undefined;
   const parts: BrokerParts = await openParts(runtime, config, {
@@ -145,16 +149,18 @@ export async function startBroker(
     store: parts.store,
     replication,
     ready: () => closing === undefined && membership?.hasRole !== false && registration.isKnown,
+    follow: (changes) => takeOverSettings(parts, registration, changes),
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
 }
 
-function createRegistry(config: BrokerConfig): MetricsRegistry {
+function createRegistry(config: BrokerConfig, labels: BrokerOptions['labels']): MetricsRegistry {
   return new MetricsRegistry({
     cluster: config.brokerClusterName,
     node_type: 'broker',
     node_id: config.brokerName,
+    ...labels,
     ...parseLabels(config.metricsLabel),
   });
 }

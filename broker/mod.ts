@@ -10,3 +10,4 @@ export { type Broker, type BrokerOptions, startBroker } from './main.ts';
 export { ElectedMasterReplication } from './replication/elected-master.ts';
 export { commonEnd, type Epoch } from './replication/epochs.ts';
 export { restoreFromBucket } from './restoring.ts';
+export { withStoredNames } from './stored-names.ts';

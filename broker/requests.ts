@@ -254,6 +254,16 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
   });
 }
 
+/** Changes settings without a request, and without writing them to the file. */
+export function takeOverSettings(
+  parts: BrokerParts,
+  registration: Registration,
+  changes: Partial<BrokerParts['config']>,
+): void {
+  Object.assign(parts.config, changes);
+  followSettings(parts, registration, Object.keys(changes));
+}
+
 /**
  * Applies changed settings. Most settings are read when they are needed; only these must be passed
  * on.

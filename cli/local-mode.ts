@@ -4,13 +4,8 @@ import { accessOptions, logNotes } from '../config/mod.ts';
 import { proxySchema, startProxy } from '../proxy/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { CommandError } from './command-error.ts';
-import {
-  configuration,
-  type RoleArguments,
-  type RoleDefinition,
-  type RunningRole,
-  runRole,
-} from './role.ts';
+import { configuration } from './configuration.ts';
+import { type RoleArguments, type RoleDefinition, type RunningRole, runRole } from './role.ts';
 
 type StartBroker = RoleDefinition<typeof brokerSchema.options>['start'];
 

@@ -60,12 +60,14 @@ interface RoleFlags {
   readonly configFile?: string;
   readonly enableProxy?: boolean;
   readonly proxyConfig?: string;
+  readonly brokerConfigFiles?: string;
 }
 
 function addRoles(gantry: Command): void {
   const descriptions = {
     nameserver: 'run a name server in the foreground, from a namesrv.conf',
     broker: 'run a broker in the foreground, from a broker.conf',
+    container: 'run several brokers in one process in the foreground, from a broker-container.conf',
     controller: 'run a controller in the foreground, from a controller.conf',
     proxy: 'run a proxy for gRPC and remoting clients in the foreground, from an rmq-proxy.json',
     operator:
@@ -81,19 +83,27 @@ function addRoles(gantry: Command): void {
       .description(description)
       .argument('[key=value...]', 'options that override the file')
       .option('-c, --config-file <file>', format)
-      .action(
-        async (assignments: string[], { configFile, enableProxy, proxyConfig }: RoleFlags) => {
-          const { roles } = await import('./roles.ts');
-          const hasProxy = enableProxy === true || proxyConfig !== undefined;
-          const proxy = hasProxy ? { file: proxyConfig } : undefined;
-          await roles[role]?.({ file: configFile, assignments, proxy });
-        },
-      );
+      .action((assignments: string[], flags: RoleFlags) => runWithFlags(role, assignments, flags));
+    if (role === 'container') {
+      command.option('-b, --broker-config-files <files>', 'the same as brokerConfigPaths=<files>');
+    }
     if (role !== 'broker') continue;
     command
       .option('--enable-proxy', 'also run a proxy in this process')
       .option('--proxy-config <file>', 'the rmq-proxy.json of that proxy');
   }
+}
+
+async function runWithFlags(
+  role: string,
+  pairs: readonly string[],
+  { configFile, enableProxy, proxyConfig, brokerConfigFiles: files }: RoleFlags,
+): Promise<void> {
+  const { roles } = await import('./roles.ts');
+  const hasProxy = enableProxy === true || proxyConfig !== undefined;
+  const proxy = hasProxy ? { file: proxyConfig } : undefined;
+  const assignments = files === undefined ? pairs : [...pairs, `brokerConfigPaths=${files}`];
+  await roles[role]?.({ file: configFile, assignments, proxy });
 }
 
 function addCluster(gantry: Command): void {

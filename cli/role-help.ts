@@ -9,6 +9,7 @@ interface Keys {
 const keys: Readonly<Record<string, () => Promise<Keys>>> = {
   nameserver: async () => (await import('../nameserver/mod.ts')).nameServerSchema,
   broker: async () => (await import('../broker/mod.ts')).brokerSchema,
+  container: async () => (await import('../container/mod.ts')).containerSchema,
   controller: async () => (await import('../controller/mod.ts')).controllerSchema,
   proxy: async () => (await import('../proxy/mod.ts')).proxySchema,
   operator: async () => (await import('../operator/mod.ts')).operatorSchema,

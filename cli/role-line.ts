@@ -9,7 +9,7 @@ export interface RoleLine extends RoleArguments {
   readonly role: string;
 }
 
-const ROLES = ['nameserver', 'broker', 'controller', 'proxy', 'operator'];
+const ROLES = ['nameserver', 'broker', 'container', 'controller', 'proxy', 'operator'];
 
 /** Undefined if the library should read the command line. */
 export function readRoleLine([role, ...rest]: readonly string[]): RoleLine | undefined {

@@ -3,11 +3,9 @@
  * key=value`. It logs when it is ready, serves its health and metrics, and stops cleanly on
  * request.
  */
-import { readFileSync } from 'node:fs';
 import nodeModule from 'node:module';
-import { homedir, hostname, networkInterfaces } from 'node:os';
-import type { ConfigOf, Host, Loaded, Options, Schema } from '../config/mod.ts';
-import { loadConfig, logNotes } from '../config/mod.ts';
+import type { ConfigOf, Options, Schema } from '../config/mod.ts';
+import { logNotes } from '../config/mod.ts';
 import {
   ManagementTls,
   type ManagementTlsSettings,
@@ -17,10 +15,9 @@ import {
 import type { Address, Runtime } from '../runtime/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
 import { nodeRuntime } from '../runtime/node/mod.ts';
-import { CommandError } from './command-error.ts';
+import { configuration, type RoleSources } from './configuration.ts';
 import { exitCodes } from './exit-codes.ts';
 import { exitNameOf } from './failure.ts';
-import { anyAddress, ownAddress } from './own-address.ts';
 import { answerSignals } from './starting-signals.ts';
 
 /** The result of `startBroker`, `startNameServer` and `startOperator`. */
@@ -29,6 +26,8 @@ export interface RunningRole {
   readonly address: Address;
   /** Whether it is serving. */
   ready(): boolean;
+  /** What does not serve, if the role has several parts. */
+  whyNotReady?(): readonly string[];
   readonly registry: MetricsRegistry;
   /** Rejects if the role has to end without a request to stop. If absent, that never happens. */
   readonly ended?: Promise<void>;
@@ -55,9 +54,7 @@ export interface RoleDefinition<T extends Options> {
   readonly managesItself?: boolean;
 }
 
-export interface RoleArguments {
-  readonly file?: string | undefined;
-  readonly assignments: readonly string[];
+export interface RoleArguments extends RoleSources {
   /** For a broker: a proxy runs in the same process. */
   readonly proxy?: { readonly file: string | undefined } | undefined;
 }
@@ -101,37 +98,7 @@ export async function runRole<T extends Options>(
   });
 }
 
-export function configuration<T extends Options>(
-  schema: Schema<T>,
-  { file, assignments }: RoleArguments,
-): Loaded<T> {
-  return loadConfig(schema, {
-    file: file === undefined ? undefined : { name: file, text: readBytes(file) },
-    assignments,
-    host: thisHost(),
-  });
-}
-
-function readBytes(file: string): Uint8Array {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === 'ENOENT' ? 'there is no such file' : message;
-    throw new CommandError('NotFound', `Cannot read ${file}: ${why}`, { cause: error });
-  }
-}
-
-function thisHost(): Host {
-  const interfaces = networkInterfaces();
-  return {
-    name: hostname(),
-    address: ownAddress(interfaces),
-    anyAddress: anyAddress(interfaces),
-    homeFolder: homedir(),
-    environment: process.env,
-  };
-}
+const NOT_READY = 'it has started and does not serve yet';
 
 function manage(role: RunningRole, config: RoleConfig, tls: ManagementTls | undefined) {
   return serveManagement({
@@ -143,7 +110,7 @@ function manage(role: RunningRole, config: RoleConfig, tls: ManagementTls | unde
         : undefined,
     // A process that answers is alive: a bug ends it, and a blocked event loop does not answer.
     live: () => [],
-    ready: () => (role.ready() ? [] : ['it has started and does not serve yet']),
+    ready: () => (role.ready() ? [] : (role.whyNotReady?.() ?? [NOT_READY])),
     registry: role.registry,
   });
 }

@@ -1,7 +1,8 @@
 /** The roles that a process can run. Each is loaded only when needed. */
 
 import type { Runtime } from '../runtime/mod.ts';
-import { configuration, type RoleArguments, runRole } from './role.ts';
+import { configuration } from './configuration.ts';
+import { type RoleArguments, runRole } from './role.ts';
 import { ownVersion } from './version.ts';
 import { limitYoungHeap } from './young-heap.ts';
 
@@ -11,6 +12,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     await runRole({ schema: nameServerSchema, start: startNameServer }, options);
   },
   broker: runBroker,
+  container: runContainer,
   proxy: async (options) => {
     const { isLocalMode, proxySchema, startProxy } = await import('../proxy/mod.ts');
     const { config } = configuration(proxySchema, options);
@@ -55,6 +57,25 @@ async function runBroker(options: RoleArguments): Promise<void> {
   const start = tuned(startBroker);
   if (options.proxy === undefined) await runRole({ schema: brokerSchema, start }, options);
   else await (await import('./local-mode.ts')).runLocalMode(start, options);
+}
+
+async function runContainer(options: RoleArguments): Promise<void> {
+  const { containerSchema, startContainer } = await import('../container/mod.ts');
+  const { openThreadedBroker: openBroker } = await import('./container/threaded-broker.ts');
+  const { loadNativeCrc32 } = await import('../protocol/mod.ts');
+  // Otherwise the library would be unloaded when the last thread that uses it ends.
+  loadNativeCrc32();
+  await runRole(
+    {
+      schema: containerSchema,
+      start: (runtime, config, more) => {
+        // Flags of V8 hold for all threads, and must not change while these run.
+        inlineMore();
+        return startContainer(runtime, config, { ...more, openBroker });
+      },
+    },
+    options,
+  );
 }
 
 /** Sets up V8 for a role through which messages pass. */

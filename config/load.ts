@@ -30,6 +30,8 @@ export interface Sources {
   readonly file?: SettingsFile | undefined;
   /** `key=value`, as on the command line. */
   readonly assignments?: readonly string[];
+  /** Values from another role of the process. Every other source overrides them, except variables. */
+  readonly inherited?: Readonly<Record<string, unknown>> | undefined;
   readonly host: Host;
 }
 
@@ -52,11 +54,13 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
     ...fromAssignments(sources, problems),
   ].map(({ key, raw, place }) => ({ key, raw: raw.trim(), place }));
   const named = new Set(given.map(({ key }) => key));
-  const variables = fromVariables(schema, sources).filter(({ key }) => !named.has(key));
+  const values = inheritedValues(sources);
+  const variables = fromVariables(schema, sources).filter(
+    ({ key }) => !named.has(key) && !values.has(key),
+  );
   given.push(...variables);
 
   const remarks = new Remarks();
-  const values = new Map<string, unknown>();
   for (const { key, raw, place } of given) {
     const setting = readSetting(schema, key, raw);
     if (setting.kind === 'value') values.set(key, setting.value);
@@ -76,6 +80,10 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
       ...notesOnRepeats(given),
     ],
   };
+}
+
+function inheritedValues({ inherited = {} }: Sources): Map<string, unknown> {
+  return new Map(Object.entries(inherited));
 }
 
 function readFile<T extends Options>(schema: Schema<T>, file: SettingsFile): FileReading {

@@ -4,6 +4,7 @@ export { ConfigError, type Problem } from './config-error.ts';
 export { everyRole } from './every-role.ts';
 export { decodeFile, isUncertain } from './file-encoding.ts';
 export { brokerElsewhere } from './known-elsewhere/broker.ts';
+export { containerElsewhere } from './known-elsewhere/container.ts';
 export { controllerElsewhere } from './known-elsewhere/controller.ts';
 export { nameServerElsewhere } from './known-elsewhere/nameserver.ts';
 export { proxyElsewhere } from './known-elsewhere/proxy.ts';

@@ -12,11 +12,10 @@
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { hideUnmeasuredDelays } from './event-loop-delay.ts';
 import { PageBuffer } from './page-buffer.ts';
+import { mergePages, PART_SERIES, printPage } from './pages.ts';
 import type { MetricsRegistry } from './registry.ts';
 import { writeMetrics } from './text.ts';
 
-/** Series per part. One may take a tenth of a millisecond if its value is read from the log. */
-const PART_SERIES = 200;
 /** Each write costs a compressor a round trip to its thread. */
 const WRITE_BYTES = 1024 * 1024;
 const NOTHING = Buffer.alloc(0);
@@ -35,6 +34,13 @@ export function exposition(metrics: MetricsRegistry): Exposition {
   return {
     contentType: registry.contentType,
     print: async function* () {
+      if (metrics.otherPages !== undefined) {
+        const own = await printPage(metrics, () => Promise.resolve());
+        const others = await metrics.otherPages();
+        yield Buffer.from(await registry.metrics());
+        for (const text of mergePages([own, ...others])) yield Buffer.from(text);
+        return;
+      }
       const page = new PageBuffer();
       page.addText(await registry.metrics());
       for (const _ of writeMetrics(metrics, page, PART_SERIES)) {

@@ -2,6 +2,7 @@ export { type Management, type ManagementOptions, serveManagement } from './mana
 export { ManagementTls, type ManagementTlsSettings } from './management-tls.ts';
 export { type Instrument, type Labels, type Meter, meter, type Observed } from './meter.ts';
 export { PageBuffer } from './page-buffer.ts';
+export { printPage } from './pages.ts';
 export { MetricsRegistry, parseLabels } from './registry.ts';
 export { counter, gauge, histogram, type Kind, type Row, type Rows } from './rows.ts';
 export { type CounterSeries, type GaugeSeries, HistogramSeries } from './series.ts';

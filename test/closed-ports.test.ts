@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import {
   brokerRequests,
   type Credentials,
+  containerRequests,
   controllerRequests,
   nameServerRequests,
   type RequestRow,
@@ -13,12 +14,13 @@ import {
   roleCredentials,
 } from '../protocol/mod.ts';
 import { type CallName, calls } from '../proxy/mod.ts';
-import type { Outgoing } from '../remoting/mod.ts';
+import { type Outgoing, RemotingClient, signing } from '../remoting/mod.ts';
 import { codeOf } from '../simulation/clusters/proxied-cluster.ts';
 import { pullHeader } from './fakes/broker-world.ts';
 import {
   ADMIN,
   ClosedCluster,
+  ENFORCED_TLS,
   NAME_SERVER,
   REPLICA_HANDSHAKE,
   SERVERS,
@@ -202,6 +204,29 @@ test.each([
   }),
 );
 
+test('container 10811 serves only configured users', () =>
+  ClosedCluster.run({}, async (cluster) => {
+    await cluster.addContainer();
+    const stored = await cluster.addUser('stored', 'Allow All *');
+    const callers = [undefined, { ...ADMIN, secretKey: 'wrong' }, stored, ADMIN];
+    for (const [name, row] of Object.entries<RequestRow>(containerRequests)) {
+      const request = requestOf(name, row, false);
+      const outcomes = await outcomesOf(cluster, callers, request, () => 'container:10811');
+      expect(outcomes, name).toEqual(CLOSED);
+      note('container 10811', name, 'a configured user', outcomes);
+    }
+  }));
+
+test('container 10811 answers only over TLS if that is enforced', () =>
+  ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+    await cluster.addContainer(ENFORCED_TLS);
+    const request = { code: containerRequests.GET_BROKER_CONFIG.code };
+    expect((await cluster.call(ADMIN, request, 'container:10811')).code).toBe(0);
+    await using plain = new RemotingClient(signing(cluster.plain, ADMIN));
+    const answer = plain.call('container:10811', request, { timeoutMs: 5000 });
+    expect((await answer).remark).toContain('with TLS only');
+  }));
+
 test.each([8081, 8080])(
   'proxy %s serves each gRPC call only to a user with one of its actions',
   (port) =>
@@ -261,8 +286,9 @@ test('broker 10912 gives the log only for a ticket, which only a broker gets', (
   }));
 
 test('the table has every port that a server listens on', () =>
-  ClosedCluster.run(OPTIONS, async ({ ports }) => {
-    const listening = new Set(Array.from(ports, (address) => address.split(':')[1]));
+  ClosedCluster.run(OPTIONS, async (cluster) => {
+    await cluster.addContainer();
+    const listening = new Set(Array.from(cluster.ports, (address) => address.split(':')[1]));
     expect(new Set(table.map((line) => /\d+/.exec(line)?.[0]))).toEqual(listening);
     const head = [
       '<!-- Made by closed-ports.test.ts. The management port has no requests: see metrics/management-tls.test.ts. -->',

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { readTree } from '../tools/tree.ts';
 
-const ROLES = ['broker', 'controller', 'nameserver', 'proxy'];
+const ROLES = ['broker', 'container', 'controller', 'nameserver', 'proxy'];
 const sources = readTree().filter(
   ({ path }) => ROLES.includes(path.split('/')[0] ?? '') && /(?<!\.test)\.ts$/.test(path),
 );

@@ -23,14 +23,19 @@ const olderNode = join(root, 'tools/older-node.ts');
 
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
- * applications, and `parts/` holds what both load when they need it. The bill of materials and
- * the notices list what is bundled, what npm installs beside it, and `more`.
+ * applications, `broker-thread.js` is a broker in a container, and `parts/` holds what they load
+ * when they need it. The bill of materials and the notices
+ * list what is bundled, what npm installs beside it, and `more`.
  */
 export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
   rmSync(join(folder, 'parts'), { recursive: true, force: true });
   await using bundle = await rolldown({
     cwd: root,
-    input: { main: 'cli/main.ts', client: 'client/mod.ts' },
+    input: {
+      main: 'cli/main.ts',
+      client: 'client/mod.ts',
+      'broker-thread': 'cli/container/broker-thread.ts',
+    },
     platform: 'node',
     external: [...namesBeside(), ...accidental],
     transform: {

@@ -25,8 +25,8 @@ const linesMinOf: Readonly<Record<string, number>> = { cli: 70 };
 
 /** Sources that tests run only in a separate process, mostly those of `test/integration`. */
 const runByProcesses: readonly RegExp[] = [
-  /^cli\/(?:main|roles?|version|local-mode|starting-signals|young-heap|local\/main)\.ts$/,
-  /^cli\/commands\//,
+  /^cli\/(?:main|configuration|roles?|version|local-mode|starting-signals|young-heap|local\/main)\.ts$/,
+  /^cli\/(?:commands|container)\//,
   /^cli\/admin\/(?:invoke|consent|[a-z-]+\/commands)\.ts$/,
   /^(?:cli\/)?admin\/brokers\/hand-over\.ts$/,
 ];

@@ -26,7 +26,6 @@ import type { MetricsTable } from './tables.ts';
 export type StateOf = (name: string) => RequestState;
 
 const always: StateOf = () => 'yes';
-const never: StateOf = () => 'no';
 
 /** `ofBroker` says how the broker of this version treats a request. */
 export function requestsPage(ofBroker: StateOf): string {
@@ -35,7 +34,7 @@ export function requestsPage(ofBroker: StateOf): string {
     ['The broker', brokerRequests, ofBroker],
     ['A client, asked by a broker', clientRequests],
     ['The controller', controllerRequests, always],
-    ['A container of brokers', containerRequests, never],
+    ['A container of brokers', containerRequests, always],
   ];
   return page('Requests', [
     'Every request of the remoting protocol: its code, who may be asked, and the fields of its header',

@@ -3,8 +3,8 @@ import { resolve } from 'node:path';
 import { brokerSchema, listBackups, restoreFromBucket, windowsOf } from '../../broker/mod.ts';
 import { type BucketSettings, openBucket } from '../../bucket/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { configuration } from '../configuration.ts';
 import { type OutputForm, print, printRows } from '../output.ts';
-import { configuration } from '../role.ts';
 
 interface BucketFlags {
   readonly endpoint: string;

@@ -61,7 +61,7 @@ const unsupported = {
   ...atDefault('RocketMQ 5 reads mappedFileSizeConsumeQueue in its place', {
     mapedFileSizeConsumeQueue: undefined,
   }),
-  ...atDefault('one broker is one process', {
+  ...atDefault('`gantry container` runs brokers in a container', {
     isBrokerContainer: 'false',
     isInBrokerContainer: 'false',
   }),

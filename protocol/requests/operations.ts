@@ -19,13 +19,13 @@ export const operationRequests = {
   UPDATE_BROKER_CONFIG: {
     ...bare,
     code: 25,
-    doc: 'Changes settings of the broker.',
+    doc: 'Changes settings of the broker, or of the container.',
     servedBy: ['broker', 'fast', 'container'],
     actions: ['update'],
   },
   GET_BROKER_CONFIG: {
     code: 26,
-    doc: 'All settings of the broker.',
+    doc: 'All settings of the broker, or of the container.',
     servedBy: ['broker', 'fast', 'container'],
     actions: ['get'],
     request: nothing,
@@ -250,12 +250,15 @@ export const operationRequests = {
   },
 } as const satisfies RequestTable;
 
-/** Requests to a process that holds several brokers, in addition to its settings (25, 26). */
+/** Requests to a process that holds several brokers. Here 25 and 26 are about its own settings. */
 export const containerRequests = {
+  UPDATE_BROKER_CONFIG: operationRequests.UPDATE_BROKER_CONFIG,
+  GET_BROKER_CONFIG: operationRequests.GET_BROKER_CONFIG,
   ADD_BROKER: {
     code: 902,
     doc: 'Starts a broker in the container.',
     servedBy: ['container'],
+    actions: ['create'],
     request: header({ configPath: optional(text) }),
     response: nothing,
   },
@@ -263,6 +266,7 @@ export const containerRequests = {
     code: 903,
     doc: 'Stops a broker of the container.',
     servedBy: ['container'],
+    actions: ['delete'],
     request: header({ brokerName: text, brokerClusterName: text, brokerId: long }),
     response: nothing,
   },

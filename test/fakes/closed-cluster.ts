@@ -2,6 +2,8 @@
 import { createHmac } from 'node:crypto';
 import type { Broker } from '../../broker/mod.ts';
 import { UserAdmin } from '../../client/mod.ts';
+import { loadConfig } from '../../config/mod.ts';
+import { containerSchema, startContainer } from '../../container/mod.ts';
 import type { PolicyEntry } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, type Command, type Credentials } from '../../protocol/mod.ts';
 import { clientTls, type Outgoing, overTls, RemotingClient, signing } from '../../remoting/mod.ts';
@@ -88,6 +90,20 @@ export class ClosedCluster {
     const settings = [...CLOSED, `namesrvAddr=${NAME_SERVER}`, ...servers.SMALL_FILES];
     this.#boot(host, servers.brokerProgram(host, settings));
     await this.sleep(5000);
+  }
+
+  /** Starts a container at `container:10811`. It has no brokers, and finds no files of brokers. */
+  async addContainer(settings: readonly string[] = []): Promise<void> {
+    const host = this.simulation.host('container');
+    const { config, given } = loadConfig(containerSchema, {
+      host: { name: host.name, address: host.name, homeFolder: '/data', environment: {} },
+      assignments: [...CLOSED, ...settings],
+    });
+    const openBroker = () => Promise.reject(new Error('there is no such file'));
+    this.#boot(host, async (runtime) => {
+      await startContainer(runtime, config, { given, openBroker });
+    });
+    await this.sleep(1000);
   }
 
   /** Each rule is written like `Allow Pub,Sub Topic:orders`, perhaps with addresses after it. */

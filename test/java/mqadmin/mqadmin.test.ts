@@ -4,7 +4,7 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { peer } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { Wire } from '../../processes/wire.ts';
@@ -12,7 +12,6 @@ import { type Cluster, isJava, startCluster } from './cluster.ts';
 import { controllerCommands } from './controllers.ts';
 import { groupCommands } from './groups.ts';
 import { messageCommands } from './messages.ts';
-import { refusedCommands } from './refused.ts';
 import { pattern, type Row } from './row.ts';
 import { serverCommands } from './servers.ts';
 import { topicCommands } from './topics.ts';
@@ -20,6 +19,8 @@ import { userCommands } from './users.ts';
 
 /** They run until they are stopped, and have tests of their own. */
 const endless = ['clusterRT', 'startMonitoring'];
+/** They are tested in `container.test.ts`. */
+const ofContainers = ['addBroker', 'removeBroker'];
 /** They read RocketMQ's files and ask no server. */
 const local = ['exportMetadataInRocksDB', 'dumpCompactionLog'];
 
@@ -32,8 +33,7 @@ const accepted: readonly Row[] = [
   ...groupCommands,
   ...(isJava ? [] : [...userCommands, ...controllerCommands]),
 ];
-const refused = isJava ? [] : refusedCommands;
-const all = [...accepted, ...refused].map(({ command }) => command);
+const all = accepted.map(({ command }) => command);
 
 const scratch = new Scratch();
 const facts = new Map<string, string>();
@@ -87,13 +87,6 @@ test.each(rows)('mqadmin $command', ({ index, shows, unlikeJava, writes }) => {
   expect(readFileSync(`${scratch.path}/${path}`, 'utf8')).toContain(text);
 });
 
-describe('what this version lacks is refused', () => {
-  const late = refused.map((row, index) => ({ ...row, index: accepted.length + index }));
-  test.each(late)('$lacks: mqadmin $command', ({ index }) => {
-    expect(outputs[index]).toMatch(/not supported/i);
-  });
-});
-
 test('mqadmin clusterRT shows how fast each broker answers, until it is stopped', async () => {
   await using tool = run(['mqadmin', 'clusterRT', '-a', '2', '-i', '1']);
   expect(await tool.seen(pattern('DefaultCluster broker-b _ 2 0'))).toHaveLength(1);
@@ -114,9 +107,9 @@ test('mqadmin startMonitoring consumes what brokers tell monitors, until it is s
 test('every command of mqadmin has a row', async () => {
   await using tool = run(['mqadmin']);
   const listed = [...(await tool.done()).matchAll(/^ {3}(\w+) /gm)].map(([, name]) => name);
-  const tables = [...accepted, ...userCommands, ...controllerCommands, ...refusedCommands];
+  const tables = [...accepted, ...userCommands, ...controllerCommands];
   const tried = tables.map(({ command }) => command.split(' ')[0]);
-  expect(new Set([...tried, ...endless, ...local])).toEqual(new Set(listed));
+  expect(new Set([...tried, ...endless, ...local, ...ofContainers])).toEqual(new Set(listed));
 });
 
 test("the README's command is one of mqadmin's", async () => {

@@ -1,0 +1,44 @@
+/** Loads the configuration of a role from its file, its command line and this machine. */
+import { readFileSync } from 'node:fs';
+import { homedir, hostname, networkInterfaces } from 'node:os';
+import type { Host, Loaded, Options, Schema, Sources } from '../config/mod.ts';
+import { loadConfig } from '../config/mod.ts';
+import { CommandError } from './command-error.ts';
+import { anyAddress, ownAddress } from './own-address.ts';
+
+export interface RoleSources extends Pick<Sources, 'inherited'> {
+  readonly file?: string | undefined;
+  readonly assignments: readonly string[];
+}
+
+export function configuration<T extends Options>(
+  schema: Schema<T>,
+  { file, ...sources }: RoleSources,
+): Loaded<T> {
+  return loadConfig(schema, {
+    ...sources,
+    file: file === undefined ? undefined : { name: file, text: readBytes(file) },
+    host: thisHost(),
+  });
+}
+
+function readBytes(file: string): Uint8Array {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    const why = code === 'ENOENT' ? 'there is no such file' : message;
+    throw new CommandError('NotFound', `Cannot read ${file}: ${why}`, { cause: error });
+  }
+}
+
+function thisHost(): Host {
+  const interfaces = networkInterfaces();
+  return {
+    name: hostname(),
+    address: ownAddress(interfaces),
+    anyAddress: anyAddress(interfaces),
+    homeFolder: homedir(),
+    environment: process.env,
+  };
+}

@@ -1,0 +1,126 @@
+/**
+ * The program of a broker's thread in a container. It does for the thread what `role.ts` does for a
+ * process. Here `process.exit` ends only the thread: after a bug none of the broker's code runs any
+ * more, and its next start recovers the store as after a crash.
+ */
+import { statSync } from 'node:fs';
+import { parentPort, workerData } from 'node:worker_threads';
+import {
+  type Broker,
+  type BrokerConfig,
+  brokerSchema,
+  startBroker,
+  withStoredNames,
+} from '../../broker/mod.ts';
+import { logNotes } from '../../config/mod.ts';
+import { type BrokerIdentity, formatIdentity, type Inherited } from '../../container/mod.ts';
+import { printPage } from '../../metrics/mod.ts';
+import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
+import { nodeRuntime } from '../../runtime/node/mod.ts';
+import { CommandError } from '../command-error.ts';
+import { configuration } from '../configuration.ts';
+import { exitCodes } from '../exit-codes.ts';
+import { exitNameOf } from '../failure.ts';
+import type { Order, Report, ThreadData } from './thread-messages.ts';
+
+const READY_POLL_MS = 100;
+const FILE_BYTES_MAX = 1024 * 1024;
+/** The container serves health and metrics for all its brokers. */
+const OF_CONTAINER = /^(?:management|metrics(?:Prom)?Exporter)/;
+
+const { file, inherited, readyAtNs } = workerData as ThreadData;
+
+process.on('uncaughtException', fail);
+process.on('unhandledRejection', fail);
+try {
+  serve();
+} catch (error) {
+  fail(error);
+}
+
+function serve(): void {
+  requireSmallFile();
+  const { config, given, notes } = configuration(brokerSchema, {
+    file,
+    assignments: [],
+    inherited,
+  });
+  const machine = nodeRuntime();
+  const identity = identityOf(withStoredNames(machine, config, given));
+  const name = formatIdentity(identity);
+  const log = machine.log.with({ containerBroker: name });
+  let broker: Broker | undefined;
+  const start = async (parts: number): Promise<void> => {
+    logNotes(log, notes);
+    const keys = [...given].filter((key) => OF_CONTAINER.test(key));
+    if (keys.length > 0) log.warn('Settings without effect: those of the container hold', { keys });
+    const options = { configFile: file, given, labels: { container_broker: name } };
+    broker = await startBroker({ ...partOf(machine, parts), log }, config, options);
+    reportReadiness(machine, broker);
+    report({ kind: 'started' });
+  };
+  const inherit = (changes: Inherited): void => {
+    const taken = Object.fromEntries(Object.entries(changes).filter(([key]) => !given.has(key)));
+    if (broker === undefined) Object.assign(config, taken);
+    else broker.follow(taken);
+  };
+  const obey = async (order: Order): Promise<void> => {
+    if (order.kind === 'start') await start(order.parts);
+    if (order.kind === 'inherit') inherit(order.changes);
+    if (order.kind !== 'close') return;
+    await broker?.close();
+    process.exit(exitCodes.Done.code);
+  };
+  let lastOrder = Promise.resolve();
+  parentPort?.on('message', (order: Order) => {
+    // A scrape does not wait for a start.
+    if (order.kind === 'printMetrics') void reportMetrics(machine, broker);
+    else lastOrder = lastOrder.then(() => obey(order));
+  });
+  report({ kind: 'opened', identity });
+}
+
+/** A request may name any path, also a device or a pipe that never ends. */
+function requireSmallFile(): void {
+  const facts = statSync(file, { throwIfNoEntry: false });
+  if (facts === undefined || (facts.isFile() && facts.size <= FILE_BYTES_MAX)) return;
+  throw new CommandError('Refused', `Cannot read ${file}: expected a file of at most 1 MiB`);
+}
+
+/** A master by configuration has the id 0, whatever its file says. */
+function identityOf(config: BrokerConfig): BrokerIdentity {
+  const { brokerClusterName: clusterName, brokerName } = config;
+  const isMaster = config.brokerRole !== 'SLAVE' && !config.enableControllerMode;
+  return { clusterName, brokerName, brokerId: isMaster ? 0 : config.brokerId };
+}
+
+/** A broker derives its limits from the machine, which it shares with the other brokers. */
+function partOf(machine: Runtime, parts: number): Runtime {
+  const { disk } = machine;
+  const memoryBytes = Math.floor(disk.memoryBytes / parts);
+  const openFilesMax = Math.floor(disk.openFilesMax / parts);
+  return { ...machine, disk: { ...disk, memoryBytes, openFilesMax } };
+}
+
+function reportReadiness({ clock }: Runtime, broker: Broker): void {
+  const poll = (): void => {
+    Atomics.store(readyAtNs, 0, broker.ready() ? process.hrtime.bigint() : 0n);
+  };
+  poll();
+  clock.every(READY_POLL_MS, poll);
+}
+
+async function reportMetrics({ clock }: Runtime, broker: Broker | undefined): Promise<void> {
+  const page = broker === undefined ? '' : await printPage(broker.registry, () => endOfTurn(clock));
+  report({ kind: 'metrics', page });
+}
+
+function report(message: Report): void {
+  parentPort?.postMessage(message, []);
+}
+
+function fail(error: unknown): void {
+  const { name, message, stack = '' } = error instanceof Error ? error : new Error(String(error));
+  report({ kind: 'failed', name, message, stack, exit: exitNameOf(error) });
+  process.exit(exitCodes.Failed.code);
+}

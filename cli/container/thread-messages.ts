@@ -1,0 +1,34 @@
+/** What the main thread of a container and the thread of a broker tell each other. */
+import type { BrokerIdentity, Inherited } from '../../container/mod.ts';
+import type { ExitName } from '../exit-codes.ts';
+
+export interface ThreadData {
+  readonly file: string;
+  readonly inherited: Inherited;
+  /**
+   * Shared memory: `process.hrtime` when the broker last found itself ready; 0 if it is not. A thread
+   * that is blocked stops renewing it.
+   */
+  readonly readyAtNs: BigInt64Array;
+}
+
+export type Order =
+  | { readonly kind: 'start'; readonly parts: number }
+  | { readonly kind: 'inherit'; readonly changes: Inherited }
+  | { readonly kind: 'printMetrics' }
+  | { readonly kind: 'close' };
+
+/** Errors lose their class and their members between threads, so they travel like this. */
+export interface ThreadFailure {
+  readonly kind: 'failed';
+  readonly name: string;
+  readonly message: string;
+  readonly stack: string;
+  readonly exit: ExitName;
+}
+
+export type Report =
+  | { readonly kind: 'opened'; readonly identity: BrokerIdentity }
+  | { readonly kind: 'started' }
+  | { readonly kind: 'metrics'; readonly page: string }
+  | ThreadFailure;

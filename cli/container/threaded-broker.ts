@@ -1,0 +1,134 @@
+/**
+ * Runs a broker of a container on a thread of its own; this is the side of the main thread. When a
+ * thread ends, in whatever way, Node closes its sockets, its files and so the lock of its store.
+ */
+import { Worker } from 'node:worker_threads';
+import type { BrokerIdentity, HostedBroker, Inherited } from '../../container/mod.ts';
+import type { Order, Report, ThreadData, ThreadFailure } from './thread-messages.ts';
+
+/** In a build, this file is in `parts/`, and the thread's is an entry (tools/build.ts). */
+const PROGRAM = import.meta.url.endsWith('.ts') ? './broker-thread.ts' : '../broker-thread.js';
+/** Three times the size at which `young-heap.ts` holds the half spaces of a process. */
+const YOUNG_HEAP_MIB = 24;
+/** A broker whose thread has been blocked for so long is not ready. */
+const BLOCKED_NS = 10_000_000_000n;
+/** A scrape goes on without a broker that takes longer. */
+const METRICS_TIMEOUT_MS = 5000;
+
+export async function openThreadedBroker(
+  file: string,
+  inherited: Inherited,
+): Promise<HostedBroker> {
+  const thread = new BrokerThread(file, inherited);
+  const { identity } = await thread.next('opened');
+  return new ThreadedBroker(thread, identity);
+}
+
+class ThreadedBroker implements HostedBroker {
+  readonly identity: BrokerIdentity;
+  readonly ended: Promise<Error | undefined>;
+  readonly #thread: BrokerThread;
+  /** Scrapes share one request, so that none pile up at a blocked thread. */
+  #page: Promise<string> | undefined;
+
+  constructor(thread: BrokerThread, identity: BrokerIdentity) {
+    this.identity = identity;
+    this.ended = thread.ended;
+    this.#thread = thread;
+  }
+
+  async start(parts: number): Promise<void> {
+    this.#thread.send({ kind: 'start', parts });
+    await this.#thread.next('started');
+  }
+
+  ready(): boolean {
+    const atNs = Atomics.load(this.#thread.readyAtNs, 0);
+    return atNs > 0n && process.hrtime.bigint() - atNs < BLOCKED_NS;
+  }
+
+  inherit(changes: Inherited): void {
+    this.#thread.send({ kind: 'inherit', changes });
+  }
+
+  printMetrics(): Promise<string> {
+    this.#page ??= this.#askForPage();
+    return this.#page;
+  }
+
+  close(): Promise<Error | undefined> {
+    this.#thread.send({ kind: 'close' });
+    return this.ended;
+  }
+
+  #askForPage(): Promise<string> {
+    const { promise, resolve } = Promise.withResolvers<string>();
+    const timer = setTimeout(resolve, METRICS_TIMEOUT_MS, '');
+    const finish = (page: string): void => {
+      clearTimeout(timer);
+      this.#page = undefined;
+      resolve(page);
+    };
+    this.#thread.send({ kind: 'printMetrics' });
+    this.#thread.next('metrics').then(
+      ({ page }) => finish(page),
+      () => finish(''),
+    );
+    return promise;
+  }
+}
+
+class BrokerThread {
+  readonly readyAtNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
+  /** Resolves when the thread is gone, with the error that has ended it. */
+  readonly ended: Promise<Error | undefined>;
+  readonly #worker: Worker;
+  readonly #waiting = new Map<Report['kind'], PromiseWithResolvers<Report>>();
+  #error: Error | undefined;
+  #hasEnded = false;
+
+  constructor(file: string, inherited: Inherited) {
+    const workerData: ThreadData = { file, inherited, readyAtNs: this.readyAtNs };
+    this.#worker = new Worker(new URL(PROGRAM, import.meta.url), {
+      workerData,
+      resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MIB },
+    });
+    this.#worker.on('message', (report: Report) => {
+      if (report.kind === 'failed') this.#error ??= errorOf(report);
+      this.#waiting.get(report.kind)?.resolve(report);
+      this.#waiting.delete(report.kind);
+    });
+    // What the thread cannot report itself, such as a full heap.
+    this.#worker.on('error', (error: Error) => {
+      this.#error ??= error;
+    });
+    this.ended = new Promise((resolve) => {
+      this.#worker.once('exit', () => {
+        this.#hasEnded = true;
+        Atomics.store(this.readyAtNs, 0, 0n);
+        for (const { reject } of this.#waiting.values()) reject(this.#whyEnded());
+        resolve(this.#error);
+      });
+    });
+  }
+
+  send(order: Order): void {
+    this.#worker.postMessage(order, []);
+  }
+
+  /** The next report of this kind. Rejects when the thread is gone. */
+  next<Kind extends Report['kind']>(kind: Kind): Promise<Extract<Report, { kind: Kind }>> {
+    if (this.#hasEnded) return Promise.reject(this.#whyEnded());
+    const report = Promise.withResolvers<Report>();
+    this.#waiting.set(kind, report);
+    return report.promise as Promise<Extract<Report, { kind: Kind }>>;
+  }
+
+  #whyEnded(): Error {
+    return this.#error ?? new Error('The broker has stopped');
+  }
+}
+
+function errorOf({ name, message, stack, exit }: ThreadFailure): Error {
+  return Object.assign(new Error(message), { name, stack, exit });
+}

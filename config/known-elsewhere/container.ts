@@ -1,0 +1,12 @@
+/**
+ * The keys of RocketMQ's `broker-container.conf` that are not options here; `broker.ts` explains
+ * which are refused and which are only logged.
+ */
+import type { Elsewhere } from '../schema.ts';
+import { everyKey, guideKeys } from './every-key.ts';
+import { tlsElsewhere } from './tls.ts';
+
+export const containerElsewhere: Elsewhere = {
+  ignored: [...everyKey, ...guideKeys, 'brokerContainerIP', 'updateNamesrvAddrInterval'],
+  refused: tlsElsewhere,
+};

@@ -1,0 +1,75 @@
+/**
+ * Every option of a broker container, with RocketMQ's names and defaults, so that a
+ * `broker-container.conf` works unchanged.
+ */
+import {
+  accessOptions,
+  addresses,
+  type ConfigOf,
+  checkAccess,
+  checkTls,
+  containerElsewhere,
+  everyRole,
+  integer,
+  port,
+  type Schema,
+  text,
+  tlsOptions,
+} from '../config/mod.ts';
+
+/** What brokers take over from their container. */
+const ofBrokers = {
+  namesrvAddr: addresses({
+    fallback: { says: 'the environment variable NAMESRV_ADDR', of: () => [] },
+    live: true,
+    doc: 'The name servers of the brokers whose own files name none.',
+  }),
+  ...tlsOptions,
+  ...accessOptions,
+} as const;
+
+export const INHERITED_KEYS: readonly string[] = [
+  ...Object.keys(ofBrokers),
+  'bindAddress',
+  'metricsLabel',
+];
+
+const containerOptions = {
+  listenPort: port({
+    fallback: 10_811,
+    doc: 'Port for `mqadmin addBroker` and `removeBroker`; 0 takes any free one. Each broker has its own ports.',
+  }),
+  brokerConfigPaths: text({
+    fallback: '',
+    doc: 'The `broker.conf` of each broker that starts with the container, separated by `:`.',
+  }),
+  serverChannelMaxIdleTimeSeconds: integer({
+    fallback: 120,
+    min: 0,
+    max: 86_400,
+    doc: 'Seconds without input and output after which a connection to `listenPort` is closed; 0: never.',
+  }),
+  configBlackList: text({
+    fallback: 'configBlackList;brokerConfigPaths',
+    doc: 'Options that cannot be changed by request, separated by `;`.',
+  }),
+  ...ofBrokers,
+  ...everyRole,
+} as const;
+
+export type ContainerConfig = ConfigOf<typeof containerOptions>;
+
+export const containerSchema: Schema<typeof containerOptions> = {
+  role: 'container',
+  options: containerOptions,
+  elsewhere: containerElsewhere,
+  variables: { NAMESRV_ADDR: 'namesrvAddr' },
+  check: (config) => [...checkTls(config), ...checkAccess(config)],
+};
+
+export function brokerFilesOf({ brokerConfigPaths }: ContainerConfig): string[] {
+  return brokerConfigPaths
+    .split(':')
+    .map((path) => path.trim())
+    .filter((path) => path !== '');
+}

@@ -1,0 +1,67 @@
+/** Handles the requests to a container: those that add and remove brokers, and its own settings. */
+import { changeSettings, formatAnswer, printConfig } from '../config/mod.ts';
+import { type containerRequests, Failure } from '../protocol/mod.ts';
+import type { Handlers } from '../remoting/mod.ts';
+import type { Disk, Log } from '../runtime/mod.ts';
+import { type ContainerConfig, containerSchema } from './config.ts';
+import { formatIdentity } from './hosted-broker.ts';
+import type { Members } from './members.ts';
+
+/** Requests can never change these, whatever `configBlackList` says. */
+const PROTECTED = ['configBlackList', 'brokerConfigPaths', 'rocketmqHome'];
+
+export interface HandlerParts {
+  readonly disk: Disk;
+  readonly log: Log;
+  readonly config: ContainerConfig;
+  readonly configFile: string | undefined;
+  readonly members: Members;
+  /** Gets the names of the options that a request has changed. */
+  readonly onConfigChanged: (names: readonly string[]) => void;
+}
+
+export function containerHandlers(parts: HandlerParts): Handlers<typeof containerRequests> {
+  const { config, configFile: file, disk, log, members } = parts;
+  return {
+    ADD_BROKER: async ({ header: { configPath = '' } }) => {
+      if (configPath === '') {
+        const message = 'Cannot add a broker: configPath is empty; expected its broker.conf';
+        throw new Failure('InvalidParameter', message);
+      }
+      await members.add([configPath]).catch((error: unknown) => {
+        log.warn('A broker was not added', { file: configPath, error });
+        throw refusalOf(configPath, error);
+      });
+      return {};
+    },
+
+    REMOVE_BROKER: async ({ header: { brokerClusterName: clusterName, brokerName, brokerId } }) => {
+      await members.remove(formatIdentity({ clusterName, brokerName, brokerId }));
+      return {};
+    },
+
+    UPDATE_BROKER_CONFIG: ({ body }) => {
+      const blackList = [...PROTECTED, ...config.configBlackList.split(';')];
+      const place = { disk, log, file, blackList };
+      const outcome = changeSettings(containerSchema, config, body.toString(), place);
+      if ('refused' in outcome) throw new Failure(outcome.refused, outcome.message);
+      parts.onConfigChanged(outcome.changed);
+      return {};
+    },
+
+    GET_BROKER_CONFIG: () => ({
+      body: Buffer.from(formatAnswer(printConfig(containerSchema, config))),
+    }),
+  };
+}
+
+/** The sender can name any file of the machine, so the answer never quotes what is in it. */
+function refusalOf(path: string, error: unknown): Failure {
+  if (error instanceof Failure) return error;
+  const { name, message } = error instanceof Error ? error : new Error(String(error));
+  const why =
+    name === 'ConfigError'
+      ? 'its settings are wrong; the log of the container lists the problems'
+      : message;
+  return new Failure('InternalError', `Cannot add the broker of ${path}: ${why}`);
+}

@@ -1,0 +1,39 @@
+/**
+ * A broker as its container sees it. The container does not know how a broker runs: in production
+ * each has a thread (`cli/container/`), in tests it may be a fake.
+ */
+
+/** What `mqadmin removeBroker` calls a broker. */
+export interface BrokerIdentity {
+  readonly clusterName: string;
+  readonly brokerName: string;
+  readonly brokerId: number;
+}
+
+/** Values of options, by key. They apply where the file of a broker does not have the key. */
+export type Inherited = Readonly<Record<string, unknown>>;
+
+/** Reads the file of a broker, and starts nothing yet. Rejects if the file is missing or wrong. */
+export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedBroker>;
+
+export interface HostedBroker {
+  readonly identity: BrokerIdentity;
+  /**
+   * Resolves when its ports and its store are free again: with the error if it has failed, and
+   * without after `close`.
+   */
+  readonly ended: Promise<Error | undefined>;
+  /** Resolves when it listens. It may use one of `parts` equal parts of memory and open files. */
+  start(parts: number): Promise<void>;
+  ready(): boolean;
+  /** Applies settings of the container that have changed. */
+  inherit(changes: Inherited): void;
+  /** Its metrics in the text format; empty if it does not answer in time. */
+  printMetrics(): Promise<string>;
+  /** Stops it cleanly, and resolves like `ended`. */
+  close(): Promise<Error | undefined>;
+}
+
+export function formatIdentity({ clusterName, brokerName, brokerId }: BrokerIdentity): string {
+  return `${clusterName}:${brokerName}:${brokerId}`;
+}

@@ -1,0 +1,130 @@
+/**
+ * A broker container: several brokers in one process, and a port on which operators add and remove
+ * them. Brokers share nothing but the process: each has its own ports, store and connections, and
+ * no message passes through the container (ADR 30).
+ */
+import { configuredAccess, ownCredentialsOf, proxySendersOf } from '../access/mod.ts';
+import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
+import { containerRequests } from '../protocol/mod.ts';
+import {
+  BUFFER_BYTES_MIN,
+  dispatcher,
+  observeLimits,
+  RemotingServer,
+  secured,
+  serverTlsOf,
+  timeRequests,
+} from '../remoting/mod.ts';
+import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
+import { brokerFilesOf, type ContainerConfig, INHERITED_KEYS } from './config.ts';
+import { containerHandlers, type HandlerParts } from './handlers.ts';
+import type { Inherited, OpenBroker } from './hosted-broker.ts';
+import { Members } from './members.ts';
+import { type ContainerMeter, containerMeter } from './metrics.ts';
+
+export interface ContainerOptions {
+  /** The properties file of the container. Settings changed by request are written to it. */
+  readonly configFile?: string | undefined;
+  /** Names of the options that were set explicitly. Brokers take over only these. */
+  readonly given: ReadonlySet<string>;
+  readonly openBroker: OpenBroker;
+}
+
+export interface Container extends AsyncDisposable {
+  /** The address it listens on, with the actual port. */
+  readonly address: Address;
+  readonly registry: MetricsRegistry;
+  /** Whether all its brokers serve. */
+  ready(): boolean;
+  /** One sentence for each broker that does not serve. */
+  whyNotReady(): string[];
+  close(): Promise<void>;
+}
+
+/** Resolves when it and its brokers listen. Rejects with the error of a broker that cannot start. */
+export async function startContainer(
+  machine: Runtime,
+  config: ContainerConfig,
+  { configFile, given, openBroker }: ContainerOptions,
+): Promise<Container> {
+  const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
+  const { clock, disk, log } = runtime;
+  const labels = { node_type: 'container', ...parseLabels(config.metricsLabel) };
+  const registry = new MetricsRegistry(labels);
+  const meter = containerMeter(registry);
+  const stated = new Set(given);
+  const members = new Members({
+    clock,
+    log,
+    openBroker,
+    inherited: () => inheritedOf(config, stated),
+    onFailure: (name) => {
+      meter.gantry_container_broker_failures_total.labelled({ container_broker: name }).add(1);
+    },
+  });
+  const onConfigChanged = (names: readonly string[]): void => {
+    for (const name of names) stated.add(name);
+    for (const member of members.all) member.inherit(inheritedOf(config, names));
+  };
+  const parts = { disk, log, config, configFile, members, onConfigChanged };
+  const server = await listen(runtime, parts, meter);
+  await members.add(brokerFilesOf(config)).catch(async (error: unknown) => {
+    await server.close();
+    throw error;
+  });
+  observeLimits(meter, server);
+  observe(registry, meter, members);
+  const { address } = server;
+  log.info('Container started', { address: formatAddress(address), brokers: members.all.length });
+  let closing: Promise<void> | undefined;
+  const stop = (): Promise<void> => (closing ??= server.close().then(() => members.close()));
+  const whyNotReady = (): string[] =>
+    members.all.filter((one) => !one.ready()).map(({ name }) => `${name} does not serve`);
+  return {
+    address,
+    registry,
+    ready: () => closing === undefined && whyNotReady().length === 0,
+    whyNotReady,
+    close: stop,
+    [Symbol.asyncDispose]: stop,
+  };
+}
+
+function inheritedOf(config: ContainerConfig, names: Iterable<string>): Inherited {
+  const keys = new Set([...names].filter((name) => INHERITED_KEYS.includes(name)));
+  return Object.fromEntries(Object.entries(config).filter(([key]) => keys.has(key)));
+}
+
+function listen(
+  runtime: Runtime,
+  parts: HandlerParts,
+  meter: ContainerMeter,
+): Promise<RemotingServer> {
+  const { config, disk, log } = parts;
+  const options = {
+    address: { host: config.bindAddress, port: config.listenPort },
+    bufferBytesMax: BUFFER_BYTES_MIN,
+    idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
+    tls: serverTlsOf(runtime, config),
+    isProxySender: proxySendersOf(config),
+  };
+  return RemotingServer.listen(runtime, options, {
+    access: configuredAccess(
+      { clock: runtime.clock, disk, log, metrics: meter, settings: config },
+      containerRequests,
+    ),
+    dispatcher: dispatcher(runtime, containerRequests, containerHandlers(parts), {
+      onDone: timeRequests(meter),
+    }),
+  });
+}
+
+function observe(registry: MetricsRegistry, meter: ContainerMeter, members: Members): void {
+  meter.gantry_container_broker_ready.observe(() =>
+    members.all.map((member) => ({
+      labels: { container_broker: member.name },
+      value: Number(member.ready()),
+    })),
+  );
+  registry.otherPages = () => Promise.all(members.all.map((member) => member.printMetrics()));
+}

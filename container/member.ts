@@ -1,0 +1,96 @@
+/**
+ * One broker of a container, over all its starts. A broker that fails is started again from its
+ * file, as a supervisor would start a process of its own. The pause before that doubles with each
+ * failure in a row.
+ */
+import type { Clock, Log, Timer } from '../runtime/mod.ts';
+import { formatIdentity, type HostedBroker, type Inherited } from './hosted-broker.ts';
+
+const PAUSE_MS_MIN = 1000;
+const PAUSE_MS_MAX = 60_000;
+
+export interface MemberParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  /** Reads its file again. */
+  readonly open: () => Promise<HostedBroker>;
+  /** The number of brokers that share the machine. */
+  readonly parts: () => number;
+  readonly onFailure: () => void;
+}
+
+export class Member {
+  readonly name: string;
+  readonly #parts: MemberParts;
+  /** Undefined from a failure until its file has been read again. */
+  #broker: HostedBroker | undefined;
+  #pauseMs = PAUSE_MS_MIN;
+  #pause: Timer | undefined;
+  #restarting: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(parts: MemberParts, broker: HostedBroker) {
+    this.name = formatIdentity(broker.identity);
+    this.#parts = parts;
+    this.#broker = broker;
+  }
+
+  /** Rejects if the broker cannot start. After such a first start there is no other. */
+  async start(): Promise<void> {
+    const broker = this.#broker;
+    if (broker === undefined) return;
+    const { clock, parts } = this.#parts;
+    await broker.start(parts());
+    const startMs = clock.monotonicMs();
+    void broker.ended.then((error) => {
+      if (clock.monotonicMs() - startMs > PAUSE_MS_MAX) this.#pauseMs = PAUSE_MS_MIN;
+      this.#onFailure(error);
+    });
+  }
+
+  ready(): boolean {
+    return this.#broker?.ready() === true;
+  }
+
+  inherit(changes: Inherited): void {
+    this.#broker?.inherit(changes);
+  }
+
+  printMetrics(): Promise<string> {
+    return this.#broker?.printMetrics() ?? Promise.resolve('');
+  }
+
+  /** Resolves when its ports and its store are free; with the error if the stop was not clean. */
+  async close(): Promise<Error | undefined> {
+    this.#isClosed = true;
+    this.#pause?.cancel();
+    await this.#restarting;
+    return this.#broker?.close();
+  }
+
+  #onFailure(error: unknown): void {
+    if (this.#isClosed) return;
+    const { clock, log, onFailure } = this.#parts;
+    const pauseMs = this.#pauseMs;
+    this.#broker = undefined;
+    this.#pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX);
+    onFailure();
+    log.error('A broker has failed, and is started again', { broker: this.name, pauseMs, error });
+    this.#pause = clock.after(pauseMs, () => {
+      this.#restarting = this.#restart().catch((cause: unknown) => this.#onFailure(cause));
+    });
+  }
+
+  async #restart(): Promise<void> {
+    const broker = await this.#parts.open();
+    const name = formatIdentity(broker.identity);
+    if (name !== this.name) {
+      await broker.close();
+      throw new Error(
+        `Cannot start ${this.name} again: its file is now that of ${name}. Remove the broker, then add the file`,
+      );
+    }
+    this.#broker = broker;
+    if (!this.#isClosed) await this.start();
+  }
+}

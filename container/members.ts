@@ -1,0 +1,133 @@
+/**
+ * The brokers of a container, by identity. Brokers are added and removed one change after the other,
+ * so a broker that is added again finds its ports and its store free.
+ */
+import { Failure } from '../protocol/mod.ts';
+import type { Clock, Log } from '../runtime/mod.ts';
+import {
+  formatIdentity,
+  type HostedBroker,
+  type Inherited,
+  type OpenBroker,
+} from './hosted-broker.ts';
+import { Member } from './member.ts';
+
+/** Each broker has a thread and a heap. */
+const BROKERS_MAX = 64;
+const WAITING_CHANGES_MAX = 16;
+
+export interface MembersParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly openBroker: OpenBroker;
+  readonly inherited: () => Inherited;
+  readonly onFailure: (name: string) => void;
+}
+
+export class Members {
+  readonly #parts: MembersParts;
+  readonly #members = new Map<string, Member>();
+  #lastChange: Promise<unknown> = Promise.resolve();
+  #waiting = 0;
+  #isClosed = false;
+
+  constructor(parts: MembersParts) {
+    this.#parts = parts;
+  }
+
+  get all(): Member[] {
+    return [...this.#members.values()].sort((left, right) => (left.name < right.name ? -1 : 1));
+  }
+
+  /** Starts the brokers of `files` side by side. If one cannot start, none of them stays. */
+  add(files: readonly string[]): Promise<void> {
+    return this.#change(async () => {
+      const added: Member[] = [];
+      try {
+        await requireAll(files.map(async (file) => void added.push(await this.#enter(file))));
+        await requireAll(added.map((member) => member.start()));
+      } catch (error) {
+        await Promise.all(added.map((member) => this.#drop(member)));
+        throw error;
+      }
+      for (const { name } of added) this.#parts.log.info('Broker added', { broker: name });
+    });
+  }
+
+  /** Stops a broker cleanly. Its store stays. */
+  remove(name: string): Promise<void> {
+    return this.#change(async () => {
+      const member = this.#members.get(name);
+      if (member === undefined) {
+        const names = [...this.#members.keys()].join(', ') || 'no broker';
+        throw new Failure('BrokerNotFound', `Cannot remove ${name}: the container has ${names}`);
+      }
+      await this.#drop(member);
+      this.#parts.log.info('Broker removed', { broker: name });
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#lastChange;
+    await Promise.all(this.all.map((member) => this.#drop(member)));
+  }
+
+  #change(run: () => Promise<void>): Promise<void> {
+    if (this.#isClosed || this.#waiting >= WAITING_CHANGES_MAX) {
+      const why = this.#isClosed ? 'the container stops' : `${this.#waiting} changes are waiting`;
+      return Promise.reject(new Failure('InternalError', `Cannot change the brokers: ${why}`));
+    }
+    this.#waiting++;
+    const change = this.#lastChange.then(run).finally(() => this.#waiting--);
+    // The caller gets the error.
+    this.#lastChange = change.catch(() => undefined);
+    return change;
+  }
+
+  async #enter(file: string): Promise<Member> {
+    const { clock, log, openBroker, inherited, onFailure } = this.#parts;
+    const open = async (): Promise<HostedBroker> => {
+      const opened = await openBroker(file, inherited());
+      // A request may have changed settings in the meantime.
+      opened.inherit(inherited());
+      return opened;
+    };
+    const broker = await open();
+    const name = formatIdentity(broker.identity);
+    const why = this.#whyRefused(name);
+    if (why !== undefined) {
+      await broker.close();
+      throw new Failure('InvalidParameter', `Cannot add the broker of ${file}: ${why}`);
+    }
+    const parts = (): number => this.#members.size;
+    const member = new Member(
+      { clock, log, open, parts, onFailure: () => onFailure(name) },
+      broker,
+    );
+    this.#members.set(name, member);
+    return member;
+  }
+
+  #whyRefused(name: string): string | undefined {
+    if (this.#members.has(name)) {
+      return `the container already has ${name}; expected another brokerName or brokerId`;
+    }
+    const isFull = this.#members.size >= BROKERS_MAX;
+    return isFull ? `the container has ${BROKERS_MAX} brokers, which is the limit` : undefined;
+  }
+
+  async #drop(member: Member): Promise<void> {
+    const error = await member.close();
+    this.#members.delete(member.name);
+    if (error === undefined) return;
+    this.#parts.log.error('A broker has ended with an error', { broker: member.name, error });
+  }
+}
+
+/** Waits for all, so that nothing is still under way when the first error is thrown. */
+async function requireAll(steps: readonly Promise<void>[]): Promise<void> {
+  for (const step of await Promise.allSettled(steps)) {
+    if (step.status === 'rejected') throw step.reason;
+  }
+}

@@ -1,0 +1,9 @@
+export { type ContainerConfig, containerSchema } from './config.ts';
+export {
+  type BrokerIdentity,
+  formatIdentity,
+  type HostedBroker,
+  type Inherited,
+  type OpenBroker,
+} from './hosted-broker.ts';
+export { type Container, type ContainerOptions, startContainer } from './main.ts';

@@ -1,0 +1,34 @@
+/**
+ * Metrics of several roles on one page, such as those of the brokers of a container. Each role prints
+ * its own page, with its own labels. Prometheus wants all lines of a metric together, under one head.
+ */
+import { PageBuffer } from './page-buffer.ts';
+import type { MetricsRegistry } from './registry.ts';
+import { writeMetrics } from './text.ts';
+
+/** Series per part. One may take a tenth of a millisecond if its value is read from the log. */
+export const PART_SERIES = 200;
+/** Line ends in values of labels are escaped, so this only occurs at the start of a metric. */
+const HEAD = '\n# HELP ';
+
+/** The whole page of a registry. Its role can work during each `pause`. */
+export async function printPage(
+  registry: MetricsRegistry,
+  pause: () => Promise<void>,
+): Promise<string> {
+  const page = new PageBuffer();
+  for (const _ of writeMetrics(registry, page, PART_SERIES)) await pause();
+  return page.take().toString();
+}
+
+/** The text of each metric, with the lines of all pages. */
+export function mergePages(pages: readonly string[]): Iterable<string> {
+  const metrics = new Map<string, string>();
+  for (const text of pages.flatMap((page) => page.split(HEAD).slice(1))) {
+    const name = text.slice(0, text.indexOf(' '));
+    const before = metrics.get(name);
+    const typeEnd = text.indexOf('\n', text.indexOf('\n') + 1);
+    metrics.set(name, before === undefined ? HEAD + text : before + text.slice(typeEnd + 1));
+  }
+  return metrics.values();
+}

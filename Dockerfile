@@ -21,7 +21,7 @@ FROM ${BASE}
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
 COPY --from=build /image /
 COPY --from=build --chown=10001:10001 /image/home/gantry /home/gantry
-ENV PATH=/usr/local/bin HOME=/home/gantry NODE_ENV=production
+ENV PATH=/usr/local/bin HOME=/home/gantry NODE_ENV=production GANTRY_SCRIPT_HOME=/home/rocketmq
 USER 10001:10001
 WORKDIR /home/gantry
 # Name server, broker, and every role's health and metrics.

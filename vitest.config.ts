@@ -24,7 +24,7 @@ const leftOut = byForm({
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',
     'test/integration/s3-backups.test.ts',
-    'test/integration/{container,topologies}.test.ts',
+    'test/integration/{compose,container,topologies}.test.ts',
   ],
   gate: [
     'test/kubernetes/campaigns/fifty-clusters.test.ts',

@@ -11,6 +11,7 @@ import { upload } from './backup/upload.ts';
 import type { BrokerConfig } from './config.ts';
 import type { MetadataJournal } from './journal/journal.ts';
 import type { BrokerMeter } from './metrics.ts';
+import { logFoldersOf } from './options/storing.ts';
 import { parseTime } from './options/times.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
 
@@ -111,7 +112,7 @@ function takeFrom(
     if (!(await isChosen(group))) return undefined;
     const files = new LogFiles({
       runtime,
-      folder: config.storePathCommitLog,
+      folders: Object.values(logFoldersOf(config)).flat(),
       fileBytes: mappedFileSizeCommitLog,
       onDamage: (offset) => {
         if (!signal.aborted) store.rawLog.check(offset);

@@ -29,6 +29,7 @@ import { TimerTable } from './journal/timer-table.ts';
 import { sizesOf } from './message-sizes.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
+import { NameServerList } from './name-server-list.ts';
 import { OtherBrokers } from './other-brokers.ts';
 import { PopService } from './pop/pop-service.ts';
 import { ColdReads } from './pulling/cold-reads.ts';
@@ -97,6 +98,7 @@ interface Core {
   readonly journal: MetadataJournal;
   readonly clients: ClientParts;
   readonly delivered: DeliveryCounts;
+  readonly nameServers: NameServerList;
   readonly otherBrokers: OtherBrokers;
 }
 
@@ -136,6 +138,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       journal,
       clients,
       delivered,
+      nameServers: core.nameServers,
       otherBrokers,
       delivery,
       sending: createSending(base, core, delivery),
@@ -193,6 +196,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
       locks: group.replication.hasElections ? clients.locks : undefined,
     },
   });
+  const nameServers = new NameServerList(runtime, config);
   return {
     tables,
     group,
@@ -201,7 +205,8 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
     journal,
     clients,
     delivered: new DeliveryCounts(),
-    otherBrokers: new OtherBrokers(runtime, config),
+    nameServers,
+    otherBrokers: new OtherBrokers(runtime, nameServers),
   };
 }
 

@@ -4,16 +4,17 @@
  */
 import {
   accessOptions,
-  addresses,
   brokerElsewhere,
   bytes,
   type ConfigOf,
   checkAccess,
+  checkNameServers,
   checkTls,
   everyRole,
   flag,
   host,
   integer,
+  nameServerOptions,
   oneOf,
   port,
   type Schema,
@@ -24,7 +25,7 @@ import { backingUp, checkBackups, restoring } from './options/backups.ts';
 import { idempotence } from './options/idempotence.ts';
 import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
-import { cleaning, storing } from './options/storing.ts';
+import { cleaning, logFoldersOf, storing } from './options/storing.ts';
 import { timing } from './options/timers.ts';
 import { transacting } from './options/transactions.ts';
 
@@ -95,14 +96,7 @@ const network = {
     min: 3,
     doc: 'Port of the remoting protocol. The port two below it serves only sends and administration.',
   }),
-  namesrvAddr: addresses({
-    fallback: {
-      says: 'the environment variable NAMESRV_ADDR',
-      of: () => [],
-    },
-    live: true,
-    doc: 'The name servers to register with. The broker registers with each of them.',
-  }),
+  ...nameServerOptions,
   registerNameServerPeriod: integer({
     fallback: 30_000,
     min: 10_000,
@@ -392,6 +386,10 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
     ...checkTls(config),
     ...checkAccess(config),
     ...checkBackups(config),
+    ...checkNameServers(config),
+    ...(logFoldersOf(config).writable.length === 0
+      ? ['storePathCommitLog has no folder for new files; expected one that is not read-only']
+      : []),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),

@@ -169,6 +169,7 @@ function createRegistration({
   runtime,
   config,
   address,
+  nameServers,
   tables,
   group,
 }: BrokerParts): Registration {
@@ -177,6 +178,7 @@ function createRegistration({
     runtime,
     config,
     address,
+    nameServers,
     role,
     topics: tables.topics,
     onMaster: (master) => replication.onRegistered(master),

@@ -14,7 +14,7 @@ import {
   type TypedRow,
 } from '../remoting/mod.ts';
 import { NetworkError, type Runtime } from '../runtime/mod.ts';
-import type { BrokerConfig } from './config.ts';
+import type { NameServerList } from './name-server-list.ts';
 
 /** RocketMQ's default for `forwardTimeout`. */
 const ANSWER_MS = 3000;
@@ -22,14 +22,14 @@ const MASTER_ID = 0;
 
 export class OtherBrokers {
   readonly #runtime: Runtime;
-  readonly #config: BrokerConfig;
+  readonly #nameServers: NameServerList;
   #client: RemotingClient | undefined;
   /** Addresses by broker name. */
   readonly #known = new Map<string, string>();
 
-  constructor(runtime: Runtime, config: BrokerConfig) {
+  constructor(runtime: Runtime, nameServers: NameServerList) {
     this.#runtime = runtime;
-    this.#config = config;
+    this.#nameServers = nameServers;
   }
 
   /** Sends a request about `topic` to a broker that has it. Throws the `Failure` that it answers. */
@@ -91,7 +91,7 @@ export class OtherBrokers {
   #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
     const client = this.#open();
     const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
-    const answers = this.#config.namesrvAddr.map(async (nameServer): Promise<T> => {
+    const answers = this.#nameServers.addresses.map(async (nameServer): Promise<T> => {
       const request = { header: { topic }, timeoutMs: ANSWER_MS };
       const { body } = await client.request(nameServer, row, request);
       const found = find(topicRouteData.decode(body));

@@ -277,7 +277,7 @@ function followSettings(
   storing.answer.setTracing({ region: config.regionId, traceOn: config.traceOn });
   storing.admission.startAt(config.startAcceptSendRequestTimeStamp);
   if (changed.includes('maxMessageSize')) store.bodyBytesMax = config.maxMessageSize;
-  if (changed.includes('namesrvAddr')) registration.follow(config.namesrvAddr);
+  if (changed.includes('namesrvAddr')) registration.followNameServers();
   if (changed.includes('brokerPermission')) {
     tables.topics.bumpVersion();
     registration.refresh();

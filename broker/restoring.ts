@@ -122,7 +122,12 @@ async function buildQueues(
   const host = { address: parseIp(config.storeHostAddress), port: config.listenPort };
   const { owner: _owner, ...options } = storeOptions(config, host, runtime.disk.memoryBytes);
   const commitLogFolder = `${folder}/commitlog`;
-  await using store = await MessageStore.open(runtime, { ...options, folder, commitLogFolder });
+  await using store = await MessageStore.open(runtime, {
+    ...options,
+    folder,
+    commitLogFolder,
+    readOnlyLogFolders: [],
+  });
   if (store.writtenEnd >= end) return;
   throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
 }

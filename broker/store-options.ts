@@ -6,6 +6,7 @@ import type { Host } from '../protocol/mod.ts';
 import { defaultStoreOptions, type StoreOptions } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
 import { delayLevelsOf } from './delays/delay-levels.ts';
+import { logFoldersOf } from './options/storing.ts';
 
 /**
  * Sizes of a queue entry, without and with batches. Queue files must hold complete entries, so their
@@ -22,10 +23,14 @@ export function storeOptions(
   confirmBy?: StoreOptions['confirmBy'],
 ): StoreOptions {
   const delayLevels = delayLevelsOf(config);
+  const { writable, readOnly: readOnlyLogFolders } = logFoldersOf(config);
+  const [commitLogFolder = config.storePathCommitLog, ...moreLogFolders] = writable;
   return {
     ...defaultStoreOptions,
     folder: config.storePathRootDir,
-    commitLogFolder: config.storePathCommitLog,
+    commitLogFolder,
+    moreLogFolders,
+    readOnlyLogFolders,
     owner: { clusterName: config.brokerClusterName, brokerName: config.brokerName },
     ...(config.restoredFromCluster !== '' && { restoredFrom: config.restoredFromCluster }),
     storeHost,

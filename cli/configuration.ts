@@ -1,12 +1,13 @@
 /** Loads the configuration of a role from its file, its command line and this machine. */
 import { readFileSync } from 'node:fs';
 import { homedir, hostname, networkInterfaces } from 'node:os';
+import { resolve } from 'node:path';
 import type { Host, Loaded, Options, Schema, Sources } from '../config/mod.ts';
 import { loadConfig } from '../config/mod.ts';
 import { CommandError } from './command-error.ts';
 import { anyAddress, ownAddress } from './own-address.ts';
 
-export interface RoleSources extends Pick<Sources, 'inherited'> {
+export interface RoleSources extends Pick<Sources, 'inherited' | 'isSkipped'> {
   readonly file?: string | undefined;
   readonly assignments: readonly string[];
 }
@@ -24,7 +25,7 @@ export function configuration<T extends Options>(
 
 function readBytes(file: string): Uint8Array {
   try {
-    return readFileSync(file);
+    return readFileSync(resolve(workingFolder(), file));
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const why = code === 'ENOENT' ? 'there is no such file' : message;
@@ -39,6 +40,19 @@ function thisHost(): Host {
     address: ownAddress(interfaces),
     anyAddress: anyAddress(interfaces),
     homeFolder: homedir(),
+    workingFolder: workingFolder(),
     environment: process.env,
   };
+}
+
+/** Set by RocketMQ's commands in the image, where that folder need not exist (`scripts/`). */
+export const WORKING_FOLDER = 'GANTRY_WORKING_FOLDER';
+
+export function workingFolder(): string {
+  try {
+    return process.env[WORKING_FOLDER] ?? process.cwd();
+  } catch {
+    // It has been removed.
+    return homedir();
+  }
 }

@@ -1,7 +1,7 @@
 /** Local mode: a broker and its proxy in one process, with one management port. */
 import { type BrokerConfig, brokerSchema } from '../broker/mod.ts';
-import { accessOptions, logNotes } from '../config/mod.ts';
-import { proxySchema, startProxy } from '../proxy/mod.ts';
+import { accessOptions, logNotes, usesAddressServer } from '../config/mod.ts';
+import { type ProxyConfig, proxySchema, startProxy } from '../proxy/mod.ts';
 import { formatAddress, type Runtime } from '../runtime/mod.ts';
 import { CommandError } from './command-error.ts';
 import { configuration } from './configuration.ts';
@@ -12,7 +12,7 @@ type StartBroker = RoleDefinition<typeof brokerSchema.options>['start'];
 /** A `key=value` that only the proxy knows goes to the proxy, any other to the broker. */
 export async function runLocalMode(
   start: StartBroker,
-  { file, proxy: proxyArguments, assignments }: RoleArguments,
+  { proxy: proxyArguments, assignments, ...rest }: RoleArguments,
 ): Promise<void> {
   const ofProxy = {
     file: proxyArguments?.file,
@@ -22,17 +22,29 @@ export async function runLocalMode(
     ],
   };
   const { config: stated, given } = configuration(proxySchema, ofProxy);
-  const nameServers = given.has('namesrvAddr')
-    ? [`namesrvAddr=${stated.namesrvAddr.map(formatAddress).join(';')}`]
-    : [];
+  const nameServers = nameServersFor(stated, given);
   const startBoth: StartBroker = async (runtime, config, options) => {
     const proxy = await startProxyFor(runtime, config, ofProxy);
     return combine(await start(runtime, config, options), proxy);
   };
   await runRole(
     { schema: brokerSchema, start: startBoth },
-    { file, assignments: [...nameServers, ...assignments.filter((one) => !isOfProxy(one))] },
+    { ...rest, assignments: [...nameServers, ...assignments.filter((one) => !isOfProxy(one))] },
   );
+}
+
+/** The name servers in the proxy's file are those of the broker too. */
+function nameServersFor(proxy: ProxyConfig, given: ReadonlySet<string>): string[] {
+  if (proxy.namesrvDomain !== '') {
+    return [
+      'namesrvAddr=',
+      'fetchNamesrvAddrByAddressServer=true',
+      `rmqAddressServerDomain=${proxy.namesrvDomain}`,
+      `rmqAddressServerSubGroup=${proxy.namesrvDomainSubgroup}`,
+    ];
+  }
+  const addresses = proxy.namesrvAddr.map(formatAddress).join(';');
+  return given.has('namesrvAddr') ? [`namesrvAddr=${addresses}`] : [];
 }
 
 function isOfProxy(assignment: string): boolean {
@@ -46,7 +58,7 @@ function startProxyFor(
   broker: BrokerConfig,
   sources: RoleArguments,
 ): Promise<RunningRole> {
-  if (broker.namesrvAddr.length === 0) {
+  if (broker.namesrvAddr.length === 0 && !usesAddressServer(broker)) {
     throw new CommandError(
       'Usage',
       'Cannot start the proxy: it needs a name server, such as namesrvAddr=127.0.0.1:9876',
@@ -62,7 +74,13 @@ function startProxyFor(
     return /^(?:bindAddress|maxMessageSize|useTLS|tls\..*)$/.test(key);
   };
   const shared = Object.entries(broker).filter(([key]) => isShared(key) && !given.has(key));
-  const all = { ...config, ...Object.fromEntries(shared), namesrvAddr: broker.namesrvAddr };
+  const all = {
+    ...config,
+    ...Object.fromEntries(shared),
+    namesrvAddr: broker.namesrvAddr,
+    namesrvDomain: usesAddressServer(broker) ? broker.rmqAddressServerDomain : '',
+    namesrvDomainSubgroup: broker.rmqAddressServerSubGroup,
+  };
   // A proxy that went on serving everybody would be a way around a broker that has begun to refuse.
   const get = (): boolean => broker.accessLogOnly;
   if (!given.has('accessLogOnly')) Object.defineProperty(all, 'accessLogOnly', { get });

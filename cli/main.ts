@@ -3,7 +3,7 @@ import { exitCodes } from './exit-codes.ts';
 import { exitNameOf, explain } from './failure.ts';
 import { calledAs, PLUGIN } from './hint.ts';
 import { showLines } from './output.ts';
-import { readRoleLine } from './role-line.ts';
+import { isScriptLine, type RoleLine, readRoleLine } from './role-line.ts';
 import { endOnSignals } from './starting-signals.ts';
 
 /** The reader of the output, such as `head`, has read enough. */
@@ -13,9 +13,16 @@ function endOnBrokenPipe(error: NodeJS.ErrnoException): void {
   if (process.stdout.listenerCount('error') === 1) process.exit(exitCodes.Done.code);
 }
 
+async function readLine(words: readonly string[]): Promise<RoleLine | undefined> {
+  if (!isScriptLine(words)) return readRoleLine(words);
+  const { readScriptLine } = await import('./scripts/script-line.ts');
+  const { enterSurroundings } = await import('./scripts/surroundings.ts');
+  return enterSurroundings(readScriptLine(words), process.env, process.cwd());
+}
+
 try {
   const isPlugin = calledAs() === PLUGIN;
-  const line = isPlugin ? undefined : readRoleLine(process.argv.slice(2));
+  const line = isPlugin ? undefined : await readLine(process.argv.slice(2));
   if (line === undefined) {
     process.stdout.on('error', endOnBrokenPipe);
     const { kubectlPlugin, program } = await import('./program.ts');

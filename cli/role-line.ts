@@ -30,3 +30,8 @@ export function readRoleLine([role, ...rest]: readonly string[]): RoleLine | und
   }
   return { role, file, assignments };
 }
+
+/** Whether the line was written for a start script of RocketMQ; `scripts/` reads those. */
+export function isScriptLine([first = '']: readonly string[]): boolean {
+  return /(?:^|\/)(?:sh|bash|mq[a-z]+)$/.test(first);
+}

@@ -55,6 +55,8 @@ export interface RoleDefinition<T extends Options> {
 }
 
 export interface RoleArguments extends RoleSources {
+  /** RocketMQ has no management port, so its files do not keep those of one machine apart. */
+  readonly mayMoveManagement?: boolean;
   /** For a broker: a proxy runs in the same process. */
   readonly proxy?: { readonly file: string | undefined } | undefined;
 }
@@ -73,12 +75,20 @@ export async function runRole<T extends Options>(
   const common = config as unknown as RoleConfig;
   const tls = managesItself ? undefined : ManagementTls.of(runtime, common);
   const role = await start(runtime, config, { configFile: options.file, given });
+  const moveManagement = (error: unknown) => {
+    const mayMove = options.mayMoveManagement === true && !given.has('managementPort');
+    if (!mayMove || exitNameOf(error) !== 'PortInUse') throw error;
+    log.warn('The management port is in use: takes any free one', { port: common.managementPort });
+    return manage(role, { ...common, managementPort: 0 }, tls);
+  };
   const management = managesItself
     ? undefined
-    : await manage(role, common, tls).catch(async (error: unknown) => {
-        await role.close();
-        throw error;
-      });
+    : await manage(role, common, tls)
+        .catch(moveManagement)
+        .catch(async (error: unknown) => {
+          await role.close();
+          throw error;
+        });
   const stop = async (signal: NodeJS.Signals): Promise<void> => {
     log.info('Stopping', { signal });
     await management?.close();

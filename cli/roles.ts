@@ -1,7 +1,8 @@
 /** The roles that a process can run. Each is loaded only when needed. */
 
+import { resolve } from 'node:path';
 import type { Runtime } from '../runtime/mod.ts';
-import { configuration } from './configuration.ts';
+import { configuration, workingFolder } from './configuration.ts';
 import { type RoleArguments, runRole } from './role.ts';
 import { ownVersion } from './version.ts';
 import { limitYoungHeap } from './young-heap.ts';
@@ -9,7 +10,14 @@ import { limitYoungHeap } from './young-heap.ts';
 export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<void>>> = {
   nameserver: async (options) => {
     const { nameServerSchema, startNameServer } = await import('../nameserver/mod.ts');
-    await runRole({ schema: nameServerSchema, start: startNameServer }, options);
+    const isSkipped = (key: string): boolean => key !== 'enableControllerInNamesrv';
+    // Which keys are known depends on this one.
+    const schema = { ...nameServerSchema, check: () => [] };
+    if (configuration(schema, { ...options, isSkipped }).config.enableControllerInNamesrv) {
+      await (await import('./name-server-with-controller.ts')).runNameServerWithController(options);
+    } else {
+      await runRole({ schema: nameServerSchema, start: startNameServer }, options);
+    }
   },
   broker: runBroker,
   container: runContainer,
@@ -17,7 +25,9 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     const { isLocalMode, proxySchema, startProxy } = await import('../proxy/mod.ts');
     const { config } = configuration(proxySchema, options);
     if (isLocalMode(config)) {
-      const file = config.brokerConfigPath || undefined;
+      const file = config.brokerConfigPath
+        ? resolve(workingFolder(), config.brokerConfigPath)
+        : undefined;
       await runBroker({ ...options, file, proxy: { file: options.file } });
     } else {
       await runRole({ schema: proxySchema, start: tuned(startProxy) }, options);

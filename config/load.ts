@@ -32,6 +32,8 @@ export interface Sources {
   readonly assignments?: readonly string[];
   /** Values from another role of the process. Every other source overrides them, except variables. */
   readonly inherited?: Readonly<Record<string, unknown>> | undefined;
+  /** Keys that are for another role of the process, which reads the same sources. */
+  readonly isSkipped?: ((key: string) => boolean) | undefined;
   readonly host: Host;
 }
 
@@ -52,7 +54,9 @@ export function loadConfig<T extends Options>(schema: Schema<T>, sources: Source
     ...(reading?.settings ?? []),
     ...fromEnvironment(schema, sources, problems),
     ...fromAssignments(sources, problems),
-  ].map(({ key, raw, place }) => ({ key, raw: raw.trim(), place }));
+  ]
+    .filter(({ key }) => sources.isSkipped?.(key) !== true)
+    .map(({ key, raw, place }) => ({ key, raw: raw.trim(), place }));
   const named = new Set(given.map(({ key }) => key));
   const values = inheritedValues(sources);
   const variables = fromVariables(schema, sources).filter(
@@ -156,9 +160,11 @@ function withDefaults<T extends Options>(
   host: Host,
 ): ConfigOf<T> {
   const resolve = (name: string): unknown => {
-    if (values.has(name)) return values.get(name);
     const option = ownMember(options, name);
     if (option === undefined) throw new TypeError(`No option "${name}" to derive a default from`);
+    if (values.has(name)) {
+      return option.settle?.(String(values.get(name)), host) ?? values.get(name);
+    }
     const { fallback } = option;
     const value = isDerived(fallback) ? fallback.of(known) : fallback;
     values.set(name, value);

@@ -9,6 +9,12 @@ export { controllerElsewhere } from './known-elsewhere/controller.ts';
 export { nameServerElsewhere } from './known-elsewhere/nameserver.ts';
 export { proxyElsewhere } from './known-elsewhere/proxy.ts';
 export { type Loaded, loadConfig, type Sources } from './load.ts';
+export {
+  addressServer,
+  checkNameServers,
+  nameServerOptions,
+  usesAddressServer,
+} from './name-server-options.ts';
 export { findNearest } from './nearest.ts';
 export {
   addresses,
@@ -24,6 +30,8 @@ export {
   type Option,
   type Options,
   oneOf,
+  path,
+  paths,
   port,
   text,
 } from './options.ts';

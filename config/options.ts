@@ -5,6 +5,7 @@
  *
  * Names and units are the same as in RocketMQ (milliseconds, hours or bytes, depending on the key).
  */
+import { posix } from 'node:path';
 import { type Address, formatAddress, parseAddress, splitAddresses } from '../runtime/mod.ts';
 
 /** Facts about the machine, from which defaults such as `brokerName` follow. */
@@ -15,6 +16,8 @@ export interface Host {
   /** Stands for all addresses of the machine: `::` if it has IPv6; `0.0.0.0` if absent. */
   readonly anyAddress?: string;
   readonly homeFolder: string;
+  /** Where relative paths begin; `homeFolder` if absent. */
+  readonly workingFolder?: string;
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
@@ -50,6 +53,8 @@ export interface Option<T> {
   readonly schema: Readonly<Record<string, unknown>>;
   read(raw: string): Reading<T>;
   print(value: T): string;
+  /** For paths: turns the text that was read into the one that holds on this machine. */
+  readonly settle?: (value: string, host: Host) => string;
 }
 
 export type Options = Readonly<Record<string, Option<unknown>>>;
@@ -111,6 +116,32 @@ export function text(
     read: (raw) => (pattern && !pattern.test(raw) ? { expected } : { value: raw }),
     print: (value) => value,
   };
+}
+
+/** A file or a folder. As in RocketMQ, a relative path begins at the working folder. */
+export function path(row: Row<string>): Option<string> {
+  const expected = 'an absolute or a relative path, with "/"';
+  return { ...text({ ...row, pattern: /^(?:\/|[^\\:]+$)/, expected }), settle: absolutePath };
+}
+
+/** Like `path`, for a list with commas. It may be empty. */
+export function paths(row: Row<string>): Option<string> {
+  const expected = 'paths with "/", separated by ","';
+  return {
+    ...text({ ...row, pattern: /^(?:\/|[^\\:]*$)/, expected }),
+    settle: (list, host) =>
+      list
+        .split(',')
+        .map((one) => one.trim())
+        .flatMap((one) => (one === '' ? [] : absolutePath(one, host)))
+        .join(','),
+  };
+}
+
+function absolutePath(given: string, { homeFolder, workingFolder = homeFolder }: Host): string {
+  // Behind a link, `..` does not lead to where the text suggests.
+  if (given.startsWith('/')) return given.replace(/(?<=.)\/+$/, '');
+  return posix.resolve(workingFolder, given);
 }
 
 /** A text that is never shown: printed as an empty value. */

@@ -4,13 +4,13 @@
  */
 import {
   accessOptions,
-  addresses,
   type ConfigOf,
   checkAccess,
   checkTls,
   containerElsewhere,
   everyRole,
   integer,
+  nameServerOptions,
   port,
   type Schema,
   text,
@@ -19,11 +19,7 @@ import {
 
 /** What brokers take over from their container. */
 const ofBrokers = {
-  namesrvAddr: addresses({
-    fallback: { says: 'the environment variable NAMESRV_ADDR', of: () => [] },
-    live: true,
-    doc: 'The name servers of the brokers whose own files name none.',
-  }),
+  ...nameServerOptions,
   ...tlsOptions,
   ...accessOptions,
 } as const;

@@ -11,6 +11,7 @@ import {
   everyRole,
   flag,
   integer,
+  path,
   type Schema,
   text,
   tlsOptions,
@@ -39,13 +40,11 @@ const group = {
     expected: 'the id of one of `controllerDLegerPeers`',
     doc: 'The id of this controller. It listens on the port that the peers have for it.',
   }),
-  controllerStorePath: text({
+  controllerStorePath: path({
     fallback: {
-      says: '`~/DLedgerController`',
+      says: '`~/DLedgerController`, or a folder in it if several peers have the same host',
       of: ({ host }) => `${host.homeFolder}/DLedgerController`,
     },
-    pattern: /^\//,
-    expected: 'an absolute path',
     doc: 'The folder of the state that the controllers share. It must survive a restart.',
   }),
   serverChannelMaxIdleTimeSeconds: integer({

@@ -33,13 +33,15 @@ import type { ControllerParts } from './parts.ts';
 import { Proposals } from './proposals.ts';
 import { RaftMembership } from './raft-membership.ts';
 import { RaftTransport } from './raft-transport.ts';
+import { defaultStateFolder, STATE_FILE } from './state-folder.ts';
 
 const CONNECT_TIMEOUT_MS = 500;
-const FILE = 'controller.state';
 
 export interface ControllerOptions {
   /** The properties file of the controller. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
+  /** Names of the options that were set explicitly; if absent, all were. */
+  readonly given?: ReadonlySet<string>;
   /** Collects the metrics; a new registry if absent. */
   readonly registry?: MetricsRegistry;
 }
@@ -60,9 +62,12 @@ export interface Controller extends AsyncDisposable {
 export async function startController(
   machine: Runtime,
   config: ControllerConfig,
-  { configFile, registry = new MetricsRegistry() }: ControllerOptions = {},
+  { configFile, given, registry = new MetricsRegistry() }: ControllerOptions = {},
 ): Promise<Controller> {
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'controller'));
+  if (given?.has('controllerStorePath') === false) {
+    Object.assign(config, { controllerStorePath: defaultStateFolder(runtime.disk, config) });
+  }
   makeDurableFolder(runtime.disk, config.controllerStorePath);
   const lock = await runtime.disk.lock(config.controllerStorePath);
   const client = new RemotingClient(runtime, {
@@ -130,7 +135,7 @@ function assemble(
   };
   const node = new RaftNode(runtime, machine, {
     id: config.controllerDLegerSelfId,
-    path: `${config.controllerStorePath}/${FILE}`,
+    path: `${config.controllerStorePath}/${STATE_FILE}`,
     members: wanted(),
     heartbeatMs: config.heartbeatMs,
     electionMs: config.electionMs,

@@ -11,6 +11,7 @@ import {
   flag,
   integer,
   nameServerElsewhere,
+  path,
   port,
   type Schema,
   text,
@@ -41,13 +42,11 @@ const network = {
 };
 
 const files = {
-  kvConfigPath: text({
+  kvConfigPath: path({
     fallback: {
       says: '`~/namesrv/kvConfig.json`',
       of: ({ host }) => `${host.homeFolder}/namesrv/kvConfig.json`,
     },
-    pattern: /^\//,
-    expected: 'an absolute path',
     doc: 'The file that keeps what PUT_KV_CONFIG stores.',
   }),
 };
@@ -123,6 +122,10 @@ const answers = {
 };
 
 const nameServerOptions = {
+  enableControllerInNamesrv: flag({
+    fallback: false,
+    doc: 'Also run a controller in this process. It takes its options from the same file.',
+  }),
   ...network,
   ...files,
   ...liveness,

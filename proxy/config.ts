@@ -2,6 +2,7 @@
 import {
   accessOptions,
   addresses,
+  addressServer,
   bytes,
   type ConfigOf,
   checkAccess,
@@ -38,8 +39,10 @@ function sameAs(option: string) {
 const identity = {
   namesrvAddr: addresses({
     fallback: { says: 'the environment variable NAMESRV_ADDR', of: () => [] },
-    doc: 'The name servers. The proxy serves all brokers that they know.',
+    doc: 'The name servers. The proxy serves all brokers that they know. `namesrvDomain` takes their place.',
   }),
+  namesrvDomain: addressServer.domain,
+  namesrvDomainSubgroup: addressServer.subgroup,
   rocketMQClusterName: text({ fallback: 'DefaultCluster', doc: 'Name of the cluster.' }),
   proxyClusterName: text({
     fallback: sameAs('rocketMQClusterName'),
@@ -255,7 +258,7 @@ export const proxySchema: Schema<typeof proxyOptions> = {
       : []),
   ],
   checkAtStart: (config) =>
-    config.namesrvAddr.length === 0 && !isLocalMode(config)
+    config.namesrvAddr.length === 0 && config.namesrvDomain === '' && !isLocalMode(config)
       ? ['namesrvAddr is empty; expected the name servers, such as namesrvAddr=127.0.0.1:9876']
       : [],
 };

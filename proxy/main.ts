@@ -6,8 +6,10 @@ import { ownCredentialsOf, proxySendersOf, showAccessMetrics } from '../access/m
 import { GrpcServer } from '../grpc/mod.ts';
 import { MetricsRegistry, meter, parseLabels } from '../metrics/mod.ts';
 import {
+  askAddressServer,
   bufferBytesMaxOf,
   connectionsMaxOf,
+  NameServerWatch,
   observeLimits,
   RemotingServer,
   refusalsOf,
@@ -55,6 +57,7 @@ const MEMORY_PER_RECEIVE = 16_384;
 /** What a pop counts as when it begins. A full answer takes about three times as long. */
 const POP_MS = 0.2;
 const CONTACT_PAUSE_MS = 500;
+const ADDRESS_SERVER_MS = 10_000;
 /** Long polls get this long to finish. If one is cut while it takes messages, they stay invisible. */
 const DRAIN_MS = 1000;
 const DRAIN_POLL_MS = 10;
@@ -84,9 +87,10 @@ export async function startProxy(machine: Runtime, config: ProxyConfig): Promise
     grpc: formatAddress(address),
     remoting: formatAddress(remotingAddress),
   });
+  const watch = watchAddressServer(parts);
   let closing: Promise<void> | undefined;
   void reachNameServer(parts, () => closing === undefined).then(() => parts.health.start());
-  const close = (): Promise<void> => (closing ??= drain(parts, server));
+  const close = (): Promise<void> => (closing ??= drain(parts, server).then(() => watch?.stop()));
   const ready = (): boolean => parts.health.isReady;
   return { address, remotingAddress, registry, ready, close, [Symbol.asyncDispose]: close };
 }
@@ -206,6 +210,15 @@ async function listen({ runtime, config, relay, grpc, limits }: Parts) {
     await server.close();
     throw error;
   }
+}
+
+function watchAddressServer({ cluster, config, runtime }: Parts): NameServerWatch | undefined {
+  const { namesrvDomain: domain, namesrvDomainSubgroup: subgroup } = config;
+  if (domain === '') return undefined;
+  const find = () => askAddressServer(runtime, { domain, subgroup });
+  return new NameServerWatch(runtime, { periodMs: ADDRESS_SERVER_MS, find }, (addresses) => {
+    cluster.nameServers.follow(addresses.map(formatAddress));
+  });
 }
 
 async function reachNameServer(

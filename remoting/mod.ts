@@ -1,6 +1,12 @@
 export { answer, refusalOf } from './answer.ts';
 export type { ClientConnection } from './client-connection.ts';
 export type { Outgoing } from './command-to-send.ts';
+export { askAddressServer } from './discovery/address-server.ts';
+export {
+  lookUpAll,
+  type NameServerSource,
+  NameServerWatch,
+} from './discovery/name-server-watch.ts';
 export { type Dispatcher, type DispatchHooks, dispatcher } from './dispatcher.ts';
 export {
   type Answer,

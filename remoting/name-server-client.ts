@@ -12,14 +12,21 @@ const { TOPIC_NOT_EXIST } = responseCodes;
 
 export class NameServerClient {
   readonly #remoting: RemotingClient;
-  readonly #addresses: readonly string[];
-  #current: number;
+  readonly #random: Random;
+  #addresses: readonly string[] = [];
+  #current = 0;
 
   constructor(remoting: RemotingClient, random: Random, addresses: readonly string[]) {
     this.#remoting = remoting;
+    this.#random = random;
+    this.follow(addresses);
+  }
+
+  /** Uses another list from now on. */
+  follow(addresses: readonly string[]): void {
     this.#addresses = addresses;
     // Clients that start together should not all use the first one.
-    this.#current = random.below(addresses.length);
+    if (addresses.length > 0) this.#current = this.#random.below(addresses.length);
   }
 
   get addresses(): readonly string[] {
@@ -28,17 +35,20 @@ export class NameServerClient {
 
   /** Asks one name server. If none can be reached, rejects with the error of the last one. */
   async request<Q, A>(row: TypedRow<Q, A>, request: TypedRequest<Q>): Promise<Reply<A>> {
-    const first = this.#current;
+    const [addresses, first] = [this.#addresses, this.#current];
+    if (addresses.length === 0) {
+      throw new NetworkError('UnknownHost', 'Cannot ask a name server: none has been found yet');
+    }
     for (let tries = 1; ; tries++) {
-      const index = (first + tries - 1) % this.#addresses.length;
-      const address = this.#addresses[index] ?? '';
+      const index = (first + tries - 1) % addresses.length;
+      const address = addresses[index] ?? '';
       try {
         return await this.#remoting.request(address, row, request);
       } catch (error) {
         if (!(error instanceof NetworkError)) throw error;
         // Several calls may fail at once, and must not move on to the same server again.
-        if (this.#current === index) this.#current = (index + 1) % this.#addresses.length;
-        if (tries === this.#addresses.length) throw error;
+        if (this.#current === index) this.#current = (index + 1) % addresses.length;
+        if (tries === addresses.length) throw error;
       }
     }
   }

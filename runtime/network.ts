@@ -68,6 +68,8 @@ export interface ListenAddress extends Address {
 export interface Network {
   /** Whether turns of the event loop should be short now, because connections wait to be accepted. */
   readonly isAccepting?: (() => boolean) | undefined;
+  /** All addresses of a host name; rejects with a `NetworkError`. If absent, names are addresses. */
+  readonly lookUp?: ((host: string) => Promise<readonly string[]>) | undefined;
   /** Rejects with a `NetworkError`, for instance when the address is in use. */
   listen(
     address: ListenAddress,

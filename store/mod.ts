@@ -2,9 +2,11 @@
  * A message store in RocketMQ's disk format: one log of all messages, with queues and an index
  * derived from it.
  */
+
 export { Append, Appended, type AppendStatus } from './appending/append.ts';
 export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
 export { FileRemover } from './files/file-remover.ts';
+export { hasSeveralLogFolders } from './files/log-folders.ts';
 export { ownerOf } from './files/owner.ts';
 export { StoreError, type StoreErrorCode } from './files/store-error.ts';
 export type { KeyQuery } from './index/message-index.ts';

@@ -11,6 +11,7 @@ import { Dispatch } from './dispatch/dispatch.ts';
 import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
 import { FileRemover } from './files/file-remover.ts';
+import { openLogFolders } from './files/log-folders.ts';
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
 import { Segments, type SegmentsDeps } from './files/segments.ts';
@@ -200,7 +201,8 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
   const folders = storeFolders(options);
-  const guard = new DiskGuard(runtime, folders, options.diskLevels);
+  const spread = openLogFolders(disk, options);
+  const guard = new DiskGuard(runtime, folders, options.diskLevels, spread);
   const files = new OpenFiles(disk, options.openFilesMax);
   const unsyncedFolders = new Set<string>();
   const remover = new FileRemover(runtime, `${folder}/gantry-removed`, folders.queues);
@@ -210,7 +212,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     `${folder}/batchconsumequeue`,
   );
   const deps = { root: folder, files, unsyncedFolders, remover, batchRemover };
-  const segments = openLogSegments(runtime, options, folders.log, deps);
+  const segments = openLogSegments(runtime, options, folders.log, { ...deps, spread });
   const checkpoint = new Checkpoint(disk, `${folder}/checkpoint`, clock.wallMs());
   checkpoint.reserve();
   const extents = new Extents(files, `${folder}/gantry-extents`, options.consumeQueueFileBytes);
@@ -296,7 +298,8 @@ function openLogSegments(
   deps: SegmentsDeps,
 ): Segments {
   const above = folder.slice(0, folder.lastIndexOf('/'));
-  const remover = new FileRemover(runtime, `${above}/gantry-removed`, folder);
+  const others = deps.spread?.all.filter((other) => other !== folder);
+  const remover = new FileRemover(runtime, `${above}/gantry-removed`, folder, others);
   const segments = new Segments(
     { ...deps, remover, unsyncedFolders: new Set() },
     folder,

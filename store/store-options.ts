@@ -17,6 +17,10 @@ export interface StoreOptions {
   readonly folder: string;
   /** The log's folder; by default `commitlog` in the root. */
   readonly commitLogFolder?: string;
+  /** Further folders for new files of the log. */
+  readonly moreLogFolders?: readonly string[];
+  /** Folders that may have files of the log, and get no new ones. */
+  readonly readOnlyLogFolders?: readonly string[];
   /** The store's owner. If left out, the owner is not checked. */
   readonly owner?: StoreOwner;
   /** Name of a cluster whose stores `owner` may have. */

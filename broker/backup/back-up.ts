@@ -13,7 +13,7 @@
  * fails, because its files may not match.
  */
 import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
-import { StoreError } from '../../store/mod.ts';
+import { hasSeveralLogFolders, StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, tarHeader } from './tar.ts';
 
 const CHUNK_BYTES = 256 * 1024;
@@ -51,6 +51,12 @@ function requireStore(disk: Disk, folder: string): void {
     throw new StoreError(
       'Backup',
       `Cannot copy ${folder}: it is no store of a broker. Name its storePathRootDir`,
+    );
+  }
+  if (hasSeveralLogFolders(disk, folder)) {
+    throw new StoreError(
+      'Backup',
+      `Cannot copy ${folder}: its log is in several folders (storePathCommitLog). Copy all of them while the broker is stopped`,
     );
   }
   const hasMessages = disk.exists(`${folder}/gantry-extents`);

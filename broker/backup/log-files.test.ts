@@ -15,7 +15,13 @@ test.each([8, 5000, 25_000, 1_000_000])(
         await ask('SEND_MESSAGE', sendHeader(), Buffer.alloc(1 + runtime.random.below(12_000)));
       }
       const onDamage = () => expect.unreachable();
-      const files = new LogFiles({ runtime, folder, fileBytes: FILE_BYTES, partBytes, onDamage });
+      const files = new LogFiles({
+        runtime,
+        folders: [folder],
+        fileBytes: FILE_BYTES,
+        partBytes,
+        onDamage,
+      });
       let next: Pick<Part, 'start' | 'previous'> = { start: 0, previous: NO_LINK };
       while (next.start < store.writtenEnd) {
         const { part, bytes } = await files.readPart(next, store.writtenEnd);
@@ -41,7 +47,7 @@ test('a damaged record gets into no backup, and is reported to the store', () =>
     file.close();
     const damaged: number[] = [];
     const onDamage = (offset: number) => void damaged.push(offset);
-    const files = new LogFiles({ runtime, folder, fileBytes: FILE_BYTES, onDamage });
+    const files = new LogFiles({ runtime, folders: [folder], fileBytes: FILE_BYTES, onDamage });
     await expect(files.readPart({ start: 0, previous: NO_LINK }, store.writtenEnd)).rejects.toThrow(
       `its record at ${second} is damaged`,
     );

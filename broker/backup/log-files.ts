@@ -13,7 +13,8 @@ const SLICE_BYTES = 256 * 1024;
 
 export interface LogFilesParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk'>;
-  readonly folder: string;
+  /** Each file is in one of them. */
+  readonly folders: readonly string[];
   readonly fileBytes: number;
   /** Port to the store, which may get the record from another broker. */
   readonly onDamage: (offset: number) => void;
@@ -91,11 +92,13 @@ export class LogFiles {
   }
 
   async #read(start: number, bytes: number): Promise<Buffer> {
-    const { fileBytes, folder, runtime } = this.#parts;
+    const { fileBytes, folders, runtime } = this.#parts;
     if (this.#buffer.length < bytes) this.#buffer = Buffer.allocUnsafeSlow(bytes);
     const into = this.#buffer.subarray(0, bytes);
     const position = start % fileBytes;
-    const file = runtime.disk.open(`${folder}/${offsetName(start - position)}`, 'read');
+    const paths = folders.map((folder) => `${folder}/${offsetName(start - position)}`);
+    const path = paths.find((one) => runtime.disk.exists(one)) ?? paths[0] ?? '';
+    const file = runtime.disk.open(path, 'read');
     try {
       return await new Promise((resolve, reject) => {
         file.readLater(into, position, (error, count = 0) => {

@@ -1,5 +1,5 @@
 /** Options of the store: its files, how safely it keeps messages, and when it removes them. */
-import { bytes, flag, integer, oneOf, text } from '../../config/mod.ts';
+import { bytes, flag, integer, oneOf, path, paths, text } from '../../config/mod.ts';
 
 const INT_MAX = 2 ** 31 - 1;
 const milliseconds = { min: 1, max: INT_MAX };
@@ -8,20 +8,20 @@ const MiB = 1024 * KiB;
 const GiB = 1024 * MiB;
 
 export const storing = {
-  storePathRootDir: text({
+  storePathRootDir: path({
     fallback: { says: '$HOME/store', of: ({ host }) => `${host.homeFolder}/store` },
-    pattern: /^\//,
-    expected: 'an absolute path',
     doc: 'The folder of the store, with log, queues, index and metadata.',
   }),
-  storePathCommitLog: text({
+  storePathCommitLog: paths({
     fallback: {
       says: 'the folder commitlog of storePathRootDir',
       of: (known) => `${known.text('storePathRootDir')}/commitlog`,
     },
-    pattern: /^\/[^,]*$/,
-    expected: 'one absolute path',
-    doc: 'The folder of the commit log, if it is not in the store’s folder.',
+    doc: 'The folder of the commit log, if it is not in the store’s folder. New files go to several folders in turn, except to those whose disk is above `diskSpaceCleanForciblyRatio`.',
+  }),
+  readOnlyCommitLogStorePaths: paths({
+    fallback: '',
+    doc: 'Folders that have files of the commit log and get no new ones. Their files are removed when they expire.',
   }),
   restoredFromCluster: text({
     fallback: '',
@@ -134,3 +134,16 @@ export const cleaning = {
     doc: 'Disk usage in percent above which sends are refused.',
   }),
 };
+
+/** The folders of the commit log. None is in both lists. */
+export function logFoldersOf(config: {
+  readonly storePathCommitLog: string;
+  readonly readOnlyCommitLogStorePaths: string;
+}): { readonly writable: string[]; readonly readOnly: string[] } {
+  const split = (list: string): string[] => [
+    ...new Set(list.split(',').filter((one) => one !== '')),
+  ];
+  const readOnly = split(config.readOnlyCommitLogStorePaths);
+  const writable = split(config.storePathCommitLog).filter((one) => !readOnly.includes(one));
+  return { writable, readOnly };
+}

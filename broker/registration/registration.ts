@@ -18,6 +18,7 @@ import { type Address, formatAddress, type Runtime, type Timer } from '../../run
 import type { BrokerConfig } from '../config.ts';
 import { noVersion } from '../metadata/data-version.ts';
 import { LargeBodies } from '../metadata/large-bodies.ts';
+import type { NameServerList } from '../name-server-list.ts';
 import type { BrokerRole } from '../role.ts';
 import { shownMapping } from '../static-topics/logical-queue.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -46,6 +47,7 @@ interface Identity {
 export interface RegistrationParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
+  readonly nameServers: NameServerList;
   readonly topics: Topics;
   /** The broker's id in its group. */
   readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
@@ -72,7 +74,7 @@ export class Registration {
     this.#parts = parts;
     this.#bodies = new LargeBodies(parts.runtime.clock);
     this.#client = new RemotingClient(parts.runtime);
-    for (const address of parts.config.namesrvAddr) this.#add(address);
+    for (const address of parts.nameServers.addresses) this.#add(address);
     parts.topics.listen((changed) => {
       const names = changed.map(({ name }) => name);
       if (names.length > 0) for (const link of this.#links.values()) link.changed(names);
@@ -83,11 +85,11 @@ export class Registration {
    * Whether clients can find this broker: at least one name server knows it, or none is configured.
    */
   get isKnown(): boolean {
-    return this.#hasRegistered || this.#links.size === 0;
+    return this.#hasRegistered || !this.#parts.nameServers.isConfigured;
   }
 
   start(): void {
-    if (this.#links.size === 0) {
+    if (!this.#parts.nameServers.isConfigured) {
       this.#parts.runtime.log.warn(
         'No name server is configured: clients do not find this broker',
         {
@@ -96,6 +98,7 @@ export class Registration {
       );
     }
     for (const link of this.#links.values()) link.start();
+    this.followNameServers();
     this.#watch = this.#parts.runtime.clock.every(WATCH_MS, () => {
       const connected = this.#client.connected;
       for (const [address, link] of this.#links) {
@@ -104,11 +107,13 @@ export class Registration {
     });
   }
 
-  /**
-   * Uses a new list of name servers: registers with the new ones and unregisters from the removed
-   * ones.
-   */
-  follow(addresses: readonly Address[]): void {
+  /** Call it when `namesrvAddr` has changed. */
+  followNameServers(): void {
+    this.#parts.nameServers.follow((addresses) => this.#follow(addresses));
+  }
+
+  /** Registers with the new name servers of a list, and unregisters from the removed ones. */
+  #follow(addresses: readonly Address[]): void {
     const wanted = new Set(addresses.map(formatAddress));
     for (const [key, link] of this.#links) {
       if (wanted.has(key)) continue;
@@ -133,6 +138,7 @@ export class Registration {
 
   async stop(): Promise<void> {
     this.#watch?.cancel();
+    this.#parts.nameServers.stop();
     const links = [...this.#links.values()];
     for (const link of links) link.stop();
     await Promise.all(links.map((link) => this.#leave(link)));

@@ -2,8 +2,10 @@
  * Runs a broker of a container on a thread of its own; this is the side of the main thread. When a
  * thread ends, in whatever way, Node closes its sockets, its files and so the lock of its store.
  */
+import { resolve as resolvePath } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { BrokerIdentity, HostedBroker, Inherited } from '../../container/mod.ts';
+import { workingFolder } from '../configuration.ts';
 import type { Order, Report, ThreadData, ThreadFailure } from './thread-messages.ts';
 
 /** In a build, this file is in `parts/`, and the thread's is an entry (tools/build.ts). */
@@ -19,7 +21,7 @@ export async function openThreadedBroker(
   file: string,
   inherited: Inherited,
 ): Promise<HostedBroker> {
-  const thread = new BrokerThread(file, inherited);
+  const thread = new BrokerThread(resolvePath(workingFolder(), file), inherited);
   const { identity } = await thread.next('opened');
   return new ThreadedBroker(thread, identity);
 }

@@ -25,9 +25,6 @@ const refused = {
     configManagerVersion: 'v1',
     storeType: 'default',
   }),
-  ...atDefault('one folder holds the commit log', {
-    readOnlyCommitLogStorePaths: undefined,
-  }),
   ...atDefault('with it RocketMQ cuts off what this version has written', {
     duplicationEnable: 'false',
     forceVerifyPropCRC: 'false',
@@ -73,7 +70,7 @@ const unsupported = {
   ...atDefault('store plug-ins such as tiered storage are not here yet', {
     messageStorePlugIn: '',
   }),
-  ...atDefault('one folder holds the commit log', {
+  ...atDefault('each broker watches the whole disk', {
     replicasPerDiskPartition: '1',
   }),
   ...atDefault('light message queues are not here yet', {
@@ -86,10 +83,6 @@ const unsupported = {
   }),
   ...atDefault('a message is copied to its retry topic until that succeeds', {
     popReviveMaxAttemptTimes: '16',
-  }),
-  ...atDefault('name servers are given by namesrvAddr', {
-    fetchNameSrvAddrByDnsLookup: 'false',
-    fetchNamesrvAddrByAddressServer: 'false',
   }),
   ...atDefault('connections are made directly', {
     socksProxyConfig: '{}',

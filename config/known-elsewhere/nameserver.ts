@@ -10,9 +10,6 @@ import { tlsElsewhere } from './tls.ts';
 const refused = tlsElsewhere;
 
 const unsupported = {
-  ...atDefault('a controller is a role of its own, and not here yet', {
-    enableControllerInNamesrv: 'false',
-  }),
   ...atDefault('routes are never asked of another environment', {
     clusterTest: 'false',
   }),

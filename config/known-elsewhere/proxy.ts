@@ -8,7 +8,6 @@ const refused = {
   ...atDefault('plain_acl.yml is not read: set authenticationEnabled and authorizationEnabled', {
     enableACL: 'false',
   }),
-  ...atDefault('name servers are given in namesrvAddr', { namesrvDomain: undefined }),
 };
 
 const unsupported = {

@@ -53,7 +53,7 @@ export class Cluster {
     this.nameServers = new NameServerClient(
       this.remoting,
       random,
-      config.namesrvAddr.map(formatAddress),
+      config.namesrvDomain === '' ? config.namesrvAddr.map(formatAddress) : [],
     );
     this.masters = new Masters(clock, this.nameServers);
     const topicMs = config.topicRouteServiceCacheRefreshSeconds * 1000;

@@ -29,7 +29,17 @@ export function nodeNetwork(log: Log): Network {
     listen: (address, accept) => listen(address, accept, log, turns),
     dial: (address, events, timeoutMs) => dial(address, events, timeoutMs, turns),
     isAccepting: turns.isAccepting,
+    lookUp,
   };
+}
+
+async function lookUp(host: string): Promise<string[]> {
+  try {
+    const found = await process.getBuiltinModule('node:dns').promises.lookup(host, { all: true });
+    return found.map(({ address }) => address);
+  } catch (error) {
+    throw networkError(`look up ${host}`, error as Error);
+  }
 }
 
 function listen(

@@ -20,19 +20,26 @@ export class FileRemover {
    * Prefix of the new names, followed by a number. RocketMQ would take a plain number for a queue.
    */
   readonly #name: string;
+  readonly #others: readonly string[];
   #count = 1;
   readonly #running = new Set<Promise<void>>();
 
   /**
    * `beside` is a folder outside of RocketMQ's folders; `folder` is the RocketMQ folder that files
-   * are removed from.
+   * are removed from, and `others` are further ones.
    */
-  constructor({ disk, log }: { disk: Disk; log: Log }, beside: string, folder: string) {
+  constructor(
+    { disk, log }: { disk: Disk; log: Log },
+    beside: string,
+    folder: string,
+    others: readonly string[] = [],
+  ) {
+    this.#others = others;
     this.#disk = disk;
     this.#log = log;
     this.#places = [beside, `${folder}/${INSIDE}`];
     this.#name = folder.slice(folder.lastIndexOf('/') + 1);
-    for (const place of this.#places) {
+    for (const place of [...this.#places, ...others.map((other) => `${other}/${INSIDE}`)]) {
       for (const { name } of disk.list(place)) {
         this.#count = Math.max(this.#count, 1 + Number(/\d+$/.exec(name)?.[0] ?? 0));
         this.#remove(`${place}/${name}`);
@@ -42,9 +49,11 @@ export class FileRemover {
 
   /** On return the name can be used again, even if someone else had already removed the file. */
   discard(path: string): void {
-    const place = this.#places.find((folder) => this.#move(path, folder));
+    const parent = path.slice(0, path.lastIndexOf('/'));
+    const places = this.#others.includes(parent) ? [`${parent}/${INSIDE}`] : this.#places;
+    const place = places.find((folder) => this.#move(path, folder));
     if (place === undefined) {
-      const tried = this.#places.join(' or ');
+      const tried = places.join(' or ');
       throw new DiskError('Other', `Cannot remove ${path}: it cannot be moved to ${tried}`);
     }
   }

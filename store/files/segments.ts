@@ -7,6 +7,7 @@
  */
 import { assert, type OpenFile } from '../../runtime/mod.ts';
 import type { FileRemover } from './file-remover.ts';
+import type { LogFolders } from './log-folders.ts';
 import type { OpenFiles } from './open-files.ts';
 import { StoreError } from './store-error.ts';
 
@@ -19,6 +20,8 @@ export interface SegmentsDeps {
   readonly remover: FileRemover;
   /** Folders to sync before anything relies on the names in them. */
   readonly unsyncedFolders: Set<string>;
+  /** For a log whose files are in several folders. */
+  readonly spread?: LogFolders | undefined;
   /** Called when the folder was created. */
   readonly onFolder?: (folder: string) => void;
 }
@@ -53,10 +56,9 @@ export class Segments {
    * leave.
    */
   load(mode: LoadMode): void {
-    const { disk } = this.#deps.files;
     this.#starts = [];
-    const names = disk.list(this.folder).filter(({ kind }) => kind === 'file');
-    for (const [index, { name }] of names.entries()) {
+    const names = this.#listNames();
+    for (const [index, name] of names.entries()) {
       const start = this.#requireStart(name);
       const bytes = this.#deps.files.open(this.pathOf(start)).size();
       const isLast = index === names.length - 1;
@@ -141,9 +143,14 @@ export class Segments {
     return position >= this.start && position < this.end;
   }
 
+  /** The folder of the file that begins at `start`. */
+  folderOf(start: number): string {
+    return this.#deps.spread?.find(start) ?? this.folder;
+  }
+
   pathOf(start: number): string {
     if (start !== this.#pathStart) {
-      this.#path = `${this.folder}/${String(start).padStart(20, '0')}`;
+      this.#path = `${this.folderOf(start)}/${String(start).padStart(20, '0')}`;
       this.#pathStart = start;
     }
     return this.#path;
@@ -158,12 +165,14 @@ export class Segments {
   add(position: number): void {
     const start = this.isEmpty ? this.startFor(position) : this.end;
     if (this.isEmpty) this.#makeFolder();
+    this.#deps.spread?.place(start);
+    this.#pathStart = -1;
     const file = this.#deps.files.open(this.pathOf(start), 'create');
     file.resize(this.fileBytes);
     // An array that grows by `push` reserves 16 more items: too much memory for tens of thousands
     // of queues.
     this.#starts = this.#starts.concat(start);
-    this.#deps.unsyncedFolders.add(this.folder);
+    this.#deps.unsyncedFolders.add(this.folderOf(start));
   }
 
   /**
@@ -171,7 +180,8 @@ export class Segments {
    * durable.
    */
   noteUnsynced(): void {
-    const { files, root, unsyncedFolders } = this.#deps;
+    const { files, root, spread, unsyncedFolders } = this.#deps;
+    for (const start of spread ? this.#starts : []) unsyncedFolders.add(this.folderOf(start));
     let folder = this.folder;
     while (folder.includes('/') && folder.length >= root.length) {
       if (files.disk.exists(folder)) unsyncedFolders.add(folder);
@@ -239,9 +249,19 @@ export class Segments {
 
   #remove(start: number | undefined): void {
     assert(start !== undefined, `a file in ${this.folder}`);
-    this.#deps.files.close(this.pathOf(start));
-    this.#deps.remover.discard(this.pathOf(start));
-    this.#deps.unsyncedFolders.add(this.folder);
+    const { files, remover, spread, unsyncedFolders } = this.#deps;
+    files.close(this.pathOf(start));
+    remover.discard(this.pathOf(start));
+    // If a power failure kept a later removal on another disk and lost this one, there would be a gap.
+    if (spread === undefined) unsyncedFolders.add(this.folder);
+    else files.disk.syncFolder(this.folderOf(start));
+    spread?.forget(start);
+  }
+
+  #listNames(): string[] {
+    const { files, spread } = this.#deps;
+    if (spread !== undefined) return spread.load();
+    return files.disk.list(this.folder).flatMap(({ kind, name }) => (kind === 'file' ? name : []));
   }
 
   /** Creates the folder. Parent folders may be new as well, so their names need a sync too. */
@@ -260,14 +280,14 @@ export class Segments {
     if (!NAME.test(name)) {
       throw new StoreError(
         'Unreadable',
-        `Cannot open ${this.folder}: its file "${name}" does not belong there. Files in this folder have names of 20 digits; move this one elsewhere`,
+        `Cannot open ${this.folderOf(Number(name))}: its file "${name}" does not belong there. Files in this folder have names of 20 digits; move this one elsewhere`,
       );
     }
     const start = Number(name);
     if (start % this.fileBytes === 0) return start;
     throw new StoreError(
       'WrongFileSize',
-      `Cannot open ${this.folder}/${name}: its name is not a multiple of the configured file size, ${this.fileBytes}. Configure the size that the store was written with`,
+      `Cannot open ${this.pathOf(start)}: its name is not a multiple of the configured file size, ${this.fileBytes}. Configure the size that the store was written with`,
     );
   }
 
@@ -288,7 +308,7 @@ export class Segments {
     if (bytes === this.fileBytes || (mayBeShort && bytes < this.fileBytes)) return;
     throw new StoreError(
       'WrongFileSize',
-      `Cannot open ${this.folder}/${name}: it has ${bytes} bytes, the configured file size is ${this.fileBytes}. If the store was written with another size, configure that one. Otherwise the file was truncated: put it back from a backup`,
+      `Cannot open ${this.folderOf(Number(name))}/${name}: it has ${bytes} bytes, the configured file size is ${this.fileBytes}. If the store was written with another size, configure that one. Otherwise the file was truncated: put it back from a backup`,
     );
   }
 }

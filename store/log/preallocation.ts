@@ -47,7 +47,7 @@ export class Preallocation {
         if (made !== this.#made) return;
         syncOrEnd(() => {
           this.#disk.syncFolderLater(
-            this.#segments.folder,
+            this.#segments.folderOf(end),
             orEnd(() => {
               if (made === this.#made) this.forget();
             }),
@@ -62,7 +62,7 @@ export class Preallocation {
     const { start } = this;
     syncOrEnd(() => {
       this.#segments.fileAt(start).syncNow();
-      this.#disk.syncFolder(this.#segments.folder);
+      this.#disk.syncFolder(this.#segments.folderOf(start));
     });
     this.forget();
   }

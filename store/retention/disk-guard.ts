@@ -4,9 +4,11 @@
  * that level is a reserve for the records without which consumers cannot go on.
  *
  * Log, queues and index may be on different disks. The fullest one decides: removing messages frees
- * space on all three, and a message needs space on each.
+ * space on all three, and a message needs space on each. A log with several folders has room as long
+ * as one of them has, and the file that is being written can grow.
  */
 import type { Disk, DiskError, DiskSpace, Log } from '../../runtime/mod.ts';
+import type { LogFolders } from '../files/log-folders.ts';
 import type { StoreFolders } from '../files/store-files.ts';
 
 /** Above this used share, the reserve is used up. */
@@ -35,12 +37,19 @@ export class DiskGuard {
   readonly #disk: Disk;
   readonly #log: Log;
   readonly #folders: StoreFolders;
+  readonly #spread: LogFolders | undefined;
   levels: DiskLevels;
   #isFull = false;
   #hasFailed = false;
   #ratio = 0;
 
-  constructor({ disk, log }: { disk: Disk; log: Log }, folders: StoreFolders, levels: DiskLevels) {
+  constructor(
+    { disk, log }: { disk: Disk; log: Log },
+    folders: StoreFolders,
+    levels: DiskLevels,
+    spread?: LogFolders,
+  ) {
+    this.#spread = spread;
     this.#disk = disk;
     this.#log = log;
     this.#folders = folders;
@@ -63,7 +72,7 @@ export class DiskGuard {
   }
 
   measure(): StoreDisks {
-    const log = this.#measure(this.#folders.log);
+    const log = this.#measureLog();
     const queues = this.#measure(this.#folders.queues);
     const index = this.#measure(this.#folders.index);
     const fullest = [log, queues, index].reduce((a, b) => (b.usedRatio > a.usedRatio ? b : a));
@@ -89,6 +98,14 @@ export class DiskGuard {
     }
     this.#isFull = true;
     this.#hasFailed = true;
+  }
+
+  #measureLog(): StoreDisk {
+    if (this.#spread === undefined) return this.#measure(this.#folders.log);
+    const inUse = this.#spread.inUse.map((folder) => this.#measure(folder));
+    const writable = this.#spread.writable.map((folder) => this.#measure(folder));
+    const emptiest = writable.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
+    return inUse.find(({ usedRatio }) => usedRatio > RESERVE_END_RATIO) ?? emptiest;
   }
 
   /** A folder that does not exist yet will be on its parent's disk. */

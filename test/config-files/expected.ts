@@ -61,7 +61,7 @@ export const expected: Readonly<Record<string, Expected>> = {
     named: [],
   },
   'quickstart.nameserver.conf': {
-    options: { listenPort: 9876 },
-    named: ['enableControllerInNamesrv is "true"', 'controllerDLegerPeers', 'rocketmqHome'],
+    options: { listenPort: 9876, enableControllerInNamesrv: true },
+    named: ['controllerDLegerPeers', 'rocketmqHome'],
   },
 };

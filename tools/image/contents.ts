@@ -7,6 +7,7 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { PLUGIN } from '../../cli/hint.ts';
 import { QUICKSTART } from '../../cli/own-package.ts';
+import { SCRIPT_NAMES } from '../../cli/scripts/script-line.ts';
 import { build } from '../build.ts';
 import { manifestIn, nativePackages, ownNode, packagesBeside } from '../shipped/packages.ts';
 import { root } from '../tree.ts';
@@ -15,6 +16,8 @@ import type { TarEntry } from './tar.ts';
 /** The same id as in the pods that the operator renders. */
 export const USER_ID = 10_001;
 export const HOME = '/home/gantry';
+/** The home folder of RocketMQ's image, which its Compose files mount stores into. */
+export const ROCKETMQ_HOME = '/home/rocketmq';
 export const NODE = '/usr/local/bin/node';
 
 /** The files that run a package, and its licence, but not its types, maps and documents. */
@@ -53,6 +56,7 @@ export async function imageContents(scratch: string): Promise<Contents> {
       link('usr/local/bin/gantry', '/app/bin/gantry'),
       link('usr/local/bin/kubectl-gantry', '/app/bin/kubectl-gantry'),
       ...user(),
+      ...scripts(),
     ],
   };
 }
@@ -68,6 +72,21 @@ function user(): TarEntry[] {
     written('etc/group', `root:x:0:\n${name}:\n`),
     { path: HOME.slice(1), mode: 0o755, owner: USER_ID, content: { kind: 'folder' } },
     { path: 'tmp', mode: 0o1777, content: { kind: 'folder' } },
+  ];
+}
+
+/** RocketMQ's commands. Their folders are open to every user, because its image has another one. */
+function scripts(): TarEntry[] {
+  const program = (name: string): string =>
+    `#!${NODE}\nprocess.argv.splice(2, 0, '${name}');\nawait import('../dist/main.js');\n`;
+  return [
+    ...SCRIPT_NAMES.flatMap((name) => [
+      written(`app/bin/${name}`, program(name), 0o755),
+      link(`usr/local/bin/${name}`, `/app/bin/${name}`),
+    ]),
+    ...[ROCKETMQ_HOME, `${ROCKETMQ_HOME}/store`].map(
+      (path): TarEntry => ({ path: path.slice(1), mode: 0o777, content: { kind: 'folder' } }),
+    ),
   ];
 }
 

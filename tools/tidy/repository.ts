@@ -43,7 +43,7 @@ export function noMachine(here: string): Rule {
       ...mentions(file, folder === '' ? /(?!)/g : literal(folder)),
       ...mentions(
         file,
-        /\/home\/(?!(?:mq|user|gantry|namesrv|broker)\b)[a-z]\w*\/|\/Users\/\w+\/|(?<![\w.])\/wor[k]\//g,
+        /\/home\/(?!(?:mq|user|gantry|rocketmq|namesrv|broker)\b)[a-z]\w*\/|\/Users\/\w+\/|(?<![\w.])\/wor[k]\//g,
       ),
       ...(file.path === 'package-lock.json' || file.path === '.npmrc'
         ? mentions(

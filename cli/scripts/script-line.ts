@@ -1,0 +1,118 @@
+/**
+ * Reads a command line that was written for one of RocketMQ's start scripts, such as `sh mqbroker -n
+ * namesrv:9876 -c broker.conf`. The image has no shell, and gives `gantry` the whole line.
+ */
+import { CommandError } from '../command-error.ts';
+
+/** What a flag stands for: a file, a switch, or the option of that name. */
+type Meaning =
+  | 'file'
+  | 'proxyFile'
+  | 'hasProxy'
+  | 'namesrvAddr'
+  | 'proxyMode'
+  | `brokerConfigPath${'' | 's'}`;
+
+interface Script {
+  readonly role: string;
+  readonly flags: Readonly<Record<string, Meaning>>;
+}
+
+const names = { '-n': 'namesrvAddr', '--namesrvAddr': 'namesrvAddr' } as const;
+const usual = { '-c': 'file', '--configFile': 'file', ...names } as const;
+
+const scripts: Readonly<Record<string, Script>> = {
+  mqnamesrv: { role: 'nameserver', flags: usual },
+  mqcontroller: { role: 'controller', flags: usual },
+  mqbroker: {
+    role: 'broker',
+    flags: {
+      ...usual,
+      '--enable-proxy': 'hasProxy',
+      '-pc': 'proxyFile',
+      '--proxyConfigPath': 'proxyFile',
+    },
+  },
+  mqbrokercontainer: {
+    role: 'container',
+    flags: { ...usual, '-b': 'brokerConfigPaths', '--brokerConfigFiles': 'brokerConfigPaths' },
+  },
+  mqproxy: {
+    role: 'proxy',
+    flags: {
+      ...names,
+      '-pc': 'file',
+      '--proxyConfigPath': 'file',
+      '-pm': 'proxyMode',
+      '--proxyMode': 'proxyMode',
+      '-bc': 'brokerConfigPath',
+      '--brokerConfigPath': 'brokerConfigPath',
+    },
+  },
+};
+
+export const SCRIPT_NAMES: readonly string[] = Object.keys(scripts);
+
+export interface ScriptLine {
+  readonly role: string;
+  readonly file: string | undefined;
+  readonly proxyFile: string | undefined;
+  readonly hasProxy: boolean;
+  readonly assignments: readonly string[];
+}
+
+/** Throws a `CommandError` that says what would be right. */
+export function readScriptLine(line: readonly string[]): ScriptLine {
+  const [path = '', ...words] = withoutShell(line);
+  const name = baseName(path);
+  const script = Object.hasOwn(scripts, name) ? scripts[name] : undefined;
+  if (script === undefined) {
+    const expected = SCRIPT_NAMES.join(', ');
+    throw new CommandError('Usage', `Cannot run "${path}": expected one of ${expected}`);
+  }
+  const { values, pairs } = readFlags(name, script, words);
+  const { file, proxyFile, hasProxy, ...options } = values;
+  const assignments = [...Object.entries(options).map((entry) => entry.join('=')), ...pairs];
+  return { role: script.role, file, proxyFile, hasProxy: hasProxy !== undefined, assignments };
+}
+
+function withoutShell(line: readonly string[]): readonly string[] {
+  const [first = '', second, command = ''] = line;
+  if (first === 'exec') return withoutShell(line.slice(1));
+  if (!['sh', 'bash'].includes(baseName(first))) return line;
+  if (second !== '-c') return line.slice(1);
+  if (/^[\w ./:=,@+-]*$/.test(command.trim())) return withoutShell(command.trim().split(/ +/));
+  throw new CommandError(
+    'Usage',
+    `Cannot run "${command}": there is no shell; expected one command, without quotes and variables, such as "sh mqbroker -c broker.conf"`,
+  );
+}
+
+function readFlags(name: string, { flags, role }: Script, words: string[]) {
+  const values: Partial<Record<Meaning, string>> = {};
+  const pairs: string[] = [];
+  for (let word = words.shift(); word !== undefined; word = words.shift()) {
+    if (!word.startsWith('-')) {
+      pairs.push(word);
+      continue;
+    }
+    const [, flag = word, attached] = /^(--\w+)=(.*)$/.exec(word) ?? [];
+    const meaning = flags[flag];
+    if (meaning === undefined) {
+      throw new CommandError(
+        'Usage',
+        `Cannot run ${name} with ${word}: expected ${Object.keys(flags).join(', ')} or key=value. \`gantry ${role} --help\` lists the keys`,
+      );
+    }
+    const value = meaning === 'hasProxy' ? '' : (attached ?? words.shift());
+    if (value === undefined) {
+      throw new CommandError('Usage', `Cannot run ${name}: ${flag} needs a value`);
+    }
+    values[meaning] = value;
+  }
+  return { values, pairs };
+}
+
+function baseName(path: string): string {
+  return path.slice(path.lastIndexOf('/') + 1);
+}

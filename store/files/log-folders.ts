@@ -1,0 +1,130 @@
+/**
+ * The folders of a log that is spread over several disks. As in RocketMQ, a file may be in any of
+ * them, and only its name says where it belongs in the log. New files go to the writable folders in
+ * turn. Files in a read-only folder are still read, filled up and removed.
+ *
+ * Invariant: no name is in two folders.
+ */
+import { type Disk, makeDurableFolder } from '../../runtime/mod.ts';
+import { StoreError } from './store-error.ts';
+import { storeFolders, writeText } from './store-files.ts';
+
+/** In the store's root; not empty while the log has several folders. Tools have no other way to know. */
+const NOTE = 'gantry-log-folders';
+
+/** Undefined if the log has only one folder. */
+export function openLogFolders(disk: Disk, options: SpreadOptions): LogFolders | undefined {
+  const { moreLogFolders = [], readOnlyLogFolders: readOnly = [] } = options;
+  const folders =
+    moreLogFolders.length + readOnly.length === 0
+      ? undefined
+      : new LogFolders(disk, {
+          writable: [storeFolders(options).log, ...moreLogFolders],
+          readOnly,
+          fileBytes: options.commitLogFileBytes,
+          usedRatioMax: () => options.diskLevels.cleanForciblyRatio,
+        });
+  noteLogFolders(disk, options.folder, folders);
+  return folders;
+}
+
+/** The options of the store that matter here. */
+interface SpreadOptions {
+  readonly folder: string;
+  readonly commitLogFolder?: string;
+  readonly moreLogFolders?: readonly string[];
+  readonly readOnlyLogFolders?: readonly string[];
+  readonly commitLogFileBytes: number;
+  readonly diskLevels: { readonly cleanForciblyRatio: number };
+}
+
+interface LogFoldersOptions {
+  readonly writable: readonly string[];
+  readonly readOnly: readonly string[];
+  readonly fileBytes: number;
+  /** A folder is passed over if a new file would fill its disk above this share. */
+  readonly usedRatioMax: () => number;
+}
+
+export class LogFolders {
+  readonly writable: readonly string[];
+  readonly all: readonly string[];
+  readonly #disk: Disk;
+  readonly #options: LogFoldersOptions;
+  /** The folder of each file by its first offset, ascending. */
+  readonly #places = new Map<number, string>();
+
+  constructor(disk: Disk, options: LogFoldersOptions) {
+    this.writable = options.writable;
+    this.all = [...options.writable, ...options.readOnly];
+    this.#disk = disk;
+    this.#options = options;
+    for (const folder of options.writable) makeDurableFolder(disk, folder);
+  }
+
+  /** The folders of the file that is being written, and of the one that may be ready after it. */
+  get inUse(): string[] {
+    return [...this.#places.values()].slice(-2);
+  }
+
+  /** Finds the files of all folders, and returns their names in order. */
+  load(): string[] {
+    const found = new Map<string, string>();
+    for (const folder of this.all) {
+      for (const { name } of this.#disk.list(folder).filter(({ kind }) => kind === 'file')) {
+        const other = found.get(name);
+        if (other !== undefined) {
+          throw new StoreError(
+            'Unreadable',
+            `Cannot open the log: its file "${name}" is both in ${other} and in ${folder}. Move one of them elsewhere`,
+          );
+        }
+        found.set(name, folder);
+      }
+    }
+    const files = [...found].sort(([left], [right]) => (left < right ? -1 : 1));
+    this.#places.clear();
+    for (const [name, folder] of files) this.#places.set(Number(name), folder);
+    return files.map(([name]) => name);
+  }
+
+  find(start: number): string | undefined {
+    return this.#places.get(start);
+  }
+
+  /** Chooses the folder of a new file. If the file cannot be created, the choice stays. */
+  place(start: number): void {
+    if (this.#places.has(start)) return;
+    const { fileBytes, usedRatioMax } = this.#options;
+    const disks = this.writable.map((folder) => {
+      const { freeBytes, totalBytes } = this.#disk.space(folder);
+      return { folder, usedRatio: (totalBytes - freeBytes + fileBytes) / totalBytes };
+    });
+    const roomy = disks.filter(({ usedRatio }) => usedRatio <= usedRatioMax());
+    const emptiest = disks.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
+    this.#places.set(start, (roomy[(start / fileBytes) % roomy.length] ?? emptiest).folder);
+  }
+
+  forget(start: number): void {
+    this.#places.delete(start);
+  }
+}
+
+/** Notes in the store's root whether its log has several folders. */
+function noteLogFolders(disk: Disk, root: string, folders: LogFolders | undefined): void {
+  const path = `${root}/${NOTE}`;
+  if (folders === undefined && !disk.exists(path)) return;
+  const file = disk.open(path, 'create');
+  file.resize(0);
+  file.close();
+  if (folders !== undefined) writeText(disk, path, `${folders.all.join('\n')}\n`);
+}
+
+export function hasSeveralLogFolders(disk: Disk, root: string): boolean {
+  const path = `${root}/${NOTE}`;
+  if (!disk.exists(path)) return false;
+  const file = disk.open(path, 'read');
+  const bytes = file.size();
+  file.close();
+  return bytes > 0;
+}

@@ -145,7 +145,9 @@ export class Client {
     };
     const { masters } = this.#cluster;
     await Promise.all(
-      [...brokers].map((name) => masters.requireAddress(name).then(send).catch(ignoreFailure)),
+      [...brokers].map((name) =>
+        masters.requireAddress(name, 'reader').then(send).catch(ignoreFailure),
+      ),
     );
   }
 

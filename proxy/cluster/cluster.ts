@@ -77,9 +77,19 @@ export class Cluster {
     brokerName: string,
     row: TypedRow<Q, A>,
     request: TypedRequest<Q>,
+  ): Promise<Reply<A>> {
+    return this.masters.call(brokerName, (address) => this.remoting.request(address, row, request));
+  }
+
+  /** Asks the broker that serves the consumers of a broker group. */
+  requestReader<Q, A>(
+    brokerName: string,
+    row: TypedRow<Q, A>,
+    request: TypedRequest<Q>,
     remoting = this.remoting,
   ): Promise<Reply<A>> {
-    return this.masters.call(brokerName, (address) => remoting.request(address, row, request));
+    const call = (address: string) => remoting.request(address, row, request);
+    return this.masters.call(brokerName, call, 'reader');
   }
 
   /** The topic, if it is known and takes messages of this type. */
@@ -158,7 +168,7 @@ export class Cluster {
     const read = (address: string) =>
       this.remoting.request(address, brokerRequests.GET_SUBSCRIPTIONGROUP_CONFIG, request);
     const results = await Promise.allSettled(
-      brokers.map((name) => this.masters.callOnce(name, read)),
+      brokers.map((name) => this.masters.callOnce(name, read, 'reader')),
     );
     const errors = results.flatMap((one) =>
       one.status === 'rejected' ? [one.reason as Error] : [],

@@ -1,4 +1,7 @@
-/** Finds the master of each broker group, and repeats calls while a group changes its master. */
+/**
+ * Finds the master of each broker group, and repeats calls while a group changes its master. The
+ * reader of a group is its master, or else its slave with the lowest id.
+ */
 import { clusterInfo } from '../../protocol/bodies/mod.ts';
 import { Failure, nameServerRequests, responseCodes } from '../../protocol/mod.ts';
 import { type NameServerClient, RemoteRefusal } from '../../remoting/mod.ts';
@@ -40,11 +43,15 @@ export interface Caller {
   readonly call: { readonly isOpen: boolean };
 }
 
+export type Wanted = 'master' | 'reader';
+
 const NO_CALLER: Caller = { deadlineMs: Infinity, call: { isOpen: true } };
 
 export class Masters {
   readonly #clock: Clock;
   readonly #addresses: Cache<ReadonlyMap<string, string>>;
+  /** Of the groups without a master. */
+  readonly #slaves = new Map<string, string>();
   readonly #avoidedUntilMs = new Map<string, number>();
 
   constructor(clock: Clock, nameServers: NameServerClient) {
@@ -57,9 +64,14 @@ export class Masters {
       );
       // A name server that has just started knows nothing yet: keep the masters that still work.
       const addresses = new Map([...(previous ?? [])].filter(([name]) => !this.hasFailed(name)));
+      this.#slaves.clear();
       for (const [name, { brokerAddrs }] of clusterInfo.decode(body).brokerAddrTable) {
         const address = brokerAddrs.get(MASTER_ID);
-        if (address === undefined) continue;
+        if (address === undefined) {
+          const slave = brokerAddrs.get(Math.min(...brokerAddrs.keys()));
+          if (slave !== undefined) this.#slaves.set(name, slave);
+          continue;
+        }
         if (address !== previous?.get(name)) this.#avoidedUntilMs.delete(name);
         addresses.set(name, address);
       }
@@ -68,7 +80,8 @@ export class Masters {
   }
 
   async names(): Promise<string[]> {
-    return [...(await this.#addresses.fresh(ALL)).keys()].sort();
+    const masters = await this.#addresses.fresh(ALL);
+    return [...new Set([...masters.keys(), ...this.#slaves.keys()])].sort();
   }
 
   /** Undefined if the name servers must be asked first. */
@@ -76,9 +89,12 @@ export class Masters {
     return this.hasFailed(brokerName) ? undefined : this.#addresses.find(ALL)?.get(brokerName);
   }
 
-  async requireAddress(brokerName: string): Promise<string> {
-    const address =
+  async requireAddress(brokerName: string, wanted: Wanted = 'master'): Promise<string> {
+    const master =
       this.findAddress(brokerName) ?? (await this.#addresses.fresh(ALL)).get(brokerName);
+    const slave = wanted === 'reader' ? this.#slaves.get(brokerName) : undefined;
+    // The list keeps a master that the name servers have lost, until it fails.
+    const address = this.hasFailed(brokerName) ? (slave ?? master) : (master ?? slave);
     if (address !== undefined) return address;
     throw new Failure(
       'ServiceNotAvailable',
@@ -99,13 +115,14 @@ export class Masters {
     avoided.set(brokerName, Math.max(untilMs, avoided.get(brokerName) ?? 0));
   }
 
-  /** Calls the master once. */
+  /** Calls the broker once. */
   async callOnce<T>(
     brokerName: string,
     call: (address: string) => Promise<T>,
+    wanted: Wanted = 'master',
     caller = NO_CALLER,
   ): Promise<T> {
-    const address = this.findAddress(brokerName) ?? (await this.requireAddress(brokerName));
+    const address = this.findAddress(brokerName) ?? (await this.requireAddress(brokerName, wanted));
     try {
       return await call(address);
     } catch (error) {
@@ -115,15 +132,16 @@ export class Masters {
     }
   }
 
-  /** Calls the master, and again while it is unavailable. */
+  /** Calls the broker, and again while it is unavailable. */
   async call<T>(
     brokerName: string,
     call: (address: string) => Promise<T>,
+    wanted: Wanted = 'master',
     caller = NO_CALLER,
   ): Promise<T> {
     for (let failedMs: number | undefined; ; ) {
       try {
-        return await this.callOnce(brokerName, call, caller);
+        return await this.callOnce(brokerName, call, wanted, caller);
       } catch (error) {
         failedMs ??= this.#clock.monotonicMs();
         if (!isUnavailable(error) || !(await this.pause(failedMs, caller))) throw error;
@@ -141,7 +159,7 @@ export class Masters {
     return call.isOpen;
   }
 
-  /** Calls these masters one after the other, until one succeeds. */
+  /** Calls the readers of these groups one after the other, until one succeeds. */
   async callAny<T>(
     brokerNames: readonly string[],
     call: (address: string) => Promise<T>,
@@ -150,7 +168,7 @@ export class Masters {
     const rank = (name: string): number => Number(this.hasFailed(name));
     for (const name of brokerNames.toSorted((one, other) => rank(one) - rank(other))) {
       try {
-        return await this.callOnce(name, call);
+        return await this.callOnce(name, call, 'reader');
       } catch (error) {
         if (!isUnavailable(error) && !(error instanceof RemoteRefusal)) throw error;
         failure = error;

@@ -227,7 +227,7 @@ async function pop(parts: ConsumerParts, asked: Receive, isOrdered: boolean): Pr
     }
     return readPopped({ group, topic, brokerName }, response.decode(answer.fields), answer.body);
   };
-  return parts.cluster.masters.call(brokerName, attempt, context);
+  return parts.cluster.masters.call(brokerName, attempt, 'reader', context);
 }
 
 /** The broker that the client names, or any other if that one no longer has the topic. */

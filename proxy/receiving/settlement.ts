@@ -100,7 +100,7 @@ export class Settlement {
     request: TypedRequest<Q>,
   ): Promise<Reply<A>> {
     return this.#window.run(brokerName, group, () =>
-      this.#cluster.request(brokerName, row, request, this.#cluster.perMessage),
+      this.#cluster.requestReader(brokerName, row, request, this.#cluster.perMessage),
     );
   }
 
@@ -111,7 +111,7 @@ export class Settlement {
       this.#batches.delete(first.group);
       const body = batchAck.encode({ brokerName, acks: mergeByPop(first, handles) });
       const request = { header: {}, body, what: 'acknowledge the message' };
-      return this.#cluster.request(brokerName, brokerRequests.BATCH_ACK_MESSAGE, request);
+      return this.#cluster.requestReader(brokerName, brokerRequests.BATCH_ACK_MESSAGE, request);
     });
     const batch = { first, handles, done };
     this.#batches.set(first.group, [...(this.#batches.get(first.group) ?? []), batch]);

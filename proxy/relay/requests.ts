@@ -160,7 +160,7 @@ async function toNamed(
 ): ReturnType<Serve> {
   const { cluster, connection, session, command } = request;
   const name = brokerName || (await onlyBroker(cluster));
-  const address = await cluster.masters.requireAddress(name);
+  const address = await cluster.masters.requireAddress(name, 'reader');
   try {
     const answer = await session.forward(address, command);
     if (answer?.code === responseCodes.SERVICE_NOT_AVAILABLE) cluster.masters.noteFailure(name);

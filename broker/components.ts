@@ -9,6 +9,7 @@ import { type Host, parseIp } from '../protocol/mod.ts';
 import { bufferBytesMaxOf, type NoteRefusal, refusalsOf } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore } from '../store/mod.ts';
+import { TakenEscapes } from './acting/escapes.ts';
 import { Statistics } from './admin/statistics.ts';
 import { totals } from './admin/totals.ts';
 import { createBackups, type OpenBucket } from './backups.ts';
@@ -76,6 +77,7 @@ interface Base {
   readonly metrics: BrokerMeter;
   readonly noteRefusal: NoteRefusal;
   readonly heldMemory: HeldMemory;
+  readonly escaped: TakenEscapes;
   readonly schedule: () => void;
 }
 
@@ -115,7 +117,8 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
     const metrics: BrokerMeter = registry.add(meter(brokerMetrics));
     const noteRefusal = refusalsOf(runtime, metrics);
     const heldMemory = new HeldMemory(bufferBytesMaxOf(runtime.disk), noteRefusal);
-    const base = { runtime, config, store, metrics, noteRefusal, heldMemory, schedule };
+    const escaped = new TakenEscapes();
+    const base = { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule };
     const core = createCore(base, mode, options);
     const { tables, group, storing, journal, clients, delivered, otherBrokers } = core;
     const { topics, timerCounts } = tables;
@@ -140,6 +143,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       delivered,
       nameServers: core.nameServers,
       otherBrokers,
+      escaped,
       delivery,
       sending: createSending(base, core, delivery),
       pulling: createPulling(base, core),
@@ -154,7 +158,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
 }
 
 function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): Core {
-  const { runtime, config, store, metrics, schedule } = base;
+  const { runtime, config, store, metrics, escaped, schedule } = base;
   const tables = openTables(base);
   const { topics, mappings, groups, offsets, delays, modes, timerCounts } = tables;
   const admission = new Admission(runtime.clock, config.startAcceptSendRequestTimeStamp);
@@ -178,7 +182,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
   const storing = createStoring(base, admission, group.replication);
   const { intake } = storing;
   const timers = config.timerWheelEnable
-    ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics })
+    ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
     : undefined;
   const clients = createClients(base, tables);
   const journal: MetadataJournal = new MetadataJournal({
@@ -269,7 +273,7 @@ type Delivery = ReturnType<typeof createDelivery>;
 
 /** The parts that hold messages back and deliver them later. They run on a master only. */
 function createDelivery(
-  { runtime, config, store, metrics, noteRefusal, heldMemory, schedule }: Base,
+  { runtime, config, store, metrics, noteRefusal, heldMemory, escaped, schedule }: Base,
   core: Core,
 ) {
   const { clock, log, random } = runtime;
@@ -289,6 +293,7 @@ function createDelivery(
       sent,
       delayTopic,
       progress,
+      escaped,
     }),
     transactions: new Transactions({
       clock,
@@ -307,6 +312,7 @@ function createDelivery(
       memoryBytes: runtime.disk.memoryBytes,
       noteRefusal,
       host,
+      escaped,
     }),
     lateMessages: new LateMessages({ clock, log, topics, mappings, otherBrokers, offsets, store }),
     pop: new PopService({

@@ -21,6 +21,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
+import { acting, checkActing } from './options/acting.ts';
 import { backingUp, checkBackups, restoring } from './options/backups.ts';
 import { idempotence } from './options/idempotence.ts';
 import { popping } from './options/pop.ts';
@@ -368,6 +369,7 @@ const brokerOptions = {
   ...transacting,
   ...idempotence,
   ...electing,
+  ...acting,
   ...backingUp,
   ...restoring,
   ...tlsOptions,
@@ -390,6 +392,7 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
     ...(logFoldersOf(config).writable.length === 0
       ? ['storePathCommitLog has no folder for new files; expected one that is not read-only']
       : []),
+    ...checkActing(config),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),

@@ -25,6 +25,7 @@ import {
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, parseAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
+import { addActingMaster } from './acting-master.ts';
 import type { OpenBucket } from './backups.ts';
 import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
@@ -114,7 +115,8 @@ export async function startBroker(
   const { role, replication, membership } = parts.group;
   watchStore(parts, () => schedule());
   const registration: Registration = createRegistration(parts);
-  const handlers = handlersOf(parts, registration, configFile);
+  const ordinary = handlersOf(parts, registration, configFile);
+  const handlers = addActingMaster(parts, registration, ordinary);
   let server: RemotingServer;
   let groupPort: GroupPort | undefined;
   try {
@@ -172,6 +174,7 @@ function createRegistration({
   nameServers,
   tables,
   group,
+  escaped,
 }: BrokerParts): Registration {
   const { role, replication } = group;
   const registration = new Registration({
@@ -181,6 +184,7 @@ function createRegistration({
     nameServers,
     role,
     topics: tables.topics,
+    isHeld: () => escaped.isAwaited,
     onMaster: (master) => replication.onRegistered(master),
   });
   role.onChange(() => registration.refresh());

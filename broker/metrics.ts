@@ -163,6 +163,14 @@ export const brokerMetrics = {
     'Whether this broker is the master of its group: 1 or 0.',
     replicated,
   ),
+  gantry_broker_acting_master: gauge(
+    'Whether this slave acts for its master: 1 or 0. Only with enableSlaveActingMaster.',
+    replicated,
+  ),
+  gantry_escape_held_messages: gauge(
+    'Messages that an acting master must pass on, and that no other group has taken yet.',
+    replicated,
+  ),
   gantry_replicas_in_sync: gauge(
     'Brokers of the group that are in sync, including the master. Only on a master with controllers.',
     replicated,

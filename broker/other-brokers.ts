@@ -38,7 +38,7 @@ export class OtherBrokers {
     row: TypedRow<Q, A>,
     request: TypedRequest<Q>,
   ): Promise<Reply<A>> {
-    const client = this.#open();
+    const { client } = this;
     try {
       const address = this.#known.get(brokerName) ?? (await this.#find(brokerName, topic));
       return await client.request(address, row, { timeoutMs: ANSWER_MS, ...request });
@@ -70,7 +70,7 @@ export class OtherBrokers {
     await this.#client?.close();
   }
 
-  #open(): RemotingClient {
+  get client(): RemotingClient {
     return (this.#client ??= new RemotingClient(this.#runtime));
   }
 
@@ -89,7 +89,7 @@ export class OtherBrokers {
 
   /** What `find` returns for the route of a name server; the first that knows it counts. */
   #firstIn<T>(topic: string, find: (route: TopicRouteData) => T | undefined) {
-    const client = this.#open();
+    const { client } = this;
     const row = nameServerRequests.GET_ROUTEINFO_BY_TOPIC;
     const answers = this.#nameServers.addresses.map(async (nameServer): Promise<T> => {
       const request = { header: { topic }, timeoutMs: ANSWER_MS };

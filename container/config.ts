@@ -9,6 +9,7 @@ import {
   checkTls,
   containerElsewhere,
   everyRole,
+  flag,
   integer,
   nameServerOptions,
   port,
@@ -20,6 +21,10 @@ import {
 /** What brokers take over from their container. */
 const ofBrokers = {
   ...nameServerOptions,
+  enableRemoteEscape: flag({
+    fallback: true,
+    doc: 'For the brokers whose own files do not say: whether a slave that acts as master passes due messages on to other broker groups. It needs this also for a master in the same container.',
+  }),
   ...tlsOptions,
   ...accessOptions,
 } as const;
@@ -29,6 +34,9 @@ export const INHERITED_KEYS: readonly string[] = [
   'bindAddress',
   'metricsLabel',
 ];
+
+/** Brokers take these even if nobody has set them, because their default differs in a container. */
+export const OWN_DEFAULTS: readonly string[] = ['enableRemoteEscape'];
 
 const containerOptions = {
   listenPort: port({

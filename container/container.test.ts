@@ -208,10 +208,17 @@ test('a failed broker does not come back as another one', () =>
 test('brokers take over what the container was given for them, also later', () =>
   inWorld(async (world) => {
     await world.start('brokerConfigPaths=a', 'bindAddress=0.0.0.0', 'listenPort=10811');
-    expect(world.brokers[0]?.settings).toEqual({ bindAddress: '0.0.0.0' });
+    expect(world.brokers[0]?.settings).toEqual({
+      bindAddress: '0.0.0.0',
+      enableRemoteEscape: true,
+    });
     expect((await world.call(UPDATE_BROKER_CONFIG, {}, 'namesrvAddr=names:1')).code).toBe(0);
     await world.add('b');
-    const settings = { bindAddress: '0.0.0.0', namesrvAddr: [{ host: 'names', port: 1 }] };
+    const settings = {
+      bindAddress: '0.0.0.0',
+      enableRemoteEscape: true,
+      namesrvAddr: [{ host: 'names', port: 1 }],
+    };
     expect(world.brokers.map((one) => one.settings)).toEqual([settings, settings]);
     expect((await world.call(GET_BROKER_CONFIG)).body.toString()).toContain('namesrvAddr=names:1');
   }));

@@ -16,7 +16,7 @@ import {
   timeRequests,
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
-import { brokerFilesOf, type ContainerConfig, INHERITED_KEYS } from './config.ts';
+import { brokerFilesOf, type ContainerConfig, INHERITED_KEYS, OWN_DEFAULTS } from './config.ts';
 import { containerHandlers, type HandlerParts } from './handlers.ts';
 import type { Inherited, OpenBroker } from './hosted-broker.ts';
 import { Members } from './members.ts';
@@ -25,7 +25,7 @@ import { type ContainerMeter, containerMeter } from './metrics.ts';
 export interface ContainerOptions {
   /** The properties file of the container. Settings changed by request are written to it. */
   readonly configFile?: string | undefined;
-  /** Names of the options that were set explicitly. Brokers take over only these. */
+  /** Names of the options that were set explicitly. Brokers take over these and `OWN_DEFAULTS`. */
   readonly given: ReadonlySet<string>;
   readonly openBroker: OpenBroker;
 }
@@ -52,7 +52,7 @@ export async function startContainer(
   const labels = { node_type: 'container', ...parseLabels(config.metricsLabel) };
   const registry = new MetricsRegistry(labels);
   const meter = containerMeter(registry);
-  const stated = new Set(given);
+  const stated = new Set([...given, ...OWN_DEFAULTS]);
   const members = new Members({
     clock,
     log,

@@ -27,6 +27,11 @@ export interface DelayedQueueParts {
   readonly sent: SendCounts;
   readonly delayTopic: DelayTopic;
   readonly progress: DelayProgress;
+  /** Port to the acting master: what a slave has delivered through other groups. */
+  readonly escaped: {
+    readonly isAwaited: boolean;
+    hasDelayed(level: number, queueOffset: number, logOffset: number): boolean;
+  };
 }
 
 /** Longest sleep, because the wall clock may be changed meanwhile. */
@@ -114,7 +119,12 @@ export class DelayedQueue {
 
   /** Delivers the message at `logOffset`; returns false if it cannot be stored now. */
   #deliver(offset: number, logOffset: number): boolean {
-    const { intake, log, sent } = this.#parts;
+    const { escaped, intake, log, sent } = this.#parts;
+    if (escaped.isAwaited) return false;
+    if (escaped.hasDelayed(this.#level, offset, logOffset)) {
+      this.#passOver();
+      return true;
+    }
     const message = this.#reader.find(logOffset);
     const destination = message && this.#destinationOf(this.#reader.properties);
     if (message === undefined || destination === undefined) {

@@ -106,6 +106,11 @@ export class MetadataJournal {
     return this.#parts.metadata.journalOffset !== undefined;
   }
 
+  /** The journal offset up to which the tables include its records. */
+  get position(): number {
+    return this.#reader.next;
+  }
+
   /**
    * Applies the confirmed records that the files lack. Call it before the first request. Returns false
    * if the tables may lack entries, because a file was damaged and the log has no snapshot any more.

@@ -17,6 +17,15 @@ type Queues = Map<number, number>;
  */
 const COMMITS_PER_VERSION = 500;
 
+/** Learns of changes, so that commits at a slave can be merged with the offsets of its master. */
+export interface OffsetWatcher {
+  onCommit(key: string, queueId: number, offset: number, former: number | undefined): void;
+  /** The entry is that of the master now. */
+  onCopied(key: string, entry: GroupOffsets | undefined): void;
+  onDeleted(key: string): void;
+  onReset(): void;
+}
+
 export class ConsumerOffsets {
   readonly #committed = new Map<string, Queues>();
   /** The topics in `#committed` by group, so that a lookup of one group does not search all. */
@@ -38,6 +47,7 @@ export class ConsumerOffsets {
   /** Whether there are changes that `consumerOffset.json` does not have yet. */
   isUnsaved = false;
   readonly changes: RecentChanges<Queues>;
+  watcher: OffsetWatcher | undefined;
 
   constructor(wallMs: () => number) {
     this.#wallMs = wallMs;
@@ -71,7 +81,10 @@ export class ConsumerOffsets {
     const former = this.#committed.get(key)?.get(queueId);
     // Idle consumers commit the same offset every few seconds. A group that lost its first commit,
     // or a step back, would skip messages.
-    if (former !== offset) this.changes.note(key, former === undefined || offset < former);
+    if (former !== offset) {
+      this.changes.note(key, former === undefined || offset < former);
+      this.watcher?.onCommit(key, queueId, offset, former);
+    }
     if (put(this.#committed, key, queueId, offset)) this.#noteTopic(topic, group);
     this.isUnsaved = true;
     this.#commitsSinceVersion++;
@@ -113,6 +126,7 @@ export class ConsumerOffsets {
     this.commit(topic, group, queueId, offset);
     put(this.#resets, keyOf(topic, group), queueId, offset);
     this.changes.note(keyOf(topic, group));
+    this.watcher?.onReset();
   }
 
   findReset(topic: string, group: string, queueId: number): number | undefined {
@@ -165,12 +179,12 @@ export class ConsumerOffsets {
   }
 
   forgetTopic(topic: string): void {
-    for (const group of this.#groups.get(topic) ?? []) this.#forget(keyOf(topic, group));
+    for (const group of this.#groups.get(topic) ?? []) this.#delete(keyOf(topic, group));
     this.isUnsaved = true;
   }
 
   forgetGroup(group: string): void {
-    for (const key of this.#keysOf(group)) this.#forget(key);
+    for (const key of this.#keysOf(group)) this.#delete(key);
     this.isUnsaved = true;
   }
 
@@ -193,13 +207,11 @@ export class ConsumerOffsets {
 
   setEntry(key: string, entry: GroupOffsets | undefined): void {
     this.isUnsaved = true;
-    if (entry === undefined) {
-      this.#forget(key);
-      return;
-    }
-    this.#set(key, entry.committed);
-    if (entry.resets === undefined) this.#resets.delete(key);
+    if (entry === undefined) this.#forget(key);
+    else this.#set(key, entry.committed);
+    if (entry?.resets === undefined) this.#resets.delete(key);
     else this.#resets.set(key, new Map(entry.resets));
+    this.watcher?.onCopied(key, entry);
   }
 
   /** The content of `consumerOffset.json`, also sent to replicas. */
@@ -216,7 +228,10 @@ export class ConsumerOffsets {
   load({ dataVersion, offsetTable, pendingResets }: ConsumerOffsetTable): void {
     this.#version = dataVersion;
     for (const [key, queues] of pendingResets ?? []) this.#resets.set(key, new Map(queues));
-    for (const [key, queues] of offsetTable) this.#set(key, queues);
+    for (const [key, committed] of offsetTable) {
+      this.#set(key, committed);
+      this.watcher?.onCopied(key, { committed });
+    }
   }
 
   #set(key: string, queues: ReadonlyMap<number, number>): void {
@@ -230,6 +245,11 @@ export class ConsumerOffsets {
   #noteTopic(topic: string, group: string): void {
     link(this.#topics, group, topic);
     link(this.#groups, topic, group);
+  }
+
+  #delete(key: string): void {
+    this.#forget(key);
+    this.watcher?.onDeleted(key);
   }
 
   #forget(key: string): void {
@@ -270,7 +290,7 @@ function countQueues(table: ReadonlyMap<string, Queues>, perKey: number): number
   return count;
 }
 
-function halvesOf(key: string): [topic: string, group: string] {
+export function halvesOf(key: string): [topic: string, group: string] {
   return [key.slice(0, key.indexOf('@')), key.slice(key.indexOf('@') + 1)];
 }
 

@@ -102,7 +102,7 @@ export const electing = {
     live: true,
     min: 1,
     max: 16,
-    doc: 'With a controller, the number of brokers, including the master, that must be in sync. With fewer, sends are refused.',
+    doc: 'With a controller or `enableAutoInSyncReplicas`, the number of brokers, including the master, that must be in sync. With fewer, sends are refused.',
   }),
   brokerElectionPriority: integer({
     fallback: INT_MAX,
@@ -115,7 +115,7 @@ export const electing = {
     java: 'long',
     fallback: 250,
     ...milliseconds,
-    doc: 'Milliseconds between two heartbeats to the controllers; four times as often as in RocketMQ, to match the shorter timeout.',
+    doc: 'Milliseconds between two heartbeats to the controllers, or with `enableSlaveActingMaster` to the name servers; four times as often as in RocketMQ, to match the shorter timeout.',
   }),
   controllerHeartBeatTimeoutMills: integer({
     java: 'long',

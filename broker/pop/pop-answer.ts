@@ -19,7 +19,7 @@ import type { Response } from '../../remoting/mod.ts';
 import { lockAfterPop } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
 import type { ReadOptions, Selection } from './selection.ts';
-import type { Session } from './session.ts';
+import type { ServedSession } from './session.ts';
 import { unusedPopMs } from './state.ts';
 
 export type PopAnswer = Response<typeof brokerRequests, 'POP_MESSAGE'>;
@@ -32,7 +32,7 @@ export interface PopOptions extends ReadOptions {
 
 export function take(
   parts: PopParts,
-  { journal, state }: Session,
+  { journal, state }: ServedSession,
   options: PopOptions,
   { batches, rest }: Selection,
 ): PopAnswer {

@@ -23,7 +23,7 @@ import {
 } from './request-checks.ts';
 import { whenSafe } from './safe-answer.ts';
 import { type ReadOptions, Selection } from './selection.ts';
-import type { Session } from './session.ts';
+import type { ServedSession } from './session.ts';
 import { PopState } from './state.ts';
 
 type Table = typeof brokerRequests;
@@ -32,7 +32,7 @@ type Names = 'POP_MESSAGE' | 'PEEK_MESSAGE' | 'NOTIFICATION' | 'POLLING_INFO' | 
 /** A request that may wait for messages. */
 interface Search<T> {
   /** The answer, or the milliseconds until the next search. */
-  find(session: Session): Promise<T> | number;
+  find(session: ServedSession): Promise<T> | number;
   nothing(isFull: boolean): T;
 }
 

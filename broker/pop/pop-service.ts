@@ -13,7 +13,8 @@ import { findLastRecord, hasSoundEnd } from './journal.ts';
 import { offsetsOf } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
 import { Polls } from './polls.ts';
-import { Session } from './session.ts';
+import { type ServedSession, Session } from './session.ts';
+import { StandIn } from './stand-in.ts';
 import type { GroupQueue, PopState } from './state.ts';
 
 const LOAD_STEPS_PER_TURN = 32;
@@ -31,6 +32,7 @@ export class PopService {
   #loaded: PromiseWithResolvers<void> | undefined;
   /** Resets and deletions that wait for the state. */
   readonly #deferred: (() => void)[] = [];
+  #standIn: StandIn | undefined;
   #isMaster = false;
   #mayBeForeign: boolean;
 
@@ -90,6 +92,15 @@ export class PopService {
     for (const change of this.#deferred.splice(0)) change();
   }
 
+  /** On a configured slave: whether it serves pops, because its master is down. */
+  standIn(isWanted: boolean): void {
+    if (isWanted) this.#standIn ??= new StandIn(this.parts);
+    if (isWanted || this.#standIn === undefined) return;
+    this.#standIn.close();
+    this.#standIn = undefined;
+    this.polls.wakeAll();
+  }
+
   /** For a clean stop: ends waiting pops. Call it until it returns true. */
   finish(): boolean {
     this.polls.wakeAllAtOnce();
@@ -107,6 +118,7 @@ export class PopService {
 
   /** The log has lost records, so the state may be ahead of it. */
   onLost(): void {
+    this.standIn(false);
     if (this.#session === undefined) return;
     this.#unload();
     this.#load();
@@ -124,7 +136,7 @@ export class PopService {
   /** Runs a request with the state: at once if it is loaded. */
   serve<T>(
     connection: ServerConnection,
-    request: (session: Session) => T | Promise<T>,
+    request: (session: ServedSession) => T | Promise<T>,
   ): T | Promise<T> {
     this.#load();
     if (this.#loading === undefined) return request(this.requireSession());
@@ -138,7 +150,8 @@ export class PopService {
   }
 
   /** Throws a `Failure` unless the state may be changed now. */
-  requireSession(): Session {
+  requireSession(): ServedSession {
+    if (this.#standIn !== undefined) return this.#standIn;
     const { admission, config, store, timers } = this.parts;
     if (timers === undefined) {
       throw new Failure('InternalError', 'Cannot serve POP consumers: timerWheelEnable is false');

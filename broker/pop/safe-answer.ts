@@ -1,7 +1,7 @@
 /** Holds back the answer to a POP request until its change is as safe as a sent message. */
 import { Failure } from '../../protocol/mod.ts';
 import type { PopParts } from './parts.ts';
-import type { Session } from './session.ts';
+import type { ServedSession } from './session.ts';
 
 /**
  * If the disk or a slave is late, an answer with a receipt handle is still sent, so that consumers
@@ -10,7 +10,7 @@ import type { Session } from './session.ts';
  */
 export function whenSafe<T>(
   { hasElections, store }: PopParts,
-  { journal }: Session,
+  { journal }: ServedSession,
   kind: 'handle' | 'ack',
   answer: T,
 ): Promise<T> {

@@ -31,7 +31,13 @@ const CHECK_MS = 1000;
 /** Delay before the next attempt if a message cannot be copied now. */
 const RETRY_MS = 20;
 
-export class Session {
+/** What requests need of a session. */
+export interface ServedSession {
+  readonly state: PopState;
+  readonly journal: Pick<Journal, 'hasUnsaved' | 'keep' | 'saved'>;
+}
+
+export class Session implements ServedSession {
   readonly state: PopState = new PopState();
   readonly journal: Journal;
   readonly #parts: PopParts;

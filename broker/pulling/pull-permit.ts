@@ -103,7 +103,7 @@ function requireGroup(
   { config, groups, role }: PermitParts,
   { isLite, group: name }: Terms,
 ): SubscriptionGroupConfig {
-  if (!role.isMaster && !config.slaveReadEnable) {
+  if (!role.isMaster && !config.slaveReadEnable && !config.enableSlaveActingMaster) {
     throw new Failure('SystemBusy', 'this broker is a slave: read from its master');
   }
   if ((config.brokerPermission & PERMISSION.read) === 0) {

@@ -57,7 +57,7 @@ export class PullTerms implements Terms {
       this.#consumersAt === consumers.changes &&
       queueId >= 0 &&
       queueId < known.topic.config.readQueueNums &&
-      (role.isMaster || config.slaveReadEnable) &&
+      (role.isMaster || config.slaveReadEnable || config.enableSlaveActingMaster) &&
       (!this.isLite || config.litePullMessageEnable)
     ) {
       return known;

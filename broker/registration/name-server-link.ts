@@ -35,6 +35,8 @@ export interface LinkParts {
   readonly register: Register;
   readonly periodMs: number;
   readonly onRegistered: () => void;
+  /** While it is true, nothing is registered. Call `refresh` afterwards. */
+  readonly isHeld?: (() => boolean) | undefined;
 }
 
 export class NameServerLink {
@@ -80,7 +82,7 @@ export class NameServerLink {
   }
 
   #attempt(): void {
-    if (this.#isBusy || this.#isStopped) return;
+    if (this.#isBusy || this.#isStopped || this.#parts.isHeld?.() === true) return;
     this.#timer?.cancel();
     const scope = this.#pending ?? 'some';
     this.#pending = undefined;

@@ -7,6 +7,7 @@
  */
 import {
   type Registration as Announced,
+  brokerMemberGroupAnswer,
   type DataVersion,
   kvTable,
   registration,
@@ -28,6 +29,7 @@ import { NameServerLink, type Scope } from './name-server-link.ts';
 /** Time between checks for a restarted name server. */
 const WATCH_MS = 1000;
 const UNREGISTER_TIMEOUT_MS = 1000;
+const MEMBERS_TIMEOUT_MS = 1000;
 /** Maximum number of topics in a request, about a mebibyte. */
 const TOPICS_A_REQUEST = 5000;
 const READ_WRITE = PERMISSION.read | PERMISSION.write;
@@ -55,6 +57,8 @@ export interface RegistrationParts {
    * Port to replication: gets the master that a name server reports. Only slaves get such reports.
    */
   readonly onMaster?: (master: MasterAddresses) => void;
+  /** While it is true, the broker stays out of the routes. Call `refresh` afterwards. */
+  readonly isHeld?: () => boolean;
   /** The address at which clients reach this broker. */
   readonly address: Address;
 }
@@ -68,6 +72,7 @@ export class Registration {
   /** The identity that was last registered with each name server. */
   readonly #knownAs = new Map<string, Identity>();
   #watch: Timer | undefined;
+  #heartbeats: Timer | undefined;
   #hasRegistered = false;
 
   constructor(parts: RegistrationParts) {
@@ -105,6 +110,19 @@ export class Registration {
         if (link.isRegistered && !connected.includes(address)) link.refresh();
       }
     });
+    const { config, runtime } = this.#parts;
+    if (!config.enableSlaveActingMaster) return;
+    this.#heartbeats = runtime.clock.every(config.brokerHeartbeatInterval, () => this.#beat());
+  }
+
+  /** The brokers of this group that any name server knows, by id; undefined if none answers. */
+  async findMembers(): Promise<Map<number, string> | undefined> {
+    if (!this.#parts.nameServers.isConfigured) return new Map();
+    const results = await Promise.allSettled(
+      this.#links.values().map((link) => this.#membersAt(link)),
+    );
+    const known = results.filter((result) => result.status === 'fulfilled');
+    return known.length === 0 ? undefined : new Map(known.flatMap(({ value }) => value));
   }
 
   /** Call it when `namesrvAddr` has changed. */
@@ -139,10 +157,36 @@ export class Registration {
   async stop(): Promise<void> {
     this.#watch?.cancel();
     this.#parts.nameServers.stop();
+    this.#heartbeats?.cancel();
     const links = [...this.#links.values()];
     for (const link of links) link.stop();
     await Promise.all(links.map((link) => this.#leave(link)));
     await this.#client.close();
+  }
+
+  async #membersAt(link: NameServerLink): Promise<[id: number, address: string][]> {
+    const { brokerId, brokerName, clusterName } = this.#identity();
+    const { address, isRegistered } = link;
+    const { body } = await this.#client.request(
+      address,
+      nameServerRequests.GET_BROKER_MEMBER_GROUP,
+      {
+        header: { brokerName, clusterName },
+        timeoutMs: MEMBERS_TIMEOUT_MS,
+      },
+    );
+    const members = brokerMemberGroupAnswer.decode(body).brokerMemberGroup?.brokerAddrs;
+    // Frequent requests connect again at once, so the watch may not see that it has dropped us.
+    if (isRegistered && members?.has(brokerId) !== true) link.refresh();
+    return [...(members ?? [])];
+  }
+
+  #beat(): void {
+    const { code, request } = nameServerRequests.BROKER_HEARTBEAT;
+    const fields = request.encode(this.#identity());
+    for (const { address, isRegistered } of this.#links.values()) {
+      if (isRegistered) this.#client.notify(address, { code, fields }).catch(() => undefined);
+    }
   }
 
   #add(address: Address): NameServerLink {
@@ -154,6 +198,7 @@ export class Registration {
       log: runtime.log,
       periodMs: config.registerNameServerPeriod,
       register: (scope) => this.#registerParts(address, this.#partsOf(scope, turns)),
+      isHeld: this.#parts.isHeld,
       onRegistered: () => {
         this.#hasRegistered = true;
       },
@@ -205,6 +250,10 @@ export class Registration {
       header: {
         ...this.#identity(),
         haServerAddr: formatAddress({ host: address.host, port: config.haListenPort }),
+        ...(config.enableSlaveActingMaster && {
+          enableActingMaster: true,
+          heartbeatTimeoutMillis: config.brokerNotActiveTimeoutMillis,
+        }),
         compressed: false,
         bodyCrc32: crc32(body, 0, body.length),
         isPart: topics.length < this.#parts.topics.size,

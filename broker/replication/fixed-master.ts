@@ -3,7 +3,7 @@
  * With SYNC_MASTER, a sender is answered when `inSyncReplicas` brokers have its message. Consumers
  * do not wait for slaves, because no election can remove a message.
  */
-import { parseAddress } from '../../runtime/mod.ts';
+import { type Address, parseAddress } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import { findMessage } from '../storing/store-message.ts';
 import { FRAME_BYTES_MAX } from './log-receiver.ts';
@@ -11,18 +11,31 @@ import { LogTrust } from './log-trust.ts';
 import { MasterSlaveReplication, type ReplicationParts } from './master-slave.ts';
 import { PlainMaster, PlainReplica } from './plain-protocol.ts';
 import type { MasterProtocol, ReplicaProtocol } from './protocols.ts';
+import type { Offer } from './replica-gate.ts';
+import { isInSync } from './replicas.ts';
 
 const HOUR_MS = 3_600_000;
+
+export interface FollowedMaster {
+  /** Where it serves clients. */
+  readonly address: Address;
+  /** Undefined for RocketMQ and older versions of Gantry. */
+  readonly startMs: number | undefined;
+}
 
 export class FixedMasterReplication extends MasterSlaveReplication {
   override readonly hasElections = false;
   override readonly mayLackTail: boolean;
   /** A slave has one too, because it may be made the master. */
   readonly #trust: LogTrust | undefined;
+  /** Tells this process from earlier ones, whose log may have had another end. */
+  readonly startMs: number;
+  #aliveCount = Number.POSITIVE_INFINITY;
 
   constructor(parts: ReplicationParts) {
     super(parts);
     const { config, runtime, store } = parts;
+    this.startMs = runtime.clock.wallMs();
     if (this.exit.leaveAt(store.writtenEnd)) {
       runtime.log.warn(
         'This store leaves its group, because enableControllerMode is off. If the group goes on, it replaces what is stored here from now on',
@@ -54,6 +67,42 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     if (isOther && haMasterAddress !== '') this.logReceiver.reconnect();
   }
 
+  override offer(isForBroker: boolean): Offer & { readonly startMs: number } {
+    return { ...super.offer(isForBroker), startMs: this.startMs };
+  }
+
+  /** On a slave: the master whose log it is connected to. That log begins with all of this one. */
+  get followed(): FollowedMaster | undefined {
+    const { address, answer } = this.master;
+    return address && this.masterConnection && { address, startMs: answer.startMs };
+  }
+
+  /** A connection to an earlier process of the master may seem open for a long time. */
+  leaveOtherThan(startMs: number): void {
+    const { followed } = this;
+    if (followed !== undefined && followed.startMs !== startMs) this.logReceiver.reconnect();
+  }
+
+  /** The name servers know so many brokers of the group, including this one. */
+  countAlive(count: number): void {
+    if (count === this.#aliveCount) return;
+    this.#aliveCount = count;
+    this.recheckWaiting();
+  }
+
+  /** The brokers that are in sync, including this master. */
+  get inSyncCount(): number {
+    return Math.min(this.#aliveCount, 1 + this.replicas.facts().filter(isInSync).length);
+  }
+
+  /** The brokers that must have a message before its sender is answered. */
+  get neededCount(): number {
+    const { config } = this.parts;
+    const { inSyncReplicas, minInSyncReplicas } = config;
+    if (!config.enableSlaveActingMaster || !config.enableAutoInSyncReplicas) return inSyncReplicas;
+    return Math.max(minInSyncReplicas, Math.min(inSyncReplicas, this.inSyncCount));
+  }
+
   override onLastSync(): void {
     this.#trust?.noteStop(this.parts.store.writtenEnd);
   }
@@ -65,7 +114,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
   }
 
   protected override get replicatedEnd(): number {
-    return this.replicas.heldBy(this.parts.config.inSyncReplicas - 1);
+    return this.replicas.heldBy(this.neededCount - 1);
   }
 
   protected override get confirmLimit(): number {

@@ -69,7 +69,7 @@ export abstract class MasterSlaveReplication implements Replication {
   /** Where the master serves clients. */
   #master: Address | undefined;
   /** Of the master's last answer. */
-  #offer: Offer = {};
+  #offer: Prepared = {};
   protected isSlave = false;
   #acknowledgedEnd = 0;
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
@@ -218,6 +218,11 @@ export abstract class MasterSlaveReplication implements Replication {
 
   close(): Promise<void> {
     return this.client.close();
+  }
+
+  /** Where the master serves clients, and its answer before the last connection. */
+  protected get master(): { readonly address: Address | undefined; readonly answer: Prepared } {
+    return { address: this.#master, answer: this.#offer };
   }
 
   /** Sets where the master serves clients. Returns whether that is a change. */

@@ -44,6 +44,13 @@ export interface ReplicaFacts {
   readonly bytesInSecond: number;
 }
 
+/** A slave that is fewer bytes behind counts as in sync: RocketMQ's `haMaxGapNotInSync`. */
+const GAP_BYTES_MAX = 256 * 1024 * 1024;
+
+export function isInSync({ behindBytes, replicaEnd }: ReplicaFacts): boolean {
+  return replicaEnd >= 0 && behindBytes < GAP_BYTES_MAX;
+}
+
 export class Replicas {
   readonly #parts: ReplicasParts;
   readonly #senders = new Set<LogSender>();

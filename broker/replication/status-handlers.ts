@@ -5,11 +5,9 @@ import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import type { BrokerRole } from '../role.ts';
+import { isInSync } from './replicas.ts';
 import type { Replication } from './replication.ts';
 import { requireSameOptions, type SharedOptions } from './shared-options.ts';
-
-/** A slave that is fewer bytes behind is shown as in sync: RocketMQ's `haMaxGapNotInSync`. */
-const GAP_BYTES_MAX = 256 * 1024 * 1024;
 
 export interface StatusParts {
   readonly store: MessageStore;
@@ -78,7 +76,7 @@ export function replicationStatusHandlers({
       const replicas = replication.replicaFacts().map((replica) => ({
         addr: replica.address,
         diff: replica.behindBytes,
-        inSync: replica.replicaEnd >= 0 && replica.behindBytes < GAP_BYTES_MAX,
+        inSync: isInSync(replica),
         slaveAckOffset: replica.replicaEnd,
         transferFromWhere: replica.nextOffset,
         transferredByteInSecond: replica.bytesInSecond,

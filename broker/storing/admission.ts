@@ -15,6 +15,8 @@ const ELECTED_MS = 10_000;
  */
 const HANDED_OVER_MS = 250;
 
+const AWAITS_SLAVES = 'this master takes the progress of its slaves first';
+
 export class Admission {
   readonly #clock: Clock;
   #startMs: number;
@@ -24,6 +26,7 @@ export class Admission {
   #holdsUntilMs = 0;
   #handOverHold: PromiseWithResolvers<void> | undefined;
   #isHandingOver = false;
+  #awaitsSlaves = false;
   /**
    * Checked by the fast path. It may be false although messages are accepted; `require` then
    * decides.
@@ -55,6 +58,9 @@ export class Admission {
         'Cannot store the message: another master takes over',
       );
     }
+    if (this.#awaitsSlaves) {
+      throw new Failure('ServiceNotAvailable', `Cannot store the message: ${AWAITS_SLAVES}`);
+    }
     this.requireReplicas();
     if (this.#clock.wallMs() < this.#startMs) {
       throw new Failure(
@@ -75,7 +81,14 @@ export class Admission {
    */
   get whyUnsafe(): string | undefined {
     if (this.#isStopping) return 'the broker is stopping';
+    if (this.#awaitsSlaves) return AWAITS_SLAVES;
     return this.#isHandingOver ? 'another master takes over' : this.#lacksReplicas;
+  }
+
+  /** Messages are refused while a master that has returned waits for its slaves. */
+  awaitSlaves(isWaiting: boolean): void {
+    this.#awaitsSlaves = isWaiting;
+    if (isWaiting) this.isOpen = false;
   }
 
   /** Call when this broker becomes the master: sends then wait while its replicas connect. */

@@ -19,8 +19,9 @@ import { copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts'
 import type { Topic } from '../topics/topic.ts';
 import { newTopic } from '../topics/topic-config.ts';
 import type { Topics } from '../topics/topics.ts';
+import { mayEscape } from './due-walk.ts';
 import type { OpenSlot } from './open-slot.ts';
-import { readTimed } from './timed-message.ts';
+import { readTimed, type TimedMessage } from './timed-message.ts';
 import type { TimerCounts } from './timer-counts.ts';
 
 export interface DeliveryParts {
@@ -31,6 +32,11 @@ export interface DeliveryParts {
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
   readonly precisionMs: number;
+  /** Port to the acting master: what a slave has delivered through other groups. */
+  readonly escaped: {
+    readonly isAwaited: boolean;
+    hasTimed(dueMs: number, logOffset: number): boolean;
+  };
 }
 
 /** `later`: it cannot be stored now. `damaged`: the timer log names something else. */
@@ -61,7 +67,8 @@ export class Delivery {
   };
 
   deliver(logOffset: number, slot: Pick<OpenSlot, 'startMs' | 'isRecalled'>): Outcome {
-    const { log, precisionMs } = this.#parts;
+    const { escaped, log, precisionMs } = this.#parts;
+    if (escaped.isAwaited) return 'later';
     const record = this.#reader.find(logOffset);
     if (record === undefined) {
       if (this.#parts.store.awaitsRepair(logOffset)) return 'later';
@@ -76,14 +83,17 @@ export class Delivery {
     if (!isEarlier && isRecalled) return 'recalled';
     const outcome = isEarlier
       ? this.#storeAgain(record, properties)
-      : this.#deliver(record, properties, timed.storedMs);
+      : this.#deliver(record, properties, timed);
     const isDone = outcome === 'delivered' || outcome === 'stored again';
     if (isDone) this.#parts.timerCounts.deliver(timed.topic);
     return outcome;
   }
 
-  #deliver(record: DecodedRecord, properties: PropertyList, storedMs: number): Outcome {
-    const { clock, log, topics } = this.#parts;
+  #deliver(record: DecodedRecord, properties: PropertyList, timed: TimedMessage): Outcome {
+    const { clock, escaped, log, precisionMs, topics } = this.#parts;
+    if (escaped.hasTimed(timed.dueMs, record.logOffset) && mayEscape(timed, precisionMs)) {
+      return 'delivered';
+    }
     const name = properties.get(PROPERTY.REAL_TOPIC) as string;
     const queueId = Number(properties.get(PROPERTY.REAL_QUEUE_ID));
     if (name === HALF_TOPIC || !(queueId >= 0)) {
@@ -96,7 +106,7 @@ export class Delivery {
       properties.set(PROPERTY.TIMER_OUT_MS, String(outMs));
       return this.#storeAgain(record, properties);
     }
-    properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(storedMs));
+    properties.set(PROPERTY.TIMER_ENQUEUE_MS, String(timed.storedMs));
     properties.set(PROPERTY.TIMER_DEQUEUE_MS, String(clock.wallMs()));
     return this.#store(record, { topic, queueId, properties: properties.bytes() }, 'delivered');
   }

@@ -7,7 +7,7 @@ import { assert, type Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import { COPIES_PER_TURN } from '../storing/store-message.ts';
 import type { Delivery } from './delivery.ts';
-import { OpenSlot } from './open-slot.ts';
+import { OpenSlot, type OpenSlotParts } from './open-slot.ts';
 import type { TimerCounts } from './timer-counts.ts';
 import type { Arrival, TimerIndex } from './timer-index.ts';
 import type { TimerLog } from './timer-log.ts';
@@ -39,6 +39,7 @@ const CONFIRM_MS = 5;
 
 export class SlotDelivery {
   readonly #parts: SlotDeliveryParts;
+  readonly slotParts: OpenSlotParts;
   readonly #slot: OpenSlot;
   /** The log up to here must be on the wheel before more is delivered. */
   #neededEnd: number | undefined;
@@ -51,7 +52,8 @@ export class SlotDelivery {
   constructor(parts: SlotDeliveryParts) {
     this.#parts = parts;
     const { delivery, precisionMs, timerLog, wheel } = parts;
-    this.#slot = new OpenSlot({ wheel, timerLog, precisionMs, recalledBy: delivery.recalledBy });
+    this.slotParts = { wheel, timerLog, precisionMs, recalledBy: delivery.recalledBy };
+    this.#slot = new OpenSlot(this.slotParts);
   }
 
   /** Whether arriving messages must wait, because the open slot has too many. */

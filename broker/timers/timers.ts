@@ -16,7 +16,8 @@ import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { Topics } from '../topics/topics.ts';
-import { Delivery } from './delivery.ts';
+import { Delivery, type DeliveryParts } from './delivery.ts';
+import { DueWalk } from './due-walk.ts';
 import { SlotDelivery } from './slot-delivery.ts';
 import { decode, encodeJavaPart, JAVA_BYTES, type SavedTimers, TimerCheck } from './timer-check.ts';
 import { STORAGE, type TimerCounts } from './timer-counts.ts';
@@ -34,6 +35,7 @@ export interface TimersParts {
   readonly topics: Topics;
   readonly intake: Intake;
   readonly timerCounts: TimerCounts;
+  readonly escaped: DeliveryParts['escaped'];
   readonly metrics: Pick<BrokerMeter, 'rocketmq_delay_message_latency_seconds'>;
 }
 
@@ -100,7 +102,7 @@ export class Timers {
   onDelivered: () => void = () => undefined;
 
   constructor(parts: TimersParts) {
-    const { config, intake, runtime, store, timerCounts, topics } = parts;
+    const { config, escaped, intake, runtime, store, timerCounts, topics } = parts;
     const { clock, disk, log } = runtime;
     const { mappedFileSizeTimerLog: fileBytes, storePathRootDir: folder } = config;
     const precisionMs = config.timerPrecisionMs;
@@ -146,6 +148,7 @@ export class Timers {
       },
       this.#saved?.counter ?? 0,
     );
+    const delivering = { clock, log, store, topics, intake, timerCounts, precisionMs, escaped };
     this.#delivery = new SlotDelivery({
       clock,
       store,
@@ -155,7 +158,7 @@ export class Timers {
       timerCounts,
       index: this.#index,
       progress: this.#progress,
-      delivery: new Delivery({ clock, log, store, topics, intake, timerCounts, precisionMs }),
+      delivery: new Delivery(delivering),
       isInterrupted: () => this.#isPreparing,
       onDamage: (reason) => {
         this.#damage = reason;
@@ -290,6 +293,19 @@ export class Timers {
     this.#knowsProgress = true;
     if (this.#isOpen) this.#save.changed();
     else if (this.#isUsed && !this.#isPreparing) this.#prepare();
+  }
+
+  /** On a slave: the master has delivered all until this time. Undefined until the wheel has all. */
+  get deliveredMs(): number | undefined {
+    const { adopted, now } = this.#progress;
+    const hasAll = this.#isOpen && this.#index.next >= this.#index.queue.maxOffset;
+    if (!hasAll || this.#isPreparing || adopted !== undefined) return undefined;
+    return Math.max(now.readMs, now.untilMs);
+  }
+
+  /** On a slave: the messages that are due after `fromMs`. */
+  walkFrom(fromMs: number): DueWalk {
+    return new DueWalk(this.#delivery.slotParts, this.#parts.store, fromMs);
   }
 
   /** The progress that is true at the present end of the log. */

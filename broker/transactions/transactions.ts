@@ -69,6 +69,12 @@ export interface TransactionParts {
   readonly noteRefusal: NoteRefusal;
   /** Address of this broker, which is the sender of its own messages. */
   readonly host: DecodedRecord['storeHost'];
+  /** Port to the acting master: the half messages that a slave has moved to other groups. */
+  readonly escaped: {
+    readonly isAwaited: boolean;
+    readonly halvesEnd: number;
+    hasHalf(logOffset: number): boolean;
+  };
 }
 
 type Place = Pick<DecodedRecord, 'logOffset' | 'queueOffset'>;
@@ -150,6 +156,10 @@ export class Transactions {
     this.#timer?.cancel();
   }
 
+  checkNow(): void {
+    if (this.#isRunning) this.#checkIn(0);
+  }
+
   /** Log offset of the oldest message of an open transaction, on slaves too; or infinite. */
   neededFrom(): number {
     return this.#loaded.neededFrom();
@@ -173,6 +183,10 @@ export class Transactions {
     if (queueOffset >= maxOffset) return false;
     const copies =
       halves.copiesAt(queueOffset, logOffset) ?? halves.copiesOf(keyOf(properties, logOffset));
+    // Another group may decide it, and must be able to ask the producer.
+    const { escaped } = this.#parts;
+    const hasMoved = copies.length > 0 ? escaped.hasHalf(logOffset) : logOffset < escaped.halvesEnd;
+    if (hasMoved) return false;
     // It has ended, unless its only copy is one that is not confirmed yet.
     if (copies.length === 0) return maxOffset >= Math.min(this.#copiesEnd, nextOffset);
     const outcome = decision === 'commit' ? [this.#committed(half, properties)] : [];
@@ -262,6 +276,7 @@ export class Transactions {
    * not possible yet: a decision could then repeat a commit.
    */
   #catchUp(): boolean {
+    if (this.#parts.escaped.isAwaited) return false;
     if (this.#unreadNotesEnd > 0) {
       if (this.#notes.maxOffset < this.#unreadNotesEnd) return false;
       this.#unreadNotesEnd = 0;
@@ -392,7 +407,8 @@ export class Transactions {
 
   /** Returns false if nothing can be stored now. */
   #checkOne(half: HalfMessage, nowMs: number): boolean {
-    const { config, log, store, topics } = this.#parts;
+    const { config, escaped, log, store, topics } = this.#parts;
+    if (escaped.hasHalf(half.logOffset)) return this.#end(this.#halves.copiesOf(half.key), []);
     const message = findMessage(store, half.logOffset);
     if (message === undefined) {
       if (store.awaitsRepair(half.logOffset)) return false;

@@ -41,16 +41,8 @@ const unsupported = {
   ...atDefault('every replica can be elected', {
     asyncLearner: 'false',
   }),
-  ...atDefault('minInSyncReplicas says how many replicas must be in sync', {
-    enableAutoInSyncReplicas: 'false',
-    totalReplicas: '1',
-  }),
   ...atDefault('controllers are given by controllerAddr', {
     fetchControllerAddrByDnsLookup: 'false',
-  }),
-  ...atDefault('a slave that acts as master is not here yet', {
-    enableRemoteEscape: 'false',
-    enableSlaveActingMaster: 'false',
   }),
   ...atDefault('RocketMQ 5 reads mappedFileSizeCommitLog in its place', {
     mapedFileSizeCommitLog: undefined,

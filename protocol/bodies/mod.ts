@@ -8,4 +8,5 @@ export * from './pop.ts';
 export * from './registration.ts';
 export * from './route.ts';
 export * from './shared-types.ts';
+export * from './slave-progress.ts';
 export * from './topics.ts';

@@ -10,6 +10,9 @@ const haAddresses = header({
   masterHaAddress: optional(text),
   masterFlushOffset: optional(long),
   masterAddress: optional(text),
+  /** Only in Gantry. When the master started; whether the slave follows it and has given it its progress. */
+  startMs: optional(long),
+  isHandedOver: optional(flag),
 });
 
 /** Requests whose whole content is in the body, or that have none. */
@@ -210,7 +213,20 @@ export const operationRequests = {
       /** For the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),
+      /** When a configured master started. */
+      startMs: optional(long),
     }),
+  },
+  /** Only in Gantry. */
+  TAKE_SLAVE_PROGRESS: {
+    code: 52_030,
+    doc: 'A configured slave tells its master what was committed there, and what it has passed on.',
+    servedBy,
+    isRoutine: true,
+    onlyFrom: 'broker',
+    actions: ['update'],
+    request: header({ startMs: long, journalOffset: long }),
+    response: nothing,
   },
   /** Only in Gantry. */
   COPY_LOG_RECORD: {

@@ -7,6 +7,7 @@ import type { Simulation } from '../simulation.ts';
 export type Trouble =
   | 'power cut'
   | 'kill'
+  | 'outage'
   | 'reset'
   | 'full disk'
   | 'slow disk'
@@ -41,6 +42,14 @@ export const faults: Readonly<Record<Trouble, Fault>> = {
   },
   kill: {
     lastsMs: [1, 100],
+    begin({ host }) {
+      host.kill();
+      return () => start(host);
+    },
+  },
+  /** A process that stays away until others have taken over its work. */
+  outage: {
+    lastsMs: [500, 5_000],
     begin({ host }) {
       host.kill();
       return () => start(host);

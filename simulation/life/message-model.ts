@@ -43,6 +43,11 @@ export class MessageModel {
     return this.#reminders.repeatsOf(kind);
   }
 
+  /** A delayed or timed message has come through another broker group. */
+  noteElsewhere(name: string): void {
+    this.#reminders.noteElsewhere(name);
+  }
+
   start(connect: () => GroupClient): void {
     for (const name of ['first', 'second']) void this.#sendOrders(connect(), name);
     void this.#sendReminders(connect());

@@ -45,6 +45,12 @@ export class QueueModel {
     this.#end = Math.max(this.#end, offset + 1);
   }
 
+  /** A message has come through another broker group. */
+  noteElsewhere(name: string): void {
+    this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
+    this.#expected.delete(name);
+  }
+
   /** How often each message came whose name begins with `kind`. */
   countsOf(kind: string): [name: string, count: number][] {
     return [...this.#counts].filter(([name]) => name.startsWith(kind));

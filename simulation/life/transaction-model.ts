@@ -32,6 +32,8 @@ export class TransactionModel {
   readonly #forgotten = new Set<string>();
   acknowledged = 0;
   isSending = true;
+  /** True if a transaction may also be decided in another broker group. */
+  mayRepeat = false;
 
   constructor(complain: Complain) {
     this.#complain = complain;
@@ -47,11 +49,30 @@ export class TransactionModel {
     void this.#consume(connect());
   }
 
-  async #produce(client: GroupClient): Promise<never> {
-    const { random } = client.runtime;
+  /** Answers the checks of another broker group too. */
+  async answerAt(client: GroupClient): Promise<never> {
+    this.#answerChecks(client);
+    for (;;) {
+      await client.attempt('HEART_BEAT', {}, HEARTBEAT);
+      await client.pause(400);
+    }
+  }
+
+  /** A message has come through another broker group. */
+  noteElsewhere(name: string): void {
+    this.#payments.noteElsewhere(name);
+    this.#checkCounts();
+  }
+
+  #answerChecks(client: GroupClient): void {
     client.onRequest = (command) => {
       if (!this.#forgotten.has(command.fields['msgId'] ?? '')) answerCheck(client, command);
     };
+  }
+
+  async #produce(client: GroupClient): Promise<never> {
+    const { random } = client.runtime;
+    this.#answerChecks(client);
     for (let count = 0; ; count++) {
       await client.pause(800);
       // A master asks only the producers that have sent it a heartbeat.
@@ -69,14 +90,17 @@ export class TransactionModel {
   }
 
   async #consume(client: GroupClient): Promise<never> {
-    const payments = this.#payments;
     for (;;) {
       await client.pause(600);
-      await payments.receive(client);
-      for (const [name, count] of payments.countsOf('')) {
-        const isRight = count === 1 && name.startsWith('committed');
-        if (!isRight) this.#complain(`"${name}" is delivered ${count} times`);
-      }
+      await this.#payments.receive(client);
+      this.#checkCounts();
+    }
+  }
+
+  #checkCounts(): void {
+    for (const [name, count] of this.#payments.countsOf('')) {
+      const isRight = (count === 1 || this.mayRepeat) && name.startsWith('committed');
+      if (!isRight) this.#complain(`"${name}" is delivered ${count} times`);
     }
   }
 }

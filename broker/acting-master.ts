@@ -1,0 +1,118 @@
+/** Creates and connects the parts of `acting/`. Only groups with configured roles have them. */
+import { Failure } from '../protocol/mod.ts';
+import type { RemotingClient } from '../remoting/mod.ts';
+import { formatAddress } from '../runtime/mod.ts';
+import { actingHandlers } from './acting/acting-handlers.ts';
+import { MasterSide, type MasterSideParts } from './acting/master-side.ts';
+import { Members } from './acting/members.ts';
+import { SlaveSide } from './acting/slave-side.ts';
+import { strictLockHandlers } from './acting/strict-locks.ts';
+import type { BrokerParts } from './components.ts';
+import type { Registration } from './registration/registration.ts';
+import { FixedMasterReplication } from './replication/fixed-master.ts';
+import type { BrokerHandlers } from './requests.ts';
+
+/** Returns the handlers of the other parts, with its own added or in their place. */
+export function addActingMaster(
+  parts: BrokerParts,
+  registration: Registration,
+  others: BrokerHandlers,
+): BrokerHandlers {
+  const { role, replication } = parts.group;
+  if (!(replication instanceof FixedMasterReplication)) {
+    return { ...others, TAKE_SLAVE_PROGRESS: refuseProgress };
+  }
+  const { runtime, config, address, metrics } = parts;
+  const client: Shared['client'] = {
+    request: (...call) => parts.otherBrokers.client.request(...call),
+  };
+  const members = new Members({ clock: runtime.clock, config, registration });
+  const addresses = {
+    masterAddress: formatAddress(address),
+    masterHaAddress: formatAddress({ host: address.host, port: config.haListenPort }),
+  };
+  const { master, slave } = createSides(parts, {
+    replication,
+    registration,
+    client,
+    members,
+    addresses,
+  });
+  if (config.enableSlaveActingMaster || config.lockInStrictMode) {
+    role.whileMaster(members);
+    role.whileSlave(members);
+  }
+  role.whileMaster(master);
+  role.whileSlave(slave);
+  if (config.enableSlaveActingMaster) {
+    const labels = { broker_group: config.brokerName };
+    metrics.gantry_broker_acting_master.observe(() => [{ labels, value: Number(slave.isActing) }]);
+    metrics.gantry_escape_held_messages.observe(() => [{ labels, value: slave.heldCount }]);
+  }
+  const ordinary = others as Required<BrokerHandlers>;
+  return {
+    ...others,
+    ...actingHandlers({ config, role, replication, master, slave, ordinary }),
+    ...(config.lockInStrictMode && strictLockHandlers({ config, role, members, client, ordinary })),
+  };
+}
+
+function refuseProgress(): never {
+  throw new Failure('IllegalOperation', 'Cannot take the progress: this group elects its master');
+}
+
+interface Shared extends Pick<MasterSideParts, 'replication' | 'members' | 'addresses'> {
+  readonly registration: Registration;
+  readonly client: Pick<RemotingClient, 'request'>;
+}
+
+function createSides(
+  {
+    runtime,
+    config,
+    store,
+    journal,
+    otherBrokers,
+    escaped,
+    tables,
+    storing,
+    delivery,
+  }: BrokerParts,
+  { replication, registration, client, members, addresses }: Shared,
+) {
+  const { topics, groups, offsets, delays } = tables;
+  const master = new MasterSide({
+    clock: runtime.clock,
+    log: runtime.log,
+    config,
+    topics,
+    groups,
+    offsets,
+    journal,
+    replication,
+    admission: storing.admission,
+    escaped,
+    members,
+    client,
+    addresses,
+    ownEscapes: () => slave.release(),
+    onOnline: () => registration.refresh(),
+    onHalvesEscaped: () => delivery.transactions.checkNow(),
+  });
+  const slave = new SlaveSide({
+    runtime,
+    config,
+    store,
+    topics,
+    offsets,
+    delays,
+    timers: delivery.timers,
+    pop: delivery.pop,
+    journal,
+    replication,
+    members,
+    otherBrokers,
+    client,
+  });
+  return { master, slave };
+}

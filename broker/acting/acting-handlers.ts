@@ -1,0 +1,50 @@
+/** Requests between a configured master that returns and its slaves. */
+import { slaveProgress } from '../../protocol/bodies/mod.ts';
+import { type brokerRequests, Failure } from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { FixedMasterReplication } from '../replication/fixed-master.ts';
+import type { BrokerRole } from '../role.ts';
+import type { MasterSide } from './master-side.ts';
+import type { SlaveSide } from './slave-side.ts';
+
+export interface ActingHandlerParts {
+  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly replication: FixedMasterReplication;
+  readonly config: Pick<BrokerConfig, 'enableSlaveActingMaster'>;
+  /** For all but the call of a returning master. */
+  readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
+  readonly master: MasterSide;
+  readonly slave: SlaveSide;
+}
+
+type Names = 'EXCHANGE_BROKER_HA_INFO' | 'TAKE_SLAVE_PROGRESS';
+
+export function actingHandlers(
+  parts: ActingHandlerParts,
+): Pick<Handlers<typeof brokerRequests>, Names> {
+  const { config, master, ordinary, replication, role, slave } = parts;
+  return {
+    EXCHANGE_BROKER_HA_INFO: (request) => {
+      const { masterAddress, masterHaAddress, startMs } = request.header;
+      if (role.isMaster || masterHaAddress === undefined || !config.enableSlaveActingMaster) {
+        return ordinary.EXCHANGE_BROKER_HA_INFO(request);
+      }
+      replication.onRegistered({ masterAddr: masterAddress, haServerAddr: masterHaAddress });
+      if (startMs !== undefined) replication.leaveOtherThan(startMs);
+      const follows = startMs !== undefined && replication.followed?.startMs === startMs;
+      return { header: { isHandedOver: follows && slave.isHandedOver } };
+    },
+
+    TAKE_SLAVE_PROGRESS: ({ header, body }) => {
+      if (!role.isMaster) {
+        throw new Failure(
+          'ServiceNotAvailable',
+          'Cannot take the progress: this broker is a slave',
+        );
+      }
+      master.take(header, slaveProgress.decode(body));
+      return {};
+    },
+  };
+}

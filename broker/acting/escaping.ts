@@ -1,0 +1,138 @@
+/**
+ * The work of a slave for a master that is down: finds the delayed and timed messages that are due and
+ * the transactions that need a check, and gives them to the courier. An object lives as long as the
+ * log does not change.
+ *
+ * Bound: while the courier has `HELD_MAX` messages, further ones wait in the log.
+ */
+import { SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import { type ConsumeQueue, type MessageStore, QueueEntries } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { DelayProgress } from '../delays/delay-progress.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { DueWalk } from '../timers/due-walk.ts';
+import type { Timers } from '../timers/timers.ts';
+import { type HalfMessage, HalfMessages } from '../transactions/half-messages.ts';
+import { findUnnotedCommit } from '../transactions/unnoted-commit.ts';
+import type { Courier } from './courier.ts';
+import type { Escapes } from './escapes.ts';
+
+const HELD_MAX = 10_000;
+/** For each delay level, for timed messages and for transactions. */
+const MESSAGES_AT_ONCE = 256;
+
+export interface EscapingParts {
+  readonly clock: Clock;
+  readonly config: Pick<BrokerConfig, 'transactionTimeOut'>;
+  readonly store: MessageStore;
+  readonly offsets: ConsumerOffsets;
+  readonly delays: DelayProgress;
+  readonly timers: Pick<Timers, 'deliveredMs' | 'walkFrom'> | undefined;
+  readonly courier: Courier;
+  readonly escapes: Escapes;
+  /** Called when `escapes` has changed. */
+  readonly onChange: () => void;
+}
+
+export class Escaping {
+  readonly #parts: EscapingParts;
+  readonly #entry = new QueueEntries();
+  /** Newest first. */
+  readonly #halves: HalfMessage[];
+  #walk: DueWalk | undefined;
+
+  constructor(parts: EscapingParts) {
+    this.#parts = parts;
+    for (const logOffset of parts.escapes.held) parts.courier.add(logOffset);
+    this.#halves = openTransactionsOf(parts).reverse();
+  }
+
+  /** Does a small part of the work. */
+  step(): void {
+    const { clock, courier, store } = this.#parts;
+    const nowMs = clock.wallMs();
+    for (const queue of store.queuesOf(SCHEDULE_TOPIC)) this.#findDelayed(queue, nowMs);
+    this.#findTimed(nowMs);
+    this.#findHalves(nowMs);
+    courier.send();
+  }
+
+  get #room(): number {
+    return Math.min(MESSAGES_AT_ONCE, HELD_MAX - this.#parts.courier.size);
+  }
+
+  #findDelayed(queue: ConsumeQueue, nowMs: number): void {
+    const { delays, escapes, store } = this.#parts;
+    const level = queue.queueId + 1;
+    const first = Math.max(delays.next(level), queue.minOffset);
+    const known = escapes.delayed.get(level);
+    const isContinued = known !== undefined && known.from <= first && first <= known.end;
+    let range = isContinued ? known : { from: first, end: first };
+    const entry = this.#entry;
+    for (let left = this.#room; left > 0 && range.end < queue.maxOffset; left--) {
+      queue.entries(range.end, 1, entry);
+      if (entry.count === 0 || !entry.isMessage(0)) {
+        if (!store.isIntact(queue, range.end)) return;
+        // This log has lost the message. The master may have it, so no range must include it.
+        range = { from: range.end + 1, end: range.end + 1 };
+        continue;
+      }
+      if (Number(entry.tagsCode(0)) > nowMs) return;
+      this.#hold(entry.logOffset(0));
+      range.end++;
+      escapes.delayed.set(level, range);
+    }
+  }
+
+  #findTimed(nowMs: number): void {
+    const { escapes } = this.#parts;
+    const walk = (this.#walk ??= this.#beginWalk());
+    if (walk === undefined || escapes.timed === undefined) return;
+    for (const logOffset of walk.next(nowMs, this.#room)) this.#hold(logOffset);
+    escapes.timed = { ...escapes.timed, untilMs: walk.untilMs };
+  }
+
+  #beginWalk(): DueWalk | undefined {
+    const { escapes, store, timers } = this.#parts;
+    const fromMs = timers?.deliveredMs;
+    if (fromMs === undefined) return undefined;
+    const queue = store.topic(TIMER_TOPIC).queue(0);
+    const logEnd = queue.logOffsetOf(queue.maxOffset - 1) + 1;
+    const known = escapes.timed;
+    const isContinued =
+      known?.logEnd === logEnd && known.fromMs <= fromMs && fromMs <= known.untilMs;
+    escapes.timed = isContinued ? known : { fromMs, untilMs: fromMs, logEnd };
+    return timers?.walkFrom(escapes.timed.untilMs);
+  }
+
+  #findHalves(nowMs: number): void {
+    const { config, courier } = this.#parts;
+    for (let left = this.#room; left > 0; left--) {
+      const half = this.#halves.at(-1);
+      if (half === undefined || nowMs - half.storeTimestamp < config.transactionTimeOut) return;
+      this.#halves.pop();
+      courier.add(half.logOffset);
+    }
+  }
+
+  #hold(logOffset: number): void {
+    const { courier, escapes, onChange } = this.#parts;
+    escapes.held.add(logOffset);
+    courier.add(logOffset);
+    onChange();
+  }
+}
+
+/** One copy of each that has not escaped yet, oldest first. */
+function openTransactionsOf({ escapes, offsets, store }: EscapingParts): HalfMessage[] {
+  const halves = new HalfMessages(store, offsets);
+  halves.load();
+  // Without all notes, ended transactions would seem open.
+  if (halves.size === 0 || halves.damagedAt !== undefined) return [];
+  const committed = findUnnotedCommit(store)?.key;
+  return [...halves.all()].filter(
+    ({ copies, key, logOffset, queueOffset }) =>
+      queueOffset === copies[0] && key !== committed && !escapes.halves.has(logOffset),
+  );
+}

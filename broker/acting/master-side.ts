@@ -1,0 +1,177 @@
+/**
+ * A configured master: takes the progress of its slaves. With `enableSlaveActingMaster` it does so
+ * before it joins the routes ("pre-online"), and refuses sends while too few slaves are in sync.
+ */
+import type { SlaveCommit, SlaveProgress } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, Failure, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { type Clock, type Log, NetworkError, type Timer } from '../../runtime/mod.ts';
+import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
+import { type ConsumerOffsets, halvesOf, type OffsetWatcher } from '../offsets/consumer-offsets.ts';
+import type { FixedMasterReplication } from '../replication/fixed-master.ts';
+import type { Admission } from '../storing/admission.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { TakenEscapes } from './escapes.ts';
+import type { Members } from './members.ts';
+
+const TICK_MS = 100;
+const ASK_MS = 1000;
+const WARN_MS = 10_000;
+
+type Requests = typeof brokerRequests;
+
+export interface MasterSideParts {
+  readonly clock: Clock;
+  readonly log: Log;
+  readonly config: BrokerConfig;
+  readonly topics: Topics;
+  readonly groups: SubscriptionGroups;
+  readonly offsets: ConsumerOffsets;
+  readonly journal: Pick<MetadataJournal, 'flush' | 'position'>;
+  readonly replication: FixedMasterReplication;
+  readonly admission: Admission;
+  readonly escaped: TakenEscapes;
+  readonly members: Members;
+  readonly client: Pick<RemotingClient, 'request'>;
+  /** Where this broker serves clients and slaves. */
+  readonly addresses: { readonly masterAddress: string; readonly masterHaAddress: string };
+  /** Port to the slave side: what this broker has passed on when it was a slave. */
+  readonly ownEscapes: () => SlaveProgress['escaped'];
+  /** Port to the registration: the broker may join the routes. */
+  readonly onOnline: () => void;
+  /** Port to the transactions: some of them have moved to another group. */
+  readonly onHalvesEscaped: () => void;
+}
+
+export class MasterSide implements OffsetWatcher {
+  readonly #parts: MasterSideParts;
+  /** A slave that has not applied the journal beyond this offset may have missed a reset. */
+  #resetAt = 0;
+  #timer: Timer | undefined;
+  #isAsking = false;
+  #warnMs = 0;
+
+  constructor(parts: MasterSideParts) {
+    const { config } = parts;
+    this.#parts = parts;
+    const mayWait = config.enableSlaveActingMaster && config.brokerRole !== 'SLAVE';
+    this.#setWaiting(mayWait && !config.skipPreOnline);
+  }
+
+  start(): void {
+    const { clock, config, escaped, offsets, ownEscapes } = this.#parts;
+    const own = ownEscapes();
+    if (own !== undefined) escaped.take(own);
+    offsets.watcher = this;
+    this.onReset();
+    this.#warnMs = clock.monotonicMs() + WARN_MS;
+    if (config.enableSlaveActingMaster) this.#timer = clock.every(TICK_MS, () => this.#tick());
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+    this.#timer = undefined;
+    this.#parts.offsets.watcher = undefined;
+  }
+
+  /** Throws a `Failure` if the slave must catch up first. */
+  take(header: RequestHeader<Requests, 'TAKE_SLAVE_PROGRESS'>, progress: SlaveProgress): void {
+    const { escaped, journal, log, onHalvesEscaped, replication } = this.#parts;
+    const isBehind = progress.commits.length > 0 && header.journalOffset <= this.#resetAt;
+    if (header.startMs !== replication.startMs || isBehind) {
+      throw new Failure('SystemBusy', 'Cannot take the progress: the slave must catch up first');
+    }
+    for (const commit of progress.commits) this.#takeCommit(commit);
+    // So the log has them before the slave is answered.
+    journal.flush();
+    if (progress.escaped === undefined) return;
+    escaped.take(progress.escaped);
+    log.info('Took the progress of a slave that has acted as master');
+    if (progress.escaped.halves.length > 0) onHalvesEscaped();
+  }
+
+  onCommit(_key: string, _queueId: number, offset: number, former: number | undefined): void {
+    if (offset < (former ?? 0)) this.onReset();
+  }
+
+  onCopied(): void {}
+
+  onDeleted(): void {
+    this.onReset();
+  }
+
+  onReset(): void {
+    this.#resetAt = this.#parts.journal.position;
+  }
+
+  #takeCommit({ key, masterOffset, offset, queueId }: SlaveCommit): void {
+    const { config, groups, offsets, topics } = this.#parts;
+    const [name, group] = halvesOf(key);
+    const topic = topics.find(name);
+    if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax || offset < 0) return;
+    // A group that began on the slave is created here when its consumers come.
+    const isNew = masterOffset === undefined && config.autoCreateSubscriptionGroup;
+    if (groups.peek(group) === undefined && !isNew) return;
+    const present = offsets.find(name, group, queueId);
+    if (present !== masterOffset && (present === undefined || present >= offset)) return;
+    const { nextOffset } = topic.stored.queue(queueId);
+    offsets.commitUnlessReset(name, group, queueId, Math.min(offset, nextOffset));
+  }
+
+  #tick(): void {
+    const { admission, escaped, members, replication } = this.#parts;
+    if (escaped.isAwaited) {
+      if (!this.#isAsking) void this.#askSlaves();
+      return;
+    }
+    replication.countAlive(1 + members.othersThan(0).length);
+    if (replication.isSync) admission.inSync(replication.inSyncCount, replication.neededCount);
+    else admission.inSync(1, 1);
+  }
+
+  async #askSlaves(): Promise<void> {
+    const { clock, log, members, onOnline } = this.#parts;
+    if (members.addresses === undefined) return;
+    const slaves = members.othersThan(0);
+    this.#isAsking = true;
+    const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(slave)));
+    this.#isAsking = false;
+    if (this.#timer === undefined) return;
+    const awaited = slaves.filter((_, index) => isDone[index] !== true);
+    if (awaited.length === 0) {
+      this.#setWaiting(false);
+      onOnline();
+    } else if (clock.monotonicMs() >= this.#warnMs) {
+      this.#warnMs = clock.monotonicMs() + WARN_MS;
+      log.warn(
+        'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline',
+        {
+          slaves: awaited.join(' '),
+        },
+      );
+    }
+  }
+
+  /** RocketMQ's slaves hand nothing over, and older versions of Gantry never act as master. */
+  async #hasHandedOver(slave: string): Promise<boolean> {
+    const { addresses, client, replication } = this.#parts;
+    try {
+      const { header } = await client.request(slave, brokerRequests.EXCHANGE_BROKER_HA_INFO, {
+        header: { ...addresses, masterFlushOffset: 0, startMs: replication.startMs },
+        outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
+        timeoutMs: ASK_MS,
+      });
+      return header.isHandedOver !== false;
+    } catch (error) {
+      if (error instanceof NetworkError || error instanceof RemoteRefusal) return false;
+      throw error;
+    }
+  }
+
+  #setWaiting(isWaiting: boolean): void {
+    this.#parts.escaped.isAwaited = isWaiting;
+    this.#parts.admission.awaitSlaves(isWaiting);
+  }
+}

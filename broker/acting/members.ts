@@ -1,0 +1,59 @@
+/** The brokers of this group that are alive, according to the name servers. */
+import type { Clock, Timer } from '../../runtime/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { Registration } from '../registration/registration.ts';
+
+const TICK_MS = 100;
+const DOUBT_MS = 1000;
+
+export interface MembersParts {
+  readonly clock: Clock;
+  readonly config: Pick<BrokerConfig, 'syncBrokerMemberGroupPeriod'>;
+  readonly registration: Pick<Registration, 'askForMaster' | 'findMembers'>;
+}
+
+export class Members {
+  readonly #parts: MembersParts;
+  #timer: Timer | undefined;
+  #dueMs = Number.NEGATIVE_INFINITY;
+  #doubtedMs = Number.NEGATIVE_INFINITY;
+  #isAsking = false;
+  /** By broker id. It stays while no name server answers, and is undefined before the first answer. */
+  addresses: ReadonlyMap<number, string> | undefined;
+
+  constructor(parts: MembersParts) {
+    this.#parts = parts;
+  }
+
+  start(): void {
+    this.#timer = this.#parts.clock.every(TICK_MS, () => void this.#askIfDue());
+    void this.#askIfDue();
+  }
+
+  stop(): void {
+    this.#timer?.cancel();
+  }
+
+  /** On a slave that does not reach the master of the list: that has gone, or is new. */
+  doubtMaster(): void {
+    const { clock, registration } = this.#parts;
+    this.#dueMs = Number.NEGATIVE_INFINITY;
+    if (clock.monotonicMs() - this.#doubtedMs < DOUBT_MS) return;
+    this.#doubtedMs = clock.monotonicMs();
+    registration.askForMaster();
+  }
+
+  /** The addresses of all but the broker with this id. */
+  othersThan(brokerId: number): string[] {
+    return [...(this.addresses ?? [])].flatMap(([id, address]) => (id === brokerId ? [] : address));
+  }
+
+  async #askIfDue(): Promise<void> {
+    const { clock, config, registration } = this.#parts;
+    if (this.#isAsking || clock.monotonicMs() < this.#dueMs) return;
+    this.#isAsking = true;
+    this.#dueMs = clock.monotonicMs() + config.syncBrokerMemberGroupPeriod;
+    this.addresses = (await registration.findMembers()) ?? this.addresses;
+    this.#isAsking = false;
+  }
+}

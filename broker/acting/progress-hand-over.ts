@@ -1,0 +1,53 @@
+/** Gives a slave's progress to the master that it follows. */
+import { type SlaveProgress, slaveProgress } from '../../protocol/bodies/mod.ts';
+import { brokerRequests, responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal, type RemotingClient } from '../../remoting/mod.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+import { halvesOf } from '../offsets/consumer-offsets.ts';
+import type { FollowedMaster } from '../replication/fixed-master.ts';
+
+type Client = Pick<RemotingClient, 'request'>;
+
+/** Resolves with false if it must be tried again. `journalOffset`: how far the slave has applied it. */
+export async function handOverProgress(
+  client: Client,
+  master: FollowedMaster & { readonly journalOffset: number },
+  progress: SlaveProgress,
+): Promise<boolean> {
+  const { address, journalOffset, startMs } = master;
+  try {
+    if (startMs === undefined) await commitEach(client, master, progress);
+    else {
+      await client.request(address, brokerRequests.TAKE_SLAVE_PROGRESS, {
+        header: { startMs, journalOffset },
+        body: slaveProgress.encode(progress),
+      });
+    }
+    return true;
+  } catch (error) {
+    if (error instanceof NetworkError || error instanceof RemoteRefusal) return false;
+    throw error;
+  }
+}
+
+/** For RocketMQ and older versions: commits each offset that has not changed at the master. */
+async function commitEach(
+  client: Client,
+  { address }: FollowedMaster,
+  { commits }: SlaveProgress,
+): Promise<void> {
+  const { QUERY_NOT_FOUND, SUBSCRIPTION_GROUP_NOT_EXIST, TOPIC_NOT_EXIST } = responseCodes;
+  for (const { key, masterOffset, offset, queueId } of commits) {
+    const [topic, consumerGroup] = halvesOf(key);
+    const place = { topic, consumerGroup, queueId };
+    const { code, header } = await client.request(address, brokerRequests.QUERY_CONSUMER_OFFSET, {
+      header: { ...place, setZeroIfNotFound: false },
+      outcomes: [QUERY_NOT_FOUND],
+    });
+    if ((code === QUERY_NOT_FOUND ? undefined : header.offset) !== masterOffset) continue;
+    await client.request(address, brokerRequests.UPDATE_CONSUMER_OFFSET, {
+      header: { ...place, commitOffset: offset },
+      outcomes: [SUBSCRIPTION_GROUP_NOT_EXIST, TOPIC_NOT_EXIST],
+    });
+  }
+}

@@ -1,0 +1,247 @@
+/**
+ * A configured slave: keeps what it does without its master, acts for the master while that is down,
+ * and gives its progress to the master whenever it follows one.
+ *
+ * The progress is saved twice a second. It names places in the log, so a cut of the log shortens it,
+ * and that is saved at once.
+ */
+import { type SlaveProgress, slaveProgress } from '../../protocol/bodies/mod.ts';
+import { SCHEDULE_TOPIC } from '../../protocol/mod.ts';
+import type { RemotingClient } from '../../remoting/mod.ts';
+import type { Runtime, Timer } from '../../runtime/mod.ts';
+import { type MessageStore, StoreError } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import type { DelayProgress } from '../delays/delay-progress.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
+import { MetadataFile } from '../metadata/metadata-file.ts';
+import { type Saved, TableFile } from '../metadata/table-file.ts';
+import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { OtherBrokers } from '../other-brokers.ts';
+import type { PopService } from '../pop/pop-service.ts';
+import type { FixedMasterReplication } from '../replication/fixed-master.ts';
+import type { Timers } from '../timers/timers.ts';
+import type { Topics } from '../topics/topics.ts';
+import { Courier } from './courier.ts';
+import { Escapes } from './escapes.ts';
+import { Escaping } from './escaping.ts';
+import type { Members } from './members.ts';
+import { handOverProgress } from './progress-hand-over.ts';
+import { SlaveCommits } from './slave-commits.ts';
+
+const TICK_MS = 100;
+const ESCAPE_MS = 10;
+const SAVE_MS = 500;
+const COMMITS_A_REQUEST = 10_000;
+/** A master that is this much later than its heartbeat counts as lost. */
+const LATE_MS = 1000;
+
+export interface SlaveSideParts {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly topics: Topics;
+  readonly offsets: ConsumerOffsets;
+  readonly delays: DelayProgress;
+  readonly timers: Timers | undefined;
+  readonly journal: Pick<MetadataJournal, 'position'>;
+  readonly replication: Pick<FixedMasterReplication, 'followed' | 'masterConnection'>;
+  readonly pop: Pick<PopService, 'standIn'>;
+  readonly members: Members;
+  readonly otherBrokers: OtherBrokers;
+  readonly client: Pick<RemotingClient, 'request'>;
+}
+
+export class SlaveSide implements Saved<SlaveProgress> {
+  readonly #parts: SlaveSideParts;
+  readonly #file: TableFile<SlaveProgress>;
+  readonly #commits: SlaveCommits;
+  readonly #courier: Courier;
+  #escapes = new Escapes();
+  /** The timer of the steps, and the end of the log that they read. */
+  #escaping: { readonly timer: Timer; readonly logEnd: number } | undefined;
+  #timers: Timer[] = [];
+  #isHandingOver = false;
+  isUnsaved = false;
+  /** Whether this slave stands in for its master. */
+  isActing = false;
+
+  constructor(parts: SlaveSideParts) {
+    const { client, config, offsets, otherBrokers, runtime, store, topics } = parts;
+    const { clock, log } = runtime;
+    const path = `${config.storePathRootDir}/config/gantry-slave-progress.json`;
+    this.#parts = parts;
+    this.#file = new TableFile(this, new MetadataFile(runtime, path, slaveProgress), log);
+    this.#commits = new SlaveCommits(offsets, this.#onChange);
+    const onSent = (logOffset: number, isHalf: boolean): void => {
+      if (isHalf) this.#escapes.halves.add(logOffset);
+      else this.#escapes.held.delete(logOffset);
+      this.#onChange();
+    };
+    this.#courier = new Courier({
+      clock,
+      log,
+      config,
+      store,
+      topics,
+      otherBrokers,
+      client,
+      onSent,
+    });
+    store.observe({ onLost: () => this.#onCut() });
+  }
+
+  /** The number of messages that are due, and that no other group has taken. */
+  get heldCount(): number {
+    return this.#escaping === undefined ? 0 : this.#courier.size;
+  }
+
+  /** Whether the master has all that this slave has passed on, and no commit is waiting. */
+  get isHandedOver(): boolean {
+    const isBusy = this.isActing || this.#courier.isSending;
+    return !isBusy && this.#commits.isEmpty && this.#escapes.isEmpty;
+  }
+
+  start(): void {
+    const { offsets, runtime } = this.#parts;
+    this.#loadFile();
+    offsets.watcher = this.#commits;
+    this.#timers = [
+      runtime.clock.every(TICK_MS, () => this.#tick()),
+      runtime.clock.every(SAVE_MS, () => {
+        if (this.#file.isUnsaved) void this.#file.save();
+      }),
+    ];
+  }
+
+  stop(): void {
+    for (const timer of this.#timers.splice(0)) timer.cancel();
+    this.#stopEscaping();
+    this.isActing = false;
+    this.#parts.pop.standIn(false);
+    this.#parts.offsets.watcher = undefined;
+    this.#file.saveNow();
+  }
+
+  /** For a former slave that is the master now: takes its progress, and empties the file. */
+  release(): SlaveProgress['escaped'] {
+    this.#loadFile();
+    const { commits, escaped } = this.toBody();
+    this.#commits.forget(commits);
+    this.#escapes = new Escapes();
+    this.isUnsaved ||= escaped !== undefined;
+    if (this.isUnsaved) this.#file.saveNow();
+    return escaped;
+  }
+
+  load({ commits, escaped }: SlaveProgress): void {
+    for (const commit of commits) this.#commits.restore(commit);
+    this.#escapes = new Escapes(escaped);
+    this.#fitToLog();
+  }
+
+  toBody(): SlaveProgress {
+    return { commits: [...this.#commits.all()], escaped: this.#escapes.toBody() };
+  }
+
+  readonly #onChange = (): void => {
+    this.isUnsaved = true;
+  };
+
+  #loadFile(): void {
+    const { log } = this.#parts.runtime;
+    try {
+      this.#file.load();
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      log.warn('The progress of this slave is lost: some messages may come again', { error });
+    }
+  }
+
+  #tick(): void {
+    const { config, pop, store } = this.#parts;
+    const hasMaster = this.#hasMaster;
+    pop.standIn(!hasMaster && (config.slaveReadEnable || config.enableSlaveActingMaster));
+    if (config.enableSlaveActingMaster) this.#chooseToAct(hasMaster);
+    const mayEscape = this.isActing && config.enableRemoteEscape;
+    if (!mayEscape || this.#escaping?.logEnd !== store.writtenEnd) this.#stopEscaping();
+    if (mayEscape) this.#escaping ??= this.#startEscaping();
+    else if (hasMaster) void this.#handOver();
+  }
+
+  get #hasMaster(): boolean {
+    const { config, replication } = this.#parts;
+    const silentMs = replication.masterConnection?.silentMs ?? Number.POSITIVE_INFINITY;
+    return silentMs <= config.haSendHeartbeatInterval + LATE_MS;
+  }
+
+  /** Both must have lost the master, this slave and the name servers. */
+  #chooseToAct(hasMaster: boolean): void {
+    const { config, members, runtime } = this.#parts;
+    const firstId = Math.min(...(members.addresses?.keys() ?? []));
+    if (!hasMaster && firstId === 0) members.doubtMaster();
+    const isActing = !hasMaster && firstId === config.brokerId;
+    if (isActing === this.isActing) return;
+    runtime.log.info(isActing ? 'Acts for the master' : 'No longer acts for the master');
+    this.isActing = isActing;
+  }
+
+  #startEscaping() {
+    const { config, delays, offsets, runtime, store, timers } = this.#parts;
+    const { clock } = runtime;
+    const logEnd = store.writtenEnd;
+    if (store.confirmOffset < logEnd || this.#courier.isSending) return undefined;
+    const escaping = new Escaping({
+      clock,
+      config,
+      store,
+      offsets,
+      delays,
+      timers,
+      courier: this.#courier,
+      escapes: this.#escapes,
+      onChange: this.#onChange,
+    });
+    const step = (): void => (store.writtenEnd === logEnd ? escaping.step() : undefined);
+    return { timer: clock.every(ESCAPE_MS, step), logEnd };
+  }
+
+  #stopEscaping(): void {
+    this.#escaping?.timer.cancel();
+    this.#escaping = undefined;
+    this.#courier.clear();
+  }
+
+  async #handOver(): Promise<void> {
+    const { client, journal, replication } = this.#parts;
+    const master = replication.followed;
+    if (master === undefined || this.#isHandingOver) return;
+    if (this.#courier.isSending || this.isHandedOver) return;
+    const commits = [...this.#commits.all().take(COMMITS_A_REQUEST)];
+    const progress = { commits, escaped: this.#escapes.toBody() };
+    this.#isHandingOver = true;
+    const to = { ...master, journalOffset: journal.position };
+    const isTaken = await handOverProgress(client, to, progress);
+    this.#isHandingOver = false;
+    if (!isTaken) return;
+    this.#commits.forget(commits);
+    if (this.#escaping === undefined) this.#escapes = new Escapes();
+    this.#onChange();
+  }
+
+  #onCut(): void {
+    if (this.#timers.length === 0) return;
+    this.#stopEscaping();
+    this.#parts.pop.standIn(false);
+    this.#fitToLog();
+    this.isUnsaved ||= !this.isHandedOver;
+    this.#file.saveNow();
+  }
+
+  #fitToLog(): void {
+    const { store } = this.#parts;
+    const queueEnd = (topic: string, queueId: number): number =>
+      store.topicNames.has(topic) ? store.topic(topic).queue(queueId).nextOffset : 0;
+    this.#commits.limitTo(queueEnd);
+    this.#escapes.limitTo(store.writtenEnd, (level) => queueEnd(SCHEDULE_TOPIC, level - 1));
+  }
+}

@@ -1,0 +1,53 @@
+/** Options of a slave that acts for its configured master. */
+import { type ConfigOf, flag, integer } from '../../config/mod.ts';
+
+const milliseconds = { min: 1, max: 2 ** 31 - 1 };
+
+export const acting = {
+  enableSlaveActingMaster: flag({
+    fallback: false,
+    doc: 'Whether the slave with the lowest id serves consumers while the master is down. Set it on all brokers of the group, and `supportActingMaster` on the name servers.',
+  }),
+  enableRemoteEscape: flag({
+    fallback: false,
+    doc: 'Whether a slave that acts as master passes due messages and open transactions on to other broker groups. Without it, they wait for the master.',
+  }),
+  skipPreOnline: flag({
+    fallback: false,
+    doc: 'With `enableSlaveActingMaster`, whether a master starts without waiting for its slaves. It then delivers again what they have passed on.',
+  }),
+  enableAutoInSyncReplicas: flag({
+    fallback: false,
+    doc: 'With `enableSlaveActingMaster`, whether senders wait for fewer than `inSyncReplicas` brokers while slaves are down, but for at least `minInSyncReplicas`.',
+  }),
+  lockInStrictMode: flag({
+    fallback: false,
+    doc: 'With configured roles, whether a consumer gets the lock of a queue only if more than half of `totalReplicas` brokers grant it.',
+  }),
+  totalReplicas: integer({
+    fallback: 1,
+    min: 1,
+    max: 16,
+    doc: 'With `lockInStrictMode`, the number of brokers in the group, including the master.',
+  }),
+  brokerNotActiveTimeoutMillis: integer({
+    java: 'long',
+    fallback: 10_000,
+    ...milliseconds,
+    doc: 'With `enableSlaveActingMaster`, milliseconds without a heartbeat after which name servers take the broker out of their routes.',
+  }),
+  syncBrokerMemberGroupPeriod: integer({
+    java: 'long',
+    fallback: 1000,
+    ...milliseconds,
+    doc: 'With `enableSlaveActingMaster` or `lockInStrictMode`, milliseconds between two requests to the name servers for the brokers of the group.',
+  }),
+};
+
+export function checkActing(
+  config: ConfigOf<typeof acting> & { readonly enableControllerMode: boolean },
+): string[] {
+  return config.enableSlaveActingMaster && config.enableControllerMode
+    ? ['enableSlaveActingMaster is true; expected false, because controllers elect a new master']
+    : [];
+}

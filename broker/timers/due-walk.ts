@@ -1,0 +1,66 @@
+/**
+ * Finds the timed messages that become due, for a slave that acts as master. It only reads the wheel,
+ * so the progress of the master stays as it is. The wheel must not change during a walk.
+ */
+import { isSystemTopic } from '../../protocol/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import { MessageReader } from '../storing/message-reader.ts';
+import { OpenSlot, type OpenSlotParts } from './open-slot.ts';
+import { readTimed, slotOf, type TimedMessage } from './timed-message.ts';
+
+/** About a millisecond of work. */
+const UNITS_AT_ONCE = 2048;
+
+/**
+ * Only a master can store a message again for a further wait. The notes of POP, which go to a system
+ * topic, mean nothing to another group.
+ */
+export function mayEscape(timed: TimedMessage, precisionMs: number): boolean {
+  return slotOf(timed, precisionMs) === timed.outMs && !isSystemTopic(timed.topic);
+}
+
+export class DueWalk {
+  readonly #slot: OpenSlot;
+  readonly #reader: MessageReader;
+  readonly #precisionMs: number;
+  /** All messages that are due until this time were found. */
+  untilMs: number;
+
+  constructor(parts: OpenSlotParts, store: Pick<MessageStore, 'findRecord'>, fromMs: number) {
+    this.#slot = new OpenSlot(parts);
+    this.#reader = new MessageReader(store);
+    this.#precisionMs = parts.precisionMs;
+    this.untilMs = fromMs;
+    this.#slot.open(fromMs - (fromMs % parts.precisionMs), fromMs);
+  }
+
+  /** The log offsets of the next due messages, `countMax` at most. */
+  next(nowMs: number, countMax: number): number[] {
+    const slot = this.#slot;
+    const found: number[] = [];
+    for (let left = UNITS_AT_ONCE; left > 0 && found.length < countMax; left--) {
+      if (!slot.read(UNITS_AT_ONCE) || slot.isReading) break;
+      if (slot.due.firstMs <= nowMs) {
+        const { firstOffset } = slot.due;
+        slot.due.removeFirst();
+        if (this.#isToDeliver(firstOffset)) found.push(firstOffset);
+        continue;
+      }
+      this.untilMs = Math.max(this.untilMs, Math.min(slot.deliveredUntil(nowMs), slot.endMs));
+      if (!slot.isEmpty || nowMs < slot.endMs) break;
+      slot.open(slot.endMs, this.untilMs);
+    }
+    return found;
+  }
+
+  #isToDeliver(logOffset: number): boolean {
+    const { properties } = this.#reader;
+    const record = this.#reader.find(logOffset);
+    const timed = record && readTimed(record, properties, this.#precisionMs);
+    // It must not count as delivered: the master may be able to read it.
+    if (timed === undefined) return true;
+    const isRecalled =
+      timed.recalls !== undefined || this.#slot.isRecalled(timed.topic, properties);
+    return !isRecalled && mayEscape(timed, this.#precisionMs);
+  }
+}

@@ -1,0 +1,31 @@
+/** Only in Gantry: what a slave has done without its master. It is sent to the master, and is a file. */
+import { type BodyOf, body, listOf, maybe, text, whole } from '../codecs/body.ts';
+
+const slaveCommit = body({
+  /** `topic@group`. */
+  key: text,
+  queueId: whole,
+  offset: whole,
+  /** The master's offset as the slave knows it; absent if the master had none. */
+  masterOffset: maybe(whole),
+});
+export type SlaveCommit = BodyOf<typeof slaveCommit>;
+
+/** The waiting messages that the slave has passed on to other broker groups. */
+const escapedMessages = body({
+  /** The queue offsets from `from` up to `end`, for each delay level. */
+  delayed: listOf(body({ level: whole, from: whole, end: whole })),
+  /** Messages before `logEnd` that were due after `fromMs` and until `untilMs`. */
+  timed: maybe(body({ fromMs: whole, untilMs: whole, logEnd: whole })),
+  /** Log offsets of messages in those ranges that no other group has taken. */
+  held: listOf(whole),
+  /** Log offsets of half messages. */
+  halves: listOf(whole),
+});
+export type EscapedMessages = BodyOf<typeof escapedMessages>;
+
+export const slaveProgress = body({
+  commits: listOf(slaveCommit),
+  escaped: maybe(escapedMessages),
+});
+export type SlaveProgress = BodyOf<typeof slaveProgress>;

@@ -1,0 +1,135 @@
+/** A configured pair and another group in the simulator, with a client that names its broker. */
+import {
+  brokerRequests,
+  type Command,
+  decodeRecords,
+  formatProperties,
+  parseProperties,
+} from '../../protocol/mod.ts';
+import { RemotingClient, signing } from '../../remoting/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
+import {
+  ActingPair,
+  MASTER,
+  OTHER,
+  type PairSettings,
+} from '../../simulation/clusters/acting-pair.ts';
+import type { Fields } from '../../simulation/life/group-client.ts';
+import { ADMIN } from './closed-cluster.ts';
+
+export const QUEUE = { consumerGroup: 'readers', topic: 'orders', queueId: 0 };
+
+export class ActingWorld extends ActingPair {
+  readonly runtime: Runtime = this.simulation.host('clients').boot();
+  readonly client: RemotingClient = new RemotingClient(signing(this.runtime, ADMIN), {
+    callTimeoutMs: 10_000,
+    onRequest: (command) => this.onRequest(command),
+  });
+  onRequest: (command: Command) => void = () => undefined;
+
+  /** Runs `body` when the slave follows its master, and both groups have `QUEUE`. */
+  static run(settings: PairSettings, body: (world: ActingWorld) => Promise<void>): Promise<void> {
+    const world = new ActingWorld(1, settings);
+    return world.simulation.settle(
+      world.#prepare().then(() => body(world)),
+      3_600_000,
+    );
+  }
+
+  sleep(durationMs: number): Promise<void> {
+    return sleep(this.runtime.clock, durationMs);
+  }
+
+  ask(
+    broker: string,
+    name: keyof typeof brokerRequests,
+    given: Fields,
+    body = '',
+  ): Promise<Command> {
+    const fields = Object.fromEntries(Object.entries(given).map(([key, it]) => [key, String(it)]));
+    return this.client.call(broker, {
+      code: brokerRequests[name].code,
+      fields,
+      body: Buffer.from(body),
+    });
+  }
+
+  async putTopic(broker: string, topic: string): Promise<void> {
+    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, order: false };
+    const rest = { defaultTopic: 'TBW102', topicFilterType: 'SINGLE_TAG' };
+    await this.ask(broker, 'UPDATE_AND_CREATE_TOPIC', { topic, ...queues, ...rest });
+  }
+
+  /** To the master of `QUEUE`, unless `more` says otherwise. */
+  send(
+    body: string,
+    named: Readonly<Record<string, string>> = {},
+    more: Fields = {},
+  ): Promise<Command> {
+    const properties = formatProperties(new Map(Object.entries({ UNIQ_KEY: body, ...named })));
+    const place = {
+      topic: QUEUE.topic,
+      queueId: 0,
+      defaultTopic: 'TBW102',
+      defaultTopicQueueNums: 1,
+    };
+    const bornTimestamp = this.runtime.clock.wallMs();
+    const usual = { producerGroup: 'senders', sysFlag: 0, flag: 0, bornTimestamp, properties };
+    return this.ask(MASTER, 'SEND_MESSAGE', { ...place, ...usual, ...more }, body);
+  }
+
+  /** All messages of a topic at a broker. */
+  async read(broker: string, topic = QUEUE.topic) {
+    const terms = { maxMsgNums: 32, sysFlag: 4, subscription: '*', subVersion: 0 };
+    const fields = { ...QUEUE, ...terms, topic, commitOffset: 0, suspendTimeoutMillis: 0 };
+    const found = [];
+    for (;;) {
+      const { body } = await this.ask(broker, 'PULL_MESSAGE', {
+        ...fields,
+        queueOffset: found.length,
+      });
+      if (body.length === 0) return found;
+      for (const record of decodeRecords(body)) {
+        found.push({
+          ...record,
+          body: record.body.toString(),
+          properties: parseProperties(record.properties),
+        });
+      }
+    }
+  }
+
+  async bodies(broker: string, topic = QUEUE.topic): Promise<string[]> {
+    return (await this.read(broker, topic)).map(({ body }) => body);
+  }
+
+  commit(broker: string, commitOffset: number, more: Fields = {}): Promise<Command> {
+    return this.ask(broker, 'UPDATE_CONSUMER_OFFSET', { ...QUEUE, commitOffset, ...more });
+  }
+
+  async committed(broker: string, more: Fields = {}): Promise<number | undefined> {
+    const asked = { ...QUEUE, setZeroIfNotFound: false, ...more };
+    const { offset } = (await this.ask(broker, 'QUERY_CONSUMER_OFFSET', asked)).fields;
+    return offset === undefined ? undefined : Number(offset);
+  }
+
+  /** Lets the slave catch up first. */
+  async killMaster(): Promise<void> {
+    await this.sleep(100);
+    this.master.kill();
+  }
+
+  async #prepare(): Promise<void> {
+    // A slave that registers before its master asks for it again only after a whole period.
+    await this.sleep(1000);
+    this.slave.kill();
+    this.slave.restart();
+    await this.sleep(1000);
+    const group = JSON.stringify({ groupName: QUEUE.consumerGroup });
+    for (const broker of [MASTER, OTHER]) {
+      await this.putTopic(broker, QUEUE.topic);
+      await this.ask(broker, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
+    }
+    await this.sleep(200);
+  }
+}

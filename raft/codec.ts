@@ -4,10 +4,11 @@
  *
  *     i32 bytes of the head | head | data
  *
- * In the head, `isPreVote` is spelled `isTrial`.
+ * In the head, `isPreVote` is spelled `isTrial`. The messages of `StreamRaft` have no data, and are
+ * plain JSON.
  */
 import { areMembers, decodeMembers } from './members.ts';
-import type { Entry, EntryKind, Message, Snapshot } from './message.ts';
+import type { Entry, EntryKind, Message, Snapshot, StreamMessage } from './message.ts';
 
 type HeadEntry = readonly [term: number, kind: EntryKind, bytes: number];
 
@@ -94,12 +95,31 @@ const fields: Readonly<Record<Message['kind'], Fields>> = {
   'take-over': envelope,
 };
 
-function readHead(text: string): Head {
+const position = { lastIndex: 'count', lastTerm: 'count' } as const;
+
+const streamFields: Readonly<Record<StreamMessage['kind'], Fields>> = {
+  vote: { ...envelope, ...position, isPreVote: 'flag', isTransfer: 'flag' },
+  'vote-answer': { ...envelope, isPreVote: 'flag', isGranted: 'flag', mayLackEntries: 'flag' },
+  heartbeat: { ...envelope, round: 'count', confirmedRound: 'count' },
+  'heartbeat-answer': { ...envelope, round: 'count', isBehind: 'flag', isFit: 'flag' },
+  'take-over': envelope,
+};
+
+export function encodeStreamMessage(message: StreamMessage): Buffer {
+  return Buffer.from(JSON.stringify(message));
+}
+
+/** Throws a `SyntaxError` or `RangeError` for bytes that no node sends. */
+export function decodeStreamMessage(bytes: Buffer): StreamMessage {
+  return readHead(bytes.toString(), streamFields) as unknown as StreamMessage;
+}
+
+function readHead(text: string, table: Readonly<Record<string, Fields>>): Head {
   const head = (JSON.parse(text) ?? {}) as Head;
-  if (!Object.hasOwn(fields, head.kind)) {
+  if (!Object.hasOwn(table, head.kind)) {
     throw new RangeError(`Raft message of unknown kind "${head.kind}"`);
   }
-  for (const [name, type] of Object.entries(fields[head.kind])) {
+  for (const [name, type] of Object.entries(table[head.kind] ?? {})) {
     if (checks[type](head[name])) continue;
     throw new RangeError(`Raft message "${head.kind}": "${name}" is no ${type}`);
   }
@@ -109,7 +129,7 @@ function readHead(text: string): Head {
 /** Throws a `SyntaxError` or `RangeError` for bytes that no node sends. */
 export function decodeMessage(bytes: Buffer): Message {
   const dataStart = 4 + bytes.readInt32BE(0);
-  const head = readHead(bytes.toString('utf8', 4, dataStart));
+  const head = readHead(bytes.toString('utf8', 4, dataStart), fields);
   if (head.kind === 'vote' || head.kind === 'vote-answer') {
     const { isTrial, ...rest } = head;
     return { ...rest, isPreVote: isTrial } as unknown as Message;

@@ -6,7 +6,7 @@
  * the pre-vote does it raise its term and hold the real election. So a node that was cut off cannot
  * end the term of a healthy leader. A leadership transfer skips the pre-vote.
  *
- * `raft.ts` starts elections and answers the requests for votes.
+ * `voter.ts` starts elections and answers the requests for votes.
  */
 import { isMajority } from './members.ts';
 import type { Member } from './message.ts';
@@ -15,6 +15,8 @@ export class Election {
   readonly isPreVote: boolean;
   readonly isTransfer: boolean;
   readonly #votes = new Map<string, boolean>();
+  /** Voters that may have lost entries. */
+  readonly #doubtful = new Set<string>();
 
   /** The first step of a node whose election timeout has passed. */
   static preVote(): Election {
@@ -37,12 +39,22 @@ export class Election {
   }
 
   /** Only the first answer of a voter counts. */
-  add(from: string, isGranted: boolean): void {
-    if (!this.#votes.has(from)) this.#votes.set(from, isGranted);
+  add(from: string, isGranted: boolean, mayLackEntries = false): void {
+    if (this.#votes.has(from)) return;
+    this.#votes.set(from, isGranted);
+    if (mayLackEntries) this.#doubtful.add(from);
+  }
+
+  hasVoteOf(id: string): boolean {
+    return this.#votes.get(id) === true;
+  }
+
+  mayLackEntries(id: string): boolean {
+    return this.#doubtful.has(id);
   }
 
   isWon(members: readonly Member[]): boolean {
-    return isMajority(members, (id) => this.#votes.get(id) === true);
+    return isMajority(members, (id) => this.hasVoteOf(id));
   }
 
   isLost(members: readonly Member[]): boolean {

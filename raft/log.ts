@@ -52,12 +52,6 @@ export class RaftLog {
     return this.#entries[index - this.#snapshot.index - 1]?.term;
   }
 
-  /** Whether a log with this last entry is at least as up to date as this log. */
-  isCoveredBy({ lastIndex, lastTerm }: { lastIndex: number; lastTerm: number }): boolean {
-    if (lastTerm !== this.lastTerm) return lastTerm > this.lastTerm;
-    return lastIndex >= this.lastIndex;
-  }
-
   /** The last entry up to `index` whose term is at most `term`; the snapshot if there is none. */
   lastUpTo(index: number, term: number): { readonly index: number; readonly term: number } {
     let at = Math.min(index, this.lastIndex);

@@ -39,6 +39,12 @@ export interface Vote {
   readonly isBehind?: true;
 }
 
+/** The last entry of a log. */
+export interface LogPosition {
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+}
+
 interface Envelope {
   readonly from: string;
   readonly to: string;
@@ -49,19 +55,19 @@ interface Envelope {
  * Asks for a vote. A pre-vote changes no state: it only finds out whether an election could be won,
  * so that a node that was cut off does not end the term of a healthy leader.
  */
-export interface VoteRequest extends Envelope {
+export interface VoteRequest extends Envelope, LogPosition {
   readonly kind: 'vote';
   readonly isPreVote: boolean;
   /** A leadership transfer: voters need not wait for the leader to time out. */
   readonly isTransfer: boolean;
-  readonly lastIndex: number;
-  readonly lastTerm: number;
 }
 
 export interface VoteAnswer extends Envelope {
   readonly kind: 'vote-answer';
   readonly isPreVote: boolean;
   readonly isGranted: boolean;
+  /** Only in `StreamRaft`: the voter may have lost entries that it has acknowledged. */
+  readonly mayLackEntries?: boolean;
 }
 
 /** Entries that follow the one at `previousIndex`. An append without entries is a heartbeat. */
@@ -108,3 +114,23 @@ export type Message =
   | AppendAnswer
   | InstallSnapshot
   | TimeoutNow;
+
+/** The leader of a `StreamRaft` is alive. */
+export interface Heartbeat extends Envelope {
+  readonly kind: 'heartbeat';
+  /** Grows with each heartbeat, and is echoed in the answer. */
+  readonly round: number;
+  /** The newest round that a majority has answered. */
+  readonly confirmedRound: number;
+}
+
+export interface HeartbeatAnswer extends Envelope {
+  readonly kind: 'heartbeat-answer';
+  readonly round: number;
+  /** Its sender has lost its votes, so it does not count for a quorum. */
+  readonly isBehind: boolean;
+  /** Its sender could serve as the leader. */
+  readonly isFit: boolean;
+}
+
+export type StreamMessage = VoteRequest | VoteAnswer | Heartbeat | HeartbeatAnswer | TimeoutNow;

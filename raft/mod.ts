@@ -1,5 +1,19 @@
-export { decodeMessage, encodeMessage } from './codec.ts';
+export {
+  decodeMessage,
+  decodeStreamMessage,
+  encodeMessage,
+  encodeStreamMessage,
+} from './codec.ts';
 export type { Effects, PersistentState } from './effects.ts';
-export type { Entry, Member, Message, Snapshot } from './message.ts';
+export type {
+  Entry,
+  LogPosition,
+  Member,
+  Message,
+  Snapshot,
+  StreamMessage,
+  Vote,
+} from './message.ts';
 export { RaftNode, type RaftNodeOptions, RaftRefusal, type StateMachine } from './node.ts';
 export { Raft } from './raft.ts';
+export { commitOffset, StreamRaft } from './stream-raft.ts';

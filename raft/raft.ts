@@ -12,7 +12,7 @@ import { Election } from './leader-election-and-pre-vote.ts';
 import { Leadership, type LeadershipOptions } from './leadership.ts';
 import { RaftLog } from './log.ts';
 import { CatchingUp, isOfOtherGroup, voteIn } from './lost-data.ts';
-import { encodeMembers, isVoter, refusalOfChange, votersOf } from './members.ts';
+import { encodeMembers, isVoter, refusalOfChange } from './members.ts';
 import type {
   AppendAnswer,
   AppendEntries,
@@ -23,13 +23,11 @@ import type {
   Message,
   Snapshot,
   Vote,
-  VoteAnswer,
   VoteRequest,
 } from './message.ts';
+import { covers, Voter, type VoterOptions } from './voter.ts';
 
-export interface RaftOptions extends Omit<LeadershipOptions, 'term'> {
-  /** A whole number from 0 up to, but not including, `limit`. */
-  readonly random: (limit: number) => number;
+export interface RaftOptions extends Omit<LeadershipOptions, 'term'>, VoterOptions {
   /** The term with which a new group begins now; 1 by default. */
   readonly firstTerm?: () => number;
 }
@@ -42,14 +40,9 @@ export class Raft {
   readonly #options: RaftOptions;
   readonly #log: RaftLog;
   readonly #catchingUp = new CatchingUp();
-  #vote: Vote;
-  #leader: string | undefined;
-  #election: Election | undefined;
+  readonly #voter: Voter;
   #leadership: Leadership | undefined;
   #commit: number;
-  /** Ticks since the last message of a leader, or of a candidate that got this node's vote. */
-  #electionElapsedTicks = 0;
-  #electionTimeoutTicks = 0;
   /** The last term whose leader has shown entries that fit the committed ones. */
   #comparedTerm = 0;
   #isOfFormerGroup = false;
@@ -66,26 +59,40 @@ export class Raft {
   constructor(options: RaftOptions, { vote, snapshot, entries }: PersistentState) {
     this.#options = options;
     this.#log = new RaftLog(snapshot, entries);
-    this.#vote = vote;
+    this.#voter = new Voter(
+      options,
+      {
+        members: () => this.#log.members,
+        position: () => this.#log,
+        nextTerm: () => (this.#isNew ? (options.firstTerm?.() ?? 1) : this.term + 1),
+        mayVoteFor: (request) => this.#mayVoteFor(request),
+        isWon: (election) => election.isWon(this.#log.members),
+        onElected: () => this.#lead(),
+        onFollower: () => {
+          this.#leadership = undefined;
+        },
+        send: (message) => this.#messages.push(message),
+      },
+      vote,
+    );
     this.#takenVote = vote;
     this.#commit = snapshot.index;
     this.#takenCommit = snapshot.index;
     this.#takenEntries = this.#log.lastIndex;
     this.#saved = this.#log.lastIndex;
-    this.#becomeFollower(undefined);
   }
 
   get term(): number {
-    return this.#vote.term;
+    return this.vote.term;
   }
 
   get vote(): Vote {
-    return this.#vote;
+    return this.#voter.vote;
   }
 
   /** The node that leads in this term, if it is known. */
   get leader(): string | undefined {
-    return this.#leader;
+    return this.#voter.leader;
   }
 
   get isLeader(): boolean {
@@ -131,23 +138,23 @@ export class Raft {
   }
 
   tick(): void {
-    this.#electionElapsedTicks++;
-    this.#catchingUp.tick(this.#commit, this.#vote);
+    this.#voter.elapsedTicks++;
+    this.#catchingUp.tick(this.#commit, this.vote);
     if (this.#leadership !== undefined) {
       this.#leadership.tick();
       if (this.#leadership.needsCatchUpEntry(this.#commit)) this.#appendOwn('empty', NO_DATA);
-      if (this.#electionElapsedTicks < this.#options.electionTicks) return;
-      this.#electionElapsedTicks = 0;
-      if (!this.#leadership.checkQuorum()) this.#becomeFollower(undefined);
-    } else if (this.#electionElapsedTicks >= this.#electionTimeoutTicks && this.#mayCampaign()) {
-      this.#campaign(Election.preVote());
+      if (this.#voter.elapsedTicks < this.#options.electionTicks) return;
+      this.#voter.elapsedTicks = 0;
+      if (!this.#leadership.checkQuorum()) this.#voter.follow(undefined);
+    } else if (this.#voter.hasTimedOut && this.#mayCampaign()) {
+      this.#voter.campaign(Election.preVote());
     }
   }
 
   /** Starts a pre-vote without waiting for the election timeout. */
   campaign(): void {
     if (this.#leadership === undefined && this.#mayCampaign()) {
-      this.#campaign(Election.preVote());
+      this.#voter.campaign(Election.preVote());
     }
   }
 
@@ -196,8 +203,8 @@ export class Raft {
       this.#answerOlderTerm(message);
       return;
     }
-    if (message.kind === 'vote') this.#onVoteRequest(message);
-    else if (message.kind === 'vote-answer') this.#onVoteAnswer(message);
+    if (message.kind === 'vote') this.#voter.onRequest(message);
+    else if (message.kind === 'vote-answer') this.#voter.onAnswer(message);
     else if (message.kind === 'append-answer') this.#leadership?.onAnswer(message);
     else if (message.kind === 'take-over') this.#onTimeoutNow();
     else this.#onLeaderMessage(message);
@@ -214,7 +221,7 @@ export class Raft {
   takeEffects(): Effects | undefined {
     const reads = this.#advanceLeadership();
     const own = this.#leadership?.messages(this.#commit) ?? [];
-    const vote = this.#vote === this.#takenVote ? undefined : this.#vote;
+    const vote = this.vote === this.#takenVote ? undefined : this.vote;
     // A single voter becomes leader before its vote is on disk. Its messages must wait for that.
     const messagesNow = vote === undefined ? own : [];
     if (vote !== undefined) this.#messages.push(...own);
@@ -222,7 +229,7 @@ export class Raft {
     const committed = this.#log.slice(this.#takenCommit + 1, this.#commit);
     const snapshot = this.#installed;
     const messages = this.#messages;
-    this.#takenVote = this.#vote;
+    this.#takenVote = this.vote;
     this.#takenEntries = this.#log.lastIndex;
     this.#takenCommit = this.#commit;
     this.#installed = undefined;
@@ -250,7 +257,7 @@ export class Raft {
     this.#commit = leadership.committed(this.#commit);
     const reads = leadership.takeReads(this.#commit);
     const isRemoved = !isVoter(this.#log.members, this.#options.id);
-    if (isRemoved && this.#log.membersIndex <= this.#commit) this.#becomeFollower(undefined);
+    if (isRemoved && this.#log.membersIndex <= this.#commit) this.#voter.follow(undefined);
     return reads;
   }
 
@@ -260,7 +267,7 @@ export class Raft {
    */
   #mayCampaign(): boolean {
     const { id } = this.#options;
-    if (this.#vote.isBehind === true) return false;
+    if (this.vote.isBehind === true) return false;
     if (isVoter(this.#log.members, id)) return true;
     return isVoter(this.#log.membersAt(this.#commit), id);
   }
@@ -273,25 +280,11 @@ export class Raft {
 
   /** Returns whether the message needs further handling. */
   #onNewerTerm(message: Message): boolean {
-    if (message.kind === 'vote') {
-      const hasLiveLeader =
-        this.#leader !== undefined && this.#electionElapsedTicks < this.#options.electionTicks;
-      if (hasLiveLeader && !message.isTransfer) return false;
-      if (message.isPreVote) {
-        const isGranted = this.#mayVoteFor(message);
-        this.#answerVote(message, isGranted, isGranted ? message.term : this.term);
-        return false;
-      }
-    }
-    // A granted pre-vote carries the term that the candidate would have.
-    if (message.kind === 'vote-answer' && message.isPreVote && message.isGranted) {
-      this.#onVoteAnswer(message);
-      return false;
-    }
+    if (this.#voter.keepsTerm(message)) return false;
     // An answer to a vote request does not show whether the group has data.
     if (this.#isNew && message.kind === 'vote-answer') return false;
-    this.#vote = voteIn(message, this.#vote, this.#isNew);
-    this.#becomeFollower(undefined);
+    this.#voter.vote = voteIn(message, this.vote, this.#isNew);
+    this.#voter.follow(undefined);
     return true;
   }
 
@@ -303,8 +296,8 @@ export class Raft {
 
   /** Whether this node may vote, and the candidate's log is at least as up to date as its own. */
   #mayVoteFor(request: VoteRequest): boolean {
-    if (this.#vote.isBehind === true || (this.#isNew && request.lastIndex > 0)) return false;
-    return this.#log.isCoveredBy(request);
+    if (this.vote.isBehind === true || (this.#isNew && request.lastIndex > 0)) return false;
+    return covers(request, this.#log);
   }
 
   /** An old leader or candidate learns that its term has passed. */
@@ -312,84 +305,16 @@ export class Raft {
     if (message.kind === 'append' || message.kind === 'install') {
       this.#answerAppend(message, { isAccepted: false, index: 0 });
     } else if (message.kind === 'vote') {
-      this.#answerVote(message, false, this.term);
+      this.#voter.onRequest(message);
     }
-  }
-
-  #onVoteRequest(request: VoteRequest): void {
-    const { votedFor } = this.#vote;
-    const isFree = votedFor === undefined ? this.#leader === undefined : votedFor === request.from;
-    const isGranted = isFree && this.#mayVoteFor(request);
-    if (isGranted && !request.isPreVote) {
-      if (votedFor === undefined) this.#vote = { term: this.term, votedFor: request.from };
-      this.#electionElapsedTicks = 0;
-    }
-    this.#answerVote(request, isGranted, this.term);
-  }
-
-  #answerVote(request: VoteRequest, isGranted: boolean, term: number): void {
-    const { from: to, isPreVote } = request;
-    this.#messages.push({
-      kind: 'vote-answer',
-      from: this.#options.id,
-      to,
-      term,
-      isPreVote,
-      isGranted,
-    });
-  }
-
-  #onVoteAnswer({ from, isPreVote, isGranted }: VoteAnswer): void {
-    const election = this.#election;
-    if (election === undefined || election.isPreVote !== isPreVote) return;
-    election.add(from, isGranted);
-    this.#countVotes(election);
-  }
-
-  #campaign(election: Election): void {
-    this.#becomeFollower(undefined);
-    this.#election = election;
-    const { id } = this.#options;
-    const term = this.#isNew ? (this.#options.firstTerm?.() ?? 1) : this.term + 1;
-    if (!election.isPreVote) this.#vote = { term, votedFor: id };
-    election.add(id, true);
-    for (const to of votersOf(this.#log.members)) {
-      if (to === id) continue;
-      const { isPreVote, isTransfer } = election;
-      const { lastIndex, lastTerm } = this.#log;
-      this.#messages.push({
-        kind: 'vote',
-        from: id,
-        to,
-        term,
-        isPreVote,
-        isTransfer,
-        lastIndex,
-        lastTerm,
-      });
-    }
-    this.#countVotes(election);
   }
 
   #onTimeoutNow(): void {
     if (this.#leadership !== undefined || !this.#mayCampaign()) return;
-    this.#campaign(Election.forTransfer());
+    this.#voter.campaign(Election.forTransfer());
   }
 
-  #countVotes(election: Election): void {
-    const { members } = this.#log;
-    if (election.isWon(members)) {
-      if (election.isPreVote) this.#campaign(Election.afterPreVote());
-      else this.#becomeLeader();
-    } else if (election.isLost(members)) {
-      this.#election = undefined;
-    }
-  }
-
-  #becomeLeader(): void {
-    this.#election = undefined;
-    this.#leader = this.#options.id;
-    this.#electionElapsedTicks = 0;
+  #lead(): void {
     this.#leadership = new Leadership(this.#log, this.#saved, {
       ...this.#options,
       term: this.term,
@@ -397,25 +322,16 @@ export class Raft {
     this.#appendOwn('empty', NO_DATA);
   }
 
-  #becomeFollower(leader: string | undefined): void {
-    const { electionTicks, random } = this.#options;
-    this.#leader = leader;
-    this.#election = undefined;
-    this.#leadership = undefined;
-    this.#electionElapsedTicks = 0;
-    this.#electionTimeoutTicks = electionTicks + random(electionTicks);
-  }
-
   #onLeaderMessage(message: AppendEntries | InstallSnapshot): void {
     assert(this.#leadership === undefined, 'one leader a term');
-    if (this.#leader !== message.from) this.#becomeFollower(message.from);
-    this.#electionElapsedTicks = 0;
+    if (this.leader !== message.from) this.#voter.follow(message.from);
+    this.#voter.elapsedTicks = 0;
     const commit = { index: this.#commit, term: this.#log.termAt(this.#commit) ?? 0 };
     this.#isOfFormerGroup ||= isOfOtherGroup(message, commit);
     if (this.#isOfFormerGroup) return;
     if (message.kind === 'append') this.#onAppend(message);
     else this.#onInstall(message);
-    this.#vote = this.#catchingUp.follow(message, this.#commit, this.#vote);
+    this.#voter.vote = this.#catchingUp.follow(message, this.#commit, this.vote);
   }
 
   #onAppend(message: AppendEntries): void {
@@ -478,7 +394,7 @@ export class Raft {
       to,
       term: this.term,
       isAccepted,
-      isBehind: this.#vote.isBehind === true,
+      isBehind: this.vote.isBehind === true,
       index,
       hintIndex: hint.index,
       hintTerm: hint.term,

@@ -1,0 +1,282 @@
+/**
+ * Raft for a log that is too large and too fast for entries in memory, such as a commit log. Like
+ * `Raft` it is a pure state machine, but it only elects. The driver streams the log from the leader
+ * to the followers, uses byte offsets as indexes, and must keep these rules:
+ *
+ * - A follower takes bytes only from `leaderToFollow` in `term`, after it has cut what that leader
+ *   lacks. When either changes, it stops before any further message is sent.
+ * - A leader appends an entry at the start of its term, and commits by `commitOffset`.
+ *
+ * Followers acknowledge what they have written, without a sync. So a node may have lost entries in a
+ * power cut, or its whole disk. Its vote then does not show that the candidate has all committed
+ * entries, and counts only if every member votes for that candidate, which so has the best log.
+ *
+ * A node without its disk has also lost its votes, one of which may have elected a newer leader. It
+ * `isBehind`, and follows only a leader that it has elected, or that a majority of the others has
+ * confirmed since their first contact.
+ */
+import { Election } from './leader-election-and-pre-vote.ts';
+import { isMajority, reachedByMajority } from './members.ts';
+import type {
+  Heartbeat,
+  HeartbeatAnswer,
+  LogPosition,
+  Member,
+  StreamMessage,
+  Vote,
+  VoteRequest,
+} from './message.ts';
+import { covers, Voter, type VoterOptions } from './voter.ts';
+
+/** Election timeouts that empty nodes wait for absent members, which may have data. */
+const NEW_GROUP_TIMEOUTS = 10;
+/** Election timeouts without a leader before a node campaigns that is not fit. */
+const UNFIT_TIMEOUTS = 4;
+
+export interface StreamedLog {
+  /** `lastIndex` is the end of the log. */
+  readonly position: () => LogPosition;
+  /** Whether it may lack entries that this node has acknowledged. */
+  readonly mayLackEntries: () => boolean;
+  /** False if another node would serve better, as when the disk is full. */
+  readonly isFit: () => boolean;
+}
+
+export interface StreamRaftOptions extends VoterOptions {
+  readonly members: readonly Member[];
+  readonly heartbeatTicks: number;
+  /** The term with which a new group begins now. It must be above the terms of a former group. */
+  readonly firstTerm: () => number;
+}
+
+interface Follower {
+  round: number;
+  silentTicks: number;
+  isFit: boolean;
+}
+
+export class StreamRaft {
+  readonly #options: StreamRaftOptions;
+  readonly #log: StreamedLog;
+  readonly #voter: Voter;
+  readonly #messages: StreamMessage[] = [];
+  #saved: Vote;
+  #isBehind: boolean;
+  /** The first heartbeat that this node got from the present leader while it was behind. */
+  #firstRound: number | undefined;
+  /** Only while this node leads. */
+  #followers: Map<string, Follower> | undefined;
+  #round = 0;
+  #leaderlessTicks = 0;
+  #hasSeenData = false;
+
+  /** `vote.isBehind`: the node has found no saved vote. */
+  constructor(options: StreamRaftOptions, log: StreamedLog, vote: Vote) {
+    this.#options = options;
+    this.#log = log;
+    this.#saved = vote;
+    this.#isBehind = vote.isBehind === true;
+    this.#voter = new Voter(
+      options,
+      {
+        members: () => options.members,
+        position: log.position,
+        nextTerm: () => (this.term === 0 ? options.firstTerm() : this.term + 1),
+        mayVoteFor: (request) => covers(request, log.position()),
+        isWon: (election) => this.#isWon(election),
+        onElected: () => this.#lead(),
+        onFollower: () => {
+          this.#followers = this.#firstRound = undefined;
+        },
+        send: (message) => {
+          const doubt = message.kind === 'vote-answer' && { mayLackEntries: this.#mayLackEntries };
+          this.#messages.push({ ...message, ...doubt });
+        },
+      },
+      vote,
+    );
+    this.#voter.timeOutAfter(1 + options.random(options.heartbeatTicks));
+  }
+
+  get term(): number {
+    return this.#voter.vote.term;
+  }
+
+  /** The node that leads in this term, if it is known. */
+  get leader(): string | undefined {
+    return this.#voter.leader;
+  }
+
+  get isLeader(): boolean {
+    return this.#followers !== undefined;
+  }
+
+  /** The leader whose log this node may copy and acknowledge. */
+  get leaderToFollow(): string | undefined {
+    return this.isLeader || this.#isBehind ? undefined : this.leader;
+  }
+
+  /** On a leader: whether that follower answers, and could serve as the leader. */
+  isFit(id: string): boolean {
+    const follower = this.#followers?.get(id);
+    return follower?.isFit === true && follower.silentTicks <= 3 * this.#options.heartbeatTicks;
+  }
+
+  tick(): void {
+    const voter = this.#voter;
+    voter.elapsedTicks++;
+    this.#leaderlessTicks = this.leader === undefined ? this.#leaderlessTicks + 1 : 0;
+    if (this.#followers !== undefined) this.#tickLeader(this.#followers);
+    else if (!voter.hasTimedOut) return;
+    else if (this.#log.isFit() || this.#hasWaited(UNFIT_TIMEOUTS)) {
+      voter.campaign(Election.preVote());
+    } else voter.follow(undefined);
+  }
+
+  step(message: StreamMessage): void {
+    const voter = this.#voter;
+    this.#hasSeenData ||=
+      message.kind === 'vote' ? message.lastIndex > 0 : message.kind === 'heartbeat';
+    if (message.term > this.term) {
+      if (voter.keepsTerm(message)) return;
+      voter.vote = { term: message.term, votedFor: undefined };
+      voter.follow(undefined);
+    }
+    if (message.kind === 'vote') this.#onVoteRequest(message);
+    else if (message.kind === 'heartbeat') this.#onHeartbeat(message);
+    else if (message.term < this.term) return;
+    else if (message.kind === 'vote-answer') voter.onAnswer(message);
+    else if (message.kind === 'heartbeat-answer') this.#onHeartbeatAnswer(message);
+    else if (!this.isLeader) voter.campaign(Election.forTransfer());
+  }
+
+  /** The connection from this node has closed. If it leads, it may be dead. */
+  suspect(id: string): void {
+    if (id !== this.leaderToFollow) return;
+    // All followers notice it at once. They campaign in turn, so that they do not split the vote.
+    const followers = this.#options.members.filter((member) => member.id !== id);
+    const place = followers.findIndex((member) => member.id === this.#options.id);
+    this.#voter.timeOutAfter(2 + 2 * place);
+  }
+
+  /** Ends the term of this leader. A `successor`, which should have its whole log, campaigns at once. */
+  stepDown(successor?: string): void {
+    if (!this.isLeader) return;
+    this.#voter.follow(undefined);
+    if (successor !== undefined) this.#messages.push({ kind: 'take-over', ...this.#to(successor) });
+  }
+
+  /** Messages about votes may be sent only while there is no `unsavedVote`. */
+  takeMessages(): StreamMessage[] {
+    return this.#messages.splice(0);
+  }
+
+  get unsavedVote(): Vote | undefined {
+    const { term, votedFor } = this.#voter.vote;
+    const saved = this.#saved;
+    const isSaved =
+      term === saved.term &&
+      votedFor === saved.votedFor &&
+      this.#isBehind === (saved.isBehind === true);
+    return isSaved ? undefined : { term, votedFor, ...(this.#isBehind && { isBehind: true }) };
+  }
+
+  onSaved(vote: Vote): void {
+    this.#saved = vote;
+  }
+
+  get #mayLackEntries(): boolean {
+    return this.#isBehind || this.#log.mayLackEntries();
+  }
+
+  #hasWaited(timeouts: number): boolean {
+    return this.#leaderlessTicks >= timeouts * this.#options.electionTicks;
+  }
+
+  #isWon(election: Election): boolean {
+    const { id: ownId, members } = this.#options;
+    if (members.every(({ id }) => election.hasVoteOf(id))) return true;
+    const isNew = this.#log.position().lastIndex === 0 && !this.#hasSeenData;
+    if (isNew && this.#hasWaited(NEW_GROUP_TIMEOUTS)) return election.isWon(members);
+    const isSure = (id: string): boolean =>
+      !(id === ownId ? this.#mayLackEntries : election.mayLackEntries(id));
+    return isMajority(members, (id) => election.hasVoteOf(id) && isSure(id));
+  }
+
+  #lead(): void {
+    const { id: ownId, members } = this.#options;
+    const others = members.filter(({ id }) => id !== ownId);
+    this.#isBehind = false;
+    this.#followers = new Map(
+      others.map(({ id }) => [id, { round: 0, silentTicks: 0, isFit: false }]),
+    );
+    this.#sendHeartbeats(this.#followers);
+  }
+
+  /** A leader steps down when no majority has answered for an election timeout (check quorum). */
+  #tickLeader(followers: ReadonlyMap<string, Follower>): void {
+    const { electionTicks, heartbeatTicks, members } = this.#options;
+    for (const follower of followers.values()) follower.silentTicks++;
+    if (!isMajority(members, (id) => (followers.get(id)?.silentTicks ?? 0) < electionTicks)) {
+      this.stepDown();
+    } else if (this.#voter.elapsedTicks >= heartbeatTicks) this.#sendHeartbeats(followers);
+  }
+
+  #sendHeartbeats(followers: ReadonlyMap<string, Follower>): void {
+    const round = ++this.#round;
+    const answered = (id: string): number => followers.get(id)?.round ?? round;
+    const confirmedRound = reachedByMajority(this.#options.members, answered);
+    this.#voter.elapsedTicks = 0;
+    for (const id of followers.keys()) {
+      this.#messages.push({ kind: 'heartbeat', ...this.#to(id), round, confirmedRound });
+    }
+  }
+
+  /** After a split vote, the next campaign comes sooner than a whole timeout. */
+  #onVoteRequest(request: VoteRequest): void {
+    const { heartbeatTicks, id, random } = this.#options;
+    const voter = this.#voter;
+    voter.onRequest(request);
+    const isRival = !request.isPreVote && request.term === this.term && voter.vote.votedFor === id;
+    if (isRival && this.leader === undefined) {
+      voter.timeOutAfter(2 * heartbeatTicks + random(2 * heartbeatTicks));
+    }
+  }
+
+  /** The answer tells the leader of an older term that it has passed. */
+  #onHeartbeat({ from, term, round, confirmedRound }: Heartbeat): void {
+    const voter = this.#voter;
+    if (term === this.term) {
+      if (this.leader !== from) voter.follow(from);
+      voter.elapsedTicks = 0;
+      this.#firstRound ??= round;
+      if (this.#isBehind && (voter.vote.votedFor === from || confirmedRound > this.#firstRound)) {
+        this.#isBehind = false;
+        voter.vote = { term, votedFor: from };
+      }
+    }
+    const facts = { round, isBehind: this.#isBehind, isFit: this.#log.isFit() };
+    this.#messages.push({ kind: 'heartbeat-answer', ...this.#to(from), ...facts });
+  }
+
+  #onHeartbeatAnswer({ from, round, isBehind, isFit }: HeartbeatAnswer): void {
+    const follower = this.#followers?.get(from);
+    if (follower === undefined || isBehind) return;
+    follower.round = Math.max(follower.round, round);
+    follower.silentTicks = 0;
+    follower.isFit = isFit;
+  }
+
+  #to(to: string) {
+    return { from: this.#options.id, to, term: this.term };
+  }
+}
+
+/**
+ * The end of the committed log of a leader whose term begins at `termStart`; 0 until a majority has
+ * an entry of that term. An entry of an older term may still be replaced, even if a majority has it.
+ */
+export function commitOffset(ends: readonly number[], termStart: number): number {
+  const reached = ends.toSorted((one, other) => other - one)[ends.length >> 1] ?? 0;
+  return reached > termStart || ends.length === 1 ? reached : 0;
+}

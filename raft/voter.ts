@@ -1,0 +1,157 @@
+/**
+ * The part of a Raft node that decides who leads: its term, its vote, its election timeout and its
+ * campaigns. `Raft` and `StreamRaft` differ in how they replicate the log, and supply their rules.
+ */
+import { Election } from './leader-election-and-pre-vote.ts';
+import { votersOf } from './members.ts';
+import type {
+  LogPosition,
+  Member,
+  Message,
+  StreamMessage,
+  Vote,
+  VoteAnswer,
+  VoteRequest,
+} from './message.ts';
+
+export interface VoterOptions {
+  readonly id: string;
+  readonly electionTicks: number;
+  /** A whole number from 0 up to, but not including, `limit`. */
+  readonly random: (limit: number) => number;
+}
+
+export interface VoterRules {
+  readonly members: () => readonly Member[];
+  readonly position: () => LogPosition;
+  /** The term of the next campaign. */
+  readonly nextTerm: () => number;
+  readonly mayVoteFor: (request: VoteRequest) => boolean;
+  readonly isWon: (election: Election) => boolean;
+  readonly onElected: () => void;
+  /** This node is not the leader, and may have been. */
+  readonly onFollower: () => void;
+  /** The message may be sent when the vote is durable. */
+  readonly send: (message: VoteRequest | VoteAnswer) => void;
+}
+
+/** Any message of a node. */
+type Incoming = Message | StreamMessage;
+
+export class Voter {
+  readonly #options: VoterOptions;
+  readonly #rules: VoterRules;
+  #election: Election | undefined;
+  #timeoutTicks: number;
+  vote: Vote;
+  /** The node that leads in this term, if it is known. */
+  leader: string | undefined;
+  /** Ticks since the last message of a leader, or of a candidate that got this node's vote. */
+  elapsedTicks = 0;
+
+  constructor(options: VoterOptions, rules: VoterRules, vote: Vote) {
+    this.#options = options;
+    this.#rules = rules;
+    this.vote = vote;
+    this.#timeoutTicks = options.electionTicks + options.random(options.electionTicks);
+  }
+
+  get hasTimedOut(): boolean {
+    return this.elapsedTicks >= this.#timeoutTicks;
+  }
+
+  /** Lets the election timeout pass after `ticks`, and lets other candidates have this vote. */
+  timeOutAfter(ticks: number): void {
+    this.elapsedTicks = this.#options.electionTicks;
+    this.#timeoutTicks = this.elapsedTicks + ticks;
+  }
+
+  follow(leader: string | undefined): void {
+    const { electionTicks, random } = this.#options;
+    this.leader = leader;
+    this.#election = undefined;
+    this.elapsedTicks = 0;
+    this.#timeoutTicks = electionTicks + random(electionTicks);
+    this.#rules.onFollower();
+  }
+
+  /**
+   * Handles a message of a newer term that must not change the term of this node, and returns
+   * whether it was one: a pre-vote, or a candidate that disturbs a live leader.
+   */
+  keepsTerm(message: Incoming): boolean {
+    if (message.kind === 'vote') {
+      const hasLiveLeader =
+        this.leader !== undefined && this.elapsedTicks < this.#options.electionTicks;
+      if (hasLiveLeader && !message.isTransfer) return true;
+      if (!message.isPreVote) return false;
+      const isGranted = this.#rules.mayVoteFor(message);
+      this.#answer(message, isGranted, isGranted ? message.term : this.vote.term);
+      return true;
+    }
+    // A granted pre-vote carries the term that the candidate would have.
+    if (message.kind !== 'vote-answer' || !message.isPreVote || !message.isGranted) return false;
+    this.onAnswer(message);
+    return true;
+  }
+
+  /** For a request of this term or an older one. */
+  onRequest(request: VoteRequest): void {
+    const { term, votedFor } = this.vote;
+    const isFree = votedFor === undefined ? this.leader === undefined : votedFor === request.from;
+    const isGranted = request.term === term && isFree && this.#rules.mayVoteFor(request);
+    if (isGranted && !request.isPreVote) {
+      if (votedFor === undefined) this.vote = { term, votedFor: request.from };
+      this.elapsedTicks = 0;
+    }
+    this.#answer(request, isGranted, term);
+  }
+
+  onAnswer({ from, isPreVote, isGranted, mayLackEntries }: VoteAnswer): void {
+    const election = this.#election;
+    if (election === undefined || election.isPreVote !== isPreVote) return;
+    election.add(from, isGranted, mayLackEntries);
+    this.#countVotes(election);
+  }
+
+  campaign(election: Election): void {
+    this.follow(undefined);
+    this.#election = election;
+    const { id: from } = this.#options;
+    const { members, nextTerm, position, send } = this.#rules;
+    const { isPreVote, isTransfer } = election;
+    const term = nextTerm();
+    if (!isPreVote) this.vote = { term, votedFor: from };
+    election.add(from, true);
+    const { lastIndex, lastTerm } = position();
+    for (const to of votersOf(members())) {
+      if (to === from) continue;
+      send({ kind: 'vote', from, to, term, isPreVote, isTransfer, lastIndex, lastTerm });
+    }
+    this.#countVotes(election);
+  }
+
+  #answer({ from: to, isPreVote }: VoteRequest, isGranted: boolean, term: number): void {
+    const { id: from } = this.#options;
+    this.#rules.send({ kind: 'vote-answer', from, to, term, isPreVote, isGranted });
+  }
+
+  #countVotes(election: Election): void {
+    if (!this.#rules.isWon(election)) {
+      if (election.isLost(this.#rules.members())) this.#election = undefined;
+    } else if (election.isPreVote) {
+      this.campaign(Election.afterPreVote());
+    } else {
+      this.#election = undefined;
+      this.leader = this.#options.id;
+      this.elapsedTicks = 0;
+      this.#rules.onElected();
+    }
+  }
+}
+
+/** Whether a log with the last entry `theirs` is at least as up to date as one with `ours`. */
+export function covers(theirs: LogPosition, ours: LogPosition): boolean {
+  if (theirs.lastTerm !== ours.lastTerm) return theirs.lastTerm > ours.lastTerm;
+  return theirs.lastIndex >= ours.lastIndex;
+}

@@ -420,7 +420,7 @@ describe('a store is refused', () => {
     await driven.close();
     driven.write('gantry.json', Buffer.from('{"formatVersion":9}'));
     await expect(driven.open()).rejects.toThrow(
-      `Cannot open ${FOLDER}: its format is version 9, this program knows versions up to 1`,
+      `Cannot open ${FOLDER}: its format is version 9, this program knows versions up to 2`,
     );
   });
 

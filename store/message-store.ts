@@ -147,6 +147,11 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return !this.#isFenced && !this.parts.guard.isFull && !this.#isClosed;
   }
 
+  /** Whether the disk refuses messages, whatever the owner has decided. */
+  get isFull(): boolean {
+    return this.parts.guard.isFull;
+  }
+
   /** Like `isWritable`, for the topics that may use the reserve of the disk. */
   get hasReserve(): boolean {
     return !this.#isFenced && this.parts.guard.hasRoom && !this.#isClosed;
@@ -198,6 +203,14 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     return copier.copy(bytes, start, end);
   }
 
+  /** Like `appendRecords` for the blank at the end of a file, of which only the first bytes count. */
+  appendBlank(head: DataView): boolean {
+    const { copier, guard } = this.parts;
+    if (!guard.hasRoom || this.#isClosed) return false;
+    copier.copyBlank(head);
+    return true;
+  }
+
   /** Call this before appending a batch: keeps its records, `bytes` in total, in one file. */
   keepTogether(bytes: number): void {
     if (this.isWritable) this.parts.appender.keepTogether(bytes);
@@ -205,10 +218,10 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /** Undoes the appends of this turn from `from` on, for instance of half a batch. */
   rollBack(from: LogOffset): void {
-    const { log, dispatch } = this.parts;
+    const { appender, log, dispatch } = this.parts;
     assert(from >= log.writtenEnd && from <= log.appendedEnd, `${from} to be staged`);
     dispatch.rollBack(from);
-    log.rollBack(from);
+    log.rollBack(appender.startOf(from));
   }
 
   /**
@@ -383,10 +396,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       log.syncNow();
       onSynced?.();
       this.confirm();
-      const isFinished = this.#isDeclined || this.#writeBehind.shouldFinish;
-      if (isFinished) this.#writeBehind.finishNow();
-      if (this.#isDeclined) checkpoint.clearPoint();
-      this.confirm();
+      const isFinished = await this.#finish();
       // If something is unconfirmed, the next start must scan the log again.
       const isWhole = isSwept && isFinished && this.#confirmOffset === log.writtenEnd;
       if (isWhole && !this.#needsRecovery) await removeAbort(runtime.disk, options.folder);
@@ -403,6 +413,16 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  /** Makes queues and index durable, unless recovery is quicker. Returns whether it did. */
+  async #finish(): Promise<boolean> {
+    const isFinished = this.#isDeclined || this.#writeBehind.shouldFinish;
+    if (isFinished) this.#writeBehind.finishNow();
+    if (this.#isDeclined) this.parts.checkpoint.clearPoint();
+    this.confirm();
+    if (isFinished && !this.#isDeclined) await this.rawLog.saveCommitted(this.#confirmOffset);
+    return isFinished;
   }
 
   #onMoved(): void {

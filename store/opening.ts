@@ -6,10 +6,11 @@ import { DiskError, type FolderLock, makeDurableFolder, type Runtime } from '../
 import { Appender } from './appending/appender.ts';
 import { RecordCopier } from './appending/record-copier.ts';
 import { RecordWriter } from './appending/record-writer.ts';
-import { Checkpoint } from './checkpoint/checkpoint.ts';
+import { Checkpoint, isCheckpointOurs } from './checkpoint/checkpoint.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
 import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
+import { type DledgerFolder, leaveDledger, openDledgerFolder } from './files/dledger-folder.ts';
 import { FileRemover } from './files/file-remover.ts';
 import { openLogFolders } from './files/log-folders.ts';
 import { OpenFiles } from './files/open-files.ts';
@@ -52,6 +53,7 @@ export interface StoreParts {
   readonly removers: readonly FileRemover[];
   readonly truncationArchive: TruncationArchive;
   readonly unsyncedFolders: Set<string>;
+  readonly dledger: DledgerFolder | undefined;
   readonly checkpoint: Checkpoint;
   readonly extents: Extents;
   readonly repair: Repairs;
@@ -93,6 +95,13 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
       }
       requireOwner(runtime.disk, folder, owner);
     }
+    if (options.dledgerId === undefined) {
+      await leaveDledger(
+        runtime.disk,
+        options,
+        isCheckpointOurs(runtime.disk, `${folder}/checkpoint`),
+      );
+    }
     return assemble(runtime, options, lock);
   } catch (error) {
     lock.release();
@@ -124,7 +133,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   const recovered = recover(
     { ...derived, log: logger, segments, checkpoint, extents, gap: found.indexGap },
     mode,
-    options.confirmBy === undefined ? Number.POSITIVE_INFINITY : checkpoint.confirmOffset,
+    options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
   const log = openLog(segments, files, options, { recovered, mode });
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
@@ -157,7 +166,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     onRegistered: (newestMs) => appender.noteTime(newestMs),
     onTorn: (end) => repair.log.suspect(end),
   });
-  const knownEnd = Math.max(checkpoint.confirmOffset, dispatch.end);
+  const knownEnd = Math.max(found.confirmedEnd, dispatch.end);
   return {
     runtime,
     options,
@@ -200,8 +209,9 @@ function createRepairs(
 function openFiles(runtime: StoreRuntime, options: StoreOptions) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
-  const folders = storeFolders(options);
-  const spread = openLogFolders(disk, options);
+  const dledger = openDledgerFolder(disk, options);
+  const folders = storeFolders(dledger ? { folder, commitLogFolder: dledger.dataFolder } : options);
+  const spread = openLogFolders(disk, options, dledger?.dataFolder);
   const guard = new DiskGuard(runtime, folders, options.diskLevels, spread);
   const files = new OpenFiles(disk, options.openFilesMax);
   const unsyncedFolders = new Set<string>();
@@ -231,6 +241,8 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     files,
     guard,
     segments,
+    dledger,
+    confirmedEnd: confirmedEndOf(checkpoint, dledger),
     checkpoint,
     extents,
     unsyncedFolders,
@@ -244,6 +256,11 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     deps,
     folders,
   };
+}
+
+function confirmedEndOf(checkpoint: Checkpoint, dledger: DledgerFolder | undefined): number {
+  const byRocketmq = checkpoint.point === undefined ? dledger?.readCommittedEnd() : undefined;
+  return Math.max(checkpoint.confirmOffset, byRocketmq ?? 0);
 }
 
 /** The parts derived from the log: queues and index, and the code that fills them. */

@@ -1,8 +1,11 @@
 /** The log as replicas see it: its bytes, and where its records begin. */
 
+import { EntryHeaders } from './appending/entry-headers.ts';
+import { BLANK_BYTES, ENTRY_HEADER_BYTES, type EntryPosition } from './log/entry-layout.ts';
 import { LogScan } from './log/log-scan.ts';
 import { type LogOffset, logOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
+import { findTerms, type Term } from './log/terms.ts';
 import { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 import type { RecordSource } from './repair/log-repair.ts';
@@ -10,6 +13,8 @@ import type { RecordSource } from './repair/log-repair.ts';
 export class RawLog {
   readonly #parts: StoreParts;
   readonly #records: RecordReader;
+  /** The last record that only a scan could find. */
+  #scannedRecord = -1;
 
   constructor(parts: StoreParts) {
     this.#parts = parts;
@@ -38,16 +43,25 @@ export class RawLog {
 
   /** What a `RecordSource` gives for `offset`; undefined if no record begins there. */
   copyForRepair(offset: number): Buffer | undefined {
-    const { log } = this.#parts;
-    const record = this.#records.find(offset);
-    if (record !== undefined || !this.#records.isBoundary(offset)) return record;
-    const mark = Buffer.alloc(8);
-    return log.copy(mark, offset) === mark.length ? mark : undefined;
+    if (!this.#records.isBoundary(offset)) return undefined;
+    const isBlank = this.#records.isBlank(offset);
+    const end = isBlank ? offset + BLANK_BYTES : this.recordEnd(this.skipHeader(offset));
+    const copy = Buffer.alloc(end - offset);
+    return copy.length > 0 && this.#parts.log.copy(copy, offset) === copy.length ? copy : undefined;
+  }
+
+  /** The offset of the record, if the header of an entry begins at `offset`; otherwise `offset`. */
+  skipHeader(offset: number): number {
+    return this.#records.skipHeader(offset);
   }
 
   /** Where the files of the log begin, in ascending order. */
   get fileStarts(): readonly number[] {
     return this.#parts.log.segments.starts;
+  }
+
+  pathOf(fileStart: number): string {
+    return this.#parts.log.segments.pathOf(fileStart);
   }
 
   /** Where the records begin in the file that contains `offset`; reads the whole file. */
@@ -91,9 +105,65 @@ export class RawLog {
   /** Where the newest record begins; undefined if there is none. */
   lastRecord(): number | undefined {
     const { dispatch, log } = this.#parts;
-    const lastRecord = dispatch.pending.newestStart ?? dispatch.lastRecord;
-    if (lastRecord >= 0 && this.recordEnd(lastRecord) === log.writtenEnd) return lastRecord;
-    return log.segments.isEmpty ? undefined : this.recordStarts(log.writtenEnd - 1).at(-1);
+    const known = [dispatch.pending.newestStart ?? dispatch.lastRecord, this.#scannedRecord];
+    const last = known.find((offset) => this.#isLastRecord(offset));
+    if (last !== undefined || log.segments.isEmpty) return last;
+    this.#scannedRecord = this.recordStarts(log.writtenEnd - 1).at(-1) ?? -1;
+    return this.#scannedRecord < 0 ? undefined : this.#scannedRecord;
+  }
+
+  #isLastRecord(offset: number): boolean {
+    const { segments, writtenEnd } = this.#parts.log;
+    const end = this.recordEnd(offset);
+    if (end === offset) return false;
+    const fileEnd = segments.startFor(end) + segments.fileBytes;
+    return end === writtenEnd || (fileEnd === writtenEnd && this.#records.isBlank(end));
+  }
+
+  /** Index and term of the newest record, written or not; undefined if it has no header. */
+  lastEntry(): EntryPosition | undefined {
+    const { dispatch, log } = this.#parts;
+    const { newestStart = -1 } = dispatch.pending;
+    const record = newestStart >= log.writtenEnd ? newestStart : this.lastRecord();
+    return record === undefined ? undefined : this.#records.findEntry(record - ENTRY_HEADER_BYTES);
+  }
+
+  /** Whether the last file that has records begins with an entry of a DLedger log. */
+  get endsWithEntries(): boolean {
+    const { segments, writtenEnd } = this.#parts.log;
+    const file = segments.startFor(writtenEnd - 1);
+    return this.skipHeader(file) > file;
+  }
+
+  /** Reads whole files. */
+  findTerms(): Term[] {
+    const { segments, writtenEnd } = this.#parts.log;
+    return findTerms(segments, writtenEnd);
+  }
+
+  /**
+   * Later appends are entries of this term. If the log ends with plain records, a blank is staged:
+   * as in RocketMQ, entries begin in a new file. Returns where the term begins.
+   */
+  beginTerm(term: number): number {
+    const { appender, copier, log } = this.#parts;
+    copier.register();
+    const isInsideFile = log.appendedEnd % log.segments.fileBytes !== 0;
+    if (this.lastEntry() === undefined && isInsideFile) log.roll();
+    appender.useHeaders(new EntryHeaders(term, () => this.lastEntry()));
+    return log.appendedEnd;
+  }
+
+  /** Tells RocketMQ that a DLedger log is committed, and in the queues, up to `end`. */
+  async saveCommitted(end: number): Promise<void> {
+    const { dledger, log } = this.#parts;
+    const last = dledger && this.lastEntry();
+    if (dledger === undefined || last === undefined) return;
+    const { fileBytes } = log.segments;
+    const next = this.#records.isBlank(end) ? log.segments.startFor(end) + fileBytes : end;
+    const uncommitted =
+      next >= log.writtenEnd ? last.index + 1 : this.#records.findEntry(next)?.index;
+    await dledger.saveCommitted((uncommitted ?? 0) - 1, last.index);
   }
 
   /** Copies the log from `offset` on to a durable file and returns its path. Throws `DiskError`. */

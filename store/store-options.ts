@@ -21,6 +21,12 @@ export interface StoreOptions {
   readonly moreLogFolders?: readonly string[];
   /** Folders that may have files of the log, and get no new ones. */
   readonly readOnlyLogFolders?: readonly string[];
+  /** Only for a broker of a DLedger group: its id there. */
+  readonly dledgerId?: string | undefined;
+  /** The folder of a DLedger log, if it is not the usual one. */
+  readonly dledgerDataFolder?: string;
+  /** Without `dledgerId`: whether a DLedger log becomes the plain log, instead of being refused. */
+  readonly takesDledgerLog?: boolean;
   /** The store's owner. If left out, the owner is not checked. */
   readonly owner?: StoreOwner;
   /** Name of a cluster whose stores `owner` may have. */

@@ -10,12 +10,14 @@ import {
   type RecordProperties,
 } from '../dispatch/dispatch-requests.ts';
 import type { CommitLog } from '../log/commit-log.ts';
+import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
 import type { Chunk } from '../log/log-tail.ts';
 import { logOffset, queueOffset } from '../log/offsets.ts';
-import { hasQueueOffset } from '../log/record-layout.ts';
+import { hasQueueOffset, isRecordAt } from '../log/record-layout.ts';
 import { batchProperties } from '../queues/batch-record.ts';
 import type { StoredTopic } from '../queues/stored-topic.ts';
 import type { Append, Appended, AppendStatus } from './append.ts';
+import type { EntryHeaders } from './entry-headers.ts';
 import type { RecordWriter } from './record-writer.ts';
 
 export interface AppenderParts {
@@ -38,6 +40,8 @@ export class Appender {
   #turnMs = 0;
   /** Store time never goes back, even if the clock does. */
   #lastMs: number;
+  /** Only in a DLedger log. */
+  #headers: EntryHeaders | undefined;
 
   constructor({ clock, log, dispatch, requests, writer }: AppenderParts, lastTimestamp: number) {
     this.#clock = clock;
@@ -47,6 +51,19 @@ export class Appender {
     this.#writer = writer;
     this.#properties = { buffer: Buffer.alloc(0), scan: writer.scan };
     this.#lastMs = lastTimestamp;
+  }
+
+  /** From now on, each record is an entry of a DLedger log. */
+  useHeaders(headers: EntryHeaders): void {
+    this.#headers = headers;
+    this.#writer.headerBytes = ENTRY_HEADER_BYTES;
+  }
+
+  /** Where the header begins if `offset` is that of a staged record; otherwise `offset`. */
+  startOf(offset: number): number {
+    const memory = this.#headers && this.#log.findInMemory(offset, ENTRY_HEADER_BYTES);
+    const isRecord = memory !== undefined && isRecordAt(memory.view, offset - memory.start, offset);
+    return isRecord ? offset - ENTRY_HEADER_BYTES : offset;
   }
 
   /** Called at the end of a turn: the next append reads the clock again. */
@@ -78,8 +95,9 @@ export class Appender {
     }
     let chunk = this.#log.chunkFor(this.#writer.boundOf(input));
     let status = this.#writer.write(input, topic, chunk);
-    if (status === 'stored' && !this.#log.fits(this.#writer.size)) {
-      status = this.#rollFor(this.#writer.size);
+    const bytes = this.#writer.headerBytes + this.#writer.size;
+    if (status === 'stored' && !this.#log.fits(bytes)) {
+      status = this.#rollFor(bytes);
       if (status === 'stored') {
         chunk = this.#log.chunkFor(this.#writer.boundOf(input));
         status = this.#writer.write(input, topic, chunk);
@@ -119,26 +137,27 @@ export class Appender {
    * batch stays in one file.
    */
   keepTogether(bytes: number): void {
-    if (this.#log.mayHold(bytes) && !this.#log.fits(bytes)) this.#log.roll();
+    if (this.#log.mayHold(bytes) && !this.#log.fits(bytes)) this.#rollFor(bytes);
   }
 
   #rollFor(bytes: number): AppendStatus {
     if (!this.#log.mayHold(bytes)) return 'recordTooLarge';
-    this.#log.roll();
+    this.#log.roll(this.#headers !== undefined);
     return 'stored';
   }
 
   #place(input: Append, topic: StoredTopic, chunk: Chunk, output: Appended): void {
     const queue = topic.queue(input.queueId);
     const writer = this.#writer;
-    const { scan, size, sysFlag } = writer;
+    const { headerBytes, scan, size, sysFlag } = writer;
     const place = hasQueueOffset(sysFlag) ? queue.nextOffset++ : 0;
     // Delays are measured exactly: the time at the start of a long turn would be too early.
     const isExact = topic.isDelayTopic || topic.isTimerTopic || input.isCopy;
     if (this.#turnMs === 0 || isExact) this.#turnMs = this.#now();
     writer.stamp(chunk, place, this.#turnMs);
+    this.#headers?.write(chunk, headerBytes + size);
 
-    output.logOffset = logOffset(chunk.start + chunk.used);
+    output.logOffset = logOffset(chunk.start + chunk.used + headerBytes);
     output.logEnd = logOffset(output.logOffset + size);
     output.queueOffset = queueOffset(place);
     output.storeTimestamp = this.#turnMs;
@@ -156,7 +175,7 @@ export class Appender {
     position.storeTimestamp = this.#turnMs;
     this.#properties.buffer = chunk.buffer;
     this.#requests.add(queue.reference, topic, position, this.#properties);
-    this.#log.take(chunk, size);
+    this.#log.take(chunk, headerBytes + size);
   }
 
   #now(): number {

@@ -7,6 +7,7 @@ import { viewOf } from '../../protocol/mod.ts';
 import type { Replay } from '../dispatch/replay.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { CommitLog } from '../log/commit-log.ts';
+import { isFillerAt, sizeAt } from '../log/entry-layout.ts';
 import { BLANK, CUT, ScannedRecord } from '../log/log-scan.ts';
 
 export interface RecordCopierParts {
@@ -46,9 +47,9 @@ export class RecordCopier {
       const size = record.read(bytes, view, at, end);
       if (size === CUT) break;
       if (size === BLANK) {
-        const blankBytes = this.#requireBlank(view.getInt32(at));
+        const blankBytes = this.#requireBlank(sizeAt(view, at));
         if (at + blankBytes > end) break;
-        log.roll();
+        log.roll(isFillerAt(view, at));
         at += blankBytes;
         continue;
       }
@@ -62,6 +63,12 @@ export class RecordCopier {
       if (++this.#count === COPIED_MAX) this.register();
     }
     return at;
+  }
+
+  /** Appends a blank record or a filler, of which `view` has only the first bytes. */
+  copyBlank(view: DataView): void {
+    this.#requireBlank(sizeAt(view, 0));
+    this.#parts.log.roll(isFillerAt(view, 0));
   }
 
   /** Registers the copied records for their queues and the index. */
@@ -88,7 +95,7 @@ export class RecordCopier {
   #requireNext(record: ScannedRecord, size: number): void {
     const { log } = this.#parts;
     const { appendedEnd } = log;
-    if (size > 0 && record.logOffset === appendedEnd && log.fits(size)) return;
+    if (size > 0 && record.start === appendedEnd && log.fits(size)) return;
     throw new StoreError(
       'Unreadable',
       `Cannot copy the log at ${appendedEnd}: the received bytes are not the next record`,

@@ -43,6 +43,8 @@ export class RecordWriter {
   readonly #hostFlag: number;
   /** May be changed at any time. */
   bodyBytesMax: number;
+  /** Room that is left before each record, for the header of an entry. */
+  headerBytes = 0;
   /** Size of the last record. */
   size = 0;
   /** System flags of the last record, with the address bits. */
@@ -61,6 +63,7 @@ export class RecordWriter {
   /** An upper bound of the record's size: removing escapes only makes it smaller. */
   boundOf(input: Append): number {
     return (
+      this.headerBytes +
       FIXED_BYTES_MAX +
       TOPIC_BYTES_MAX +
       (input.bodyEnd - input.bodyStart) +
@@ -80,7 +83,7 @@ export class RecordWriter {
     const topicBytes = topic.nameBytes.length;
     if (topicBytes > TOPIC_BYTES_MAX) return 'topicTooLong';
     const { buffer, view } = chunk;
-    const start = chunk.used;
+    const start = chunk.used + this.headerBytes;
     this.sysFlag =
       (input.sysFlag & ~(SYS_FLAG.bornHostIpv6 | SYS_FLAG.storeHostIpv6)) |
       (input.bornAddress6 === undefined ? 0 : SYS_FLAG.bornHostIpv6) |
@@ -118,9 +121,10 @@ export class RecordWriter {
 
   /** Fills in the offsets and the time, which are assigned at the append. */
   stamp(chunk: Chunk, queueOffset: number, storeTimestamp: number): void {
-    const { view, used } = chunk;
-    writeViewLong(view, used + RECORD.queueOffset, queueOffset);
-    writeViewLong(view, used + RECORD.logOffset, chunk.start + used);
+    const { view } = chunk;
+    const start = chunk.used + this.headerBytes;
+    writeViewLong(view, start + RECORD.queueOffset, queueOffset);
+    writeViewLong(view, start + RECORD.logOffset, chunk.start + start);
     writeViewLong(view, this.#storeTimestampAt, storeTimestamp);
   }
 

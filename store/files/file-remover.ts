@@ -50,7 +50,9 @@ export class FileRemover {
   /** On return the name can be used again, even if someone else had already removed the file. */
   discard(path: string): void {
     const parent = path.slice(0, path.lastIndexOf('/'));
-    const places = this.#others.includes(parent) ? [`${parent}/${INSIDE}`] : this.#places;
+    const places = this.#others.includes(parent)
+      ? this.#places.with(1, `${parent}/${INSIDE}`)
+      : this.#places;
     const place = places.find((folder) => this.#move(path, folder));
     if (place === undefined) {
       const tried = places.join(' or ');

@@ -3,6 +3,8 @@
  * them, and only its name says where it belongs in the log. New files go to the writable folders in
  * turn. Files in a read-only folder are still read, filled up and removed.
  *
+ * A DLedger log has the files with entries in its own folder, and those from before in the plain one.
+ *
  * Invariant: no name is in two folders.
  */
 import { type Disk, makeDurableFolder } from '../../runtime/mod.ts';
@@ -12,15 +14,24 @@ import { storeFolders, writeText } from './store-files.ts';
 /** In the store's root; not empty while the log has several folders. Tools have no other way to know. */
 const NOTE = 'gantry-log-folders';
 
-/** Undefined if the log has only one folder. */
-export function openLogFolders(disk: Disk, options: SpreadOptions): LogFolders | undefined {
+/** Undefined if the log has only one folder. `entriesFolder` is that of a DLedger log. */
+export function openLogFolders(
+  disk: Disk,
+  options: SpreadOptions,
+  entriesFolder?: string,
+): LogFolders | undefined {
   const { moreLogFolders = [], readOnlyLogFolders: readOnly = [] } = options;
+  const { log } = storeFolders(options);
+  const plain = [log, ...moreLogFolders];
+  const roles =
+    entriesFolder === undefined
+      ? { writable: plain, readOnly }
+      : { writable: [entriesFolder], readOnly: [...plain, ...readOnly], plainFolder: log };
   const folders =
-    moreLogFolders.length + readOnly.length === 0
+    roles.writable.length + roles.readOnly.length === 1
       ? undefined
       : new LogFolders(disk, {
-          writable: [storeFolders(options).log, ...moreLogFolders],
-          readOnly,
+          ...roles,
           fileBytes: options.commitLogFileBytes,
           usedRatioMax: () => options.diskLevels.cleanForciblyRatio,
         });
@@ -41,6 +52,8 @@ interface SpreadOptions {
 interface LogFoldersOptions {
   readonly writable: readonly string[];
   readonly readOnly: readonly string[];
+  /** Of a DLedger log: the read-only folder that gets files without entries all the same. */
+  readonly plainFolder?: string;
   readonly fileBytes: number;
   /** A folder is passed over if a new file would fill its disk above this share. */
   readonly usedRatioMax: () => number;
@@ -53,6 +66,8 @@ export class LogFolders {
   readonly #options: LogFoldersOptions;
   /** The folder of each file by its first offset, ascending. */
   readonly #places = new Map<number, string>();
+  /** Where new files go while a DLedger log copies its plain part. */
+  #forcedFolder: string | undefined;
 
   constructor(disk: Disk, options: LogFoldersOptions) {
     this.writable = options.writable;
@@ -95,6 +110,11 @@ export class LogFolders {
   /** Chooses the folder of a new file. If the file cannot be created, the choice stays. */
   place(start: number): void {
     if (this.#places.has(start)) return;
+    if (this.#forcedFolder !== undefined) {
+      makeDurableFolder(this.#disk, this.#forcedFolder);
+      this.#places.set(start, this.#forcedFolder);
+      return;
+    }
     const { fileBytes, usedRatioMax } = this.#options;
     const disks = this.writable.map((folder) => {
       const { freeBytes, totalBytes } = this.#disk.space(folder);
@@ -103,6 +123,15 @@ export class LogFolders {
     const roomy = disks.filter(({ usedRatio }) => usedRatio <= usedRatioMax());
     const emptiest = disks.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
     this.#places.set(start, (roomy[(start / fileBytes) % roomy.length] ?? emptiest).folder);
+  }
+
+  /** The file at `start` gets its first bytes. Returns false if it was made in the wrong folder. */
+  expect(start: number, hasEntries: boolean): boolean {
+    const { plainFolder } = this.#options;
+    const folder = this.find(start);
+    this.#forcedFolder = hasEntries ? undefined : plainFolder;
+    const isOpen = plainFolder === undefined || folder === undefined;
+    return isOpen || this.writable.includes(folder) === hasEntries;
   }
 
   forget(start: number): void {

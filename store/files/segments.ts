@@ -10,6 +10,7 @@ import type { FileRemover } from './file-remover.ts';
 import type { LogFolders } from './log-folders.ts';
 import type { OpenFiles } from './open-files.ts';
 import { StoreError } from './store-error.ts';
+import { useEntriesFormat } from './store-files.ts';
 
 const NAME = /^\d{20}$/;
 
@@ -173,6 +174,18 @@ export class Segments {
     // of queues.
     this.#starts = this.#starts.concat(start);
     this.#deps.unsyncedFolders.add(this.folderOf(start));
+  }
+
+  /**
+   * Call it before the first bytes of the log's file at `start` are written. Returns false if that
+   * file had to be removed, because it was in the wrong folder.
+   */
+  expect(start: number, hasEntries: boolean): boolean {
+    const { files, root, spread } = this.#deps;
+    if (hasEntries) useEntriesFormat(files.disk, root);
+    if (spread === undefined || spread.expect(start, hasEntries)) return true;
+    this.removeFrom(start);
+    return false;
   }
 
   /**

@@ -8,10 +8,10 @@
 import { type Disk, DiskError } from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
 
-/**
- * The format that this version writes. Increase it when older versions cannot read the new format.
- */
+/** The format of a new store. */
 const FORMAT_VERSION = 1;
+/** The log may have entries of DLedger, at which older versions would take it to end. */
+const ENTRIES_FORMAT = 2;
 const TEXT_BYTES_MAX = 4096;
 /** RocketMQ and version 0.1 write digits. */
 const OWN_ABORT = 'gantry';
@@ -23,12 +23,22 @@ export function requireFormat(disk: Disk, folder: string): void {
   const found = disk.exists(path) ? readVersion(disk, path) : undefined;
   if (found === undefined) {
     writeText(disk, path, `{"formatVersion":${FORMAT_VERSION}}\n`);
-  } else if (found > FORMAT_VERSION) {
+  } else if (found > ENTRIES_FORMAT) {
     throw new StoreError(
       'NewerFormat',
-      `Cannot open ${folder}: its format is version ${found}, this program knows versions up to ${FORMAT_VERSION}. Use the version that wrote it or a newer one`,
+      `Cannot open ${folder}: its format is version ${found}, this program knows versions up to ${ENTRIES_FORMAT}. Use the version that wrote it or a newer one`,
     );
   }
+}
+
+export function hasEntriesFormat(disk: Disk, folder: string): boolean {
+  const path = `${folder}/gantry.json`;
+  return disk.exists(path) && readVersion(disk, path) === ENTRIES_FORMAT;
+}
+
+export function useEntriesFormat(disk: Disk, folder: string): void {
+  if (hasEntriesFormat(disk, folder)) return;
+  writeText(disk, `${folder}/gantry.json`, `{"formatVersion":${ENTRIES_FORMAT}}\n`, true);
 }
 
 /** Undefined if the process died while writing the file. */
@@ -82,10 +92,11 @@ export function writeAbort(disk: Disk, folder: string): void {
  * On a full disk the file stays empty: the store must still open, so that it can be read and
  * cleaned.
  */
-export function writeText(disk: Disk, path: string, text: string): void {
+export function writeText(disk: Disk, path: string, text: string, isSynced = false): void {
   const file = disk.open(path, 'create');
   try {
     file.write(Buffer.from(text), 0);
+    if (isSynced) file.syncNow();
   } catch (error) {
     if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
   } finally {

@@ -9,13 +9,13 @@
  * old data may follow, each write ends with zeros.
  */
 
-import { MAGIC_BLANK } from '../../protocol/mod.ts';
 import { assert, DiskError } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import { BlockCache } from './block-cache.ts';
+import { headerBytesAt, writeBlank } from './entry-layout.ts';
 import { LogPrefetcher, type MemoryLimit } from './log-prefetcher.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
@@ -123,13 +123,12 @@ export class CommitLog {
     this.#appendedEnd += bytes;
   }
 
-  /** Ends the file with a blank record: the next record goes to the next file. */
-  roll(): void {
+  /** Ends the file with a blank record or a filler: the next record goes to the next file. */
+  roll(isFiller = false): void {
     const chunk = this.#tail.current;
     const { fileBytes } = this.segments;
     const left = fileBytes - (this.#appendedEnd % fileBytes);
-    chunk.view.setInt32(chunk.used, left);
-    chunk.view.setInt32(chunk.used + 4, MAGIC_BLANK);
+    writeBlank(chunk.view, chunk.used, left, isFiller);
     chunk.used += MARK_BYTES;
     this.#appendedEnd += left;
     this.#tail.startAt(this.#appendedEnd);
@@ -143,6 +142,7 @@ export class CommitLog {
     for (const chunk of this.#tail.chunksFrom(this.#writtenEnd)) {
       const from = Math.max(0, this.#writtenEnd - chunk.start);
       const position = chunk.start + from;
+      if (position % this.segments.fileBytes === 0) this.#beginFile(chunk);
       if (!this.segments.has(position)) this.#addFile(position);
       else if (position >= this.#nextFile.start) this.#nextFile.finishNow();
       const { used } = chunk;
@@ -438,6 +438,12 @@ export class CommitLog {
     const aheadBytes = Math.min(NEXT_FILE_AHEAD_BYTES, fileBytes / 4);
     if (this.#writtenEnd >= end - aheadBytes) this.#nextFile.make();
     this.#nextFileFrom = this.segments.end - aheadBytes;
+  }
+
+  #beginFile({ start, used, view }: Chunk): void {
+    if (used === 0 || this.segments.expect(start, headerBytesAt(view, 0) > 0)) return;
+    this.#nextFile.forget();
+    this.#nextFileFrom = 0;
   }
 
   /** Makes a new file's name and size durable before anything is written to it. */

@@ -7,7 +7,6 @@
  */
 import {
   crc32,
-  MAGIC_BLANK,
   MAGIC_V1,
   MAGIC_V2,
   RECORD,
@@ -17,15 +16,21 @@ import {
 } from '../../protocol/mod.ts';
 import type { Log } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
+import {
+  BLANK_BYTES,
+  headerBytesAt,
+  isBlankAt,
+  isEntryAt,
+  readEntryTerm,
+  sizeAt,
+} from './entry-layout.ts';
 import { bodyAt, storeTimestampAt } from './record-layout.ts';
 
 const BLOCK_BYTES = 1024 * 1024;
 /** The size that a disk writes completely or not at all. */
 const SECTOR_BYTES = 512;
-/** A blank record has only a size and a magic number. */
-export const BLANK_BYTES = 8;
 
-/** Results of reading a record; a positive result is the size of the record. */
+/** Results of reading a record; a positive result is its size, with its header if it has one. */
 const NOT_A_RECORD = 0;
 export const BLANK = -1;
 /** The record continues after the available bytes. */
@@ -49,6 +54,9 @@ export class ScannedRecord {
   buffer: Buffer = Buffer.alloc(0);
   logOffset = 0;
   size = 0;
+  /** Of its entry in a DLedger log; both are 0 without one. */
+  headerBytes = 0;
+  term = 0;
   queueId = 0;
   queueOffset = 0;
   sysFlag = 0;
@@ -57,6 +65,11 @@ export class ScannedRecord {
   topicEnd = 0;
   propertiesStart = 0;
   propertiesEnd = 0;
+
+  /** Where its header begins, or else the record. */
+  get start(): number {
+    return this.logOffset - this.headerBytes;
+  }
 
   get end(): number {
     return this.logOffset + this.size;
@@ -79,15 +92,26 @@ export class ScannedRecord {
 
   /**
    * Reads the record at `position` of `buffer`, of which `limit` bytes are filled. Returns the size
-   * of the record or one of the codes above.
+   * of the record with its header, or one of the codes above.
    */
   read(buffer: Buffer, view: DataView, position: number, limit: number): number {
-    if (position + RECORD_BYTES_MIN > limit) {
-      return this.#isBlank(view, position, limit) ? BLANK : CUT;
-    }
+    if (position + BLANK_BYTES > limit) return CUT;
+    if (isBlankAt(view, position)) return BLANK;
+    const headerBytes = headerBytesAt(view, position);
+    const size = this.#readRecord(buffer, view, position + headerBytes, limit);
+    this.headerBytes = headerBytes;
+    this.term = 0;
+    if (size <= 0 || headerBytes === 0) return size;
+    this.term = readEntryTerm(view, position);
+    const isEntry =
+      isEntryAt(view, position, this.start) && sizeAt(view, position) === headerBytes + size;
+    return isEntry ? headerBytes + size : NOT_A_RECORD;
+  }
+
+  #readRecord(buffer: Buffer, view: DataView, position: number, limit: number): number {
+    if (position + RECORD_BYTES_MIN > limit) return CUT;
     const size = view.getInt32(position);
     const magic = view.getInt32(position + RECORD.magic);
-    if (magic === MAGIC_BLANK) return BLANK;
     if ((magic !== MAGIC_V1 && magic !== MAGIC_V2) || size < RECORD_BYTES_MIN) return NOT_A_RECORD;
     if (position + size > limit) return CUT;
     this.buffer = buffer;
@@ -113,12 +137,6 @@ export class ScannedRecord {
     this.topicEnd += distance;
     this.propertiesStart += distance;
     this.propertiesEnd += distance;
-  }
-
-  #isBlank(view: DataView, position: number, limit: number): boolean {
-    return (
-      position + BLANK_BYTES <= limit && view.getInt32(position + RECORD.magic) === MAGIC_BLANK
-    );
   }
 
   #findParts(view: DataView, bodyEnd: number, end: number, magic: number): boolean {
@@ -215,7 +233,7 @@ export class LogScan {
     return limit;
   }
 
-  /** The record at `offset`; undefined if there is none. Reads no more. Valid until the next call. */
+  /** The record or entry at `offset`, if any. Reads no more. Valid until the next call. */
   find(offset: number): ScannedRecord | undefined {
     this.#filled = 0;
     return this.#recordAt(offset, RECORD_BYTES_MIN) > 0 ? this.#record : undefined;
@@ -227,7 +245,7 @@ export class LogScan {
       const isInside = position >= 0 && position < this.#filled;
       if (isInside) {
         const size = this.#record.read(this.#buffer, this.#view, position, this.#filled);
-        if (size > 0 && this.#record.logOffset !== offset) return NOT_A_RECORD;
+        if (size > 0 && this.#record.start !== offset) return NOT_A_RECORD;
         if (size !== CUT) return size;
       }
       if (isFresh) return NOT_A_RECORD;
@@ -264,18 +282,18 @@ export class LogScan {
   }
 
   #sizeAt(offset: number): number {
-    const bytes = Buffer.alloc(4);
-    return this.#segments.read(bytes, offset) === 4 ? bytes.readInt32BE(0) : 0;
+    const bytes = Buffer.alloc(BLANK_BYTES);
+    const view = viewOf(bytes);
+    const isRead = this.#segments.read(bytes, offset) === BLANK_BYTES;
+    return isRead && !isBlankAt(view, 0) ? sizeAt(view, 0) : 0;
   }
 }
 
-/**
- * Start of the file that contains the byte before `end`, if a record begins there; otherwise -1.
- */
+/** The first record of the file that contains the byte before `end`; -1 if there is none. */
 export function recordBefore(segments: Segments, end: number): number {
   if (end <= segments.start) return -1;
   const start = segments.startFor(end - 1);
-  return new LogScan(segments).find(start) === undefined ? -1 : start;
+  return new LogScan(segments).find(start)?.logOffset ?? -1;
 }
 
 /** Logs that messages were lost in a damaged part of the log. */

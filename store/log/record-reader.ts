@@ -1,6 +1,14 @@
 /** Reads single records by log offset, for all uses except reading a queue. */
-import { MAGIC_BLANK, RECORD, RECORD_BYTES_MIN, readLong, viewOf } from '../../protocol/mod.ts';
+import { RECORD, RECORD_BYTES_MIN, readLong, viewOf } from '../../protocol/mod.ts';
 import type { CommitLog } from './commit-log.ts';
+import {
+  BLANK_BYTES,
+  ENTRY_HEADER_BYTES,
+  type EntryPosition,
+  isBlankAt,
+  isEntryAt,
+  readEntryPosition,
+} from './entry-layout.ts';
 import { isRecordAt, storeTimestampAt } from './record-layout.ts';
 
 /** Enough for the fields before the body, also with IPv6 hosts. */
@@ -32,22 +40,45 @@ export class RecordReader {
     return copied === size ? record : undefined;
   }
 
-  /** Store time of the record at `offset`; undefined if there is none. */
+  /** Store time of the record or entry at `offset`; undefined if there is none. */
   readonly storeTimeOf = (offset: number): number | undefined => {
-    if (!this.#readHead(offset)) return undefined;
+    if (!this.#readHead(offset) && !this.#readHead(this.skipHeader(offset))) return undefined;
     return readLong(this.#head, storeTimestampAt(this.#head.readInt32BE(RECORD.sysFlag)));
   };
 
-  /**
-   * Whether the log can be cut at `offset`: it must be the start of a record (or blank record) or
-   * the end of the log.
-   */
+  /** Whether the log can be cut at `offset`: a record, an entry or a blank begins, or it ends. */
   isBoundary(offset: number): boolean {
+    if (offset === this.#log.writtenEnd || this.isBlank(offset)) return true;
+    return this.#readHead(this.skipHeader(offset));
+  }
+
+  isBlank(offset: number): boolean {
+    return this.#readFirst(offset, BLANK_BYTES) && isBlankAt(this.#headView, 0);
+  }
+
+  /** The offset of the record, if an entry begins at `offset`; otherwise `offset`. */
+  skipHeader(offset: number): number {
+    const isEntry =
+      this.#readFirst(offset, ENTRY_HEADER_BYTES) && isEntryAt(this.#headView, 0, offset);
+    return isEntry ? offset + ENTRY_HEADER_BYTES : offset;
+  }
+
+  /** Index and term of the entry at `offset`, which need not be written yet. */
+  findEntry(offset: number): EntryPosition | undefined {
+    if (offset < this.#log.writtenEnd) {
+      return this.skipHeader(offset) > offset ? readEntryPosition(this.#headView, 0) : undefined;
+    }
+    const memory = this.#log.findInMemory(offset, ENTRY_HEADER_BYTES);
+    const at = offset - (memory?.start ?? 0);
+    return memory && isEntryAt(memory.view, at, offset)
+      ? readEntryPosition(memory.view, at)
+      : undefined;
+  }
+
+  #readFirst(offset: number, bytes: number): boolean {
     const log = this.#log;
-    if (offset === log.writtenEnd || this.#readHead(offset)) return true;
-    const blank = this.#head.subarray(0, 8);
     const isInside = offset >= log.minOffset && offset < log.writtenEnd;
-    return isInside && log.copy(blank, offset) === 8 && blank.readInt32BE(4) === MAGIC_BLANK;
+    return isInside && log.copy(this.#head.subarray(0, bytes), offset) === bytes;
   }
 
   /** Whether a record begins at `offset`, judged by its first fields. */

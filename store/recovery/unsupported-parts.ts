@@ -49,11 +49,6 @@ const unsupported: readonly UnsupportedPart[] = [
         : file('config/lmqConsumerOffset.json')(disk, folder),
     remedy: 'Copy that file to consumerOffset.json to keep the offsets of ordinary topics',
   },
-  {
-    name: 'a DLedger commit log',
-    find: subfolder('', (name) => name.startsWith('dledger-')),
-    remedy: 'Remove that folder if its messages are no longer needed',
-  },
 ];
 
 /**

@@ -2,6 +2,7 @@
 import { viewOf } from '../../protocol/mod.ts';
 import { DiskError, type Log } from '../../runtime/mod.ts';
 import type { CommitLog } from '../log/commit-log.ts';
+import { BLANK_BYTES, sizeAt } from '../log/entry-layout.ts';
 import { BLANK, LogScan, ScannedRecord } from '../log/log-scan.ts';
 
 const FAILURES_MAX = 1000;
@@ -93,7 +94,7 @@ export class LogRepair {
           break;
         }
         log.rewrite(record, at);
-        offset += record.readInt32BE(0);
+        offset += sizeAt(viewOf(record), 0);
       }
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
@@ -114,17 +115,18 @@ export class LogRepair {
     if (!this.#isConfirmed(offset, 1)) return false;
     const record = scan.find(offset);
     if (record !== undefined) return record.isTorn;
-    const mark = Buffer.alloc(8);
+    const mark = Buffer.alloc(BLANK_BYTES);
     this.#parts.log.segments.read(mark, offset);
     return !this.#isValid(mark, offset);
   }
 
   #isValid(bytes: Buffer, offset: number): boolean {
     const record = this.#record;
-    const size = record.read(bytes, viewOf(bytes), 0, bytes.length);
+    const view = viewOf(bytes);
+    const size = record.read(bytes, view, 0, bytes.length);
     const { fileBytes } = this.#parts.log.segments;
-    if (size === BLANK) return bytes.readInt32BE(0) === fileBytes - (offset % fileBytes);
-    return size > 0 && size === bytes.length && record.logOffset === offset && !record.isTorn;
+    if (size === BLANK) return sizeAt(view, 0) === fileBytes - (offset % fileBytes);
+    return size > 0 && size === bytes.length && record.start === offset && !record.isTorn;
   }
 
   #isConfirmed(offset: number, bytes: number): boolean {

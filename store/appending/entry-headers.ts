@@ -1,0 +1,24 @@
+/** Numbers the entries that the leader of a DLedger group appends in one term. */
+import { type EntryPosition, writeEntryHeader } from '../log/entry-layout.ts';
+import type { Chunk } from '../log/log-tail.ts';
+
+export class EntryHeaders {
+  readonly #findLast: () => EntryPosition | undefined;
+  readonly #position: { index: number; readonly term: number };
+  /** The end of the last entry. If the log ends elsewhere, it was cut or has a new file. */
+  #end = -1;
+
+  constructor(term: number, findLast: () => EntryPosition | undefined) {
+    this.#findLast = findLast;
+    this.#position = { index: -1, term };
+  }
+
+  /** Writes the header at the end of `chunk`, for the entry of `bytes` that is encoded there. */
+  write({ start, used, view }: Chunk, bytes: number): void {
+    const position = this.#position;
+    if (start + used !== this.#end) position.index = this.#findLast()?.index ?? -1;
+    position.index++;
+    writeEntryHeader(view, used, position);
+    this.#end = start + used + bytes;
+  }
+}

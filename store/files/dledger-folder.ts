@@ -1,0 +1,142 @@
+/**
+ * The folder of a DLedger log, as RocketMQ has it:
+ *
+ *     dledger-<id>/data/        the files of the log that have entries
+ *     dledger-<id>/index/       for each entry 32 bytes: i32 1 | i64 log offset | i32 size | i64 index | i64 term
+ *     dledger-<id>/checkpoint   `committedIndex`: up to this entry the log is committed
+ *     dledger-<id>/currterm     the broker's vote
+ *
+ * We write no index: RocketMQ builds it from the log at its start if it is missing or too short.
+ */
+import {
+  type Disk,
+  DiskError,
+  makeDurableFolder,
+  readText,
+  replaceFile,
+} from '../../runtime/mod.ts';
+import { StoreError } from './store-error.ts';
+import { foldersIn, hasEntriesFormat, storeFolders, useEntriesFormat } from './store-files.ts';
+
+const PREFIX = 'dledger-';
+const UNIT_BYTES = 32;
+
+/** The options of the store that matter here. */
+interface DledgerOptions {
+  readonly folder: string;
+  readonly commitLogFolder?: string;
+  readonly dledgerId?: string | undefined;
+  readonly dledgerDataFolder?: string;
+  readonly takesDledgerLog?: boolean;
+}
+
+export class DledgerFolder {
+  readonly path: string;
+  readonly dataFolder: string;
+  readonly #disk: Disk;
+
+  constructor(disk: Disk, { dledgerDataFolder, folder }: DledgerOptions, id: string) {
+    this.#disk = disk;
+    this.path = `${folder}/${PREFIX}${id}`;
+    this.dataFolder = dledgerDataFolder ?? `${this.path}/data`;
+  }
+
+  /** The names of the log's files, ascending. */
+  get files(): string[] {
+    return this.#disk
+      .list(this.dataFolder)
+      .flatMap(({ kind, name }) => (kind === 'file' ? name : []));
+  }
+
+  /** The end of the committed log when RocketMQ last saved it; 0 if that is not known. */
+  readCommittedEnd(): number {
+    const disk = this.#disk;
+    const [, index] =
+      /^committedIndex=(\d+)/m.exec(readText(disk, `${this.path}/checkpoint`)) ?? [];
+    const position = Number(index) * UNIT_BYTES;
+    const found = disk.list(`${this.path}/index`).findLast(({ name }) => Number(name) <= position);
+    if (found === undefined) return 0;
+    const unit = Buffer.alloc(UNIT_BYTES);
+    const file = disk.open(`${this.path}/index/${found.name}`, 'read');
+    try {
+      file.read(unit, position - Number(found.name));
+    } finally {
+      file.close();
+    }
+    const isIts = Number(unit.readBigInt64BE(16)) === Number(index);
+    return isIts ? Number(unit.readBigInt64BE(4)) + unit.readInt32BE(12) : 0;
+  }
+
+  /** For RocketMQ, which would otherwise add the log to its queues again from an earlier entry on. */
+  async saveCommitted(committedIndex: number, endIndex: number): Promise<void> {
+    await this.#disk.remove(`${this.path}/index`);
+    const text = `endIndex=${endIndex}\ncommittedIndex=${committedIndex}\n`;
+    replaceFile(this.#disk, `${this.path}/checkpoint`, text);
+  }
+}
+
+/** Undefined unless the broker is in a DLedger group. */
+export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerFolder | undefined {
+  const { dledgerId, folder } = options;
+  if (dledgerId === undefined) return undefined;
+  const own = new DledgerFolder(disk, options, dledgerId);
+  // The queues would refer to a log that the broker does not see.
+  const [other] = findUsedFolders(disk, options);
+  if (other !== undefined && !disk.exists(own.path)) {
+    throw new StoreError(
+      'BadOption',
+      `Cannot open ${folder}: dLegerSelfId is "${dledgerId}", but the store has ${other.path}. Use that id, or an empty store`,
+    );
+  }
+  if (own.files.length > 0) useEntriesFormat(disk, folder);
+  return own;
+}
+
+/**
+ * For a broker that is in no DLedger group: moves the files of a DLedger log to the plain log, or
+ * refuses the store. It can be repeated after a crash. `isOurs`: Gantry has written the store last.
+ */
+export async function leaveDledger(
+  disk: Disk,
+  options: DledgerOptions,
+  isOurs: boolean,
+): Promise<void> {
+  const { folder } = options;
+  const [found, ...more] = findUsedFolders(disk, options);
+  // Version 0.1 ignored such a folder, and wrote its own log.
+  if (found === undefined || (isOurs && !hasEntriesFormat(disk, folder))) return;
+  if (options.takesDledgerLog !== true || more.length > 0) {
+    throw new StoreError(
+      'NotSupported',
+      `Cannot open ${folder}: it has a DLedger commit log (${found.path}). Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it`,
+    );
+  }
+  useEntriesFormat(disk, folder);
+  moveFiles(disk, found, storeFolders(options).log);
+  await disk.remove(found.path);
+}
+
+function findUsedFolders(disk: Disk, options: DledgerOptions): DledgerFolder[] {
+  return foldersIn(disk, options.folder)
+    .filter((name) => name.startsWith(PREFIX))
+    .map((name) => new DledgerFolder(disk, options, name.slice(PREFIX.length)))
+    .filter(({ files }) => files.length > 0);
+}
+
+function moveFiles(disk: Disk, { dataFolder, files }: DledgerFolder, target: string): void {
+  const refusal = (reason: string): StoreError =>
+    new StoreError(
+      'NotSupported',
+      `Cannot move the log from ${dataFolder} to ${target}: ${reason}`,
+    );
+  const taken = files.find((name) => disk.exists(`${target}/${name}`));
+  if (taken !== undefined) throw refusal(`both have the file ${taken}. Move one of them elsewhere`);
+  makeDurableFolder(disk, target);
+  try {
+    for (const name of files) disk.rename(`${dataFolder}/${name}`, `${target}/${name}`);
+  } catch (error) {
+    if (!(error instanceof DiskError) || error.code !== 'OtherDisk') throw error;
+    throw refusal('they are on different disks. Set storePathCommitLog to a folder on the first');
+  }
+  for (const changed of [target, dataFolder]) disk.syncFolder(changed);
+}

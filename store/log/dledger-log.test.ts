@@ -1,0 +1,182 @@
+/** A store whose records are the entries of a DLedger log. */
+import { expect, test } from 'vitest';
+import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
+
+const dledgerId = 'n0';
+const DATA = 'dledger-n0/data';
+const AS_ROCKETMQ_LEAVES_IT = Buffer.alloc(4096);
+const large = { body: 'x'.repeat(1500) };
+
+async function leading(term = 7): Promise<DrivenStore> {
+  const driven = new DrivenStore({ dledgerId });
+  (await driven.open()).rawLog.beginTerm(term);
+  return driven;
+}
+
+/** Reads the files as RocketMQ does at its start, and returns `index:term` of each entry. */
+function entriesOf(driven: DrivenStore): string[] {
+  const entries: string[] = [];
+  for (const [path, bytes] of driven.files(DATA)) {
+    const start = Number(path.slice(-20));
+    let at = 0;
+    for (; bytes.readInt32BE(at) === 1; at += bytes.readInt32BE(at + 4)) {
+      expect(Number(bytes.readBigInt64BE(at + 24))).toBe(start + at);
+      expect(bytes.readInt32BE(at + 44) + 48).toBe(bytes.readInt32BE(at + 4));
+      entries.push(`${bytes.readBigInt64BE(at + 8)}:${bytes.readBigInt64BE(at + 16)}`);
+    }
+    const end = [bytes.readInt32BE(at), bytes.readInt32BE(at + 4)];
+    expect([
+      [0, 0],
+      [-1, bytes.length - at],
+    ]).toContainEqual(end);
+  }
+  return entries;
+}
+
+function copyLog(from: DrivenStore, to: DrivenStore): void {
+  const { appendedEnd } = to.store;
+  const lent = from.store.rawLog.lend(appendedEnd, from.store.writtenEnd - appendedEnd);
+  const bytes = Buffer.concat(lent.buffers);
+  expect(to.store.appendRecords(bytes, 0, bytes.length)).toBe(bytes.length);
+  to.store.commit();
+}
+
+test('an entry has the bytes that RocketMQ writes, and its message the offset after them', async () => {
+  const driven = await leading(1);
+  driven.put({ body: 'abc' });
+  const [file] = driven.files(DATA).values();
+  expect(driven.output.logOffset).toBe(48);
+  expect(file?.subarray(0, 52).toString('hex')).toBe(
+    [
+      '00000001 00000094 0000000000000000 0000000000000001 0000000000000000',
+      '00000000 00000000 00000000 00000064 00000064',
+    ]
+      .join('')
+      .replaceAll(' ', ''),
+  );
+  expect([driven.bodyAt(48), driven.bodyAt(0)]).toEqual(['abc', undefined]);
+});
+
+test('indexes have no gap: not after half a batch, a new file, a cut, a crash or a full disk', async () => {
+  const driven = await leading();
+  const { rawLog } = driven.store;
+  driven.append(large);
+  const { logOffset } = driven.append(large);
+  driven.append(large);
+  driven.store.rollBack(logOffset);
+  for (let count = 0; count < 6; count++) driven.put(large);
+  const cut = driven.store.writtenEnd;
+  driven.put(large, large, large);
+  driven.store.truncate(cut);
+  rawLog.beginTerm(8);
+  driven.store.keepTogether(8000);
+  driven.store.commit();
+  driven.put(large);
+  driven.host.diskFaults.full = true;
+  driven.put(large, large, large);
+  driven.host.diskFaults.full = false;
+  driven.kill();
+  (await driven.open()).rawLog.beginTerm(9);
+  driven.put(large);
+  const terms = [7, 7, 7, 7, 7, 7, 7, 8, 9];
+  expect(entriesOf(driven)).toEqual(terms.map((term, index) => `${index}:${term}`));
+  expect(driven.served()).toHaveLength(terms.length);
+});
+
+test('queues and index are rebuilt from entries, and a follower copies the same bytes', async () => {
+  const leader = await leading();
+  for (let count = 0; count < 12; count++) leader.put({ ...large, properties: { KEYS: 'k' } });
+  const follower = new DrivenStore({ dledgerId });
+  await follower.open();
+  copyLog(leader, follower);
+  expect(follower.files(DATA)).toEqual(leader.files(DATA));
+  await follower.close();
+  for (const path of ['consumequeue', 'index', 'checkpoint']) await follower.remove(path);
+  await follower.open();
+  expect(follower.served()).toEqual(leader.served());
+  expect(follower.byKey('orders', 'k')).toEqual(leader.byKey('orders', 'k'));
+  expect(follower.store.facts().earliestStoreTimestamp).toBeGreaterThan(0);
+});
+
+test.each([1, 3, 4, 5, 11])('the terms are found again if each has %i entries', async (count) => {
+  const driven = await leading();
+  const terms = [3, 4, 9, 12].map((term) => {
+    const start = driven.store.rawLog.beginTerm(term);
+    for (let entry = 0; entry < count; entry++) driven.put(large);
+    return { term, start };
+  });
+  expect(driven.store.rawLog.findTerms()).toEqual(terms);
+});
+
+test('what RocketMQ has committed is confirmed, and it learns what we have confirmed', async () => {
+  const driven = await leading();
+  const ends = [1, 2, 3].map(() => driven.append().logEnd);
+  driven.store.commit();
+  driven.kill();
+  const unit = Buffer.alloc(32);
+  unit.writeBigInt64BE(BigInt(ends[0] ?? 0), 4);
+  unit.writeInt32BE((ends[1] ?? 0) - (ends[0] ?? 0), 12);
+  unit.writeBigInt64BE(1n, 16);
+  driven.runtime.disk.makeFolder(`${FOLDER}/dledger-n0/index`);
+  driven.write(`dledger-n0/index/${'0'.repeat(20)}`, unit, 32);
+  driven.write('dledger-n0/checkpoint', Buffer.from('endIndex=2\ncommittedIndex=1\n'));
+  driven.write('checkpoint', AS_ROCKETMQ_LEAVES_IT);
+  expect((await driven.open({ confirmBy: () => 0 })).confirmOffset).toBe(ends[1]);
+  expect(driven.served()).toHaveLength(2);
+  driven.store.confirmBy(() => ends[2] ?? 0);
+  driven.store.rawLog.beginTerm(8);
+  driven.put();
+  await driven.close();
+  const files = driven.files('dledger-n0');
+  expect(files.get('dledger-n0/checkpoint')?.toString()).toBe('endIndex=3\ncommittedIndex=2\n');
+  expect([...files.keys()].filter((path) => path.includes('index'))).toEqual([]);
+});
+
+test('a plain log goes on as a DLedger log, and its files stay apart on every broker', async () => {
+  const leader = new DrivenStore();
+  await leader.open();
+  for (let count = 0; count < 9; count++) leader.put(large);
+  await leader.close();
+  expect((await leader.open({ dledgerId })).rawLog.beginTerm(7)).toBe(2 * 8192);
+  for (let count = 0; count < 6; count++) leader.put(large);
+  expect(entriesOf(leader)).toEqual([0, 1, 2, 3, 4, 5].map((index) => `${index}:7`));
+  expect(leader.store.rawLog.findTerms()).toEqual([
+    { term: 0, start: 0 },
+    { term: 7, start: 2 * 8192 },
+  ]);
+  const follower = new DrivenStore({ dledgerId });
+  await follower.open();
+  copyLog(leader, follower);
+  await follower.reopen();
+  expect(follower.served()).toHaveLength(15);
+  for (const folder of ['commitlog', DATA]) {
+    expect([...follower.files(folder).keys()]).toEqual([...leader.files(folder).keys()]);
+  }
+});
+
+test('a DLedger log goes on as a plain one only in a group with controllers', async () => {
+  const driven = await leading();
+  for (let count = 0; count < 6; count++) driven.put(large);
+  await driven.close();
+  const plain = { dledgerId: undefined };
+  await expect(driven.open(plain)).rejects.toThrow(
+    'Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it',
+  );
+  await driven.open({ ...plain, takesDledgerLog: true });
+  for (let count = 0; count < 6; count++) driven.put(large);
+  driven.kill();
+  await driven.open(plain);
+  expect(driven.served()).toHaveLength(12);
+  expect(driven.runtime.disk.exists(`${FOLDER}/dledger-n0`)).toBe(false);
+  // Earlier versions would take the first entry for the end of the log.
+  expect(driven.files('.').get('./gantry.json')?.toString()).toBe('{"formatVersion":2}\n');
+});
+
+test('the store of one broker is refused under the id of another', async () => {
+  const driven = await leading();
+  driven.put();
+  await driven.close();
+  await expect(driven.open({ dledgerId: 'n1' })).rejects.toThrow(
+    `dLegerSelfId is "n1", but the store has ${FOLDER}/dledger-n0`,
+  );
+});

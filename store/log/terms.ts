@@ -1,0 +1,37 @@
+/** Finds where each term begins in a DLedger log, reading only the files in which one does. */
+import type { Segments } from '../files/segments.ts';
+import { LogScan, type ScannedRecord } from './log-scan.ts';
+
+export interface Term {
+  readonly term: number;
+  /** The end of the last record of an earlier term, or the start of the log. */
+  readonly start: number;
+}
+
+/** Records without a header have the term 0, and so has all that is before them. */
+export function findTerms(segments: Segments, end: number): Term[] {
+  const scan = new LogScan(segments);
+  const starts = segments.starts.filter((start) => start < end);
+  const firstTerms = starts.map((start) => scan.find(start)?.term);
+  let terms: Term[] = [];
+  let lastEnd = segments.start;
+  const visit = (record: ScannedRecord): void => {
+    const { term } = record;
+    // After a damaged part, the scan finds a record without its header.
+    const isOwnTerm = record.headerBytes > 0 || record.start === lastEnd || terms.length === 0;
+    if (isOwnTerm && term !== terms.at(-1)?.term) {
+      terms = term === 0 ? [{ term, start: segments.start }] : [...terms, { term, start: lastEnd }];
+    }
+    lastEnd = record.end;
+  };
+  for (const [index, start] of starts.entries()) {
+    const isUniform =
+      firstTerms[index] !== undefined && firstTerms[index] === firstTerms[index + 1];
+    const until = isUniform ? start + 1 : Math.min(end, start + segments.fileBytes);
+    if (firstTerms[index] === 0) lastEnd = start;
+    const scannedEnd = scan.run(start, visit, { until, validEnd: until });
+    // The blank that ends the plain part of a log belongs to that part.
+    if (firstTerms[index] === 0) lastEnd = scannedEnd;
+  }
+  return terms;
+}

@@ -11,7 +11,6 @@ import { upload } from './backup/upload.ts';
 import type { BrokerConfig } from './config.ts';
 import type { MetadataJournal } from './journal/journal.ts';
 import type { BrokerMeter } from './metrics.ts';
-import { logFoldersOf } from './options/storing.ts';
 import { parseTime } from './options/times.ts';
 import type { ReplicaGroup } from './replication-mode.ts';
 
@@ -81,18 +80,9 @@ function keepRestored({ runtime, config, store }: Sources): void {
   });
 }
 
-/**
- * The live replica in sync with the lowest id, or else the master. Without controllers, each broker
- * that has the options.
- */
-async function isChosen({ membership }: ReplicaGroup): Promise<boolean> {
-  if (membership === undefined) return true;
-  if (!membership.hasRole) return false;
-  const { ownId, members } = await membership.askForMembers();
-  const replicas = (members?.inSyncReplicas ?? [])
-    .filter(({ brokerId, alive }) => alive !== false && brokerId !== members?.masterBrokerId)
-    .map(({ brokerId }) => brokerId);
-  return ownId === (replicas.length > 0 ? Math.min(...replicas) : members?.masterBrokerId);
+/** Without elections, each broker that has the options takes backups. */
+function isChosen({ membership }: ReplicaGroup): Promise<boolean> {
+  return membership?.isChosenForBackups() ?? Promise.resolve(true);
 }
 
 function takeFrom(
@@ -112,7 +102,7 @@ function takeFrom(
     if (!(await isChosen(group))) return undefined;
     const files = new LogFiles({
       runtime,
-      folders: Object.values(logFoldersOf(config)).flat(),
+      pathOf: (start) => store.rawLog.pathOf(start),
       fileBytes: mappedFileSizeCommitLog,
       onDamage: (offset) => {
         if (!signal.aborted) store.rawLog.check(offset);

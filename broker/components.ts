@@ -23,7 +23,7 @@ import { RebalanceNotices } from './clients/rebalance-notices.ts';
 import { SubscriptionRefresh } from './clients/subscription-refresh.ts';
 import type { BrokerConfig } from './config.ts';
 import { DelayService } from './delays/delay-service.ts';
-import type { MembershipPorts } from './failover/membership.ts';
+import type { MembershipPorts } from './failover/group-membership.ts';
 import { Duplicates } from './idempotence/duplicates.ts';
 import { MetadataJournal } from './journal/journal.ts';
 import { TimerTable } from './journal/timer-table.ts';

@@ -23,6 +23,7 @@ import {
 } from '../config/mod.ts';
 import { acting, checkActing } from './options/acting.ts';
 import { backingUp, checkBackups, restoring } from './options/backups.ts';
+import { checkDledger, dledgerOptions } from './options/dledger.ts';
 import { idempotence } from './options/idempotence.ts';
 import { popping } from './options/pop.ts';
 import { electing, replicating } from './options/replicating.ts';
@@ -370,6 +371,7 @@ const brokerOptions = {
   ...idempotence,
   ...electing,
   ...acting,
+  ...dledgerOptions,
   ...backingUp,
   ...restoring,
   ...tlsOptions,
@@ -392,15 +394,20 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
     ...(logFoldersOf(config).writable.length === 0
       ? ['storePathCommitLog has no folder for new files; expected one that is not read-only']
       : []),
-    ...checkActing(config),
+    ...checkActing(config, hasElections(config)),
+    ...checkDledger(config),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']
       : []),
-    ...(config.brokerRole === 'SLAVE' && config.brokerId === 0 && !config.enableControllerMode
+    ...(config.brokerRole === 'SLAVE' && config.brokerId === 0 && !hasElections(config)
       ? ['brokerId is 0, which is the master; expected another number for each SLAVE']
       : []),
   ],
 };
+
+export function hasElections(config: BrokerConfig): boolean {
+  return config.enableControllerMode || config.enableDLegerCommitLog;
+}
 
 /** Whether `host` is an address that identifies this broker, so not a wildcard. */
 function isOwnAddress(host: string): boolean {

@@ -13,6 +13,7 @@ import { openBucket as openS3 } from '../bucket/mod.ts';
 import { MetricsRegistry, parseLabels } from '../metrics/mod.ts';
 import { brokerRequests, loadNativeCrc32 } from '../protocol/mod.ts';
 import {
+  BUFFER_BYTES_MIN,
   bufferBytesMaxOf,
   connectionsMaxOf,
   dispatcher,
@@ -31,6 +32,7 @@ import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
 import { dropTopic } from './deletions.ts';
 import { GroupAddress } from './failover/group-address.ts';
+import type { OpenPort } from './failover/group-membership.ts';
 import { GroupPort } from './failover/group-port.ts';
 import { startServices } from './lifecycle.ts';
 import { fastPull } from './pulling/fast-pull.ts';
@@ -121,12 +123,12 @@ export async function startBroker(
   let groupPort: GroupPort | undefined;
   try {
     if (!parts.journal.load()) replication.onTablesLost?.();
-    server = await listen(parts, handlers);
+    const guard = guardOf(parts);
+    await membership?.listen?.(furtherPorts(parts, guard));
+    server = await listen(parts, handlers, guard);
     groupPort = await serveGroup(parts, server);
   } catch (error) {
-    // After a clean close of the store, the next start does not apply the journal again.
-    if (parts.journal.isOn && !parts.tables.metadata.stop()) parts.store.requireRecovery();
-    await parts.store.close();
+    await abandon(parts);
     throw error;
   }
   schedule = () => server.schedule();
@@ -155,6 +157,14 @@ export async function startBroker(
     close: stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+/** Closes the parts of a broker that could not start. */
+async function abandon({ group, journal, store, tables }: BrokerParts): Promise<void> {
+  await group.membership?.stop();
+  // After a clean close of the store, the next start does not apply the journal again.
+  if (journal.isOn && !tables.metadata.stop()) store.requireRecovery();
+  await store.close();
 }
 
 function createRegistry(config: BrokerConfig, labels: BrokerOptions['labels']): MetricsRegistry {
@@ -191,10 +201,34 @@ function createRegistration({
   return registration;
 }
 
-async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<RemotingServer> {
-  const { runtime, config, store, metrics, noteRefusal, clients, sending, pulling } = parts;
+function guardOf({ runtime, config, metrics, noteRefusal, store, tables }: BrokerParts) {
   const { clock, log } = runtime;
-  const { users } = parts.tables;
+  return brokerAccess({ clock, log, config, metrics, noteRefusal, store, users: tables.users });
+}
+
+function furtherPorts(
+  { config, runtime }: BrokerParts,
+  { access }: ReturnType<typeof guardOf>,
+): OpenPort {
+  return (port, served) => {
+    const options = {
+      address: { host: config.bindAddress, port },
+      bufferBytesMax: BUFFER_BYTES_MIN,
+      idleMs: config.serverChannelMaxIdleTimeSeconds * 1000,
+      tls: serverTlsOf(runtime, config),
+      isProxySender: proxySendersOf(config),
+    };
+    return RemotingServer.listen(runtime, options, { ...served, ...(access && { access }) });
+  };
+}
+
+async function listen(
+  parts: BrokerParts,
+  handlers: BrokerHandlers,
+  guard: ReturnType<typeof guardOf>,
+): Promise<RemotingServer> {
+  const { runtime, config, store, metrics, noteRefusal, clients, sending, pulling } = parts;
+  const { clock } = runtime;
   const { role } = parts.group;
   const { intake } = parts.storing;
   const { transactions, pop } = parts.delivery;
@@ -219,7 +253,7 @@ async function listen(parts: BrokerParts, handlers: BrokerHandlers): Promise<Rem
       isProxySender: proxySendersOf(config),
     },
     {
-      ...brokerAccess({ clock, log, config, metrics, noteRefusal, store, users }),
+      ...guard,
       dispatcher: dispatcher(runtime, brokerRequests, handlers, {
         onDone: timeOthers(metrics),
         waitingBodies: new WaitingBodies(bufferBytesMaxOf(runtime.disk), noteRefusal),

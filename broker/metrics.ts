@@ -172,11 +172,15 @@ export const brokerMetrics = {
     replicated,
   ),
   gantry_replicas_in_sync: gauge(
-    'Brokers of the group that are in sync, including the master. Only on a master with controllers.',
+    'Brokers of the group that are in sync, including the master. Only on a master with controllers or DLedger.',
     replicated,
   ),
   gantry_replicas_in_sync_min: gauge(
-    'With fewer brokers in sync, the group refuses messages. Only on a master with controllers.',
+    'With fewer brokers in sync, the group refuses messages. Only on a master with controllers or DLedger.',
+    replicated,
+  ),
+  gantry_dledger_term: gauge(
+    'The Raft term of a broker in a DLedger group. It grows with each election.',
     replicated,
   ),
   gantry_replication_lag_bytes: gauge(

@@ -3,6 +3,7 @@ export { listBackups } from './backup/catalog.ts';
 export { windowsOf } from './backup/coverage.ts';
 export { restore } from './backup/restore.ts';
 export { type BrokerConfig, brokerSchema } from './config.ts';
+export { DledgerReplication } from './dledger/replication.ts';
 export { readExpression } from './filters/expression.ts';
 export { FAILED } from './filters/values.ts';
 export { FilterSyntaxError } from './filters/words.ts';

@@ -5,7 +5,10 @@
 import type { Address } from '../runtime/mod.ts';
 import type { StoreOptions } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
-import { Membership, type MembershipPorts } from './failover/membership.ts';
+import { DledgerMembership } from './dledger/membership.ts';
+import { DledgerReplication } from './dledger/replication.ts';
+import type { GroupMembership, MembershipPorts } from './failover/group-membership.ts';
+import { Membership } from './failover/membership.ts';
 import { ElectedMasterReplication } from './replication/elected-master.ts';
 import { FixedMasterReplication } from './replication/fixed-master.ts';
 import type { ReplicationParts } from './replication/master-slave.ts';
@@ -33,10 +36,11 @@ export interface ReplicaGroup {
   readonly role: BrokerRole;
   readonly replication: Replication;
   /** Undefined if the role never changes. */
-  readonly membership: Membership | undefined;
+  readonly membership: GroupMembership | undefined;
 }
 
 export function replicationModeOf(config: BrokerConfig): ReplicationMode {
+  if (config.enableDLegerCommitLog) return dledger;
   return config.enableControllerMode ? electedMaster : fixedMaster;
 }
 
@@ -58,14 +62,33 @@ const electedMaster: ReplicationMode = {
   open(replicationParts, { address, admission, topics, ports }) {
     const { runtime, config, store, journal } = replicationParts;
     const replication = new ElectedMasterReplication(replicationParts);
-    const role = firstRole(replicationParts, 1);
-    showRole(config, role);
-    role.onChange(() => showRole(config, role));
+    const role = electedRole(replicationParts, 1);
     const membership = new Membership({
       runtime,
       config,
       store,
       address,
+      role,
+      replication,
+      admission,
+      topics,
+      journal,
+      ports,
+    });
+    return { role, replication, membership };
+  },
+};
+
+const dledger: ReplicationMode = {
+  confirmBy: () => 0,
+  open(replicationParts, { admission, topics, ports }) {
+    const { runtime, config, store, journal } = replicationParts;
+    const replication = new DledgerReplication(replicationParts);
+    const role = electedRole(replicationParts, replication.ownId);
+    const membership = new DledgerMembership({
+      runtime,
+      config,
+      store,
       role,
       replication,
       admission,
@@ -85,7 +108,14 @@ function firstRole({ store }: ReplicationParts, brokerId: number): BrokerRole {
   return role;
 }
 
-/** As in RocketMQ, the settings show the role that the controllers have decided. */
+function electedRole(parts: ReplicationParts, brokerId: number): BrokerRole {
+  const role = firstRole(parts, brokerId);
+  showRole(parts.config, role);
+  role.onChange(() => showRole(parts.config, role));
+  return role;
+}
+
+/** As in RocketMQ, the settings show the role that an election has decided. */
 function showRole(config: BrokerConfig, { brokerId, isMaster }: BrokerRole): void {
   const shown: Partial<BrokerConfig> = { brokerId, brokerRole: isMaster ? 'SYNC_MASTER' : 'SLAVE' };
   Object.assign(config, shown);

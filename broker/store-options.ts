@@ -31,6 +31,11 @@ export function storeOptions(
     commitLogFolder,
     moreLogFolders,
     readOnlyLogFolders,
+    ...(config.enableDLegerCommitLog && { dledgerId: config.dLegerSelfId }),
+    ...(config.storePathDLedgerCommitLog !== '' && {
+      dledgerDataFolder: config.storePathDLedgerCommitLog,
+    }),
+    takesDledgerLog: config.enableControllerMode,
     owner: { clusterName: config.brokerClusterName, brokerName: config.brokerName },
     ...(config.restoredFromCluster !== '' && { restoredFrom: config.restoredFromCluster }),
     storeHost,

@@ -7,7 +7,7 @@ import type { MessageStore } from '../store/mod.ts';
 import { QueueLocks } from './clients/queue-locks.ts';
 import { RequestModes } from './clients/request-modes.ts';
 import { SubscriptionGroups } from './clients/subscription-groups.ts';
-import type { BrokerConfig } from './config.ts';
+import { type BrokerConfig, hasElections } from './config.ts';
 import { delayLevelsOf } from './delays/delay-levels.ts';
 import { DelayProgress } from './delays/delay-progress.ts';
 import { DelayTopic } from './delays/delay-topic.ts';
@@ -60,7 +60,10 @@ export function openTables({ runtime, config, store, noteRefusal, schedule }: Ta
   const saved = { users, topics, mappings, groups, offsets, delays, timerCounts, modes, orders };
   const metadata = new Metadata(
     { runtime, folder: `${config.storePathRootDir}/config`, schedule },
-    { ...saved, locks: config.enableControllerMode ? locks : undefined },
+    {
+      ...saved,
+      locks: hasElections(config) ? locks : undefined,
+    },
   );
   metadata.load();
   warnOfJavaUsers(runtime, config.storePathRootDir, users);

@@ -1,20 +1,10 @@
-/**
- * Sends Raft messages to the other controllers as oneway requests. Each controller replies on its
- * own connections, so a connection counts as dead when no message has come from its peer for a
- * while.
- */
+/** Sends Raft messages to the other controllers. Raft repeats what it needs of lost ones. */
 import { controllerRequests } from '../protocol/mod.ts';
 import { encodeMessage, type Member, type Message } from '../raft/mod.ts';
-import type { RemotingClient } from '../remoting/mod.ts';
+import { PeerSender, type RemotingClient } from '../remoting/mod.ts';
 import type { Clock } from '../runtime/mod.ts';
 
 const { CONTROLLER_RAFT_MESSAGE: row } = controllerRequests;
-
-/**
- * After a network partition, data written to an old connection may take minutes to arrive. A new
- * connection works at once.
- */
-const SILENT_MS_MAX = 2000;
 
 export interface RaftTransportParts {
   readonly clock: Clock;
@@ -26,30 +16,22 @@ export interface RaftTransportParts {
 
 export class RaftTransport {
   readonly #parts: RaftTransportParts;
-  /** By peer: the time of its last message, or when its connection was last dropped. */
-  readonly #lastContactMs = new Map<string, number>();
+  readonly #sender: PeerSender;
 
   constructor(parts: RaftTransportParts) {
     this.#parts = parts;
+    this.#sender = new PeerSender(parts.clock, parts.client);
   }
 
   onMessageFrom(id: string): void {
-    this.#lastContactMs.set(id, this.#parts.clock.monotonicMs());
+    this.#sender.onMessageFrom(id);
   }
 
-  /** Lost messages are not sent again here: Raft repeats what it needs. */
   send(message: Message): void {
-    const { clock, client, group, members } = this.#parts;
-    const address = members().find(({ id }) => id === message.to)?.address;
-    if (address === undefined) return;
-    const nowMs = clock.monotonicMs();
-    const lastContactMs = this.#lastContactMs.get(message.to) ?? nowMs;
-    if (nowMs - lastContactMs > SILENT_MS_MAX) client.disconnect(address);
-    if (nowMs - lastContactMs > SILENT_MS_MAX || !this.#lastContactMs.has(message.to)) {
-      this.onMessageFrom(message.to);
-    }
+    const { group, members } = this.#parts;
+    const member = members().find(({ id }) => id === message.to);
+    if (member === undefined) return;
     const fields = row.request.encode({ group });
-    const body = encodeMessage(message);
-    client.notify(address, { code: row.code, fields, body }).catch(() => undefined);
+    this.#sender.send(member, { code: row.code, fields, body: encodeMessage(message) });
   }
 }

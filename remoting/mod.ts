@@ -31,6 +31,7 @@ export { TurnCache } from './limits/turn-cache.ts';
 export { TurnQueue } from './limits/turn-queue.ts';
 export { WaitingBodies } from './limits/waiting-bodies.ts';
 export { NameServerClient } from './name-server-client.ts';
+export { PeerSender } from './peer-sender.ts';
 export { RemoteRefusal } from './remote-refusal.ts';
 export {
   type CallOptions,

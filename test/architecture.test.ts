@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { inside, layers, mayImport } from '../tools/architecture.ts';
+import { layers, mayImport } from '../tools/architecture.ts';
 import { drawLayers, layersPage, withLayers } from '../tools/diagram.ts';
 import { violations } from '../tools/import-check.ts';
 import { importsOf } from '../tools/imports.ts';
+import { inside } from '../tools/parts.ts';
 import { readTree } from '../tools/tree.ts';
 
 const tree = readTree();

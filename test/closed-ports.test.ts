@@ -8,6 +8,7 @@ import {
   type Credentials,
   containerRequests,
   controllerRequests,
+  dledgerRequests,
   nameServerRequests,
   type RequestRow,
   responseCodes,
@@ -227,6 +228,24 @@ test('container 10811 answers only over TLS if that is enforced', () =>
     expect((await answer).remark).toContain('with TLS only');
   }));
 
+test('broker 40911 serves only brokers, which elect and copy with enforced TLS too', () =>
+  ClosedCluster.run({ all: ENFORCED_TLS }, async (cluster) => {
+    const brokers = await cluster.addDledgerGroup(ENFORCED_TLS);
+    const master = brokers.find(({ role }) => role.isMaster);
+    expect(master?.replication.replicaFacts()).toHaveLength(2);
+    const broker = roleCredentials(SERVERS, 'broker');
+    const callers = [undefined, { ...broker, secretKey: 'wrong' }, ADMIN, broker];
+    for (const [name, row] of Object.entries<RequestRow>(dledgerRequests)) {
+      const request = requestOf(name, row, false);
+      const outcomes = await outcomesOf(cluster, callers, request, () => 'n0:40911');
+      expect(outcomes, name).toEqual(CLOSED);
+      note('broker 40911, DLedger', name, 'broker', outcomes);
+    }
+    await using plain = new RemotingClient(signing(cluster.plain, broker));
+    const answer = plain.call('n0:40911', { code: 30_000 }, { timeoutMs: 5000 });
+    expect((await answer).remark).toContain('with TLS only');
+  }));
+
 test.each([8081, 8080])(
   'proxy %s serves each gRPC call only to a user with one of its actions',
   (port) =>
@@ -288,6 +307,7 @@ test('broker 10912 gives the log only for a ticket, which only a broker gets', (
 test('the table has every port that a server listens on', () =>
   ClosedCluster.run(OPTIONS, async (cluster) => {
     await cluster.addContainer();
+    await cluster.addDledgerGroup();
     const listening = new Set(Array.from(cluster.ports, (address) => address.split(':')[1]));
     expect(new Set(table.map((line) => /\d+/.exec(line)?.[0]))).toEqual(listening);
     const head = [

@@ -10,10 +10,10 @@ const filesWith = (pattern: RegExp): string[] =>
   sources.flatMap(({ path, text }) => (pattern.test(text) ? path : [])).sort();
 const mains = ROLES.map((role) => `${role}/main.ts`);
 
-test('each role secures its runtime, and has one server with an access check', () => {
+test('each role secures its runtime, and opens its servers in one file, with an access check', () => {
   expect(filesWith(/const runtime = secured\(\s*machine,/)).toEqual(mains);
   expect(filesWith(/RemotingServer\.listen\(/)).toEqual(mains);
-  expect(filesWith(/\.\.\.brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/)).toEqual(
+  expect(filesWith(/return brokerAccess\(|access: configuredAccess\(|new ProxyAccess\(/)).toEqual(
     mains,
   );
 });

@@ -4,6 +4,7 @@ import {
   clientRequests,
   containerRequests,
   controllerRequests,
+  dledgerRequests,
   failures,
   nameServerRequests,
 } from '../protocol/mod.ts';
@@ -35,6 +36,7 @@ test('every request is documented, and nothing else is', () => {
   const tables = [
     nameServerRequests,
     brokerRequests,
+    dledgerRequests,
     clientRequests,
     controllerRequests,
     containerRequests,

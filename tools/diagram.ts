@@ -1,5 +1,6 @@
 /** Draws the layers from the table that the architecture test enforces. */
-import { beside, inside, layers, mayImport } from './architecture.ts';
+import { beside, layers, mayImport } from './architecture.ts';
+import { inside } from './parts.ts';
 import { page } from './reference.ts';
 
 /** The picture of the components, between the two markers in ARCHITECTURE.md. */
@@ -11,7 +12,7 @@ export function drawLayers(): string {
 export function layersPage(): string {
   return page('Layers', [
     'What each component and each of its parts may import. Imports point from higher layers to lower',
-    'ones. The table is in `tools/architecture.ts`, and a test enforces it.',
+    'ones. The tables are in `tools/architecture.ts` and `tools/parts.ts`, and a test enforces them.',
     '',
     drawLayers(),
     '',

@@ -1,8 +1,7 @@
-/** Checks the imports of a source file against the tables in `architecture.ts`. */
+/** Checks the imports of a source file against the tables in `architecture.ts` and `parts.ts`. */
 import {
   beside,
   httpFiles,
-  inside,
   machineUsers,
   mayImport,
   packages,
@@ -11,6 +10,7 @@ import {
   tlsFiles,
 } from './architecture.ts';
 import { importsOf } from './imports.ts';
+import { inside } from './parts.ts';
 
 /** The modules of Node that use the machine. */
 const machine =

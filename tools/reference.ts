@@ -12,6 +12,7 @@ import {
   clientRequests,
   containerRequests,
   controllerRequests,
+  dledgerRequests,
   failures,
   type HeaderCodec,
   nameServerRequests,
@@ -32,6 +33,7 @@ export function requestsPage(ofBroker: StateOf): string {
   const tables: readonly (readonly [string, RequestTable, StateOf?])[] = [
     ['The name server', nameServerRequests, always],
     ['The broker', brokerRequests, ofBroker],
+    ['A broker of a DLedger group, at its port in `dLegerPeers`', dledgerRequests, always],
     ['A client, asked by a broker', clientRequests],
     ['The controller', controllerRequests, always],
     ['A container of brokers', containerRequests, always],

@@ -56,7 +56,7 @@ function requireStore(disk: Disk, folder: string): void {
   if (hasSeveralLogFolders(disk, folder)) {
     throw new StoreError(
       'Backup',
-      `Cannot copy ${folder}: its log is in several folders (storePathCommitLog). Copy all of them while the broker is stopped`,
+      `Cannot copy ${folder}: its log is in several folders (storePathCommitLog), or a DLedger log. Copy all of them while the broker is stopped`,
     );
   }
   const hasMessages = disk.exists(`${folder}/gantry-extents`);

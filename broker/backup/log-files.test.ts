@@ -17,7 +17,7 @@ test.each([8, 5000, 25_000, 1_000_000])(
       const onDamage = () => expect.unreachable();
       const files = new LogFiles({
         runtime,
-        folders: [folder],
+        pathOf: (start) => store.rawLog.pathOf(start),
         fileBytes: FILE_BYTES,
         partBytes,
         onDamage,
@@ -47,7 +47,12 @@ test('a damaged record gets into no backup, and is reported to the store', () =>
     file.close();
     const damaged: number[] = [];
     const onDamage = (offset: number) => void damaged.push(offset);
-    const files = new LogFiles({ runtime, folders: [folder], fileBytes: FILE_BYTES, onDamage });
+    const files = new LogFiles({
+      runtime,
+      pathOf: (start) => store.rawLog.pathOf(start),
+      fileBytes: FILE_BYTES,
+      onDamage,
+    });
     await expect(files.readPart({ start: 0, previous: NO_LINK }, store.writtenEnd)).rejects.toThrow(
       `its record at ${second} is damaged`,
     );

@@ -3,18 +3,26 @@
  * and checks and sums in slices of about a millisecond. It holds one buffer, as large as a part or as
  * the largest record.
  */
-import { MAGIC_BLANK, RECORD, viewOf } from '../../protocol/mod.ts';
+import { viewOf } from '../../protocol/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
-import { BLANK, BLANK_BYTES, CUT, ScannedRecord, StoreError } from '../../store/mod.ts';
-import { beginSum, offsetName, type Part, type StoredPart } from './catalog.ts';
+import {
+  BLANK,
+  BLANK_BYTES,
+  CUT,
+  isBlankAt,
+  ScannedRecord,
+  StoreError,
+  sizeAt,
+} from '../../store/mod.ts';
+import { beginSum, type Part, type StoredPart } from './catalog.ts';
 
 const PART_BYTES = 8 * 1024 * 1024;
 const SLICE_BYTES = 256 * 1024;
 
 export interface LogFilesParts {
   readonly runtime: Pick<Runtime, 'clock' | 'disk'>;
-  /** Each file is in one of them. */
-  readonly folders: readonly string[];
+  /** The file of the log that begins at this offset. */
+  readonly pathOf: (start: number) => string;
   readonly fileBytes: number;
   /** Port to the store, which may get the record from another broker. */
   readonly onDamage: (offset: number) => void;
@@ -42,10 +50,10 @@ export class LogFiles {
     const fileEnd = start - (start % fileBytes) + fileBytes;
     const left = Math.min(end, fileEnd) - start;
     let block = await this.#read(start, Math.min(left, partBytes));
-    const firstBytes = block.length < BLANK_BYTES ? 0 : block.readInt32BE(0);
+    const firstBytes = block.length < BLANK_BYTES ? 0 : sizeAt(viewOf(block), 0);
     const isLarge = firstBytes > block.length && firstBytes <= left;
     // The size of the mark at the end of a file is that of the unused rest.
-    if (isLarge && block.readInt32BE(RECORD.magic) !== MAGIC_BLANK) {
+    if (isLarge && !isBlankAt(viewOf(block), 0)) {
       block = await this.#read(start, firstBytes);
     }
     const { used, endsFile } = await this.#check(block, start);
@@ -66,7 +74,7 @@ export class LogFiles {
       const size = record.read(block, view, used, block.length);
       if (size === BLANK) return { used: used + BLANK_BYTES, endsFile: true };
       if (size === CUT && used > 0) return { used, endsFile: false };
-      if (size <= 0 || record.logOffset !== start + used) throw this.#damaged(start + used);
+      if (size <= 0 || record.start !== start + used) throw this.#damaged(start + used);
       used += size;
       if (used < pauseAt) continue;
       pauseAt = used + SLICE_BYTES;
@@ -92,13 +100,11 @@ export class LogFiles {
   }
 
   async #read(start: number, bytes: number): Promise<Buffer> {
-    const { fileBytes, folders, runtime } = this.#parts;
+    const { fileBytes, pathOf, runtime } = this.#parts;
     if (this.#buffer.length < bytes) this.#buffer = Buffer.allocUnsafeSlow(bytes);
     const into = this.#buffer.subarray(0, bytes);
     const position = start % fileBytes;
-    const paths = folders.map((folder) => `${folder}/${offsetName(start - position)}`);
-    const path = paths.find((one) => runtime.disk.exists(one)) ?? paths[0] ?? '';
-    const file = runtime.disk.open(path, 'read');
+    const file = runtime.disk.open(pathOf(start - position), 'read');
     try {
       return await new Promise((resolve, reject) => {
         file.readLater(into, position, (error, count = 0) => {

@@ -1,5 +1,5 @@
 /** The client for the controllers: finds their leader and sends requests to it. */
-import { type BrokerReplicas, brokerNames, brokerReplicas } from '../../protocol/bodies/mod.ts';
+import { brokerNames, brokerReplicas } from '../../protocol/bodies/mod.ts';
 import { controllerRequests, responseCodes } from '../../protocol/mod.ts';
 import {
   RemoteRefusal,
@@ -9,12 +9,11 @@ import {
   type TypedRow,
 } from '../../remoting/mod.ts';
 import { type Address, formatAddress, NetworkError } from '../../runtime/mod.ts';
+import type { FindOthers, Members } from './group-membership.ts';
 
 const ASK_MS = 1000;
 /** After this time, a request whose answer was lost can no longer take effect. */
 export const UNSURE_MS = 5000;
-
-export type Members = NonNullable<ReturnType<BrokerReplicas['replicasInfoTable']['get']>>;
 
 export class Controllers {
   readonly #client: RemotingClient;
@@ -58,6 +57,16 @@ export class Controllers {
     return brokerReplicas.decode(body).replicasInfoTable.get(brokerName);
   }
 
+  /** By address, because the controllers still list the former id of a replaced disk. */
+  async findOthers(brokerName: string, ownId: number): ReturnType<FindOthers> {
+    const members = await this.askForMembers(brokerName);
+    if (members === undefined) return undefined;
+    const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
+    return [...Map.groupBy(all, ({ brokerAddress }) => brokerAddress)]
+      .filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== ownId))
+      .map(([address, ids]) => ({ address, isDead: ids.every(({ alive }) => alive === false) }));
+  }
+
   /** Sends a oneway request to all controllers, so that each knows which brokers are alive. */
   broadcast<Q>(row: TypedRow<Q, unknown>, header: Q): void {
     const fields = row.request.encode(header);
@@ -91,13 +100,6 @@ export class Controllers {
       throw new NetworkError('Refused', `No controller leads: ${reason}`);
     });
   }
-}
-
-/** The other brokers by address, because the controllers still list the former id of a replaced disk. */
-export function othersOf(members: Members, ownId: number): Map<string, Members['inSyncReplicas']> {
-  const all = [...members.inSyncReplicas, ...members.notInSyncReplicas];
-  const byAddress = [...Map.groupBy(all, ({ brokerAddress }) => brokerAddress)];
-  return new Map(byAddress.filter(([, ids]) => ids.every(({ brokerId }) => brokerId !== ownId)));
 }
 
 /** Returns `error` if it is a refusal or a network error; otherwise throws it. */

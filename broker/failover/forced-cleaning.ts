@@ -1,5 +1,5 @@
 /**
- * Decides how much of its log a broker in a group with controllers may remove early, when its disk
+ * Decides how much of its log a broker in a group with elections may remove early, when its disk
  * fills up. Any member may be elected, so one full disk must remove nothing:
  *
  * - A master removes files only if the other disks are filling up too. Otherwise it hands over when
@@ -11,9 +11,8 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import type { Address, Clock } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
-import type { BrokerConfig } from '../config.ts';
-import type { ElectedMasterReplication } from '../replication/elected-master.ts';
-import { type Controllers, type Members, othersOf, requireExpected } from './controllers.ts';
+import { requireExpected } from './controllers.ts';
+import type { FindOthers, OtherBroker } from './group-membership.ts';
 
 /** Equal disks do not reach a level at the same time. One this close to it counts as filling up. */
 const MARGIN_RATIO = 0.05;
@@ -24,14 +23,13 @@ const AWAY_FORGET_MS = 3_600_000;
 
 export interface ForcedCleaningParts {
   readonly clock: Clock;
-  readonly config: BrokerConfig;
   readonly store: Pick<
     MessageStore,
     'clean' | 'forcedCleaningRatio' | 'limitForcedCleaning' | 'minOffset' | 'writtenEnd'
   >;
-  readonly replication: Pick<ElectedMasterReplication, 'ownId' | 'requiredCopies'>;
+  readonly replication: { readonly requiredCopies: number };
   readonly client: RemotingClient;
-  readonly controllers: Controllers;
+  readonly findOthers: FindOthers;
 }
 
 export class ForcedCleaning {
@@ -41,8 +39,8 @@ export class ForcedCleaning {
   /** The log before this offset may be removed early. It is 0 except during one pass. */
   #limit = 0;
   #isAsking = false;
-  /** The last answer of the controllers. */
-  #members: Members | undefined;
+  /** As they were last known. */
+  #others: readonly OtherBroker[] | undefined;
   #away = { addresses: '', sinceMs: 0, seenMs: 0 };
 
   constructor(parts: ForcedCleaningParts) {
@@ -58,7 +56,7 @@ export class ForcedCleaning {
   }
 
   follow(master: Address | undefined): void {
-    this.#members = undefined;
+    this.#others = undefined;
     this.#findLimit =
       master && (async () => Number((await this.#factsOf(master)).get('commitLogMinOffset')));
   }
@@ -82,16 +80,13 @@ export class ForcedCleaning {
 
   /** Whether the disks of all brokers that answer are filling up, and enough answer for a send. */
   async #isGroupFull(): Promise<boolean> {
-    const { ownId, requiredCopies } = this.#parts.replication;
-    const members = await this.#askForMembers();
-    if (members === undefined) return false;
-    const others = [...othersOf(members, ownId)];
+    const { requiredCopies } = this.#parts.replication;
+    const others = await this.#findOthers();
+    if (others === undefined) return false;
     const disks = await Promise.all(
-      others.map(async ([address, ids]) =>
-        ids.every(({ alive }) => alive === false) ? 'away' : await this.#diskOf(address),
-      ),
+      others.map(async ({ address, isDead }) => (isDead ? 'away' : await this.#diskOf(address))),
     );
-    const away = others.filter((_, at) => disks[at] === 'away').map(([address]) => address);
+    const away = others.filter((_, at) => disks[at] === 'away').map(({ address }) => address);
     const hasWaited = this.#hasWaitedFor(away.toSorted().join());
     const present = 1 + others.length - away.length;
     return hasWaited && !disks.includes('hasRoom') && present >= requiredCopies;
@@ -105,14 +100,13 @@ export class ForcedCleaning {
     return addresses === '' || nowMs - this.#away.sinceMs >= AWAY_WAIT_MS;
   }
 
-  async #askForMembers(): Promise<Members | undefined> {
-    const { config, controllers } = this.#parts;
+  async #findOthers(): ReturnType<FindOthers> {
     try {
-      this.#members = await controllers.askForMembers(config.brokerName);
+      this.#others = await this.#parts.findOthers();
     } catch (error) {
       requireExpected(error);
     }
-    return this.#members;
+    return this.#others;
   }
 
   /** The part of this log that the other broker has removed, or not copied yet, counts as used. */

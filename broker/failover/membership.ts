@@ -27,9 +27,11 @@ import type { Admission } from '../storing/admission.ts';
 import { restoreTopics } from '../topics/restore-topics.ts';
 import type { Topics } from '../topics/topics.ts';
 import { ControllerRegistration } from './controller-registration.ts';
-import { Controllers, type Members, requireExpected } from './controllers.ts';
+import { Controllers, requireExpected } from './controllers.ts';
+import { DiskWatch } from './disk-watch.ts';
 import { FollowedMaster } from './followed-master.ts';
 import { ForcedCleaning } from './forced-cleaning.ts';
+import type { GroupMembership, MembershipPorts } from './group-membership.ts';
 import { type GroupState, stateOf } from './group-state.ts';
 import { HandOver } from './hand-over.ts';
 import { recordSource } from './record-source.ts';
@@ -53,19 +55,9 @@ export interface MembershipParts {
   readonly ports: MembershipPorts;
 }
 
-/** Ports to the registration and the group port, which are created after the membership. */
-export interface MembershipPorts {
-  /** The broker has its first role, so clients may find it from now on. */
-  readonly onAssigned: () => void;
-  /** The group has a new master, which may be this broker. */
-  readonly onMaster: () => void;
-  /** This broker can reach neither the controllers nor enough brokers of its group. */
-  readonly onCutOff: () => void;
-}
-
 const { CONTROLLER_ELECT_MASTER: elect } = controllerRequests;
 
-export class Membership {
+export class Membership implements GroupMembership {
   readonly #parts: MembershipParts;
   readonly #client: RemotingClient;
   readonly #steadyClient: RemotingClient;
@@ -75,14 +67,13 @@ export class Membership {
   readonly #syncStateSetUpdater: SyncStateSetUpdater;
   readonly #forcedCleaning: ForcedCleaning;
   readonly #handOver: HandOver;
+  readonly #disk: DiskWatch;
   readonly #timers: Timer[] = [];
   #masterEpoch = -1;
   #ignoredEpoch = -1;
   /** It had a role when the controllers stopped knowing it, and has no new one yet. */
   #isDetached = false;
   #isSyncing = false;
-  #flushedEnd = 0;
-  #stalledMs = 0;
   #nextHandOverMs = 0;
   #isStopped = false;
   /** The last warning about the controllers, while it still holds. */
@@ -118,6 +109,7 @@ export class Membership {
       controllers: this.#controllers,
       onRefused: () => this.#syncWithControllers(),
     });
+    this.#disk = new DiskWatch(config, store);
     this.#handOver = new HandOver({
       runtime,
       store,
@@ -127,23 +119,22 @@ export class Membership {
       journal,
       elect: (id) => this.#elect(id),
     });
+    const findOthers = () => this.#controllers.findOthers(config.brokerName, replication.ownId);
     store.rawLog.repairFrom(
       recordSource({
         clock: runtime.clock,
         client: this.#client,
-        controllers: this.#controllers,
+        findOthers,
         replication,
-        brokerName: config.brokerName,
         isStopped: () => this.#isStopped,
       }),
     );
     this.#forcedCleaning = new ForcedCleaning({
       clock: runtime.clock,
-      config,
       store,
       replication,
       client: this.#client,
-      controllers: this.#controllers,
+      findOthers,
     });
   }
 
@@ -151,36 +142,31 @@ export class Membership {
     return this.#masterEpoch >= 0;
   }
 
-  /** Whether this process has not had the whole log of the group yet. */
   get isCatchingUp(): boolean {
     const { replication, role } = this.#parts;
     return !role.isMaster && replication.logState !== 'complete';
   }
 
-  /** On a master, the brokers that are in sync, including itself. */
   get inSyncCount(): number {
     return this.#syncStateSetUpdater.inSyncCount;
   }
 
-  /** Where each master of the log began to write. */
+  get inSyncMin(): number {
+    return this.#parts.config.minInSyncReplicas;
+  }
+
   get epochs(): readonly Epoch[] {
     return this.#parts.replication.epochs.all;
   }
 
-  /** Where clients reach the master; undefined if this broker is the master, or knows none. */
   get master(): Address | undefined {
     return this.#master.address;
   }
 
-  /**
-   * Whether clients should use another broker of the group: messages sent here would wait for
-   * replicas forever, or be lost.
-   */
   get isCutOff(): boolean {
     return this.#isCutOff;
   }
 
-  /** Whether the group may have another master, of which this one cannot learn. */
   get mayBeDeposed(): boolean {
     return !this.#reachesControllers && this.#syncStateSetUpdater.mayHaveRival;
   }
@@ -204,7 +190,6 @@ export class Membership {
     await Promise.all([this.#client.close(), this.#steadyClient.close()]);
   }
 
-  /** Takes the role that a controller has decided. Older decisions are ignored. */
   follow(state: GroupState): void {
     if (this.#isStopped || !this.#registration.isRegistered) return;
     const logEpoch = this.#parts.replication.sharedEpoch;
@@ -237,14 +222,18 @@ export class Membership {
     );
   }
 
-  /** The brokers of the group as the controllers know them, and the id of this one. */
-  async askForMembers(): Promise<{ ownId: number; members: Members | undefined }> {
+  /** The live replica in sync with the lowest id, or else the master. */
+  async isChosenForBackups(): Promise<boolean> {
+    if (!this.hasRole) return false;
     const { config, replication } = this.#parts;
     const members = await this.#controllers.askForMembers(config.brokerName);
-    return { ownId: replication.ownId, members };
+    const replicas = (members?.inSyncReplicas ?? [])
+      .filter(({ brokerId, alive }) => alive !== false && brokerId !== members?.masterBrokerId)
+      .map(({ brokerId }) => brokerId);
+    const chosen = replicas.length > 0 ? Math.min(...replicas) : members?.masterBrokerId;
+    return replication.ownId === chosen;
   }
 
-  /** Lets a replica that is in sync become the master; see `HandOver`. */
   handOver(wanted?: number): Promise<number> {
     return this.#handOver.run(wanted);
   }
@@ -369,8 +358,8 @@ export class Membership {
   #checkGroup(): void {
     const { replication, role, store } = this.#parts;
     if (role.isMaster) {
-      if (!store.isWritable) this.#handOverBadDisk('full');
-      else if (this.#isDiskStalled()) this.#handOverBadDisk('stalled');
+      const fault = this.#disk.findFault(CHECK_MS);
+      if (fault !== undefined) this.#handOverBadDisk(fault);
       this.#syncStateSetUpdater.update();
       replication.replicas.announce(store.confirmOffset, CHECK_MS);
     }
@@ -387,18 +376,6 @@ export class Membership {
   get #lacksOthers(): boolean {
     const { isMaster } = this.#parts.role;
     return isMaster ? this.#syncStateSetUpdater.isInMinority : !this.#master.answers;
-  }
-
-  /** Whether senders wait for the disk, and no sync has ended for as long as they wait. */
-  #isDiskStalled(): boolean {
-    const { config, store } = this.#parts;
-    if (config.flushDiskType !== 'SYNC_FLUSH') return false;
-    const { flushedEnd, writtenEnd } = store;
-    const isWaiting = flushedEnd < writtenEnd && flushedEnd === this.#flushedEnd;
-    this.#flushedEnd = flushedEnd;
-    // Checks are counted, so that a pause of the process is not taken for one of the disk.
-    this.#stalledMs = isWaiting ? this.#stalledMs + CHECK_MS : 0;
-    return this.#stalledMs >= config.syncFlushTimeout;
   }
 
   /** Hands over, because the disk of a replica may still work. */

@@ -3,8 +3,9 @@ import { brokerRequests } from '../../protocol/mod.ts';
 import type { RemotingClient } from '../../remoting/mod.ts';
 import { type Clock, NetworkError, sleep } from '../../runtime/mod.ts';
 import type { RecordSource } from '../../store/mod.ts';
-import type { ElectedMasterReplication } from '../replication/elected-master.ts';
-import { type Controllers, othersOf, requireExpected } from './controllers.ts';
+import type { Replication } from '../replication/replication.ts';
+import { requireExpected } from './controllers.ts';
+import type { FindOthers } from './group-membership.ts';
 
 /** Consumers wait about this many seconds for a broker that does not answer. */
 const ATTEMPTS_MAX = 60;
@@ -13,9 +14,8 @@ const RETRY_MS = 1000;
 export interface RecordSourceParts {
   readonly clock: Clock;
   readonly client: RemotingClient;
-  readonly controllers: Controllers;
-  readonly replication: Pick<ElectedMasterReplication, 'epochAt' | 'ownId' | 'requiredCopies'>;
-  readonly brokerName: string;
+  readonly findOthers: FindOthers;
+  readonly replication: Pick<Replication, 'epochAt'> & { readonly requiredCopies: number };
   readonly isStopped: () => boolean;
 }
 
@@ -38,18 +38,18 @@ export function recordSource(parts: RecordSourceParts): RecordSource {
   };
 }
 
-/** Resolves with the first valid copy; undefined if no controller answers. */
+/** Resolves with the first valid copy; undefined if the other brokers are not known. */
 async function askAll(
-  { brokerName, client, controllers, replication }: RecordSourceParts,
+  { client, findOthers, replication }: RecordSourceParts,
   offset: number,
   isValid: (record: Buffer) => boolean,
 ): Promise<Buffer | Misses | undefined> {
-  const members = await controllers.askForMembers(brokerName).catch(requireExpected);
-  if (members === undefined || members instanceof Error) return undefined;
+  const others = await findOthers().catch(requireExpected);
+  if (others === undefined || others instanceof Error) return undefined;
   const { epoch = -1, start: epochStart = -1 } = replication.epochAt(offset) ?? {};
   const misses = { answered: 1, away: 0 };
   const { promise: copy, resolve } = Promise.withResolvers<Buffer>();
-  const answers = [...othersOf(members, replication.ownId).keys()].map(async (to) => {
+  const answers = others.map(async ({ address: to }) => {
     const answer = await client
       .request(to, brokerRequests.COPY_LOG_RECORD, { header: { offset, epoch, epochStart } })
       .catch(requireExpected);

@@ -1,21 +1,21 @@
-/** Handles requests about the master of a group with a controller. */
-import { epochCache } from '../../protocol/bodies/mod.ts';
+/** Handles requests about the master of a group with elections. */
+import { brokerReplicas, epochCache } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { BrokerRole } from '../role.ts';
+import type { GroupMembership } from './group-membership.ts';
 import { stateOf } from './group-state.ts';
-import type { Membership } from './membership.ts';
 
 export interface RoleHandlerParts {
   readonly address: Address;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
   readonly role: Pick<BrokerRole, 'brokerId' | 'isMaster'>;
-  /** Absent without a controller. */
-  readonly membership: Membership | undefined;
+  /** Absent without elections. */
+  readonly membership: GroupMembership | undefined;
 }
 
 export function roleHandlers({
@@ -26,7 +26,11 @@ export function roleHandlers({
   store,
 }: RoleHandlerParts): Pick<
   Handlers<typeof brokerRequests>,
-  'EXCHANGE_BROKER_HA_INFO' | 'GET_BROKER_EPOCH_CACHE' | 'HAND_OVER' | 'NOTIFY_BROKER_ROLE_CHANGED'
+  | 'CONTROLLER_GET_SYNC_STATE_DATA'
+  | 'EXCHANGE_BROKER_HA_INFO'
+  | 'GET_BROKER_EPOCH_CACHE'
+  | 'HAND_OVER'
+  | 'NOTIFY_BROKER_ROLE_CHANGED'
 > {
   const endAtStart = store.writtenEnd;
   return {
@@ -38,6 +42,15 @@ export function roleHandlers({
       return {
         header: { masterAddress: formatAddress(address), masterHaAddress, masterFlushOffset },
       };
+    },
+
+    CONTROLLER_GET_SYNC_STATE_DATA: () => {
+      const members = membership?.describeMembers?.();
+      if (members === undefined) {
+        throw new Failure('IllegalOperation', 'Cannot list the replicas: this is no DLedger group');
+      }
+      const replicasInfoTable = new Map([[config.brokerName, members]]);
+      return { body: brokerReplicas.encode({ replicasInfoTable }) };
     },
 
     GET_BROKER_EPOCH_CACHE: () => {
@@ -73,7 +86,7 @@ export function roleHandlers({
     },
 
     NOTIFY_BROKER_ROLE_CHANGED: ({ header, body }) => {
-      membership?.follow(stateOf(header, body));
+      membership?.follow?.(stateOf(header, body));
       return {};
     },
   };

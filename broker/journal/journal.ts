@@ -255,6 +255,13 @@ export class MetadataJournal {
     return written;
   }
 
+  /** Appends a record that changes nothing, as a Raft leader needs it at the start of its term. */
+  appendEmpty(): void {
+    if (!this.#isMaster || !this.isOn) return;
+    this.#records.append({});
+    this.#wake();
+  }
+
   /** Removes the queues of a deleted topic: on a master with replicas, when that is confirmed. */
   removeQueues(topic: string): void {
     if (topic === METADATA_JOURNAL_TOPIC) return;

@@ -44,10 +44,8 @@ export const acting = {
   }),
 };
 
-export function checkActing(
-  config: ConfigOf<typeof acting> & { readonly enableControllerMode: boolean },
-): string[] {
-  return config.enableSlaveActingMaster && config.enableControllerMode
-    ? ['enableSlaveActingMaster is true; expected false, because controllers elect a new master']
+export function checkActing(config: ConfigOf<typeof acting>, hasElections: boolean): string[] {
+  return config.enableSlaveActingMaster && hasElections
+    ? ['enableSlaveActingMaster is true; expected false, because the group elects a new master']
     : [];
 }

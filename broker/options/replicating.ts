@@ -84,13 +84,13 @@ export const electing = {
     fallback: '',
     pattern: /^(?:\S+:\d{1,5})?$/,
     expected: 'an address with a port, such as 10.0.0.9:10911',
-    doc: 'With a controller, an address that the master of the group takes over. Name servers give it to clients, which so find a new master at once and not only with the next route. It must be free on the machine of each broker, and lead to the master. An option of Gantry.',
+    doc: 'With a controller or DLedger, an address that the master of the group takes over. Name servers give it to clients, which so find a new master at once and not only with the next route. It must be free on the machine of each broker, and lead to the master. An option of Gantry.',
   }),
   groupListenPort: integer({
     fallback: 0,
     min: 0,
     max: 65_535,
-    doc: 'With a controller, a port on which every broker of the group takes clients of the master: the others pass their connections on. Put a load balancer in front of these ports and name it in `groupAddress`, which then no broker takes over. 0: none. An option of Gantry.',
+    doc: 'With a controller or DLedger, a port on which every broker of the group takes clients of the master: the others pass their connections on. Put a load balancer in front of these ports and name it in `groupAddress`, which then no broker takes over. 0: none. An option of Gantry.',
   }),
   allAckInSyncStateSet: flag({
     fallback: true,

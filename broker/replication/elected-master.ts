@@ -5,19 +5,14 @@
  *
  * `../failover/` talks to the controllers and passes their decisions to this class.
  */
-import { epochCache } from '../../protocol/bodies/mod.ts';
-import { brokerRequests, type LogState } from '../../protocol/mod.ts';
 import { type Address, assert } from '../../runtime/mod.ts';
-import { type LogOffset, StoreError } from '../../store/mod.ts';
+import { StoreError } from '../../store/mod.ts';
 import { ConfirmOffset } from './confirm-offset.ts';
-import { EpochMaster, EpochReplica } from './epoch-protocol.ts';
+import { EpochReplication } from './epoch-replication.ts';
 import { commonEnd, type LogHistory } from './epochs.ts';
 import { findCommonEnd, hasOtherStart } from './log-comparison.ts';
-import { FRAME_BYTES_MAX } from './log-receiver.ts';
-import { LogTrust } from './log-trust.ts';
 import { LoneEpochs, type Rank } from './lone-epochs.ts';
-import { MasterSlaveReplication, type ReplicationParts } from './master-slave.ts';
-import type { MasterProtocol, ReplicaProtocol } from './protocols.ts';
+import type { ReplicationParts } from './master-slave.ts';
 import { SyncStateSet } from './sync-state-set.ts';
 
 const CONFLICT =
@@ -26,24 +21,14 @@ const CONFLICT =
 const TOO_FEW_REPLICAS =
   'The controllers had no history of this group: replicas copy when there are enough for a send';
 
-export class ElectedMasterReplication extends MasterSlaveReplication {
-  override readonly hasElections = true;
-  /** Controllers do not elect such a broker. */
-  override readonly mayLackTail = false;
+export class ElectedMasterReplication extends EpochReplication {
   readonly syncStateSet: SyncStateSet = new SyncStateSet();
-  /** The id that the controllers gave this broker; 0 until it has one. */
-  ownId = 0;
   /** The last epoch that may lack confirmed records; undefined if the controllers do not say it. */
   lossEpoch: number | undefined;
   /** The newest epoch that the log had at the start. */
   readonly epochAtStart: number;
   readonly #confirmOffset: ConfirmOffset;
-  readonly #trust: LogTrust;
   readonly #loneEpochs: LoneEpochs;
-  /** The end of the master's log when this broker last connected; infinite before that. */
-  #masterEnd: number = Number.POSITIVE_INFINITY;
-  /** The log before this offset has the snapshot for missing tables. The next master may cut it. */
-  #tablesEnd = 0;
   #hasWaitingReplicas = false;
   /** Whether this log and the master's began with different records when they were last compared. */
   #hasOtherStart = false;
@@ -56,27 +41,12 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
       heldByAll: (ids) => this.heldByAll(ids),
     });
     const { config, runtime, store } = parts;
-    const isSynced = config.flushDiskType === 'SYNC_FLUSH';
-    store.confirmBy((log) =>
-      Math.min(this.#confirmOffset.limit, isSynced ? log.flushedEnd : log.writtenEnd),
-    );
-    this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
-    // Like a broker without tables, it is elected only if no other can be. It copies the log again.
-    if (store.facts().lacksFirstFiles) this.#trust.noteLostTables();
+    this.limitConfirmation();
+    if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) this.adoptTerms();
     this.#loneEpochs = new LoneEpochs(runtime.disk, config.storePathRootDir, this.epochs);
     this.epochAtStart = this.epochs.last?.epoch ?? -1;
     // After a power cut the log may end before epochs that it had reached.
     this.epochs.cutAt(store.writtenEnd + 1);
-  }
-
-  /** What the controllers may assume about this log. */
-  get logState(): LogState {
-    // All that was confirmed before this broker connected is before that offset.
-    if (this.parts.store.writtenEnd >= this.#masterEnd) {
-      if (this.#trust.lacksTables) this.#tablesEnd = this.#masterEnd;
-      this.#trust.noteComplete();
-    }
-    return this.#trust.state;
   }
 
   /**
@@ -86,7 +56,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
   get rank(): Rank {
     const { writtenEnd } = this.parts.store;
     return {
-      epoch: this.#trust.lacksTables ? -1 : (this.epochs.at(writtenEnd)?.epoch ?? -1),
+      epoch: this.trust.lacksTables ? -1 : (this.epochs.at(writtenEnd)?.epoch ?? -1),
       end: Math.min(writtenEnd, this.#groupEnd + 1),
     };
   }
@@ -100,23 +70,6 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
   /** The last epoch that other brokers may know too. Controllers must not be behind it. */
   get sharedEpoch(): number {
     return this.#loneEpochs.rankBefore?.epoch ?? this.epochs.last?.epoch ?? -1;
-  }
-
-  override onLastSync(): void {
-    this.#trust.noteStop(this.parts.store.writtenEnd);
-  }
-
-  onTablesLost(): void {
-    this.parts.runtime.log.warn(
-      'Metadata is missing: this broker is elected only if no other can be',
-    );
-    this.#trust.noteLostTables();
-  }
-
-  /** The controllers do not know this process, so its log may have missed confirmed records. */
-  distrustLog(): void {
-    this.#masterEnd = Number.POSITIVE_INFINITY;
-    this.#trust.noteDoubt();
   }
 
   /** The copies that an acknowledgement needs; 0 if senders do not wait for all members. */
@@ -136,17 +89,6 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     this.recheckWaiting();
   }
 
-  /** Ignored: a name server may still know a former master. */
-  override onRegistered(): void {}
-
-  /** Follows the elected master, which serves clients at `master` and sends its log from `log`. */
-  followElected(master: Address | undefined, log: Address | undefined): void {
-    this.followMaster(master);
-    // The same address may have been the master in an earlier epoch.
-    this.parts.journal().onOtherMaster();
-    this.logReceiver.follow(log);
-  }
-
   /** This broker was elected: its whole log becomes the log of the group. Throws `DiskError`. */
   lead(epoch: number): void {
     const { store } = this.parts;
@@ -156,7 +98,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     this.epochs.begin(epoch, isFirst ? store.minOffset : this.#groupEnd);
     this.exit.forget();
     this.takeOver();
-    this.#trust.noteComplete();
+    this.trust.noteComplete();
   }
 
   /** The log offset up to which all these brokers have the log; infinite for this broker alone. */
@@ -184,7 +126,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
 
   protected override async isPastOf(master: Address): Promise<boolean> {
     const { runtime, store } = this.parts;
-    const theirs = await this.#askForHistory(master);
+    const theirs = await this.askForHistory(master);
     const end = commonEnd({ epochs: this.epochs.all, end: this.#groupEnd }, theirs);
     // A master that began with an empty store knows no earlier epochs.
     const isOlder = (this.epochs.last?.epoch ?? -1) < (theirs.epochs[0]?.epoch ?? -1);
@@ -203,7 +145,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     const isOther = await hasOtherStart(readers, master);
     if (isWanted()) this.#hasOtherStart = isOther;
     if (isOther || this.parts.store.writtenEnd === 0) return true;
-    const { epochs } = await this.#askForHistory(master);
+    const { epochs } = await this.askForHistory(master);
     const ours = new Set(this.epochs.all.map(({ epoch }) => epoch));
     if (epochs.some(({ epoch }) => ours.has(epoch))) return true;
     return (await findCommonEnd(readers, master)) === undefined;
@@ -222,17 +164,8 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
   }
 
   protected override onGap(): void {
-    this.#masterEnd = Number.POSITIVE_INFINITY;
     this.#loneEpochs.forget();
-    if (!this.#trust.lacksTables) this.#trust.noteLostTables();
-  }
-
-  protected override get mayLackStart(): boolean {
-    return this.#trust.lacksTables;
-  }
-
-  protected override get lacksTables(): boolean {
-    return this.#trust.lacksTables || this.parts.store.confirmOffset < this.#tablesEnd;
+    super.onGap();
   }
 
   protected override startSlave(): void {
@@ -245,38 +178,11 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     super.stopSlave();
   }
 
-  protected override replicaProtocol(): ReplicaProtocol {
-    const { store } = this.parts;
-    return new EpochReplica({
-      epochs: this.epochs,
-      logEnd: () => store.writtenEnd,
-      confirmOffset: () => store.confirmOffset,
-      admit: (replicaId) => this.#admit(replicaId),
-    });
+  protected override onMasterConfirmed(offset: number): void {
+    this.#confirmOffset.onMasterConfirmed(offset);
   }
 
-  protected override masterProtocol(): MasterProtocol {
-    return new EpochMaster({
-      ownId: this.ownId,
-      frameBytesMax: FRAME_BYTES_MAX,
-      onHistory: (theirs) => {
-        this.#truncateTo(theirs);
-        this.#masterEnd = theirs.end;
-      },
-      onEpoch: ({ epoch, start }) => this.epochs.begin(epoch, start),
-      // The receiver commits at the end of the turn, after its report.
-      onConfirmed: (offset) => this.#confirmOffset.onMasterConfirmed(offset),
-    });
-  }
-
-  async #askForHistory(master: Address): Promise<LogHistory> {
-    const { GET_BROKER_EPOCH_CACHE: row } = brokerRequests;
-    const { body } = await this.client.request(master, row, { header: {} });
-    const { epochList, maxOffset: end } = epochCache.decode(body);
-    return { epochs: epochList.map(({ epoch, startOffset: start }) => ({ epoch, start })), end };
-  }
-
-  #admit(replicaId: number): boolean {
+  protected override admit(replicaId: number): boolean {
     const { clock, log } = this.parts.runtime;
     const { requiredCopies } = this;
     if (!this.#loneEpochs.admit(replicaId, requiredCopies)) {
@@ -298,9 +204,8 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
   }
 
   /** Removes what this broker wrote as a master after the controllers had elected another one. */
-  #truncateTo(theirs: LogHistory): void {
+  protected override truncateTo(theirs: LogHistory): void {
     const { runtime, store } = this.parts;
-    assert(this.isSlave, 'that only a slave cuts its log');
     // An empty log fits any other, even if it has been the master's.
     if (store.writtenEnd === 0) {
       this.epochs.cutAt(0);
@@ -324,7 +229,7 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
         'this broker has deleted a topic while it ran without controllers: remove its store';
       throw new StoreError('Unreadable', reason);
     }
-    if (cut < store.writtenEnd) this.#cutAt(cut);
+    if (cut < store.writtenEnd) this.cutAt(cut);
     this.epochs.cutAt(cut);
     this.exit.forget();
     this.#loneEpochs.forget();
@@ -335,15 +240,5 @@ export class ElectedMasterReplication extends MasterSlaveReplication {
     const end = commonEnd({ epochs: this.epochs.all, end: this.#groupEnd }, theirs);
     if (!this.#hasOtherStart || end === 0) return end;
     return this.hasMessagesFrom(0) ? undefined : 0;
-  }
-
-  #cutAt(offset: LogOffset): void {
-    const { runtime, store } = this.parts;
-    if (offset < this.#tablesEnd && this.lacksTables) this.#trust.noteLostTables();
-    const savedAs = store.rawLog.saveTail(offset);
-    store.truncate(offset);
-    this.#tablesEnd = Math.min(this.#tablesEnd, offset);
-    assert(store.confirmOffset <= store.writtenEnd, 'a confirm offset within the log');
-    runtime.log.warn('Removed messages that the master does not have', { from: offset, savedAs });
   }
 }

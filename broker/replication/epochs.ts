@@ -44,6 +44,10 @@ export class Epochs {
     this.#save([...older, { epoch, start }]);
   }
 
+  replace(entries: readonly Epoch[]): void {
+    if (entries.length > 0 || this.#entries.length > 0) this.#save(entries);
+  }
+
   /** The log was cut at `offset`. */
   cutAt(offset: number): void {
     const left = this.#entries.filter(({ start }) => start < offset);

@@ -53,7 +53,7 @@ export async function findCommonEnd(
   const last = store.rawLog.lastRecord();
   if (last === undefined || (await isShared(parts, master, last))) return store.writtenEnd;
   for (const file of store.rawLog.fileStarts.toReversed()) {
-    if (!(await isShared(parts, master, file))) continue;
+    if (!(await isShared(parts, master, store.rawLog.skipHeader(file)))) continue;
     const starts = store.rawLog.recordStarts(file);
     let [shared, different] = [0, starts.length];
     while (different - shared > 1) {
@@ -74,7 +74,7 @@ export async function isShared(parts: Readers, master: Address, offset: number):
 
 /** Whether both logs still have their first record, and its size, checksum or times differ. */
 export async function hasOtherStart(parts: Readers, master: Address): Promise<boolean> {
-  const pair = await findBoth(parts, master, 0);
+  const pair = await findBoth(parts, master, parts.store.rawLog.skipHeader(0));
   const headOf = (record: Buffer): Buffer => record.subarray(0, RECORD.storeHost);
   return pair !== undefined && !headOf(pair.ours).equals(headOf(pair.theirs));
 }

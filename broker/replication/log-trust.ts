@@ -47,6 +47,10 @@ export class LogTrust {
 
   noteLostTables(): void {
     this.#lacksTables = true;
+    this.noteLostTail();
+  }
+
+  noteLostTail(): void {
     this.#state = 'mayLackTail';
     this.#save('');
   }

@@ -9,11 +9,13 @@ import type { Replication } from './replication.ts';
 
 export interface ReplicationGaugeParts {
   readonly metrics: BrokerMeter;
-  readonly config: Pick<BrokerConfig, 'brokerName' | 'minInSyncReplicas'>;
+  readonly config: Pick<BrokerConfig, 'brokerName'>;
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly replication: Pick<Replication, 'replicaFacts'>;
-  /** Undefined without controllers. */
-  readonly membership: { readonly inSyncCount: number } | undefined;
+  /** Undefined without elections. */
+  readonly membership:
+    | { readonly inSyncCount: number; readonly inSyncMin: number; readonly term?: number }
+    | undefined;
 }
 
 export function observeReplication(parts: ReplicationGaugeParts): void {
@@ -30,6 +32,9 @@ export function observeReplication(parts: ReplicationGaugeParts): void {
     }),
   );
   if (membership === undefined) return;
+  if (membership.term !== undefined) {
+    metrics.gantry_dledger_term.observe(() => [{ labels, value: membership.term ?? 0 }]);
+  }
   metrics.gantry_replicas_in_sync.observe(ofMaster(() => membership.inSyncCount));
-  metrics.gantry_replicas_in_sync_min.observe(ofMaster(() => config.minInSyncReplicas));
+  metrics.gantry_replicas_in_sync_min.observe(ofMaster(() => membership.inSyncMin));
 }

@@ -4,6 +4,7 @@
  *
  * - `fixed-master.ts`: the configuration says which broker is the master.
  * - `elected-master.ts`: controllers elect the master.
+ * - `../dledger/replication.ts`: the brokers elect the master by Raft.
  */
 import type { MasterAddresses } from '../registration/registration.ts';
 import type { RoleService } from '../role.ts';

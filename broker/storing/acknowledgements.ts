@@ -214,7 +214,7 @@ export class Acknowledgements {
   }
 
   /** Answers all entries older than `sinceMs` with `code`: stored, but not safe in time. */
-  expire(sinceMs: number, code: number): void {
+  expire(sinceMs: number, code: number, remark?: string): void {
     while (this.#head < this.#tail) {
       const slot = this.#head & this.#mask;
       if ((this.#numbers[4 * slot + 3] ?? 0) >= sinceMs) return;
@@ -222,7 +222,7 @@ export class Acknowledgements {
       this.#load(slot);
       const special = this.#specials[slot];
       const fields = typeof special === 'object' ? special.fields : this.#answer.fields(this.#sent);
-      this.#send(slot, { code, fields });
+      this.#send(slot, { code, fields, ...(remark !== undefined && { remark }) });
     }
   }
 
@@ -247,7 +247,7 @@ export class Acknowledgements {
     const special = this.#specials[slot];
     if (typeof special === 'function') {
       this.#specials[slot] = undefined;
-      special(results.get(outcome.code) ?? 'lost');
+      special(results.get(outcome.code) ?? 'late');
       return;
     }
     const { clock, onAnswered } = this.#parts;
@@ -286,9 +286,8 @@ export class Acknowledgements {
   }
 }
 
-/** The result for callbacks, by response code. */
+/** The result for callbacks, by response code. All other codes are those of timeouts. */
 const results: ReadonlyMap<number, StoreResult> = new Map([
   [responseCodes.SUCCESS, 'stored'],
-  [responseCodes.FLUSH_DISK_TIMEOUT, 'late'],
-  [responseCodes.FLUSH_SLAVE_TIMEOUT, 'late'],
+  [responseCodes.SERVICE_NOT_AVAILABLE, 'lost'],
 ]);

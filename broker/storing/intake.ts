@@ -45,6 +45,7 @@ export type SendLog = Pick<
 /** The timeout of waiting sends and the code that they are then answered with. */
 export interface SendTimeout {
   readonly timeoutMs: number;
+  readonly remark?: string;
   readonly code: number;
 }
 
@@ -308,8 +309,8 @@ export class Intake {
     }
     this.#expiry ??= this.#parts.clock.every(EXPIRY_CHECKS_MS, () => {
       const { clock, sendTimeout } = this.#parts;
-      const { timeoutMs, code } = sendTimeout();
-      this.#safe.expire(clock.monotonicMs() - timeoutMs, code);
+      const { timeoutMs, code, remark } = sendTimeout();
+      this.#safe.expire(clock.monotonicMs() - timeoutMs, code, remark);
     });
   }
 }

@@ -9,6 +9,7 @@ import {
 import {
   brokerRequests,
   CLIENT_USER,
+  dledgerRequests,
   isSystemTopic,
   METADATA_JOURNAL_TOPIC,
   PROPERTY,
@@ -44,7 +45,7 @@ export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | '
     popsOldRetryTopics: () =>
       !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1,
   };
-  const tables = [brokerRequests];
+  const tables = [brokerRequests, dledgerRequests];
   const remoting = new RemotingGuard({ clock, log, metrics, settings: config, tables, ...context });
   const { guard } = remoting;
   const findUser = (name: string) => users.find(name);

@@ -87,9 +87,12 @@ function requireSmallFile(): void {
   throw new CommandError('Refused', `Cannot read ${file}: expected a file of at most 1 MiB`);
 }
 
-/** A master by configuration has the id 0, whatever its file says. */
+/** A master by configuration has the id 0, and a broker of a DLedger group the number of its id. */
 function identityOf(config: BrokerConfig): BrokerIdentity {
   const { brokerClusterName: clusterName, brokerName } = config;
+  if (config.enableDLegerCommitLog) {
+    return { clusterName, brokerName, brokerId: Number(config.dLegerSelfId.slice(1)) };
+  }
   const isMaster = config.brokerRole !== 'SLAVE' && !config.enableControllerMode;
   return { clusterName, brokerName, brokerId: isMaster ? 0 : config.brokerId };
 }

@@ -18,9 +18,6 @@ const refused = {
     },
   ),
   ...tlsElsewhere,
-  ...atDefault('the DLedger commit log is not supported: replicated groups have a controller', {
-    enableDLegerCommitLog: 'false',
-  }),
   ...atDefault('the store is made of files, without RocksDB', {
     configManagerVersion: 'v1',
     storeType: 'default',

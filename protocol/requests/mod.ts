@@ -1,6 +1,7 @@
 export { brokerRequests } from './broker.ts';
 export { clientRequests } from './client.ts';
 export { controllerRequests } from './controller.ts';
+export { dledgerRequests } from './dledger.ts';
 export { nameServerRequests } from './nameserver.ts';
 export { containerRequests } from './operations.ts';
 export {

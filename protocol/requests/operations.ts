@@ -159,6 +159,14 @@ export const operationRequests = {
     request: header({ masterFlushOffset: long }),
     response: nothing,
   },
+  /** RocketMQ has this request only on controllers. */
+  CONTROLLER_GET_SYNC_STATE_DATA: {
+    ...bare,
+    code: 1006,
+    doc: 'The brokers of a DLedger group, in sync and not. A slave that has a master refuses.',
+    actions: ['get'],
+    isRoutine: true,
+  },
   GET_BROKER_EPOCH_CACHE: {
     ...bare,
     code: 1007,

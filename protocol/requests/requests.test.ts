@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { brokerRequests } from './broker.ts';
 import { clientRequests } from './client.ts';
 import { controllerRequests } from './controller.ts';
+import { dledgerRequests } from './dledger.ts';
 import { nameServerRequests } from './nameserver.ts';
 import { containerRequests } from './operations.ts';
 import { namesByCode, type RequestTable } from './row.ts';
@@ -10,6 +11,7 @@ const tables: [string, RequestTable][] = [
   ['nameserver', nameServerRequests],
   ['broker', brokerRequests],
   ['controller', controllerRequests],
+  ['dledger', dledgerRequests],
   ['client', clientRequests],
   ['container', containerRequests],
 ];
@@ -53,10 +55,11 @@ test('every code of the protocol is in a table', () => {
     1013, 2001, 2002, 2003, 2004, 3001, 3002, 3003, 3004, 3005, 3006, 3007, 3008, 3009, 3010,
     200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_056, 200_151,
   ];
-  const ours = [52_001, 52_002, 52_003, 52_004, 52_005, 52_030];
+  const ours = [52_001, 52_002, 52_003, 52_004, 52_005, 52_030, 52_010];
+  const ofDledger = [51_001, 51_002];
   const known = new Set(tables.flatMap(([, table]) => [...namesByCode(table).keys()]));
   expect(all.filter((code) => !known.has(code))).toEqual([]);
-  expect(known.size).toBe(all.length + ours.length);
+  expect(known.size).toBe(all.length + ours.length + ofDledger.length);
 });
 
 test('pulls and waits are not served at the fast port', () => {

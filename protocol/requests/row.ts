@@ -19,6 +19,7 @@ export type Server =
   | 'proxy'
   | 'controller'
   | 'container'
+  | 'dledger'
   | 'client';
 
 export interface RequestRow {

@@ -17,8 +17,6 @@ const HEAL_MS = 20_000;
 
 const settings = [
   `brokerName=${GROUP}`,
-  'enableControllerMode=true',
-  'controllerAddr=c0:9878;c1:9878;c2:9878',
   'slaveTimeout=500',
   'messageDelayLevel=1s',
   'flushConsumerOffsetInterval=1000',
@@ -66,12 +64,12 @@ export class Cluster {
   readonly #controllers = new Map<Host, { readonly life: number; readonly server: Controller }>();
   readonly #operator: RemotingClient;
 
-  constructor(seed: number, version: Version = present) {
+  constructor(seed: number, version: Version = present, controllers = ['c0', 'c1', 'c2']) {
     this.version = version;
     this.simulation = new Simulation(seed, { eventsATurn: 64 });
     const hosts = (names: readonly string[]): Host[] =>
       names.map((name) => this.simulation.host(name, { mayDieOf: isExpected }));
-    this.controllers = hosts(['c0', 'c1', 'c2']);
+    this.controllers = hosts(controllers);
     this.machines = hosts(['a', 'b', 'c', 'd', 'e']);
     this.#operator = new RemotingClient(this.simulation.host('operator').boot());
     for (const host of this.controllers) this.startController(host);
@@ -137,7 +135,24 @@ export class Cluster {
     const onStarted = (broker: Broker) => this.#brokers.set(host, { life: host.lives, broker });
     const { durability, flushDiskType, flushIntervalCommitLog } = this;
     const chosen = linesOf({ ...durability, flushDiskType, flushIntervalCommitLog });
-    return this.version.brokerProgram(host, [...settings, ...chosen, ...more], onStarted);
+    const all = [...settings, ...this.modeOf(host), ...chosen, ...more];
+    return this.version.brokerProgram(host, all, onStarted);
+  }
+
+  /** The settings that say who elects the master. */
+  protected modeOf(_host: Host): readonly string[] {
+    return ['enableControllerMode=true', 'controllerAddr=c0:9878;c1:9878;c2:9878'];
+  }
+
+  /** The first days of the group: it grows from one broker to three. */
+  async begin(): Promise<void> {
+    this.durability = quorumOf(1);
+    this.grow(1);
+    await this.heal();
+    await this.simulation.run(300);
+    this.grow(3);
+    await this.heal();
+    await this.changeDurability(quorumOf(3));
   }
 
   startController(host: Host): void {
@@ -200,18 +215,21 @@ export class Cluster {
     for (const host of this.controllers) if (!host.isRunning) host.restart();
     for (const host of this.brokers) if (!host.isRunning) this.start(host);
     await this.require('all brokers are in sync', () => {
-      const ids = new Set(this.brokers.map((host) => this.idOf(host)));
-      const members = this.state?.syncStateSet ?? [];
       const areFollowing = this.brokers.every((host) => {
         const broker = this.brokerOn(host);
         return host === this.master ? broker?.role.isMaster : isConnected(broker);
       });
-      const areMembers =
-        ids.size === this.size &&
-        members.length === this.size &&
-        members.every((id) => ids.has(id));
-      return areFollowing && areMembers;
+      return areFollowing && this.areAllMembers;
     });
+  }
+
+  /** Whether every broker could be elected. */
+  protected get areAllMembers(): boolean {
+    const ids = new Set(this.brokers.map((host) => this.idOf(host)));
+    const members = this.state?.syncStateSet ?? [];
+    return (
+      ids.size === this.size && members.length === this.size && members.every((id) => ids.has(id))
+    );
   }
 
   async require(

@@ -36,7 +36,7 @@ function shuffled({ brokers, controllers, simulation }: Cluster): Host[] {
   return [...left].flatMap(() => left.splice(simulation.prng.below(left.length), 1));
 }
 
-function wait({ simulation }: Cluster, leastMs: number, mostMs: number): Promise<void> {
+export function wait({ simulation }: Cluster, leastMs: number, mostMs: number): Promise<void> {
   return simulation.run(simulation.prng.between(leastMs, mostMs));
 }
 

@@ -6,7 +6,7 @@
 import { forbidGlobals } from '../core/forbidden-globals.ts';
 import { replay } from '../seeds.ts';
 import { AdminModel } from './admin-model.ts';
-import { Cluster, quorumOf, type Version, Violation } from './cluster.ts';
+import { Cluster, type Version, Violation } from './cluster.ts';
 import { type Event, type EventName, events, type Life } from './events.ts';
 import { GroupClient } from './group-client.ts';
 import { MessageModel } from './message-model.ts';
@@ -50,30 +50,43 @@ export interface LifeOptions {
   readonly version?: Version;
   /** What happens between the growth and the events. */
   readonly prelude?: Event;
+  /** Another kind of group than one with controllers, with its own events. */
+  readonly topology?: Topology;
+}
+
+export interface Topology {
+  readonly create: (seed: number) => Cluster;
+  readonly events: Readonly<Record<string, Event>>;
+}
+
+function withControllers(version: Version | undefined): Topology {
+  return { create: (seed) => new Cluster(seed, version), events };
 }
 
 /** `chosen` are the events; by default the seed chooses them, so that few seeds cover all. */
 export async function liveWholeLife(
   seed: number,
-  chosen?: readonly EventName[],
-  { prelude, version }: LifeOptions = {},
+  chosen?: readonly string[],
+  { prelude, topology, version }: LifeOptions = {},
 ): Promise<LifeOutcome> {
   using _ = forbidGlobals();
-  const cluster = new Cluster(seed, version);
+  const { create, events: table } = topology ?? withControllers(version);
+  const cluster = create(seed);
+  const known = Object.keys(table);
   const { prng, history } = cluster.simulation;
-  const first = eventNames[(seed - 1) % eventNames.length] as EventName;
+  const first = known[(seed - 1) % known.length] as string;
   const length = prng.chance(1, LONG_LIFE.oneIn) ? LONG_LIFE.events - 1 : 0;
-  const names = chosen ?? [first, ...Array.from({ length }, () => prng.pick(eventNames))];
+  const names = chosen ?? [first, ...Array.from({ length }, () => prng.pick(known))];
   // POP keeps its journal from the retention for ten minutes, which is longer than a life.
   const world = new World(cluster, !names.some((name) => name.includes('retention')));
-  let phase = 'growth from one broker to three';
+  let phase = 'start of the group';
   try {
     await world.grow();
     phase = 'prelude';
     await prelude?.(world);
     for (const name of names) {
       phase = name;
-      await world.meet(name);
+      await world.meet(name, table[name] as Event);
     }
     await world.finish();
     return { violation: undefined, counts: world.counts, lines: history.lines };
@@ -140,22 +153,16 @@ class World implements Life {
   async grow(): Promise<void> {
     const { cluster } = this;
     cluster.flushIntervalCommitLog = cluster.simulation.prng.pick(FLUSH_INTERVALS_MS);
-    cluster.durability = quorumOf(1);
-    cluster.grow(1);
-    await cluster.heal();
-    await cluster.simulation.run(300);
-    cluster.grow(3);
-    await cluster.heal();
-    await cluster.changeDurability(quorumOf(3));
+    await cluster.begin();
   }
 
-  async meet(name: EventName): Promise<void> {
+  async meet(name: string, event: Event): Promise<void> {
     const { simulation } = this.cluster;
     await simulation.run(simulation.prng.between(300, 1500));
     await this.cluster.heal();
     simulation.history.add(`${simulation.nowMs} event: ${name}`);
     this.#count(name);
-    await events[name](this);
+    await event(this);
     await this.cluster.heal();
     await this.requireService();
     await this.#audit();

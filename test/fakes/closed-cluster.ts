@@ -106,6 +106,24 @@ export class ClosedCluster {
     await this.sleep(1000);
   }
 
+  /** Starts the DLedger group `voters`, on the hosts `n0` to `n2`. */
+  async addDledgerGroup(settings: readonly string[] = []): Promise<Broker[]> {
+    const ids = ['n0', 'n1', 'n2'];
+    const started: Broker[] = [];
+    const peers = `dLegerPeers=${ids.map((id) => `${id}-${id}:40911`).join(';')}`;
+    const group = ['brokerName=voters', 'enableDLegerCommitLog=true', peers];
+    for (const id of ids) {
+      const host = this.simulation.host(id);
+      const own = [...CLOSED, ...group, `dLegerSelfId=${id}`, ...servers.SMALL_FILES, ...settings];
+      this.#boot(
+        host,
+        servers.brokerProgram(host, own, (broker) => started.push(broker)),
+      );
+    }
+    await this.sleep(5000);
+    return started;
+  }
+
   /** Each rule is written like `Allow Pub,Sub Topic:orders`, perhaps with addresses after it. */
   async addUser(name: string, ...rules: string[]): Promise<Credentials> {
     const secretKey = `${name}-password`;

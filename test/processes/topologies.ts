@@ -117,6 +117,23 @@ function container(machine: number, masterName: string): Server {
   return { script: 'mqbrokercontainer', machine, settings, files };
 }
 
+function dledgerBroker(index: number): Server {
+  const settings = {
+    brokerClusterName: 'RaftCluster',
+    brokerName: 'RaftNode00',
+    listenPort: 30_911 + 10 * index,
+    namesrvAddr: NAME_SERVER,
+    storePathRootDir: `rmqstore/node0${index}`,
+    storePathCommitLog: `rmqstore/node0${index}/commitlog`,
+    enableDLegerCommitLog: true,
+    dLegerGroup: 'RaftNode00',
+    dLegerPeers: [0, 1, 2].map((id) => `n${id}-${HOST}:${40_911 + id}`).join(';'),
+    dLegerSelfId: `n${index}`,
+    sendMessageThreadPoolNums: 16,
+  };
+  return { script: 'mqbroker', machine: 1, settings };
+}
+
 const THREE = [9878, 9868, 9858];
 
 export const topologies: readonly Topology[] = [
@@ -132,6 +149,11 @@ export const topologies: readonly Topology[] = [
   },
   pairs('2m-2s-async', 'ASYNC_MASTER'),
   pairs('2m-2s-sync', 'SYNC_MASTER'),
+  {
+    name: 'dledger',
+    servers: [nameServer(), ...[0, 1, 2].map(dledgerBroker)],
+    groups: { RaftNode00: 3 },
+  },
   withControllers('controller/quick-start', [9878], (settings) => [
     nameServer({ enableControllerInNamesrv: true, ...settings }),
   ]),

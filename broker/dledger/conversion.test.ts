@@ -1,0 +1,81 @@
+/** A store keeps its messages, with their offsets, when its group becomes a DLedger group or ends as one. */
+import { expect, test } from 'vitest';
+import { controllerProgram } from '../../simulation/clusters/servers.ts';
+import type { Host } from '../../simulation/mod.ts';
+import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
+
+const large = (name: string): string => name.padEnd(20_000, '.');
+
+/** `a` as a master, and `b` as its slave that lacks the last messages. `c` has never run. */
+async function pair(more: readonly string[] = []): Promise<[DledgerWorld, string[]]> {
+  const group = new DledgerWorld(1, 3);
+  const [a, b] = group.machines as [Host, Host];
+  group.size = 3;
+  group.mode = (host) => [
+    ...more,
+    ...(host === a ? [] : ['brokerRole=SLAVE', 'brokerId=1', 'haMasterAddress=a:10912']),
+  ];
+  for (const host of [a, b]) group.start(host);
+  await group.simulation.run(500);
+  for (let count = 0; count < 8; count++) {
+    if (count === 5) await group.stop(b);
+    await group.send(large(`plain ${count}`), a);
+  }
+  const before = await group.served(a);
+  expect(before).toHaveLength(8);
+  await group.stop(a);
+  group.mode = (host) => [...more, ...group.dledgerSettingsOf(host)];
+  return [group, before];
+}
+
+test.each([65_536, 48 * 1024 * 1024])(
+  'a master and its slave become a DLedger group, with files of %i bytes',
+  async (fileBytes) => {
+    const [group, before] = await pair([`mappedFileSizeCommitLog=${fileBytes}`]);
+    await group.heal();
+    expect(await group.send('entry')).toBe(8);
+    for (const host of group.brokers) {
+      await group.handOverTo(host);
+      await group.heal();
+      expect(await group.served()).toEqual([...before, expect.stringMatching(/^entry@/)]);
+    }
+  },
+);
+
+test('the shorter plain log is not elected while the longer one is away', async () => {
+  const [group, before] = await pair();
+  for (const host of group.brokers.slice(1)) group.start(host);
+  await group.simulation.run(15_000);
+  expect(() => group.master).toThrow('there is no master');
+  await group.heal();
+  expect(await group.served()).toEqual(before);
+});
+
+test('a DLedger group becomes one with controllers, though its former master has other messages', async () => {
+  const group = await DledgerWorld.of(3);
+  for (let count = 0; count < 5; count++) await group.send(large(`entry ${count}`));
+  const [former, ...others] = group.roles;
+  for (const { name } of others) group.simulation.network.partition(former.name, name);
+  for (let count = 0; count < 2; count++) await group.send(large('unconfirmed'), former);
+  former.kill();
+  await group.simulation.run(2500);
+  await group.send('later');
+  const before = await group.served();
+  for (const host of others) await group.stop(host);
+
+  group.simulation.network.heal();
+  const controller = group.simulation.host('controller');
+  controller.start(controllerProgram(controller, [controller]));
+  group.mode = () => [
+    'enableControllerMode=true',
+    'controllerAddr=controller:9878',
+    'slaveReadEnable=true',
+  ];
+  for (const host of [former, ...others]) group.start(host);
+  await group.simulation.run(5000);
+  expect(await group.send('plain')).toBe(before.length);
+  await group.simulation.run(500);
+  for (const host of group.brokers) {
+    expect(await group.served(host)).toEqual([...before, expect.stringMatching(/^plain@/)]);
+  }
+});

@@ -1,0 +1,156 @@
+/** A DLedger group on simulated hosts. `simulation/life/dledger.test.ts` has the random faults. */
+import { expect, test } from 'vitest';
+import { loadConfig } from '../../config/mod.ts';
+import { brokerRequests, dledgerRequests, responseCodes } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { replaceFile } from '../../runtime/mod.ts';
+import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
+import { dledgerEvents } from '../../simulation/life/dledger-events.ts';
+import { liveWholeLife } from '../../simulation/life/life.ts';
+import { replace } from '../../simulation/scenarios/planted-defects.ts';
+import { sendHeader } from '../../test/fakes/broker-world.ts';
+import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
+import { brokerSchema } from '../config.ts';
+import { Replicas } from '../replication/replicas.ts';
+
+const PEERS = 'dLegerPeers=n0-a:1;n1-b:1;n2-c:1';
+
+test.each([
+  [[PEERS], 'dLegerSelfId is "", which is not in dLegerPeers'],
+  [['dLegerPeers=n0-a:1;m0-b:1', 'dLegerSelfId=n0'], 'expected another number'],
+  [['dLegerPeers=n0-a:1;n1-a:1', 'dLegerSelfId=n0'], 'another valid address'],
+  [['dLegerPeers=a:1', 'dLegerSelfId=n0'], 'id-host:port of each broker'],
+  [[PEERS, 'dLegerSelfId=n0', 'preferredLeaderId=n3'], 'expected ids of dLegerPeers'],
+  [[PEERS, 'dLegerSelfId=n0', 'enableControllerMode=true'], 'are both true'],
+])('%j is refused', (settings, reason) => {
+  const host = { name: 'a', address: '10.0.0.1', homeFolder: '/data', environment: {} };
+  const assignments = ['enableDLegerCommitLog=true', ...settings];
+  expect(() => loadConfig(brokerSchema, { host, assignments })).toThrow(reason);
+});
+
+test('a group of one broker leads alone, also after a crash', async () => {
+  const group = await DledgerWorld.of(1);
+  await group.send('one');
+  group.master.kill();
+  await group.heal();
+  await group.send('two');
+  expect(await group.served()).toEqual(['one@48', expect.stringMatching(/^two@/)]);
+});
+
+test('a frozen follower delays no send', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('first');
+  group.roles[1].pause(10_000);
+  for (let count = 1; count <= 100; count++) {
+    const startMs = group.simulation.nowMs;
+    expect(await group.send('x'.repeat(30_000))).toBe(count);
+    expect(group.simulation.nowMs - startMs).toBeLessThan(50);
+  }
+});
+
+test('a send that no majority stores fails: clients would take a timeout code for a success', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('first');
+  const [master, ...followers] = group.roles;
+  for (const host of followers) host.pause(800);
+  const client = new RemotingClient(group.simulation.host('producer').boot());
+  const { code, request } = brokerRequests.SEND_MESSAGE;
+  const send = {
+    code,
+    fields: request.encode(sendHeader({ topic: 'orders' })),
+    body: Buffer.from('x'),
+  };
+  const answer = await group.simulation.settle(client.call(`${master.name}:10911`, send));
+  expect(answer).toMatchObject({
+    code: responseCodes.SYSTEM_ERROR,
+    remark: expect.stringContaining('no majority has stored the message'),
+  });
+});
+
+test('a killed master is replaced without an election timeout, and its messages are served', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('kept');
+  group.master.kill();
+  await group.simulation.run(400);
+  expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
+});
+
+test('a broker keeps its messages if the others have lost their disks and begun again', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('kept');
+  const [master, ...others] = group.roles;
+  const { writtenEnd } = group.brokerOn(master)?.store ?? {};
+  master.kill();
+  for (const host of others) {
+    host.kill();
+    host.replaceDisk();
+    group.start(host);
+  }
+  group.forgetConfirmed();
+  await group.simulation.run(13_000);
+  expect(await group.send('new')).toBe(0);
+  group.forgetConfirmed(master);
+  group.start(master);
+  await group.simulation.run(2000);
+  expect(group.hasLogged('The master lacks confirmed messages')).toBe(true);
+  expect(group.brokerOn(master)?.store.writtenEnd).toBe(writtenEnd);
+});
+
+test('a group says why it has no master, and an empty store in place of a lost one ends that', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('kept');
+  const [lost, replaced] = group.roles;
+  for (const host of [lost, replaced]) {
+    host.kill();
+    host.replaceDisk();
+  }
+  group.start(replaced);
+  await group.simulation.run(15_000);
+  expect(group.hasLogged('The DLedger group has no master')).toBe(true);
+  await group.heal();
+  expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
+});
+
+test('a vote file that RocketMQ has left empty counts as lost', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('kept');
+  const [master, follower] = group.roles;
+  await group.stop(follower);
+  const path = `/data/store/dledger-n${group.brokers.indexOf(follower)}/currterm`;
+  replaceFile(follower.boot().disk, path, '');
+  follower.kill();
+  master.kill();
+  group.start(follower);
+  await group.simulation.run(4000);
+  expect(() => group.master).toThrow('there is no master');
+  await group.heal();
+});
+
+test('a broker with other peers, or one of RocketMQ, is refused with the reason', async () => {
+  const group = await DledgerWorld.of(3);
+  const [master, follower] = group.roles;
+  follower.kill();
+  group.start(follower, ['dLegerPeers=n0-a:40911;n1-b:40911;n2-c:40911;n3-d:40911']);
+  await group.simulation.run(1000);
+  expect(group.hasLogged('Refused a message of another DLedger group')).toBe(true);
+  expect(group.brokerOn(follower)?.ready()).toBe(false);
+  const client = new RemotingClient(group.simulation.host('java').boot());
+  const { code } = dledgerRequests.DLEDGER_VOTE;
+  const { remark } = await group.simulation.settle(client.call(`${master.name}:40911`, { code }));
+  expect(remark).toContain('cannot have brokers of both RocketMQ and Gantry');
+});
+
+test('a master whose log nobody can copy steps down', async () => {
+  const group = await DledgerWorld.of(3);
+  using _ = replace(Replicas.prototype, 'start', () => () => undefined);
+  group.master.kill();
+  await group.simulation.run(17_000);
+  expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
+});
+
+test('the simulation notices a master that waits for no follower', async () => {
+  using _ = replace(Replicas.prototype, 'endOf', () => () => Number.MAX_SAFE_INTEGER);
+  const topology = { create: (seed: number) => new DledgerCluster(seed), events: dledgerEvents };
+  const { violation } = await liveWholeLife(1, ['master cut off from its replicas'], { topology });
+  expect(violation).toMatch(/is lost|lacks the confirmed log/);
+});

@@ -1,0 +1,184 @@
+/**
+ * One term of a master in a DLedger group: it admits sends while a majority follows its log, and hands
+ * over when a person, `preferredLeaderId` or its disk asks for that.
+ */
+import { Failure } from '../../protocol/mod.ts';
+import { type Runtime, sleep } from '../../runtime/mod.ts';
+import type { MessageStore } from '../../store/mod.ts';
+import type { BrokerConfig } from '../config.ts';
+import { DiskWatch } from '../failover/disk-watch.ts';
+import type { MetadataJournal } from '../journal/journal.ts';
+import { listOf, type Peer } from '../options/dledger.ts';
+import { SyncStateSetPolicy } from '../replication/sync-state-set.ts';
+import type { Admission } from '../storing/admission.ts';
+import { ELECTION_TICKS, type Elections } from './elections.ts';
+import type { DledgerReplication } from './replication.ts';
+
+/** How long the successor may take to catch up. */
+const CATCH_UP_MS_MAX = 3000;
+const POLL_MS = 2;
+const RETRY_MS = 10_000;
+/** Longer than a snapshot of large tables may take, for which replicas wait before they connect. */
+const ALONE_MS_MAX = 15_000;
+
+export interface LeadershipParts {
+  readonly runtime: Runtime;
+  readonly config: BrokerConfig;
+  readonly store: MessageStore;
+  readonly replication: DledgerReplication;
+  readonly admission: Admission;
+  readonly journal: () => MetadataJournal;
+  readonly elections: Elections;
+}
+
+export class Leadership {
+  readonly #parts: LeadershipParts;
+  readonly #term: number;
+  readonly #tickMs: number;
+  readonly #policy: SyncStateSetPolicy;
+  readonly #disk: DiskWatch;
+  readonly #preferred: readonly string[];
+  /** The brokers that keep up with the log, by their ids as slaves. No sender waits for all of them. */
+  inSync: readonly number[];
+  #aloneMs = 0;
+  #isHandingOver = false;
+  #nextHandOverMs: number;
+
+  constructor(parts: LeadershipParts) {
+    const { admission, config, elections, replication, runtime, store } = parts;
+    this.#parts = parts;
+    this.#term = elections.raft.term;
+    this.#tickMs = config.dLegerElectionTimeoutMillis / ELECTION_TICKS;
+    this.#policy = new SyncStateSetPolicy(replication.ownId, () => config.haMaxTimeSlaveNotCatchup);
+    this.#disk = new DiskWatch(config, store);
+    this.#preferred = listOf(config.preferredLeaderId);
+    this.inSync = [replication.ownId];
+    // Brokers that prefer each other must leave time for messages.
+    this.#nextHandOverMs = runtime.clock.monotonicMs() + config.dLegerElectionTimeoutMillis;
+    admission.onElected();
+    admission.inSync(1, replication.requiredCopies);
+  }
+
+  /** Call it at each tick. */
+  check(): void {
+    const { admission, elections, journal, replication, runtime, store } = this.#parts;
+    const { replicas, requiredCopies, termStart } = replication;
+    const { confirmOffset, writtenEnd } = store;
+    // Older entries are committed only together with one of this term.
+    if (store.appendedEnd === termStart && requiredCopies > 1) journal().appendEmpty();
+    const ends = replicas.ends();
+    this.inSync = this.#policy.decide(this.inSync, {
+      nowMs: runtime.clock.monotonicMs(),
+      writtenEnd,
+      promisedEnd: 0,
+      epochStart: termStart,
+      ends,
+    }).members;
+    const following = replication.others.map(({ brokerId }) => ends.get(brokerId) ?? -1);
+    // So a log with messages always shares a term with the next master, unless disks were lost.
+    admission.inSync(1 + following.filter((end) => end > termStart).length, requiredCopies);
+    replicas.announce(confirmOffset, this.#tickMs);
+    const isAlone = 1 + following.filter((end) => end >= 0).length < requiredCopies;
+    this.#aloneMs = isAlone ? this.#aloneMs + this.#tickMs : 0;
+    if (this.#aloneMs < ALONE_MS_MAX) this.#handOverIfDue();
+    else {
+      const { haListenPort, listenPort } = this.#parts.config;
+      runtime.log.warn(
+        'Too few brokers copy the log: stepping down. See their logs, and check that they reach these ports',
+        { listenPort, haListenPort },
+      );
+      elections.stepDown();
+    }
+  }
+
+  /** This broker accepts no messages meanwhile. Rejects with a `Failure`. */
+  async handOver(wanted?: number): Promise<number> {
+    const { admission, elections, runtime } = this.#parts;
+    const successor = this.#findSuccessor(({ brokerId }) => (wanted ?? brokerId) === brokerId);
+    if (successor === undefined || this.#isHandingOver) {
+      const reason = this.#isHandingOver
+        ? 'a hand-over is under way'
+        : `in sync are brokers ${this.inSync.join(', ')}`;
+      throw new Failure(
+        'IllegalOperation',
+        `Cannot hand over to ${wanted ?? 'a replica'}: ${reason}`,
+      );
+    }
+    this.#isHandingOver = true;
+    admission.beginHandOver();
+    try {
+      await this.#waitUntilCopiedBy(successor);
+      elections.stepDown(successor.id);
+      await this.#waitUntilElected(successor);
+      runtime.log.info('Handed over', { successor: successor.id });
+      return successor.brokerId;
+    } finally {
+      this.#isHandingOver = false;
+      admission.endHandOver(elections.raft.isLeader);
+    }
+  }
+
+  #findSuccessor(isWanted: (peer: Peer) => boolean): Peer | undefined {
+    const { elections, replication } = this.#parts;
+    const endOf = ({ brokerId }: Peer): number => replication.replicas.endOf(brokerId);
+    return replication.others
+      .filter((peer) => this.inSync.includes(peer.brokerId) && elections.raft.isFit(peer.id))
+      .toSorted((one, other) => endOf(other) - endOf(one))
+      .find(isWanted);
+  }
+
+  #handOverIfDue(): void {
+    const { config, runtime } = this.#parts;
+    const fault = this.#disk.findFault(this.#tickMs);
+    const preferred = this.#preferred;
+    const isPreferred = preferred.length === 0 || preferred.includes(config.dLegerSelfId);
+    const nowMs = runtime.clock.monotonicMs();
+    if ((fault === undefined && isPreferred) || nowMs < this.#nextHandOverMs) return;
+    const successor = this.#findSuccessor(
+      ({ id }) => fault !== undefined || preferred.includes(id),
+    );
+    if (successor === undefined || this.#isHandingOver) return;
+    this.#nextHandOverMs = nowMs + RETRY_MS;
+    const why = fault === undefined ? 'that broker is preferred' : `the disk is ${fault}`;
+    runtime.log.info('Handing over', { successor: successor.id, why });
+    void this.handOver(successor.brokerId).catch((error: unknown) => {
+      if (!(error instanceof Failure)) throw error;
+      runtime.log.warn('No other broker has taken over', { reason: error.message });
+    });
+  }
+
+  /** Senders get their answers first: a former master refuses those that still wait. */
+  async #waitUntilCopiedBy({ brokerId }: Peer): Promise<void> {
+    const { elections, journal, replication, runtime, store } = this.#parts;
+    // A full disk is a reason to hand over, and takes no more records.
+    if (store.isWritable) journal().flush();
+    const untilMs = runtime.clock.monotonicMs() + CATCH_UP_MS_MAX;
+    for (;;) {
+      await sleep(runtime.clock, POLL_MS);
+      if (!elections.raft.isLeader || elections.raft.term !== this.#term) {
+        throw failed('this broker is no longer the master');
+      }
+      const isCopied = replication.replicas.endOf(brokerId) >= store.appendedEnd;
+      const isAnswered = store.confirmOffset >= store.appendedEnd;
+      if (isCopied && (isAnswered || this.#disk.isStalled)) return;
+      if (runtime.clock.monotonicMs() >= untilMs) {
+        throw failed(`broker ${brokerId} lacked messages after ${CATCH_UP_MS_MAX} ms`);
+      }
+    }
+  }
+
+  /** The successor may need the vote of this broker, even if it is about to stop. */
+  async #waitUntilElected({ id }: Peer): Promise<void> {
+    const { config, elections, runtime } = this.#parts;
+    const untilMs = runtime.clock.monotonicMs() + 3 * config.dLegerElectionTimeoutMillis;
+    while (elections.raft.leader === undefined && runtime.clock.monotonicMs() < untilMs) {
+      await sleep(runtime.clock, POLL_MS);
+    }
+    const { leader } = elections.raft;
+    if (leader !== id) throw failed(`${leader ?? 'nobody'} was elected instead of ${id}`);
+  }
+}
+
+function failed(reason: string): Failure {
+  return new Failure('ElectMasterFailed', `Cannot hand over: ${reason}`);
+}

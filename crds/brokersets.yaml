@@ -183,10 +183,16 @@ spec:
                   x-kubernetes-list-type: set
                 replicas:
                   type: integer
-                  description: Brokers in each group, each with a copy of its messages. Several need controllers.
+                  description: "Brokers in each group, each with a copy of its messages. Several need controllers, or `election: DLedger`."
                   default: 1
                   minimum: 1
                   maximum: 9
+                election:
+                  type: string
+                  description: "Who elects the master of a group; `Controllers` when left out. DLedger: its 3 or 5 brokers do it themselves, and a majority holds a message before it is acknowledged. Then neither this field nor `replicas` can change."
+                  enum:
+                    - Controllers
+                    - DLedger
                 durability:
                   type: string
                   description: "Which replicas hold a message before it is acknowledged. Quorum: all that are in sync, at least the majority; All: every one; Async: only the master, so that its loss may lose messages."
@@ -993,7 +999,7 @@ spec:
                   message: exactly one of `ref` and `addresses` says where the controllers are
                   reason: FieldValueForbidden
                   fieldPath: .controllers
-                - rule: self.replicas == 1 || has(self.controllers)
+                - rule: self.replicas == 1 || has(self.controllers) || (has(self.election) && self.election == 'DLedger')
                   message: "several brokers in a group need controllers, which elect its master: name them in `controllers`, or say 1"
                   reason: FieldValueForbidden
                   fieldPath: .replicas
@@ -1009,6 +1015,22 @@ spec:
                   message: "cleanAt, forceCleanAt, rejectAt: each must be above the one before"
                   reason: FieldValueForbidden
                   fieldPath: .diskWatermarks
+                - rule: "!(has(self.election) && self.election == 'DLedger') || self.replicas in [3, 5]"
+                  message: "with `election: DLedger`, a group has 3 or 5 brokers"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.controllers)"
+                  message: "with `election: DLedger`, the brokers need no controllers: leave it out"
+                  reason: FieldValueForbidden
+                  fieldPath: .controllers
+                - rule: "!(has(self.election) && self.election == 'DLedger') || self.durability == 'Quorum'"
+                  message: "with `election: DLedger`, a majority always holds a message: say Quorum"
+                  reason: FieldValueForbidden
+                  fieldPath: .durability
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.restore)"
+                  message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
+                  reason: FieldValueForbidden
+                  fieldPath: .restore
                 - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
                   message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
                   reason: FieldValueForbidden
@@ -1177,6 +1199,14 @@ spec:
                   message: "it cannot change once it is set: other controllers do not know which brokers have every message"
                   reason: FieldValueForbidden
                   fieldPath: .controllers
+                - rule: (has(self.election) && self.election == 'DLedger') == (has(oldSelf.election) && oldSelf.election == 'DLedger')
+                  message: "it cannot change: add a set with the other value, and drain this one"
+                  reason: FieldValueForbidden
+                  fieldPath: .election
+                - rule: "!(has(oldSelf.election) && oldSelf.election == 'DLedger') || self.replicas == oldSelf.replicas"
+                  message: "it cannot change with `election: DLedger`: add a set with the other number, and drain this one"
+                  reason: FieldValueForbidden
+                  fieldPath: .replicas
                 - rule: has(self.storage.ephemeral) == has(oldSelf.storage.ephemeral)
                   message: a volume cannot become ephemeral, nor the other way round
                   reason: FieldValueForbidden

@@ -16,6 +16,8 @@ export {
   type BrokerSetSpec,
   clusterName,
   groupPrefix,
+  hasElections,
+  isDledger,
 } from './kinds/broker-set.ts';
 export {
   type Child,

@@ -1,4 +1,4 @@
-/** Asks the controllers of a local cluster which brokers are in sync: these may become masters. */
+/** Asks the controllers of a local cluster, and the masters of its DLedger groups, who is in sync. */
 import type { Security } from '../connect-as.ts';
 import type { ClusterStatus } from './messages.ts';
 
@@ -23,7 +23,7 @@ export async function withInSync(
   findInSync: (question: Question) => Promise<InSync>,
 ): Promise<ClusterStatus> {
   const { pods } = status;
-  const controllers = pods.filter(({ ready, role }) => ready && role === 'controller');
+  const controllers = pods.filter((pod) => pod.ready && (pod.role === 'controller' || pod.master));
   const groups = new Set(pods.flatMap(({ group }) => group ?? []));
   const question = { controllers: controllers.map(({ address }) => address), groups: [...groups] };
   const canAsk = controllers.length > 0 && groups.size > 0;
@@ -34,7 +34,7 @@ export async function withInSync(
   };
 }
 
-/** Only the leading controller answers; the others refuse. */
+/** Only the leading controller and DLedger masters answer; the others refuse. */
 export async function askControllers(
   { controllers, groups }: Question,
   security: Security,

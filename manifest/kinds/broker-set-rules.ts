@@ -17,7 +17,7 @@ import type {
   TransitionRule,
   UnimplementedField,
 } from '../schema/rule.ts';
-import { type BrokerSetSpec, clusterName, groupPrefix } from './broker-set.ts';
+import { type BrokerSetSpec, clusterName, groupPrefix, isDledger } from './broker-set.ts';
 
 /** The name of a pod with the hash of its revision must fit into a label. */
 const GROUP_NAME_LENGTH_MAX = 42;
@@ -68,6 +68,48 @@ const PREFIX_LENGTH =
   '(has(self.spec.groupPrefix) ? size(self.spec.groupPrefix) : size(self.metadata.name))';
 const INDEX_LENGTH = `(${INDEXES} > 100 ? 3 : (${INDEXES} > 10 ? 2 : 1))`;
 
+/** CEL: whether the brokers of this spec elect their master themselves. */
+export function celIsDledger(spec: string): string {
+  return `(has(${spec}.election) && ${spec}.election == 'DLedger')`;
+}
+
+/** A rule that only DLedger groups must keep. */
+function dledgerRule(
+  field: string,
+  { cel, holds }: { cel: string; holds: (spec: BrokerSetSpec) => boolean },
+  message: string,
+): Rule<BrokerSetSpec> {
+  return {
+    path: `spec.${field}`,
+    cel: `!${celIsDledger('self')} || ${cel}`,
+    holds: ({ spec }) => !isDledger(spec) || holds(spec),
+    message: `with \`election: DLedger\`, ${message}`,
+  };
+}
+
+const dledgerRules = [
+  dledgerRule(
+    'replicas',
+    { cel: 'self.replicas in [3, 5]', holds: ({ replicas }) => replicas === 3 || replicas === 5 },
+    'a group has 3 or 5 brokers',
+  ),
+  dledgerRule(
+    'controllers',
+    { cel: '!has(self.controllers)', holds: ({ controllers }) => controllers === undefined },
+    'the brokers need no controllers: leave it out',
+  ),
+  dledgerRule(
+    'durability',
+    { cel: "self.durability == 'Quorum'", holds: ({ durability }) => durability === 'Quorum' },
+    'a majority always holds a message: say Quorum',
+  ),
+  dledgerRule(
+    'restore',
+    { cel: '!has(self.restore)', holds: ({ restore }) => restore === undefined },
+    'a group cannot begin with a backup: restore into a set with controllers',
+  ),
+];
+
 export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   {
     path: 'spec.nameServers',
@@ -86,8 +128,8 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
   },
   {
     path: 'spec.replicas',
-    cel: 'self.replicas == 1 || has(self.controllers)',
-    holds: ({ spec }) => spec.replicas === 1 || spec.controllers !== undefined,
+    cel: `self.replicas == 1 || has(self.controllers) || ${celIsDledger('self')}`,
+    holds: ({ spec }) => spec.replicas === 1 || spec.controllers !== undefined || isDledger(spec),
     message: ({ spec }) =>
       `${spec.replicas} brokers in a group need controllers, which elect its master: name them in \`controllers\`, or say 1`,
     stated:
@@ -133,6 +175,7 @@ export const brokerSetRules: readonly Rule<BrokerSetSpec>[] = [
     },
     stated: 'cleanAt, forceCleanAt, rejectAt: each must be above the one before',
   },
+  ...dledgerRules,
   ...Object.entries(reservedBrokerKeys).map(([key, why]) => reservedRule<BrokerSetSpec>(key, why)),
   ...overrideRules<BrokerSetSpec>(),
   ...serverTlsRules<BrokerSetSpec>(),
@@ -162,6 +205,19 @@ export const brokerSetTransitions: readonly TransitionRule<BrokerSetSpec>[] = [
     holds: keepsControllers,
     message:
       'it cannot change once it is set: other controllers do not know which brokers have every message',
+  },
+  {
+    path: 'spec.election',
+    cel: `${celIsDledger('self')} == ${celIsDledger('oldSelf')}`,
+    holds: (now, before) => isDledger(now.spec) === isDledger(before.spec),
+    message: 'it cannot change: add a set with the other value, and drain this one',
+  },
+  {
+    path: 'spec.replicas',
+    cel: `!${celIsDledger('oldSelf')} || self.replicas == oldSelf.replicas`,
+    holds: (now, before) => !isDledger(before.spec) || now.spec.replicas === before.spec.replicas,
+    message:
+      'it cannot change with `election: DLedger`: add a set with the other number, and drain this one',
   },
   ...storageTransitions<BrokerSetSpec>(),
   restoreTransition<BrokerSetSpec>(),

@@ -46,8 +46,14 @@ export const brokerSetSpec = block({
   replicas: integer(1, 9, {
     default: 1,
     description:
-      'Brokers in each group, each with a copy of its messages. Several need controllers.',
+      'Brokers in each group, each with a copy of its messages. Several need controllers, or `election: DLedger`.',
   }),
+  election: Type.Optional(
+    oneOf(['Controllers', 'DLedger'], {
+      description:
+        'Who elects the master of a group; `Controllers` when left out. DLedger: its 3 or 5 brokers do it themselves, and a majority holds a message before it is acknowledged. Then neither this field nor `replicas` can change.',
+    }),
+  ),
   durability: oneOf(['Async', 'Quorum', 'All'], {
     default: 'Quorum',
     description:
@@ -149,4 +155,13 @@ export function activeGroups({
 /** The name of the cluster for clients. */
 export function clusterName({ metadata, spec }: Named<BrokerSetSpec>): string {
   return spec.clusterName ?? metadata.name;
+}
+
+export function isDledger({ election }: Pick<BrokerSetSpec, 'election'>): boolean {
+  return election === 'DLedger';
+}
+
+/** Whether any broker of a group can become its master. */
+export function hasElections(spec: Pick<BrokerSetSpec, 'controllers' | 'election'>): boolean {
+  return spec.controllers !== undefined || isDledger(spec);
 }

@@ -5,6 +5,7 @@
 import { inheritedBackupFields } from '../fields/backup.ts';
 import { API_VERSION } from '../fields/metadata.ts';
 import { labels } from '../vocabulary/labels.ts';
+import { type BrokerSetSpec, isDledger } from './broker-set.ts';
 import { securityFields } from './cluster-security.ts';
 import { INHERITED, type RocketMQCluster } from './rocketmq-cluster.ts';
 
@@ -27,7 +28,7 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
     extra: {},
   });
   const isWanted = spec.controller !== undefined;
-  const hasControllers = isWanted || spec.brokerSets.some(isReplicated);
+  const hasControllers = isWanted || spec.brokerSets.some(needsControllers);
   const controller = child(cluster, 'Controller', {
     name: metadata.name,
     path: 'spec.controller',
@@ -44,7 +45,7 @@ export function childrenOf(cluster: RocketMQCluster): Child[] {
         ...inheritedBackupFields(spec, { name, ...given }),
         clusterName: metadata.name,
         nameServers: { ref },
-        ...((isWanted || isReplicated(given)) && { controllers: { ref } }),
+        ...((isWanted || needsControllers(given)) && !isDledger(given) && { controllers: { ref } }),
       },
     }),
   );
@@ -64,8 +65,10 @@ function proxyOf(cluster: RocketMQCluster): Child[] {
 }
 
 /** A group of one broker needs no controllers, except to get more brokers later. */
-function isReplicated({ replicas = 1 }: { readonly replicas?: number }): boolean {
-  return replicas > 1;
+export function needsControllers(
+  set: Partial<Pick<BrokerSetSpec, 'election' | 'replicas'>>,
+): boolean {
+  return (set.replicas ?? 1) > 1 && !isDledger(set);
 }
 
 interface Placed {

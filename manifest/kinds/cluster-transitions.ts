@@ -12,7 +12,9 @@ import { restoreTransition } from '../fields/backup.ts';
 import { withDefaults } from '../schema/check.ts';
 import { requireBytes } from '../schema/quantity.ts';
 import type { Named, TransitionRule } from '../schema/rule.ts';
-import { brokerSetSpec } from './broker-set.ts';
+import { brokerSetSpec, isDledger } from './broker-set.ts';
+import { celIsDledger } from './broker-set-rules.ts';
+import { needsControllers } from './cluster-children.ts';
 import { controllerSpec } from './controller.ts';
 import { nameServerSpec } from './name-server.ts';
 import type { ClusterSpec } from './rocketmq-cluster.ts';
@@ -20,7 +22,9 @@ import type { ClusterSpec } from './rocketmq-cluster.ts';
 type Cluster = Named<ClusterSpec>;
 
 /** The part of the cluster's spec for one component. */
-type Block = Partial<Pick<ClusterSpec['brokerSets'][number], 'storage' | 'groupPrefix'>>;
+type Block = Partial<
+  Pick<ClusterSpec['brokerSets'][number], 'election' | 'groupPrefix' | 'replicas' | 'storage'>
+>;
 
 /** A component before and after a change. */
 interface Change {
@@ -60,7 +64,7 @@ const IS_STALLED =
 
 const HAD_CONTROLLERS = [
   'has(oldSelf.spec.controller)',
-  'oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1)',
+  `oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !${celIsDledger('set')})`,
   someEntry("entry.kind == 'Controller'"),
 ].join(' || ');
 
@@ -72,11 +76,28 @@ const groupPrefixRule: ComponentRule = {
   message: 'it cannot change',
 };
 
+const electionRule: ComponentRule = {
+  field: 'election',
+  cel: () => `${celIsDledger('set')} == ${celIsDledger('old')}`,
+  holds: ({ now, before }) => isDledger(now) === isDledger(before),
+  message: 'it cannot change',
+};
+
+const dledgerReplicasRule: ComponentRule = {
+  field: 'replicas',
+  cel: ({ now, before }) =>
+    `!${celIsDledger('old')} || ${now.value('replicas', '1')} == ${before.value('replicas', '1')}`,
+  holds: ({ now, before }) => !isDledger(before) || now.replicas === before.replicas,
+  message: 'it cannot change with `election: DLedger`',
+};
+
 export const clusterTransitions: readonly TransitionRule<ClusterSpec>[] = [
   restoreTransition<ClusterSpec>(),
   ...storageRules(nameServerSpec, false).map((rule) => ofServers(rule, 'nameServer', 'NameServer')),
   ...storageRules(controllerSpec).map((rule) => ofServers(rule, 'controller', 'Controller')),
-  ...[...storageRules(brokerSetSpec), groupPrefixRule].map(ofBrokerSets),
+  ...[...storageRules(brokerSetSpec), groupPrefixRule, electionRule, dledgerReplicasRule].map(
+    ofBrokerSets,
+  ),
 ];
 
 /** As `storageTransitions` of the component with this `spec`. */
@@ -215,7 +236,7 @@ function findFloor({ status }: Cluster, kind: string, name: string): string | un
 function hasControllers({ spec, status }: Cluster): boolean {
   return (
     spec.controller !== undefined ||
-    spec.brokerSets.some(({ replicas = 1 }) => replicas > 1) ||
+    spec.brokerSets.some(needsControllers) ||
     status?.components?.some(({ kind }) => kind === 'Controller') === true
   );
 }

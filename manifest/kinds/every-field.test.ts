@@ -33,6 +33,8 @@ const SAMPLES = ['7', '12s', '37Gi', '9.9.9', 'something', '10.9.8.7:1'];
 /** A valid value that differs from the field's default. */
 function another(field: Field): unknown {
   const usual = field.default;
+  // `election` has no default, and means its first value then.
+  if (field.enum?.includes('DLedger') === true) return 'DLedger';
   if (field.enum !== undefined) return field.enum.find((word) => word !== usual);
   switch (field.type ?? '') {
     case 'boolean':

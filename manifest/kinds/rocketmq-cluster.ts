@@ -37,7 +37,7 @@ const clusterSpec = block({
   ),
   controller: template(
     controllerSpec,
-    'The controllers: a Controller of the name of the cluster. Left out, groups of several brokers have three, and groups of one broker none.',
+    'The controllers: a Controller of the name of the cluster. Left out, groups of several brokers have three, and DLedger groups and groups of one broker none.',
   ),
   brokerSets: listMap(
     block({

@@ -8,18 +8,23 @@ import {
   type BrokerSetSpec,
   clusterName,
   groupPrefix,
+  hasElections,
+  isDledger,
 } from '../kinds/broker-set.ts';
 import { withBuckets, withoutRestore } from '../role-files/backup.ts';
 import {
   brokerProperties,
+  DLEDGER_PORT,
   GROUP_PORT,
   inSyncReplicas,
   masterServiceName,
 } from '../role-files/broker-conf.ts';
+import { peerId } from '../role-files/controller-conf.ts';
 import { everyKeyRestarts, type KeyTable, type Properties } from '../role-files/key-table.ts';
 import { restartHash } from '../role-files/role-file.ts';
 import { findBytes } from '../schema/quantity.ts';
 import { labels } from '../vocabulary/labels.ts';
+import { POD_INDEX } from './controller.ts';
 import type {
   ClaimTemplate,
   EnvironmentVariable,
@@ -44,6 +49,12 @@ export const BROKER_PORT = 10_911;
 export const BROKER_FILE = 'broker.conf';
 
 const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
+
+const DLEDGER_POD = {
+  assignments: [`dLegerSelfId=${peerId('$(POD_INDEX)')}`],
+  env: [POD_INDEX],
+  morePorts: [{ name: 'dledger', containerPort: DLEDGER_PORT }],
+};
 
 export interface BrokerContext {
   /** Version of the operator, which applies when the spec names none. */
@@ -113,21 +124,23 @@ export function groupObjects(
   const replicas = shape.replicas ?? (spec.suspend ? 0 : spec.replicas);
   const set = ownerOf(brokerSet, version);
   const owner: Owner = { ...set, group: name, clusterName: clusterName(brokerSet) };
+  const dledger = isDledger(spec) ? DLEDGER_POD : { assignments: [], env: [], morePorts: [] };
   const role: Role = {
     owner,
     spec: withBuckets(spec),
     file: { name: BROKER_FILE, configMap: name },
     restartHash: restartHash(withoutRestore(properties), keys),
     listenPort: BROKER_PORT,
-    assignments: [`brokerIP1=${advertised(brokerSet, name)}`],
-    env: heapLimit(brokerSet),
+    assignments: [`brokerIP1=${advertised(brokerSet, name)}`, ...dledger.assignments],
+    env: [...heapLimit(brokerSet), ...dledger.env],
+    morePorts: dledger.morePorts,
     serviceAccount: accountName(brokerSet),
     spreading: spreadingOf(spec.spread, { group: selectorOf(owner), set: selectorOf(set) }),
   };
   return [
     configMap(role, properties),
     headlessService(role, name),
-    ...(spec.controllers === undefined ? [] : [masterService(role, name)]),
+    ...(hasElections(spec) ? [masterService(role, name)] : []),
     groupBudget(role, { ...spec, replicas: shape.copies ?? spec.replicas }, shape),
     statefulSet(role, {
       name,

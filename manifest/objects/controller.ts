@@ -24,7 +24,7 @@ export const CONTROLLER_FILE = 'controller.conf';
 /** Kubernetes writes the ordinal of each pod of a StatefulSet into this label. */
 export const POD_INDEX_LABEL = 'apps.kubernetes.io/pod-index';
 
-const POD_INDEX = {
+export const POD_INDEX = {
   name: 'POD_INDEX',
   valueFrom: { fieldRef: { fieldPath: `metadata.labels['${POD_INDEX_LABEL}']` } },
 };

@@ -27,13 +27,13 @@ export function outerNameServers(cluster: Metadata): OuterTarget {
   };
 }
 
-/** With controllers, every broker leads to the master. Without them, there is only one broker. */
-export function outerGroup(set: string, group: string, hasControllers: boolean): OuterTarget {
+/** With elections, every broker leads to the master. Without them, there is only one broker. */
+export function outerGroup(set: string, group: string, hasElections: boolean): OuterTarget {
   return {
     name: group,
     selector: selectorOf({ component: 'broker', metadata: { name: set }, group }),
     port: BROKER_PORT,
-    podPort: hasControllers ? GROUP_PORT : BROKER_PORT,
+    podPort: hasElections ? GROUP_PORT : BROKER_PORT,
   };
 }
 

@@ -1,5 +1,6 @@
 /** The `broker.conf` of a group, from the fields of its BrokerSet. */
-import { type BrokerSet, type BrokerSetSpec, clusterName } from '../kinds/broker-set.ts';
+import { type BrokerSet, type BrokerSetSpec, clusterName, isDledger } from '../kinds/broker-set.ts';
+import { peerId } from './controller-conf.ts';
 import { BROKER_STORE } from './role-file.ts';
 import { securityProperties } from './security.ts';
 
@@ -17,6 +18,9 @@ interface GroupFacts {
 /** Every broker of a group takes clients of the master on this port. */
 export const GROUP_PORT = 10_913;
 
+/** The brokers of a DLedger group elect their master through this port. */
+export const DLEDGER_PORT = 40_911;
+
 /** The name of the Service that leads clients of a group to its master. */
 export function masterServiceName(group: string): string {
   return `${group}-master`;
@@ -30,7 +34,7 @@ export function brokerProperties(
   const { spec } = brokerSet;
   const permission = PERMISSIONS[access];
   return {
-    ...(controllers.length > 0 && groupAddressOf(brokerSet, group)),
+    ...((controllers.length > 0 || isDledger(spec)) && groupAddressOf(brokerSet, group)),
     ...(controllers.length > 0 && heartbeatsOf(spec, heartbeatMs)),
     ...spec.config,
     ...securityProperties(spec),
@@ -39,6 +43,7 @@ export function brokerProperties(
     brokerName: group,
     namesrvAddr: nameServers.join(';'),
     ...(controllers.length > 0 && replicationOf(spec, controllers)),
+    ...(isDledger(spec) && dledgerOf(brokerSet, group)),
     storePathRootDir: BROKER_STORE,
     flushDiskType: spec.flush === 'Sync' ? 'SYNC_FLUSH' : 'ASYNC_FLUSH',
     fileReservedTime: String(spec.retentionHours),
@@ -62,6 +67,21 @@ function replicationOf(
     enableControllerMode: 'true',
     controllerAddr: controllers.join(';'),
     allAckInSyncStateSet: String(spec.durability !== 'Async'),
+    minInSyncReplicas: String(inSyncReplicas(spec)),
+  };
+}
+
+/** Each pod gets its `dLegerSelfId` as an argument. */
+function dledgerOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
+  const peers = Array.from({ length: spec.replicas }, (_, ordinal) => {
+    const host = `${group}-${ordinal}.${group}.${metadata.namespace}.svc`;
+    return `${peerId(ordinal)}-${host}:${DLEDGER_PORT}`;
+  });
+  return {
+    enableDLegerCommitLog: 'true',
+    dLegerGroup: group,
+    dLegerPeers: peers.join(';'),
+    // Only shown: the operator reads from it how many brokers a send needs.
     minInSyncReplicas: String(inSyncReplicas(spec)),
   };
 }

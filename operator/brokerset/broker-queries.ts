@@ -96,6 +96,23 @@ export async function queryControllers(
   return answers.find((answer) => answer !== undefined) ?? NO_LEADER;
 }
 
+/** What the brokers of a DLedger group say of it: a master, or else those that know none. */
+export async function queryDledgerGroup(
+  name: string,
+  brokers: readonly ObservedBroker[],
+  { context: { access, signal } }: QueriedSet,
+): Promise<ReplicaSet | undefined> {
+  const answers = await Promise.all(
+    brokers.map(async (broker) => {
+      if (broker.answers !== true || !isRunning(broker)) return [];
+      const address = formatAddress({ host: broker.pod.ip, port: BROKER_PORT });
+      return (await access.replicas(address, [name], signal))?.get(name) ?? [];
+    }),
+  );
+  const newestFirst = answers.flat().toSorted((one, other) => other.masterEpoch - one.masterEpoch);
+  return newestFirst.find(({ masterId }) => masterId !== undefined) ?? newestFirst[0];
+}
+
 /** Adds to a group without a master what a forced election would do. */
 export async function queryElection(
   group: ObservedGroup,

@@ -5,7 +5,9 @@
 
 import {
   type BrokerSet,
+  hasElections,
   inSyncReplicas,
+  isDledger,
   type StatedCondition,
   writeAccessOf,
 } from '../../manifest/mod.ts';
@@ -137,7 +139,7 @@ function missingServers(observed: Observed): string[] {
 
 function replicationCondition({ observed }: StatusFacts): StatedCondition {
   const type = 'ReplicationHealthy';
-  const { controllers } = observed.brokerSet.spec;
+  const { spec } = observed.brokerSet;
   const wanted = observed.groups.filter(({ isWanted }) => isWanted);
   const without = observed.groups.filter((group) => holdsMessages(group) && !isServing(group));
   if (without.length > 0) {
@@ -147,11 +149,11 @@ function replicationCondition({ observed }: StatusFacts): StatedCondition {
       ? { type, status: 'Unknown', reason: 'Unknown', message: `cannot be asked: ${names}` }
       : { type, status: 'False', reason: 'NoMaster', message: `no master: ${names}` };
   }
-  if (controllers === undefined) {
+  if (!hasElections(spec)) {
     return { type, status: 'True', reason: 'AllInSync', message: 'every group has its master' };
   }
   if (wanted.some((group) => inSyncOf(group) === undefined)) {
-    const message = 'no controller says which brokers are in sync';
+    const message = `no ${isDledger(spec) ? 'master' : 'controller'} says which brokers are in sync`;
     return { type, status: 'Unknown', reason: 'Unknown', message };
   }
   const late = findMissingCopies(observed);

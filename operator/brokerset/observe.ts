@@ -9,6 +9,7 @@ import {
   brokerGroupName,
   clusterName,
   groupPrefix,
+  isDledger,
   labels,
 } from '../../manifest/mod.ts';
 import { withBuckets } from '../backup/groups.ts';
@@ -33,6 +34,7 @@ import {
   queryBroker,
   queryContents,
   queryControllers,
+  queryDledgerGroup,
   queryElection,
   queryNameServers,
   queryOtherGroups,
@@ -68,9 +70,11 @@ export async function observe(
     Promise.all(silent.map((broker) => queryBroker(broker, queried))),
   ]);
   const cluster = clusterName(brokerSet);
-  const running = found.map((group) => {
-    const known = replicas.get(group.name);
+  const running = found.map(async (group) => {
     const own = brokers.filter((broker) => broker.group === group.name);
+    const known = isDledger(brokerSet.spec)
+      ? await queryDledgerGroup(group.name, own, queried)
+      : replicas.get(group.name);
     const routes = routesTo(group.name, cluster, answers);
     const whole = groupOf({ ...group, routes }, withReplicas(own, known), known);
     return queryElection(whole, leader, queried);

@@ -8,6 +8,7 @@ import {
   activeGroups,
   type BrokerSetSpec,
   type ExternalSpec,
+  hasElections,
   type Metadata,
   type OuterTarget,
   outerGroup,
@@ -67,10 +68,10 @@ function hasCurrentPods({ metadata, status = {} }: LiveSet): boolean {
 
 /** A group that is being removed keeps its Service, so that its messages can be read. */
 function groupsOf({ metadata, spec, status }: LiveSet): OuterTarget[] {
-  const { groupPrefix = metadata.name, groups = 1, retire = [], controllers } = spec;
+  const { groupPrefix = metadata.name, groups = 1, retire = [] } = spec;
   const names = new Set([
     ...activeGroups({ groups, retire }).map((index) => `${groupPrefix}-${index}`),
     ...(status?.groupStatus ?? []).map(({ name }) => name),
   ]);
-  return [...names].map((name) => outerGroup(metadata.name, name, controllers !== undefined));
+  return [...names].map((name) => outerGroup(metadata.name, name, hasElections(spec)));
 }

@@ -134,7 +134,7 @@ const controllerAlerts = (selector: string): AlertRule[] => [
   {
     alert: 'GantryNoControllerLeader',
     severity: 'critical',
-    expr: `count by (${CLUSTER}) (up{${selector}, component="controller"} or gantry_replicas_in_sync{${selector}}) unless on (${CLUSTER}) gantry_controller_leader{${selector}} == 1`,
+    expr: `count by (${CLUSTER}) (up{${selector}, component="controller"} or (gantry_replicas_in_sync{${selector}} unless on (${GROUP}) gantry_dledger_term{${selector}})) unless on (${CLUSTER}) gantry_controller_leader{${selector}} == 1`,
     for: '2m',
     summary: 'The controllers of {{ $labels.gantry_cluster }} have no leader.',
     description:

@@ -1,8 +1,9 @@
 /** A group of three brokers under `gantry up`: its messages outlive its master, and a restart. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import type { ClusterStatus } from '../../cli/local/messages.ts';
+import { byForm } from '../form.ts';
 import { gantry } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 
@@ -13,7 +14,17 @@ const UP = ['up', '-f', 'cluster.yaml', '--nameserver', ADDRESS];
 
 let scratch: Scratch;
 
-beforeEach(() => {
+const GROUPS = {
+  controllers: 'controller: { replicas: 1 }\n  brokerSets: [{ name: main, replicas: 3 }]',
+  DLedger: 'brokerSets: [{ name: main, replicas: 3, election: DLedger }]',
+};
+const KINDS = byForm<(keyof typeof GROUPS)[]>({
+  quick: ['controllers'],
+  gate: ['controllers', 'DLedger'],
+  long: ['controllers', 'DLedger'],
+});
+
+function writeManifest(kind: keyof typeof GROUPS): void {
   scratch = new Scratch();
   writeFileSync(
     join(scratch.path, 'cluster.yaml'),
@@ -22,11 +33,10 @@ kind: RocketMQCluster
 metadata: { name: shop }
 spec:
   nameServer: { replicas: 1 }
-  controller: { replicas: 1 }
-  brokerSets: [{ name: main, replicas: 3 }]
+  ${GROUPS[kind]}
 `,
   );
-});
+}
 
 afterEach(async () => {
   await run('down').exited;
@@ -48,7 +58,8 @@ async function sent(body: string): Promise<void> {
   await expect.poll(ending, WITHIN).toMatchObject({ code: 0 });
 }
 
-test('what a master has acknowledged is there after its death, and after down and up', async () => {
+test.each(KINDS)('with %s, messages outlive their master, and down and up', async (kind) => {
+  writeManifest(kind);
   const shown = await run(...UP).done();
   expect(shown.match(/shop-main-0-\d +master/g)).toHaveLength(1);
   const [first = ''] = await masters();
@@ -64,14 +75,18 @@ test('what a master has acknowledged is there after its death, and after down an
   expect(stored.match(/(one|two)$/gm)?.toSorted()).toEqual(['one', 'two']);
 });
 
-test('status shows who is the master and who is in sync, also after a hand-over', async () => {
-  await run(...UP).done();
-  const table = () => run('status').done();
-  const threeInSync = /(?:^shop-main-0-\d .* yes$\n?){3}/m;
-  await expect.poll(table, WITHIN).toMatch(threeInSync);
-  const before = await masters();
-  await run('admin', 'broker', 'hand-over', '-b', 'shop-main-0', '-n', ADDRESS).done();
-  const after = await masters();
-  expect([before.length, after.length]).toEqual([1, 1]);
-  expect(after).not.toEqual(before);
-});
+test.each(KINDS)(
+  'with %s, status shows master and replicas, also after a hand-over',
+  async (kind) => {
+    writeManifest(kind);
+    await run(...UP).done();
+    const table = () => run('status').done();
+    const threeInSync = /(?:^shop-main-0-\d .* yes$\n?){3}/m;
+    await expect.poll(table, WITHIN).toMatch(threeInSync);
+    const before = await masters();
+    await run('admin', 'broker', 'hand-over', '-b', 'shop-main-0', '-n', ADDRESS).done();
+    const after = await masters();
+    expect([before.length, after.length]).toEqual([1, 1]);
+    expect(after).not.toEqual(before);
+  },
+);

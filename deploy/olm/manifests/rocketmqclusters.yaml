@@ -939,7 +939,7 @@ spec:
                                   x-kubernetes-list-type: atomic
                 controller:
                   type: object
-                  description: "The controllers: a Controller of the name of the cluster. Left out, groups of several brokers have three, and groups of one broker none."
+                  description: "The controllers: a Controller of the name of the cluster. Left out, groups of several brokers have three, and DLedger groups and groups of one broker none."
                   x-kubernetes-validations:
                     - rule: "!has(self.heartbeatTimeout) || duration(self.heartbeatTimeout) >= duration('400ms') && duration(self.heartbeatTimeout) <= duration('10m')"
                       message: expected a time from 400ms to 10m
@@ -1914,6 +1914,18 @@ spec:
                   items:
                     type: object
                     x-kubernetes-validations:
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || self.replicas in [3, 5]"
+                        message: "with `election: DLedger`, a group has 3 or 5 brokers"
+                        reason: FieldValueForbidden
+                        fieldPath: .replicas
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || self.durability == 'Quorum'"
+                        message: "with `election: DLedger`, a majority always holds a message: say Quorum"
+                        reason: FieldValueForbidden
+                        fieldPath: .durability
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.restore)"
+                        message: "with `election: DLedger`, a group cannot begin with a backup: restore into a set with controllers"
+                        reason: FieldValueForbidden
+                        fieldPath: .restore
                       - rule: "!has(self.config) || !('brokerClusterName' in self.config)"
                         message: "brokerClusterName is rendered from the spec: use `clusterName`; leave it out"
                         reason: FieldValueForbidden
@@ -2115,9 +2127,15 @@ spec:
                         x-kubernetes-list-type: set
                       replicas:
                         type: integer
-                        description: Brokers in each group, each with a copy of its messages. Several need controllers.
+                        description: "Brokers in each group, each with a copy of its messages. Several need controllers, or `election: DLedger`."
                         minimum: 1
                         maximum: 9
+                      election:
+                        type: string
+                        description: "Who elects the master of a group; `Controllers` when left out. DLedger: its 3 or 5 brokers do it themselves, and a majority holds a message before it is acknowledged. Then neither this field nor `replicas` can change."
+                        enum:
+                          - Controllers
+                          - DLedger
                       durability:
                         type: string
                         description: "Which replicas hold a message before it is acknowledged. Quorum: all that are in sync, at least the majority; All: every one; Async: only the master, so that its loss may lose messages."
@@ -3127,15 +3145,15 @@ spec:
               message: it cannot change without moving the data
               reason: FieldValueForbidden
               fieldPath: .spec.nameServer.storage.storageClassName
-            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.size)) ? oldSelf.spec.controller.storage.size : '5Gi'))) >= 0 || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller' && has(entry.volumeFloor) && quantity(((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.size)) ? self.spec.controller.storage.size : '5Gi')).compareTo(quantity(entry.volumeFloor)) >= 0) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: a volume can only grow, or go back to its `volumeFloor` in `status.components`
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.size
-            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+            - rule: (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.ephemeral)) == (has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.ephemeral)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
               message: a volume cannot become ephemeral, nor the other way round
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.ephemeral
-            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+            - rule: "((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) ? self.spec.controller.storage.storageClassName : ' ') == ((has(oldSelf.spec.controller) && has(oldSelf.spec.controller.storage) && has(oldSelf.spec.controller.storage.storageClassName)) ? oldSelf.spec.controller.storage.storageClassName : ' ') || ((has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.migrate)) ? self.spec.controller.storage.migrate : false) && (has(self.spec.controller) && has(self.spec.controller.storage) && has(self.spec.controller.storage.storageClassName)) || !(has(oldSelf.spec.controller) || oldSelf.spec.brokerSets.exists(set, has(set.replicas) && set.replicas > 1 && !(has(set.election) && set.election == 'DLedger')) || has(oldSelf.status) && has(oldSelf.status.components) && oldSelf.status.components.exists(entry, entry.kind == 'Controller')) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: "it cannot change without moving the data: name the new class and set `storage.migrate: true`"
               reason: FieldValueForbidden
               fieldPath: .spec.controller.storage.storageClassName
@@ -3153,5 +3171,13 @@ spec:
               fieldPath: .spec.brokerSets
             - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.groupPrefix)) ? ((has(old.groupPrefix)) ? set.groupPrefix == old.groupPrefix : (size(set.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && set.groupPrefix.endsWith('-' + set.name) && set.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name)) : (!(has(old.groupPrefix)) || (size(old.groupPrefix) == size(self.metadata.name) + 1 + size(set.name) && old.groupPrefix.endsWith('-' + set.name) && old.groupPrefix.substring(0, size(self.metadata.name)) == self.metadata.name))))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
               message: in a set, `groupPrefix` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || ((has(set.election) && set.election == 'DLedger') == (has(old.election) && old.election == 'DLedger')))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')
+              message: in a set, `election` was changed, but it cannot change
+              reason: FieldValueForbidden
+              fieldPath: .spec.brokerSets
+            - rule: "self.spec.brokerSets.all(set, oldSelf.spec.brokerSets.all(old, old.name != set.name || (!(has(old.election) && old.election == 'DLedger') || ((has(set.replicas)) ? set.replicas : 1) == ((has(old.replicas)) ? old.replicas : 1)))) || has(oldSelf.status) && has(oldSelf.status.conditions) && oldSelf.status.conditions.exists(one, one.type == 'Stalled' && one.reason == 'InvalidSpec')"
+              message: "in a set, `replicas` was changed, but it cannot change with `election: DLedger`"
               reason: FieldValueForbidden
               fieldPath: .spec.brokerSets

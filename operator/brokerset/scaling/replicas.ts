@@ -9,7 +9,7 @@
  * sync. A master hands over first. Brokers that are gone, such as those whose volume was lost, are
  * removed from the controllers' state, where they would look like replicas that may come back.
  */
-import type { BrokerSetSpec } from '../../../manifest/mod.ts';
+import { type BrokerSetSpec, isDledger } from '../../../manifest/mod.ts';
 import type { Replica } from '../../admin/mod.ts';
 import { type HandOver, handOverOf } from '../masters.ts';
 import { brokerCount, type ObservedBroker, type ObservedGroup } from '../observed.ts';
@@ -42,11 +42,14 @@ export interface ReplicaPlan {
   readonly waiting: readonly string[];
 }
 
-type Spec = Pick<BrokerSetSpec, 'replicas' | 'suspend'>;
+type Spec = Pick<BrokerSetSpec, 'election' | 'replicas' | 'suspend'>;
 
 export function planReplicas(groups: readonly ObservedGroup[], spec: Spec): ReplicaPlan {
   const wanted = groups.filter(({ isWanted, foreign }) => isWanted && foreign === undefined);
-  const plans = spec.suspend ? [] : wanted.map((group) => planGroup(group, spec.replicas));
+  // The brokers of a DLedger group never change, and start together.
+  const plan = (group: ObservedGroup): GroupPlan =>
+    isDledger(spec) ? { group, pods: spec.replicas } : planGroup(group, spec.replicas);
+  const plans = spec.suspend ? [] : wanted.map(plan);
   const notYet = plans
     .filter(({ group }) => isNew(group) && staleReplicas(group) !== undefined)
     .map(({ group }) => group.name);

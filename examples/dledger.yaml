@@ -1,0 +1,13 @@
+# Three brokers that elect their master themselves, without controllers.
+# It runs with `gantry up -f` and with `kubectl apply -f`.
+apiVersion: gantrymq.io/v1alpha1
+kind: RocketMQCluster
+metadata:
+  name: dledger
+spec:
+  nameServer:
+    replicas: 1
+  brokerSets:
+    - name: main
+      replicas: 3
+      election: DLedger

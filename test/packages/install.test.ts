@@ -81,6 +81,18 @@ describe.each(tried)('what comes by %s', (form, source) => {
     await client.seen(/^hi$/m);
     await gantry('down', '--delete-data', '--yes');
   });
+
+  test.each(['20', '24'])("runs a container by RocketMQ's command on Node %s", async (version) => {
+    const env = { PATH: paths.get(version) ?? '' };
+    const file = `broker-${version}.conf`;
+    writeFileSync(join(folder, file), `storePathRootDir=store-${version}\n`);
+    const script = 'node_modules/.bin/mqbrokercontainer';
+    const command = ['sh', script, '-b', file, `bindAddress=127.0.67.1${version}`];
+    await using container = new Running(command, { cwd: folder, env });
+    await container.seen(/"Ready"/);
+    expect(await container.stop()).toMatchObject({ code: 0 });
+    expect(container.output).toContain('Broker stopped');
+  });
 });
 
 test('what Node 20 cannot do is refused by name', async () => {

@@ -18,7 +18,7 @@ import { ratiosOf, spreadOf } from './statistics.ts';
 const HOST = '127.0.176.1';
 const CREATE_TOPIC = 17;
 const IDLE_MS = 5000;
-const shape = { connections: 16, depth: 16, seconds: 3, warmSeconds: 2 };
+const shape = { connections: 16, depth: 16, seconds: 3, warmSeconds: 4 };
 
 interface Side {
   readonly name: string;

@@ -194,3 +194,8 @@ test('only the store of a broker is copied', () => {
   const { disk } = new Simulation(1).host('broker').boot();
   expect(() => backUp(disk, '/data').next()).toThrow('it is no store of a broker');
 });
+
+test('a store whose log has several folders is not copied in part', () =>
+  withBroker([`storePathCommitLog=${STORE}/commitlog,${STORE}/more`], async ({ runtime }) => {
+    expect(() => backUp(runtime.disk, STORE).next()).toThrow('its log is in several folders');
+  }));

@@ -58,3 +58,19 @@ test('a damaged record gets into no backup, and is reported to the store', () =>
     );
     expect(damaged).toEqual([second]);
   }));
+
+test('the files of a log may be in several folders', () => {
+  const folders = [folder, `${STORE}/more`];
+  const settings = [...SETTINGS, `storePathCommitLog=${folders.join(',')}`];
+  return withBroker(settings, async ({ ask, broker: { store }, runtime }) => {
+    for (let count = 0; count < 20; count++) {
+      await ask('SEND_MESSAGE', sendHeader(), Buffer.alloc(10_000));
+    }
+    const onDamage = () => expect.unreachable();
+    const files = new LogFiles({ runtime, folders, fileBytes: FILE_BYTES, onDamage });
+    for (const start of [0, FILE_BYTES, 2 * FILE_BYTES]) {
+      const { part } = await files.readPart({ start, previous: NO_LINK }, store.writtenEnd);
+      expect(part.end).toBe(start + FILE_BYTES);
+    }
+  });
+});

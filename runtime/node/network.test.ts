@@ -144,3 +144,7 @@ test('a connection that is paused when it is accepted is read only after it is r
   client.destroy();
   await listener.close();
 });
+
+test('a host name is looked up as the machine does it', async () => {
+  expect(await network.lookUp?.('localhost')).toContain('127.0.0.1');
+});

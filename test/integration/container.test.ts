@@ -1,5 +1,5 @@
 /** `gantry container` as a process, with real threads, ports and locks. */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { exitCodes } from '../../cli/exit-codes.ts';
@@ -144,6 +144,18 @@ test('brokers are added and removed by request, and follow the name servers of t
   expect((await wire.call({ code: REMOVE_BROKER, fields }, PATIENT.timeout)).code).toBe(0);
   await expect.poll(registered, PATIENT).toEqual([':20911']);
   expect((await add(files.a)).code).toBe(0);
+});
+
+test('closing a container closes its brokers, unless their own files say otherwise', async () => {
+  using scratch = new Scratch();
+  const files = writeFiles(scratch.path);
+  appendFileSync(files.b, 'authenticationEnabled=false\n');
+  const user = 'innerClientAuthenticationCredentials={"accessKey":"a","secretKey":"b"}';
+  const command = ['container', '-c', files.container, 'authenticationEnabled=true', user];
+  await using container = gantry(command);
+  await container.seen(/"Ready"/, PATIENT.timeout);
+  await expect(send(a, 0, 1)).rejects.toThrow('not signed');
+  await send(b, 0, 1);
 });
 
 test('a broker that cannot start ends the container with its message and exit code', async () => {

@@ -81,3 +81,15 @@ test.each(topologies)('$name', { timeout: 400_000 }, async ({ servers, groups })
     expect(await server.stop('SIGTERM', PATIENT.timeout), server.tail()).toMatchObject({ code: 0 });
   }
 });
+
+test('a controller in a name server has its own options and metrics, and needs no leader', async () => {
+  using scratch = new Scratch();
+  const controllerDLegerPeers = `n0-${addressOf(1)}:9878;n1-${addressOf(2)}:9878`;
+  const ofEach = { electionMs: 600, externalListenPort: 9877 };
+  const settings = { enableControllerInNamesrv: true, controllerDLegerPeers, ...ofEach };
+  await using server = start({ script: 'mqnamesrv', machine: 1, settings }, scratch.path, 0);
+  await server.seen(/"Ready"/, PATIENT.timeout);
+  const page = await (await fetch(`http://${addressOf(1)}:8090/metrics`)).text();
+  expect(page).toMatch(/^gantry_nameserver_brokers 0$/m);
+  expect(page).toMatch(/^gantry_controller_\w+\{node_type="controller"\}/m);
+});

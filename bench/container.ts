@@ -1,7 +1,7 @@
 /**
- * Compares a container of two brokers with one broker in a process of its own, in alternation, and
- * its memory with that of the Java container. Each broker has a load generator of its own.
- * `node bench/container.ts [pairs of runs] [java]`
+ * Compares a container of two brokers with one broker and with two processes, in turn, and its
+ * memory with that of the Java container. Each broker has a load generator of its own.
+ * `node bench/container.ts [rounds] [java]`
  */
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,35 +11,37 @@ import type { Running } from '../test/processes/running.ts';
 import { Scratch } from '../test/processes/scratch.ts';
 import { Wire } from '../test/processes/wire.ts';
 import { BENCH_QUEUES, BENCH_TOPIC } from './frames.ts';
-import { buildLoad, sendLoad } from './load.ts';
+import { buildLoad, sendLoad, type Target } from './load.ts';
 import { memoryOf, othersCpuSeconds, settleDisk, settleMemory } from './machine.ts';
 import { ratiosOf, spreadOf } from './statistics.ts';
 
 const HOST = '127.0.176.1';
 const CREATE_TOPIC = 17;
-const IDLE_MS = 5000;
+const IDLE_MS = 3000;
 const shape = { connections: 16, depth: 16, seconds: 3, warmSeconds: 4 };
 
 interface Side {
   readonly name: string;
-  readonly ports: readonly number[];
+  /** The ports of the brokers of each process. */
+  readonly processes: readonly (readonly number[])[];
   /** Gets the files of the brokers, separated by `:`. Resolves when all of them listen. */
   readonly start: (files: string, folder: string) => Promise<Running>;
 }
 
 const alone: Side = {
   name: 'one broker',
-  ports: [10_911],
-  start: (file) => whenSeen(gantry(['broker', '-c', file]), /"Ready"/),
+  processes: [[10_911]],
+  start: (file) => whenSeen(gantry(['broker', '-c', file, 'managementPort=0']), /"Ready"/),
 };
+const apart: Side = { ...alone, name: 'two processes', processes: [[10_911], [20_911]] };
 const container: Side = {
   name: 'container of two',
-  ports: [10_911, 20_911],
+  processes: [[10_911, 20_911]],
   start: (files) => whenSeen(gantry(['container', '-b', files, `bindAddress=${HOST}`]), /"Ready"/),
 };
 const java: Side = {
+  ...container,
   name: 'Java container of two',
-  ports: container.ports,
   start: (files, folder) => {
     const command = ['container', '--listen', `${HOST}:10811`, `brokerConfigPaths=${files}`];
     const server = peer(command, { folder, nameServer: `${HOST}:1` });
@@ -48,46 +50,58 @@ const java: Side = {
 };
 
 buildLoad(['remoting-load']);
-const [ofOne, ofTwo] = [[], []] as [number[], number[]];
-for (let pair = 0; pair < Number(process.argv[2] ?? 5); pair++) {
-  ofOne.push(await measure(alone));
-  ofTwo.push(await measure(container));
+const rates = new Map([alone, container, apart].map((side) => [side, [] as number[]]));
+for (let round = 0; round < Number(process.argv[2] ?? 5); round++) {
+  for (const [side, ofSide] of rates) ofSide.push(await measure(side));
 }
-const { median = 0, min = 0, max = 0 } = spreadOf(ratiosOf(ofTwo, ofOne)) ?? {};
-console.log(`two to one: ${median.toFixed(2)}× (${min.toFixed(2)} to ${max.toFixed(2)})`);
+for (const side of [container, apart]) {
+  const ratios = ratiosOf(rates.get(side) ?? [], rates.get(alone) ?? []);
+  const { median = 0, min = 0, max = 0 } = spreadOf(ratios) ?? {};
+  console.log(`${side.name}: ${median.toFixed(2)}× (${min.toFixed(2)} to ${max.toFixed(2)})`);
+}
 if (process.argv[3] === 'java') await measure(java);
 
 /** Prints one run on empty stores, and returns its accepted sends per second. */
-async function measure({ name, ports, start }: Side): Promise<number> {
+async function measure({ name, processes, start }: Side): Promise<number> {
   using scratch = new Scratch();
+  await using stack = new AsyncDisposableStack();
   settleDisk();
   await settleMemory(0);
-  const files = ports.map((port) => brokerFile(scratch.path, port));
-  await using server = await start(files.join(':'), scratch.path);
-  const targets = ports.map((port) => ({ address: `${HOST}:${port}`, pid: server.pid }));
+  const targets: Target[] = [];
+  for (const ports of processes) {
+    const files = ports.map((port) => brokerFile(scratch.path, port));
+    const server = await start(files.join(':'), scratch.path);
+    stack.defer(async () => void (await server.stop('SIGKILL')));
+    targets.push(...ports.map((port) => ({ address: `${HOST}:${port}`, pid: server.pid })));
+  }
   for (const { address } of targets) await createTopic(address);
   await sleep(IDLE_MS);
-  const idle = memoryOf(server.pid);
-  const ours = new Set([process.pid, server.pid]);
+  const pids = new Set(targets.map(({ pid }) => pid));
+  const idle = describeMemory(pids);
+  const ours = new Set([process.pid, ...pids]);
   const [othersBefore, startMs] = [othersCpuSeconds(ours), performance.now()];
   const loads = await Promise.all(targets.map((target) => sendLoad(target, shape, scratch.path)));
   const others = (1000 * (othersCpuSeconds(ours) - othersBefore)) / (performance.now() - startMs);
-  const loaded = memoryOf(server.pid);
-  const perSecond = loads.reduce(
-    (sum, one) => sum + (one.perSecond * one.accepted) / one.answered,
-    0,
-  );
+  const perSecond = sum(loads.map((one) => (one.perSecond * one.accepted) / one.answered));
   const figures = [
     `${Math.round(perSecond)} sends/s`,
-    `${loads[0]?.brokerCores.toFixed(2)} cores`,
     `others ${others.toFixed(2)} cores`,
     `load average ${loadavg()[0]?.toFixed(1)}`,
-    `own memory ${Math.round(idle.anonymousMiB)} MiB idle, ${Math.round(loaded.anonymousMiB)} after the load`,
-    `resident ${Math.round(idle.residentMiB)} and ${Math.round(loaded.residentMiB)}`,
+    `idle ${idle}`,
+    `after the load ${describeMemory(pids)}`,
   ];
   console.log(`${name}: ${figures.join('; ')}`);
-  await server.stop('SIGKILL');
   return perSecond;
+}
+
+function describeMemory(pids: ReadonlySet<number>): string {
+  const all = Array.from(pids, memoryOf);
+  const own = Math.round(sum(all.map(({ anonymousMiB }) => anonymousMiB)));
+  return `${own} MiB own, ${Math.round(sum(all.map(({ residentMiB }) => residentMiB)))} resident`;
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
 }
 
 function brokerFile(folder: string, listenPort: number): string {

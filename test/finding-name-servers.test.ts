@@ -6,7 +6,7 @@ import { RemotingClient } from '../remoting/mod.ts';
 import { sleep } from '../runtime/mod.ts';
 import * as servers from '../simulation/clusters/servers.ts';
 import { Simulation } from '../simulation/mod.ts';
-import { FakeAddressServer } from './fakes/address-server.ts';
+import { FakeAddressServer } from './wire/address-server.ts';
 
 const NAMES = ['one', 'two', 'three'];
 const BY_ADDRESS_SERVER = ['fetchNamesrvAddrByAddressServer=true', 'rmqAddressServerDomain=lists'];

@@ -67,7 +67,8 @@ test('the files of a log may be in several folders', () => {
       await ask('SEND_MESSAGE', sendHeader(), Buffer.alloc(10_000));
     }
     const onDamage = () => expect.unreachable();
-    const files = new LogFiles({ runtime, folders, fileBytes: FILE_BYTES, onDamage });
+    const pathOf = (start: number): string => store.rawLog.pathOf(start);
+    const files = new LogFiles({ runtime, pathOf, fileBytes: FILE_BYTES, onDamage });
     for (const start of [0, FILE_BYTES, 2 * FILE_BYTES]) {
       const { part } = await files.readPart({ start, previous: NO_LINK }, store.writtenEnd);
       expect(part.end).toBe(start + FILE_BYTES);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { formatAddress, NetworkError, type Runtime, sleep } from '../../runtime/mod.ts';
 import { Simulation } from '../../simulation/mod.ts';
-import { FakeAddressServer } from '../../test/fakes/address-server.ts';
+import { FakeAddressServer } from '../../test/wire/address-server.ts';
 import { askAddressServer } from './address-server.ts';
 import { lookUpAll, NameServerWatch } from './name-server-watch.ts';
 

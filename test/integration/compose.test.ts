@@ -7,11 +7,11 @@ import { ownVersion } from '../../cli/version.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { imageConfig } from '../../tools/image/config.ts';
 import { root } from '../../tools/tree.ts';
-import { FakeAddressServer } from '../fakes/address-server.ts';
 import { gantry } from '../processes/gantry.ts';
 import { sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
+import { FakeAddressServer } from '../wire/address-server.ts';
 
 interface Service {
   readonly image?: string;

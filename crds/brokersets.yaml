@@ -1015,7 +1015,7 @@ spec:
                   message: "cleanAt, forceCleanAt, rejectAt: each must be above the one before"
                   reason: FieldValueForbidden
                   fieldPath: .diskWatermarks
-                - rule: "!(has(self.election) && self.election == 'DLedger') || self.replicas in [3, 5]"
+                - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
                   message: "with `election: DLedger`, a group has 3 or 5 brokers"
                   reason: FieldValueForbidden
                   fieldPath: .replicas
@@ -1023,7 +1023,7 @@ spec:
                   message: "with `election: DLedger`, the brokers need no controllers: leave it out"
                   reason: FieldValueForbidden
                   fieldPath: .controllers
-                - rule: "!(has(self.election) && self.election == 'DLedger') || self.durability == 'Quorum'"
+                - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.durability) || self.durability == 'Quorum'"
                   message: "with `election: DLedger`, a majority always holds a message: say Quorum"
                   reason: FieldValueForbidden
                   fieldPath: .durability

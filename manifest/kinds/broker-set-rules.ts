@@ -90,7 +90,10 @@ function dledgerRule(
 const dledgerRules = [
   dledgerRule(
     'replicas',
-    { cel: 'self.replicas in [3, 5]', holds: ({ replicas }) => replicas === 3 || replicas === 5 },
+    {
+      cel: 'has(self.replicas) && self.replicas in [3, 5]',
+      holds: ({ replicas }) => replicas === 3 || replicas === 5,
+    },
     'a group has 3 or 5 brokers',
   ),
   dledgerRule(
@@ -100,7 +103,10 @@ const dledgerRules = [
   ),
   dledgerRule(
     'durability',
-    { cel: "self.durability == 'Quorum'", holds: ({ durability }) => durability === 'Quorum' },
+    {
+      cel: "!has(self.durability) || self.durability == 'Quorum'",
+      holds: ({ durability }) => durability === 'Quorum',
+    },
     'a majority always holds a message: say Quorum',
   ),
   dledgerRule(

@@ -71,7 +71,6 @@ function replicationOf(
   };
 }
 
-/** Each pod gets its `dLegerSelfId` as an argument. */
 function dledgerOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   const peers = Array.from({ length: spec.replicas }, (_, ordinal) => {
     const host = `${group}-${ordinal}.${group}.${metadata.namespace}.svc`;
@@ -81,6 +80,8 @@ function dledgerOf({ metadata, spec }: BrokerSet, group: string): Record<string,
     enableDLegerCommitLog: 'true',
     dLegerGroup: group,
     dLegerPeers: peers.join(';'),
+    // The file must be valid by itself. Each pod gets its own id as an argument.
+    dLegerSelfId: peerId(0),
     // Only shown: the operator reads from it how many brokers a send needs.
     minInSyncReplicas: String(inSyncReplicas(spec)),
   };

@@ -1914,11 +1914,11 @@ spec:
                   items:
                     type: object
                     x-kubernetes-validations:
-                      - rule: "!(has(self.election) && self.election == 'DLedger') || self.replicas in [3, 5]"
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || has(self.replicas) && self.replicas in [3, 5]"
                         message: "with `election: DLedger`, a group has 3 or 5 brokers"
                         reason: FieldValueForbidden
                         fieldPath: .replicas
-                      - rule: "!(has(self.election) && self.election == 'DLedger') || self.durability == 'Quorum'"
+                      - rule: "!(has(self.election) && self.election == 'DLedger') || !has(self.durability) || self.durability == 'Quorum'"
                         message: "with `election: DLedger`, a majority always holds a message: say Quorum"
                         reason: FieldValueForbidden
                         fieldPath: .durability

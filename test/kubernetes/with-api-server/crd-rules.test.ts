@@ -148,6 +148,7 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
         retire: fc.uniqueArray(fc.integer({ min: 0, max: 127 }), { maxLength: 3 }),
         replicas: fc.integer({ min: 1, max: 9 }),
         durability: oneOf('Async', 'Quorum', 'All'),
+        election: oneOf('Controllers', 'DLedger'),
         diskWatermarks: some({ cleanAt: percent, forceCleanAt: percent, rejectAt: percent }),
       }),
     )

@@ -34,7 +34,7 @@ export class Ledger implements Account {
   readonly #client: Running;
   readonly #stop: string;
 
-  constructor(cluster: Cluster, folder: string, rate: number) {
+  constructor(cluster: Pick<Cluster, 'nameServer' | 'network'>, folder: string, rate: number) {
     const { namespace } = cluster.network.find('client');
     this.#stop = `${folder}/stop`;
     this.#client = peer(

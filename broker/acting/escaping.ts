@@ -28,7 +28,7 @@ export interface EscapingParts {
   readonly store: MessageStore;
   readonly offsets: ConsumerOffsets;
   readonly delays: DelayProgress;
-  readonly timers: Pick<Timers, 'deliveredMs' | 'walkFrom'> | undefined;
+  readonly timers: Pick<Timers, 'deliveredMs' | 'settleAdopted' | 'walkFrom'> | undefined;
   readonly courier: Courier;
   readonly escapes: Escapes;
   /** Called when `escapes` has changed. */
@@ -95,6 +95,8 @@ export class Escaping {
 
   #beginWalk(): DueWalk | undefined {
     const { escapes, store, timers } = this.#parts;
+    // Without a journal, nothing else does that once the master is gone.
+    timers?.settleAdopted();
     const fromMs = timers?.deliveredMs;
     if (fromMs === undefined) return undefined;
     const queue = store.topic(TIMER_TOPIC).queue(0);

@@ -1,17 +1,20 @@
 /** Two containers with crossed masters and slaves, Java clients, and one container killed. */
 import { writeFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { byForm } from '../form.ts';
-import { gantry, optionFile, startNameServer } from '../processes/gantry.ts';
-import { peer } from '../processes/java.ts';
+import { gantry, optionFile, startBroker, startNameServer } from '../processes/gantry.ts';
+import { peer, startJavaBroker } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
+import * as pending from './pending.ts';
 
 const NET = '127.0.231';
 const NAME_SERVER = `${NET}.9:9876`;
 const TOPIC = 'Waiting';
 const [UPDATE_AND_CREATE_TOPIC, GET_BROKER_HA_STATUS] = [17, 907];
+const [QUERY_CONSUMER_OFFSET, UPDATE_CONSUMER_OFFSET] = [14, 15];
 const PATIENT = { timeout: 120_000, interval: 200 };
 const DELAY_MS = 5000;
 /** Only the long form has the machine to itself. */
@@ -97,6 +100,65 @@ test.each(kinds)(
     console.log(kind, figures);
     expect(figures.waitingAtTheKill).toBeGreaterThan(0);
     expect(Math.max(figures.longestPauseMs, figures.latestMs)).toBeLessThan(SLOWEST_MS);
+  },
+  600_000,
+);
+
+const starts = { gantry: startBroker, java: startJavaBroker } as const;
+const mixed = [
+  ['java', 'gantry'],
+  ['gantry', 'java'],
+] as const;
+
+test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long: mixed }))(
+  'a %s master returns to a %s slave that has passed messages on to a Java broker',
+  async (master, slave) => {
+    using scratch = new Scratch();
+    await using _names = await nameServers.gantry(`${scratch.path}/names`);
+    const place = (octet: number, own: Readonly<Record<string, string | number>>) => ({
+      address: `${NET}.${octet}:10911`,
+      folder: `${scratch.path}/${octet}`,
+      nameServer: NAME_SERVER,
+      options: { brokerName: 'broker-a', mappedFileSizeCommitLog: 1_048_576, ...own },
+    });
+    const acting = {
+      enableSlaveActingMaster: 'true',
+      enableRemoteEscape: 'true',
+      totalReplicas: 2,
+      slaveReadEnable: 'true',
+    };
+    await using other = await startJavaBroker(place(3, { brokerName: 'broker-b' }));
+    await using first = await starts[master](place(1, acting));
+    using toOther = await Wire.connect(other.address);
+    using toMaster = await Wire.connect(first.address);
+    for (const wire of [toOther, toMaster]) await pending.createTopic(wire, TOPIC);
+    await pending.send(toMaster, TOPIC);
+    await using second = await starts[slave](
+      place(2, { ...acting, brokerRole: 'SLAVE', brokerId: 1 }),
+    );
+    using toSlave = await Wire.connect(second.address);
+    const countAt = (wire: Wire) =>
+      expect.poll(async () => (await pending.pull(wire, TOPIC)).length, PATIENT);
+    await countAt(toSlave).toBe(1);
+    await pending.send(toMaster, TOPIC, { DELAY: 3 });
+    await pending.send(toMaster, TOPIC, { TIMER_DELAY_SEC: 10 });
+    await pending.send(toMaster, TOPIC);
+    await countAt(toSlave).toBe(2);
+
+    // A slave of a Java master asks for the progress of timers every three seconds.
+    await sleep(4000);
+    await first.process.stop('SIGKILL');
+    const queue = { consumerGroup: 'reader', topic: TOPIC, queueId: 0 };
+    await toSlave.success({ code: UPDATE_CONSUMER_OFFSET, fields: { ...queue, commitOffset: 2 } });
+    await countAt(toOther).toBeGreaterThanOrEqual(2);
+    await using again = await starts[master](place(1, acting));
+    using toAgain = await Wire.connect(again.address);
+    // Both come again, and show that the slave follows.
+    await countAt(toSlave).toBeGreaterThanOrEqual(4);
+    if (slave === 'java') return;
+    const committed = async () =>
+      (await toAgain.call({ code: QUERY_CONSUMER_OFFSET, fields: queue })).fields['offset'];
+    await expect.poll(committed, PATIENT).toBe('2');
   },
   600_000,
 );

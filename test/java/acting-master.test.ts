@@ -116,7 +116,8 @@ test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long:
     using scratch = new Scratch();
     await using _names = await nameServers.gantry(`${scratch.path}/names`);
     const place = (octet: number, own: Readonly<Record<string, string | number>>) => ({
-      address: `${NET}.${octet}:10911`,
+      // A Java master waits for a connection from the host of its slave, and ours come from this one.
+      address: octet === 2 && slave === 'gantry' ? '127.0.0.1:23911' : `${NET}.${octet}:10911`,
       folder: `${scratch.path}/${octet}`,
       nameServer: NAME_SERVER,
       options: { brokerName: 'broker-a', mappedFileSizeCommitLog: 1_048_576, ...own },
@@ -126,6 +127,7 @@ test.each(byForm<readonly (typeof mixed)[number][]>({ quick: [], gate: [], long:
       enableRemoteEscape: 'true',
       totalReplicas: 2,
       slaveReadEnable: 'true',
+      managementPort: 0,
     };
     await using other = await startJavaBroker(place(3, { brokerName: 'broker-b' }));
     await using first = await starts[master](place(1, acting));

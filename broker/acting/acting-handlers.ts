@@ -43,8 +43,9 @@ export function actingHandlers(
           'Cannot take the progress: this broker is a slave',
         );
       }
-      master.take(header, slaveProgress.decode(body));
-      return {};
+      const { startMs } = replication;
+      if (header.startMs === startMs) master.take(header, slaveProgress.decode(body));
+      return { header: { startMs } };
     },
   };
 }

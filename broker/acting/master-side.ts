@@ -78,9 +78,8 @@ export class MasterSide implements OffsetWatcher {
 
   /** Throws a `Failure` if the slave must catch up first. */
   take(header: RequestHeader<Requests, 'TAKE_SLAVE_PROGRESS'>, progress: SlaveProgress): void {
-    const { escaped, journal, log, onHalvesEscaped, replication } = this.#parts;
-    const isBehind = progress.commits.length > 0 && header.journalOffset <= this.#resetAt;
-    if (header.startMs !== replication.startMs || isBehind) {
+    const { escaped, journal, log, onHalvesEscaped } = this.#parts;
+    if (progress.commits.length > 0 && header.journalOffset <= this.#resetAt) {
       throw new Failure('SystemBusy', 'Cannot take the progress: the slave must catch up first');
     }
     for (const commit of progress.commits) this.#takeCommit(commit);

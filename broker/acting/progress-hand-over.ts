@@ -13,15 +13,19 @@ export async function handOverProgress(
   client: Client,
   master: FollowedMaster & { readonly journalOffset: number },
   progress: SlaveProgress,
+  onOtherProcess: (startMs: number) => void,
 ): Promise<boolean> {
   const { address, journalOffset, startMs } = master;
   try {
     if (startMs === undefined) await commitEach(client, master, progress);
     else {
-      await client.request(address, brokerRequests.TAKE_SLAVE_PROGRESS, {
+      const { header } = await client.request(address, brokerRequests.TAKE_SLAVE_PROGRESS, {
         header: { startMs, journalOffset },
         body: slaveProgress.encode(progress),
       });
+      // The master has restarted between the comparison of the logs and the connection, or since.
+      if (header.startMs !== startMs) onOtherProcess(header.startMs);
+      return header.startMs === startMs;
     }
     return true;
   } catch (error) {

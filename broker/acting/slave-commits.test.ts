@@ -44,6 +44,18 @@ test('the progress outlives a restart of the slave', () =>
     expect(await offsetsOfBoth(world)).toEqual([15, 15]);
   }));
 
+test('the progress reaches a master that has restarted while its slave was connecting', () =>
+  afterProgress(async (world) => {
+    let answers = 0;
+    // The first answer is that of an earlier process.
+    using _ = replace(FixedMasterReplication.prototype, 'offer', (offer) => (isForBroker) => ({
+      ...offer(isForBroker),
+      ...(answers++ === 0 && { startMs: 1 }),
+    }));
+    world.master.restart();
+    expect(await offsetsOfBoth(world)).toEqual([15, 15]);
+  }));
+
 test('a group that began at the slave keeps its offset', () =>
   afterProgress(async (world) => {
     const other = { consumerGroup: 'newcomers' };

@@ -44,7 +44,10 @@ export interface SlaveSideParts {
   readonly delays: DelayProgress;
   readonly timers: Timers | undefined;
   readonly journal: Pick<MetadataJournal, 'position'>;
-  readonly replication: Pick<FixedMasterReplication, 'followed' | 'masterConnection'>;
+  readonly replication: Pick<
+    FixedMasterReplication,
+    'followed' | 'leaveOtherThan' | 'masterConnection'
+  >;
   readonly pop: Pick<PopService, 'standIn'>;
   readonly members: Members;
   readonly otherBrokers: OtherBrokers;
@@ -220,7 +223,9 @@ export class SlaveSide implements Saved<SlaveProgress> {
     const progress = { commits, escaped: this.#escapes.toBody() };
     this.#isHandingOver = true;
     const to = { ...master, journalOffset: journal.position };
-    const isTaken = await handOverProgress(client, to, progress);
+    const isTaken = await handOverProgress(client, to, progress, (startMs) =>
+      replication.leaveOtherThan(startMs),
+    );
     this.#isHandingOver = false;
     if (!isTaken) return;
     this.#commits.forget(commits);

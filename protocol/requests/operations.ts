@@ -234,7 +234,8 @@ export const operationRequests = {
     onlyFrom: 'broker',
     actions: ['update'],
     request: header({ startMs: long, journalOffset: long }),
-    response: nothing,
+    /** If it is another than that of the request, the master has taken nothing. */
+    response: header({ startMs: long }),
   },
   /** Only in Gantry. */
   COPY_LOG_RECORD: {

@@ -14,7 +14,13 @@ import { PeerCrash, type RunningSides, startSides } from './sides.ts';
 import type { Server } from './steps.ts';
 
 /** RocketMQ does not know these requests. */
-const OURS: readonly string[] = ['COPY_LOG_RECORD', 'HAND_OVER', 'PREPARE_REPLICA'];
+const OURS: readonly string[] = [
+  'CONTROLLER_GET_SYNC_STATE_DATA',
+  'COPY_LOG_RECORD',
+  'HAND_OVER',
+  'PREPARE_REPLICA',
+  'TAKE_SLAVE_PROGRESS',
+];
 
 const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? firstSeed);
 /** Minimum number of requests to compare. */

@@ -135,13 +135,13 @@ const FIXED: Readonly<Record<string, string>> = {
   subject: 'User:nobody',
 };
 
-/** Left out: what only servers send to each other without an answer. */
+/** Left out: what only servers send to each other without an answer, and what only ours serve. */
 export const requests: readonly (readonly [string, RequestRow])[] = Object.entries<RequestRow>(
   brokerRequests,
 ).filter(
   ([name, { code, servedBy }]) =>
     servedBy.includes('broker') &&
-    !name.startsWith('NOTIFY_') &&
+    !/^(?:NOTIFY|CONTROLLER)_/.test(name) &&
     (code < OWN_CODES.from || code >= OWN_CODES.to),
 );
 

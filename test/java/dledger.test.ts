@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { decodeRecords } from '../../protocol/mod.ts';
+import { isLong } from '../form.ts';
 import type { BrokerPlace } from '../processes/broker-process.ts';
 import { DledgerGroup } from '../processes/dledger-group.ts';
 import { startBroker } from '../processes/gantry.ts';
@@ -22,6 +23,11 @@ const BODY = Buffer.alloc(10_000, 'm');
 const PATIENCE_MS = 120_000;
 
 const java = (place: BrokerPlace) => startJavaBroker(place, '-Xmx256m');
+const olderJava = (place: BrokerPlace) => startJavaBroker(place, '-Xmx256m', 'older');
+const RELEASES = [
+  { release: '5.3', start: java },
+  ...(isLong ? [{ release: '4.9', start: olderJava }] : []),
+];
 
 /** Every acknowledged message, as `queue offset@log offset`. */
 class Ledger {
@@ -74,24 +80,28 @@ class Ledger {
   }
 }
 
-test('each opens the stores of the other, after a stop and after kill -9', async () => {
-  using scratch = new Scratch();
-  await using group = new DledgerGroup('127.0.140', scratch.path, OPTIONS);
-  const [ledger, master] = [new Ledger(), () => group.master()];
-  const stays = [
-    [java, 'SIGTERM'],
-    [startBroker, 'SIGKILL'],
-    [java, 'SIGKILL'],
-    [startBroker, 'SIGTERM'],
-    [java, 'SIGKILL'],
-  ] as const;
-  for (const [start, signal] of stays) {
-    await group.start(start);
-    await ledger.fill(master);
-    expect(await ledger.missingAt(master)).toEqual([]);
-    await group.stop(signal);
-  }
-}, 900_000);
+test.for(RELEASES)(
+  'RocketMQ $release and Gantry open the stores of each other, after a stop and after kill -9',
+  { timeout: 900_000 },
+  async ({ start: theirs }) => {
+    using scratch = new Scratch();
+    await using group = new DledgerGroup('127.0.140', scratch.path, OPTIONS);
+    const [ledger, master] = [new Ledger(), () => group.master()];
+    const stays = [
+      [theirs, 'SIGTERM'],
+      [startBroker, 'SIGKILL'],
+      [theirs, 'SIGKILL'],
+      [startBroker, 'SIGTERM'],
+      [theirs, 'SIGKILL'],
+    ] as const;
+    for (const [start, signal] of stays) {
+      await group.start(start);
+      await ledger.fill(master);
+      expect(await ledger.missingAt(master)).toEqual([]);
+      await group.stop(signal);
+    }
+  },
+);
 
 test('a plain store of RocketMQ becomes a DLedger group, which RocketMQ can run', async () => {
   using scratch = new Scratch();

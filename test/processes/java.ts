@@ -44,6 +44,7 @@ export async function startJavaNameServer(address: string, folder: string): Prom
 export async function startJavaBroker(
   place: BrokerPlace,
   heap = '-Xmx512m',
+  jars: 'server' | 'older' = 'server',
 ): Promise<BrokerProcess> {
   const { address, folder, nameServer = '127.0.0.1:1', options = {} } = place;
   const pairs = Object.entries(options).map(([key, value]) => `${key}=${value}`);
@@ -51,7 +52,7 @@ export async function startJavaBroker(
     `storePathRootDir=${folder}/store`,
     `storePathCommitLog=${folder}/store/commitlog`,
   ];
-  const env = { PEER_HEAP: `${heap} -XX:MaxDirectMemorySize=1g` };
+  const env = { PEER_HEAP: `${heap} -XX:MaxDirectMemorySize=1g`, PEER_JARS: jars };
   const command = ['broker', '--listen', address, ...paths, ...pairs];
   const server = peer(command, { folder: `${folder}/java`, nameServer, env });
   // On a busy machine a minute is not enough.

@@ -6,8 +6,8 @@ import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
 
 const large = (name: string): string => name.padEnd(20_000, '.');
 
-/** `a` as a master, and `b` as its slave that lacks the last messages. `c` has never run. */
-async function pair(more: readonly string[] = []): Promise<[DledgerWorld, string[]]> {
+/** `a` as a master of eight messages, and `b` as its slave that has `copied` of them. `c` has never run. */
+async function pair(more: readonly string[] = [], copied = 5): Promise<[DledgerWorld, string[]]> {
   const group = new DledgerWorld(1, 3);
   const [a, b] = group.machines as [Host, Host];
   group.size = 3;
@@ -18,12 +18,13 @@ async function pair(more: readonly string[] = []): Promise<[DledgerWorld, string
   for (const host of [a, b]) group.start(host);
   await group.simulation.run(500);
   for (let count = 0; count < 8; count++) {
-    if (count === 5) await group.stop(b);
+    if (count === copied) await group.stop(b);
     await group.send(large(`plain ${count}`), a);
   }
   const before = await group.served(a);
   expect(before).toHaveLength(8);
   await group.stop(a);
+  if (copied === 8) await group.stop(b);
   group.mode = (host) => [...more, ...group.dledgerSettingsOf(host)];
   return [group, before];
 }
@@ -49,6 +50,20 @@ test('the shorter plain log is not elected while the longer one is away', async 
   expect(() => group.master).toThrow('there is no master');
   await group.heal();
   expect(await group.served()).toEqual(before);
+});
+
+test('of equal plain logs, that of the former master is elected', async () => {
+  const [group] = await pair([], 8);
+  const [a, b, c] = group.machines as [Host, Host, Host];
+  group.mode = (host) => [
+    ...(host === b ? ['brokerRole=SLAVE'] : []),
+    ...group.dledgerSettingsOf(host),
+  ];
+  for (const host of [a, c, b]) {
+    group.start(host);
+    await group.simulation.run(3000);
+  }
+  expect(group.master.name).toBe(a.name);
 });
 
 test('a DLedger group becomes one with controllers, though its former master has other messages', async () => {

@@ -111,6 +111,27 @@ test('a group says why it has no master, and an empty store in place of a lost o
   expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
 });
 
+test('a broker that has lost its log files elects no broker that lags', async () => {
+  const group = await DledgerWorld.of(3);
+  const [master, lagging, damaged] = group.roles;
+  await group.stop(lagging);
+  await group.send('kept');
+  for (const host of [damaged, master]) host.kill();
+  const { disk } = damaged.boot();
+  const folder = `/data/store/dledger-n${group.brokers.indexOf(damaged)}/data`;
+  const files = disk.list(folder).map(({ name }) => `${folder}/${name}`);
+  for (const path of [...files, '/data/store/checkpoint']) {
+    await group.simulation.settle(disk.remove(path));
+  }
+  damaged.kill();
+  group.forgetConfirmed(damaged);
+  for (const host of [lagging, damaged]) group.start(host);
+  await group.simulation.run(8000);
+  expect(() => group.master).toThrow('there is no master');
+  await group.heal();
+  expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
+});
+
 test('a vote file that RocketMQ has left empty counts as lost', async () => {
   const group = await DledgerWorld.of(3);
   await group.send('kept');

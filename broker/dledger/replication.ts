@@ -27,6 +27,8 @@ export class DledgerReplication extends EpochReplication {
   readonly others: readonly Peer[];
   /** The copies that an acknowledgement needs. */
   readonly requiredCopies: number;
+  /** By its file; the settings later show the elected role. */
+  readonly #wasSlave: boolean;
   /** The term of the master that this broker follows. */
   #followedTerm = -1;
   #confirmedByMaster = 0;
@@ -41,6 +43,9 @@ export class DledgerReplication extends EpochReplication {
     this.others = peers.filter(({ brokerId }) => brokerId !== this.ownId);
     this.requiredCopies = (peers.length >> 1) + 1;
     this.limitConfirmation();
+    this.#wasSlave = config.brokerRole === 'SLAVE';
+    // The files of the log are gone, as when their disk was replaced.
+    if (store.writtenEnd === 0 && this.epochs.last !== undefined) this.trust.noteLostTail();
     // After a power cut the log may end before terms that it had reached.
     this.epochs.cutAt(store.writtenEnd);
     this.adoptTerms();
@@ -50,7 +55,10 @@ export class DledgerReplication extends EpochReplication {
   get position(): LogPosition {
     const { appendedEnd } = this.parts.store;
     const last = appendedEnd === 0 ? undefined : this.epochs.at(appendedEnd - 1);
-    return { lastIndex: appendedEnd, lastTerm: last?.epoch ?? 0 };
+    const lastTerm = last?.epoch ?? PLAIN_EPOCH;
+    // Of equal plain logs the master's wins: a slave may lack its first files and newest tables.
+    const losesTie = this.#wasSlave && lastTerm === PLAIN_EPOCH && appendedEnd > 0;
+    return { lastIndex: appendedEnd - Number(losesTie), lastTerm };
   }
 
   get hasTables(): boolean {

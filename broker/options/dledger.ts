@@ -8,7 +8,7 @@ const PEER = `${ID}-[^\\s;]+:\\d{1,5}`;
 export const dledgerOptions = {
   enableDLegerCommitLog: flag({
     fallback: false,
-    doc: 'Whether the brokers of the group elect their master by Raft, without controllers. A send is answered when a majority has the message. `brokerRole` and `brokerId` then have no effect.',
+    doc: 'Whether the brokers of the group elect their master by Raft, without controllers. A send is answered when a majority has the message. Elections then set `brokerRole` and `brokerId`.',
   }),
   dLegerGroup: text({
     fallback: { says: '`brokerName`', of: (known) => known.text('brokerName') },

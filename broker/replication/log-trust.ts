@@ -4,7 +4,8 @@
  * from a start after such a stop until the broker has caught up with a master. For the same time it
  * has `tables` after a start with damaged metadata, and while a log is copied whose beginning has
  * expired, and `restored` after a start without this file, which a backup does not contain. A stop
- * writes `synced` and the end of the log: the store may still need a recovery, but has lost nothing.
+ * writes `synced` and the end of the log: the store may still need a recovery, but has lost nothing,
+ * unless its log is shorter now.
  */
 import type { LogState } from '../../protocol/mod.ts';
 import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
@@ -32,7 +33,9 @@ export class LogTrust {
       saved === syncedUpTo(store.writtenEnd) || (saved !== '' && saved === disk.bootId);
     this.#lacksTables = saved === TABLES;
     this.isRestored = saved === RESTORED || (wasCrash && saved === '');
-    const isLost = saved === LOST || this.#lacksTables || this.isRestored || (wasCrash && !isKept);
+    const hasShrunk = Number(/^synced (\d+)$/.exec(saved)?.[1] ?? 0) > store.writtenEnd;
+    const wasLost = saved === LOST || this.#lacksTables || this.isRestored;
+    const isLost = wasLost || hasShrunk || (wasCrash && !isKept);
     this.#state = isLost ? 'mayLackTail' : 'restarted';
     this.#save(saved);
   }

@@ -205,6 +205,19 @@ const ofSet = some({ replicas: oneOf(1, 3), groupPrefix: oneOf('it-a', 'it-b', '
 /** For the tests of changes, where other fields matter than in `specs`. */
 const changedSpecs: typeof specs = {
   ...specs,
+  BrokerSet: fc
+    .tuple(
+      withStorage,
+      some({ restore, groupPrefix: oneOf('it-a', 'it-b'), clusterName: oneOf('it', 'that') }),
+      oneOf(
+        {},
+        { controllers: { ref: { name: 'a' } } },
+        { controllers: { ref: { name: 'a' } }, election: 'Controllers', replicas: 3 },
+        { election: 'DLedger', replicas: 3 },
+        { election: 'DLedger', replicas: 5 },
+      ),
+    )
+    .map((parts) => Object.assign({ nameServers: { ref: { name: 'a' } } }, ...parts)),
   RocketMQCluster: fc.record(
     {
       nameServer: withStorage,
@@ -380,8 +393,7 @@ describe.each(changing)('the API server refuses for a %s', (kind) => {
       }),
       { numRuns: 40, examples },
     );
-    // Valid pairs of broker sets are rare: finding them takes most of this time.
-  }, 360_000);
+  });
 });
 
 const configurable = kindNames.filter((kind) => reservedIn(kind).length > 0);

@@ -29,6 +29,17 @@ async function pair(more: readonly string[] = [], copied = 5): Promise<[DledgerW
   return [group, before];
 }
 
+function addController(group: DledgerWorld, more: readonly string[] = []): void {
+  const controller = group.simulation.host('controller');
+  controller.start(controllerProgram(controller, [controller]));
+  group.mode = () => [
+    ...more,
+    'enableControllerMode=true',
+    'controllerAddr=controller:9878',
+    'slaveReadEnable=true',
+  ];
+}
+
 test.each([65_536, 48 * 1024 * 1024])(
   'a master and its slave become a DLedger group, with files of %i bytes',
   async (fileBytes) => {
@@ -79,13 +90,7 @@ test('a DLedger group becomes one with controllers, though its former master has
   for (const host of others) await group.stop(host);
 
   group.simulation.network.heal();
-  const controller = group.simulation.host('controller');
-  controller.start(controllerProgram(controller, [controller]));
-  group.mode = () => [
-    'enableControllerMode=true',
-    'controllerAddr=controller:9878',
-    'slaveReadEnable=true',
-  ];
+  addController(group);
   for (const host of [former, ...others]) group.start(host);
   await group.simulation.run(5000);
   expect(await group.send('plain')).toBe(before.length);
@@ -93,4 +98,29 @@ test('a DLedger group becomes one with controllers, though its former master has
   for (const host of group.brokers) {
     expect(await group.served(host)).toEqual([...before, expect.stringMatching(/^plain@/)]);
   }
+});
+
+test('stores of RocketMQ that have kept different files become a group with controllers', async () => {
+  const group = new DledgerWorld(1, 3);
+  const small = ['mappedFileSizeCommitLog=65536'];
+  group.mode = (host) => [...small, ...group.dledgerSettingsOf(host)];
+  await group.begin();
+  for (let count = 0; count < 10; count++) await group.send(large(`entry ${count}`));
+  const [master, ...others] = group.roles;
+  for (const host of [...others, master]) await group.stop(host);
+  for (const [expired, host] of group.brokers.entries()) {
+    const { disk } = host.boot();
+    const pathsIn = (folder: string) => disk.list(folder).map(({ name }) => `${folder}/${name}`);
+    const logFiles = pathsIn(`/data/store/dledger-n${expired}/data`).sort();
+    const ours = pathsIn('/data/store').filter((path) => /gantry-|checkpoint|epochFile/.test(path));
+    for (const path of [...logFiles.slice(0, expired), ...ours]) {
+      await group.simulation.settle(disk.remove(path));
+    }
+    host.kill();
+  }
+
+  addController(group, [...small, 'minInSyncReplicas=3']);
+  for (const host of group.brokers) group.start(host);
+  await group.simulation.run(5000);
+  expect(await group.send('plain')).toBe(10);
 });

@@ -42,7 +42,10 @@ export class ElectedMasterReplication extends EpochReplication {
     });
     const { config, runtime, store } = parts;
     this.limitConfirmation();
-    if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) this.adoptTerms();
+    if (store.rawLog.endsWithEntries && store.rawLog.lastEntry() !== undefined) {
+      this.adoptTerms();
+      this.epochs.forgetFirstStart();
+    }
     this.#loneEpochs = new LoneEpochs(runtime.disk, config.storePathRootDir, this.epochs);
     this.epochAtStart = this.epochs.last?.epoch ?? -1;
     // After a power cut the log may end before epochs that it had reached.

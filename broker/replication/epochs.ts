@@ -18,6 +18,9 @@ export interface Epoch {
   readonly start: number;
 }
 
+/** In place of a start that is somewhere in expired files. No record begins at this offset. */
+const UNKNOWN_START = 1;
+
 export class Epochs {
   readonly #disk: Disk;
   readonly #path: string;
@@ -46,6 +49,13 @@ export class Epochs {
 
   replace(entries: readonly Epoch[]): void {
     if (entries.length > 0 || this.#entries.length > 0) this.#save(entries);
+  }
+
+  /** For the terms of a DLedger log: brokers that kept different files disagree on where the first began. */
+  forgetFirstStart(): void {
+    const [first, ...later] = this.#entries;
+    if (first === undefined || first.start <= UNKNOWN_START) return;
+    this.#save([{ epoch: first.epoch, start: UNKNOWN_START }, ...later]);
   }
 
   /** The log was cut at `offset`. */
@@ -93,7 +103,11 @@ export interface LogHistory {
 /** The log offset up to which two logs are equal; undefined if they have no common history. */
 export function commonEnd(ours: LogHistory, theirs: LogHistory): number | undefined {
   for (const [index, { epoch, start }] of [...ours.epochs.entries()].reverse()) {
-    const place = theirs.epochs.findIndex((each) => each.epoch === epoch && each.start === start);
+    const place = theirs.epochs.findIndex(
+      (each) =>
+        each.epoch === epoch &&
+        (each.start === start || each.start === UNKNOWN_START || start === UNKNOWN_START),
+    );
     if (place < 0) continue;
     const ourEnd = ours.epochs[index + 1]?.start ?? ours.end;
     const theirEnd = theirs.epochs[place + 1]?.start ?? theirs.end;
@@ -104,7 +118,6 @@ export function commonEnd(ours: LogHistory, theirs: LogHistory): number | undefi
   const [first, second] = ours.epochs;
   const [theirFirst] = theirs.epochs;
   if (first === undefined || second !== undefined || theirFirst === undefined) return undefined;
-  return first.start === theirFirst.start && first.epoch < theirFirst.epoch
-    ? first.start
-    : undefined;
+  const isSameStart = first.start === theirFirst.start && first.start !== UNKNOWN_START;
+  return isSameStart && first.epoch < theirFirst.epoch ? first.start : undefined;
 }

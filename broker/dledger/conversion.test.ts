@@ -124,3 +124,20 @@ test('stores of RocketMQ that have kept different files become a group with cont
   await group.simulation.run(5000);
   expect(await group.send('plain')).toBe(10);
 });
+
+test('a broker that was converted by mistake, and took no message, follows its group again', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('before');
+  const [, strayed] = group.roles;
+  await group.stop(strayed);
+  addController(group);
+  group.start(strayed);
+  await group.simulation.run(15_000);
+  await group.stop(strayed);
+
+  group.mode = (host) => group.dledgerSettingsOf(host);
+  await group.send('after');
+  group.start(strayed, ['slaveReadEnable=true']);
+  await group.simulation.run(2000);
+  expect(await group.served(strayed)).toEqual(await group.served());
+});

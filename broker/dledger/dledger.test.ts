@@ -111,26 +111,31 @@ test('a group says why it has no master, and an empty store in place of a lost o
   expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
 });
 
-test('a broker that has lost its log files elects no broker that lags', async () => {
-  const group = await DledgerWorld.of(3);
-  const [master, lagging, damaged] = group.roles;
-  await group.stop(lagging);
-  await group.send('kept');
-  for (const host of [damaged, master]) host.kill();
-  const { disk } = damaged.boot();
-  const folder = `/data/store/dledger-n${group.brokers.indexOf(damaged)}/data`;
-  const files = disk.list(folder).map(({ name }) => `${folder}/${name}`);
-  for (const path of [...files, '/data/store/checkpoint']) {
-    await group.simulation.settle(disk.remove(path));
-  }
-  damaged.kill();
-  group.forgetConfirmed(damaged);
-  for (const host of [lagging, damaged]) group.start(host);
-  await group.simulation.run(8000);
-  expect(() => group.master).toThrow('there is no master');
-  await group.heal();
-  expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
-});
+test.each([0, 1])(
+  'a broker that has only %i of its log files elects none that lags',
+  async (kept) => {
+    const group = new DledgerWorld(1, 3);
+    group.mode = (host) => ['mappedFileSizeCommitLog=65536', ...group.dledgerSettingsOf(host)];
+    await group.begin();
+    const [master, lagging, damaged] = group.roles;
+    await group.stop(lagging);
+    for (let count = 0; count < 4; count++) await group.send('kept'.padEnd(20_000, '.'));
+    for (const host of [damaged, master]) host.kill();
+    const { disk } = damaged.boot();
+    const folder = `/data/store/dledger-n${group.brokers.indexOf(damaged)}/data`;
+    const files = disk.list(folder).map(({ name }) => `${folder}/${name}`);
+    for (const path of [...files.sort().slice(kept), '/data/store/checkpoint']) {
+      await group.simulation.settle(disk.remove(path));
+    }
+    damaged.kill();
+    group.forgetConfirmed(damaged);
+    for (const host of [lagging, damaged]) group.start(host);
+    await group.simulation.run(8000);
+    expect(() => group.master).toThrow('there is no master');
+    await group.heal();
+    expect(await group.served()).toHaveLength(4);
+  },
+);
 
 test('a vote file that RocketMQ has left empty counts as lost', async () => {
   const group = await DledgerWorld.of(3);
@@ -147,10 +152,42 @@ test('a vote file that RocketMQ has left empty counts as lost', async () => {
   await group.heal();
 });
 
+test('the members change only after the votes of all stores are removed', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('kept');
+  const [master, ...others] = group.roles;
+  for (const host of [...others, master]) await group.stop(host);
+  const id = `n${group.brokers.indexOf(master)}`;
+  const alone = [`dLegerPeers=${id}-${master.name}:40911`];
+  const opening = group.programOf(master, alone)(master.boot());
+  await expect(group.simulation.settle(opening)).rejects.toThrow('belongs to a group of n0,n1,n2');
+  master.kill();
+
+  for (const [at, host] of group.brokers.entries()) {
+    await group.simulation.settle(host.boot().disk.remove(`/data/store/dledger-n${at}/currterm`));
+    host.kill();
+  }
+  group.start(master, alone);
+  await group.simulation.run(2000);
+  expect(await group.send('alone', master)).toBe(1);
+});
+
+test('a broker starts on a full disk before its first checkpoint', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('kept');
+  const [, follower] = group.roles;
+  follower.diskFaults.full = true;
+  follower.kill();
+  group.start(follower);
+  await group.simulation.run(1000);
+  expect(group.brokerOn(follower)).toBeDefined();
+});
+
 test('a broker with other peers, or one of RocketMQ, is refused with the reason', async () => {
   const group = await DledgerWorld.of(3);
   const [master, follower] = group.roles;
   follower.kill();
+  follower.replaceDisk();
   group.start(follower, ['dLegerPeers=n0-a:40911;n1-b:40911;n2-c:40911;n3-d:40911']);
   await group.simulation.run(1000);
   expect(group.hasLogged('Refused a message of another DLedger group')).toBe(true);

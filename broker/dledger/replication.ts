@@ -44,8 +44,10 @@ export class DledgerReplication extends EpochReplication {
     this.requiredCopies = (peers.length >> 1) + 1;
     this.limitConfirmation();
     this.#wasSlave = config.brokerRole === 'SLAVE';
-    // The files of the log are gone, as when their disk was replaced.
-    if (store.writtenEnd === 0 && this.epochs.last !== undefined) this.trust.noteLostTail();
+    // Without our checkpoint, nothing would show that log files were removed after a crash.
+    const { wasCrash, wasOurs } = store.facts();
+    const hasLostAll = store.writtenEnd === 0 && this.epochs.last !== undefined;
+    if (hasLostAll || (wasCrash && !wasOurs)) this.trust.noteLostTail();
     // After a power cut the log may end before terms that it had reached.
     this.epochs.cutAt(store.writtenEnd);
     this.adoptTerms();
@@ -145,6 +147,11 @@ export class DledgerReplication extends EpochReplication {
     if (this.epochs.all[0]?.epoch !== PLAIN_EPOCH) return true;
     const shared = this.#findShared(await this.askForHistory(master));
     return shared !== undefined && shared.epoch !== PLAIN_EPOCH;
+  }
+
+  /** The cut may have removed plain records that hid the terms before them. */
+  protected override onSameRecords(): void {
+    this.adoptTerms();
   }
 
   protected override findObjectionToCut(cut: number | undefined): string | undefined {

@@ -1,17 +1,22 @@
 /**
- * The term and the vote of a broker, in RocketMQ's file `currterm`. `gantryBehind` is ours: see
- * `isBehind` of a vote.
+ * The term and the vote of a broker, in RocketMQ's file `currterm`. Two keys are ours:
+ * `gantryBehind` is `isBehind` of a vote, and `gantryMembers` has the ids of the group that it joined.
  */
 import { parseProperties } from '../../config/mod.ts';
 import type { Vote } from '../../raft/mod.ts';
 import { type Disk, readText, replaceFile } from '../../runtime/mod.ts';
+import { StoreError } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { peersOf } from '../options/dledger.ts';
 
 export class VoteFile {
   readonly #disk: Disk;
   readonly #path: string;
+  readonly #members: string;
 
-  constructor(disk: Disk, config: Pick<BrokerConfig, 'dLegerSelfId' | 'storePathRootDir'>) {
+  constructor(disk: Disk, config: BrokerConfig) {
+    const ids = peersOf(config).map(({ id }) => id);
+    this.#members = ids.sort().join(',');
     this.#disk = disk;
     this.#path = `${config.storePathRootDir}/dledger-${config.dLegerSelfId}/currterm`;
   }
@@ -20,6 +25,14 @@ export class VoteFile {
   load(logTerm: number): Vote {
     const { entries } = parseProperties(readText(this.#disk, this.#path));
     const values = new Map(entries.map(({ key, value }) => [key, value]));
+    const members = values.get('gantryMembers') ?? this.#members;
+    // Majorities of two different lists need not share a broker, so both could elect a master.
+    if (members !== this.#members) {
+      throw new StoreError(
+        'BadOption',
+        `dLegerPeers names ${this.#members}, but this store belongs to a group of ${members}. Name those. To change the members, stop all brokers and remove ${this.#path} in each store`,
+      );
+    }
     const term = Number(values.get('currTerm') ?? Number.NaN);
     if (!Number.isSafeInteger(term) || term < logTerm) {
       return { term: logTerm, votedFor: undefined, isBehind: true };
@@ -30,7 +43,7 @@ export class VoteFile {
 
   /** Durable when it returns. Throws `DiskError`. */
   save({ term, votedFor = '', isBehind }: Vote): void {
-    const behind = isBehind === true ? 'gantryBehind=true\n' : '';
-    replaceFile(this.#disk, this.#path, `currTerm=${term}\nvoteLeader=${votedFor}\n${behind}`);
+    const ours = isBehind === true ? 'gantryBehind=true' : `gantryMembers=${this.#members}`;
+    replaceFile(this.#disk, this.#path, `currTerm=${term}\nvoteLeader=${votedFor}\n${ours}\n`);
   }
 }

@@ -48,7 +48,7 @@ export class Epochs {
   }
 
   replace(entries: readonly Epoch[]): void {
-    if (entries.length > 0 || this.#entries.length > 0) this.#save(entries);
+    if (linesOf(entries) !== linesOf(this.#entries)) this.#save(entries);
   }
 
   /** For the terms of a DLedger log: brokers that kept different files disagree on where the first began. */
@@ -75,12 +75,16 @@ export class Epochs {
   }
 
   #save(entries: readonly Epoch[]): void {
-    const lines = entries.map(({ epoch, start }) => `${epoch}-${start}\n`).join('');
+    const lines = linesOf(entries);
     const bytes = Buffer.from(lines);
     const sum = crc32(bytes, 0, bytes.length);
     replaceFile(this.#disk, this.#path, `${entries.length}\n${sum}\n${lines}`);
     this.#entries = entries;
   }
+}
+
+function linesOf(entries: readonly Epoch[]): string {
+  return entries.map(({ epoch, start }) => `${epoch}-${start}\n`).join('');
 }
 
 /** Undefined for a missing or damaged file. */

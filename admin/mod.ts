@@ -18,6 +18,7 @@ export {
   type BrokerProcess,
   type BrokerSelection,
   type ClusterSelection,
+  requireBrokers,
   requireMasters,
 } from './brokers/selection.ts';
 export {

@@ -1,3 +1,4 @@
+export { findUnsupportedParts, hasRocketmqCrashed } from '../store/mod.ts';
 export { backUp } from './backup/back-up.ts';
 export { listBackups } from './backup/catalog.ts';
 export { windowsOf } from './backup/coverage.ts';
@@ -8,7 +9,10 @@ export { readExpression } from './filters/expression.ts';
 export { FAILED } from './filters/values.ts';
 export { FilterSyntaxError } from './filters/words.ts';
 export { type Broker, type BrokerOptions, startBroker } from './main.ts';
+export { peersOf } from './options/dledger.ts';
+export { logFoldersOf } from './options/storing.ts';
 export { ElectedMasterReplication } from './replication/elected-master.ts';
 export { commonEnd, type Epoch } from './replication/epochs.ts';
 export { restoreFromBucket } from './restoring.ts';
 export { withStoredNames } from './stored-names.ts';
+export { judgeAttribute } from './topics/attributes.ts';

@@ -33,7 +33,7 @@ function readBytes(file: string): Uint8Array {
   }
 }
 
-function thisHost(): Host {
+export function thisHost(): Host {
   const interfaces = networkInterfaces();
   return {
     name: hostname(),

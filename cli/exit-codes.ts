@@ -23,6 +23,7 @@ export const exitCodes = {
   Unreachable: { code: 11, doc: 'No name server, broker or Kubernetes could be reached.' },
   Rejected: { code: 12, doc: 'A server answered with an error.' },
   NoSpace: { code: 13, doc: 'The disk is full.' },
+  Blocked: { code: 14, doc: '`migrate check` has found something that blocks the move.' },
   Unavailable: {
     code: 69,
     doc: 'Node is missing or too old, the packages are not installed, or kubectl is missing.',

@@ -6,6 +6,7 @@ import { addBackups } from './backup-commands.ts';
 import { DEFAULT_NAME_SERVER } from './default-name-server.ts';
 import { DEFAULT_STATE, PLUGIN } from './hint.ts';
 import { addKubernetes, KUBERNETES_DOC } from './kubernetes/commands.ts';
+import { addMigrate } from './migrate/commands.ts';
 import { explainUsageErrors } from './usage-errors.ts';
 import { ownVersion } from './version.ts';
 
@@ -34,6 +35,7 @@ export function program(): Command {
   addStores(gantry);
   addBackups(gantry, outputOption());
   addAdmin(gantry);
+  addMigrate(gantry, outputOption());
   addKubernetes(gantry.command('kubernetes').description(KUBERNETES_DOC));
   gantry
     .command('version')

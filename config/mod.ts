@@ -3,6 +3,7 @@ export { changeSettings } from './change-settings.ts';
 export { ConfigError, type Problem } from './config-error.ts';
 export { everyRole } from './every-role.ts';
 export { decodeFile, isUncertain } from './file-encoding.ts';
+export { readJsonSettings } from './json-settings.ts';
 export { brokerElsewhere } from './known-elsewhere/broker.ts';
 export { containerElsewhere } from './known-elsewhere/container.ts';
 export { controllerElsewhere } from './known-elsewhere/controller.ts';
@@ -42,8 +43,10 @@ export {
   type Parsed,
   parseProperties,
 } from './properties.ts';
+export { isKnown, readSetting } from './read-setting.ts';
 export { toMarkdown } from './reference.ts';
 export { logNotes, type Note } from './remarks.ts';
 export { type Elsewhere, environmentName, type Missing, type Schema } from './schema.ts';
+export { readSettingsFile } from './settings-file.ts';
 export { checkTls, tlsOptions } from './tls-options.ts';
 export { printConfig } from './update.ts';

@@ -1,4 +1,4 @@
-export { type ContainerConfig, containerSchema } from './config.ts';
+export { brokerFilesOf, type ContainerConfig, containerSchema, INHERITED_KEYS } from './config.ts';
 export {
   type BrokerIdentity,
   formatIdentity,

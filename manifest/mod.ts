@@ -19,6 +19,7 @@ export {
   hasElections,
   isDledger,
 } from './kinds/broker-set.ts';
+export { reservedBrokerKeys } from './kinds/broker-set-rules.ts';
 export {
   type Child,
   CLUSTER_LABEL,

@@ -85,6 +85,15 @@ export function changeAttributes(
   return { attributes: next };
 }
 
+/** Why a new topic could not have this attribute, if it could not. */
+export function judgeAttribute(name: string, value: string) {
+  const attribute = Object.hasOwn(known, name) ? known[name] : undefined;
+  return {
+    isKnown: attribute !== undefined,
+    problem: problemOf(`+${name}`, value, attribute, true),
+  };
+}
+
 function problemOf(
   signed: string,
   value: string,

@@ -61,7 +61,7 @@ export function readText(disk: Disk, path: string): string {
 }
 
 export function readBytes(disk: Disk, path: string, bytesMax = Number.POSITIVE_INFINITY): Buffer {
-  const file = disk.open(path, 'existing');
+  const file = disk.open(path, 'read');
   try {
     const bytes = Buffer.alloc(Math.min(file.size(), bytesMax));
     return bytes.subarray(0, file.read(bytes, 0));

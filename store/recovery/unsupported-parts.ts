@@ -88,8 +88,19 @@ export function requireSupported(
   }
 }
 
+/** All parts whose messages or settings would not be served. It only reads. */
+export function findUnsupportedParts(disk: Disk, folder: string) {
+  const unused = filledByRocketmq.map((part) => {
+    return { ...part, remedy: 'Keep their messages on a broker of RocketMQ' };
+  });
+  return [...unsupported, ...unused].flatMap(({ name, find, remedy }) => {
+    const path = find(disk, folder);
+    return path === undefined ? [] : [{ name, path, remedy }];
+  });
+}
+
 /** RocketMQ writes its process id to `abort`, this program writes 0. */
-function hasRocketmqCrashed(disk: Disk, folder: string): boolean {
+export function hasRocketmqCrashed(disk: Disk, folder: string): boolean {
   const path = `${folder}/abort`;
   return disk.exists(path) && Number(readText(disk, path)) > 0;
 }

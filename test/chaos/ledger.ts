@@ -30,12 +30,15 @@ export interface Account extends AsyncDisposable {
 const RESUME_MS = 90_000;
 const CONSUME_MS = 240_000;
 
+/** Without a network, the client runs where the test runs. */
+type Surroundings = Pick<Cluster, 'nameServer'> & Partial<Pick<Cluster, 'network'>>;
+
 export class Ledger implements Account {
   readonly #client: Running;
   readonly #stop: string;
 
-  constructor(cluster: Pick<Cluster, 'nameServer' | 'network'>, folder: string, rate: number) {
-    const { namespace } = cluster.network.find('client');
+  constructor(cluster: Surroundings, folder: string, rate: number) {
+    const namespace = cluster.network?.find('client').namespace;
     this.#stop = `${folder}/stop`;
     this.#client = peer(
       ['client', 'FaultLedger', cluster.nameServer, 'Ledger', String(rate), this.#stop],
@@ -43,9 +46,9 @@ export class Ledger implements Account {
     );
   }
 
-  async resumed(): Promise<void> {
+  async resumed(withinMs = RESUME_MS): Promise<void> {
     const fromMs = Date.now();
-    const deadline = performance.now() + RESUME_MS;
+    const deadline = performance.now() + withinMs;
     while (performance.now() < deadline && this.#client.exit === undefined) {
       const counts = this.#counts().filter(({ atMs }) => atMs >= fromMs);
       const [first, last] = [counts.at(0), counts.at(-1)];

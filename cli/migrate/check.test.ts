@@ -1,0 +1,225 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { expect, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { brokerSchema } from '../../broker/mod.ts';
+import { brokerElsewhere, type Options } from '../../config/mod.ts';
+import { brokerProperties, keyTable, readManifest, readObject } from '../../manifest/mod.ts';
+import { nodeDisk } from '../../runtime/node/mod.ts';
+import { Scratch } from '../../test/processes/scratch.ts';
+import { topologies } from '../../test/processes/topologies.ts';
+import { check, surveyMachine } from './check.ts';
+import { manifestOf } from './manifest.ts';
+import { reportOf, reportText } from './report.ts';
+import { Survey } from './survey.ts';
+import { GUIDE, TOPOLOGIES } from './topology.ts';
+
+type Files = Readonly<Record<string, string>>;
+
+const forbidden = (): never => {
+  throw new Error('The check must only read');
+};
+
+const disk: typeof nodeDisk = {
+  ...nodeDisk,
+  open: (path, mode) => (mode === 'read' ? nodeDisk.open(path, mode) : forbidden()),
+  lock: forbidden,
+  makeFolder: forbidden,
+  remove: forbidden,
+  rename: forbidden,
+};
+
+/** Checks the files `*.conf` and `*.yaml` among `files`. A manifest must be one that can run. */
+function checked(files: Files) {
+  using scratch = new Scratch();
+  for (const [name, text] of Object.entries(files)) {
+    mkdirSync(dirname(`${scratch.path}/${name}`), { recursive: true });
+    writeFileSync(`${scratch.path}/${name}`, text);
+  }
+  const host = { name: 'm', address: '127.0.0.1', homeFolder: scratch.path, environment: {} };
+  const named = (form: RegExp) => Object.keys(files).filter((name) => form.test(name));
+  const sources = { configFile: named(/^[^/]+\.conf$/), file: named(/\.yaml$/) };
+  const machine = { disk, host: { ...host, workingFolder: scratch.path } };
+  const survey = surveyMachine(new Survey(), sources, machine);
+  const yaml = manifestOf(survey) ?? '';
+  const report = reportOf(survey);
+  const said = (verdict: string) =>
+    report.findings.flatMap((one) => (one.verdict === verdict ? one.text : [])).join('\n');
+  return { report, said, yaml, documents: requireRunnable(yaml) };
+}
+
+function requireRunnable(yaml: string) {
+  const documents = [...parseAllDocuments(yaml)].map((one) => one.toJS());
+  for (const one of documents) expect(readObject(one.kind, one)).toHaveProperty('manifest');
+  const { brokerSets } = readManifest(JSON.stringify(documents[0]), { file: 'cluster.yaml' });
+  for (const set of brokerSets.filter(({ spec }) => spec.tls.mode === 'Disabled')) {
+    const controllers = set.spec.controllers === undefined ? [] : ['c:9878'];
+    const properties = brokerProperties(set, { group: 'g', nameServers: ['n:9876'], controllers });
+    expect([...keyTable(brokerSchema).refusals(properties)]).toEqual([]);
+  }
+  return documents;
+}
+
+const lines = (settings: object): string =>
+  Object.entries(settings)
+    .map(([key, value]) => `${key}=${value}\n`)
+    .join('');
+
+const SHAPES: Readonly<Record<string, readonly [string, object]>> = {
+  '2m-noslave': ['single broker', { groups: 3, replicas: 1, retentionHours: 48 }],
+  '2m-2s-async': ['master and slaves', { groups: 2, replicas: 2, durability: 'Async' }],
+  '2m-2s-sync': ['master and slaves', { groups: 2, replicas: 2, durability: 'Quorum' }],
+  dledger: ['DLedger group', { groups: 1, replicas: 3, election: 'DLedger' }],
+  controller: ['controller group', { groups: 1, replicas: 2, durability: 'Quorum' }],
+  container: ['broker container', { groups: 2, replicas: 2, durability: 'Quorum' }],
+};
+
+test.each(topologies)('$name is recognised, and gets a manifest of its shape', (topology) => {
+  const files = topology.servers.flatMap(({ script, settings, files: inner = {} }, at) => {
+    const own = Object.entries(inner).map(([name, one]) => [`${at}/${name}`, lines(one)] as const);
+    const paths = own.length > 0 && { brokerConfigPaths: own.map(([name]) => name).join(':') };
+    return [[`${script}-${at}.conf`, lines({ ...settings, ...paths })], ...own];
+  });
+  const { report, said, documents } = checked(Object.fromEntries(files));
+  const [name, set] = SHAPES[topology.name.split('/')[0] ?? ''] ?? [];
+  expect(said('blocks')).toBe('');
+  expect(report.groups).toMatchObject(
+    Object.entries(topology.groups).map(([group, replicas]) => {
+      return { name: group, topology: name, replicas };
+    }),
+  );
+  expect(documents[0].spec.brokerSets).toMatchObject([set]);
+});
+
+test('each topology has its section in the guide', () => {
+  const guide = readFileSync(new URL(`../../${GUIDE}`, import.meta.url), 'utf8');
+  const anchors = guide.toLowerCase().replaceAll(' ', '-').split('\n');
+  for (const anchor of Object.values(TOPOLOGIES)) expect(anchors).toContain(`##-${anchor}`);
+});
+
+test('every refused key blocks, and every unsupported one differs', () => {
+  const { refused, unsupported = {} } = brokerElsewhere;
+  const keys = Object.keys({ ...refused, ...unsupported });
+  const { said } = checked({ 'broker.conf': keys.map((key) => `${key}=other\n`).join('') });
+  for (const key of Object.keys(refused)) expect(said('blocks')).toContain(`${key} is`);
+  for (const key of Object.keys(unsupported)) expect(said('differs')).toContain(`${key} is`);
+});
+
+test('a typo and a contradiction block; a key without meaning does not', () => {
+  const { said } = checked({
+    'a.conf': 'brokerRole=SLAVE\nflushDiskTyp=SYNC_FLUSH\nsendMessageThreadPoolNums=4',
+  });
+  expect(said('blocks')).toMatch(/did you mean "flushDiskType".*brokerId is 0/s);
+  expect(said('works')).toBe('sendMessageThreadPoolNums has no meaning here, and is ignored');
+});
+
+test('no flag of a broker makes a manifest that cannot run', () => {
+  const options: Options = brokerSchema.options;
+  const flipped = Object.entries(options)
+    .filter(([key, { type }]) => type === 'flag' && !/DLeger|ControllerMode/.test(key))
+    .map(([key, { fallback }]) => [key, fallback !== true]);
+  for (const totalReplicas of [1, 3]) {
+    const settings = { ...Object.fromEntries(flipped), totalReplicas };
+    const [cluster] = checked({ 'broker.conf': lines(settings) }).documents;
+    expect(cluster.spec.brokerSets[0].config).toMatchObject({ autoCreateTopicEnable: 'false' });
+  }
+});
+
+test('a closed cluster stays closed, and no secret is repeated', () => {
+  const { report, yaml, documents } = checked({
+    'broker.conf': lines({
+      authenticationEnabled: true,
+      initAuthenticationUser: '{"username":"a","password":"hidden-1"}',
+      innerClientAuthenticationCredentials: '{"accessKey":"a","secretKey":"hidden-2"}',
+      'tls.server.mode': 'enforcing',
+      'tls.server.keyPassword': 'hidden-3 #',
+      socksProxyConfig: '{"0.0.0.0/0":{"password":"hidden-4"}}',
+      metricsGrpcExporterHeader: 'key:hidden-5',
+      'tls.client.keyPassword': 'hidden-6\\u12',
+    }),
+  });
+  expect(JSON.stringify(report) + reportText(report) + yaml).not.toContain('hidden');
+  expect(documents[0].spec).toMatchObject({ auth: { enabled: true }, tls: { mode: 'Enforcing' } });
+});
+
+test('a store gives its topics and groups, and what is unsupported in it blocks', () => {
+  const topicConfigTable = {
+    TBW102: {},
+    a: {},
+    '%RETRY%shop': {},
+    Orders: { readQueueNums: 4, writeQueueNums: 2, attributes: { 'message.type': 'FIFO' } },
+    orders: { perm: 4, attributes: { 'cleanup.policy': 'COMPACTION', colour: 'red' } },
+    wide: { readQueueNums: 2000 },
+  };
+  const groupRetryPolicy = { type: 'CUSTOMIZED', customizedRetryPolicy: { next: [1500, 7.2e6] } };
+  const subscriptionGroupTable = {
+    TOOLS_CONSUMER: { groupName: 'TOOLS_CONSUMER' },
+    shop: { groupName: 'shop', retryMaxTimes: 3, groupRetryPolicy },
+  };
+  const { said, documents } = checked({
+    'a.conf': 'brokerName=a',
+    'b.conf': 'brokerName=b\nstorePathRootDir=b\nflushDiskType=SYNC_FLUSH',
+    'b/config/topics.json': '{"topicConfigTable":',
+    'store/config/topics.json': JSON.stringify({ topicConfigTable }),
+    'store/config/subscriptionGroup.json': JSON.stringify({ subscriptionGroupTable }),
+    'store/consumequeue/CURRENT': '',
+    'store/commitlog/00000000000000000000': 'short',
+    'store/abort': '77',
+  });
+  expect(said('blocks')).toMatch(/COMPACTION.*RocksDB.*has 5 bytes.*topics.json is damaged/s);
+  expect(said('differs')).toMatch(/"colour" is unknown.*SIGTERM.*Topic wide is left out/s);
+  expect(documents.slice(1).map(({ spec }) => spec)).toMatchObject([
+    { topicName: 'Orders', messageType: 'FIFO', queues: { write: 2 }, brokerSets: ['main'] },
+    { topicName: 'orders', permission: 'ReadOnly' },
+    { groupName: 'shop', retry: { maxTimes: 3, delays: ['1s500ms', '7200s'] } },
+  ]);
+  expect(new Set(documents.map(({ metadata }) => metadata.name)).size).toBe(4);
+});
+
+test("the resources of Apache's operator become one cluster", () => {
+  const resource = (kind: string, spec: object) => {
+    return { apiVersion: 'rocketmq.apache.org/v1alpha1', kind, metadata: { name: 'shop' }, spec };
+  };
+  const pod = { resources: { limits: { memory: '4Gi' } } };
+  const claim = { storageClassName: 'fast', resources: { requests: { storage: '8Gi' } } };
+  const items = [
+    resource('NameService', { size: 3 }),
+    resource('Controller', { size: 3 }),
+    resource('Console', {}),
+    resource('Broker', {
+      ...pod,
+      size: 2,
+      replicaPerGroup: 2,
+      clusterMode: 'CONTROLLER',
+      env: [{ name: 'PASSWORD', value: 'hidden' }],
+      storageMode: 'StorageClass',
+      volumeClaimTemplates: [{ spec: claim }],
+      volumes: [{ configMap: { name: 'common' } }],
+    }),
+  ];
+  const data = { 'broker-common.conf': 'flushDiskType=SYNC_FLUSH\ndeleteWhen=02' };
+  const { said, yaml, documents } = checked({
+    'list.yaml': JSON.stringify({ kind: 'List', items }),
+    'map.yaml': JSON.stringify({ kind: 'ConfigMap', metadata: { name: 'common' }, data }),
+  });
+  const storage = { size: '8Gi', storageClassName: 'fast' };
+  expect(documents[0].spec).toMatchObject({
+    nameServer: { replicas: 3 },
+    controller: { replicas: 3 },
+    brokerSets: [
+      { groups: 2, replicas: 3, flush: 'Sync', storage, pod, config: { deleteWhen: '02' } },
+    ],
+  });
+  expect(said('differs')).toMatch(/no such kind.*not in the manifest: env/s);
+  expect(yaml).not.toContain('hidden');
+});
+
+test('bad input gets advice', async () => {
+  expect(() => checked({ 'x.conf': 'listenPort=1' })).toThrow('which server reads x.conf');
+  expect(() => checked({ 'x.yaml': 'kind: Pod' })).toThrow('expected a Broker');
+  expect(() => checked({ 'x.yaml': 'a: [hidden' })).toThrow(/^Cannot read x.yaml:1: [^\n]*$/);
+  await expect(check({ output: 'json' })).rejects.toThrow('expected one of -n, -c and -f');
+  await expect(check({ output: 'json', store: [import.meta.dirname] })).rejects.toThrow(
+    'Cannot find a store',
+  );
+});

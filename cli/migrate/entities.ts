@@ -1,0 +1,37 @@
+/** Takes in the topics and consumer groups of a broker, without those that brokers make themselves. */
+import { judgeAttribute } from '../../broker/mod.ts';
+import { isOwnGroup } from '../../client/mod.ts';
+import { isDerivedTopic, isSystemTopic, replyTopic } from '../../protocol/mod.ts';
+import type { ConsumerGroup, Survey, Topic } from './survey.ts';
+
+export interface Owner {
+  readonly brokerName: string;
+  readonly brokerClusterName: string;
+}
+
+export function addTopics(survey: Survey, topics: Iterable<Topic>, owner?: Owner): void {
+  const own = owner && [
+    owner.brokerName,
+    owner.brokerClusterName,
+    replyTopic(owner.brokerClusterName),
+  ];
+  for (const topic of topics) {
+    const name = topic.topic;
+    if (isSystemTopic(name) || isDerivedTopic(name) || own?.includes(name)) continue;
+    for (const [attribute, value] of topic.attributes) {
+      const { isKnown, problem } = judgeAttribute(attribute, value);
+      if (problem) survey.add(isKnown ? 'blocks' : 'differs', `topic ${name}`, problem);
+    }
+    const entry = survey.topics.get(name) ?? { topic, groups: new Set<string>() };
+    if (owner !== undefined) entry.groups.add(owner.brokerName);
+    survey.topics.set(name, entry);
+  }
+}
+
+export function addConsumerGroups(survey: Survey, groups: Iterable<ConsumerGroup>): void {
+  for (const group of groups) {
+    const { groupName } = group;
+    if (isOwnGroup(groupName) || survey.consumerGroups.has(groupName)) continue;
+    survey.consumerGroups.set(groupName, group);
+  }
+}

@@ -1,0 +1,102 @@
+/** Judges settings by the same tables with which a server starts. It never repeats a secret. */
+import { brokerSchema } from '../../broker/mod.ts';
+import {
+  ConfigError,
+  type ConfigOf,
+  type Host,
+  isKnown,
+  loadConfig,
+  type Options,
+  readSetting,
+  type Schema,
+} from '../../config/mod.ts';
+import type { Settings, Survey, SurveyedBroker } from './survey.ts';
+
+export interface Source {
+  readonly subject: string;
+  readonly settings: Settings;
+  readonly host: Host;
+  /** A running server lists all its keys, also those that its file does not have. */
+  readonly isRunning?: boolean;
+}
+
+/** RocketMQ's defaults where Gantry's are others. A test compares them with a running broker. */
+export const OTHER_DEFAULTS: Readonly<Record<string, string>> = {
+  allAckInSyncStateSet: 'false',
+  brokerHeartbeatInterval: '1000',
+  controllerHeartBeatTimeoutMills: '10000',
+  flushIntervalCommitLog: '500',
+  haMaxTimeSlaveNotCatchup: '15000',
+  maxTransferBytesOnMessageInDisk: '65536',
+  maxTransferCountOnMessageInDisk: '8',
+  syncBrokerMetadataPeriod: '5000',
+};
+
+/** Keys whose values may have a password inside, though they are no secret options. */
+const MAY_BE_SECRET = /password|secret|credential|token|socks|header|user$/i;
+
+/** Returns the configuration that the usable settings make. */
+export function judgeSettings<T extends Options>(
+  survey: Survey,
+  schema: Schema<T>,
+  source: Source,
+): ConfigOf<T> {
+  const { subject, settings, host } = source;
+  const usable = [...settings].filter((setting) => judgeSetting(survey, schema, source, setting));
+  const sources = { assignments: usable.map(([key, raw]) => `${key}=${raw}`), host };
+  try {
+    loadConfig(schema, sources);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    for (const { message } of error.problems) survey.add('blocks', subject, message);
+  }
+  if (!survey.findings.some((one) => one.subject === subject && one.verdict === 'blocks')) {
+    survey.add('works', subject, `a ${schema.role} of Gantry accepts these settings`);
+  }
+  return loadConfig({ ...schema, check: () => [], checkAtStart: () => [] }, sources).config;
+}
+
+export function judgeBroker(
+  survey: Survey,
+  source: Source,
+  more: Pick<SurveyedBroker, 'isInContainer' | 'placement'>,
+): SurveyedBroker {
+  const config = judgeSettings(survey, brokerSchema, source);
+  const settings = new Map(
+    [...source.settings].filter(([key, raw]) => !(source.isRunning && OTHER_DEFAULTS[key] === raw)),
+  );
+  for (const [key, theirs] of Object.entries(OTHER_DEFAULTS)) {
+    if (settings.has(key)) continue;
+    const ours = String((brokerSchema.options as Options)[key]?.fallback);
+    survey.add('differs', 'defaults of brokers', `${key} is ${ours}, in RocketMQ ${theirs}`);
+  }
+  const broker = { config, settings, ...more };
+  survey.brokers.push(broker);
+  return broker;
+}
+
+/** Whether a server can start with it. */
+function judgeSetting<T extends Options>(
+  survey: Survey,
+  schema: Schema<T>,
+  { subject, isRunning }: Source,
+  [key, raw]: readonly [string, string],
+): boolean {
+  if (isRunning && !isKnown(schema, key)) {
+    survey.add('differs', subject, `${key} is unknown here: remove it if the file has it`);
+    return false;
+  }
+  const isSecret = MAY_BE_SECRET.test(key) || schema.options[key]?.type === 'secret';
+  const shown = (text: string): string => (isSecret ? text.replace(`"${raw}"`, 'set') : text);
+  const reading = readSetting(schema, key, raw);
+  if (reading.kind === 'wrong') {
+    survey.add('blocks', subject, shown(reading.message));
+    return false;
+  }
+  if (reading.kind === 'as it is') return true;
+  if (reading.remark !== undefined) survey.add('differs', subject, shown(reading.remark));
+  else if (reading.kind === 'no effect' && !isRunning) {
+    survey.add('works', subject, `${key} has no meaning here, and is ignored`);
+  }
+  return true;
+}

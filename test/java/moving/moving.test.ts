@@ -1,0 +1,161 @@
+/**
+ * The steps of docs/guides/moving-in.md, from RocketMQ to Gantry and back, while RocketMQ's clients
+ * send and consume. Each test prints its longest pause, which depends on the machine.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { waitForMaster } from '../../processes/controller.ts';
+import { optionFile } from '../../processes/gantry.ts';
+import { Wire } from '../../processes/wire.ts';
+import { createTopic } from '../pending.ts';
+import { MixedLoad, OrderedLoad, TOPIC } from './loads.ts';
+import { PATIENCE_MS, type Program, type Server, type Settings, Site, until } from './servers.ts';
+
+const CONTROLLER_ELECT_MASTER = 1002;
+const THERE_AND_BACK: readonly Program[] = ['gantry', 'java'];
+const SMALL = { mappedFileSizeCommitLog: 1_048_576 };
+/** For a load without timed messages, whose wheel keeps RocketMQ busy. */
+const PLAIN = { ...SMALL, timerWheelEnable: false };
+const TIMEOUT_MS = 1_800_000;
+/** RocketMQ's slaves in a group with elections copy topics and offsets every ten seconds. */
+const COPY_MS = 15_000;
+
+test(
+  'single brokers and their name server are restarted one at a time',
+  async () => {
+    await using site = new Site('127.0.201');
+    const names = site.add('namesrv', 9);
+    const groups = ['broker-a', 'broker-b'];
+    const brokers = groups.map((brokerName, at) =>
+      site.add('broker', at + 1, { ...SMALL, brokerName }),
+    );
+    const addresses = brokers.map(({ address }) => address);
+    await names.run('java');
+    await runAll(brokers, 'java');
+    await makeTopic(site, addresses);
+    await using load = new MixedLoad(site);
+    await load.resumed(...groups);
+    for (const program of THERE_AND_BACK) {
+      for (const server of [...brokers, names]) {
+        await server.run(program);
+        await site.routes(TOPIC, addresses);
+        await load.resumed(...groups);
+      }
+    }
+    expect(await load.countFaults('single brokers')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a slave is restarted, and then its master',
+  async () => {
+    await using site = new Site('127.0.202');
+    const copies = { ...PLAIN, totalReplicas: 2, inSyncReplicas: 2 };
+    const master = site.add('broker', 1, { ...copies, brokerRole: 'SYNC_MASTER' });
+    const slave = site.add('broker', 2, { ...copies, brokerRole: 'SLAVE', brokerId: 1 });
+    await site.add('namesrv', 9).run('java');
+    await master.run('java');
+    await slave.run('java');
+    await makeTopic(site, [master.address]);
+    await using load = new OrderedLoad(site);
+    await load.resumed();
+    for (const program of THERE_AND_BACK) {
+      for (const broker of [slave, master]) {
+        await broker.run(program);
+        await load.resumed();
+      }
+    }
+    expect(await load.countFaults('master and slave')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a group with controllers gets replicas of the other kind, and hands over to them',
+  async () => {
+    await using site = new Site('127.0.203');
+    const controller = `${site.hostOf(9)}:9878`;
+    const names = site.add('namesrv', 9, {
+      enableControllerInNamesrv: true,
+      controllerDLegerGroup: 'group1',
+      controllerDLegerPeers: `n0-${controller}`,
+      controllerDLegerSelfId: 'n0',
+      controllerStorePath: `${site.folder}/controller`,
+    });
+    await names.run('java');
+    const elected = {
+      ...PLAIN,
+      enableControllerMode: true,
+      controllerAddr: controller,
+      allAckInSyncStateSet: true,
+      // On a busy machine, controllers must not elect by themselves.
+      controllerHeartBeatTimeoutMills: 30_000,
+    };
+    const [java, ours] = [site.add('broker', 1, elected), site.add('broker', 2, elected)];
+    optionFile(ours.file, { ...brokerAt(site, 2, 'broker-a'), ...elected });
+    await java.run('java');
+    await waitForMaster(controller, 'broker-a', 1);
+    await makeTopic(site, [java.address]);
+    await using load = new OrderedLoad(site);
+    await load.resumed();
+    const moves = [
+      { from: java, to: ours, program: 'gantry', id: '2' },
+      { from: ours, to: java, program: 'java', id: '1' },
+    ] as const;
+    for (const { from, to, program, id } of moves) {
+      await to.run(program);
+      await waitForMaster(controller, 'broker-a', 2);
+      await sleep(COPY_MS);
+      const group = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
+      const fields = { ...group, brokerId: id, designateElect: 'true' };
+      await ask(controller, { code: CONTROLLER_ELECT_MASTER, fields });
+      await until('the new master', async () => {
+        return (await waitForMaster(controller, 'broker-a', 2)) === to.address;
+      });
+      await load.resumed();
+      await from.stop();
+      await load.resumed();
+    }
+    expect(await load.countFaults('controller group')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+async function runAll(servers: readonly Server[], program: Program): Promise<void> {
+  await Promise.all(servers.map((server) => server.run(program)));
+}
+
+/** The request of an `mqadmin` command. The tool itself gives up too soon on a busy machine. */
+async function ask(address: string, request: Parameters<Wire['call']>[0]): Promise<void> {
+  using wire = await Wire.connect(address);
+  expect(await wire.call(request, PATIENCE_MS)).toMatchObject({ code: 0 });
+}
+
+async function makeTopic(site: Site, masters: readonly string[]): Promise<void> {
+  for (const master of masters) {
+    using wire = await Wire.connect(master, 60_000);
+    await until(`the topic at ${master}`, () =>
+      createTopic(wire, TOPIC, '', 4).then(
+        () => true,
+        () => false,
+      ),
+    );
+  }
+  await site.routes(TOPIC, masters);
+}
+
+function brokerAt(site: Site, machine: number, brokerName: string): Settings {
+  const host = site.hostOf(machine);
+  const store = `${site.folder}/${machine}/${brokerName}`;
+  return {
+    ...SMALL,
+    brokerName,
+    namesrvAddr: site.nameServer,
+    bindAddress: host,
+    brokerIP1: host,
+    brokerIP2: host,
+    storePathRootDir: store,
+    storePathCommitLog: `${store}/commitlog`,
+  };
+}

@@ -49,6 +49,8 @@ export interface StoreFacts {
    * False if RocketMQ wrote the store last, or if this program stopped before its first checkpoint.
    */
   readonly wasOurs: boolean;
+  /** The file was missing at the start: the store is new, or somebody has removed it. */
+  readonly lacksCheckpoint: boolean;
   /** The first files of the log were missing at the start, and the retention had not removed them. */
   readonly lacksFirstFiles: boolean;
 }
@@ -341,6 +343,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       wasCrash,
       wasOwnCrash,
       wasOurs,
+      lacksCheckpoint: this.parts.lacksCheckpoint,
       lacksFirstFiles,
     };
   }

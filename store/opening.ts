@@ -74,6 +74,7 @@ export interface StoreParts {
   readonly wasCrash: boolean;
   readonly wasOwnCrash: boolean;
   readonly wasOurs: boolean;
+  readonly lacksCheckpoint: boolean;
   readonly lacksFirstFiles: boolean;
   readonly recovered: Recovered;
   /** The confirm offset when the store was last used, as far as it is known. */
@@ -223,6 +224,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
   );
   const deps = { root: folder, files, unsyncedFolders, remover, batchRemover };
   const segments = openLogSegments(runtime, options, folders.log, { ...deps, spread });
+  const lacksCheckpoint = !disk.exists(`${folder}/checkpoint`);
   const checkpoint = new Checkpoint(disk, `${folder}/checkpoint`, clock.wallMs());
   checkpoint.reserve();
   const extents = new Extents(files, `${folder}/gantry-extents`, options.consumeQueueFileBytes);
@@ -249,6 +251,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     wasCrash,
     wasOwnCrash: hasOwnAbort(disk, folder),
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
+    lacksCheckpoint,
     lacksFirstFiles: extents.lacksFirstFiles(segments.start),
     removers: [remover, batchRemover, segments.remover],
     truncationArchive: new TruncationArchive(disk, folder),

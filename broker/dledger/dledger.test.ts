@@ -159,7 +159,7 @@ test('the members change only after the votes of all stores are removed', async 
   for (const host of [...others, master]) await group.stop(host);
   const id = `n${group.brokers.indexOf(master)}`;
   const alone = [`dLegerPeers=${id}-${master.name}:40911`];
-  const opening = group.programOf(master, alone)(master.boot());
+  const opening = Promise.resolve(group.programOf(master, alone)(master.boot()));
   await expect(group.simulation.settle(opening)).rejects.toThrow('belongs to a group of n0,n1,n2');
   master.kill();
 

@@ -44,10 +44,10 @@ export class DledgerReplication extends EpochReplication {
     this.requiredCopies = (peers.length >> 1) + 1;
     this.limitConfirmation();
     this.#wasSlave = config.brokerRole === 'SLAVE';
-    // Without our checkpoint, nothing would show that log files were removed after a crash.
-    const { wasCrash, wasOurs } = store.facts();
+    // After a crash, only the checkpoint would show that log files were removed.
+    const { lacksCheckpoint, wasCrash, wasOwnCrash } = store.facts();
     const hasLostAll = store.writtenEnd === 0 && this.epochs.last !== undefined;
-    if (hasLostAll || (wasCrash && !wasOurs)) this.trust.noteLostTail();
+    if (hasLostAll || (wasCrash && (lacksCheckpoint || !wasOwnCrash))) this.trust.noteLostTail();
     // After a power cut the log may end before terms that it had reached.
     this.epochs.cutAt(store.writtenEnd);
     this.adoptTerms();

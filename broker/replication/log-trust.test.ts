@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Simulation } from '../../simulation/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { LogOffset, MessageStore } from '../../store/mod.ts';
 import { LogTrust } from './log-trust.ts';
 
 test.each([
@@ -12,6 +12,6 @@ test.each([
   const { disk } = new Simulation(1).host('a').boot();
   disk.makeFolder('/store');
   const facts = (() => ({ wasCrash: false })) as MessageStore['facts'];
-  new LogTrust(disk, '/store', { facts, writtenEnd: 0 }).noteStop(1000);
-  expect(new LogTrust(disk, '/store', { facts, writtenEnd: end }).state).toBe(state);
+  new LogTrust(disk, '/store', { facts, writtenEnd: 0 as LogOffset }).noteStop(1000);
+  expect(new LogTrust(disk, '/store', { facts, writtenEnd: end as LogOffset }).state).toBe(state);
 });

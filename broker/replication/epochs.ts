@@ -118,7 +118,11 @@ export function commonEnd(ours: LogHistory, theirs: LogHistory): number | undefi
     // A replica that cannot store what it receives has epochs beyond the end of its log.
     return Math.min(ourEnd, theirEnd, ours.end);
   }
-  // The first master of the group died before a replica that was elected later had any message.
+  return startOfAbandoned(ours, theirs);
+}
+
+/** The first master of the group died before a replica that was elected later had any message. */
+function startOfAbandoned(ours: LogHistory, theirs: LogHistory): number | undefined {
   const [first, second] = ours.epochs;
   const [theirFirst] = theirs.epochs;
   if (first === undefined || second !== undefined || theirFirst === undefined) return undefined;

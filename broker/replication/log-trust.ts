@@ -15,6 +15,7 @@ const LOST = 'lost';
 const TABLES = 'tables';
 const RESTORED = 'restored';
 const syncedUpTo = (end: number): string => `synced ${end}`;
+const syncedEndOf = (saved: string): number => Number(/^synced (\d+)$/.exec(saved)?.[1] ?? 0);
 
 export class LogTrust {
   readonly #disk: Disk;
@@ -33,7 +34,7 @@ export class LogTrust {
       saved === syncedUpTo(store.writtenEnd) || (saved !== '' && saved === disk.bootId);
     this.#lacksTables = saved === TABLES;
     this.isRestored = saved === RESTORED || (wasCrash && saved === '');
-    const hasShrunk = Number(/^synced (\d+)$/.exec(saved)?.[1] ?? 0) > store.writtenEnd;
+    const hasShrunk = syncedEndOf(saved) > store.writtenEnd;
     const wasLost = saved === LOST || this.#lacksTables || this.isRestored;
     const isLost = wasLost || hasShrunk || (wasCrash && !isKept);
     this.#state = isLost ? 'mayLackTail' : 'restarted';

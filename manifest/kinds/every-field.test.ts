@@ -30,12 +30,15 @@ function leaves(field: Field, path: readonly string[] = []): [readonly string[],
 
 const SAMPLES = ['7', '12s', '37Gi', '9.9.9', 'something', '10.9.8.7:1'];
 
+/** `election` has no default, and means `Controllers` then. */
+function anotherWord(words: readonly unknown[], usual: unknown): unknown {
+  return words.find((word) => word !== usual && word !== 'Controllers');
+}
+
 /** A valid value that differs from the field's default. */
 function another(field: Field): unknown {
   const usual = field.default;
-  // `election` has no default, and means its first value then.
-  if (field.enum?.includes('DLedger') === true) return 'DLedger';
-  if (field.enum !== undefined) return field.enum.find((word) => word !== usual);
+  if (field.enum !== undefined) return anotherWord(field.enum, usual);
   switch (field.type ?? '') {
     case 'boolean':
       return usual !== true;

@@ -262,6 +262,11 @@ const samples: [string, BodyCodec<never>, string][] = [
     bodies.coldReadInfo,
     '{"cgColdReadThreshold":3145728,"configTable":{"readers":1048576},"globalAcc":5,"globalColdReadThreshold":104857600,"runtimeTable":{"readers":{"coldAcc":5,"createTimeMills":1700000000000,"lastColdReadTimeMills":1700000000000}}}',
   ],
+  [
+    'slaveProgress',
+    bodies.slaveProgress,
+    '{"commits":[{"key":"t@g","masterOffset":3,"offset":5,"queueId":1}],"escaped":{"delayed":[{"end":4,"from":2,"level":3}],"halves":[700],"held":[300],"timed":{"fromMs":1,"logEnd":900,"untilMs":2}}}',
+  ],
   ['rocksDbProgress', bodies.rocksDbProgress, '{"checkResult":"ok","checkStatus":0}'],
 ] as unknown as [string, BodyCodec<never>, string][];
 

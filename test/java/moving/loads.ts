@@ -59,6 +59,14 @@ export class MixedLoad implements AsyncDisposable {
     await until(`messages at ${groups.join(', ')}`, () => groups.every(isBusy));
   }
 
+  /** Waits until the group gets no more messages, and all that it has got are delivered. */
+  async drained(group: string): Promise<void> {
+    await until(`the last message of ${group}`, () => {
+      const got = new Set(this.#lines('got').map(({ id }) => id));
+      return this.#lines('sent').every((one) => one.group !== group || got.has(one.id));
+    });
+  }
+
   /** Ends the load, and counts acknowledged messages that never came. */
   async countFaults(name: string): Promise<number> {
     writeFileSync(this.#stop, '');

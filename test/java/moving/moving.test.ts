@@ -11,6 +11,7 @@ import { createTopic } from '../pending.ts';
 import { MixedLoad, OrderedLoad, TOPIC } from './loads.ts';
 import { PATIENCE_MS, type Program, type Server, type Settings, Site, until } from './servers.ts';
 
+const UPDATE_BROKER_CONFIG = 25;
 const CONTROLLER_ELECT_MASTER = 1002;
 const THERE_AND_BACK: readonly Program[] = ['gantry', 'java'];
 const SMALL = { mappedFileSizeCommitLog: 1_048_576 };
@@ -118,6 +119,37 @@ test(
       await load.resumed();
     }
     expect(await load.countFaults('controller group')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'a new group takes the sends while the old one is read to its end',
+  async () => {
+    await using site = new Site('127.0.206');
+    const java = site.add('broker', 1, { ...SMALL, brokerName: 'broker-a' });
+    const ours = site.add('broker', 2);
+    optionFile(ours.file, brokerAt(site, 2, 'broker-b'));
+    await site.add('namesrv', 9).run('java');
+    await java.run('java');
+    await makeTopic(site, [java.address]);
+    await using load = new MixedLoad(site);
+    await load.resumed('broker-a');
+    const moves = [
+      { from: java, to: ours, program: 'gantry', old: 'broker-a', next: 'broker-b' },
+      { from: ours, to: java, program: 'java', old: 'broker-b', next: 'broker-a' },
+    ] as const;
+    for (const { from, to, program, old, next } of moves) {
+      await to.run(program);
+      await makeTopic(site, [to.address]);
+      await load.resumed(next);
+      const body = Buffer.from('brokerPermission=4\n');
+      await ask(from.address, { code: UPDATE_BROKER_CONFIG, body });
+      await load.drained(old);
+      await from.stop();
+      await load.resumed(next);
+    }
+    expect(await load.countFaults('new groups')).toBe(0);
   },
   TIMEOUT_MS,
 );

@@ -402,7 +402,10 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       const isFinished = await this.#finish();
       // If something is unconfirmed, the next start must scan the log again.
       const isWhole = isSwept && isFinished && this.#confirmOffset === log.writtenEnd;
-      if (isWhole && !this.#needsRecovery) await removeAbort(runtime.disk, options.folder);
+      if (isWhole && !this.#needsRecovery) {
+        await removeAbort(runtime.disk, options.folder);
+        if (!this.#isDeclined) await this.rawLog.saveCommitted();
+      }
     } catch (error) {
       runtime.log.error('Cannot close the store properly: the next start recovers it', {
         error: requireDiskError(error),
@@ -424,7 +427,6 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     if (isFinished) this.#writeBehind.finishNow();
     if (this.#isDeclined) this.parts.checkpoint.clearPoint();
     this.confirm();
-    if (isFinished && !this.#isDeclined) await this.rawLog.saveCommitted(this.#confirmOffset);
     return isFinished;
   }
 

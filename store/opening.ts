@@ -151,6 +151,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   queues.onDamage = (...damage) => repair.complete(...damage);
   for (const damage of damaged) repair.complete(...damage);
   queues.openMissing();
+  found.dledger?.forgetCommitted();
   writeAbort(disk, folder);
   const { minOffset, writtenEnd: maxOffset } = log;
   const { scannedBytes } = recovered;

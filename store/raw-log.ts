@@ -154,16 +154,11 @@ export class RawLog {
     return log.appendedEnd;
   }
 
-  /** Tells RocketMQ that a DLedger log is committed, and in the queues, up to `end`. */
-  async saveCommitted(end: number): Promise<void> {
-    const { dledger, log } = this.#parts;
+  /** Tells RocketMQ that all of a DLedger log is committed, and in the queues. */
+  async saveCommitted(): Promise<void> {
+    const { dledger } = this.#parts;
     const last = dledger && this.lastEntry();
-    if (dledger === undefined || last === undefined) return;
-    const { fileBytes } = log.segments;
-    const next = this.#records.isBlank(end) ? log.segments.startFor(end) + fileBytes : end;
-    const uncommitted =
-      next >= log.writtenEnd ? last.index + 1 : this.#records.findEntry(next)?.index;
-    await dledger.saveCommitted((uncommitted ?? 0) - 1, last.index);
+    if (last !== undefined) await dledger?.saveCommitted(last.index);
   }
 
   /** Copies the log from `offset` on to a durable file and returns its path. Throws `DiskError`. */

@@ -67,10 +67,21 @@ export class DledgerFolder {
     return isIts ? Number(unit.readBigInt64BE(4)) + unit.readInt32BE(12) : 0;
   }
 
-  /** For RocketMQ, which would otherwise add the log to its queues again from an earlier entry on. */
-  async saveCommitted(committedIndex: number, endIndex: number): Promise<void> {
+  /**
+   * Only a store that was closed cleanly may have the file. If RocketMQ 5.3.3 finds `abort`, it cuts
+   * its queues too early, and fills them again only from `committedIndex` on.
+   */
+  forgetCommitted(): void {
+    const path = `${this.path}/checkpoint`;
+    if (!this.#disk.exists(path)) return;
+    this.#disk.rename(path, `${path}.bak`);
+    this.#disk.syncFolder(this.path);
+  }
+
+  /** Without it, RocketMQ goes through the whole log to fill its queues. */
+  async saveCommitted(endIndex: number): Promise<void> {
     await this.#disk.remove(`${this.path}/index`);
-    const text = `endIndex=${endIndex}\ncommittedIndex=${committedIndex}\n`;
+    const text = `endIndex=${endIndex}\ncommittedIndex=${endIndex}\n`;
     replaceFile(this.#disk, `${this.path}/checkpoint`, text);
   }
 }

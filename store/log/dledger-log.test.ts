@@ -108,7 +108,7 @@ test.each([1, 3, 4, 5, 11])('the terms are found again if each has %i entries', 
   expect(driven.store.rawLog.findTerms()).toEqual(terms);
 });
 
-test('what RocketMQ has committed is confirmed, and it learns what we have confirmed', async () => {
+test('what RocketMQ has committed is confirmed, and it learns of ours only after a clean close', async () => {
   const driven = await leading();
   const ends = [1, 2, 3].map(() => driven.append().logEnd);
   driven.store.commit();
@@ -127,8 +127,12 @@ test('what RocketMQ has committed is confirmed, and it learns what we have confi
   driven.store.rawLog.beginTerm(8);
   driven.put();
   await driven.close();
+  expect(driven.files('dledger-n0').has('dledger-n0/checkpoint')).toBe(false);
+
+  await driven.open({ confirmBy: () => Number.POSITIVE_INFINITY });
+  await driven.close();
   const files = driven.files('dledger-n0');
-  expect(files.get('dledger-n0/checkpoint')?.toString()).toBe('endIndex=3\ncommittedIndex=2\n');
+  expect(files.get('dledger-n0/checkpoint')?.toString()).toBe('endIndex=3\ncommittedIndex=3\n');
   expect([...files.keys()].filter((path) => path.includes('index'))).toEqual([]);
 });
 

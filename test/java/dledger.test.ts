@@ -34,24 +34,28 @@ class Ledger {
   readonly acknowledged: string[] = [];
 
   /** Single messages and batches. An election in between costs a retry. */
-  async fill(findMaster: () => Promise<{ address: string }>): Promise<void> {
-    const goal = this.acknowledged.length + MESSAGES;
+  async fill(
+    findMaster: () => Promise<{ address: string }>,
+    count = MESSAGES,
+    body = BODY,
+  ): Promise<void> {
+    const goal = this.acknowledged.length + count;
     for (const untilMs = performance.now() + PATIENCE_MS; performance.now() < untilMs; ) {
       using wire = await Wire.connect((await findMaster()).address);
       await createTopic(wire, TOPIC).catch(() => undefined);
-      while (await this.#send(wire)) if (this.acknowledged.length >= goal) return;
+      while (await this.#send(wire, body)) if (this.acknowledged.length >= goal) return;
       await sleep(200);
     }
     throw new Error('The master takes no messages');
   }
 
-  async #send(wire: Wire): Promise<boolean> {
+  async #send(wire: Wire, body: Buffer): Promise<boolean> {
     const isBatch = this.acknowledged.length % 50 === 7;
     const fields = sendFields(TOPIC, 0, 1);
     const answer = await wire.call(
       isBatch
         ? { code: SEND_BATCH_MESSAGE, fields: { ...fields, m: 'true' }, body: batchOf(3) }
-        : { code: SEND_MESSAGE_V2, fields, body: BODY },
+        : { code: SEND_MESSAGE_V2, fields, body },
     );
     if (answer.code !== 0) return false;
     for (const [at, id] of (answer.fields['msgId'] ?? '').split(',').entries()) {
@@ -102,6 +106,21 @@ test.for(RELEASES)(
     }
   },
 );
+
+test('RocketMQ serves every message after Gantry was stopped, started and killed', async () => {
+  using scratch = new Scratch();
+  await using group = new DledgerGroup('127.0.144', scratch.path, OPTIONS);
+  const [ledger, master] = [new Ledger(), () => group.master()];
+  await group.start(startBroker);
+  // After a crash, RocketMQ cuts its queues 48 bytes too early for each entry of the last file.
+  await ledger.fill(master, 2000, Buffer.from('m'));
+  await group.stop('SIGTERM');
+  await group.start(startBroker);
+  await group.stop('SIGKILL');
+  await group.start(java);
+  await ledger.fill(master);
+  expect(await ledger.missingAt(master)).toEqual([]);
+}, 900_000);
 
 test('a plain store of RocketMQ becomes a DLedger group, which RocketMQ can run', async () => {
   using scratch = new Scratch();

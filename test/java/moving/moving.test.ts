@@ -124,6 +124,30 @@ test(
 );
 
 test(
+  'a DLedger group is restarted as a whole',
+  async () => {
+    await using site = new Site('127.0.204');
+    const dLegerPeers = [0, 1, 2].map((id) => `n${id}-${site.hostOf(id + 1)}:40911`).join(';');
+    const group = { ...PLAIN, enableDLegerCommitLog: true, dLegerGroup: 'broker-a', dLegerPeers };
+    const brokers = [0, 1, 2].map((id) =>
+      site.add('broker', id + 1, { ...group, dLegerSelfId: `n${id}` }),
+    );
+    await site.add('namesrv', 9).run('java');
+    await runAll(brokers, 'java');
+    await using load = new OrderedLoad(site);
+    await load.resumed();
+    for (const program of THERE_AND_BACK) {
+      await sleep(COPY_MS);
+      await Promise.all(brokers.map((broker) => broker.stop()));
+      await runAll(brokers, program);
+      await load.resumed();
+    }
+    expect(await load.countFaults('DLedger group')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
   'a new group takes the sends while the old one is read to its end',
   async () => {
     await using site = new Site('127.0.206');

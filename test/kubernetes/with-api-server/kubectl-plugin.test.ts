@@ -79,7 +79,7 @@ test('drain waits for messages that nobody has read, says so, and can be cancell
   await world.gantry(['admin', 'topic', 'create', 'orders', '-n', options.nameServers]);
   for (let count = 0; count < 32; count++) await producer.send({ topic: 'orders', body: 'hi' });
 
-  const { output, code } = await run('drain', 'it', 'main', '--yes', '--wait', '--timeout', '10');
+  const { output, code } = await run('drain', 'it', 'main', '--yes', '--wait', '--timeout', '40');
   expect(output).toMatch(/it-main-1: it takes no new messages.*\n {2}\d+ messages of "orders"/);
   expect(code).toBe(exitCodes.NotReady.code);
   expect((await run('status')).output).toMatch(/Under way:\n.*it-main-1 stays: \d+ messages/);

@@ -23,8 +23,8 @@ export class SlaveCommits implements OffsetWatcher {
     return this.#commits.size === 0;
   }
 
-  all(): IteratorObject<SlaveCommit> {
-    return this.#commits.values().flatMap((queues) => queues.values());
+  all(): SlaveCommit[] {
+    return [...this.#commits.values()].flatMap((queues) => [...queues.values()]);
   }
 
   onCommit(key: string, queueId: number, offset: number, former: number | undefined): void {

@@ -143,7 +143,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
   }
 
   toBody(): SlaveProgress {
-    return { commits: [...this.#commits.all()], escaped: this.#escapes.toBody() };
+    return { commits: this.#commits.all(), escaped: this.#escapes.toBody() };
   }
 
   readonly #onChange = (): void => {
@@ -219,7 +219,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     const master = replication.followed;
     if (master === undefined || this.#isHandingOver) return;
     if (this.#courier.isSending || this.isHandedOver) return;
-    const commits = [...this.#commits.all().take(COMMITS_A_REQUEST)];
+    const commits = this.#commits.all().slice(0, COMMITS_A_REQUEST);
     const progress = { commits, escaped: this.#escapes.toBody() };
     this.#isHandingOver = true;
     const to = { ...master, journalOffset: journal.position };

@@ -119,7 +119,7 @@ export class Registration {
   async findMembers(): Promise<Map<number, string> | undefined> {
     if (!this.#parts.nameServers.isConfigured) return new Map();
     const results = await Promise.allSettled(
-      this.#links.values().map((link) => this.#membersAt(link)),
+      Array.from(this.#links.values(), (link) => this.#membersAt(link)),
     );
     const known = results.filter((result) => result.status === 'fulfilled');
     return known.length === 0 ? undefined : new Map(known.flatMap(({ value }) => value));

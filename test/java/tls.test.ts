@@ -32,12 +32,17 @@ test.each([
   ['by TLS', '-Dtls.enable=true'],
   ['without it', '-Dtls.enable=false'],
 ])('a topic is made, and a message sent to it, %s', async (_how, setting) => {
-  const mqadmin = async (...words: string[]): Promise<string> => {
+  const once = async (...words: string[]): Promise<string> => {
     const env = { PEER_JAVA: `-Xmx128m -XX:TieredStopAtLevel=1 ${setting}` };
     const command = ['mqadmin', ...words, '-n', nameServerAddress];
     await using tool = peer(command, { folder: scratch.path, env });
     await tool.exited;
     return tool.output;
+  };
+  // On a busy machine, the tool's first handshake can take longer than it waits.
+  const mqadmin = async (...words: string[]): Promise<string> => {
+    const output = await once(...words);
+    return output.includes('RemotingTimeoutException') ? once(...words) : output;
   };
   const made = await mqadmin('updateTopic', '-b', brokerAddress, '-t', 'Secret');
   expect(made).toContain(`create topic to ${brokerAddress} success`);

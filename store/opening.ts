@@ -2,7 +2,13 @@
  * Opens a store: checks the existing files, refuses what it cannot serve, recovers the rest and
  * creates the parts. Messages can be appended only after that.
  */
-import { DiskError, type FolderLock, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
+import {
+  type Disk,
+  DiskError,
+  type FolderLock,
+  makeDurableFolder,
+  type Runtime,
+} from '../runtime/mod.ts';
 import { Appender } from './appending/appender.ts';
 import { RecordCopier } from './appending/record-copier.ts';
 import { RecordWriter } from './appending/record-writer.ts';
@@ -12,7 +18,7 @@ import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
 import { type DledgerFolder, leaveDledger, openDledgerFolder } from './files/dledger-folder.ts';
 import { FileRemover } from './files/file-remover.ts';
-import { openLogFolders } from './files/log-folders.ts';
+import { noteLogFolders, openLogFolders, requireFormerFolders } from './files/log-folders.ts';
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
 import { Segments, type SegmentsDeps } from './files/segments.ts';
@@ -236,6 +242,8 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
   const wasCrash = hasAbort(disk, folder) || isUnfinished;
   // If the extents say what the log must hold, a short last file without messages does no harm.
   segments.load(wasCrash || extents.log !== undefined ? 'shortEnd' : 'strict');
+  requireWholeFolders(disk, options, { extents, segments });
+  noteLogFolders(disk, folder, spread);
   if (!checkpoint.isWhole && !segments.isEmpty) {
     const facts = { file: `${folder}/checkpoint` };
     logger.warn('The checkpoint is missing or damaged: a larger part of the log is scanned', facts);
@@ -260,6 +268,17 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     deps,
     folders,
   };
+}
+
+/** A member of a DLedger group copies the files that it lacks. */
+function requireWholeFolders(
+  disk: Disk,
+  options: StoreOptions,
+  { extents, segments }: { readonly extents: Extents; readonly segments: Segments },
+): void {
+  if (options.dledgerId !== undefined || !extents.lacksFirstFiles(segments.start)) return;
+  const inUse = segments.starts.map((start) => segments.folderOf(start));
+  requireFormerFolders(disk, options.folder, inUse);
 }
 
 function confirmedEndOf(checkpoint: Checkpoint, dledger: DledgerFolder | undefined): number {

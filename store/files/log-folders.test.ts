@@ -98,6 +98,33 @@ test('a missing folder and a file in two folders are refused', async () => {
   await expect(driven.open()).rejects.toThrow(`is both in ${A} and in ${B}`);
 });
 
+test('a folder with the oldest files cannot be left out by mistake', async () => {
+  const driven = drivenWith(TWO);
+  await driven.open();
+  await put(driven, 10);
+  await driven.close();
+  for (let attempt = 0; attempt < 2; attempt++) {
+    const opening = driven.open({ commitLogFolder: B, moreLogFolders: [] });
+    await expect(opening).rejects.toThrow(`it has none from ${A}`);
+    driven.kill();
+  }
+  await driven.open();
+  expect(driven.served()).toHaveLength(10);
+});
+
+test('a disk that is not mounted is noticed, also if no checkpoint knows its files', async () => {
+  const driven = drivenWith({ commitLogFolder: A, moreLogFolders: [`${B}/log`] });
+  await driven.open();
+  await put(driven, 10);
+  driven.kill();
+  await driven.simulation.settle(driven.runtime.disk.remove(`${B}/log`));
+  await expect(driven.open()).rejects.toThrow(`its folder ${B}/log is missing`);
+  driven.kill();
+  driven.runtime.disk.makeFolder(`${B}/log`);
+  await driven.open();
+  expect(driven.served()).toHaveLength(8);
+});
+
 test('a power failure loses no synced message and leaves no gap, also during removals', async () => {
   for (let seed = 1; seed <= byForm({ quick: 10, gate: 40, long: 1000 }); seed++) {
     const driven = drivenWith({ ...TWO, reservedHours: 0, checkpointIntervalMs: 50 }, seed);

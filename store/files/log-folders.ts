@@ -6,15 +6,21 @@
  * A DLedger log has the files with entries in its own folder, and those from before in the plain one.
  *
  * Invariant: no name is in two folders.
+ *
+ * A disk that is not mounted takes its files with it. If these are the oldest or the newest ones, the
+ * rest looks like a whole log. So the folders of each start are noted, and compared at the next.
  */
-import { type Disk, makeDurableFolder } from '../../runtime/mod.ts';
+import { type Disk, makeDurableFolder, readText } from '../../runtime/mod.ts';
 import { StoreError } from './store-error.ts';
 import { storeFolders, writeText } from './store-files.ts';
 
 /** In the store's root; not empty while the log has several folders. Tools have no other way to know. */
 const NOTE = 'gantry-log-folders';
 
-/** Undefined if the log has only one folder. `entriesFolder` is that of a DLedger log. */
+/**
+ * Undefined if the log has only one folder. `entriesFolder` is that of a DLedger log. Throws a
+ * `StoreError` if a folder has gone. Call `noteLogFolders` when the files are loaded.
+ */
 export function openLogFolders(
   disk: Disk,
   options: SpreadOptions,
@@ -27,16 +33,31 @@ export function openLogFolders(
     entriesFolder === undefined
       ? { writable: plain, readOnly }
       : { writable: [entriesFolder], readOnly: [...plain, ...readOnly], plainFolder: log };
-  const folders =
-    roles.writable.length + roles.readOnly.length === 1
-      ? undefined
-      : new LogFolders(disk, {
-          ...roles,
-          fileBytes: options.commitLogFileBytes,
-          usedRatioMax: () => options.diskLevels.cleanForciblyRatio,
-        });
-  noteLogFolders(disk, options.folder, folders);
-  return folders;
+  const all = [...roles.writable, ...roles.readOnly];
+  const noted = entriesFolder === undefined ? notedFolders(disk, options.folder) : [];
+  const gone = noted.find((folder) => all.includes(folder) && !disk.exists(folder));
+  if (gone !== undefined) {
+    throw new StoreError(
+      'Unreadable',
+      `Cannot open the log: its folder ${gone} is missing. Mount its disk; or create the folder to continue without its files`,
+    );
+  }
+  if (all.length === 1) return undefined;
+  return new LogFolders(disk, {
+    ...roles,
+    fileBytes: options.commitLogFileBytes,
+    usedRatioMax: () => options.diskLevels.cleanForciblyRatio,
+  });
+}
+
+/** For a log that lacks its first files: throws a `StoreError` if a whole folder may be the cause. */
+export function requireFormerFolders(disk: Disk, root: string, inUse: readonly string[]): void {
+  const former = notedFolders(disk, root).find((folder) => !inUse.includes(folder));
+  if (former === undefined) return;
+  throw new StoreError(
+    'Unreadable',
+    `Cannot open the log: its first files are missing, and it has none from ${former}. Mount that disk and list the folder in storePathCommitLog or readOnlyCommitLogStorePaths; or remove ${root}/${NOTE} to continue without their messages`,
+  );
 }
 
 /** The options of the store that matter here. */
@@ -139,14 +160,20 @@ export class LogFolders {
   }
 }
 
-/** Notes in the store's root whether its log has several folders. */
-function noteLogFolders(disk: Disk, root: string, folders: LogFolders | undefined): void {
+/** Notes the folders in the store's root, if the log has several. */
+export function noteLogFolders(disk: Disk, root: string, folders: LogFolders | undefined): void {
   const path = `${root}/${NOTE}`;
   if (folders === undefined && !disk.exists(path)) return;
   const file = disk.open(path, 'create');
   file.resize(0);
   file.close();
-  if (folders !== undefined) writeText(disk, path, `${folders.all.join('\n')}\n`);
+  const present = folders?.all.filter((folder) => disk.exists(folder));
+  if (present !== undefined) writeText(disk, path, `${present.join('\n')}\n`);
+}
+
+/** A line without its end was cut by a crash. */
+function notedFolders(disk: Disk, root: string): string[] {
+  return readText(disk, `${root}/${NOTE}`).split('\n').slice(0, -1);
 }
 
 export function hasSeveralLogFolders(disk: Disk, root: string): boolean {

@@ -1,6 +1,7 @@
 /**
  * Sends messages of this log to masters of other broker groups. A message that no master takes is
- * tried again every second, without a limit, and does not hold up the others.
+ * tried again every second, without a limit, and does not hold up the others. One that a master
+ * has stored but not made safe is left to this group's master.
  */
 import type { TopicRouteData } from '../../protocol/bodies/mod.ts';
 import {
@@ -26,8 +27,8 @@ const SENDING_BYTES_MAX = 8_388_608;
 const SEND_MS = 5000;
 /** Routes are read again and failed messages are tried again after this time. */
 const ROUND_MS = 1000;
-/** The message is in the log of that master. Another attempt would only add a copy. */
-const STORED = [
+/** The message is in the log of that master, but a failover may cut it. Each attempt adds a copy. */
+const UNSAFE = [
   responseCodes.FLUSH_DISK_TIMEOUT,
   responseCodes.FLUSH_SLAVE_TIMEOUT,
   responseCodes.SLAVE_NOT_AVAILABLE,
@@ -42,7 +43,7 @@ export interface CourierParts {
   readonly topics: Topics;
   readonly otherBrokers: Pick<OtherBrokers, 'findRoute'>;
   readonly client: Pick<RemotingClient, 'request'>;
-  /** Another master has stored the message. */
+  /** Another master has acknowledged the message. */
   readonly onSent: (logOffset: number, isHalf: boolean) => void;
 }
 
@@ -50,10 +51,11 @@ export class Courier {
   readonly #parts: CourierParts;
   readonly #failures: SampledWarning;
   readonly #routes = new Map<string, Promise<TopicRouteData | undefined>>();
-  /** Log offsets. Each message is in one of the three. */
+  /** Log offsets. Each message is in one of the four. */
   readonly #ready = new Set<number>();
   readonly #sending = new Set<number>();
   readonly #failed = new Set<number>();
+  readonly #unsafe = new Set<number>();
   #sendingBytes = 0;
   #clears = 0;
   #round = 0;
@@ -66,7 +68,7 @@ export class Courier {
 
   /** The number of messages that no master has taken yet. */
   get size(): number {
-    return this.#ready.size + this.#sending.size + this.#failed.size;
+    return this.#ready.size + this.#sending.size + this.#failed.size + this.#unsafe.size;
   }
 
   get isSending(): boolean {
@@ -75,7 +77,7 @@ export class Courier {
 
   add(logOffset: number): void {
     if (this.#sending.has(logOffset) || this.#failed.has(logOffset)) return;
-    this.#ready.add(logOffset);
+    if (!this.#unsafe.has(logOffset)) this.#ready.add(logOffset);
   }
 
   /** Forgets all messages. Sends that have begun still end, and only their success counts. */
@@ -83,6 +85,7 @@ export class Courier {
     this.#clears++;
     this.#ready.clear();
     this.#failed.clear();
+    this.#unsafe.clear();
   }
 
   /** Call it regularly, and after `add`. */
@@ -110,7 +113,10 @@ export class Courier {
     this.#sending.add(logOffset);
     this.#sendingBytes += size;
     try {
-      await this.#sendOne(record);
+      if (!(await this.#sendOne(record))) {
+        if (clears === this.#clears) this.#unsafe.add(logOffset);
+        return;
+      }
       // After a cut of the log, another message may be at this offset.
       const present = clears === this.#clears ? record : findMessage(this.#parts.store, logOffset);
       if (present?.storeTimestamp !== record.storeTimestamp) return;
@@ -125,7 +131,8 @@ export class Courier {
     }
   }
 
-  async #sendOne(record: DecodedRecord): Promise<void> {
+  /** Resolves with whether the stored message is safe. */
+  async #sendOne(record: DecodedRecord): Promise<boolean> {
     const { client, config, topics } = this.#parts;
     const group = `InnerProducerGroup_${config.brokerName}_${config.brokerId}`;
     const header = escapeHeaderOf(record, group);
@@ -141,12 +148,13 @@ export class Courier {
     if (master === undefined) {
       throw new Failure('TopicNotFound', `no other master takes messages of topic ${topic}`);
     }
-    await client.request(master.address, brokerRequests.SEND_MESSAGE_V2, {
+    const { code } = await client.request(master.address, brokerRequests.SEND_MESSAGE_V2, {
       header: { ...header, queueId: queueId % master.queues, bname: master.brokerName },
       body,
-      outcomes: STORED,
+      outcomes: UNSAFE,
       timeoutMs: SEND_MS,
     });
+    return code === responseCodes.SUCCESS;
   }
 
   #routeOf(topic: string): Promise<TopicRouteData | undefined> {

@@ -2,7 +2,7 @@
  * Which waiting messages a slave has passed on to other broker groups ("escape"): ranges, less the
  * messages that it still holds.
  *
- * Invariant: a message counts as escaped only after another master has stored it. So if this record
+ * Invariant: a message counts as escaped only after another master has acknowledged it. So if this record
  * is lost or old, messages come twice, and none is lost.
  */
 import type { EscapedMessages } from '../../protocol/bodies/mod.ts';

@@ -1,16 +1,26 @@
 /** Creates and connects the parts of `acting/`. Only groups with configured roles have them. */
 import { Failure } from '../protocol/mod.ts';
 import type { RemotingClient } from '../remoting/mod.ts';
-import { formatAddress } from '../runtime/mod.ts';
+import { formatAddress, type Log } from '../runtime/mod.ts';
 import { actingHandlers } from './acting/acting-handlers.ts';
 import { MasterSide, type MasterSideParts } from './acting/master-side.ts';
 import { Members } from './acting/members.ts';
 import { SlaveSide } from './acting/slave-side.ts';
 import { strictLockHandlers } from './acting/strict-locks.ts';
 import type { BrokerParts } from './components.ts';
+import { type BrokerConfig, hasElections } from './config.ts';
 import type { Registration } from './registration/registration.ts';
 import { FixedMasterReplication } from './replication/fixed-master.ts';
 import type { BrokerHandlers } from './requests.ts';
+
+/** Turns `enableSlaveActingMaster` off in a group that elects its master. RocketMQ takes both. */
+export function preferElections(log: Log, config: BrokerConfig): void {
+  if (!config.enableSlaveActingMaster || !hasElections(config)) return;
+  const reason = 'enableSlaveActingMaster has no effect: the group elects a new master';
+  log.warn('Setting does not hold as written', { reason });
+  // Not a copy: the caller must see later changes of live options.
+  Object.assign(config, { enableSlaveActingMaster: false });
+}
 
 /** Returns the handlers of the other parts, with its own added or in their place. */
 export function addActingMaster(

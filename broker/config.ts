@@ -8,7 +8,6 @@ import {
   bytes,
   type ConfigOf,
   checkAccess,
-  checkNameServers,
   checkTls,
   everyRole,
   flag,
@@ -21,7 +20,7 @@ import {
   text,
   tlsOptions,
 } from '../config/mod.ts';
-import { acting, checkActing } from './options/acting.ts';
+import { acting } from './options/acting.ts';
 import { backingUp, checkBackups, restoring } from './options/backups.ts';
 import { checkDledger, dledgerOptions } from './options/dledger.ts';
 import { idempotence } from './options/idempotence.ts';
@@ -390,11 +389,9 @@ export const brokerSchema: Schema<typeof brokerOptions> = {
     ...checkTls(config),
     ...checkAccess(config),
     ...checkBackups(config),
-    ...checkNameServers(config),
     ...(logFoldersOf(config).writable.length === 0
       ? ['storePathCommitLog has no folder for new files; expected one that is not read-only']
       : []),
-    ...checkActing(config, hasElections(config)),
     ...checkDledger(config),
     ...(config.enableControllerMode && config.controllerAddr.length === 0
       ? ['controllerAddr is empty; expected the addresses of the controllers']

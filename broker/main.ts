@@ -26,7 +26,7 @@ import {
 } from '../remoting/mod.ts';
 import { type Address, formatAddress, parseAddress, type Runtime } from '../runtime/mod.ts';
 import type { MessageStore } from '../store/mod.ts';
-import { addActingMaster } from './acting-master.ts';
+import { addActingMaster, preferElections } from './acting-master.ts';
 import type { OpenBucket } from './backups.ts';
 import { type BrokerParts, openParts } from './components.ts';
 import type { BrokerConfig } from './config.ts';
@@ -99,6 +99,7 @@ export async function startBroker(
 ): Promise<Broker> {
   if (asked.restoreEndpoint !== '') await restoreAtStart(machine, asked, openBucket);
   const config = given === undefined ? asked : withStoredNames(machine, asked, given);
+  preferElections(machine.log, config);
   const runtime = secured(machine, config, ownCredentialsOf(machine, config, 'broker'));
   const registry = createRegistry(config, labels);
   const checksums = loadNativeCrc32();

@@ -12,7 +12,6 @@ export { proxyElsewhere } from './known-elsewhere/proxy.ts';
 export { type Loaded, loadConfig, type Sources } from './load.ts';
 export {
   addressServer,
-  checkNameServers,
   nameServerOptions,
   usesAddressServer,
 } from './name-server-options.ts';

@@ -50,12 +50,6 @@ export const nameServerOptions = {
 type NameServerSettings = ConfigOf<typeof nameServerOptions>;
 
 export function usesAddressServer(config: NameServerSettings): boolean {
-  return config.fetchNamesrvAddrByAddressServer && config.namesrvAddr.length === 0;
-}
-
-export function checkNameServers(config: NameServerSettings): string[] {
-  if (!usesAddressServer(config) || config.rmqAddressServerDomain !== '') return [];
-  return [
-    'fetchNamesrvAddrByAddressServer is "true": expected its host in rmqAddressServerDomain, or name servers in namesrvAddr',
-  ];
+  const { fetchNamesrvAddrByAddressServer: isWanted, namesrvAddr, rmqAddressServerDomain } = config;
+  return isWanted && rmqAddressServerDomain !== '' && namesrvAddr.length === 0;
 }

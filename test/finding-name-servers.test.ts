@@ -87,12 +87,12 @@ test('name servers that are set by request take the place of the address server'
     expect(await world.knowing(30_000)).toEqual(['two:9876']);
   }));
 
-test('no address server is asked unless it is named', () => {
-  const host = new Simulation(1).host('broker');
-  expect(() => servers.brokerProgram(host, ['fetchNamesrvAddrByAddressServer=true'])).toThrow(
-    'expected its host in rmqAddressServerDomain',
-  );
-});
+test('a broker whose address server is not named serves without name servers', () =>
+  inWorld(async (world) => {
+    world.startBroker(['fetchNamesrvAddrByAddressServer=true']);
+    expect(await world.knowing(2000)).toEqual([]);
+    expect(world.broker?.ready()).toBe(true);
+  }));
 
 test('a proxy takes its name servers from namesrvDomain', () =>
   inWorld(async (world) => {

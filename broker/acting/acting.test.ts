@@ -9,6 +9,7 @@ import {
   OTHER,
   SLAVE,
 } from '../../simulation/clusters/acting-pair.ts';
+import { controllerProgram } from '../../simulation/clusters/servers.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
 import { ADMIN, SERVERS } from '../../test/fakes/closed-cluster.ts';
 
@@ -109,6 +110,20 @@ test('a message that no other group takes waits, and holds up no other', () =>
     expect((await world.bodies(MASTER, 'never')).sort()).toEqual(['level never', 'timed never']);
     expect([...(await world.bodies(MASTER)), ...(await world.bodies(MASTER, 'later'))]).toEqual([]);
     expect(await world.bodies(OTHER)).toHaveLength(2);
+  }));
+
+test('a message that the other group has not made safe is sent once, and left to the master', () =>
+  ActingWorld.run({ both: ACTING }, async (world) => {
+    await world.send('level', IN_FIVE_SECONDS);
+    await world.send('timed', after(5000));
+    world.other.kill();
+    // It has no slave, so a failover would lose what it stores now.
+    world.startBroker(world.other, ['brokerName=b', ...SYNC, 'inSyncReplicas=2']);
+    await world.killMaster();
+    await world.sleep(30_000);
+    expect((await world.bodies(OTHER)).sort()).toEqual(['level', 'timed']);
+    await returnOfMaster(world);
+    expect((await world.bodies(MASTER)).sort()).toEqual(['level', 'timed']);
   }));
 
 test('the master delivers the messages that its slave never got', () =>
@@ -311,3 +326,13 @@ test('escape and hand-over work where brokers check signatures and rules', () =>
     expect([await world.bodies(OTHER), await world.bodies(MASTER)]).toEqual([['level'], []]);
   });
 });
+
+test('a broker with a controller starts with the option, which has no effect there', () =>
+  ActingWorld.run({}, async (world) => {
+    const [controller, host] = [world.simulation.host('chooser'), world.simulation.host('elected')];
+    controller.start(controllerProgram(controller, [controller]));
+    const elected = ['brokerName=c', 'enableControllerMode=true', 'controllerAddr=chooser:9878'];
+    world.startBroker(host, [...elected, ...ACTING]);
+    await world.sleep(20_000);
+    expect(world.brokers.get(host)?.ready()).toBe(true);
+  }));

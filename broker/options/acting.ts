@@ -1,12 +1,12 @@
 /** Options of a slave that acts for its configured master. */
-import { type ConfigOf, flag, integer } from '../../config/mod.ts';
+import { flag, integer } from '../../config/mod.ts';
 
 const milliseconds = { min: 1, max: 2 ** 31 - 1 };
 
 export const acting = {
   enableSlaveActingMaster: flag({
     fallback: false,
-    doc: 'Whether the slave with the lowest id serves consumers while the master is down. Set it on all brokers of the group, and `supportActingMaster` on the name servers.',
+    doc: 'Whether the slave with the lowest id serves consumers while the master is down. Set it on all brokers of the group, and `supportActingMaster` on the name servers. It has no effect in a group that elects its master.',
   }),
   enableRemoteEscape: flag({
     fallback: false,
@@ -43,9 +43,3 @@ export const acting = {
     doc: 'With `enableSlaveActingMaster` or `lockInStrictMode`, milliseconds between two requests to the name servers for the brokers of the group.',
   }),
 };
-
-export function checkActing(config: ConfigOf<typeof acting>, hasElections: boolean): string[] {
-  return config.enableSlaveActingMaster && hasElections
-    ? ['enableSlaveActingMaster is true; expected false, because the group elects a new master']
-    : [];
-}

@@ -95,11 +95,10 @@ export class Registration {
 
   start(): void {
     if (!this.#parts.nameServers.isConfigured) {
+      const isByServer = this.#parts.config.fetchNamesrvAddrByAddressServer;
       this.#parts.runtime.log.warn(
         'No name server is configured: clients do not find this broker',
-        {
-          option: 'namesrvAddr',
-        },
+        { option: isByServer ? 'rmqAddressServerDomain' : 'namesrvAddr' },
       );
     }
     for (const link of this.#links.values()) link.start();

@@ -14,23 +14,29 @@ const STEP_MS = 100;
 
 /** A broker that takes `STEP_MS` to start and to stop. */
 class FakeBroker implements HostedBroker {
-  readonly identity;
+  readonly facts;
   readonly end = Promise.withResolvers<Error | undefined>();
   readonly ended = this.end.promise;
   readonly #world: World;
   state: 'opened' | 'running' | 'ended' = 'opened';
   settings: Inherited = {};
   parts = 0;
+  /** `system`: not even force ends it. */
+  blockedIn: 'loop' | 'system' | undefined;
 
   constructor(world: World, brokerName: string) {
     this.#world = world;
-    this.identity = { clusterName: 'C', brokerName, brokerId: 0 };
+    this.facts = {
+      identity: { clusterName: 'C', brokerName, brokerId: 0 },
+      logFolders: [`/logs/${brokerName.replace('copy-of-', '')}`],
+      needsSignatures: brokerName === 'closed',
+    };
   }
 
   async start(parts: number): Promise<void> {
     this.parts = parts;
     await this.#world.sleep(STEP_MS);
-    if (this.#world.broken.has(this.identity.brokerName)) throw this.fail();
+    if (this.#world.broken.has(this.facts.identity.brokerName)) throw this.fail();
     this.state = 'running';
   }
 
@@ -42,13 +48,16 @@ class FakeBroker implements HostedBroker {
   }
 
   ready = () => this.state === 'running';
-  printMetrics = () => Promise.resolve(`page of ${this.identity.brokerName}`);
+  beats = () => (this.blockedIn === undefined ? this.#world.runtime.clock.monotonicMs() : 0);
+  abort = () => void (this.blockedIn === 'system' || this.fail());
+  printMetrics = () => Promise.resolve(`page of ${this.facts.identity.brokerName}`);
 
   inherit(changes: Inherited): void {
     this.settings = { ...this.settings, ...changes };
   }
 
   async close(): Promise<Error | undefined> {
+    if (this.blockedIn !== undefined) return this.ended;
     await this.#world.sleep(STEP_MS);
     this.state = 'ended';
     this.end.resolve(undefined);
@@ -66,7 +75,11 @@ class World {
   readonly renamed = new Map<string, string>();
 
   get running(): string[] {
-    return this.brokers.filter((one) => one.ready()).map((one) => one.identity.brokerName);
+    return this.brokers.filter((one) => one.ready()).map((one) => one.facts.identity.brokerName);
+  }
+
+  block(index: number, where: FakeBroker['blockedIn']): void {
+    Object.assign(this.brokers[index] ?? {}, { blockedIn: where });
   }
 
   sleep(durationMs: number): Promise<void> {
@@ -88,7 +101,7 @@ class World {
 
   call({ code }: { readonly code: number }, fields: Record<string, string> = {}, body = '') {
     const request = { code, fields, body: Buffer.from(body) };
-    return this.client.call('box:10811', request, { timeoutMs: 60_000 });
+    return this.client.call('box:10811', request, { timeoutMs: 100_000 });
   }
 
   add = (configPath: string) => this.call(ADD_BROKER, { configPath });
@@ -228,4 +241,47 @@ test('no request changes the list of files', () =>
     await world.start('configBlackList=');
     const { code } = await world.call(UPDATE_BROKER_CONFIG, {}, 'brokerConfigPaths=x');
     expect(code).toBe(responseCodes.NO_PERMISSION);
+  }));
+
+test('a broker that stays blocked is ended and started again', () =>
+  inWorld(async (world) => {
+    await world.start('brokerConfigPaths=a:b');
+    world.block(0, 'loop');
+    world.block(1, 'loop');
+    await world.sleep(20_000);
+    world.block(1, undefined);
+    await world.sleep(100_000);
+    expect(world.brokers.map(({ state }) => state)).toEqual(['ended', 'running', 'running']);
+  }));
+
+test.each(['loop', 'system'] as const)(
+  'a broker that is blocked in a %s holds up neither its removal nor the stop of the others',
+  (where) =>
+    inWorld(async (world) => {
+      const container = await world.start('brokerConfigPaths=a:b:c');
+      world.block(0, where);
+      expect((await world.remove('a')).code).toBe(0);
+      world.block(1, where);
+      await container.close();
+      expect(world.brokers[2]?.state).toBe('ended');
+    }),
+);
+
+test('no two brokers have their log in one folder', () =>
+  inWorld(async (world) => {
+    await world.start('brokerConfigPaths=a');
+    expect((await world.add('copy-of-a')).remark).toContain('/logs/a, and C:a:0 uses it');
+    expect(world.running).toEqual(['a']);
+  }));
+
+test('an open container is no way around a closed broker', () =>
+  inWorld(async (world) => {
+    await world.start('brokerConfigPaths=closed');
+    const answers = [
+      await world.call(UPDATE_BROKER_CONFIG, {}, 'accessLogOnly=true'),
+      await world.remove('closed'),
+      await world.add('a'),
+    ];
+    expect(answers.map(({ code }) => code)).toEqual(answers.map(() => responseCodes.NO_PERMISSION));
+    expect(world.brokers[0]?.settings).not.toHaveProperty('accessLogOnly');
   }));

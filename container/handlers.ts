@@ -24,6 +24,7 @@ export function containerHandlers(parts: HandlerParts): Handlers<typeof containe
   const { config, configFile: file, disk, log, members } = parts;
   return {
     ADD_BROKER: async ({ header: { configPath = '' } }) => {
+      requireNoWayAround(parts);
       if (configPath === '') {
         const message = 'Cannot add a broker: configPath is empty; expected its broker.conf';
         throw new Failure('InvalidParameter', message);
@@ -36,11 +37,13 @@ export function containerHandlers(parts: HandlerParts): Handlers<typeof containe
     },
 
     REMOVE_BROKER: async ({ header: { brokerClusterName: clusterName, brokerName, brokerId } }) => {
+      requireNoWayAround(parts);
       await members.remove(formatIdentity({ clusterName, brokerName, brokerId }));
       return {};
     },
 
     UPDATE_BROKER_CONFIG: ({ body }) => {
+      requireNoWayAround(parts);
       const blackList = [...PROTECTED, ...config.configBlackList.split(';')];
       const place = { disk, log, file, blackList };
       const outcome = changeSettings(containerSchema, config, body.toString(), place);
@@ -53,6 +56,16 @@ export function containerHandlers(parts: HandlerParts): Handlers<typeof containe
       body: Buffer.from(formatAnswer(printConfig(containerSchema, config))),
     }),
   };
+}
+
+/** Otherwise anybody could stop a closed broker, or open it by the settings that it takes over. */
+function requireNoWayAround({ config, members }: HandlerParts): void {
+  const closed = members.all.find(({ facts }) => facts.needsSignatures);
+  if (config.authenticationEnabled || closed === undefined) return;
+  throw new Failure(
+    'NoPermission',
+    `Cannot change the container: ${closed.name} has authenticationEnabled; expected it in the options of the container too`,
+  );
 }
 
 /** The sender can name any file of the machine, so the answer never quotes what is in it. */

@@ -16,8 +16,16 @@ export type Inherited = Readonly<Record<string, unknown>>;
 /** Reads the file of a broker, and starts nothing yet. Rejects if the file is missing or wrong. */
 export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedBroker>;
 
-export interface HostedBroker {
+/** What the file of a broker says. */
+export interface BrokerFacts {
   readonly identity: BrokerIdentity;
+  /** The lock of a store does not cover them, if they are outside of it. */
+  readonly logFolders: readonly string[];
+  readonly needsSignatures: boolean;
+}
+
+export interface HostedBroker {
+  readonly facts: BrokerFacts;
   /**
    * Resolves when its ports and its store are free again: with the error if it has failed, and
    * without after `close`.
@@ -26,12 +34,16 @@ export interface HostedBroker {
   /** Resolves when it listens. It may use one of `parts` equal parts of memory and open files. */
   start(parts: number): Promise<void>;
   ready(): boolean;
+  /** A number that grows several times a second after the start, unless the broker is blocked. */
+  beats(): number;
   /** Applies settings of the container that have changed. */
   inherit(changes: Inherited): void;
   /** Its metrics in the text format; empty if it does not answer in time. */
   printMetrics(): Promise<string>;
   /** Stops it cleanly, and resolves like `ended`. */
   close(): Promise<Error | undefined>;
+  /** Ends it as a failure would. A call to the system that it waits for must return first. */
+  abort(reason: Error): void;
 }
 
 export function formatIdentity({ clusterName, brokerName, brokerId }: BrokerIdentity): string {

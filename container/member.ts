@@ -1,13 +1,22 @@
 /**
  * One broker of a container, over all its starts. A broker that fails is started again from its
  * file, as a supervisor would start a process of its own. The pause before that doubles with each
- * failure in a row.
+ * failure in a row. A broker that is blocked, or that does not stop, is ended by force.
  */
 import type { Clock, Log, Timer } from '../runtime/mod.ts';
-import { formatIdentity, type HostedBroker, type Inherited } from './hosted-broker.ts';
+import {
+  type BrokerFacts,
+  formatIdentity,
+  type HostedBroker,
+  type Inherited,
+} from './hosted-broker.ts';
 
 const PAUSE_MS_MIN = 1000;
 const PAUSE_MS_MAX = 60_000;
+const CHECK_MS = 1000;
+/** Checks are counted instead of time, so that a pause of the whole process ends no broker. */
+const BLOCKED_CHECKS = 30;
+const STOP_MS = 60_000;
 
 export interface MemberParts {
   readonly clock: Clock;
@@ -21,6 +30,8 @@ export interface MemberParts {
 
 export class Member {
   readonly name: string;
+  /** Of its last start. */
+  facts: BrokerFacts;
   readonly #parts: MemberParts;
   /** Undefined from a failure until its file has been read again. */
   #broker: HostedBroker | undefined;
@@ -30,7 +41,8 @@ export class Member {
   #isClosed = false;
 
   constructor(parts: MemberParts, broker: HostedBroker) {
-    this.name = formatIdentity(broker.identity);
+    this.name = formatIdentity(broker.facts.identity);
+    this.facts = broker.facts;
     this.#parts = parts;
     this.#broker = broker;
   }
@@ -42,7 +54,9 @@ export class Member {
     const { clock, parts } = this.#parts;
     await broker.start(parts());
     const startMs = clock.monotonicMs();
+    const watch = abortWhenBlocked(clock, broker);
     void broker.ended.then((error) => {
+      watch.cancel();
       if (clock.monotonicMs() - startMs > PAUSE_MS_MAX) this.#pauseMs = PAUSE_MS_MIN;
       this.#onFailure(error);
     });
@@ -60,10 +74,25 @@ export class Member {
     return this.#broker?.printMetrics() ?? Promise.resolve('');
   }
 
-  /** Resolves when its ports and its store are free; with the error if the stop was not clean. */
+  /**
+   * Resolves when its ports and its store are free, or after `STOP_MS`; with the error if the stop
+   * was not clean.
+   */
   async close(): Promise<Error | undefined> {
     this.#isClosed = true;
     this.#pause?.cancel();
+    const late = Promise.withResolvers<Error>();
+    const timer = this.#parts.clock.after(STOP_MS, () => {
+      const reason = new Error(`The broker has not stopped within ${STOP_MS} ms`);
+      this.#broker?.abort(reason);
+      late.resolve(reason);
+    });
+    const error = await Promise.race([this.#stop(), late.promise]);
+    timer.cancel();
+    return error;
+  }
+
+  async #stop(): Promise<Error | undefined> {
     await this.#restarting;
     return this.#broker?.close();
   }
@@ -83,7 +112,7 @@ export class Member {
 
   async #restart(): Promise<void> {
     const broker = await this.#parts.open();
-    const name = formatIdentity(broker.identity);
+    const name = formatIdentity(broker.facts.identity);
     if (name !== this.name) {
       await broker.close();
       throw new Error(
@@ -91,6 +120,18 @@ export class Member {
       );
     }
     this.#broker = broker;
+    this.facts = broker.facts;
     if (!this.#isClosed) await this.start();
   }
+}
+
+function abortWhenBlocked(clock: Clock, broker: HostedBroker): Timer {
+  let [seen, checks] = [broker.beats(), 0];
+  return clock.every(CHECK_MS, () => {
+    const beats = broker.beats();
+    checks = beats === seen ? checks + 1 : 0;
+    seen = beats;
+    if (checks !== BLOCKED_CHECKS) return;
+    broker.abort(new Error(`The broker has been blocked for ${checks * CHECK_MS} ms`));
+  });
 }

@@ -5,6 +5,7 @@
 import { Failure } from '../protocol/mod.ts';
 import type { Clock, Log } from '../runtime/mod.ts';
 import {
+  type BrokerFacts,
   formatIdentity,
   type HostedBroker,
   type Inherited,
@@ -94,8 +95,8 @@ export class Members {
       return opened;
     };
     const broker = await open();
-    const name = formatIdentity(broker.identity);
-    const why = this.#whyRefused(name);
+    const name = formatIdentity(broker.facts.identity);
+    const why = this.#whyRefused(name, broker.facts);
     if (why !== undefined) {
       await broker.close();
       throw new Failure('InvalidParameter', `Cannot add the broker of ${file}: ${why}`);
@@ -109,9 +110,14 @@ export class Members {
     return member;
   }
 
-  #whyRefused(name: string): string | undefined {
+  #whyRefused(name: string, { logFolders }: BrokerFacts): string | undefined {
     if (this.#members.has(name)) {
       return `the container already has ${name}; expected another brokerName or brokerId`;
+    }
+    for (const other of this.#members.values()) {
+      const shared = other.facts.logFolders.find((folder) => logFolders.includes(folder));
+      if (shared === undefined) continue;
+      return `its log is in ${shared}, and ${other.name} uses it; expected its own storePathRootDir and storePathCommitLog`;
     }
     const isFull = this.#members.size >= BROKERS_MAX;
     return isFull ? `the container has ${BROKERS_MAX} brokers, which is the limit` : undefined;

@@ -1,5 +1,6 @@
 export { brokerFilesOf, type ContainerConfig, containerSchema, INHERITED_KEYS } from './config.ts';
 export {
+  type BrokerFacts,
   type BrokerIdentity,
   formatIdentity,
   type HostedBroker,

@@ -4,16 +4,23 @@
  * more, and its next start recovers the store as after a crash.
  */
 import { statSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { parentPort, workerData } from 'node:worker_threads';
 import {
   type Broker,
   type BrokerConfig,
   brokerSchema,
+  logFoldersOf,
   startBroker,
   withStoredNames,
 } from '../../broker/mod.ts';
 import { logNotes } from '../../config/mod.ts';
-import { type BrokerIdentity, formatIdentity, type Inherited } from '../../container/mod.ts';
+import {
+  type BrokerFacts,
+  type BrokerIdentity,
+  formatIdentity,
+  type Inherited,
+} from '../../container/mod.ts';
 import { printPage } from '../../metrics/mod.ts';
 import { endOfTurn, type Runtime } from '../../runtime/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
@@ -28,7 +35,7 @@ const FILE_BYTES_MAX = 1024 * 1024;
 /** The container serves health and metrics for all its brokers. */
 const OF_CONTAINER = /^(?:management|metrics(?:Prom)?Exporter)/;
 
-const { file, inherited, readyAtNs } = workerData as ThreadData;
+const { file, inherited, readyAtNs, beats } = workerData as ThreadData;
 
 process.on('uncaughtException', fail);
 process.on('unhandledRejection', fail);
@@ -46,8 +53,8 @@ function serve(): void {
     inherited,
   });
   const machine = nodeRuntime();
-  const identity = identityOf(withStoredNames(machine, config, given));
-  const name = formatIdentity(identity);
+  const facts = factsOf(withStoredNames(machine, config, given));
+  const name = formatIdentity(facts.identity);
   const log = machine.log.with({ containerBroker: name });
   let broker: Broker | undefined;
   const start = async (parts: number): Promise<void> => {
@@ -77,7 +84,7 @@ function serve(): void {
     if (order.kind === 'printMetrics') void reportMetrics(machine, broker);
     else lastOrder = lastOrder.then(() => obey(order));
   });
-  report({ kind: 'opened', identity });
+  report({ kind: 'opened', facts });
 }
 
 /** A request may name any path, also a device or a pipe that never ends. */
@@ -85,6 +92,17 @@ function requireSmallFile(): void {
   const facts = statSync(file, { throwIfNoEntry: false });
   if (facts === undefined || (facts.isFile() && facts.size <= FILE_BYTES_MAX)) return;
   throw new CommandError('Refused', `Cannot read ${file}: expected a file of at most 1 MiB`);
+}
+
+function factsOf(config: BrokerConfig): BrokerFacts {
+  const { readOnly, writable } = logFoldersOf(config);
+  const ofDledger = config.enableDLegerCommitLog ? config.storePathDLedgerCommitLog : '';
+  const folders = [...writable, ...readOnly, ofDledger].filter((folder) => folder !== '');
+  return {
+    identity: identityOf(config),
+    logFolders: folders.map((folder) => resolve(folder)),
+    needsSignatures: config.authenticationEnabled,
+  };
 }
 
 /** A master by configuration has the id 0, and a broker of a DLedger group the number of its id. */
@@ -107,6 +125,7 @@ function partOf(machine: Runtime, parts: number): Runtime {
 
 function reportReadiness({ clock }: Runtime, broker: Broker): void {
   const poll = (): void => {
+    Atomics.add(beats, 0, 1);
     Atomics.store(readyAtNs, 0, broker.ready() ? process.hrtime.bigint() : 0n);
   };
   poll();

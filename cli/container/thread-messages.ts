@@ -1,5 +1,5 @@
 /** What the main thread of a container and the thread of a broker tell each other. */
-import type { BrokerIdentity, Inherited } from '../../container/mod.ts';
+import type { BrokerFacts, Inherited } from '../../container/mod.ts';
 import type { ExitName } from '../exit-codes.ts';
 
 export interface ThreadData {
@@ -10,6 +10,8 @@ export interface ThreadData {
    * that is blocked stops renewing it.
    */
   readonly readyAtNs: BigInt64Array;
+  /** Shared memory: how often the broker has looked whether it is ready. */
+  readonly beats: Int32Array;
 }
 
 export type Order =
@@ -28,7 +30,7 @@ export interface ThreadFailure {
 }
 
 export type Report =
-  | { readonly kind: 'opened'; readonly identity: BrokerIdentity }
+  | { readonly kind: 'opened'; readonly facts: BrokerFacts }
   | { readonly kind: 'started' }
   | { readonly kind: 'metrics'; readonly page: string }
   | ThreadFailure;

@@ -4,7 +4,7 @@
  */
 import { resolve as resolvePath } from 'node:path';
 import { Worker } from 'node:worker_threads';
-import type { BrokerIdentity, HostedBroker, Inherited } from '../../container/mod.ts';
+import type { BrokerFacts, HostedBroker, Inherited } from '../../container/mod.ts';
 import { workingFolder } from '../configuration.ts';
 import type { Order, Report, ThreadData, ThreadFailure } from './thread-messages.ts';
 
@@ -22,19 +22,19 @@ export async function openThreadedBroker(
   inherited: Inherited,
 ): Promise<HostedBroker> {
   const thread = new BrokerThread(resolvePath(workingFolder(), file), inherited);
-  const { identity } = await thread.next('opened');
-  return new ThreadedBroker(thread, identity);
+  const { facts } = await thread.next('opened');
+  return new ThreadedBroker(thread, facts);
 }
 
 class ThreadedBroker implements HostedBroker {
-  readonly identity: BrokerIdentity;
+  readonly facts: BrokerFacts;
   readonly ended: Promise<Error | undefined>;
   readonly #thread: BrokerThread;
   /** Scrapes share one request, so that none pile up at a blocked thread. */
   #page: Promise<string> | undefined;
 
-  constructor(thread: BrokerThread, identity: BrokerIdentity) {
-    this.identity = identity;
+  constructor(thread: BrokerThread, facts: BrokerFacts) {
+    this.facts = facts;
     this.ended = thread.ended;
     this.#thread = thread;
   }
@@ -49,6 +49,10 @@ class ThreadedBroker implements HostedBroker {
     return atNs > 0n && process.hrtime.bigint() - atNs < BLOCKED_NS;
   }
 
+  beats(): number {
+    return Atomics.load(this.#thread.beats, 0);
+  }
+
   inherit(changes: Inherited): void {
     this.#thread.send({ kind: 'inherit', changes });
   }
@@ -61,6 +65,10 @@ class ThreadedBroker implements HostedBroker {
   close(): Promise<Error | undefined> {
     this.#thread.send({ kind: 'close' });
     return this.ended;
+  }
+
+  abort(reason: Error): void {
+    this.#thread.abort(reason);
   }
 
   #askForPage(): Promise<string> {
@@ -82,6 +90,7 @@ class ThreadedBroker implements HostedBroker {
 
 class BrokerThread {
   readonly readyAtNs = new BigInt64Array(new SharedArrayBuffer(BigInt64Array.BYTES_PER_ELEMENT));
+  readonly beats = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   /** Resolves when the thread is gone, with the error that has ended it. */
   readonly ended: Promise<Error | undefined>;
   readonly #worker: Worker;
@@ -90,7 +99,12 @@ class BrokerThread {
   #hasEnded = false;
 
   constructor(file: string, inherited: Inherited) {
-    const workerData: ThreadData = { file, inherited, readyAtNs: this.readyAtNs };
+    const workerData: ThreadData = {
+      file,
+      inherited,
+      readyAtNs: this.readyAtNs,
+      beats: this.beats,
+    };
     this.#worker = new Worker(new URL(PROGRAM, import.meta.url), {
       workerData,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_HEAP_MIB },
@@ -116,6 +130,11 @@ class BrokerThread {
 
   send(order: Order): void {
     this.#worker.postMessage(order, []);
+  }
+
+  abort(reason: Error): void {
+    this.#error ??= reason;
+    void this.#worker.terminate();
   }
 
   /** The next report of this kind. Rejects when the thread is gone. */

@@ -356,6 +356,8 @@ function openLog(
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
   const log = new CommitLog(segments, files, recovered.end, options);
-  if (mode === 'afterCrash' || recovered.isRebuilt) log.repairEnd(recovered.start);
+  if (mode === 'afterCrash' || recovered.isRebuilt || recovered.hasLeftovers) {
+    log.repairEnd(recovered.start);
+  }
   return log;
 }

@@ -184,3 +184,30 @@ test('the store of one broker is refused under the id of another', async () => {
     `dLegerSelfId is "n1", but the store has ${FOLDER}/dledger-n0`,
   );
 });
+
+test.each([
+  ['a stop', 0],
+  ['a stop', 1],
+  ['a crash', 1],
+])(
+  'after %s of RocketMQ, %i entries behind its queues, what it has cut stays cut',
+  async (end, undispatched) => {
+    const driven = await leading(1);
+    const ends = [1, 2, 3, 4, 5].map(() => driven.append().logEnd);
+    driven.store.commit();
+    const [[path, former] = ['', AS_ROCKETMQ_LEAVES_IT]] = driven.files(DATA);
+    const [cut = 0, dispatched = 0, logEnd = 0] = [ends[0], ends[2 - undispatched], ends[2]];
+    driven.store.truncate(driven.store.rawLog.boundaryAt(cut) ?? driven.store.writtenEnd);
+    driven.store.rawLog.beginTerm(2);
+    driven.store.confirmBy(() => dispatched);
+    driven.put({}, {});
+    await driven.close();
+    // RocketMQ writes over cut entries, and leaves the rest of them in the file.
+    driven.write(path, former.subarray(logEnd), logEnd);
+    driven.write('checkpoint', AS_ROCKETMQ_LEAVES_IT);
+    await driven.remove('abort');
+    if (end === 'a crash') driven.write('abort', Buffer.from('77'));
+    expect((await driven.open()).writtenEnd).toBe(logEnd);
+    expect((await driven.reopen()).writtenEnd).toBe(logEnd);
+  },
+);

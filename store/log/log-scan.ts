@@ -47,6 +47,8 @@ export interface ScanOptions {
   readonly onDamage?: (from: number, end: number) => void;
   /** The end of the log may have been cut by a power failure or a full disk. */
   readonly mayBeTorn?: boolean;
+  /** Of the entry before the start, in a DLedger log. */
+  readonly termBefore?: number;
 }
 
 /** A record in a shared buffer, which the next record overwrites. */
@@ -73,6 +75,11 @@ export class ScannedRecord {
 
   get end(): number {
     return this.logOffset + this.size;
+  }
+
+  /** RocketMQ leaves the entries that it cuts in the file. Only their older term shows that. */
+  isAfterEnd(termBefore: number, mayBeTorn: boolean): boolean {
+    return (this.headerBytes > 0 && this.term < termBefore) || (mayBeTorn && this.isTorn);
   }
 
   /**
@@ -180,11 +187,13 @@ export class LogScan {
 
   #visitAll(start: number, visit: (record: ScannedRecord) => void, options: ScanOptions): number {
     const { until = Number.POSITIVE_INFINITY, validEnd = 0, mayBeTorn = false } = options;
+    let { termBefore = 0 } = options;
     let end = start;
     while (end < until) {
       const size = this.#recordAt(end);
       if (size > 0) {
-        if (mayBeTorn && end >= validEnd && this.#record.isTorn) return end;
+        if (end >= validEnd && this.#record.isAfterEnd(termBefore, mayBeTorn)) return end;
+        termBefore = this.#record.term;
         visit(this.#record);
         end += size;
         this.#checkedEnd = end;

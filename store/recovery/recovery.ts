@@ -19,6 +19,7 @@ import type { Segments } from '../files/segments.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
+import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
 import { LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
@@ -52,6 +53,8 @@ export interface Recovered {
    * Whether the whole log was scanned from its beginning, without other information about its end.
    */
   readonly isRebuilt: boolean;
+  /** Whether a record follows the end, which must not come back at the next start. */
+  readonly hasLeftovers: boolean;
 }
 
 interface Scan extends ScanOptions {
@@ -72,6 +75,7 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
     confirmOffset,
+    termBefore: start === undefined ? 0 : findTermBefore(parts, mode, start),
     // Version 0.1 stops normally after a write that a full disk has cut.
     mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
   };
@@ -209,9 +213,21 @@ function hasIndexFiles({ extents, index }: RecoveryParts, point: DurablePoint): 
 
 /** After a normal stop: messages after the last one in any queue were never dispatched. */
 function startByQueues({ queues, segments }: RecoveryParts): number | undefined {
+  const last = lastInQueues(queues);
+  return last < 0 ? undefined : new LogScan(segments).find(last)?.end;
+}
+
+/** The term of the entry after which `startByQueues` begins; 0 for any other start. */
+function findTermBefore(parts: RecoveryParts, mode: StartMode, start: number): number {
+  if (mode === 'afterCrash' || parts.checkpoint.point !== undefined) return 0;
+  const entry = new LogScan(parts.segments).find(lastInQueues(parts.queues) - ENTRY_HEADER_BYTES);
+  return entry?.end === start ? entry.term : 0;
+}
+
+function lastInQueues(queues: Queues): number {
   let last = -1;
   for (const queue of queues.all()) last = Math.max(last, queue.lastRecord);
-  return last < 0 ? undefined : new LogScan(segments).find(last)?.end;
+  return last;
 }
 
 /** After a crash: start of the newest file whose first message is old enough to be durable. */
@@ -251,5 +267,6 @@ function replay(
     lastTimestamp: records.lastTimestamp,
     scannedBytes: end - start,
     isRebuilt: false,
+    hasLeftovers: new LogScan(segments).find(end) !== undefined,
   };
 }

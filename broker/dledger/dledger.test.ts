@@ -21,6 +21,7 @@ test.each([
   [['dLegerPeers=n0-a:1;n1-a:1', 'dLegerSelfId=n0'], 'another valid address'],
   [['dLegerPeers=a:1', 'dLegerSelfId=n0'], 'id-host:port of each broker'],
   [[PEERS, 'dLegerSelfId=n0', 'preferredLeaderId=n3'], 'expected ids of dLegerPeers'],
+  [['dLegerPeers=n0-a:10912', 'dLegerSelfId=n0'], 'haListenPort is 10912, as the port of n0'],
   [[PEERS, 'dLegerSelfId=n0', 'enableControllerMode=true'], 'are both true'],
 ])('%j is refused', (settings, reason) => {
   const host = { name: 'a', address: '10.0.0.1', homeFolder: '/data', environment: {} };

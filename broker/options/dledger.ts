@@ -68,7 +68,10 @@ export function listOf(value: string): string[] {
 }
 
 export function checkDledger(
-  config: DledgerConfig & { readonly enableControllerMode: boolean },
+  config: DledgerConfig & {
+    readonly enableControllerMode: boolean;
+    readonly haListenPort: number;
+  },
 ): string[] {
   if (!config.enableDLegerCommitLog) return [];
   const { dLegerPeers, dLegerSelfId, enableControllerMode, preferredLeaderId } = config;
@@ -86,6 +89,9 @@ export function checkDledger(
       'storePathDLedgerCommitLog has several folders; expected one, with the files of all',
     isUnknown(dLegerSelfId) &&
       `dLegerSelfId is "${dLegerSelfId}", which is not in dLegerPeers; expected one of its ids`,
+    // RocketMQ does not use that port in this mode, so its files may have given it away.
+    peers.some(({ id, place }) => id === dLegerSelfId && place.port === config.haListenPort) &&
+      `haListenPort is ${config.haListenPort}, as the port of ${dLegerSelfId} in dLegerPeers; expected a free port for copying the log`,
     listOf(preferredLeaderId).some(isUnknown) &&
       `preferredLeaderId is "${preferredLeaderId}"; expected ids of dLegerPeers`,
   ].filter((problem) => problem !== false);

@@ -75,3 +75,11 @@ test('elsewhere only the properties of Java change something', () => {
   expect(assignments).toEqual(['rmqAddressServerDomain=lists']);
   expect(withJava).toMatchObject({ HOME: '/opt', NAMESRV_ADDR: 'a:1' });
 });
+
+test('what the properties of Java demand of TLS is not dropped', () => {
+  const JAVA_OPT_EXT = '-Dtls.server.mode=enforcing -Dtls.config.file=/tls.properties';
+  expect(enterSurroundings(read('mqnamesrv'), { JAVA_OPT_EXT }, '/').assignments).toEqual([
+    'tls.server.mode=enforcing',
+    'tls.config.file=/tls.properties',
+  ]);
+});

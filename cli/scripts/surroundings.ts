@@ -48,7 +48,7 @@ export function enterSurroundings(
     role,
     file: pathOf(line.file, role === 'proxy' ? usualOfProxy : undefined),
     proxy: hasProxy ? { file: pathOf(line.proxyFile, usualOfProxy) } : undefined,
-    assignments: [...optionsOf(role, properties), ...line.assignments],
+    assignments: [...tlsOf(properties), ...optionsOf(role, properties), ...line.assignments],
     mayMoveManagement: true,
   };
 }
@@ -64,6 +64,13 @@ function findRelease(environment: Environment): string | undefined {
   if (stated || home === undefined) return stated || undefined;
   const names = existsSync(home) ? readdirSync(home) : [];
   return `${home}/${names.findLast((name) => /^rocketmq-\d/.test(name)) ?? 'rocketmq'}`;
+}
+
+/** RocketMQ takes its TLS settings only from here. Without them a closed server would start open. */
+function tlsOf(properties: ReadonlyMap<string, string>): string[] {
+  return [...properties].flatMap(([name, value]) =>
+    name.startsWith('tls.') ? `${name}=${value}` : [],
+  );
 }
 
 function optionsOf(role: string, properties: ReadonlyMap<string, string>): string[] {

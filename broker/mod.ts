@@ -14,5 +14,6 @@ export { logFoldersOf } from './options/storing.ts';
 export { ElectedMasterReplication } from './replication/elected-master.ts';
 export { commonEnd, type Epoch } from './replication/epochs.ts';
 export { restoreFromBucket } from './restoring.ts';
+export { findStoreMisfits } from './store-options.ts';
 export { withStoredNames } from './stored-names.ts';
 export { judgeAttribute } from './topics/attributes.ts';

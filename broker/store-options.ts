@@ -3,7 +3,8 @@
  * getters: the store keeps this object and reads them each time.
  */
 import type { Host } from '../protocol/mod.ts';
-import { defaultStoreOptions, type StoreOptions } from '../store/mod.ts';
+import type { Disk } from '../runtime/mod.ts';
+import { defaultStoreOptions, findMisfits, type StoreOptions } from '../store/mod.ts';
 import type { BrokerConfig } from './config.ts';
 import { delayLevelsOf } from './delays/delay-levels.ts';
 import { logFoldersOf } from './options/storing.ts';
@@ -70,6 +71,11 @@ export function storeOptions(
       return config.dataReadAheadEnable;
     },
   };
+}
+
+/** Why a broker with these settings would refuse its store. It only reads. */
+export function findStoreMisfits(disk: Disk, config: BrokerConfig): string[] {
+  return findMisfits(disk, storeOptions(config, { address: Buffer.alloc(4), port: 0 }, 0));
 }
 
 function multipleOf(entryBytes: number, fileBytes: number): number {

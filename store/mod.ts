@@ -17,6 +17,7 @@ export { BLANK, CUT, ScannedRecord } from './log/log-scan.ts';
 export { type LogOffset, type QueueOffset, queueOffset } from './log/offsets.ts';
 export { TOPIC_BYTES_MAX } from './log/record-layout.ts';
 export { MessageStore, STAGED_BYTES_MAX, type StoreFacts } from './message-store.ts';
+export { findMisfits } from './misfits.ts';
 export type { StoreObserver } from './observers.ts';
 export type { StoreRuntime } from './opening.ts';
 export { BATCH_MESSAGES_MAX } from './queues/batch-unit.ts';

@@ -176,6 +176,30 @@ test('a store gives its topics and groups, and what is unsupported in it blocks'
   expect(new Set(documents.map(({ metadata }) => metadata.name)).size).toBe(4);
 });
 
+const DLEDGER = 'enableDLegerCommitLog=true\ndLegerPeers=n0-a:1;n1-b:1;n2-c:1\ndLegerSelfId=n0';
+const FIRST = '0'.repeat(20);
+
+test.each([
+  [DLEDGER, `dledger-n0/data/${FIRST}`, 'has 5 bytes, and mappedFileSizeCommitLog is'],
+  [`${DLEDGER}\nmappedFileSizeCommitLog=4096`, `dledger-n1/data/${FIRST}`, 'dLegerSelfId is "n0"'],
+  ['brokerName=a', `dledger-n0/data/${FIRST}`, 'it has a DLedger commit log'],
+  ['brokerName=a', `consumequeue/orders/0/${FIRST}`, 'and mappedFileSizeConsumeQueue is'],
+])('a store that its broker would refuse blocks: %#', (settings, file, reason) => {
+  const { said } = checked({ 'broker.conf': settings, [`store/${file}`]: 'short' });
+  expect(said('blocks')).toContain(reason);
+  expect(said('works')).not.toContain('this store');
+});
+
+test.each([
+  [{ 'broker.conf': 'authenticationEnabled=true' }, 'user export'],
+  [{ 'broker.conf': '', 'store/config/users/CURRENT': '' }, 'user export'],
+  [{ 'broker.conf': '', 'names.conf': 'enableControllerInNamesrv=true' }, 'after all brokers'],
+  [{ 'broker.conf': DLEDGER }, 'must also reach the ports 10911 and 10912'],
+  [{ 'broker.conf': '' }, 'controllerHeartBeatTimeoutMills is 1200, in RocketMQ 10000'],
+])('what a plain restart would miss differs: %j', (files, text) => {
+  expect(checked(files).said('differs')).toContain(text);
+});
+
 test("the resources of Apache's operator become one cluster", () => {
   const resource = (kind: string, spec: object) => {
     return { apiVersion: 'rocketmq.apache.org/v1alpha1', kind, metadata: { name: 'shop' }, spec };

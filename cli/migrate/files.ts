@@ -14,6 +14,7 @@ import { nameServerSchema } from '../../nameserver/mod.ts';
 import { proxySchema } from '../../proxy/mod.ts';
 import { type Disk, readBytes } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
+import { addControllerSteps } from './extra-steps.ts';
 import { judgeBroker, judgeSettings, type Source } from './settings.ts';
 import { surveyStore } from './stores.ts';
 import type { Settings, Survey } from './survey.ts';
@@ -89,6 +90,7 @@ function readSource(survey: Survey, file: string, machine: Machine): Source {
 
 function judgeController(survey: Survey, source: Source): void {
   survey.counts.controllers++;
+  addControllerSteps(survey);
   judgeSettings(survey, controllerSchema, source);
 }
 

@@ -10,6 +10,7 @@ import {
   readSetting,
   type Schema,
 } from '../../config/mod.ts';
+import { addBrokerSteps } from './extra-steps.ts';
 import type { Settings, Survey, SurveyedBroker } from './survey.ts';
 
 export interface Source {
@@ -65,11 +66,15 @@ export function judgeBroker(
   const settings = new Map(
     [...source.settings].filter(([key, raw]) => !(source.isRunning && OTHER_DEFAULTS[key] === raw)),
   );
+  const defaults: Readonly<Record<string, unknown>> = loadConfig(brokerSchema, {
+    host: source.host,
+  }).config;
   for (const [key, theirs] of Object.entries(OTHER_DEFAULTS)) {
     if (settings.has(key)) continue;
-    const ours = String((brokerSchema.options as Options)[key]?.fallback);
+    const ours = String(defaults[key]);
     survey.add('differs', 'defaults of brokers', `${key} is ${ours}, in RocketMQ ${theirs}`);
   }
+  addBrokerSteps(survey, source.subject, config);
   const broker = { config, settings, ...more };
   survey.brokers.push(broker);
   return broker;

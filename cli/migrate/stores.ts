@@ -1,15 +1,16 @@
 /** Looks at a store, whose broker may be running. It takes no lock and opens files only to read. */
 import {
   type BrokerConfig,
+  findStoreMisfits,
   findUnsupportedParts,
   hasRocketmqCrashed,
-  logFoldersOf,
 } from '../../broker/mod.ts';
 import { subscriptionGroupTable, topicConfigTable } from '../../protocol/bodies/mod.ts';
 import { Failure } from '../../protocol/mod.ts';
 import { type Disk, readBytes } from '../../runtime/mod.ts';
 import { CommandError } from '../command-error.ts';
 import { addConsumerGroups, addTopics } from './entities.ts';
+import { USERS } from './extra-steps.ts';
 import type { Survey } from './survey.ts';
 
 const OF_A_STORE = /^(?:commitlog|consumequeue|config|checkpoint|dledger-.+)$/;
@@ -33,28 +34,17 @@ export function surveyStore(
     ...findUnsupportedParts(disk, folder).map(
       ({ name, path, remedy }) => `it has ${name} (${path}), which Gantry cannot use. ${remedy}`,
     ),
-    ...(config === undefined ? [] : wrongSizes(disk, config)),
+    ...(config === undefined ? [] : findStoreMisfits(disk, config)),
     ...readTables(survey, disk, folder, config),
   ];
   for (const problem of problems) survey.add('blocks', folder, problem);
   if (hasRocketmqCrashed(disk, folder)) {
     survey.add('differs', folder, 'RocketMQ runs on it, or has crashed: stop it with SIGTERM');
   }
-  if (problems.length === 0) survey.add('works', folder, 'Gantry supports all parts of this store');
-}
-
-function wrongSizes(disk: Disk, config: BrokerConfig): string[] {
-  const { writable, readOnly } = logFoldersOf(config);
-  const expected = config.mappedFileSizeCommitLog;
-  return [...writable, ...readOnly].flatMap((folder) => {
-    const first = disk.list(folder).find(({ name }) => /^\d{20}$/.test(name));
-    if (first === undefined) return [];
-    const file = disk.open(`${folder}/${first.name}`, 'read');
-    const bytes = file.size();
-    file.close();
-    if (bytes === expected || bytes === 0) return [];
-    return [`${file.path} has ${bytes} bytes, and mappedFileSizeCommitLog is ${expected}`];
-  });
+  if (disk.exists(`${folder}/config/users/CURRENT`)) survey.add('differs', 'users', USERS);
+  else if (problems.length === 0) {
+    survey.add('works', folder, 'Gantry supports all parts of this store');
+  }
 }
 
 /** Returns the problems of the files. */

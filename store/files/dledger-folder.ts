@@ -91,14 +91,8 @@ export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerF
   const { dledgerId, folder } = options;
   if (dledgerId === undefined) return undefined;
   const own = new DledgerFolder(disk, options, dledgerId);
-  // The queues would refer to a log that the broker does not see.
-  const [other] = findUsedFolders(disk, options);
-  if (other !== undefined && !disk.exists(own.path)) {
-    throw new StoreError(
-      'BadOption',
-      `Cannot open ${folder}: dLegerSelfId is "${dledgerId}", but the store has ${other.path}. Use that id, or an empty store`,
-    );
-  }
+  const misfit = findDledgerMisfit(disk, options);
+  if (misfit !== undefined) throw new StoreError('BadOption', `Cannot open ${folder}: ${misfit}`);
   if (own.files.length > 0) useEntriesFormat(disk, folder);
   return own;
 }
@@ -113,21 +107,34 @@ export async function leaveDledger(
   isOurs: boolean,
 ): Promise<void> {
   const { folder } = options;
-  const [found, ...more] = findUsedFolders(disk, options);
+  const [found] = findUsedFolders(disk, options);
   // Version 0.1 ignored such a folder, and wrote its own log.
   if (found === undefined || (isOurs && !hasEntriesFormat(disk, folder))) return;
-  if (options.takesDledgerLog !== true || more.length > 0) {
-    throw new StoreError(
-      'NotSupported',
-      `Cannot open ${folder}: it has a DLedger commit log (${found.path}). Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it`,
-    );
+  const misfit = findDledgerMisfit(disk, options);
+  if (misfit !== undefined) {
+    throw new StoreError('NotSupported', `Cannot open ${folder}: ${misfit}`);
   }
   useEntriesFormat(disk, folder);
   moveFiles(disk, found, storeFolders(options).log);
   await disk.remove(found.path);
 }
 
-function findUsedFolders(disk: Disk, options: DledgerOptions): DledgerFolder[] {
+/** Why the queues would refer to a DLedger log that the broker does not see. It only reads. */
+export function findDledgerMisfit(disk: Disk, options: DledgerOptions): string | undefined {
+  const { dledgerId, takesDledgerLog } = options;
+  const [found, ...more] = findUsedFolders(disk, options);
+  if (found === undefined) return undefined;
+  if (dledgerId !== undefined) {
+    return disk.exists(new DledgerFolder(disk, options, dledgerId).path)
+      ? undefined
+      : `dLegerSelfId is "${dledgerId}", but the store has ${found.path}. Use that id, or an empty store`;
+  }
+  return takesDledgerLog === true && more.length === 0
+    ? undefined
+    : `it has a DLedger commit log (${found.path}). Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it`;
+}
+
+export function findUsedFolders(disk: Disk, options: DledgerOptions): DledgerFolder[] {
   return foldersIn(disk, options.folder)
     .filter((name) => name.startsWith(PREFIX))
     .map((name) => new DledgerFolder(disk, options, name.slice(PREFIX.length)))

@@ -113,6 +113,12 @@ test('a typo and a contradiction block; a key without meaning does not', () => {
   expect(said('works')).toBe('sendMessageThreadPoolNums has no meaning here, and is ignored');
 });
 
+test('an address server without a host blocks, because no client would find the broker', () => {
+  const file = 'fetchNamesrvAddrByAddressServer=true\n';
+  expect(checked({ 'broker.conf': file }).said('blocks')).toContain('set rmqAddressServerDomain');
+  expect(checked({ 'broker.conf': `${file}rmqAddressServerDomain=lists` }).said('blocks')).toBe('');
+});
+
 test('no flag of a broker makes a manifest that cannot run', () => {
   const options: Options = brokerSchema.options;
   const flipped = Object.entries(options)

@@ -63,6 +63,12 @@ export function judgeBroker(
   more: Pick<SurveyedBroker, 'isInContainer' | 'placement'>,
 ): SurveyedBroker {
   const config = judgeSettings(survey, brokerSchema, source);
+  const isFetched = config.fetchNamesrvAddrByAddressServer && config.namesrvAddr.length === 0;
+  if (isFetched && config.rmqAddressServerDomain === '') {
+    const text =
+      'its address server has no default host here: set rmqAddressServerDomain or namesrvAddr';
+    survey.add('blocks', source.subject, text);
+  }
   const settings = new Map(
     [...source.settings].filter(([key, raw]) => !(source.isRunning && OTHER_DEFAULTS[key] === raw)),
   );

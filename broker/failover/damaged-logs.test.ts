@@ -147,3 +147,23 @@ test('files that expired before a power cut, or before a first copy, are not mis
   const stores = [old, replaced].map((host) => group.brokerOn(host)?.store.facts());
   expect(stores).toMatchObject([{ lacksFirstFiles: false }, { lacksFirstFiles: false }]);
 });
+
+test('a killed replica that has lost log files and its checkpoint is not elected', async () => {
+  const group = await Group.ofThree();
+  const [master, lagging, damaged] = group.roles;
+  await group.stop(lagging);
+  await group.simulation.run(5000);
+  for (let sent = 0; sent < COUNT; sent++) await group.send('orders', BODY.length, NOTE);
+  for (const host of [damaged, master]) host.kill();
+  const { disk } = damaged.boot();
+  const files = disk.list(`${STORE}/commitlog`).map(({ name }) => `commitlog/${name}`);
+  for (const path of [...files.sort().slice(1), 'checkpoint']) {
+    await group.simulation.settle(disk.remove(`${STORE}/${path}`));
+  }
+  damaged.kill();
+  for (const host of [lagging, damaged]) group.start(host);
+  await group.simulation.run(15_000);
+  expect(() => group.master).toThrow('there is no master');
+  await group.heal();
+  expect(await countMessages(group)).toBe(COUNT);
+});

@@ -20,6 +20,11 @@ const PLAIN = { ...SMALL, timerWheelEnable: false };
 const TIMEOUT_MS = 1_800_000;
 /** RocketMQ's slaves in a group with elections copy topics and offsets every ten seconds. */
 const COPY_MS = 15_000;
+/**
+ * RocketMQ's master waits for a connection from the host of its acting slave. On loopback, all
+ * connections come from this host.
+ */
+const SHARED_HOST = '127.0.0.1';
 
 test(
   'single brokers and their name server are restarted one at a time',
@@ -148,6 +153,37 @@ test(
 );
 
 test(
+  'crossed containers are restarted one at a time',
+  async () => {
+    await using site = new Site('127.0.205');
+    const groups = ['broker-a', 'broker-b'];
+    const containers = [0, 1].map((container) => {
+      const files = groups.map((_, group) => fileInContainer(site, container, group));
+      return site.add('container', container + 1, {
+        brokerConfigPaths: files.join(':'),
+        bindAddress: SHARED_HOST,
+        listenPort: 24_001 + container,
+      });
+    });
+    const masters = [0, 1].map((at) => `${SHARED_HOST}:${portInContainer(at, at)}`);
+    await site.add('namesrv', 9, { supportActingMaster: true }).run('java');
+    for (const container of containers) await container.run('java');
+    await makeTopic(site, masters);
+    await using load = new MixedLoad(site);
+    await load.resumed(...groups);
+    for (const program of THERE_AND_BACK) {
+      for (const container of containers) {
+        await container.run(program);
+        await site.routes(TOPIC, masters);
+        await load.resumed(...groups);
+      }
+    }
+    expect(await load.countFaults('containers')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
   'a new group takes the sends while the old one is read to its end',
   async () => {
     await using site = new Site('127.0.206');
@@ -201,8 +237,12 @@ async function makeTopic(site: Site, masters: readonly string[]): Promise<void> 
   await site.routes(TOPIC, masters);
 }
 
-function brokerAt(site: Site, machine: number, brokerName: string): Settings {
-  const host = site.hostOf(machine);
+function brokerAt(
+  site: Site,
+  machine: number,
+  brokerName: string,
+  host = site.hostOf(machine),
+): Settings {
   const store = `${site.folder}/${machine}/${brokerName}`;
   return {
     ...SMALL,
@@ -214,4 +254,27 @@ function brokerAt(site: Site, machine: number, brokerName: string): Settings {
     storePathRootDir: store,
     storePathCommitLog: `${store}/commitlog`,
   };
+}
+
+function portInContainer(container: number, group: number): number {
+  return 24_011 + 100 * container + 10 * group;
+}
+
+/** With the settings of RocketMQ's own example. Each container has the master of one group. */
+function fileInContainer(site: Site, container: number, group: number): string {
+  const brokerName = `broker-${'ab'[group]}`;
+  const listenPort = portInContainer(container, group);
+  return optionFile(`${site.folder}/${container + 1}/${brokerName}.conf`, {
+    ...brokerAt(site, container + 1, brokerName, SHARED_HOST),
+    brokerId: container === group ? 0 : 1,
+    brokerRole: container === group ? 'SYNC_MASTER' : 'SLAVE',
+    listenPort,
+    haListenPort: listenPort + 1,
+    totalReplicas: 2,
+    inSyncReplicas: 2,
+    minInSyncReplicas: 1,
+    enableAutoInSyncReplicas: true,
+    slaveReadEnable: true,
+    enableSlaveActingMaster: true,
+  });
 }

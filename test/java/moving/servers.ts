@@ -10,9 +10,9 @@ export type Program = 'java' | 'gantry';
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
 const ROLES = {
-  namesrv: { command: 'nameserver', port: 9876 },
-  broker: { command: 'broker', port: 10_911 },
-  container: { command: 'container', port: 10_811 },
+  namesrv: { command: 'mqnamesrv', port: 9876 },
+  broker: { command: 'mqbroker', port: 10_911 },
+  container: { command: 'mqbrokercontainer', port: 10_811 },
 } as const;
 
 const GET_ROUTEINFO_BY_TOPIC = 105;
@@ -71,7 +71,8 @@ export class Server {
   #process: Running | undefined;
 
   constructor(site: Site, role: keyof typeof ROLES, machine: number, settings: Settings) {
-    this.address = `${site.hostOf(machine)}:${ROLES[role].port}`;
+    const { bindAddress = site.hostOf(machine), listenPort = ROLES[role].port } = settings;
+    this.address = `${bindAddress}:${listenPort}`;
     this.#folder = `${site.folder}/${machine}`;
     this.file = `${this.#folder}/${role}/conf/${role}.conf`;
     this.#site = site;

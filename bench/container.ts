@@ -3,6 +3,7 @@
  * memory with that of the Java container. Each broker has a load generator of its own.
  * `node bench/container.ts [rounds] [java]`
  */
+import { mkdtempSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { gantry, optionFile } from '../test/processes/gantry.ts';
@@ -80,7 +81,10 @@ async function measure({ name, processes, start }: Side): Promise<number> {
   const idle = describeMemory(pids);
   const ours = new Set([process.pid, ...pids]);
   const [othersBefore, startMs] = [othersCpuSeconds(ours), performance.now()];
-  const loads = await Promise.all(targets.map((target) => sendLoad(target, shape, scratch.path)));
+  // Each generator reads its frame from a folder of its own.
+  const loads = await Promise.all(
+    targets.map((target) => sendLoad(target, shape, mkdtempSync(`${scratch.path}/load-`))),
+  );
   const others = (1000 * (othersCpuSeconds(ours) - othersBefore)) / (performance.now() - startMs);
   const perSecond = sum(loads.map((one) => (one.perSecond * one.accepted) / one.answered));
   const figures = [

@@ -19,7 +19,7 @@ export type OpenBroker = (file: string, inherited: Inherited) => Promise<HostedB
 /** What the file of a broker says. */
 export interface BrokerFacts {
   readonly identity: BrokerIdentity;
-  /** The lock of a store does not cover them, if they are outside of it. */
+  /** A store cannot lock them if it may not write beside them. */
   readonly logFolders: readonly string[];
   readonly needsSignatures: boolean;
 }

@@ -367,6 +367,19 @@ describe('a store is refused', () => {
     });
   });
 
+  test('while another store has its log in the same folder', async () => {
+    const driven = await opened();
+    const copied = {
+      ...driven.options,
+      folder: '/data/copy',
+      commitLogFolder: `${FOLDER}/commitlog/`,
+    };
+    const open = (options: typeof copied) =>
+      driven.simulation.settle(MessageStore.open(driven.runtime, options));
+    await expect(open(copied)).rejects.toMatchObject({ code: 'InUse' });
+    await open({ ...copied, commitLogFolder: '/data/copy/commitlog' });
+  });
+
   test.each([
     [
       'if a file does not belong there',

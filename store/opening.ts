@@ -4,7 +4,7 @@
  */
 import {
   type Disk,
-  DiskError,
+  type DiskError,
   type FolderLock,
   makeDurableFolder,
   type Runtime,
@@ -22,7 +22,6 @@ import { noteLogFolders, openLogFolders, requireFormerFolders } from './files/lo
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
 import { Segments, type SegmentsDeps } from './files/segments.ts';
-import { StoreError } from './files/store-error.ts';
 import {
   hasAbort,
   hasOwnAbort,
@@ -30,6 +29,7 @@ import {
   storeFolders,
   writeAbort,
 } from './files/store-files.ts';
+import { lockStore } from './files/store-lock.ts';
 import { IndexGap } from './index/index-gap.ts';
 import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
 import { CommitLog } from './log/commit-log.ts';
@@ -91,7 +91,7 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   requireValidOptions(options);
   const { folder } = options;
   makeDurableFolder(runtime.disk, folder);
-  const lock = await lockFolder(runtime, folder);
+  const lock = await lockStore(runtime.disk, options);
   try {
     requireSupported(runtime, folder);
     requireFormat(runtime.disk, folder);
@@ -113,15 +113,6 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   } catch (error) {
     lock.release();
     throw error;
-  }
-}
-
-async function lockFolder({ disk }: StoreRuntime, folder: string): Promise<FolderLock> {
-  try {
-    return await disk.lock(folder);
-  } catch (error) {
-    if (!(error instanceof DiskError) || error.code !== 'Locked') throw error;
-    throw new StoreError('InUse', `Cannot open ${folder}: ${error.message}`, { cause: error });
   }
 }
 

@@ -42,7 +42,11 @@ function lockNow(folder: string): FolderLock {
     const message = `Cannot lock ${folder}: ${holder} uses it. Stop it first, or use another folder`;
     throw new DiskError('Locked', message);
   }
-  writeFileSync(join(folder, HOLDER), `process ${process.pid} on ${hostname()}`);
+  try {
+    writeFileSync(join(folder, HOLDER), `process ${process.pid} on ${hostname()}`);
+  } catch {
+    // The disk may be full. The lock holds without this name.
+  }
   return { release };
 }
 

@@ -102,25 +102,22 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
       }
       requireOwner(runtime.disk, folder, owner);
     }
-    if (options.dledgerId === undefined) {
-      await leaveDledger(
-        runtime.disk,
-        options,
-        isCheckpointOurs(runtime.disk, `${folder}/checkpoint`),
-      );
-    }
-    return assemble(runtime, options, lock);
+    const isOurs = isCheckpointOurs(runtime.disk, `${folder}/checkpoint`);
+    const committed =
+      options.dledgerId === undefined ? await leaveDledger(runtime.disk, options, isOurs) : 0;
+    return assemble(runtime, options, lock, committed);
   } catch (error) {
     lock.release();
     throw error;
   }
 }
 
-function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock): StoreParts {
+/** `committed`: how far RocketMQ had committed the DLedger log that this log has just been. */
+function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock, committed = 0) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
   const startedMs = clock.monotonicMs();
-  const found = openFiles(runtime, options);
+  const found = openFiles(runtime, options, committed);
   const { wasCrash, segments, checkpoint, extents, files } = found;
   const derived = openDerived(runtime, options, found);
   const { dispatch, requests, queues } = derived;
@@ -205,7 +202,7 @@ function createRepairs(
   return new Repairs({ ...parts, clock, logger, dispatchEnd, cachedBytes: readLimits.memoryBytes });
 }
 
-function openFiles(runtime: StoreRuntime, options: StoreOptions) {
+function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: number) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
   const dledger = openDledgerFolder(disk, options);
@@ -244,7 +241,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions) {
     guard,
     segments,
     dledger,
-    confirmedEnd: confirmedEndOf(checkpoint, dledger),
+    confirmedEnd: confirmedEndOf(checkpoint, dledger, committed),
     checkpoint,
     extents,
     unsyncedFolders,
@@ -272,9 +269,14 @@ function requireWholeFolders(
   requireFormerFolders(disk, options.folder, inUse);
 }
 
-function confirmedEndOf(checkpoint: Checkpoint, dledger: DledgerFolder | undefined): number {
-  const byRocketmq = checkpoint.point === undefined ? dledger?.readCommittedEnd() : undefined;
-  return Math.max(checkpoint.confirmOffset, byRocketmq ?? 0);
+function confirmedEndOf(
+  checkpoint: Checkpoint,
+  dledger: DledgerFolder | undefined,
+  committed: number,
+): number {
+  const byRocketmq =
+    checkpoint.point === undefined ? (dledger?.readCommittedEnd() ?? committed) : 0;
+  return Math.max(checkpoint.confirmOffset, byRocketmq);
 }
 
 /** The parts derived from the log: queues and index, and the code that fills them. */

@@ -100,23 +100,26 @@ export function openDledgerFolder(disk: Disk, options: DledgerOptions): DledgerF
 /**
  * For a broker that is in no DLedger group: moves the files of a DLedger log to the plain log, or
  * refuses the store. It can be repeated after a crash. `isOurs`: Gantry has written the store last.
+ * Resolves with `readCommittedEnd` of the folder that it has removed, or 0.
  */
 export async function leaveDledger(
   disk: Disk,
   options: DledgerOptions,
   isOurs: boolean,
-): Promise<void> {
+): Promise<number> {
   const { folder } = options;
   const [found] = findUsedFolders(disk, options);
   // Version 0.1 ignored such a folder, and wrote its own log.
-  if (found === undefined || (isOurs && !hasEntriesFormat(disk, folder))) return;
+  if (found === undefined || (isOurs && !hasEntriesFormat(disk, folder))) return 0;
   const misfit = findDledgerMisfit(disk, options);
   if (misfit !== undefined) {
     throw new StoreError('NotSupported', `Cannot open ${folder}: ${misfit}`);
   }
   useEntriesFormat(disk, folder);
   moveFiles(disk, found, storeFolders(options).log);
+  const committedEnd = found.readCommittedEnd();
   await disk.remove(found.path);
+  return committedEnd;
 }
 
 /** Why the queues would refer to a DLedger log that the broker does not see. It only reads. */

@@ -211,3 +211,22 @@ test.each([
     expect((await driven.reopen()).writtenEnd).toBe(logEnd);
   },
 );
+
+test.each([{ dledgerId }, { dledgerId: undefined, takesDledgerLog: true }])(
+  'the queues of RocketMQ do not confirm what it has not committed: %j',
+  async (mode) => {
+    const driven = await leading();
+    const [first = 0] = [1, 2, 3].map(() => driven.append().logEnd);
+    driven.store.commit();
+    await driven.close();
+    const unit = Buffer.alloc(32);
+    unit.writeInt32BE(first, 12);
+    driven.runtime.disk.makeFolder(`${FOLDER}/dledger-n0/index`);
+    driven.write(`dledger-n0/index/${'0'.repeat(20)}`, unit);
+    driven.write('dledger-n0/checkpoint', Buffer.from('endIndex=2\ncommittedIndex=0\n'));
+    driven.write('checkpoint', AS_ROCKETMQ_LEAVES_IT);
+    const store = await driven.open({ ...mode, confirmBy: () => 0 });
+    expect([store.confirmOffset, store.writtenEnd]).toEqual([first, 3 * first]);
+    expect(driven.served()).toHaveLength(1);
+  },
+);

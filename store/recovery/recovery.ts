@@ -67,7 +67,11 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
   const { queues, segments } = parts;
   queues.logMin = segments.start;
   requireWholeLog(parts);
-  const start = findStart(parts, mode);
+  const found = findStart(parts, mode);
+  const termBefore = found === undefined ? 0 : findTermBefore(parts, mode, found);
+  // After a crash, RocketMQ fills its queues with DLedger entries that are not committed. They stay
+  // there, even when it cuts the entries.
+  const start = termBefore > 0 && (found ?? 0) > confirmOffset ? undefined : found;
   // If the index is switched on later, this records that it lacks messages.
   if (parts.index === undefined) parts.gap.end = 0;
   if (mode === 'afterCrash') queues.trustedEnd = start ?? Number.POSITIVE_INFINITY;
@@ -75,7 +79,7 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     rewriteFrom: mode === 'afterCrash' ? findRewriteStart(parts, start) : Number.POSITIVE_INFINITY,
     validEnd: findValidEnd(parts, mode),
     confirmOffset,
-    termBefore: start === undefined ? 0 : findTermBefore(parts, mode, start),
+    termBefore: start === undefined ? 0 : termBefore,
     // Version 0.1 stops normally after a write that a full disk has cut.
     mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
   };
@@ -132,7 +136,9 @@ function findValidEnd({ checkpoint, segments }: RecoveryParts, mode: StartMode):
 /** Rebuilds all queues and the index from the whole log. */
 function rebuild(parts: RecoveryParts, scan: Scan): Recovered {
   const { dispatch, gap, index, log, queues, segments } = parts;
-  if (!segments.isEmpty) log.warn('Consume queues are missing: all are rebuilt from the log');
+  if (!segments.isEmpty) {
+    log.warn('Consume queues are missing or wrong: all are rebuilt from the log');
+  }
   dispatch.clear();
   index?.clear();
   gap.end = undefined;

@@ -119,6 +119,10 @@ test('an address server without a host blocks, because no client would find the 
   expect(checked({ 'broker.conf': `${file}rmqAddressServerDomain=lists` }).said('blocks')).toBe('');
 });
 
+test('a key that RocketMQ 4.9 saves under the name of its field does not block', () => {
+  expect(checked({ 'broker.conf': 'isEnableBatchPush=false' }).said('blocks')).toBe('');
+});
+
 test('no flag of a broker makes a manifest that cannot run', () => {
   const options: Options = brokerSchema.options;
   const flipped = Object.entries(options)

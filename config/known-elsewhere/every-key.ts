@@ -84,7 +84,8 @@ export const everyKey = keyList(`
   haMaxTimeSlaveNotCatchup haSendHeartbeatInterval haSlaveFallbehindMax haTransferBatchSize
   heartbeatThreadPoolNums heartbeatThreadPoolQueueCapacity highSpeedMode inBrokerContainer
   initAuthenticationUser initPopOffsetByCheckMsgInMem innerClientAuthenticationCredentials
-  inSyncReplicas isBrokerContainer isInBrokerContainer isolateLogEnable isScanAvailableNameSrv
+  inSyncReplicas isBrokerContainer isEnableBatchPush isInBrokerContainer isolateLogEnable
+  isScanAvailableNameSrv
   jraftConfig jRaftControllerRPCAddr jRaftElectionTimeoutMs jRaftGroupId jRaftInitConf
   jRaftScanWaitTimeoutMs jRaftServerId jRaftSnapshotIntervalSecs kvConfigPath listenPort
   litePullMessageEnable litePullMessageThreadPoolNums litePullThreadPoolQueueCapacity

@@ -4,12 +4,20 @@
  * is in a folder beside it.
  */
 import { type Disk, DiskError, type FolderLock, makeDurableFolder } from '../../runtime/mod.ts';
-import type { StoreOptions } from '../store-options.ts';
 import { StoreError } from './store-error.ts';
 import { storeFolders } from './store-files.ts';
 
+/** The options of the store that matter here. */
+interface LockOptions {
+  readonly folder: string;
+  readonly commitLogFolder?: string;
+  readonly moreLogFolders?: readonly string[];
+  readonly dledgerId?: string | undefined;
+  readonly dledgerDataFolder?: string;
+}
+
 /** Throws a `StoreError` if one of the folders is in use. */
-export async function lockStore(disk: Disk, options: StoreOptions): Promise<FolderLock> {
+export async function lockStore(disk: Disk, options: LockOptions): Promise<FolderLock> {
   const locks: FolderLock[] = [];
   const release = (): void => {
     for (const lock of locks) lock.release();
@@ -29,7 +37,7 @@ export async function lockStore(disk: Disk, options: StoreOptions): Promise<Fold
   }
 }
 
-function lockFoldersOf(options: StoreOptions): Set<string> {
+function lockFoldersOf(options: LockOptions): Set<string> {
   const { dledgerDataFolder, dledgerId, moreLogFolders = [] } = options;
   const ofEntries = dledgerId === undefined ? [] : (dledgerDataFolder ?? []);
   const folders = [storeFolders(options).log, ...moreLogFolders].concat(ofEntries);

@@ -316,6 +316,7 @@ function createDelivery(
     }),
     lateMessages: new LateMessages({ clock, log, topics, mappings, otherBrokers, offsets, store }),
     pop: new PopService({
+      role: core.group.role,
       clock,
       log,
       random,

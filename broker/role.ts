@@ -74,3 +74,15 @@ export class BrokerRole {
     return this.isMaster ? this.#masterServices : this.#slaveServices;
   }
 }
+
+/**
+ * Whether a reader must stay at `offset` although the queue begins later here. A slave may have removed
+ * files that its master still has, so only a master lets a reader skip messages.
+ */
+export function isLeftToMaster(
+  role: Pick<BrokerRole, 'isMaster'>,
+  queue: { readonly minOffset: number },
+  offset: number,
+): boolean {
+  return !role.isMaster && offset < queue.minOffset;
+}

@@ -15,7 +15,7 @@ const REPLICAS_WAIT_MS = 1500;
 const HAND_OVER_MS = 1500;
 const CHECKPOINT_WAIT_MS = 30_000;
 const POLL_MS = 10;
-const COPIED = 'Nothing was changed: this slave copies the users of its master';
+const COPIED = 'Nothing was changed: this slave copies that from its master';
 
 type BrokerHandlers = Partial<Handlers<typeof brokerRequests>>;
 type Handler = (request: never) => unknown;
@@ -72,9 +72,12 @@ export function withSafeAnswers(parts: SafeAnswerParts, handlers: BrokerHandlers
   const disk: FullDisk = { since: undefined };
   const wrapped = Object.entries(changes).map(([name, kind]) => {
     const handler = handlers[name as keyof typeof changes] as Handler;
+    // Tools send these to all brokers, and stop at the first refusal. A slave that removed a topic
+    // would not get its messages again.
+    const isOnlyCopied =
+      name.startsWith('AUTH_') || (name === 'DELETE_TOPIC_IN_BROKER' && !hasElections);
     const answer: Handler = (request) => {
-      // mqadmin sends a change of users to all brokers, and stops at the first refusal.
-      if (name.startsWith('AUTH_') && !role.isMaster && journal.isOn) return { remark: COPIED };
+      if (isOnlyCopied && !role.isMaster && journal.isOn) return { remark: COPIED };
       const hasSlave = role.isMaster && journal.isOn;
       const waits = hasElections || (kind === 'admin' && hasSlave);
       const change = () => answerWhenSaved(parts, kind, () => handler(request));

@@ -10,6 +10,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OffsetLimit } from '../offsets/offset-limit.ts';
+import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
@@ -23,6 +24,7 @@ export interface PopParts {
   readonly log: Log;
   readonly random: Random;
   readonly config: BrokerConfig;
+  readonly role: Pick<BrokerRole, 'isMaster'>;
   /** The address of this broker. */
   readonly host: Host;
   readonly store: MessageStore;

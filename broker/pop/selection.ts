@@ -1,10 +1,11 @@
 /**
  * Selects the messages for a pop or a peek from the queues of a topic and of its retry topics. It takes
  * nothing, so a read that fails leaves no message in flight. It only moves positions past messages
- * that the filter refuses or that are no longer in the log.
+ * that the filter refuses or that are no longer in the master's log.
  */
 import { realTopicOf } from '../../protocol/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
+import { isLeftToMaster } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
@@ -127,6 +128,7 @@ export class Selection {
     const { next = 0 } = queue;
     const isFull = this.#messages >= messagesMax || this.bytes >= BYTES_MAX;
     if (isFull || next === stored.maxOffset || this.#isHeldBack(queue)) return next;
+    if (!isPeek && isLeftToMaster(this.#parts.role, stored, next)) return next;
     query.queue = stored;
     query.offset = next;
     query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));

@@ -83,6 +83,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
   const pull = new ActivePull(
     {
       config: brokerConfig(),
+      role: { isMaster: true },
       store: {
         read,
         readAhead: () => false,

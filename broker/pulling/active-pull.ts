@@ -15,6 +15,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import { type BrokerRole, isLeftToMaster } from '../role.ts';
 import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { ColdReads } from './cold-reads.ts';
 import { HeldPull, type LongPolling } from './long-polling.ts';
@@ -40,6 +41,9 @@ const UNSENT_BYTES_MAX = 4_194_304;
 /** The memory of a waiting pull without its terms. */
 const HELD_BYTES = 384;
 
+/** A pull for messages that this slave lacks waits so long. Its client may have no master to ask. */
+const LACKING_MS = 100;
+
 const MASTER_ID = 0;
 const CROWDED = 'Cannot send this large message now: unsent answers fill the memory, pull again';
 
@@ -55,6 +59,7 @@ export interface PullParts {
   readonly clock: Clock;
   readonly times: PullTimes;
   readonly config: BrokerConfig;
+  readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly store: Pick<
     MessageStore,
     'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
@@ -104,13 +109,16 @@ export class ActivePull extends HeldPull {
   /** Throws a `Failure` if the pull is not permitted. */
   constructor(parts: PullParts, terms: PullTerms, parameters: PullParameters) {
     const permit = terms.permit(parameters.queueId, parameters.connection.remote);
-    super(permit.topic.stored.queue(parameters.queueId), parameters.deadlineMs);
+    const queue = permit.topic.stored.queue(parameters.queueId);
+    const { deadlineMs, offset, startMs } = parameters;
+    const isLacking = isLeftToMaster(parts.role, queue, offset);
+    super(queue, isLacking ? Math.min(deadlineMs, startMs + LACKING_MS) : deadlineMs);
     this.#parts = parts;
     this.#terms = terms;
     this.#parameters = parameters;
     this.#userName = parameters.connection.userName;
     this.#permit = permit;
-    this.#offset = parameters.offset;
+    this.#offset = offset;
     this.#setFilters(permit);
   }
 
@@ -259,6 +267,9 @@ export class ActivePull extends HeldPull {
     query.accepts = this.#accepts;
     store.read(query, read);
     this.#status = read.status;
+    if (!isLeftToMaster(this.#parts.role, queue, this.#offset)) return;
+    this.#status = 'OFFSET_FOUND_NULL';
+    read.nextOffset = queueOffset(this.#offset);
   }
 
   #answer(): void {
@@ -320,7 +331,7 @@ export class ActivePull extends HeldPull {
 
   /** A consumer that is far behind may read from a replica, which has more memory left for it. */
   #nextBrokerId(): number {
-    if (!this.#parts.config.slaveReadEnable) return MASTER_ID;
+    if (!this.#parts.config.slaveReadEnable || read.nextOffset < read.minOffset) return MASTER_ID;
     const { brokerId, whichBrokerWhenConsumeSlowly } = this.#permit.group;
     return read.isFarBehind ? whichBrokerWhenConsumeSlowly : brokerId;
   }

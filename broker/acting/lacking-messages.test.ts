@@ -1,0 +1,68 @@
+/** A slave may lack messages that its master has. No consumer skips them. */
+import { expect, test } from 'vitest';
+import { responseCodes } from '../../protocol/mod.ts';
+import { ACTING, MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
+import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
+
+const READING = [...ACTING, 'slaveReadEnable=true'];
+const SHORT_RETENTION = [
+  'fileReservedTime=0',
+  `deleteWhen=${Array.from({ length: 24 }, (_, hour) => hour).join(';')}`,
+  'cleanResourceInterval=1000',
+];
+
+/** The group is at offset 2, and the slave has removed the file with that message. */
+function withShorterLog(body: (world: ActingWorld) => Promise<void>): Promise<void> {
+  return ActingWorld.run({ both: READING }, async (world) => {
+    world.slave.kill();
+    const slave = ['brokerName=a', 'brokerRole=SLAVE', 'brokerId=1'];
+    world.startBroker(world.slave, [...slave, ...READING, ...SHORT_RETENTION]);
+    const group = JSON.stringify({ groupName: QUEUE.consumerGroup, brokerId: 1 });
+    await world.ask(MASTER, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, group);
+    for (let count = 0; count < 30; count++) await world.send(`${count}`.padEnd(15_000));
+    await world.commit(MASTER, 2);
+    await world.sleep(15_000);
+    const { fields } = await world.ask(SLAVE, 'GET_MIN_OFFSET', QUEUE);
+    expect(Number(fields['offset'])).toBeGreaterThan(2);
+    await body(world);
+  });
+}
+
+test('a pull before the log of a slave keeps its offset, and soon goes to the master', () =>
+  withShorterLog(async (world) => {
+    const { clock } = world.runtime;
+    const terms = { maxMsgNums: 32, sysFlag: 6, subscription: '*', subVersion: 0, commitOffset: 0 };
+    const pull = { ...QUEUE, ...terms, queueOffset: 2, suspendTimeoutMillis: 5000 };
+    const startMs = clock.monotonicMs();
+    expect(await world.ask(SLAVE, 'PULL_MESSAGE', pull)).toMatchObject({
+      code: responseCodes.PULL_NOT_FOUND,
+      fields: { nextBeginOffset: '2', suggestWhichBrokerId: '0' },
+    });
+    expect(clock.monotonicMs() - startMs).toBeGreaterThan(50);
+    expect(clock.monotonicMs() - startMs).toBeLessThan(500);
+  }));
+
+test('a POP group that is before the log of the slave waits for the master', () =>
+  withShorterLog(async (world) => {
+    await world.killMaster();
+    await world.sleep(1000);
+    const pop = { ...QUEUE, maxMsgNums: 1, invisibleTime: 5000, pollTime: 0, initMode: 0 };
+    expect((await world.ask(SLAVE, 'POP_MESSAGE', pop)).code).toBe(responseCodes.POLLING_TIMEOUT);
+    world.master.restart();
+    await world.sleep(4000);
+    expect(await world.committed(MASTER)).toBe(2);
+  }));
+
+test('a slave keeps the messages of a topic until its master deletes it', () =>
+  ActingWorld.run({ both: ACTING }, async (world) => {
+    const deleteAt = (broker: string) => world.ask(broker, 'DELETE_TOPIC_IN_BROKER', QUEUE);
+    await world.send('kept');
+    await world.killMaster();
+    expect((await deleteAt(SLAVE)).remark).toContain('Nothing was changed');
+    world.master.restart();
+    await world.sleep(4000);
+    expect(await world.bodies(SLAVE)).toEqual(['kept']);
+    await deleteAt(MASTER);
+    await world.sleep(1000);
+    expect(await world.bodies(SLAVE)).toEqual([]);
+  }));

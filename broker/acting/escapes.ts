@@ -77,7 +77,8 @@ export class TakenEscapes {
 
   hasTimed(dueMs: number, logOffset: number): boolean {
     for (const { timed, held } of this.#taken) {
-      if (timed === undefined || logOffset >= timed.logEnd || held.has(logOffset)) continue;
+      if (timed === undefined || held.has(logOffset)) continue;
+      if (logOffset < timed.logStart || logOffset >= timed.logEnd) continue;
       if (dueMs > timed.fromMs && dueMs <= timed.untilMs) return true;
     }
     return false;

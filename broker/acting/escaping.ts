@@ -104,7 +104,9 @@ export class Escaping {
     const known = escapes.timed;
     const isContinued =
       known?.logEnd === logEnd && known.fromMs <= fromMs && fromMs <= known.untilMs;
-    escapes.timed = isContinued ? known : { fromMs, untilMs: fromMs, logEnd };
+    const times = isContinued ? known : { fromMs, untilMs: fromMs };
+    // The master's log may begin earlier.
+    escapes.timed = { ...times, logStart: store.minOffset, logEnd };
     return timers?.walkFrom(escapes.timed.untilMs);
   }
 

@@ -1,7 +1,8 @@
-/** A slave may lack messages that its master has. No consumer skips them. */
+/** A slave may lack messages that its master has. They are not skipped. */
 import { expect, test } from 'vitest';
 import { responseCodes } from '../../protocol/mod.ts';
-import { ACTING, MASTER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
+import { ACTING, MASTER, OTHER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
+import { STORE } from '../../simulation/clusters/servers.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
 
 const READING = [...ACTING, 'slaveReadEnable=true'];
@@ -65,4 +66,28 @@ test('a slave keeps the messages of a topic until its master deletes it', () =>
     await deleteAt(MASTER);
     await world.sleep(1000);
     expect(await world.bodies(SLAVE)).toEqual([]);
+  }));
+
+test('the master delivers the timed messages from before the log of its slave', () =>
+  ActingWorld.run({ both: ACTING }, async (world) => {
+    await world.send('early', { TIMER_DELAY_MS: '20000' });
+    for (let count = 0; count < 20; count++) await world.send('filler'.padEnd(15_000));
+    await world.send('late', { TIMER_DELAY_MS: '20000' });
+    await world.sleep(6000);
+    // A new slave of RocketMQ copies only the last file of the log.
+    world.slave.kill();
+    const { disk } = world.slave.boot();
+    for (const { name } of disk.list(STORE)) {
+      if (!['commitlog', 'config'].includes(name)) await disk.remove(`${STORE}/${name}`);
+    }
+    await disk.remove(`${STORE}/commitlog/${'0'.repeat(20)}`);
+    world.slave.kill();
+    world.slave.restart();
+    await world.sleep(4000);
+    await world.killMaster();
+    await world.sleep(15_000);
+    world.master.restart();
+    await world.sleep(4000);
+    expect(await world.bodies(OTHER)).toEqual(['late']);
+    expect((await world.bodies(MASTER)).slice(20)).toEqual(['early']);
   }));

@@ -265,7 +265,7 @@ const samples: [string, BodyCodec<never>, string][] = [
   [
     'slaveProgress',
     bodies.slaveProgress,
-    '{"commits":[{"key":"t@g","masterOffset":3,"offset":5,"queueId":1}],"escaped":{"delayed":[{"end":4,"from":2,"level":3}],"halves":[700],"held":[300],"timed":{"fromMs":1,"logEnd":900,"untilMs":2}}}',
+    '{"commits":[{"key":"t@g","masterOffset":3,"offset":5,"queueId":1}],"escaped":{"delayed":[{"end":4,"from":2,"level":3}],"halves":[700],"held":[300],"timed":{"fromMs":1,"logEnd":900,"logStart":100,"untilMs":2}}}',
   ],
   ['rocksDbProgress', bodies.rocksDbProgress, '{"checkResult":"ok","checkStatus":0}'],
 ] as unknown as [string, BodyCodec<never>, string][];

@@ -15,8 +15,8 @@ export type SlaveCommit = BodyOf<typeof slaveCommit>;
 const escapedMessages = body({
   /** The queue offsets from `from` up to `end`, for each delay level. */
   delayed: listOf(body({ level: whole, from: whole, end: whole })),
-  /** Messages before `logEnd` that were due after `fromMs` and until `untilMs`. */
-  timed: maybe(body({ fromMs: whole, untilMs: whole, logEnd: whole })),
+  /** Messages from `logStart` up to `logEnd` that were due after `fromMs` and until `untilMs`. */
+  timed: maybe(body({ fromMs: whole, untilMs: whole, logStart: whole, logEnd: whole })),
   /** Log offsets of messages in those ranges that no other group has taken. */
   held: listOf(whole),
   /** Log offsets of half messages. */

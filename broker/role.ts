@@ -34,6 +34,14 @@ export class BrokerRole {
     return this.#brokerId === MASTER_ID;
   }
 
+  /**
+   * Whether a reader must stay at `offset` although the queue begins later here. A slave may have
+   * removed files that its master still has, so only a master lets a reader skip messages.
+   */
+  leavesToMaster(queue: { readonly minOffset: number }, offset: number): boolean {
+    return !this.isMaster && offset < queue.minOffset;
+  }
+
   /** Runs `service` while the broker runs as a master. */
   whileMaster(service: RoleService): void {
     this.#masterServices.push(service);
@@ -73,16 +81,4 @@ export class BrokerRole {
   get #services(): readonly RoleService[] {
     return this.isMaster ? this.#masterServices : this.#slaveServices;
   }
-}
-
-/**
- * Whether a reader must stay at `offset` although the queue begins later here. A slave may have removed
- * files that its master still has, so only a master lets a reader skip messages.
- */
-export function isLeftToMaster(
-  role: Pick<BrokerRole, 'isMaster'>,
-  queue: { readonly minOffset: number },
-  offset: number,
-): boolean {
-  return !role.isMaster && offset < queue.minOffset;
 }

@@ -2,7 +2,7 @@
 
 import type { Host } from '../../protocol/mod.ts';
 import type { Clock, Log, Random } from '../../runtime/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory } from '../clients/held-memory.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -10,7 +10,6 @@ import type { BrokerConfig } from '../config.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
 import type { OffsetLimit } from '../offsets/offset-limit.ts';
-import type { BrokerRole } from '../role.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Intake } from '../storing/intake.ts';
 import type { TimerCounts } from '../timers/timer-counts.ts';
@@ -24,7 +23,7 @@ export interface PopParts {
   readonly log: Log;
   readonly random: Random;
   readonly config: BrokerConfig;
-  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };
   /** The address of this broker. */
   readonly host: Host;
   readonly store: MessageStore;

@@ -5,7 +5,6 @@
  */
 import { realTopicOf } from '../../protocol/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
-import { isLeftToMaster } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';
 import { isSameAttempt, lockedUntilMs } from './order-lock.ts';
 import type { PopParts } from './parts.ts';
@@ -127,8 +126,7 @@ export class Selection {
     const { messagesMax, isPeek } = this.#options;
     const { next = 0 } = queue;
     const isFull = this.#messages >= messagesMax || this.bytes >= BYTES_MAX;
-    if (isFull || next === stored.maxOffset || this.#isHeldBack(queue)) return next;
-    if (!isPeek && isLeftToMaster(this.#parts.role, stored, next)) return next;
+    if (isFull || next === stored.maxOffset || this.#isHeldBack(queue, stored)) return next;
     query.queue = stored;
     query.offset = next;
     query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));
@@ -160,9 +158,10 @@ export class Selection {
       : Number.POSITIVE_INFINITY;
   }
 
-  #isHeldBack({ checkpoints, inflight, lock }: GroupQueue): boolean {
-    const { clock, config } = this.#parts;
+  #isHeldBack({ checkpoints, inflight, lock, next }: GroupQueue, stored: ConsumeQueue): boolean {
+    const { clock, config, role } = this.#parts;
     const { attemptId, isOrdered } = this.#options;
+    if (next !== undefined && role.leavesToMaster(stored, next)) return true;
     if (isOrdered) {
       if (lock === undefined || isSameAttempt(lock, attemptId)) return false;
       const lockedMs = lockedUntilMs(lock) - clock.wallMs();

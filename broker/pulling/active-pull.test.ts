@@ -83,7 +83,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
   const pull = new ActivePull(
     {
       config: brokerConfig(),
-      role: { isMaster: true },
+      role: { leavesToMaster: () => false },
       store: {
         read,
         readAhead: () => false,

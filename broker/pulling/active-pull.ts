@@ -15,7 +15,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
-import { type BrokerRole, isLeftToMaster } from '../role.ts';
+import type { BrokerRole } from '../role.ts';
 import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { ColdReads } from './cold-reads.ts';
 import { HeldPull, type LongPolling } from './long-polling.ts';
@@ -59,7 +59,7 @@ export interface PullParts {
   readonly clock: Clock;
   readonly times: PullTimes;
   readonly config: BrokerConfig;
-  readonly role: Pick<BrokerRole, 'isMaster'>;
+  readonly role: Pick<BrokerRole, 'leavesToMaster'>;
   readonly store: Pick<
     MessageStore,
     'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
@@ -111,7 +111,7 @@ export class ActivePull extends HeldPull {
     const permit = terms.permit(parameters.queueId, parameters.connection.remote);
     const queue = permit.topic.stored.queue(parameters.queueId);
     const { deadlineMs, offset, startMs } = parameters;
-    const isLacking = isLeftToMaster(parts.role, queue, offset);
+    const isLacking = parts.role.leavesToMaster(queue, offset);
     super(queue, isLacking ? Math.min(deadlineMs, startMs + LACKING_MS) : deadlineMs);
     this.#parts = parts;
     this.#terms = terms;
@@ -267,7 +267,7 @@ export class ActivePull extends HeldPull {
     query.accepts = this.#accepts;
     store.read(query, read);
     this.#status = read.status;
-    if (!isLeftToMaster(this.#parts.role, queue, this.#offset)) return;
+    if (!this.#parts.role.leavesToMaster(queue, this.#offset)) return;
     this.#status = 'OFFSET_FOUND_NULL';
     read.nextOffset = queueOffset(this.#offset);
   }

@@ -12,6 +12,7 @@ export const pullNames = ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const;
 export type PullName = (typeof pullNames)[number];
 
 export interface PullHandlerParts extends PullParts, PermitParts {
+  readonly role: PullParts['role'] & PermitParts['role'];
   readonly otherBrokers: OtherBrokers;
   readonly knownTerms: KnownTerms;
   readonly offsetLimit: OffsetLimit;

@@ -33,7 +33,7 @@ export function actingHandlers(
       replication.onRegistered({ masterAddr: masterAddress, haServerAddr: masterHaAddress });
       if (startMs !== undefined) replication.leaveOtherThan(startMs);
       const follows = startMs !== undefined && replication.followed?.startMs === startMs;
-      return { header: { isHandedOver: follows && slave.isHandedOver } };
+      return { header: { isHandedOver: follows && slave.hasHandedOverTo(startMs) } };
     },
 
     TAKE_SLAVE_PROGRESS: ({ header, body }) => {

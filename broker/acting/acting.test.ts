@@ -10,8 +10,10 @@ import {
   SLAVE,
 } from '../../simulation/clusters/acting-pair.ts';
 import { controllerProgram } from '../../simulation/clusters/servers.ts';
+import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
 import { ADMIN, SERVERS } from '../../test/fakes/closed-cluster.ts';
+import { SlaveCommits } from './slave-commits.ts';
 
 const acting = { both: ACTING };
 const SYNC = ['brokerRole=SYNC_MASTER'];
@@ -262,6 +264,22 @@ test('a master is in no route and takes nothing while it cannot reach a slave th
     world.slave.kill();
     await world.sleep(3000);
     expect((await world.send('alone')).code).toBe(0);
+  }));
+
+test('a master returns although consumers commit at its slave without a pause', () =>
+  ActingWorld.run(acting, async (world) => {
+    for (let count = 0; count < 20; count++) await world.send(`m${count}`);
+    await world.killMaster();
+    await world.sleep(1000);
+    // After each hand-over, a newer commit is waiting already.
+    let offset = 10;
+    using _ = replace(SlaveCommits.prototype, 'forget', (forget, commits) => (sent) => {
+      forget(sent);
+      commits.onCommit(`${QUEUE.topic}@${QUEUE.consumerGroup}`, 0, offset + 1, offset++);
+    });
+    await world.commit(SLAVE, offset);
+    await returnOfMaster(world);
+    expect(await world.committed(MASTER)).toBe(20);
   }));
 
 test('a slave passes nothing on while it gets the log, even if the name server has lost the master', () =>

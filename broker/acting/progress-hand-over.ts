@@ -6,6 +6,8 @@ import { NetworkError } from '../../runtime/mod.ts';
 import { halvesOf } from '../offsets/consumer-offsets.ts';
 import type { FollowedMaster } from '../replication/fixed-master.ts';
 
+const COMMITS_A_REQUEST = 10_000;
+
 type Client = Pick<RemotingClient, 'request'>;
 
 /** Resolves with false if it must be tried again. `journalOffset`: how far the slave has applied it. */
@@ -17,21 +19,33 @@ export async function handOverProgress(
 ): Promise<boolean> {
   const { address, journalOffset, startMs } = master;
   try {
-    if (startMs === undefined) await commitEach(client, master, progress);
-    else {
+    if (startMs === undefined) {
+      await commitEach(client, master, progress);
+      return true;
+    }
+    for (const part of partsOf(progress)) {
       const { header } = await client.request(address, brokerRequests.TAKE_SLAVE_PROGRESS, {
         header: { startMs, journalOffset },
-        body: slaveProgress.encode(progress),
+        body: slaveProgress.encode(part),
       });
+      if (header.startMs === startMs) continue;
       // The master has restarted between the comparison of the logs and the connection, or since.
-      if (header.startMs !== startMs) onOtherProcess(header.startMs);
-      return header.startMs === startMs;
+      onOtherProcess(header.startMs);
+      return false;
     }
     return true;
   } catch (error) {
     if (error instanceof NetworkError || error instanceof RemoteRefusal) return false;
     throw error;
   }
+}
+
+function partsOf({ commits, escaped }: SlaveProgress): SlaveProgress[] {
+  const length = Math.max(1, Math.ceil(commits.length / COMMITS_A_REQUEST));
+  return Array.from({ length }, (_, index) => ({
+    commits: commits.slice(index * COMMITS_A_REQUEST, (index + 1) * COMMITS_A_REQUEST),
+    escaped: index === 0 ? escaped : undefined,
+  }));
 }
 
 /** For RocketMQ and older versions: commits each offset that has not changed at the master. */

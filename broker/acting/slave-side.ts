@@ -31,7 +31,6 @@ import { SlaveCommits } from './slave-commits.ts';
 const TICK_MS = 100;
 const ESCAPE_MS = 10;
 const SAVE_MS = 500;
-const COMMITS_A_REQUEST = 10_000;
 /** A master that is this much later than its heartbeat counts as lost. */
 const LATE_MS = 1000;
 
@@ -64,6 +63,8 @@ export class SlaveSide implements Saved<SlaveProgress> {
   #escaping: { readonly timer: Timer; readonly logEnd: number } | undefined;
   #timers: Timer[] = [];
   #isHandingOver = false;
+  /** The start time of the master that has taken all commits of one moment. */
+  #takenByStartMs: number | undefined;
   isUnsaved = false;
   /** Whether this slave stands in for its master. */
   isActing = false;
@@ -98,10 +99,17 @@ export class SlaveSide implements Saved<SlaveProgress> {
     return this.#escaping === undefined ? 0 : this.#courier.size;
   }
 
-  /** Whether the master has all that this slave has passed on, and no commit is waiting. */
-  get isHandedOver(): boolean {
-    const isBusy = this.isActing || this.#courier.isSending;
-    return !isBusy && this.#commits.isEmpty && this.#escapes.isEmpty;
+  /**
+   * Whether the master that started then may join the routes. Consumers commit here until it does, so
+   * it must not wait for a moment without commits.
+   */
+  hasHandedOverTo(startMs: number): boolean {
+    if (this.isActing || this.#courier.isSending || !this.#escapes.isEmpty) return false;
+    return this.#commits.isEmpty || this.#takenByStartMs === startMs;
+  }
+
+  get #hasProgress(): boolean {
+    return !this.#commits.isEmpty || !this.#escapes.isEmpty;
   }
 
   start(): void {
@@ -163,6 +171,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
   #tick(): void {
     const { config, pop, store } = this.#parts;
     const hasMaster = this.#hasMaster;
+    if (!hasMaster) this.#takenByStartMs = undefined;
     pop.standIn(!hasMaster && (config.slaveReadEnable || config.enableSlaveActingMaster));
     if (config.enableSlaveActingMaster) this.#chooseToAct(hasMaster);
     const mayEscape = this.isActing && config.enableRemoteEscape;
@@ -218,9 +227,8 @@ export class SlaveSide implements Saved<SlaveProgress> {
     const { client, journal, replication } = this.#parts;
     const master = replication.followed;
     if (master === undefined || this.#isHandingOver) return;
-    if (this.#courier.isSending || this.isHandedOver) return;
-    const commits = this.#commits.all().slice(0, COMMITS_A_REQUEST);
-    const progress = { commits, escaped: this.#escapes.toBody() };
+    if (this.#courier.isSending || !this.#hasProgress) return;
+    const progress = this.toBody();
     this.#isHandingOver = true;
     const to = { ...master, journalOffset: journal.position };
     const isTaken = await handOverProgress(client, to, progress, (startMs) =>
@@ -228,7 +236,8 @@ export class SlaveSide implements Saved<SlaveProgress> {
     );
     this.#isHandingOver = false;
     if (!isTaken) return;
-    this.#commits.forget(commits);
+    this.#takenByStartMs = master.startMs;
+    this.#commits.forget(progress.commits);
     if (this.#escaping === undefined) this.#escapes = new Escapes();
     this.#onChange();
   }
@@ -238,7 +247,7 @@ export class SlaveSide implements Saved<SlaveProgress> {
     this.#stopEscaping();
     this.#parts.pop.standIn(false);
     this.#fitToLog();
-    this.isUnsaved ||= !this.isHandedOver;
+    this.isUnsaved ||= this.isActing || this.#hasProgress;
     this.#file.saveNow();
   }
 

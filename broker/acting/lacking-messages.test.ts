@@ -1,6 +1,6 @@
 /** A slave may lack messages that its master has. They are not skipped. */
 import { expect, test } from 'vitest';
-import { responseCodes } from '../../protocol/mod.ts';
+import { decodeRecords, responseCodes } from '../../protocol/mod.ts';
 import { ACTING, MASTER, OTHER, SLAVE } from '../../simulation/clusters/acting-pair.ts';
 import { STORE } from '../../simulation/clusters/servers.ts';
 import { ActingWorld, QUEUE } from '../../test/fakes/acting-world.ts';
@@ -52,6 +52,27 @@ test('a POP group that is before the log of the slave waits for the master', () 
     world.master.restart();
     await world.sleep(4000);
     expect(await world.committed(MASTER)).toBe(2);
+  }));
+
+test('a POP group that begins with the first message does not take that of the slave for it', () =>
+  withShorterLog(async (world) => {
+    const group = { consumerGroup: 'newcomers' };
+    await world.ask(MASTER, 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP', {}, '{"groupName":"newcomers"}');
+    await world.killMaster();
+    await world.sleep(1000);
+    const pop = {
+      ...QUEUE,
+      ...group,
+      maxMsgNums: 1,
+      invisibleTime: 5000,
+      pollTime: 0,
+      initMode: 0,
+    };
+    await world.ask(SLAVE, 'POP_MESSAGE', pop);
+    world.master.restart();
+    await world.sleep(4000);
+    const [first] = decodeRecords((await world.ask(MASTER, 'POP_MESSAGE', pop)).body);
+    expect(first?.queueOffset).toBe(0);
   }));
 
 test('a slave keeps the messages of a topic until its master deletes it', () =>

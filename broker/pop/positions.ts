@@ -45,8 +45,9 @@ export function positionsIn(
 }
 
 /** RocketMQ's rule for skipping: all of a young queue, otherwise from its last message on. */
-function firstOffset({ config, store }: PopParts, queue: ConsumeQueue, skips: boolean): number {
-  if (!skips) return queue.minOffset;
+function firstOffset(parts: PopParts, queue: ConsumeQueue, skips: boolean): number {
+  const { config, role, store } = parts;
+  if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.minOffset;
   if (config.initPopOffsetByCheckMsgInMem && queue.minOffset === 0) {
     const read = new QueueRead();
     store.read(Object.assign(new QueueQuery(), { queue, messagesMax: 1 }), read);

@@ -28,7 +28,7 @@ export async function handOverProgress(
         header: { startMs, journalOffset },
         body: slaveProgress.encode(part),
       });
-      if (header.startMs === startMs) continue;
+      if (header.startMs === master.startMs) continue;
       // The master has restarted between the comparison of the logs and the connection, or since.
       onOtherProcess(header.startMs);
       return false;

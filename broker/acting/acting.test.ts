@@ -266,6 +266,23 @@ test('a master is in no route and takes nothing while it cannot reach a slave th
     expect((await world.send('alone')).code).toBe(0);
   }));
 
+test('a master with a new disk waits, and follows its slave after a failover by hand', () =>
+  ActingWorld.run(acting, async (world) => {
+    await world.send('kept');
+    await world.killMaster();
+    world.master.replaceDisk();
+    world.master.restart();
+    await world.sleep(5000);
+    expect((await world.send('early')).code).not.toBe(0);
+    world.master.kill();
+    world.slave.kill();
+    world.startBroker(world.slave, ['brokerName=a', ...ACTING]);
+    await world.sleep(1000);
+    world.startBroker(world.master, ['brokerName=a', 'brokerRole=SLAVE', 'brokerId=1', ...ACTING]);
+    await world.sleep(5000);
+    expect([await world.bodies(SLAVE), await world.bodies(MASTER)]).toEqual([['kept'], ['kept']]);
+  }));
+
 test('a master returns although consumers commit at its slave without a pause', () =>
   ActingWorld.run(acting, async (world) => {
     for (let count = 0; count < 20; count++) await world.send(`m${count}`);

@@ -11,6 +11,7 @@ import { topologies } from '../../test/processes/topologies.ts';
 import { check, surveyMachine } from './check.ts';
 import { manifestOf } from './manifest.ts';
 import { reportOf, reportText } from './report.ts';
+import { DATA_ELSEWHERE } from './settings.ts';
 import { Survey } from './survey.ts';
 import { GUIDE, TOPOLOGIES } from './topology.ts';
 
@@ -97,12 +98,26 @@ test('each topology has its section in the guide', () => {
   for (const anchor of Object.values(TOPOLOGIES)) expect(anchors).toContain(`##-${anchor}`);
 });
 
-test('every refused key blocks, and every unsupported one differs', () => {
+test('every refused key blocks, and every unsupported one differs or blocks', () => {
   const { refused, unsupported = {} } = brokerElsewhere;
   const keys = Object.keys({ ...refused, ...unsupported });
   const { said } = checked({ 'broker.conf': keys.map((key) => `${key}=other\n`).join('') });
   for (const key of Object.keys(refused)) expect(said('blocks')).toContain(`${key} is`);
-  for (const key of Object.keys(unsupported)) expect(said('differs')).toContain(`${key} is`);
+  for (const key of Object.keys(unsupported)) {
+    expect(said(key in DATA_ELSEWHERE ? 'blocks' : 'differs')).toContain(`${key} is`);
+  }
+});
+
+test.each([
+  'enableLmq=true',
+  'messageStorePlugIn=org.apache.rocketmq.tieredstore.TieredMessageStore',
+  'popConsumerKVServiceEnable=true',
+  'popConsumerKVServiceInit=true',
+  'rocksdbCQDoubleWriteEnable=true',
+])('%s blocks without a look at the store, which has data that Gantry does not read', (line) => {
+  const off = line.replace('true', 'false').replace(/org.*/, '');
+  expect(checked({ 'broker.conf': line }).said('blocks')).toMatch(/ is ".*Then remove this key$/);
+  expect(checked({ 'broker.conf': off }).said('blocks')).toBe('');
 });
 
 test('a typo and a contradiction block; a key without meaning does not', () => {

@@ -33,6 +33,20 @@ export const OTHER_DEFAULTS: Readonly<Record<string, string>> = {
   syncBrokerMetadataPeriod: '5000',
 };
 
+const POPPED = 'run `mqadmin exportPopRecord`, stop RocketMQ, and remove the folder kvStore';
+
+/**
+ * Gantry starts with these keys. But RocketMQ then keeps data where Gantry does not read it, also if
+ * the check cannot see the store. Each has what to do about that data.
+ */
+export const DATA_ELSEWHERE: Readonly<Record<string, string>> = {
+  enableLmq: 'keep their messages on a broker of RocketMQ',
+  messageStorePlugIn: 'let consumers read the messages that only the plug-in has',
+  popConsumerKVServiceEnable: POPPED,
+  popConsumerKVServiceInit: POPPED,
+  rocksdbCQDoubleWriteEnable: 'stop RocketMQ, and remove the folder consumequeue',
+};
+
 /** Keys whose values may have a password inside, though they are no secret options. */
 const MAY_BE_SECRET = /password|secret|credential|token|socks|header|user$/i;
 
@@ -105,7 +119,10 @@ function judgeSetting<T extends Options>(
     return false;
   }
   if (reading.kind === 'as it is') return true;
-  if (reading.remark !== undefined) survey.add('differs', subject, shown(reading.remark));
+  const remedy = DATA_ELSEWHERE[key];
+  if (remedy !== undefined) {
+    survey.add('blocks', subject, `${reading.remark}; ${remedy}. Then remove this key`);
+  } else if (reading.remark !== undefined) survey.add('differs', subject, shown(reading.remark));
   else if (reading.kind === 'no effect' && !isRunning) {
     survey.add('works', subject, `${key} has no meaning here, and is ignored`);
   }

@@ -121,11 +121,37 @@ test('a new disk does not follow a leader that no other member confirms', () => 
 
 test('a leader without a majority has stepped down when the others elect', () => {
   const group = new Group({ a: {}, b: {}, c: {} });
-  const [leader] = group.run(TIMEOUT);
+  const [leader] = group.run(6 * TIMEOUT);
   group.reaches = ({ from, to }) => from !== leader && to !== leader;
   for (let tick = 0; tick < 3 * TIMEOUT; tick++) expect(group.run(1).length).toBeLessThan(2);
   expect(group.leaders).toHaveLength(1);
   expect(group.leaders).not.toContain(leader);
+});
+
+test('a new leader waits for followers that save its term, and knows that it may be deposed', () => {
+  const group = new Group({ a: {}, b: short });
+  expect(group.run(TIMEOUT)).toEqual(['a']);
+  const leader = group.nodes.get('a');
+  expect(leader?.mayBeDeposed).toBe(false);
+  group.reaches = () => false;
+  expect(group.run(3 * TIMEOUT)).toEqual(['a']);
+  expect(leader?.mayBeDeposed).toBe(true);
+  expect(group.run(2 * TIMEOUT)).toEqual([]);
+});
+
+test.each([
+  [0, 0],
+  [2 * TIMEOUT, 6 * TIMEOUT],
+  [100 * TIMEOUT, 10 * TIMEOUT],
+])('after a save of %i ticks, a candidate waits %i ticks for votes', (tookTicks, waitTicks) => {
+  const node = new Group({}).start('a', {});
+  node.step({ kind: 'take-over', from: 'c', to: 'a', term: 5 });
+  node.onSaved({ term: 6, votedFor: 'a' }, tookTicks);
+  node.takeMessages();
+  let ticks = 0;
+  for (; node.takeMessages().length === 0; ticks++) node.tick();
+  expect(ticks).toBeGreaterThanOrEqual(Math.max(waitTicks, TIMEOUT));
+  expect(ticks).toBeLessThanOrEqual(Math.max(waitTicks, 2 * TIMEOUT));
 });
 
 test('a member that cannot hear the leader does not end its term', () => {

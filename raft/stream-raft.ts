@@ -32,6 +32,15 @@ import { covers, Voter, type VoterOptions } from './voter.ts';
 const NEW_GROUP_TIMEOUTS = 10;
 /** Election timeouts without a leader before a node campaigns that is not fit. */
 const UNFIT_TIMEOUTS = 4;
+/**
+ * Election timeouts for which a new leader waits for silent followers. They sync files at the start
+ * of each term, so on slow disks every further term would end in the same way.
+ */
+const NEW_TERM_TIMEOUTS = 5;
+/** After its own save, a node waits for those of the others: a vote, and the term in two logs. */
+const SAVES_AWAITED = 3;
+/** One very slow save must not keep a node from campaigns for longer than these election timeouts. */
+const SAVES_TIMEOUTS_MAX = 10;
 
 export interface StreamedLog {
   /** `lastIndex` is the end of the log. */
@@ -67,6 +76,9 @@ export class StreamRaft {
   /** Only while this node leads. */
   #followers: Map<string, Follower> | undefined;
   #round = 0;
+  /** This node does not campaign by itself before these ticks have passed. */
+  #patientTicks = 0;
+  #leaderTicks = 0;
   #leaderlessTicks = 0;
   #hasSeenData = false;
 
@@ -111,6 +123,15 @@ export class StreamRaft {
     return this.#followers !== undefined;
   }
 
+  /** On a leader: no majority has answered for an election timeout, so there may be another leader. */
+  get mayBeDeposed(): boolean {
+    const { electionTicks, members } = this.#options;
+    return !isMajority(
+      members,
+      (id) => (this.#followers?.get(id)?.silentTicks ?? 0) < electionTicks,
+    );
+  }
+
   /** The leader whose log this node may copy and acknowledge. */
   get leaderToFollow(): string | undefined {
     return this.isLeader || this.#isBehind ? undefined : this.leader;
@@ -125,9 +146,10 @@ export class StreamRaft {
   tick(): void {
     const voter = this.#voter;
     voter.elapsedTicks++;
+    this.#patientTicks = Math.max(0, this.#patientTicks - 1);
     this.#leaderlessTicks = this.leader === undefined ? this.#leaderlessTicks + 1 : 0;
     if (this.#followers !== undefined) this.#tickLeader(this.#followers);
-    else if (!voter.hasTimedOut) return;
+    else if (!voter.hasTimedOut || this.#patientTicks > 0) return;
     else if (this.#log.isFit() || this.#hasWaited(UNFIT_TIMEOUTS)) {
       voter.campaign(Election.preVote());
     } else voter.follow(undefined);
@@ -181,8 +203,11 @@ export class StreamRaft {
     return isSaved ? undefined : { term, votedFor, ...(this.#isBehind && { isBehind: true }) };
   }
 
-  onSaved(vote: Vote): void {
+  /** `tookTicks` is the time of the save. The disks of the others may be as slow. */
+  onSaved(vote: Vote, tookTicks = 0): void {
+    const ticksMax = SAVES_TIMEOUTS_MAX * this.#options.electionTicks;
     this.#saved = vote;
+    this.#patientTicks = Math.min(SAVES_AWAITED * tookTicks, ticksMax);
   }
 
   get #mayLackEntries(): boolean {
@@ -207,6 +232,7 @@ export class StreamRaft {
     const { id: ownId, members } = this.#options;
     const others = members.filter(({ id }) => id !== ownId);
     this.#isBehind = false;
+    this.#leaderTicks = 0;
     this.#followers = new Map(
       others.map(({ id }) => [id, { round: 0, silentTicks: 0, isFit: false }]),
     );
@@ -215,9 +241,10 @@ export class StreamRaft {
 
   /** A leader steps down when no majority has answered for an election timeout (check quorum). */
   #tickLeader(followers: ReadonlyMap<string, Follower>): void {
-    const { electionTicks, heartbeatTicks, members } = this.#options;
+    const { electionTicks, heartbeatTicks } = this.#options;
     for (const follower of followers.values()) follower.silentTicks++;
-    if (!isMajority(members, (id) => (followers.get(id)?.silentTicks ?? 0) < electionTicks)) {
+    this.#leaderTicks++;
+    if (this.mayBeDeposed && this.#leaderTicks >= NEW_TERM_TIMEOUTS * electionTicks) {
       this.stepDown();
     } else if (this.#voter.elapsedTicks >= heartbeatTicks) this.#sendHeartbeats(followers);
   }

@@ -32,11 +32,13 @@ export class Elections {
   readonly #parts: ElectionsParts;
   readonly #file: VoteFile;
   readonly #unsaved: SampledWarning;
+  readonly #tickMs: number;
   #timer: Timer | undefined;
 
   constructor(parts: ElectionsParts) {
     const { config, replication, runtime, store } = parts;
     this.#parts = parts;
+    this.#tickMs = config.dLegerElectionTimeoutMillis / ELECTION_TICKS;
     this.#file = new VoteFile(runtime.disk, config);
     this.#unsaved = new SampledWarning(runtime, 'Cannot save the term: this broker does not vote');
     const vote = this.#file.load(replication.position.lastTerm);
@@ -64,8 +66,8 @@ export class Elections {
   }
 
   start(): void {
-    const { config, onTick, runtime } = this.#parts;
-    this.#timer = runtime.clock.every(config.dLegerElectionTimeoutMillis / ELECTION_TICKS, () => {
+    const { onTick, runtime } = this.#parts;
+    this.#timer = runtime.clock.every(this.#tickMs, () => {
       this.#run(() => this.raft.tick());
       onTick();
     });
@@ -96,6 +98,8 @@ export class Elections {
   #saveVote(): boolean {
     const vote = this.raft.unsavedVote;
     if (vote === undefined) return true;
+    const { clock } = this.#parts.runtime;
+    const startMs = clock.monotonicMs();
     try {
       this.#file.save(vote);
     } catch (error) {
@@ -103,7 +107,7 @@ export class Elections {
       this.#unsaved.raise({ reason: error.message });
       return false;
     }
-    this.raft.onSaved(vote);
+    this.raft.onSaved(vote, Math.floor((clock.monotonicMs() - startMs) / this.#tickMs));
     return true;
   }
 }

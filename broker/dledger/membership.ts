@@ -32,8 +32,6 @@ export interface DledgerMembershipParts extends Omit<LeadershipParts, 'elections
 }
 
 export class DledgerMembership implements GroupMembership {
-  /** A leader without a majority steps down as soon as another one could be elected. */
-  readonly mayBeDeposed = false;
   hasRole = false;
   master: Address | undefined;
   readonly #parts: DledgerMembershipParts;
@@ -98,6 +96,10 @@ export class DledgerMembership implements GroupMembership {
 
   get epochs(): readonly Epoch[] {
     return this.#parts.replication.epochs.all;
+  }
+
+  get mayBeDeposed(): boolean {
+    return this.#elections.raft.mayBeDeposed;
   }
 
   get isCutOff(): boolean {

@@ -125,6 +125,28 @@ test('stores of RocketMQ that have kept different files become a group with cont
   expect(await group.send('plain')).toBe(10);
 });
 
+test('the snapshot of any one member begins a group with controllers', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('entry');
+  await group.simulation.run(500);
+  const before = await group.served();
+  const [a, b, c] = group.machines as [Host, Host, Host];
+  const snapshot = b.snapshot();
+  for (const host of group.brokers) {
+    host.kill();
+    host.replaceDisk(host === a ? snapshot : undefined);
+  }
+
+  addController(group);
+  for (const host of [a, b, c]) {
+    group.start(host);
+    await group.simulation.run(3000);
+  }
+  expect(await group.send('plain', a)).toBe(1);
+  await group.simulation.run(500);
+  expect(await group.served(c)).toEqual([...before, expect.stringMatching(/^plain@/)]);
+});
+
 test('a broker that was converted by mistake, and took no message, follows its group again', async () => {
   const group = await DledgerWorld.of(3);
   await group.send('before');

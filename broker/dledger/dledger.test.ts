@@ -211,5 +211,6 @@ test('the simulation notices a master that waits for no follower', async () => {
   using _ = replace(Replicas.prototype, 'endOf', () => () => Number.MAX_SAFE_INTEGER);
   const topology = { create: (seed: number) => new DledgerCluster(seed), events: dledgerEvents };
   const { violation } = await liveWholeLife(1, ['master cut off from its replicas'], { topology });
-  expect(violation).toMatch(/is lost|lacks the confirmed log/);
+  // The first thing that is missed may be a message, or a change of a topic or a group.
+  expect(violation).toMatch(/is lost|lacks the confirmed log|is \d+, expected \d+/);
 });

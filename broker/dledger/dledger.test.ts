@@ -199,6 +199,20 @@ test('a broker with other peers, or one of RocketMQ, is refused with the reason'
   expect(remark).toContain('cannot have brokers of both RocketMQ and Gantry');
 });
 
+test('a new master that is cut off renews no lock, though it has not stepped down yet', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('first');
+  const [master, ...others] = group.roles;
+  const mqSet = [{ brokerName: 'group', queueId: 0, topic: 'orders' }];
+  const body = JSON.stringify({ clientId: 'one', consumerGroup: 'readers', mqSet });
+  const lock = () => group.simulation.settle(group.clientOf(master).ask('LOCK_BATCH_MQ', {}, body));
+  expect((await lock())?.body.toString()).toContain('orders');
+  for (const { name } of others) group.simulation.network.partition(master.name, name);
+  await group.simulation.run(1100);
+  expect((await lock())?.remark).toContain('this broker is cut off from its group');
+  expect(group.brokerOn(master)?.role.isMaster).toBe(true);
+});
+
 test('a master whose log nobody can copy steps down', async () => {
   const group = await DledgerWorld.of(3);
   using _ = replace(Replicas.prototype, 'start', () => () => undefined);

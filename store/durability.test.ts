@@ -440,3 +440,18 @@ test('a start that knows of no confirmed message holds back only as many as can 
   await driven.open({ pendingMax: 3, confirmBy: () => 0 });
   expect(driven.served()).toHaveLength(8);
 });
+
+test('a topic that begins again in the log confirms nothing, at this start or the next', async () => {
+  const driven = new DrivenStore();
+  await driven.open();
+  driven.put({ topic: 'orders' });
+  driven.store.removeTopic('orders');
+  driven.put({ topic: 'orders' });
+  driven.kill();
+  await driven.remove('checkpoint');
+  for (let start = 0; start < 2; start++) {
+    await driven.open({ confirmBy: () => 0 });
+    expect(driven.store.confirmOffset).toBe(0);
+    await driven.close();
+  }
+});

@@ -162,7 +162,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     onRegistered: (newestMs) => appender.noteTime(newestMs),
     onTorn: (end) => repair.log.suspect(end),
   });
-  const knownEnd = Math.max(found.confirmedEnd, dispatch.end);
+  const knownEnd = Math.max(found.confirmedEnd, dispatch.confirmedEnd);
   return {
     runtime,
     options,

@@ -13,6 +13,7 @@ import type { Checkpoint } from './checkpoint.ts';
 
 export interface CheckpointSnapshot {
   readonly logOffset: number;
+  readonly confirmOffset: number;
   readonly timeMs: number;
   readonly index: IndexMark | undefined;
 }
@@ -43,6 +44,7 @@ export function takeSnapshot({
   });
   return {
     logOffset: dispatch.end,
+    confirmOffset: dispatch.confirmedEnd,
     timeMs: Math.max(dispatch.lastTimestamp, checkpoint.newestMs),
     index: index?.mark(),
   };
@@ -51,14 +53,14 @@ export function takeSnapshot({
 /** Puts the snapshot into the checkpoint, which the caller must sync. */
 export function saveSnapshot(
   { checkpoint, queues }: SnapshotParts,
-  { logOffset, timeMs, index }: CheckpointSnapshot,
+  { logOffset, confirmOffset, timeMs, index }: CheckpointSnapshot,
 ): void {
   checkpoint.set(
     {
       logMs: timeMs,
       queueMs: timeMs,
       indexMs: index === undefined ? 0 : endTimeOf(index),
-      confirmOffset: logOffset,
+      confirmOffset,
     },
     { logOffset, topics: queues.countFolders(), index },
   );

@@ -2,8 +2,8 @@
  * Adds confirmed messages of the log to their queues and to the index.
  *
  * Invariant: queues and index hold exactly the messages that end at or before `end`, and `end`
- * never passes the confirm offset. So messages that consumers have seen are not cut from the log
- * later.
+ * passes the confirm offset only by `advanceEarly`. So messages that consumers have seen are not cut
+ * from the log later.
  */
 
 import type { MessageIndex } from '../index/message-index.ts';
@@ -25,7 +25,9 @@ export class Dispatch {
   readonly #grown: ConsumeQueue[] = [];
   /** Log offset after the last message in queues and index. */
   end = 0;
-  /** Log offset of that message; -1 if there is none. */
+  /** The part up to here is known to be confirmed; at most `end`. */
+  confirmedEnd = 0;
+  /** Log offset of the last message; -1 if there is none. */
   lastRecord = -1;
   /** Store time of that message; 0 if there is none. */
   lastTimestamp = 0;
@@ -47,8 +49,14 @@ export class Dispatch {
    * once.
    */
   advance(confirmed: number): void {
+    this.advanceEarly(confirmed);
+    this.confirmedEnd = Math.max(this.confirmedEnd, Math.min(this.end, confirmed));
+  }
+
+  /** Like `advance`, for a queue that is about to change: the messages may still be cut. */
+  advanceEarly(offset: number): void {
     const { pending } = this;
-    while (pending.firstEnd <= confirmed) this.#move();
+    while (pending.firstEnd <= offset) this.#move();
     const grown = this.#grown;
     for (let index = 0; index < grown.length; index++) {
       const queue = grown[index] as ConsumeQueue;
@@ -84,6 +92,7 @@ export class Dispatch {
   /** Called after queues and index were cut: they hold the messages that end at or before `end`. */
   rewindTo(end: number, lastRecord: number): void {
     this.end = end;
+    this.confirmedEnd = Math.min(this.confirmedEnd, end);
     this.lastRecord = lastRecord;
   }
 

@@ -123,7 +123,7 @@ export class Replay {
       return false;
     }
     // Dispatch pending messages first: they belong before the change.
-    dispatch.advance(logOffset);
+    dispatch.advanceEarly(logOffset);
     extents.note(queue);
     if (queueOffset === 0) {
       // The topic was deleted and created again.

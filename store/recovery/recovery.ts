@@ -115,7 +115,7 @@ function extendToExtents({ dispatch, extents, queues }: RecoveryParts): void {
     const end = extents.find(queue.topic.name, queue.queueId)?.end ?? 0;
     if (queue.nextOffset >= end) continue;
     // Dispatch pending messages first: they belong before the missing entries.
-    dispatch.advance(Number.MAX_SAFE_INTEGER);
+    dispatch.advanceEarly(Number.MAX_SAFE_INTEGER);
     queues.leaveHole(queue, end);
   }
   queues.isRecovered = true;
@@ -252,9 +252,10 @@ function replay(
   start: number,
   { confirmOffset, ...options }: Scan,
 ): Recovered {
-  const { dispatch, log, segments } = parts;
+  const { checkpoint, dispatch, log, segments } = parts;
   const records = new Replay(parts, start);
   dispatch.end = start;
+  dispatch.confirmedEnd = checkpoint.point === undefined ? start : Math.min(start, confirmOffset);
   const end = new LogScan(segments).run(
     start,
     (record) => {

@@ -21,7 +21,7 @@ import { ElapsedDelay } from './elapsed-delay.ts';
 export interface DelayedQueueParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isIntact'>;
+  readonly store: Pick<MessageStore, 'appendedEnd' | 'findRecord' | 'isIntact' | 'writtenEnd'>;
   readonly topics: Topics;
   readonly intake: Intake;
   readonly sent: SendCounts;
@@ -142,9 +142,17 @@ export class DelayedQueue {
       return false;
     }
     this.#open++;
-    sent.delivered(copy.topic, intake.output.logEnd - intake.output.logOffset);
-    intake.whenStored((result) => this.#onResult(offset, result === 'lost'));
+    const { logEnd } = intake.output;
+    sent.delivered(copy.topic, logEnd - intake.output.logOffset);
+    intake.whenStored((result) =>
+      this.#onResult(offset, result === 'lost' && !this.#keeps(logEnd)),
+    );
     return true;
+  }
+
+  /** A former master keeps its copies if it is elected again. A cut sets the progress back. */
+  #keeps(logEnd: number): boolean {
+    return this.#isStopped && logEnd <= this.#parts.store.writtenEnd;
   }
 
   /** Returns false if the queue is damaged at this offset; its repair is then started. */

@@ -76,6 +76,27 @@ test('a killed master is replaced without an election timeout, and its messages 
   expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
 });
 
+test.each(['is elected again', 'must cut its log first'])(
+  'delayed messages of a master that was cut off come once if it %s',
+  async (fate) => {
+    const group = await DledgerWorld.of(3);
+    const [master, ...others] = group.roles;
+    const { simulation } = group;
+    await simulation.run(6000);
+    await simulation.settle(group.clientOf(master).send('orders', 'late', 'DELAY\u00011\u0002'));
+    await simulation.run(300);
+    if (fate === 'is elected again') for (const host of others) host.kill();
+    else for (const host of others) simulation.network.partition(master.name, host.name);
+    await simulation.run(3000);
+    simulation.network.heal();
+    if (fate === 'is elected again') group.start(others[0]);
+    await simulation.run(3000);
+    if (group.master !== master) await group.handOverTo(master);
+    await simulation.run(2000);
+    expect(await group.served()).toEqual([expect.stringMatching(/^late@/)]);
+  },
+);
+
 test('a broker keeps its messages if the others have lost their disks and begun again', async () => {
   const group = await DledgerWorld.of(3);
   await group.send('kept');

@@ -91,7 +91,16 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   const { pop } = parts.delivery;
   const { offsetLimit } = parts.tables;
   const isCatchingUp = (): boolean => parts.group.membership?.isCatchingUp === true;
-  const ordinary = offsetHandlers({ topics, groups, offsets, offsetLimit, store, isCatchingUp });
+  const { role } = parts.group;
+  const ordinary = offsetHandlers({
+    role,
+    topics,
+    groups,
+    offsets,
+    offsetLimit,
+    store,
+    isCatchingUp,
+  });
   return {
     ...clientHandlers(clients),
     ...pullHandlers(pulling),

@@ -75,6 +75,19 @@ test('a POP group that begins with the first message does not take that of the s
     expect(first?.queueOffset).toBe(0);
   }));
 
+test('a new group does not start at the end of a queue that only the slave has removed', () =>
+  withShorterLog(async (world) => {
+    await world.putTopic(MASTER, 'filler');
+    for (let count = 0; count < 30; count++) {
+      await world.send('filler'.padEnd(15_000), {}, { topic: 'filler' });
+    }
+    await world.sleep(15_000);
+    expect((await world.ask(SLAVE, 'GET_MIN_OFFSET', QUEUE)).fields['offset']).toBe('30');
+    const asked = { consumerGroup: 'newcomers', setZeroIfNotFound: true };
+    expect(await world.committed(MASTER, asked)).toBe(0);
+    expect(await world.committed(SLAVE, asked)).toBeUndefined();
+  }));
+
 test('a slave keeps the messages of a topic until its master deletes it', () =>
   ActingWorld.run({ both: ACTING }, async (world) => {
     const deleteAt = (broker: string) => world.ask(broker, 'DELETE_TOPIC_IN_BROKER', QUEUE);

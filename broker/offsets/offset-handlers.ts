@@ -1,13 +1,14 @@
 /** Requests about offsets: those committed by groups, and the ends of queues. */
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import type { MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
 import type { OffsetLimit } from './offset-limit.ts';
 
 export interface OffsetParts {
+  readonly role: { leavesToMaster(queue: ConsumeQueue, offset: number): boolean };
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
@@ -41,6 +42,10 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       : undefined;
   };
 
+  /** A slave cannot know that of a queue whose messages it has removed. */
+  const isEmpty = (queue: ConsumeQueue): boolean =>
+    queue.minOffset === queue.maxOffset && !parts.role.leavesToMaster(queue, 0);
+
   return {
     QUERY_CONSUMER_OFFSET: ({ header }) => {
       const { consumerGroup, topic, queueId, setZeroIfNotFound } = header;
@@ -54,7 +59,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       // So it does in an empty queue: a client that asked for the end later would skip the messages
       // that come in between. Otherwise the client decides where to start.
       const queue = setZeroIfNotFound === false ? undefined : queueOf(header);
-      if (queue !== undefined && (queue.minOffset <= 0 || queue.minOffset === queue.maxOffset)) {
+      if (queue !== undefined && (queue.minOffset <= 0 || isEmpty(queue))) {
         return { header: { offset: Math.max(0, queue.minOffset) } };
       }
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');

@@ -33,7 +33,8 @@ export function actingHandlers(
       replication.onRegistered({ masterAddr: masterAddress, haServerAddr: masterHaAddress });
       if (startMs !== undefined) replication.leaveOtherThan(startMs);
       const follows = startMs !== undefined && replication.followed?.startMs === startMs;
-      return { header: { isHandedOver: follows && slave.hasHandedOverTo(startMs) } };
+      const isHandedOver = follows && slave.hasHandedOverTo(startMs);
+      return { header: { isHandedOver, hasOnlyCopy: replication.hasOnlyCopy } };
     },
 
     TAKE_SLAVE_PROGRESS: ({ header, body }) => {

@@ -274,13 +274,30 @@ test('a master with a new disk waits, and follows its slave after a failover by 
     world.master.restart();
     await world.sleep(5000);
     expect((await world.send('early')).code).not.toBe(0);
-    world.master.kill();
     world.slave.kill();
+    await world.sleep(3000);
+    expect((await world.send('while the slave is down')).code).not.toBe(0);
     world.startBroker(world.slave, ['brokerName=a', ...ACTING]);
-    await world.sleep(1000);
+    await world.sleep(3000);
+    expect((await world.send('beside the new master')).code).not.toBe(0);
+    world.master.kill();
     world.startBroker(world.master, ['brokerName=a', 'brokerRole=SLAVE', 'brokerId=1', ...ACTING]);
     await world.sleep(5000);
     expect([await world.bodies(SLAVE), await world.bodies(MASTER)]).toEqual([['kept'], ['kept']]);
+  }));
+
+test('a master stops waiting for a slave with other messages when that has an empty store', () =>
+  ActingWorld.run(acting, async (world) => {
+    await world.send('given up');
+    await world.killMaster();
+    world.master.replaceDisk();
+    world.master.restart();
+    await world.sleep(3000);
+    world.slave.kill();
+    world.slave.replaceDisk();
+    world.slave.restart();
+    await world.sleep(3000);
+    expect((await world.send('new')).code).toBe(0);
   }));
 
 test('a master returns although consumers commit at its slave without a pause', () =>

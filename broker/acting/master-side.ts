@@ -49,6 +49,8 @@ export class MasterSide implements OffsetWatcher {
   readonly #parts: MasterSideParts;
   /** A slave that has not applied the journal beyond this offset may have missed a reset. */
   #resetAt = 0;
+  /** By broker id: slaves with messages that this master has lost. It waits even if they are down. */
+  readonly #keepers = new Map<number, string>();
   #timer: Timer | undefined;
   #isAsking = false;
   #warnMs = 0;
@@ -133,9 +135,11 @@ export class MasterSide implements OffsetWatcher {
   async #askSlaves(): Promise<void> {
     const { clock, log, members, onOnline } = this.#parts;
     if (members.addresses === undefined) return;
-    const slaves = members.othersThan(0);
+    const slaves = [...new Map([...this.#keepers, ...members.addresses])].filter(
+      ([id]) => id !== 0,
+    );
     this.#isAsking = true;
-    const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(slave)));
+    const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(...slave)));
     this.#isAsking = false;
     if (this.#timer === undefined) return;
     const awaited = slaves.filter((_, index) => isDone[index] !== true);
@@ -147,14 +151,14 @@ export class MasterSide implements OffsetWatcher {
       log.warn(
         'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline',
         {
-          slaves: awaited.join(' '),
+          slaves: awaited.map(([, address]) => address).join(' '),
         },
       );
     }
   }
 
   /** RocketMQ's slaves hand nothing over, and older versions of Gantry never act as master. */
-  async #hasHandedOver(slave: string): Promise<boolean> {
+  async #hasHandedOver(id: number, slave: string): Promise<boolean> {
     const { addresses, client, replication } = this.#parts;
     try {
       const { header } = await client.request(slave, brokerRequests.EXCHANGE_BROKER_HA_INFO, {
@@ -162,7 +166,8 @@ export class MasterSide implements OffsetWatcher {
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: ASK_MS,
       });
-      return header.isHandedOver !== false;
+      if (header.hasOnlyCopy === true) this.#keepers.set(id, slave);
+      return header.isHandedOver ?? !this.#keepers.has(id);
     } catch (error) {
       if (error instanceof NetworkError || error instanceof RemoteRefusal) return false;
       throw error;

@@ -71,6 +71,8 @@ export abstract class MasterSlaveReplication implements Replication {
   /** Of the master's last answer. */
   #offer: Prepared = {};
   protected isSlave = false;
+  /** At the last comparison, this log had messages that the master lacks, and they were kept. */
+  hasOnlyCopy = false;
   #acknowledgedEnd = 0;
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
   #minOffsetAtSnapshot = 0;
@@ -335,12 +337,12 @@ export abstract class MasterSlaveReplication implements Replication {
       findObjection: (cut: number | undefined) =>
         mayLackTail === true ? MASTER_LACKS_TAIL : this.findObjectionToCut(cut),
     };
-    if (await cutToCommonLog(parts, master)) {
-      if (isWanted()) this.onSameRecords();
-      return true;
-    }
-    if (!isWanted() || mayLackTail === true || this.hasMessagesFrom(0)) return false;
-    this.#startAnew('it has only metadata, and nothing in common with the master');
+    const fits = await cutToCommonLog(parts, master);
+    if (!isWanted()) return fits;
+    this.hasOnlyCopy = !fits && (mayLackTail === true || this.hasMessagesFrom(0));
+    if (this.hasOnlyCopy) return false;
+    if (fits) this.onSameRecords();
+    else this.#startAnew('it has only metadata, and nothing in common with the master');
     return true;
   }
 

@@ -13,6 +13,8 @@ const haAddresses = header({
   /** Only in Gantry. When the master started; whether the slave follows it and has given it its progress. */
   startMs: optional(long),
   isHandedOver: optional(flag),
+  /** Only in Gantry. The slave does not follow, because it has messages that the master has lost. */
+  hasOnlyCopy: optional(flag),
 });
 
 /** Requests whose whole content is in the body, or that have none. */

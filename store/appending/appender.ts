@@ -2,6 +2,7 @@
  * Appends a message: encodes it, assigns its log offset and queue offset, and registers it for
  * dispatch. This is the hottest code of the store: no allocation, no string, one copy of each byte.
  */
+import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
 import { assert, type Clock } from '../../runtime/mod.ts';
 import type { Dispatch } from '../dispatch/dispatch.ts';
 import {
@@ -89,7 +90,8 @@ export class Appender {
       output.status = 'topicRemoved';
       return;
     }
-    if (this.#dispatch.pending.isFull) {
+    const { pending } = this.#dispatch;
+    if (pending.roomForMessages <= 0 && (pending.isFull || topic.name !== METADATA_JOURNAL_TOPIC)) {
       output.status = 'busy';
       return;
     }
@@ -116,7 +118,7 @@ export class Appender {
       output.status = 'topicRemoved';
       return;
     }
-    if (pending.room < messages) {
+    if (pending.roomForMessages < messages) {
       output.status = 'busy';
       return;
     }

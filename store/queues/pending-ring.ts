@@ -3,7 +3,9 @@
  * index will need, so that nothing must be read back from the log. Numbers in typed arrays; no
  * object is created for a message.
  *
- * Bounded: when it is full, appends get the status `busy` until replicas or the disk catch up.
+ * Bounded: when it is full, appends get the status `busy` until replicas or the disk catch up. A new
+ * master confirms nothing before it has appended to the metadata journal, so two reserves stay free of
+ * messages: one for a master that loses its replicas, and one for the time after a start.
  */
 import { assert } from '../../runtime/mod.ts';
 
@@ -15,6 +17,7 @@ export const NO_QUEUE = -1;
 
 export class PendingRing {
   readonly #entriesMax: number;
+  readonly #reserve: number;
   /** Total counts that never wrap; the array index is the count with the mask applied. */
   #head = 0;
   #tail = 0;
@@ -32,6 +35,7 @@ export class PendingRing {
 
   constructor(entriesMax: number) {
     this.#entriesMax = entriesMax;
+    this.#reserve = entriesMax >> 4;
   }
 
   get length(): number {
@@ -50,13 +54,23 @@ export class PendingRing {
     return this.#head;
   }
 
-  /** How many more messages it takes. */
+  /** How many more records it takes: of the metadata journal, or of another broker's log. */
   get room(): number {
     return this.#entriesMax - this.length;
   }
 
   get isFull(): boolean {
     return this.room <= 0;
+  }
+
+  /** How many more it takes of all other records. */
+  get roomForMessages(): number {
+    return this.room - 2 * this.#reserve;
+  }
+
+  /** Whether it has more than a broker leaves unconfirmed. Only the scan at a start gets so far. */
+  get hasConfirmed(): boolean {
+    return this.room <= this.#reserve;
   }
 
   /** Adds a message; add its keys with `pushKey`. */

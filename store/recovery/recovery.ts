@@ -261,10 +261,9 @@ function replay(
     (record) => {
       records.add(record);
       const { pending } = dispatch;
-      // Appends stop while the pending ring is full. So if more messages follow, the oldest one
-      // must have been confirmed.
-      const known = pending.isFull ? Math.max(pending.firstEnd, confirmOffset) : confirmOffset;
-      dispatch.advance(Math.min(record.end, known));
+      dispatch.advance(Math.min(record.end, confirmOffset));
+      // Appends stop while too many messages wait. So if more follow, the oldest were confirmed.
+      while (pending.hasConfirmed) dispatch.advance(pending.firstEnd);
     },
     { ...options, onDamage: (from, to) => logDamage(log, segments, from, to) },
   );

@@ -209,6 +209,7 @@ test.each([
   [`${DLEDGER}\nmappedFileSizeCommitLog=4096`, `dledger-n1/data/${FIRST}`, 'dLegerSelfId is "n0"'],
   ['brokerName=a', `dledger-n0/data/${FIRST}`, 'it has a DLedger commit log'],
   ['brokerName=a', `consumequeue/orders/0/${FIRST}`, 'and mappedFileSizeConsumeQueue is'],
+  ['maxIndexNum=4000\nbrokerName=a', 'index/20260101000000000', 'maxIndexNum is 20080040'],
 ])('a store that its broker would refuse blocks: %#', (settings, file, reason) => {
   const { said } = checked({ 'broker.conf': settings, [`store/${file}`]: 'short' });
   expect(said('blocks')).toContain(reason);

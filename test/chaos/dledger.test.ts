@@ -14,7 +14,7 @@ import { loopback, Namespaces, type Network } from './network.ts';
 const BROKERS = ['n0', 'n1', 'n2', 'n3', 'n4'];
 const HOSTS = ['names', 'client', 'group', ...BROKERS];
 const STRIKES = isLong ? Number(process.env['GANTRY_STRIKES'] ?? 10) : 1;
-const RATE = isLong ? 600 : 100;
+const RATE = isLong ? 2000 : 100;
 /** Longer than a client waits for an answer, and than an election takes. */
 const FAULT_MS = 5000;
 const REST_MS = 1000;

@@ -1,4 +1,5 @@
 /** A store keeps its messages, with their offsets, when its group becomes a DLedger group or ends as one. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { controllerProgram } from '../../simulation/clusters/servers.ts';
 import type { Host } from '../../simulation/mod.ts';
@@ -98,6 +99,28 @@ test('a DLedger group becomes one with controllers, though its former master has
   for (const host of group.brokers) {
     expect(await group.served(host)).toEqual([...before, expect.stringMatching(/^plain@/)]);
   }
+});
+
+test('the guide’s steps to controllers lose nothing, with saved defaults, a stale and an empty store', async () => {
+  const guide = readFileSync(new URL('../../docs/guides/dledger.md', import.meta.url), 'utf8');
+  const steps = guide.slice(guide.indexOf('## To a group with controllers'));
+  const added = steps.match(/^(?!controllerAddr)\w+=.*$/gm) ?? [];
+  const group = await DledgerWorld.of(3);
+  const [master, stale, empty] = group.roles;
+  await group.stop(stale);
+  await group.send('entry');
+  for (const host of [empty, master]) await group.stop(host);
+  empty.replaceDisk();
+
+  addController(group);
+  for (const host of [master, stale, empty]) {
+    const saved = ['allAckInSyncStateSet=false', 'minInSyncReplicas=1'];
+    group.start(host, [...group.dledgerSettingsOf(host), ...saved, ...added]);
+    await group.simulation.run(12_000);
+  }
+  expect(await group.send('plain', master)).toBe(1);
+  for (const { name } of [stale, empty]) group.simulation.network.partition(master.name, name);
+  expect(await group.send('only here', master)).toBeUndefined();
 });
 
 test('stores of RocketMQ that have kept different files become a group with controllers', async () => {

@@ -286,6 +286,25 @@ test('a master with a new disk waits, and follows its slave after a failover by 
     expect([await world.bodies(SLAVE), await world.bodies(MASTER)]).toEqual([['kept'], ['kept']]);
   }));
 
+test('after a power cut, a master waits a while for a slave that no name server knows yet', () =>
+  ActingWorld.run({ both: [...ACTING, ...AUTO_SYNC], master: SYNC }, async (world) => {
+    const before = world.master.snapshot();
+    await world.send('kept');
+    world.master.crash();
+    world.master.replaceDisk(before);
+    world.names.kill();
+    await world.sleep(30_000);
+    world.names.restart();
+    world.master.restart();
+    await world.sleep(20_000);
+    expect(world.brokers.get(world.master)?.ready()).toBe(false);
+    world.slave.kill();
+    world.master.kill();
+    world.master.restart();
+    await world.sleep(17_000);
+    expect(world.brokers.get(world.master)?.ready()).toBe(true);
+  }));
+
 test('a master stops waiting for a slave with other messages when that has an empty store', () =>
   ActingWorld.run(acting, async (world) => {
     await world.send('given up');

@@ -19,6 +19,12 @@ import type { Members } from './members.ts';
 const TICK_MS = 100;
 const ASK_MS = 1000;
 const WARN_MS = 10_000;
+/** Longer than a slave that runs needs to register with a name server that has restarted. */
+const SEARCH_MS = 15_000;
+
+const WAITS = 'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline';
+const HAS_LOST =
+  'Takes no messages, because a slave has some that it lacks: stop this master, and see the log of that slave';
 
 type Requests = typeof brokerRequests;
 
@@ -54,6 +60,8 @@ export class MasterSide implements OffsetWatcher {
   #timer: Timer | undefined;
   #isAsking = false;
   #warnMs = 0;
+  /** When a name server has first answered. */
+  #answeredMs: number | undefined;
 
   constructor(parts: MasterSideParts) {
     const { config } = parts;
@@ -133,11 +141,15 @@ export class MasterSide implements OffsetWatcher {
   }
 
   async #askSlaves(): Promise<void> {
-    const { clock, log, members, onOnline } = this.#parts;
+    const { clock, log, members, onOnline, replication } = this.#parts;
     if (members.addresses === undefined) return;
     const slaves = [...new Map([...this.#keepers, ...members.addresses])].filter(
       ([id]) => id !== 0,
     );
+    this.#answeredMs ??= clock.monotonicMs();
+    // The name servers may have had the same power cut, and then they know no slave yet.
+    const isEarly = clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
+    if (slaves.length === 0 && replication.mayLackTail && isEarly) return;
     this.#isAsking = true;
     const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(...slave)));
     this.#isAsking = false;
@@ -148,12 +160,9 @@ export class MasterSide implements OffsetWatcher {
       onOnline();
     } else if (clock.monotonicMs() >= this.#warnMs) {
       this.#warnMs = clock.monotonicMs() + WARN_MS;
-      log.warn(
-        'Takes no messages until its slaves follow it: see their logs, or set skipPreOnline',
-        {
-          slaves: awaited.map(([, address]) => address).join(' '),
-        },
-      );
+      log.warn(awaited.some(([id]) => this.#keepers.has(id)) ? HAS_LOST : WAITS, {
+        slaves: awaited.map(([, address]) => address).join(' '),
+      });
     }
   }
 

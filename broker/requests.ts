@@ -117,6 +117,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
       groups,
       metadata,
       metrics,
+      admission: parts.storing.admission,
       intake: parts.storing.intake,
       delayTopic,
       timerTopic,

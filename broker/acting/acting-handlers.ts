@@ -11,7 +11,7 @@ import type { SlaveSide } from './slave-side.ts';
 export interface ActingHandlerParts {
   readonly role: Pick<BrokerRole, 'isMaster'>;
   readonly replication: FixedMasterReplication;
-  readonly config: Pick<BrokerConfig, 'enableSlaveActingMaster'>;
+  readonly config: Pick<BrokerConfig, 'brokerName' | 'enableSlaveActingMaster'>;
   /** For all but the call of a returning master. */
   readonly ordinary: Pick<Handlers<typeof brokerRequests>, 'EXCHANGE_BROKER_HA_INFO'>;
   readonly master: MasterSide;
@@ -26,7 +26,14 @@ export function actingHandlers(
   const { config, master, ordinary, replication, role, slave } = parts;
   return {
     EXCHANGE_BROKER_HA_INFO: (request) => {
-      const { masterAddress, masterHaAddress, startMs } = request.header;
+      const { brokerName, masterAddress, masterHaAddress, startMs } = request.header;
+      // This broker may have got the address of a slave that is down.
+      if (brokerName !== undefined && brokerName !== config.brokerName) {
+        throw new Failure(
+          'IllegalOperation',
+          `Cannot follow the master of ${brokerName}: this broker belongs to ${config.brokerName}`,
+        );
+      }
       if (role.isMaster || masterHaAddress === undefined || !config.enableSlaveActingMaster) {
         return ordinary.EXCHANGE_BROKER_HA_INFO(request);
       }

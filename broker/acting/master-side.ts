@@ -168,10 +168,11 @@ export class MasterSide implements OffsetWatcher {
 
   /** RocketMQ's slaves hand nothing over, and older versions of Gantry never act as master. */
   async #hasHandedOver(id: number, slave: string): Promise<boolean> {
-    const { addresses, client, replication } = this.#parts;
+    const { addresses, client, config, replication } = this.#parts;
+    const { brokerName } = config;
     try {
       const { header } = await client.request(slave, brokerRequests.EXCHANGE_BROKER_HA_INFO, {
-        header: { ...addresses, masterFlushOffset: 0, startMs: replication.startMs },
+        header: { ...addresses, brokerName, masterFlushOffset: 0, startMs: replication.startMs },
         outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
         timeoutMs: ASK_MS,
       });

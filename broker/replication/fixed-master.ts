@@ -77,10 +77,20 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     return address && this.masterConnection && { address, startMs: answer.startMs };
   }
 
-  /** A connection to an earlier process of the master may seem open for a long time. */
+  /** On a slave: it does not follow, because it has messages that the master has lost. */
+  get hasOnlyCopy(): boolean {
+    return this.lackingMaster !== undefined;
+  }
+
+  /**
+   * A connection to an earlier process of the master may seem open for a long time. And what that
+   * process lacked, this one may have.
+   */
   leaveOtherThan(startMs: number): void {
-    const { followed } = this;
-    if (followed !== undefined && followed.startMs !== startMs) this.logReceiver.reconnect();
+    const known = this.followed ?? this.lackingMaster;
+    if (known === undefined || known.startMs === startMs) return;
+    this.lackingMaster = undefined;
+    this.logReceiver.reconnect();
   }
 
   /** The name servers know so many brokers of the group, including this one. */

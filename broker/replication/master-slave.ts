@@ -71,8 +71,8 @@ export abstract class MasterSlaveReplication implements Replication {
   /** Of the master's last answer. */
   #offer: Prepared = {};
   protected isSlave = false;
-  /** At the last comparison, this log had messages that the master lacks, and they were kept. */
-  hasOnlyCopy = false;
+  /** The master of the last comparison, if it lacks messages of this log, and they were kept. */
+  protected lackingMaster: { readonly startMs: number | undefined } | undefined;
   #acknowledgedEnd = 0;
   /** Where the master's log began when it wrote the snapshot that this replica expects. */
   #minOffsetAtSnapshot = 0;
@@ -319,7 +319,7 @@ export abstract class MasterSlaveReplication implements Replication {
   /** Removes from this log what prevents it from following; resolves with false if it must not. */
   async #fitLog(
     master: Address,
-    { minOffset, mayLackTail }: Prepared,
+    { minOffset, mayLackTail, startMs }: Prepared,
     isWanted: () => boolean,
   ): Promise<boolean> {
     const { runtime, store } = this.parts;
@@ -339,8 +339,9 @@ export abstract class MasterSlaveReplication implements Replication {
     };
     const fits = await cutToCommonLog(parts, master);
     if (!isWanted()) return fits;
-    this.hasOnlyCopy = !fits && (mayLackTail === true || this.hasMessagesFrom(0));
-    if (this.hasOnlyCopy) return false;
+    const hasOnlyCopy = !fits && (mayLackTail === true || this.hasMessagesFrom(0));
+    this.lackingMaster = hasOnlyCopy ? { startMs } : undefined;
+    if (hasOnlyCopy) return false;
     if (fits) this.onSameRecords();
     else this.#startAnew('it has only metadata, and nothing in common with the master');
     return true;

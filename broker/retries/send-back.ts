@@ -27,6 +27,7 @@ import type { DelayTopic, Target } from '../delays/delay-topic.ts';
 import type { SavedTables } from '../metadata/metadata.ts';
 import type { BrokerMeter } from '../metrics.ts';
 import type { StoreResult } from '../storing/acknowledgements.ts';
+import type { Admission } from '../storing/admission.ts';
 import { reasonOf } from '../storing/append-failures.ts';
 import type { Intake } from '../storing/intake.ts';
 import { findMessage, storeMessage } from '../storing/store-message.ts';
@@ -48,6 +49,7 @@ export interface SendBackParts {
   readonly groups: SubscriptionGroups;
   readonly metadata: SavedTables;
   readonly metrics: BrokerMeter;
+  readonly admission: Pick<Admission, 'requireOnline'>;
   readonly intake: Intake;
   readonly delayTopic: DelayTopic;
   readonly timerTopic: TimerTopic;
@@ -91,6 +93,7 @@ export function sendBackHandlers(parts: SendBackParts): Pick<Handlers<Table>, Na
 
 /** Resolves when the copy is stored safely. No message is in memory while this waits. */
 async function sendBack(parts: SendBackParts, request: SendBack): Promise<void> {
+  parts.admission.requireOnline();
   const outcome = appendCopy(parts, request);
   // The topic must be on disk before its first message is stored.
   if (outcome === 'unsavedTopic') {

@@ -58,9 +58,7 @@ export class Admission {
         'Cannot store the message: another master takes over',
       );
     }
-    if (this.#awaitsSlaves) {
-      throw new Failure('ServiceNotAvailable', `Cannot store the message: ${AWAITS_SLAVES}`);
-    }
+    this.requireOnline();
     this.requireReplicas();
     if (this.#clock.wallMs() < this.#startMs) {
       throw new Failure(
@@ -69,6 +67,12 @@ export class Admission {
       );
     }
     this.isOpen = true;
+  }
+
+  /** Throws while this master waits for its slaves. Its log may yet be replaced by theirs. */
+  requireOnline(): void {
+    if (!this.#awaitsSlaves) return;
+    throw new Failure('ServiceNotAvailable', `Cannot store the message: ${AWAITS_SLAVES}`);
   }
 
   /** Throws if too few replicas are in sync. */

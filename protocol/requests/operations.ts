@@ -10,6 +10,8 @@ const haAddresses = header({
   masterHaAddress: optional(text),
   masterFlushOffset: optional(long),
   masterAddress: optional(text),
+  /** Only in Gantry. The group of the master that calls. */
+  brokerName: optional(text),
   /** Only in Gantry. When the master started; whether the slave follows it and has given it its progress. */
   startMs: optional(long),
   isHandedOver: optional(flag),

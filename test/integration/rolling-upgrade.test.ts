@@ -39,9 +39,10 @@ test('no acknowledged message is lost, and no change is undone', async () => {
   });
   await using _names = await startNameServer(NAME_SERVER, `${scratch.path}/names`);
   await using oldController = startController(CONTROLLER, `${scratch.path}/controller`, checkout);
+  await using running = new AsyncDisposableStack();
   const brokers = new Map<string, BrokerProcess>();
   for (const address of BROKERS) {
-    brokers.set(address, await startBroker({ ...place(address), checkout }));
+    brokers.set(address, running.use(await startBroker({ ...place(address), checkout })));
   }
   const changes = new Changes();
   await changes.next(await master());
@@ -55,7 +56,7 @@ test('no acknowledged message is lost, and no change is undone', async () => {
   for (const address of BROKERS.filter((other) => other !== first)) {
     await brokers.get(address)?.process.stop();
     await changes.next(await master(2));
-    await startBroker(place(address));
+    running.use(await startBroker(place(address)));
     await changes.next(await master());
   }
   // The old master's changes reach its slaves only when they ask for them.
@@ -63,7 +64,7 @@ test('no acknowledged message is lost, and no change is undone', async () => {
   await brokers.get(first)?.process.stop();
   await sender.hasMore();
   await changes.next(await master(2));
-  await startBroker(place(first));
+  running.use(await startBroker(place(first)));
   await changes.next(await master());
   await sender.hasMore();
 

@@ -52,7 +52,9 @@ export async function served({ address }: Broker, last: string): Promise<string[
         found.push(record.body.toString().replace(/\.+$/, ''));
       }
     } else await sleep(200);
-    queueOffset = Number(fields['nextBeginOffset'] ?? queueOffset);
+    // A slave does not move a reader to its first message.
+    const next = Number(fields['nextBeginOffset'] ?? queueOffset);
+    queueOffset = Math.max(next, Number(fields['minOffset'] ?? 0));
     if (performance.now() > deadline) break;
   }
   return found;

@@ -67,8 +67,11 @@ export class TimerIndex {
   constructor(parts: TimerIndexParts) {
     this.#parts = parts;
     this.#reader = new MessageReader(parts.store);
-    // A crash may have cut the log.
-    this.noteLoss(parts.store.confirmOffset);
+    // A crash may have cut the log. The queue may have messages beyond the confirm offset: their
+    // units must stay, because `follow` does not read them again.
+    const { queue } = this;
+    const last = queue.maxOffset > queue.minOffset ? queue.logOffsetOf(queue.maxOffset - 1) : -1;
+    this.noteLoss(Math.max(parts.store.confirmOffset, last + 1));
   }
 
   get queue(): ConsumeQueue {

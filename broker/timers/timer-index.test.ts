@@ -1,0 +1,26 @@
+import { expect, test } from 'vitest';
+import { TimerIndex, type TimerIndexParts } from './timer-index.ts';
+
+test('a start keeps the messages of its queue on the wheel, also beyond the confirm offset', () => {
+  // The wheel has the messages at 100 and 200. Only the first is in the queue.
+  const units = [100, 200].map((logOffset) => ({ logOffset, slotMs: logOffset, flags: 0 }));
+  const queue = { minOffset: 0, maxOffset: 1, logOffsetOf: () => 100 };
+  const removed: number[] = [];
+  const index = new TimerIndex({
+    store: { confirmOffset: 0, topic: () => ({ queue: () => queue }) },
+    timerLog: {
+      start: 0,
+      end: units.length,
+      before: (end: number) => end - 1,
+      read: (position: number) => units[position],
+      cut: () => undefined,
+    },
+    wheel: { rollBack: (slotMs: number) => removed.push(slotMs) },
+    timerCounts: { rollBack: () => undefined },
+    isSaving: () => false,
+    forgetFrom: () => undefined,
+  } as unknown as TimerIndexParts);
+  index.next = units.length;
+  Array.from(index.removeLost());
+  expect({ removed, next: index.next }).toEqual({ removed: [200], next: 1 });
+});

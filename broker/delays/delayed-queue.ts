@@ -145,13 +145,13 @@ export class DelayedQueue {
     const { logEnd } = intake.output;
     sent.delivered(copy.topic, logEnd - intake.output.logOffset);
     intake.whenStored((result) =>
-      this.#onResult(offset, result === 'lost' && !this.#keeps(logEnd)),
+      this.#onResult(offset, result === 'lost' && !this.#isStillInLog(logEnd)),
     );
     return true;
   }
 
-  /** A former master keeps its copies if it is elected again. A cut sets the progress back. */
-  #keeps(logEnd: number): boolean {
+  /** Whether a former master still has this copy. If its log is cut later, the progress goes back. */
+  #isStillInLog(logEnd: number): boolean {
     return this.#isStopped && logEnd <= this.#parts.store.writtenEnd;
   }
 

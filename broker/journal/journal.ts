@@ -54,7 +54,7 @@ export class MetadataJournal {
   #isMaster = false;
   #safeEnd = 0;
   /** Where the log ended when this broker was last the master. */
-  #ledEnd = 0;
+  #endAsMaster = 0;
   /** The end of the snapshot that the tables follow from; undefined if they need one. */
   #snapshotEnd: number | undefined;
   #snapshotSteps: ReturnType<Writer['writeSnapshot']> | undefined;
@@ -171,9 +171,9 @@ export class MetadataJournal {
   /** The log has lost its records from `logOffset` on. */
   onLost(logOffset: number): void {
     const cancelled = this.#queueChanges.cancelFrom(logOffset);
-    // Delayed messages that it has delivered may be among them, without a record of that progress.
-    if (!this.#isMaster && logOffset < this.#ledEnd) this.#parts.tables.delays.goBack();
-    this.#ledEnd = Math.min(this.#ledEnd, logOffset);
+    // The lost part may have delayed messages that this broker delivered as the master.
+    if (!this.#isMaster && logOffset < this.#endAsMaster) this.#parts.tables.delays.goBack();
+    this.#endAsMaster = Math.min(this.#endAsMaster, logOffset);
     if (!this.isOn) return;
     this.#writer.onLost(logOffset);
     const { nextOffset } = this.#records.queue;
@@ -354,7 +354,7 @@ export class MetadataJournal {
 
   #stopLeading(): void {
     this.#isMaster = false;
-    this.#ledEnd = this.#parts.store.writtenEnd;
+    this.#endAsMaster = this.#parts.store.writtenEnd;
     this.#snapshotEnd = undefined;
     this.#snapshotSteps = this.#spareSteps = undefined;
     this.#isSnapshotAsked = false;

@@ -2,8 +2,8 @@
  * Adds confirmed messages of the log to their queues and to the index.
  *
  * Invariant: queues and index hold exactly the messages that end at or before `end`, and `end`
- * passes the confirm offset only by `advanceEarly`. So messages that consumers have seen are not cut
- * from the log later.
+ * passes the confirm offset only by `advanceEarly`. Apart from that case, messages that consumers have
+ * seen are not cut from the log later.
  */
 
 import type { MessageIndex } from '../index/message-index.ts';
@@ -53,7 +53,7 @@ export class Dispatch {
     this.confirmedEnd = Math.max(this.confirmedEnd, Math.min(this.end, confirmed));
   }
 
-  /** Like `advance`, for a queue that is about to change: the messages may still be cut. */
+  /** Dispatches up to `offset`, confirmed or not. A queue needs that before its offsets jump. */
   advanceEarly(offset: number): void {
     const { pending } = this;
     while (pending.firstEnd <= offset) this.#move();

@@ -28,6 +28,8 @@ import org.apache.rocketmq.remoting.RPCHook;
  */
 public final class Application {
   private static final int PERIOD_MS = 40, PATIENT_TIMEOUT_MS = 30_000, PATIENT_RETRIES = 15;
+  /** If threads share a connection that closes, the client may not notice that a request is lost. */
+  private static final int PATIENT_TRY_MS = 8_000;
   private static final int START_ATTEMPTS = 10;
 
   private static String namesrv, topic, name;
@@ -102,6 +104,7 @@ public final class Application {
     producer.setInstanceName(kind);
     if (kind.equals("patient")) {
       producer.setSendMsgTimeout(PATIENT_TIMEOUT_MS);
+      producer.setSendMsgMaxTimeoutPerRequest(PATIENT_TRY_MS);
       producer.setRetryTimesWhenSendFailed(PATIENT_RETRIES);
       producer.setRetryAnotherBrokerWhenNotStoreOK(true);
     }

@@ -82,3 +82,22 @@ test.each([
 ])('with %j messages are stored with an address, %s', (assignments, address) => {
   expect(load(...assignments).storeHostAddress).toBe(address);
 });
+
+describe('keys that earlier versions accepted with any value', () => {
+  test.each([
+    ['skipPreOnline', 'yes', 'expected true or false'],
+    ['enableSlaveActingMaster', '', 'expected true or false'],
+    ['totalReplicas', '2 # master and slave', 'expected a whole number'],
+    ['fetchNamesrvAddrInterval', '5s', 'expected a whole number'],
+  ] as const)('%s=%s is ignored with a remark', (key, raw, remark) => {
+    const { config, remarks } = loadConfig(brokerSchema, { host, assignments: [`${key}=${raw}`] });
+    expect(config[key]).toBe(load()[key]);
+    expect(remarks).toEqual([expect.stringContaining(remark)]);
+  });
+
+  test('the members of a DLedger group are checked only in that mode', () => {
+    const members = ['dLegerPeers=0-a:1,1-b:1', 'dLegerSelfId=0', 'preferredLeaderId=none'];
+    expect(load(...members).enableDLegerCommitLog).toBe(false);
+    expect(() => load(...members, 'enableDLegerCommitLog=true')).toThrow('with ids such as n0');
+  });
+});

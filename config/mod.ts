@@ -27,6 +27,7 @@ export {
   host,
   integer,
   isDerived,
+  lenient,
   type Option,
   type Options,
   oneOf,

@@ -214,6 +214,21 @@ export function addresses(row: Row<readonly Address[]>): Option<readonly Address
   };
 }
 
+/**
+ * For a key that an earlier version accepted with any value: an invalid value is ignored with a
+ * warning, so that the files of that version still start.
+ */
+export function lenient<T>(option: Option<T>): Option<T> {
+  return {
+    ...option,
+    read: (raw) => {
+      const reading = option.read(raw);
+      if (!('expected' in reading)) return reading;
+      return { ignored: `it is ignored; expected ${reading.expected}` };
+    },
+  };
+}
+
 export function isDerived<T>(fallback: T | Derived<T>): fallback is Derived<T> {
   return typeof fallback === 'object' && fallback !== null && 'says' in fallback;
 }

@@ -10,6 +10,7 @@ import {
   everyRole,
   flag,
   integer,
+  lenient,
   nameServerElsewhere,
   path,
   port,
@@ -122,10 +123,12 @@ const answers = {
 };
 
 const nameServerOptions = {
-  enableControllerInNamesrv: flag({
-    fallback: false,
-    doc: 'Also run a controller in this process. It takes its options from the same file.',
-  }),
+  enableControllerInNamesrv: lenient(
+    flag({
+      fallback: false,
+      doc: 'Also run a controller in this process. It takes its options from the same file.',
+    }),
+  ),
   ...network,
   ...files,
   ...liveness,

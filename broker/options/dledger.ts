@@ -1,9 +1,8 @@
 /** Options of DLedger groups, whose brokers elect their master among themselves. */
-import { type ConfigOf, flag, integer, paths, text } from '../../config/mod.ts';
+import { type ConfigOf, flag, integer, lenient, paths, text } from '../../config/mod.ts';
 import { type Address, formatAddress, parseAddress } from '../../runtime/mod.ts';
 
-const ID = '[A-Za-z]\\d{1,6}';
-const PEER = `${ID}-[^\\s;]+:\\d{1,5}`;
+const PEER = /^[A-Za-z]\d{1,6}-\S+:\d{1,5}$/;
 
 export const dledgerOptions = {
   enableDLegerCommitLog: flag({
@@ -16,26 +15,22 @@ export const dledgerOptions = {
   }),
   dLegerPeers: text({
     fallback: '',
-    pattern: new RegExp(`^(?:${PEER}(?:;${PEER})*;?)?$`),
-    expected: 'id-host:port of each broker, separated by ";", with ids such as n0',
     doc: 'All brokers of the DLedger group, such as `n0-10.0.0.1:40911;n1-10.0.0.2:40911;n2-10.0.0.3:40911`. They elect through these ports, and also use `listenPort` and `haListenPort` of the same hosts.',
   }),
   dLegerSelfId: text({
     fallback: '',
-    pattern: new RegExp(`^(?:${ID})?$`),
-    expected: 'the id of one of `dLegerPeers`, such as n0',
-    doc: 'The id of this broker. As a slave, n0 has the `brokerId` 1, n1 has 2, and so on.',
+    doc: 'The id of this broker in `dLegerPeers`. As a slave, n0 has the `brokerId` 1, n1 has 2, and so on.',
   }),
   preferredLeaderId: text({
     fallback: '',
-    pattern: new RegExp(`^(?:${ID}(?:;${ID})*;?)?$`),
-    expected: 'ids of `dLegerPeers`, separated by ";"',
-    doc: 'The brokers that should be the master. Another master hands over when one of them is in sync.',
+    doc: 'The ids of the brokers that should be the master, separated by `;`. Another master hands over when one of them is in sync.',
   }),
-  storePathDLedgerCommitLog: paths({
-    fallback: '',
-    doc: 'The folder of the DLedger log, if it is not `dledger-<id>/data` in the store’s folder.',
-  }),
+  storePathDLedgerCommitLog: lenient(
+    paths({
+      fallback: '',
+      doc: 'The folder of the DLedger log, if it is not `dledger-<id>/data` in the store’s folder.',
+    }),
+  ),
   dLegerElectionTimeoutMillis: integer({
     fallback: 1000,
     min: 100,
@@ -75,6 +70,10 @@ export function checkDledger(
 ): string[] {
   if (!config.enableDLegerCommitLog) return [];
   const { dLegerPeers, dLegerSelfId, enableControllerMode, preferredLeaderId } = config;
+  if (!listOf(dLegerPeers).every((peer) => PEER.test(peer))) {
+    const expected = 'id-host:port of each broker, separated by ";", with ids such as n0';
+    return [`dLegerPeers is "${dLegerPeers}"; expected ${expected}`];
+  }
   const peers = peersOf(config);
   const isUnknown = (wanted: string): boolean => !peers.some(({ id }) => id === wanted);
   const areDistinct = (['brokerId', 'address'] as const).every(

@@ -137,7 +137,9 @@ export class BrokerGroups {
     const group = this.#groups.get(brokerName);
     const replica = group?.replicas.get(brokerId);
     if (group === undefined || replica === undefined) {
-      return refused('BrokerNotRegistered', `Broker ${brokerId} of "${brokerName}" has no id yet`);
+      const problem = `Broker ${brokerId} of "${brokerName}" has no id yet`;
+      const remedy = 'a broker of RocketMQ asks for one if its store has no file brokerIdentity';
+      return refused('BrokerNotRegistered', `${problem}; ${remedy}`);
     }
     const registered = { ...replica, address, startId, isReplaced: undefined };
     const replicas = new Map(group.replicas).set(brokerId, registered);

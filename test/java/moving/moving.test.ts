@@ -2,6 +2,8 @@
  * The steps of docs/guides/moving-in.md, from RocketMQ to Gantry and back, while RocketMQ's clients
  * send and consume. Each test prints its longest pause, which depends on the machine.
  */
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { waitForMaster } from '../../processes/controller.ts';
@@ -81,49 +83,38 @@ test(
   'a group with controllers gets replicas of the other kind, and hands over to them',
   async () => {
     await using site = new Site('127.0.203');
-    const controller = `${site.hostOf(9)}:9878`;
-    const names = site.add('namesrv', 9, {
-      enableControllerInNamesrv: true,
-      controllerDLegerGroup: 'group1',
-      controllerDLegerPeers: `n0-${controller}`,
-      controllerDLegerSelfId: 'n0',
-      controllerStorePath: `${site.folder}/controller`,
-    });
-    await names.run('java');
-    const elected = {
-      ...PLAIN,
-      enableControllerMode: true,
-      controllerAddr: controller,
-      allAckInSyncStateSet: true,
-      // On a busy machine, controllers must not elect by themselves.
-      controllerHeartBeatTimeoutMills: 30_000,
-    };
-    const [java, ours] = [site.add('broker', 1, elected), site.add('broker', 2, elected)];
-    optionFile(ours.file, { ...brokerAt(site, 2, 'broker-a'), ...elected });
-    await java.run('java');
-    await waitForMaster(controller, 'broker-a', 1);
-    await makeTopic(site, [java.address]);
+    const { java, ours } = await startElectedGroup(site, 1);
     await using load = new OrderedLoad(site);
     await load.resumed();
-    const moves = [
-      { from: java, to: ours, program: 'gantry', id: '2' },
-      { from: ours, to: java, program: 'java', id: '1' },
-    ] as const;
-    for (const { from, to, program, id } of moves) {
-      await to.run(program);
-      await waitForMaster(controller, 'broker-a', 2);
-      await sleep(COPY_MS);
-      const group = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
-      const fields = { ...group, brokerId: id, designateElect: 'true' };
-      await ask(controller, { code: CONTROLLER_ELECT_MASTER, fields });
-      await until('the new master', async () => {
-        return (await waitForMaster(controller, 'broker-a', 2)) === to.address;
-      });
-      await load.resumed();
-      await from.stop();
-      await load.resumed();
-    }
+    await handOver(site, load, { from: [java], to: ours, program: 'gantry', id: 2 });
+    await handOver(site, load, { from: ours, to: [java], program: 'java', id: 1 });
     expect(await load.countFaults('controller group')).toBe(0);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  "RocketMQ's controller is replaced last, and the new one elects brokers of both kinds",
+  async () => {
+    await using site = new Site('127.0.207');
+    const { names, java, ours } = await startElectedGroup(site, 2);
+    await using load = new OrderedLoad(site);
+    await load.resumed();
+    await handOver(site, load, { from: [java], to: ours, program: 'gantry', id: 2 });
+    await names.stop();
+    rmSync(`${site.folder}/controller`, { recursive: true });
+    await names.run('gantry');
+    const address = await waitForMaster(controllerOf(site), 'broker-a', 2);
+    await site.routes(TOPIC, [address]);
+    await load.resumed();
+    const master = ours.find((broker) => broker.address === address);
+    assert(master, `${address} is not one of the new brokers`);
+    await master.stop('SIGKILL');
+    await load.resumed();
+    await master.run('gantry');
+    rmSync(`${site.folder}/1/broker/store/brokerIdentity`);
+    await handOver(site, load, { from: ours, to: [java], program: 'java', id: 4 });
+    expect(await load.countFaults('replaced controller')).toBe(0);
   },
   TIMEOUT_MS,
 );
@@ -213,6 +204,67 @@ test(
   },
   TIMEOUT_MS,
 );
+
+function controllerOf(site: Site): string {
+  return `${site.hostOf(9)}:9878`;
+}
+
+/** RocketMQ's broker runs, with a controller in the name server. Gantry's have only their files. */
+async function startElectedGroup(site: Site, ourCount: number) {
+  const names = site.add('namesrv', 9, {
+    enableControllerInNamesrv: true,
+    controllerDLegerGroup: 'group1',
+    controllerDLegerPeers: `n0-${controllerOf(site)}`,
+    controllerDLegerSelfId: 'n0',
+    controllerStorePath: `${site.folder}/controller`,
+  });
+  await names.run('java');
+  const elected = {
+    ...PLAIN,
+    enableControllerMode: true,
+    controllerAddr: controllerOf(site),
+    allAckInSyncStateSet: true,
+    // On a busy machine, controllers must not elect by themselves.
+    controllerHeartBeatTimeoutMills: 30_000,
+  };
+  const java = site.add('broker', 1, elected);
+  const ours = Array.from({ length: ourCount }, (_, at) => {
+    const broker = site.add('broker', at + 2, elected);
+    optionFile(broker.file, { ...brokerAt(site, at + 2, 'broker-a'), ...elected });
+    return broker;
+  });
+  await java.run('java');
+  await waitForMaster(controllerOf(site), 'broker-a', 1);
+  await makeTopic(site, [java.address]);
+  return { names, java, ours };
+}
+
+interface Handover {
+  readonly from: readonly Server[];
+  readonly to: readonly Server[];
+  readonly program: Program;
+  /** The broker id of the first of `to`, which becomes the master. */
+  readonly id: number;
+}
+
+async function handOver(site: Site, load: OrderedLoad, handover: Handover): Promise<void> {
+  const { from, to, program, id } = handover;
+  const findMaster = (inSync: number) => waitForMaster(controllerOf(site), 'broker-a', inSync);
+  for (const [at, broker] of to.entries()) {
+    await broker.run(program);
+    await findMaster(from.length + at + 1);
+  }
+  await sleep(COPY_MS);
+  const group = { clusterName: 'DefaultCluster', brokerName: 'broker-a' };
+  const fields = { ...group, brokerId: String(id), designateElect: 'true' };
+  await ask(controllerOf(site), { code: CONTROLLER_ELECT_MASTER, fields });
+  await until('the new master', async () => {
+    return (await findMaster(from.length + to.length)) === to[0]?.address;
+  });
+  await load.resumed();
+  for (const broker of from) await broker.stop();
+  await load.resumed();
+}
 
 async function runAll(servers: readonly Server[], program: Program): Promise<void> {
   await Promise.all(servers.map((server) => server.run(program)));

@@ -1,13 +1,5 @@
 /** The master's side of replication: the connected replicas, and how much of the log each has. */
-import type {
-  Address,
-  Clock,
-  Connection,
-  Listener,
-  Log,
-  Network,
-  Timer,
-} from '../../runtime/mod.ts';
+import type { Clock, Connection, Listener, Log, Network, Timer } from '../../runtime/mod.ts';
 import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { CLOSED, LogSender, type SentLog } from './log-sender.ts';
@@ -17,6 +9,7 @@ import { NO_TICKET, type Offer, type ReplicaGate } from './replica-gate.ts';
 const TICK_MS = 1000;
 /** Connections that do not follow the log yet. One more replaces the oldest. */
 const NEWCOMERS_MAX = 32;
+const NO_PORT = 'Cannot listen for replicas: this broker has none until `haListenPort` is free';
 
 export interface ReplicasParts {
   readonly clock: Clock;
@@ -55,22 +48,29 @@ export class Replicas {
   readonly #parts: ReplicasParts;
   readonly #senders = new Set<LogSender>();
   readonly #strangers: SampledWarning;
+  readonly #noPort: SampledWarning;
   #listener: Promise<Listener | undefined> | undefined;
+  #isPortTaken = false;
   #timer: Timer | undefined;
 
   constructor(parts: ReplicasParts) {
     this.#parts = parts;
     this.#strangers = new SampledWarning(parts, CLOSED);
+    this.#noPort = new SampledWarning(parts, NO_PORT);
   }
 
-  /** What a replica needs to connect. */
+  /**
+   * What a replica needs to connect. Only now is a port that was taken tried again: a broker without
+   * replicas must not take it from a neighbour that restarts.
+   */
   offer(isForBroker: boolean): Offer {
+    if (this.#isPortTaken && this.#listener !== undefined) this.#listener = this.#listen();
     return this.#parts.gate.offer(isForBroker);
   }
 
   start(): void {
     const { clock, config, gate } = this.#parts;
-    this.#listener ??= this.#listen({ host: config.bindAddress, port: config.haListenPort });
+    this.#listener ??= this.#listen();
     this.#timer = clock.every(TICK_MS, () => {
       for (const sender of this.#senders) {
         if (gate.isNoLongerTolerated(sender.connection)) sender.end(NO_TICKET);
@@ -180,18 +180,18 @@ export class Replicas {
   }
 
   /** If the port is taken, the broker continues without it: most brokers have no replicas. */
-  async #listen(address: Address): Promise<Listener | undefined> {
-    const { gate, log, network } = this.#parts;
+  async #listen(): Promise<Listener | undefined> {
+    const { config, gate, network } = this.#parts;
+    const address = { host: config.bindAddress, port: config.haListenPort };
+    this.#isPortTaken = false;
     try {
       return await network.listen(address, (connection) =>
         gate.accept(connection, (admitted) => this.#add(admitted)),
       );
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
-      log.warn('Cannot listen for replicas: this broker has none until `haListenPort` is free', {
-        address: formatAddress(address),
-        reason: error.message,
-      });
+      this.#isPortTaken = true;
+      this.#noPort.raise({ address: formatAddress(address), reason: error.message });
       return undefined;
     }
   }

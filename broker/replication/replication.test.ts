@@ -129,6 +129,32 @@ test('a slave has the topics of its master as soon as a name server has told it 
   expect(found.code).toBe(responseCodes.SUCCESS);
 });
 
+test('a master whose replication port was taken at its start gets it when a slave comes', async () => {
+  const simulation = new Simulation(1);
+  const names = simulation.host('names');
+  const host = simulation.host('brokers');
+  const runtime = host.boot();
+  const group = ['brokerName=g', 'namesrvAddr=names:9876', 'brokerIP1=brokers'];
+  const start = (...settings: string[]) =>
+    simulation.settle(startBroker(runtime, brokerConfig([...group, ...settings])));
+  // Its port for sends is two below `listenPort`.
+  const startNeighbour = () => start('brokerName=n', 'listenPort=10914', 'storePathRootDir=/n');
+  names.start(nameServerProgram(names));
+  let neighbour = await startNeighbour();
+  await start('brokerRole=SYNC_MASTER', 'inSyncReplicas=2');
+  await simulation.settle(neighbour.close());
+  await simulation.run(5000);
+  neighbour = await startNeighbour();
+  await simulation.settle(neighbour.close());
+
+  await start('brokerRole=SLAVE', 'brokerId=1', 'listenPort=11011', 'storePathRootDir=/slave');
+  await simulation.run(5000);
+  const { code, request } = brokerRequests.SEND_MESSAGE;
+  const send = { code, fields: request.encode(sendHeader()), body: Buffer.from('hello') };
+  const answer = await simulation.settle(new RemotingClient(runtime).call('brokers:10911', send));
+  expect(answer.code).toBe(responseCodes.SUCCESS);
+});
+
 test.each(['a power cut', 'a restore'])(
   'a slave keeps what its SYNC_MASTER has lost in %s, and can take over',
   async (loss) => {

@@ -27,13 +27,14 @@ import org.apache.rocketmq.common.message.MessageExt;
  */
 public final class WaitingLedger {
   private static final String[] KINDS = {"plain", "delayed", "timed", "transaction"};
+  private static final int START_ATTEMPTS = 10;
   private static final long TIMEOUT_MS = 120_000;
   private static final Set<String> sent = ConcurrentHashMap.newKeySet();
   private static final Set<String> got = ConcurrentHashMap.newKeySet();
 
   public static void main(String[] args) throws Exception {
     String namesrv = args[0], topic = args[1];
-    consume(namesrv, topic);
+    startConsumer(namesrv, topic);
     var producer = new TransactionMQProducer("waiting_producer");
     producer.setNamesrvAddr(namesrv);
     producer.setTransactionListener(new CommitWhenAsked());
@@ -66,6 +67,19 @@ public final class WaitingLedger {
       print("sent", name, result.getMessageQueue().getBrokerName());
     } catch (Exception error) {
       print("failed", name, "-");
+    }
+  }
+
+  /** On a busy machine, the first request of a new JVM can take longer than its timeout. */
+  private static void startConsumer(String namesrv, String topic) throws Exception {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        consume(namesrv, topic);
+        return;
+      } catch (Exception error) {
+        if (attempt == START_ATTEMPTS) throw error;
+        error.printStackTrace();
+      }
     }
   }
 

@@ -56,7 +56,9 @@ export class MixedLoad implements AsyncDisposable {
         (verb) =>
           this.#lines(verb).filter((one) => one.group === group && one.atMs > fromMs).length >= 8,
       );
-    await until(`messages at ${groups.join(', ')}`, () => groups.every(isBusy));
+    await until(`messages at ${groups.join(', ')}`, () => groups.every(isBusy)).catch((cause) => {
+      throw new Error(`The client does not go on: ${this.#client.tail()}`, { cause });
+    });
   }
 
   /** Waits until the group gets no more messages, and all that it has got are delivered. */

@@ -1,25 +1,58 @@
 /** Finds where a store of RocketMQ does not fit the options that would open it. It only reads. */
 import type { Disk } from '../runtime/mod.ts';
-import { findDledgerMisfit, findUsedFolders } from './files/dledger-folder.ts';
-import { foldersIn, storeFolders } from './files/store-files.ts';
+import { isCheckpointOurs } from './checkpoint/checkpoint.ts';
+import { DledgerFolder, findDledgerMisfit, findUsedFolders } from './files/dledger-folder.ts';
+import { foldersIn, hasOwnAbort, storeFolders } from './files/store-files.ts';
 import { indexFileBytes } from './index/index-file.ts';
 import type { StoreOptions } from './store-options.ts';
 
 export function findMisfits(disk: Disk, options: StoreOptions): string[] {
   const { commitLogFileBytes, consumeQueueFileBytes } = options;
-  const { moreLogFolders = [], readOnlyLogFolders = [] } = options;
-  const { log, queues } = storeFolders(options);
-  const ofEntries = findUsedFolders(disk, options).map(({ dataFolder }) => dataFolder);
-  const ofQueues = foldersIn(disk, queues).flatMap((topic) =>
-    foldersIn(disk, `${queues}/${topic}`).map((id) => `${queues}/${topic}/${id}`),
-  );
-  const ofLog = [log, ...moreLogFolders, ...readOnlyLogFolders, ...ofEntries];
   return [
     findDledgerMisfit(disk, options),
-    findOtherSize(disk, ofLog, 'mappedFileSizeCommitLog', commitLogFileBytes),
-    findOtherSize(disk, ofQueues, 'mappedFileSizeConsumeQueue', consumeQueueFileBytes),
+    findMissingLog(disk, options),
+    findOtherSize(disk, logFolders(disk, options), 'mappedFileSizeCommitLog', commitLogFileBytes),
+    findOtherSize(
+      disk,
+      queueFolders(disk, options),
+      'mappedFileSizeConsumeQueue',
+      consumeQueueFileBytes,
+    ),
     findIndexMisfit(disk, options),
   ].filter((misfit) => misfit !== undefined);
+}
+
+/**
+ * RocketMQ never removes the last file of its log. So queues without a log mean a wrong path, or a
+ * disk that is not mounted. For a store that Gantry wrote last, recovery knows more.
+ */
+export function findMissingLog(disk: Disk, options: StoreOptions): string | undefined {
+  const checkpoint = `${options.folder}/checkpoint`;
+  const hasFile = (folder: string): boolean => findFirstFile(disk, folder) !== undefined;
+  const ofLog = logFolders(disk, options);
+  if (!disk.exists(checkpoint) || ofLog.some(hasFile)) return undefined;
+  if (hasOwnAbort(disk, options.folder) || isCheckpointOurs(disk, checkpoint)) return undefined;
+  if (!queueFolders(disk, options).some(hasFile)) return undefined;
+  const key = options.dledgerId === undefined ? 'storePathCommitLog' : 'storePathDLedgerCommitLog';
+  return `it has queues, but no log in ${ofLog.join(', ')}. Mount that disk, or correct ${key}; or remove ${checkpoint} to continue without the messages`;
+}
+
+function logFolders(disk: Disk, options: StoreOptions): string[] {
+  const { dledgerId, moreLogFolders = [], readOnlyLogFolders = [] } = options;
+  const own = dledgerId === undefined ? [] : [new DledgerFolder(disk, options, dledgerId)];
+  const ofEntries = [...own, ...findUsedFolders(disk, options)].map(({ dataFolder }) => dataFolder);
+  return [storeFolders(options).log, ...moreLogFolders, ...readOnlyLogFolders, ...ofEntries];
+}
+
+function queueFolders(disk: Disk, options: StoreOptions): string[] {
+  const { queues } = storeFolders(options);
+  return foldersIn(disk, queues).flatMap((topic) =>
+    foldersIn(disk, `${queues}/${topic}`).map((id) => `${queues}/${topic}/${id}`),
+  );
+}
+
+function findFirstFile(disk: Disk, folder: string): string | undefined {
+  return disk.list(folder).find(({ name }) => /^\d{17,20}$/.test(name))?.name;
 }
 
 /** RocketMQ opens such files without a complaint, so they stay after a change of the options. */
@@ -39,9 +72,9 @@ function findOtherSize(
   expected: number,
 ): string | undefined {
   for (const folder of folders) {
-    const first = disk.list(folder).find(({ name }) => /^\d{17,20}$/.test(name));
+    const first = findFirstFile(disk, folder);
     if (first === undefined) continue;
-    const file = disk.open(`${folder}/${first.name}`, 'read');
+    const file = disk.open(`${folder}/${first}`, 'read');
     const bytes = file.size();
     file.close();
     if (bytes === expected) return undefined;

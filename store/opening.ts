@@ -22,6 +22,7 @@ import { noteLogFolders, openLogFolders, requireFormerFolders } from './files/lo
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
 import { Segments, type SegmentsDeps } from './files/segments.ts';
+import { StoreError } from './files/store-error.ts';
 import {
   hasAbort,
   hasOwnAbort,
@@ -35,6 +36,7 @@ import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
 import { CommitLog } from './log/commit-log.ts';
 import { recordBefore } from './log/log-scan.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
+import { findMissingLog } from './misfits.ts';
 import { Observers } from './observers.ts';
 import { Extents } from './queues/extents.ts';
 import { QueueMemory } from './queues/queue-memory.ts';
@@ -94,6 +96,9 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   const lock = await lockStore(runtime.disk, options);
   try {
     requireSupported(runtime, folder);
+    const missing = findMissingLog(runtime.disk, options);
+    if (missing !== undefined)
+      throw new StoreError('Unreadable', `Cannot open ${folder}: ${missing}`);
     requireFormat(runtime.disk, folder);
     const { owner, restoredFrom } = options;
     if (owner !== undefined) {

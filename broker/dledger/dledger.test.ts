@@ -38,6 +38,18 @@ test('a group of one broker leads alone, also after a crash', async () => {
   expect(await group.served()).toEqual(['one@48', expect.stringMatching(/^two@/)]);
 });
 
+test('a hand-over to the master is refused with that reason', async () => {
+  const group = await DledgerWorld.of(1);
+  const { master, simulation } = group;
+  const fields = { brokerId: String(group.idOf(master)) };
+  const client = new RemotingClient(simulation.host('admin').boot());
+  const answer = client.call(`${master.name}:10911`, {
+    code: brokerRequests.HAND_OVER.code,
+    fields,
+  });
+  expect((await simulation.settle(answer)).remark).toContain('it is the master already');
+});
+
 test('a frozen follower delays no send', async () => {
   const group = await DledgerWorld.of(3);
   await group.send('first');

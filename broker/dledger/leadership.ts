@@ -93,12 +93,12 @@ export class Leadership {
 
   /** This broker accepts no messages meanwhile. Rejects with a `Failure`. */
   async handOver(wanted?: number): Promise<number> {
-    const { admission, elections, runtime } = this.#parts;
+    const { admission, elections, replication, runtime } = this.#parts;
     const successor = this.#findSuccessor(({ brokerId }) => (wanted ?? brokerId) === brokerId);
     if (successor === undefined || this.#isHandingOver) {
-      const reason = this.#isHandingOver
-        ? 'a hand-over is under way'
-        : `in sync are brokers ${this.inSync.join(', ')}`;
+      let reason = `in sync are brokers ${this.inSync.join(', ')}`;
+      if (this.#isHandingOver) reason = 'a hand-over is under way';
+      else if (wanted === replication.ownId) reason = 'it is the master already';
       throw new Failure(
         'IllegalOperation',
         `Cannot hand over to ${wanted ?? 'a replica'}: ${reason}`,

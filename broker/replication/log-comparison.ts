@@ -12,7 +12,7 @@ import { type Address, formatAddress, type Log, NetworkError } from '../../runti
 import type { LogOffset, MessageStore } from '../../store/mod.ts';
 
 const NOTHING_IN_COMMON =
-  'This slave has other messages than its master: remove the store of one of them';
+  'This slave has other messages than its master: make it the master if the master has a new disk, or else remove the wrong store';
 
 export interface CommonLogParts {
   readonly log: Log;

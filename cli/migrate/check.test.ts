@@ -217,6 +217,14 @@ test.each([
 });
 
 test.each([
+  ['storePathCommitLog=/elsewhere', 'no log in /elsewhere. Mount that disk'],
+  [DLEDGER, 'correct storePathDLedgerCommitLog'],
+])('a store whose log is not where the file says blocks: %#', (settings, reason) => {
+  const files = { 'store/checkpoint': '', [`store/consumequeue/orders/0/${FIRST}`]: '' };
+  expect(checked({ 'broker.conf': settings, ...files }).said('blocks')).toContain(reason);
+});
+
+test.each([
   [{ 'broker.conf': 'authenticationEnabled=true' }, 'user export'],
   [{ 'broker.conf': '', 'store/config/users/CURRENT': '' }, 'user export'],
   [{ 'broker.conf': '', 'names.conf': 'enableControllerInNamesrv=true' }, 'after all brokers'],

@@ -62,8 +62,8 @@ export class Checkpoint {
   /** False if the file was missing, truncated or damaged, and can tell nothing. */
   readonly isWhole: boolean;
 
-  constructor(disk: Disk, path: string, wallMs: number) {
-    this.#file = disk.open(path, 'create');
+  constructor(disk: Disk, path: string, wallMs: number, mode: 'create' | 'read' = 'create') {
+    this.#file = disk.open(path, mode);
     const isComplete = this.#file.read(this.#bytes, 0) === FILE_BYTES;
     const times = [this.#long(0), this.#long(8), this.#long(16)];
     const isPossible = times.every((time) => time >= 0 && time <= wallMs + AHEAD_MS_MAX);
@@ -170,7 +170,7 @@ export class Checkpoint {
 /** Whether this program, and not RocketMQ, wrote the checkpoint at `path` last. */
 export function isCheckpointOurs(disk: Disk, path: string): boolean {
   if (!disk.exists(path)) return false;
-  const checkpoint = new Checkpoint(disk, path, Number.POSITIVE_INFINITY);
+  const checkpoint = new Checkpoint(disk, path, Number.POSITIVE_INFINITY, 'read');
   const isOurs = checkpoint.point !== undefined;
   checkpoint.close();
   return isOurs;

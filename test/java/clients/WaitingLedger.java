@@ -106,7 +106,7 @@ public final class WaitingLedger {
     System.out.println(what + " " + name + " " + System.currentTimeMillis() + " " + broker);
   }
 
-  private static final class CommitWhenAsked implements TransactionListener {
+  static final class CommitWhenAsked implements TransactionListener {
     @Override
     public LocalTransactionState executeLocalTransaction(Message message, Object argument) {
       return LocalTransactionState.UNKNOW;

@@ -96,7 +96,7 @@ test(
 test(
   "RocketMQ's controller is replaced last, and the new one elects brokers of both kinds",
   async () => {
-    await using site = new Site('127.0.207');
+    await using site = new Site('127.0.208');
     const { names, java, ours } = await startElectedGroup(site, 2);
     await using load = new OrderedLoad(site);
     await load.resumed();

@@ -147,9 +147,9 @@ export class MasterSide implements OffsetWatcher {
       ([id]) => id !== 0,
     );
     this.#answeredMs ??= clock.monotonicMs();
-    // The name servers may have had the same power cut, and then they know no slave yet.
-    const isEarly = clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
-    if (slaves.length === 0 && replication.mayLackTail && isEarly) return;
+    // The name servers may have restarted with this machine, and then they know no slave yet.
+    const isEarly = slaves.length === 0 && clock.monotonicMs() - this.#answeredMs < SEARCH_MS;
+    if (isEarly && (replication.mayLackTail || !replication.hasMessagesFrom(0))) return;
     this.#isAsking = true;
     const isDone = await Promise.all(slaves.map((slave) => this.#hasHandedOver(...slave)));
     this.#isAsking = false;

@@ -59,3 +59,18 @@ test('a waiting master takes no retry, which a failover by hand would remove', (
     const { code } = await world.ask(MASTER, 'CONSUMER_SEND_MSG_BACK', retry);
     expect(code).toBe(responseCodes.SERVICE_NOT_AVAILABLE);
   }));
+
+test('a master with a new disk waits for a slave that the restarted name server does not know yet', () =>
+  ActingWorld.run(SYNC_PAIR, async (world) => {
+    await world.send('kept');
+    await world.killMaster();
+    world.slave.pause(5000);
+    world.names.kill();
+    world.names.restart();
+    world.master.replaceDisk();
+    world.master.restart();
+    await world.sleep(3000);
+    expect(isReady(world)).toBe(false);
+    await world.sleep(30_000);
+    expect(isReady(world)).toBe(false);
+  }));

@@ -356,7 +356,7 @@ export abstract class MasterSlaveReplication implements Replication {
   }
 
   /** Whether the log has more than metadata from `offset` on. */
-  protected hasMessagesFrom(offset: number): boolean {
+  hasMessagesFrom(offset: number): boolean {
     const { store } = this.parts;
     const topics = [...store.topicNames].filter((name) => name !== METADATA_JOURNAL_TOPIC);
     const isLater = (queue: ConsumeQueue): boolean =>

@@ -18,7 +18,12 @@ import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
 import { type DledgerFolder, leaveDledger, openDledgerFolder } from './files/dledger-folder.ts';
 import { FileRemover } from './files/file-remover.ts';
-import { noteLogFolders, openLogFolders, requireFormerFolders } from './files/log-folders.ts';
+import {
+  noteLogFolders,
+  openLogFolders,
+  requireFormerFolders,
+  requireNewestFiles,
+} from './files/log-folders.ts';
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
 import { Segments, type SegmentsDeps } from './files/segments.ts';
@@ -235,7 +240,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
   const wasCrash = hasAbort(disk, folder) || isUnfinished;
   // If the extents say what the log must hold, a short last file without messages does no harm.
   segments.load(wasCrash || extents.log !== undefined ? 'shortEnd' : 'strict');
-  requireWholeFolders(disk, options, { extents, segments });
+  requireWholeFolders(disk, options, spread?.all ?? [folders.log], { extents, segments });
   noteLogFolders(disk, folder, spread);
   if (!checkpoint.isWhole && !segments.isEmpty) {
     const facts = { file: `${folder}/checkpoint` };
@@ -267,9 +272,12 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
 function requireWholeFolders(
   disk: Disk,
   options: StoreOptions,
+  listed: readonly string[],
   { extents, segments }: { readonly extents: Extents; readonly segments: Segments },
 ): void {
-  if (options.dledgerId !== undefined || !extents.lacksFirstFiles(segments.start)) return;
+  if (options.dledgerId !== undefined) return;
+  requireNewestFiles(disk, options.folder, listed, segments.starts.at(-1) ?? -1);
+  if (!extents.lacksFirstFiles(segments.start)) return;
   const inUse = segments.starts.map((start) => segments.folderOf(start));
   requireFormerFolders(disk, options.folder, inUse);
 }

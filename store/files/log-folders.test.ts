@@ -112,6 +112,19 @@ test('a folder with the oldest files cannot be left out by mistake', async () =>
   expect(driven.served()).toHaveLength(10);
 });
 
+test('a folder with the newest files cannot be left out, also if no checkpoint knows them', async () => {
+  const driven = drivenWith(TWO);
+  await driven.open();
+  await put(driven, 10);
+  for (let attempt = 0; attempt < 2; attempt++) {
+    driven.kill();
+    await expect(driven.open({ moreLogFolders: [] })).rejects.toThrow(`newest files are in ${B}`);
+  }
+  driven.kill();
+  await driven.open();
+  expect(driven.served()).toHaveLength(10);
+});
+
 test('a disk that is not mounted is noticed, also if no checkpoint knows its files', async () => {
   const driven = drivenWith({ commitLogFolder: A, moreLogFolders: [`${B}/log`] });
   await driven.open();

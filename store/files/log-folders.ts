@@ -60,6 +60,35 @@ export function requireFormerFolders(disk: Disk, root: string, inUse: readonly s
   );
 }
 
+/**
+ * Throws a `StoreError` if a folder that is no longer listed has messages behind `lastStart`, the
+ * last file that was found. After a crash, no checkpoint may know of them.
+ */
+export function requireNewestFiles(
+  disk: Disk,
+  root: string,
+  listed: readonly string[],
+  lastStart: number,
+): void {
+  for (const folder of notedFolders(disk, root).filter((noted) => !listed.includes(noted))) {
+    const newer = disk.list(folder).filter(({ name }) => Number(name) > lastStart);
+    if (!newer.some(({ name }) => hasRecords(disk, `${folder}/${name}`))) continue;
+    throw new StoreError(
+      'Unreadable',
+      `Cannot open the log: its newest files are in ${folder}. List the folder in storePathCommitLog or readOnlyCommitLogStorePaths; or remove ${root}/${NOTE} to continue without their messages`,
+    );
+  }
+}
+
+/** A file that is only made ready begins with zeros. */
+function hasRecords(disk: Disk, path: string): boolean {
+  const head = Buffer.alloc(4);
+  const file = disk.open(path, 'read');
+  file.read(head, 0);
+  file.close();
+  return head.readUInt32BE() !== 0;
+}
+
 /** The options of the store that matter here. */
 interface SpreadOptions {
   readonly folder: string;

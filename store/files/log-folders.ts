@@ -71,7 +71,9 @@ export function requireNewestFiles(
   lastStart: number,
 ): void {
   for (const folder of notedFolders(disk, root).filter((noted) => !listed.includes(noted))) {
-    const newer = disk.list(folder).filter(({ name }) => Number(name) > lastStart);
+    const newer = disk
+      .list(folder)
+      .filter(({ kind, name }) => kind === 'file' && Number(name) > lastStart);
     if (!newer.some(({ name }) => hasRecords(disk, `${folder}/${name}`))) continue;
     throw new StoreError(
       'Unreadable',

@@ -19,6 +19,7 @@ import { Replay } from './dispatch/replay.ts';
 import { type DledgerFolder, leaveDledger, openDledgerFolder } from './files/dledger-folder.ts';
 import { FileRemover } from './files/file-remover.ts';
 import {
+  type LogFolders,
   noteLogFolders,
   openLogFolders,
   requireFormerFolders,
@@ -102,8 +103,9 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   try {
     requireSupported(runtime, folder);
     const missing = findMissingLog(runtime.disk, options);
-    if (missing !== undefined)
+    if (missing !== undefined) {
       throw new StoreError('Unreadable', `Cannot open ${folder}: ${missing}`);
+    }
     requireFormat(runtime.disk, folder);
     const { owner, restoredFrom } = options;
     if (owner !== undefined) {
@@ -240,7 +242,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
   const wasCrash = hasAbort(disk, folder) || isUnfinished;
   // If the extents say what the log must hold, a short last file without messages does no harm.
   segments.load(wasCrash || extents.log !== undefined ? 'shortEnd' : 'strict');
-  requireWholeFolders(disk, options, spread?.all ?? [folders.log], { extents, segments });
+  requireWholeFolders(disk, options, spread, { extents, segments });
   noteLogFolders(disk, folder, spread);
   if (!checkpoint.isWhole && !segments.isEmpty) {
     const facts = { file: `${folder}/checkpoint` };
@@ -272,10 +274,11 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
 function requireWholeFolders(
   disk: Disk,
   options: StoreOptions,
-  listed: readonly string[],
+  spread: LogFolders | undefined,
   { extents, segments }: { readonly extents: Extents; readonly segments: Segments },
 ): void {
   if (options.dledgerId !== undefined) return;
+  const listed = spread?.all ?? [storeFolders(options).log];
   requireNewestFiles(disk, options.folder, listed, segments.starts.at(-1) ?? -1);
   if (!extents.lacksFirstFiles(segments.start)) return;
   const inUse = segments.starts.map((start) => segments.folderOf(start));

@@ -23,7 +23,7 @@ import {
   noteLogFolders,
   openLogFolders,
   requireFormerFolders,
-  requireNewestFiles,
+  requireListedFiles,
 } from './files/log-folders.ts';
 import { OpenFiles } from './files/open-files.ts';
 import { releaseStore, requireOwner } from './files/owner.ts';
@@ -278,11 +278,12 @@ function requireWholeFolders(
   { extents, segments }: { readonly extents: Extents; readonly segments: Segments },
 ): void {
   if (options.dledgerId !== undefined) return;
+  if (extents.lacksFirstFiles(segments.start)) {
+    const inUse = segments.starts.map((start) => segments.folderOf(start));
+    requireFormerFolders(disk, options.folder, inUse);
+  }
   const listed = spread?.all ?? [storeFolders(options).log];
-  requireNewestFiles(disk, options.folder, listed, segments.starts.at(-1) ?? -1);
-  if (!extents.lacksFirstFiles(segments.start)) return;
-  const inUse = segments.starts.map((start) => segments.folderOf(start));
-  requireFormerFolders(disk, options.folder, inUse);
+  requireListedFiles(disk, options.folder, listed, segments.starts);
 }
 
 function confirmedEndOf(

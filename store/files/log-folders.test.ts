@@ -112,13 +112,17 @@ test('a folder with the oldest files cannot be left out by mistake', async () =>
   expect(driven.served()).toHaveLength(10);
 });
 
-test('a folder with the newest files cannot be left out, also if no checkpoint knows them', async () => {
+test('a folder with messages cannot be left out, also if no checkpoint knows them', async () => {
   const driven = drivenWith(TWO);
   await driven.open();
   await put(driven, 10);
-  for (let attempt = 0; attempt < 2; attempt++) {
+  for (const [listed, other] of [
+    [A, B],
+    [B, A],
+  ] as const) {
     driven.kill();
-    await expect(driven.open({ moreLogFolders: [] })).rejects.toThrow(`newest files are in ${B}`);
+    const opening = driven.open({ commitLogFolder: listed, moreLogFolders: [] });
+    await expect(opening).rejects.toThrow(`some of its files are in ${other}`);
   }
   driven.kill();
   await driven.open();

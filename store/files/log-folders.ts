@@ -61,23 +61,26 @@ export function requireFormerFolders(disk: Disk, root: string, inUse: readonly s
 }
 
 /**
- * Throws a `StoreError` if a folder that is no longer listed has messages behind `lastStart`, the
- * last file that was found. After a crash, no checkpoint may know of them.
+ * Throws a `StoreError` if a folder that is no longer listed has messages in a file that is not
+ * among `starts`. After a crash, no checkpoint may know of them.
  */
-export function requireNewestFiles(
+export function requireListedFiles(
   disk: Disk,
   root: string,
   listed: readonly string[],
-  lastStart: number,
+  starts: readonly number[],
 ): void {
   for (const folder of notedFolders(disk, root).filter((noted) => !listed.includes(noted))) {
-    const newer = disk
+    const others = disk
       .list(folder)
-      .filter(({ kind, name }) => kind === 'file' && Number(name) > lastStart);
-    if (!newer.some(({ name }) => hasRecords(disk, `${folder}/${name}`))) continue;
+      .filter(
+        ({ kind, name }) =>
+          kind === 'file' && /^\d{20}$/.test(name) && !starts.includes(Number(name)),
+      );
+    if (!others.some(({ name }) => hasRecords(disk, `${folder}/${name}`))) continue;
     throw new StoreError(
       'Unreadable',
-      `Cannot open the log: its newest files are in ${folder}. List the folder in storePathCommitLog or readOnlyCommitLogStorePaths; or remove ${root}/${NOTE} to continue without their messages`,
+      `Cannot open the log: some of its files are in ${folder}. List the folder in storePathCommitLog or readOnlyCommitLogStorePaths; or remove ${root}/${NOTE} to continue without their messages`,
     );
   }
 }

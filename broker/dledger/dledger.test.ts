@@ -232,6 +232,18 @@ test('a broker with other peers, or one of RocketMQ, is refused with the reason'
   expect(remark).toContain('cannot have brokers of both RocketMQ and Gantry');
 });
 
+test('a broker with another brokerName does not join, so it cannot become the master of that name', async () => {
+  const group = await DledgerWorld.of(3);
+  const [, follower] = group.roles;
+  follower.kill();
+  follower.replaceDisk();
+  group.start(follower, ['brokerName=other', 'dLegerGroup=group']);
+  await group.simulation.run(1000);
+  expect(group.hasLogged('Refused a message of another DLedger group')).toBe(true);
+  expect(group.brokerOn(follower)?.ready()).toBe(false);
+  expect(await group.send('goes on')).toBe(0);
+});
+
 test('a new master that is cut off renews no lock, though it has not stepped down yet', async () => {
   const group = await DledgerWorld.of(3);
   await group.send('first');

@@ -53,11 +53,12 @@ export class RaftPort {
 
   constructor(parts: RaftPortParts) {
     const { config, runtime } = parts;
-    const { dLegerGroup: group, haListenPort, listenPort } = config;
+    const { brokerName, dLegerGroup: group, haListenPort, listenPort } = config;
     this.#parts = parts;
     this.#peers = peersOf(config);
     const ids = this.#peers.map(({ id }) => id);
-    this.#header = { group, peers: ids.toSorted().join(';'), listenPort, haListenPort };
+    const peers = ids.toSorted().join(';');
+    this.#header = { group, brokerName, peers, listenPort, haListenPort };
     this.#client = new RemotingClient(withinGroup(runtime, config), {
       connectTimeoutMs: CONNECT_MS,
     });
@@ -114,15 +115,18 @@ export class RaftPort {
     };
   }
 
-  /** Brokers with different lists of peers would count different majorities. */
+  /**
+   * Brokers with different lists of peers would count different majorities. A master with another
+   * `brokerName` would leave the group without a master in the routes.
+   */
   #requireSender(header: Header, { from, to }: StreamMessage): Peer {
     const ownId = this.#parts.config.dLegerSelfId;
-    const describe = (id: string, { group, peers }: Header): string =>
-      `"${id}" of "${group}" with the peers ${peers}`;
+    const describe = (id: string, { brokerName, group, peers }: Header): string =>
+      `"${id}" of "${group}" with the name "${brokerName}" and the peers ${peers}`;
     const [found, expected] = [describe(to, header), describe(ownId, this.#header)];
     const peer = this.#peers.find(({ id }) => id === from && id !== ownId);
     if (peer !== undefined && found === expected) return peer;
-    const reason = `it is from "${from}" for ${found}, this is ${expected}. Check dLegerGroup, dLegerPeers and dLegerSelfId`;
+    const reason = `it is from "${from}" for ${found}, this is ${expected}. Check brokerName, dLegerGroup, dLegerPeers and dLegerSelfId`;
     this.#strangers.raise({ reason });
     throw new Failure('InvalidParameter', `Cannot take a Raft message: ${reason}`);
   }

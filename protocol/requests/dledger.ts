@@ -25,7 +25,13 @@ export const dledgerRequests = {
     code: 52_010,
     doc: "What the brokers of a DLedger group tell each other to elect a leader, with the sender's ports.",
     oneway: true,
-    request: header({ group: text, peers: text, listenPort: int, haListenPort: int }),
+    request: header({
+      group: text,
+      brokerName: text,
+      peers: text,
+      listenPort: int,
+      haListenPort: int,
+    }),
     response: nothing,
   },
 } as const satisfies RequestTable;

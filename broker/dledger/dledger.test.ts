@@ -266,6 +266,22 @@ test('a master whose log nobody can copy steps down', async () => {
   expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
 });
 
+test('a preferred broker whose replication port is taken leaves the group to the others', async () => {
+  const group = new DledgerWorld(1, 3);
+  group.mode = (host) => ['preferredLeaderId=n0', ...group.dledgerSettingsOf(host)];
+  await group.begin();
+  await group.simulation.run(3000);
+  await group.send('before');
+  const preferred = group.master;
+  await group.stop(preferred);
+  // Its own second port for clients is in the way.
+  group.start(preferred, ['haListenPort=10909']);
+  await group.simulation.run(25_000);
+  expect(group.hasLogged('Cannot listen for replicas')).toBe(true);
+  expect(group.master.name).not.toBe(preferred.name);
+  expect(await group.send('goes on')).toBe(1);
+});
+
 test('the simulation notices a master that waits for no follower', async () => {
   using _ = replace(Replicas.prototype, 'endOf', () => () => Number.MAX_SAFE_INTEGER);
   const topology = { create: (seed: number) => new DledgerCluster(seed), events: dledgerEvents };

@@ -59,6 +59,11 @@ export class Replicas {
     this.#noPort = new SampledWarning(parts, NO_PORT);
   }
 
+  /** Whether the last try to listen has failed. Only a master tries. */
+  get isPortTaken(): boolean {
+    return this.#isPortTaken;
+  }
+
   /**
    * What a replica needs to connect. Only now is a port that was taken tried again: a broker without
    * replicas must not take it from a neighbour that restarts.

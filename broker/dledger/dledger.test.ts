@@ -8,11 +8,13 @@ import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
 import { dledgerEvents } from '../../simulation/life/dledger-events.ts';
 import { liveWholeLife } from '../../simulation/life/life.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
-import { sendHeader } from '../../test/fakes/broker-world.ts';
+import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
 import { brokerSchema } from '../config.ts';
+import { startBroker } from '../main.ts';
 import { Replicas } from '../replication/replicas.ts';
 
+const NEIGHBOUR = ['listenPort=10912', 'storePathRootDir=/neighbour'];
 const PEERS = 'dLegerPeers=n0-a:1;n1-b:1;n2-c:1';
 
 test.each([
@@ -266,20 +268,23 @@ test('a master whose log nobody can copy steps down', async () => {
   expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
 });
 
-test('a preferred broker whose replication port is taken leaves the group to the others', async () => {
-  const group = new DledgerWorld(1, 3);
-  group.mode = (host) => ['preferredLeaderId=n0', ...group.dledgerSettingsOf(host)];
-  await group.begin();
-  await group.simulation.run(3000);
-  await group.send('before');
-  const preferred = group.master;
-  await group.stop(preferred);
-  // Its own second port for clients is in the way.
-  group.start(preferred, ['haListenPort=10909']);
-  await group.simulation.run(25_000);
-  expect(group.hasLogged('Cannot listen for replicas')).toBe(true);
-  expect(group.master.name).not.toBe(preferred.name);
-  expect(await group.send('goes on')).toBe(1);
+test('a member holds its replication port also as a slave, and does not start without it', async () => {
+  const group = await DledgerWorld.of(3);
+  const { simulation } = group;
+  const [, follower] = group.roles;
+  await group.stop(follower);
+  const runtime = follower.boot();
+  const start = (...settings: string[]) =>
+    simulation.settle(
+      startBroker(runtime, brokerConfig([...group.dledgerSettingsOf(follower), ...settings])),
+    );
+  const other = await simulation.settle(startBroker(runtime, brokerConfig(NEIGHBOUR)));
+  await expect(start('storePathRootDir=/member')).rejects.toThrow(':10912');
+  await simulation.settle(other.close());
+  await start('storePathRootDir=/member');
+  await expect(simulation.settle(startBroker(runtime, brokerConfig(NEIGHBOUR)))).rejects.toThrow(
+    ':10912',
+  );
 });
 
 test('the simulation notices a master that waits for no follower', async () => {

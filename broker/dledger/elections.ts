@@ -54,7 +54,7 @@ export class Elections {
     const log = {
       position: () => replication.position,
       mayLackEntries: () => replication.logState === 'mayLackTail',
-      isFit: () => replication.hasTables && !store.isFull && !replication.replicas.isPortTaken,
+      isFit: () => replication.hasTables && !store.isFull,
     };
     this.raft = new StreamRaft(options, log, vote);
     this.port = new RaftPort({

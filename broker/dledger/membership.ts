@@ -106,8 +106,10 @@ export class DledgerMembership implements GroupMembership {
     return this.hasRole && this.#leaderlessTicks >= ELECTION_TICKS;
   }
 
-  listen(open: OpenPort): Promise<void> {
-    return this.#elections.port.listen(open);
+  async listen(open: OpenPort): Promise<void> {
+    await this.#elections.port.listen(open);
+    // A master without this port would be elected again and again, and confirm nothing.
+    await this.#parts.replication.replicas.holdPort();
   }
 
   start(): void {
@@ -118,6 +120,7 @@ export class DledgerMembership implements GroupMembership {
     this.#isStopped = true;
     this.#forcedCleaning.follow(undefined);
     await Promise.all([this.#elections.stop(), this.#client.close()]);
+    await this.#parts.replication.replicas.releasePort();
   }
 
   describeMembers(): Members {

@@ -120,8 +120,8 @@ export class RaftPort {
    * `brokerName` would leave the group without a master in the routes.
    */
   #requireSender(header: Header, { from, to }: StreamMessage): Peer {
-    const ownId = this.#parts.config.dLegerSelfId;
-    const describe = (id: string, { brokerName, group, peers }: Header): string =>
+    const { brokerName: ownName, dLegerSelfId: ownId } = this.#parts.config;
+    const describe = (id: string, { brokerName = ownName, group, peers }: Header): string =>
       `"${id}" of "${group}" with the name "${brokerName}" and the peers ${peers}`;
     const [found, expected] = [describe(to, header), describe(ownId, this.#header)];
     const peer = this.#peers.find(({ id }) => id === from && id !== ownId);

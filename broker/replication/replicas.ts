@@ -1,5 +1,13 @@
 /** The master's side of replication: the connected replicas, and how much of the log each has. */
-import type { Clock, Connection, Listener, Log, Network, Timer } from '../../runtime/mod.ts';
+import type {
+  Clock,
+  Connection,
+  ConnectionEvents,
+  Listener,
+  Log,
+  Network,
+  Timer,
+} from '../../runtime/mod.ts';
 import { formatAddress, NetworkError, SampledWarning } from '../../runtime/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import { CLOSED, LogSender, type SentLog } from './log-sender.ts';
@@ -9,6 +17,7 @@ import { NO_TICKET, type Offer, type ReplicaGate } from './replica-gate.ts';
 const TICK_MS = 1000;
 /** Connections that do not follow the log yet. One more replaces the oldest. */
 const NEWCOMERS_MAX = 32;
+const REFUSED: ConnectionEvents = { onData() {}, onDrain() {}, onClose() {} };
 const NO_PORT = 'Cannot listen for replicas: this broker has none until `haListenPort` is free';
 
 export interface ReplicasParts {
@@ -50,6 +59,7 @@ export class Replicas {
   readonly #strangers: SampledWarning;
   readonly #noPort: SampledWarning;
   #listener: Promise<Listener | undefined> | undefined;
+  #held: Listener | undefined;
   #isPortTaken = false;
   #timer: Timer | undefined;
 
@@ -59,9 +69,16 @@ export class Replicas {
     this.#noPort = new SampledWarning(parts, NO_PORT);
   }
 
-  /** Whether the last try to listen has failed. Only a master tries. */
-  get isPortTaken(): boolean {
-    return this.#isPortTaken;
+  /**
+   * Takes the port until `releasePort`, for a broker that can be elected at any time. Rejects with a
+   * `NetworkError` if it is in use.
+   */
+  async holdPort(): Promise<void> {
+    this.#held = await this.#open();
+  }
+
+  async releasePort(): Promise<void> {
+    await this.#held?.close();
   }
 
   /**
@@ -75,7 +92,7 @@ export class Replicas {
 
   start(): void {
     const { clock, config, gate } = this.#parts;
-    this.#listener ??= this.#listen();
+    if (this.#held === undefined) this.#listener ??= this.#listen();
     this.#timer = clock.every(TICK_MS, () => {
       for (const sender of this.#senders) {
         if (gate.isNoLongerTolerated(sender.connection)) sender.end(NO_TICKET);
@@ -86,6 +103,7 @@ export class Replicas {
 
   stop(): void {
     this.#timer?.cancel();
+    this.#timer = undefined;
     void this.#listener?.then((listener) => listener?.close());
     this.#listener = undefined;
     this.#parts.gate.closeOpenings();
@@ -186,18 +204,25 @@ export class Replicas {
 
   /** If the port is taken, the broker continues without it: most brokers have no replicas. */
   async #listen(): Promise<Listener | undefined> {
-    const { config, gate, network } = this.#parts;
-    const address = { host: config.bindAddress, port: config.haListenPort };
+    const { bindAddress: host, haListenPort: port } = this.#parts.config;
     this.#isPortTaken = false;
     try {
-      return await network.listen(address, (connection) =>
-        gate.accept(connection, (admitted) => this.#add(admitted)),
-      );
+      return await this.#open();
     } catch (error) {
       if (!(error instanceof NetworkError)) throw error;
       this.#isPortTaken = true;
-      this.#noPort.raise({ address: formatAddress(address), reason: error.message });
+      this.#noPort.raise({ address: formatAddress({ host, port }), reason: error.message });
       return undefined;
     }
+  }
+
+  #open(): Promise<Listener> {
+    const { config, gate, network } = this.#parts;
+    return network.listen({ host: config.bindAddress, port: config.haListenPort }, (connection) => {
+      const isMaster = this.#timer !== undefined;
+      if (isMaster) return gate.accept(connection, (admitted) => this.#add(admitted));
+      connection.destroy();
+      return REFUSED;
+    });
   }
 }

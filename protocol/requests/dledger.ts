@@ -1,5 +1,5 @@
 /** Requests to the port that a broker of a DLedger group has in `dLegerPeers`. */
-import { int, text } from '../codecs/fields.ts';
+import { int, optional, text } from '../codecs/fields.ts';
 import { header } from '../codecs/header.ts';
 import type { RequestTable } from './row.ts';
 import { nothing } from './shared-fields.ts';
@@ -27,7 +27,7 @@ export const dledgerRequests = {
     oneway: true,
     request: header({
       group: text,
-      brokerName: text,
+      brokerName: optional(text),
       peers: text,
       listenPort: int,
       haListenPort: int,

@@ -85,7 +85,7 @@ export interface Broker extends AsyncDisposable {
  * The second port is the first one minus this. It serves no pulls, so that sends never wait behind
  * them.
  */
-const FAST_PORT_BELOW = 2;
+export const FAST_PORT_BELOW = 2;
 const DEPOSED = 'service not available now: this broker is no longer the master';
 
 /**

@@ -8,7 +8,7 @@ export { DledgerReplication } from './dledger/replication.ts';
 export { readExpression } from './filters/expression.ts';
 export { FAILED } from './filters/values.ts';
 export { FilterSyntaxError } from './filters/words.ts';
-export { type Broker, type BrokerOptions, startBroker } from './main.ts';
+export { type Broker, type BrokerOptions, FAST_PORT_BELOW, startBroker } from './main.ts';
 export { peersOf } from './options/dledger.ts';
 export { logFoldersOf } from './options/storing.ts';
 export { ElectedMasterReplication } from './replication/elected-master.ts';

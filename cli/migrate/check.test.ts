@@ -128,6 +128,21 @@ test('a typo and a contradiction block; a key without meaning does not', () => {
   expect(said('works')).toBe('sendMessageThreadPoolNums has no meaning here, and is ignored');
 });
 
+test('a haListenPort that a DLedger neighbour uses blocks, because one of them would not start', () => {
+  const blocks = (host: string, ...ports: number[]): string => {
+    const dLegerPeers = `n0-a:40911;n1-${host}:40912;n2-c:40913`;
+    const group = { brokerName: 'g', enableDLegerCommitLog: true, dLegerPeers };
+    const files = ports.map((listenPort, at) => {
+      return [`${at}.conf`, lines({ ...group, listenPort, dLegerSelfId: `n${at}` })];
+    });
+    return checked(Object.fromEntries(files)).said('blocks');
+  };
+  expect(blocks('a', 30_911, 30_912)).toContain('haListenPort of n0 of g is 30912, which n1 of g');
+  expect(blocks('a', 30_914, 30_911)).toContain('haListenPort of n1 of g is 30912, which n0 of g');
+  expect(blocks('a', 30_911, 30_921)).toBe('');
+  expect(blocks('b', 30_911, 30_912)).toBe('');
+});
+
 test('an address server without a host blocks, because no client would find the broker', () => {
   const file = 'fetchNamesrvAddrByAddressServer=true\n';
   expect(checked({ 'broker.conf': file }).said('blocks')).toContain('set rmqAddressServerDomain');

@@ -11,6 +11,7 @@ import {
   type Schema,
 } from '../../config/mod.ts';
 import { addBrokerSteps } from './extra-steps.ts';
+import { judgePorts } from './ports.ts';
 import type { Settings, Survey, SurveyedBroker } from './survey.ts';
 
 export interface Source {
@@ -95,6 +96,7 @@ export function judgeBroker(
     survey.add('differs', 'defaults of brokers', `${key} is ${ours}, in RocketMQ ${theirs}`);
   }
   addBrokerSteps(survey, source.subject, config);
+  judgePorts(survey, source.subject, config);
   const broker = { config, settings, ...more };
   survey.brokers.push(broker);
   return broker;

@@ -10,6 +10,7 @@ import { liveWholeLife } from '../../simulation/life/life.ts';
 import { replace } from '../../simulation/scenarios/planted-defects.ts';
 import { brokerConfig, sendHeader } from '../../test/fakes/broker-world.ts';
 import { DledgerWorld } from '../../test/fakes/dledger-world.ts';
+import { form } from '../../test/form.ts';
 import { brokerSchema } from '../config.ts';
 import { startBroker } from '../main.ts';
 import { Replicas } from '../replication/replicas.ts';
@@ -266,6 +267,30 @@ test('a master whose log nobody can copy steps down', async () => {
   group.master.kill();
   await group.simulation.run(17_000);
   expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
+});
+
+test('a preferred broker whose log nobody can copy leaves the group to the others for a while', async () => {
+  const group = new DledgerWorld(1, 3);
+  group.mode = (host) => ['preferredLeaderId=n0', ...group.dledgerSettingsOf(host)];
+  await group.begin();
+  await group.simulation.run(3000);
+  await group.send('before');
+  const preferred = group.master;
+  await group.stop(preferred);
+  {
+    // As behind a firewall, it starts and votes, but no replica gets through.
+    using _ = replace(Replicas.prototype, 'start', () => () => undefined);
+    group.start(preferred);
+    await group.simulation.run(10_000);
+    expect(group.master.name).toBe(preferred.name);
+  }
+  await group.simulation.run(15_000);
+  expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
+  expect(group.master.name).not.toBe(preferred.name);
+  expect(await group.send('goes on')).toBe(1);
+  if (form === 'quick') return;
+  await group.simulation.run(300_000);
+  expect(group.master.name).toBe(preferred.name);
 });
 
 test('a member holds its replication port also as a slave, and does not start without it', async () => {

@@ -15,6 +15,7 @@ export const ELECTION_TICKS = 40;
 const HEARTBEAT_TICKS = 4;
 /** A new group begins with the seconds since then as its term. Epochs have 31 bits. */
 const TERMS_BEGIN_MS = Date.UTC(2020, 0);
+const STAND_BACK_MS = 300_000;
 
 export interface ElectionsParts {
   readonly runtime: Runtime;
@@ -34,6 +35,7 @@ export class Elections {
   readonly #unsaved: SampledWarning;
   readonly #tickMs: number;
   #timer: Timer | undefined;
+  #standsBackUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(parts: ElectionsParts) {
     const { config, replication, runtime, store } = parts;
@@ -54,7 +56,10 @@ export class Elections {
     const log = {
       position: () => replication.position,
       mayLackEntries: () => replication.logState === 'mayLackTail',
-      isFit: () => replication.hasTables && !store.isFull,
+      isFit: () =>
+        replication.hasTables &&
+        !store.isFull &&
+        runtime.clock.monotonicMs() >= this.#standsBackUntilMs,
     };
     this.raft = new StreamRaft(options, log, vote);
     this.port = new RaftPort({
@@ -81,6 +86,11 @@ export class Elections {
 
   stepDown(successor?: string): void {
     this.#run(() => this.raft.stepDown(successor));
+  }
+
+  /** For some minutes, this broker becomes the master only if no other does. */
+  standBack(): void {
+    this.#standsBackUntilMs = this.#parts.runtime.clock.monotonicMs() + STAND_BACK_MS;
   }
 
   #run(event: () => void): void {

@@ -82,11 +82,13 @@ export class Leadership {
     this.#aloneMs = isAlone ? this.#aloneMs + this.#tickMs : 0;
     if (this.#aloneMs < ALONE_MS_MAX) this.#handOverIfDue();
     else {
-      const { haListenPort, listenPort } = this.#parts.config;
+      const { dLegerSelfId, haListenPort, listenPort } = this.#parts.config;
       runtime.log.warn(
         'Too few brokers copy the log: stepping down. See their logs, and check that they reach these ports',
         { listenPort, haListenPort },
       );
+      // The next master would hand the group back at once.
+      if (this.#preferred.includes(dLegerSelfId)) elections.standBack();
       elections.stepDown();
     }
   }

@@ -24,7 +24,12 @@ function withTables(body: (parts: BrokerParts) => void | Promise<void>): Promise
       registry: new MetricsRegistry(),
       schedule: nothing,
       dropTopic: () => undefined,
-      membershipPorts: { onAssigned: nothing, onMaster: nothing, onCutOff: nothing },
+      membershipPorts: {
+        onAssigned: nothing,
+        onMaster: nothing,
+        onCutOff: nothing,
+        isListed: () => true,
+      },
     });
     observe(parts, { counts: { connections: 0, malformedFrames: 0 } } as RemotingServer);
     for (let at = 0; at < COUNT; at++) addUser(parts, `t${at}`, `g${at}`);

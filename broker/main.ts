@@ -113,6 +113,7 @@ export async function startBroker(
       onAssigned: () => registration.start(),
       onMaster: () => groupPort?.onElected(),
       onCutOff: () => groupPort?.onCutOff(),
+      isListed: () => registration.isListed,
     },
   });
   const { role, replication, membership } = parts.group;

@@ -101,7 +101,13 @@ const streamFields: Readonly<Record<StreamMessage['kind'], Fields>> = {
   vote: { ...envelope, ...position, isPreVote: 'flag', isTransfer: 'flag' },
   'vote-answer': { ...envelope, isPreVote: 'flag', isGranted: 'flag', mayLackEntries: 'flag' },
   heartbeat: { ...envelope, round: 'count', confirmedRound: 'count' },
-  'heartbeat-answer': { ...envelope, round: 'count', isBehind: 'flag', isFit: 'flag' },
+  'heartbeat-answer': {
+    ...envelope,
+    round: 'count',
+    isBehind: 'flag',
+    isFit: 'flag',
+    isListed: 'flag',
+  },
   'take-over': envelope,
 };
 

@@ -131,6 +131,8 @@ export interface HeartbeatAnswer extends Envelope {
   readonly isBehind: boolean;
   /** Its sender could serve as the leader. */
   readonly isFit: boolean;
+  /** Clients can find its sender. */
+  readonly isListed: boolean;
 }
 
 export type StreamMessage = VoteRequest | VoteAnswer | Heartbeat | HeartbeatAnswer | TimeoutNow;

@@ -42,6 +42,7 @@ class Group {
       position: () => position,
       mayLackEntries: () => mayLackEntries,
       isFit: () => isFit,
+      isListed: () => true,
     };
     const node = new StreamRaft(options, log, disk.vote ?? { term: logTerm, votedFor: undefined });
     this.nodes.set(id, node);

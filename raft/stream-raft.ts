@@ -49,6 +49,8 @@ export interface StreamedLog {
   readonly mayLackEntries: () => boolean;
   /** False if another node would serve better, as when the disk is full. */
   readonly isFit: () => boolean;
+  /** Whether clients can find this node. Elections ignore it, because it may be false for all. */
+  readonly isListed: () => boolean;
 }
 
 export interface StreamRaftOptions extends VoterOptions {
@@ -62,6 +64,7 @@ interface Follower {
   round: number;
   silentTicks: number;
   isFit: boolean;
+  isListed: boolean;
 }
 
 export class StreamRaft {
@@ -141,6 +144,11 @@ export class StreamRaft {
   isFit(id: string): boolean {
     const follower = this.#followers?.get(id);
     return follower?.isFit === true && follower.silentTicks <= 3 * this.#options.heartbeatTicks;
+  }
+
+  /** On a leader: whether clients can find that follower. */
+  isListed(id: string): boolean {
+    return this.#followers?.get(id)?.isListed === true;
   }
 
   tick(): void {
@@ -234,7 +242,7 @@ export class StreamRaft {
     this.#isBehind = false;
     this.#leaderTicks = 0;
     this.#followers = new Map(
-      others.map(({ id }) => [id, { round: 0, silentTicks: 0, isFit: false }]),
+      others.map(({ id }) => [id, { round: 0, silentTicks: 0, isFit: false, isListed: false }]),
     );
     this.#sendHeartbeats(this.#followers);
   }
@@ -282,16 +290,22 @@ export class StreamRaft {
         voter.vote = { term, votedFor: from };
       }
     }
-    const facts = { round, isBehind: this.#isBehind, isFit: this.#log.isFit() };
+    const facts = {
+      round,
+      isBehind: this.#isBehind,
+      isFit: this.#log.isFit(),
+      isListed: this.#log.isListed(),
+    };
     this.#messages.push({ kind: 'heartbeat-answer', ...this.#to(from), ...facts });
   }
 
-  #onHeartbeatAnswer({ from, round, isBehind, isFit }: HeartbeatAnswer): void {
+  #onHeartbeatAnswer({ from, round, isBehind, isFit, isListed }: HeartbeatAnswer): void {
     const follower = this.#followers?.get(from);
     if (follower === undefined || isBehind) return;
     follower.round = Math.max(follower.round, round);
     follower.silentTicks = 0;
     follower.isFit = isFit;
+    follower.isListed = isListed;
   }
 
   #to(to: string) {

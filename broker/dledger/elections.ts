@@ -22,6 +22,7 @@ export interface ElectionsParts {
   readonly config: BrokerConfig;
   readonly store: Pick<MessageStore, 'isFull'>;
   readonly replication: DledgerReplication;
+  readonly isListed: () => boolean;
   /** Called after each event. It may step down. */
   readonly takeRole: () => void;
   readonly onTick: () => void;
@@ -56,6 +57,7 @@ export class Elections {
     const log = {
       position: () => replication.position,
       mayLackEntries: () => replication.logState === 'mayLackTail',
+      isListed: parts.isListed,
       isFit: () =>
         replication.hasTables &&
         !store.isFull &&

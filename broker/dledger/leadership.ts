@@ -1,6 +1,6 @@
 /**
  * One term of a master in a DLedger group: it admits sends while a majority follows its log, and hands
- * over when a person, `preferredLeaderId` or its disk asks for that.
+ * over when a person, `preferredLeaderId` or its disk asks for that, or when clients cannot find it.
  */
 import { Failure } from '../../protocol/mod.ts';
 import { type Runtime, sleep } from '../../runtime/mod.ts';
@@ -20,6 +20,8 @@ const POLL_MS = 2;
 const RETRY_MS = 10_000;
 /** Longer than a snapshot of large tables may take, for which replicas wait before they connect. */
 const ALONE_MS_MAX = 15_000;
+/** Longer than a broker may take to register with a name server that has returned. */
+const UNLISTED_MS_MAX = 15_000;
 
 export interface LeadershipParts {
   readonly runtime: Runtime;
@@ -29,6 +31,7 @@ export interface LeadershipParts {
   readonly admission: Admission;
   readonly journal: () => MetadataJournal;
   readonly elections: Elections;
+  readonly isListed: () => boolean;
 }
 
 export class Leadership {
@@ -41,6 +44,8 @@ export class Leadership {
   /** The brokers that keep up with the log, by their ids as slaves. No sender waits for all of them. */
   inSync: readonly number[];
   #aloneMs = 0;
+  /** For how long name servers have known a possible successor, but not this broker. */
+  #unlistedMs = 0;
   #isHandingOver = false;
   #nextHandOverMs: number;
 
@@ -123,30 +128,44 @@ export class Leadership {
   #findSuccessor(isWanted: (peer: Peer) => boolean): Peer | undefined {
     const { elections, replication } = this.#parts;
     const endOf = ({ brokerId }: Peer): number => replication.replicas.endOf(brokerId);
+    const listed = ({ id }: Peer): number => Number(elections.raft.isListed(id));
     return replication.others
       .filter((peer) => this.inSync.includes(peer.brokerId) && elections.raft.isFit(peer.id))
-      .toSorted((one, other) => endOf(other) - endOf(one))
+      .toSorted((one, other) => listed(other) - listed(one) || endOf(other) - endOf(one))
       .find(isWanted);
   }
 
   #handOverIfDue(): void {
-    const { config, runtime } = this.#parts;
-    const fault = this.#disk.findFault(this.#tickMs);
+    const { config, elections, isListed, runtime } = this.#parts;
+    const fault = this.#findFault();
     const preferred = this.#preferred;
     const isPreferred = preferred.length === 0 || preferred.includes(config.dLegerSelfId);
     const nowMs = runtime.clock.monotonicMs();
     if ((fault === undefined && isPreferred) || nowMs < this.#nextHandOverMs) return;
     const successor = this.#findSuccessor(
-      ({ id }) => fault !== undefined || preferred.includes(id),
+      ({ id }) =>
+        fault !== undefined ||
+        (preferred.includes(id) && (elections.raft.isListed(id) || !isListed())),
     );
     if (successor === undefined || this.#isHandingOver) return;
     this.#nextHandOverMs = nowMs + RETRY_MS;
-    const why = fault === undefined ? 'that broker is preferred' : `the disk is ${fault}`;
+    const why = fault ?? 'that broker is preferred';
     runtime.log.info('Handing over', { successor: successor.id, why });
     void this.handOver(successor.brokerId).catch((error: unknown) => {
       if (!(error instanceof Failure)) throw error;
       runtime.log.warn('No other broker has taken over', { reason: error.message });
     });
+  }
+
+  /** Why another broker would serve better. Call it at each tick. */
+  #findFault(): string | undefined {
+    const { elections, isListed } = this.#parts;
+    const isUnlisted =
+      !isListed() && this.#findSuccessor(({ id }) => elections.raft.isListed(id)) !== undefined;
+    this.#unlistedMs = isUnlisted ? this.#unlistedMs + this.#tickMs : 0;
+    const diskFault = this.#disk.findFault(this.#tickMs);
+    if (diskFault !== undefined) return `the disk is ${diskFault}`;
+    return this.#unlistedMs < UNLISTED_MS_MAX ? undefined : 'this broker reaches no name server';
   }
 
   /** Senders get their answers first: a former master refuses those that still wait. */

@@ -25,7 +25,7 @@ import { Leadership, type LeadershipParts } from './leadership.ts';
 /** Election timeouts without a master, after which the log says what the group waits for. */
 const WARN_TIMEOUTS = 5;
 
-export interface DledgerMembershipParts extends Omit<LeadershipParts, 'elections'> {
+export interface DledgerMembershipParts extends Omit<LeadershipParts, 'elections' | 'isListed'> {
   readonly role: BrokerRole;
   readonly topics: Topics;
   readonly ports: MembershipPorts;
@@ -58,6 +58,7 @@ export class DledgerMembership implements GroupMembership {
       config,
       store,
       replication,
+      isListed: parts.ports.isListed,
       takeRole: () => this.#takeRole(),
       onTick: () => this.#check(),
     });
@@ -221,6 +222,7 @@ export class DledgerMembership implements GroupMembership {
       admission,
       journal,
       elections: this.#elections,
+      isListed: this.#parts.ports.isListed,
     });
     // The last copy of the tables of RocketMQ's master may be older than its messages.
     if (!journal().isOn) restoreTopics(topics, store, runtime.log);

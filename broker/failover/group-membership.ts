@@ -57,6 +57,8 @@ export interface MembershipPorts {
   readonly onMaster: () => void;
   /** This broker has lost its group; see `isCutOff`. */
   readonly onCutOff: () => void;
+  /** Whether a name server has this broker in its routes. */
+  readonly isListed: () => boolean;
 }
 
 export interface OtherBroker {

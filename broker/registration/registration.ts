@@ -93,6 +93,11 @@ export class Registration {
     return this.#hasRegistered || !this.#parts.nameServers.isConfigured;
   }
 
+  /** Whether the last registration with any name server has succeeded. */
+  get isListed(): boolean {
+    return this.#links.values().some((link) => link.isRegistered);
+  }
+
   start(): void {
     if (!this.#parts.nameServers.isConfigured) {
       const isByServer = this.#parts.config.fetchNamesrvAddrByAddressServer;

@@ -46,6 +46,7 @@ async function storedOf(diskBytes: number, alone: number[], items: number[]): Pr
         onAssigned: () => undefined,
         onMaster: () => undefined,
         onCutOff: () => undefined,
+        isListed: () => true,
       },
     });
     parts.tables.topics.create(newTopic('orders', 1));

@@ -143,6 +143,20 @@ test('a haListenPort that a DLedger neighbour uses blocks, because one of them w
   expect(blocks('b', 30_911, 30_912)).toBe('');
 });
 
+test('members of one DLedger group with different names block, because they would refuse each other', () => {
+  const blocks = (host: string, other: Record<string, string | number>): string => {
+    const dLegerPeers = `n0-${host}:40911;n1-${host}:40912;n2-${host}:40913`;
+    const one = { brokerName: 'g', enableDLegerCommitLog: true, dLegerPeers, dLegerSelfId: 'n0' };
+    return checked({ 'a.conf': lines(one), 'b.conf': lines({ ...one, ...other }) }).said('blocks');
+  };
+  const second = { dLegerSelfId: 'n1', listenPort: 20_911 };
+  expect(blocks('a', second)).toBe('');
+  expect(blocks('a', { ...second, brokerName: 'h' })).toContain('brokerName is h, but n0');
+  expect(blocks('127.0.0.1', { ...second, brokerName: 'h' })).toContain('brokerName is h');
+  // Each machine has a whole group, with the same ports.
+  expect(blocks('127.0.0.1', { brokerName: 'h', brokerIP1: '10.9.9.9' })).toBe('');
+});
+
 test('an address server without a host blocks, because no client would find the broker', () => {
   const file = 'fetchNamesrvAddrByAddressServer=true\n';
   expect(checked({ 'broker.conf': file }).said('blocks')).toContain('set rmqAddressServerDomain');

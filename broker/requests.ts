@@ -261,6 +261,7 @@ function stateOf(parts: BrokerParts): RuntimeFacts {
     transactions,
     pop,
     backups: parts.backups && backupInfo(parts.backups),
+    group: parts.group.membership?.runtimeInfo,
   });
 }
 

@@ -48,6 +48,8 @@ export interface RuntimeFacts {
   readonly disks: StoreDisks;
   /** Entries about the backups of the group, if it has any. */
   readonly backups?: Readonly<Record<string, string>> | undefined;
+  /** Entries for the other brokers of a group with elections. */
+  readonly group?: Readonly<Record<string, string>> | undefined;
   /** Messages with a delivery time. */
   readonly timed: {
     readonly waiting: number;
@@ -98,6 +100,7 @@ export function runtimeInfo(facts: RuntimeFacts): Record<string, string> {
     ...popped(facts.pop),
     ...storage(facts),
     ...facts.backups,
+    ...facts.group,
     ...absent(),
   };
 }

@@ -13,7 +13,7 @@ import type { Transactions } from '../transactions/transactions.ts';
 import type { RuntimeFacts } from './runtime-info.ts';
 
 export interface StateParts
-  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics' | 'backups'> {
+  extends Pick<RuntimeFacts, 'bootMs' | 'sent' | 'delivered' | 'statistics' | 'backups' | 'group'> {
   readonly clock: Clock;
   readonly config: BrokerConfig;
   readonly store: MessageStore;
@@ -41,6 +41,7 @@ export function brokerState(parts: StateParts): RuntimeFacts {
     startAcceptMs: config.startAcceptSendRequestTimeStamp,
     cluster: config.brokerClusterName,
     backups: parts.backups,
+    group: parts.group,
     sent,
     delivered,
     statistics,

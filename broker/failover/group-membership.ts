@@ -34,6 +34,8 @@ export interface GroupMembership {
   readonly isCutOff: boolean;
   /** Whether the group may have another master, of which this one cannot learn. */
   readonly mayBeDeposed: boolean;
+  /** Entries of the answer to `GET_BROKER_RUNTIME_INFO`, for the other brokers of the group. */
+  readonly runtimeInfo?: Readonly<Record<string, string>>;
 
   /** Opens a port of its own, before `start`. Rejects with a `NetworkError`. */
   listen?(open: OpenPort): Promise<void>;

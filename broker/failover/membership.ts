@@ -31,11 +31,12 @@ import { Controllers, requireExpected } from './controllers.ts';
 import { DiskWatch } from './disk-watch.ts';
 import { FollowedMaster } from './followed-master.ts';
 import { ForcedCleaning } from './forced-cleaning.ts';
-import type { GroupMembership, MembershipPorts } from './group-membership.ts';
+import type { FindOthers, GroupMembership, MembershipPorts } from './group-membership.ts';
 import { type GroupState, stateOf } from './group-state.ts';
 import { HandOver } from './hand-over.ts';
 import { recordSource } from './record-source.ts';
 import { SyncStateSetUpdater } from './sync-state-set-updater.ts';
+import { LISTED_ID, UnlistedMaster } from './unlisted-master.ts';
 
 /** Time between two checks of the other brokers of the group. */
 const CHECK_MS = 25;
@@ -68,6 +69,7 @@ export class Membership implements GroupMembership {
   readonly #forcedCleaning: ForcedCleaning;
   readonly #handOver: HandOver;
   readonly #disk: DiskWatch;
+  readonly #unlisted: UnlistedMaster;
   readonly #timers: Timer[] = [];
   #masterEpoch = -1;
   #ignoredEpoch = -1;
@@ -136,6 +138,12 @@ export class Membership implements GroupMembership {
       client: this.#client,
       findOthers,
     });
+    this.#unlisted = this.#watchListing(findOthers);
+  }
+
+  get runtimeInfo(): Readonly<Record<string, string>> {
+    const { ports, replication } = this.#parts;
+    return ports.isListed() ? { [LISTED_ID]: String(replication.ownId) } : {};
   }
 
   get hasRole(): boolean {
@@ -363,6 +371,7 @@ export class Membership implements GroupMembership {
       this.#syncStateSetUpdater.update();
       replication.replicas.announce(store.confirmOffset, CHECK_MS);
     }
+    this.#unlisted.check();
     this.#registration.reportChanges();
     const isCutOff = this.hasRole && !this.#reachesControllers && this.#lacksOthers;
     if (isCutOff === this.#isCutOff) return;
@@ -376,6 +385,28 @@ export class Membership implements GroupMembership {
   get #lacksOthers(): boolean {
     const { isMaster } = this.#parts.role;
     return isMaster ? this.#syncStateSetUpdater.isInMinority : !this.#master.answers;
+  }
+
+  #watchListing(findOthers: FindOthers): UnlistedMaster {
+    const { config, ports, replication, role, runtime } = this.#parts;
+    const hasNameServers = (): boolean =>
+      config.namesrvAddr.length > 0 || config.fetchNamesrvAddrByAddressServer;
+    return new UnlistedMaster({
+      clock: runtime.clock,
+      client: this.#client,
+      findOthers,
+      isUnlistedMaster: () =>
+        role.isMaster && !this.#isStopped && hasNameServers() && !ports.isListed(),
+      onSuccessors: (ids) => {
+        const successor = ids.find((id) => replication.syncStateSet.members.includes(id));
+        if (successor === undefined) return;
+        runtime.log.warn('This master reaches no name server: handing over', { successor });
+        void this.handOver(successor).catch((error: unknown) => {
+          if (!(error instanceof Failure)) throw error;
+          runtime.log.warn('No other broker has taken over', { reason: error.message });
+        });
+      },
+    });
   }
 
   /** Hands over, because the disk of a replica may still work. */

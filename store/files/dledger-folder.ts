@@ -20,6 +20,7 @@ import { foldersIn, hasEntriesFormat, storeFolders, useEntriesFormat } from './s
 
 const PREFIX = 'dledger-';
 const UNIT_BYTES = 32;
+const OWN_NAME = /^(?:index|(?:checkpoint|currterm)(?:\.\w+)?)$/;
 
 /** The options of the store that matter here. */
 interface DledgerOptions {
@@ -118,7 +119,7 @@ export async function leaveDledger(
   useEntriesFormat(disk, folder);
   moveFiles(disk, found, storeFolders(options).log);
   const committedEnd = found.readCommittedEnd();
-  await disk.remove(found.path);
+  await removeLeftovers(disk, found.path);
   return committedEnd;
 }
 
@@ -160,4 +161,18 @@ function moveFiles(disk: Disk, { dataFolder, files }: DledgerFolder, target: str
     throw refusal('they are on different disks. Set storePathCommitLog to a folder on the first');
   }
   for (const changed of [target, dataFolder]) disk.syncFolder(changed);
+}
+
+/** Removes only DLedger's own files: the plain log may now be in this folder, also by a link. */
+async function removeLeftovers(disk: Disk, path: string): Promise<void> {
+  for (const { name } of disk.list(path).filter((entry) => OWN_NAME.test(entry.name))) {
+    await disk.remove(`${path}/${name}`);
+  }
+  for (const folder of [`${path}/data`, path]) {
+    if (disk.list(folder).length > 0) return;
+    await disk.remove(folder).catch((error: unknown) => {
+      // A mount point stays.
+      if (!(error instanceof DiskError)) throw error;
+    });
+  }
 }

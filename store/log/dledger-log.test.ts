@@ -176,6 +176,20 @@ test('a DLedger log goes on as a plain one only in a group with controllers', as
   expect(driven.files('.').get('./gantry.json')?.toString()).toBe('{"formatVersion":2}\n');
 });
 
+test.each(['dledger-n0/commitlog', `${DATA}/plain`])(
+  'a log that is converted into %s is not removed with the folder of DLedger',
+  async (target) => {
+    const driven = await leading();
+    for (let count = 0; count < 6; count++) driven.put(large);
+    await driven.close();
+    const plain = { dledgerId: undefined, commitLogFolder: `${FOLDER}/${target}` };
+    await driven.open({ ...plain, takesDledgerLog: true });
+    driven.kill();
+    await driven.open(plain);
+    expect(driven.served()).toHaveLength(6);
+  },
+);
+
 test('the store of one broker is refused under the id of another', async () => {
   const driven = await leading();
   driven.put();

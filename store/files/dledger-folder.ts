@@ -127,7 +127,7 @@ export async function leaveDledger(
 export function findDledgerMisfit(disk: Disk, options: DledgerOptions): string | undefined {
   const { dledgerId, takesDledgerLog } = options;
   const [found, ...more] = findUsedFolders(disk, options);
-  if (found === undefined) return undefined;
+  if (found === undefined) return findChangeOfDisk(disk, options);
   if (dledgerId !== undefined) {
     return disk.exists(new DledgerFolder(disk, options, dledgerId).path)
       ? undefined
@@ -136,6 +136,19 @@ export function findDledgerMisfit(disk: Disk, options: DledgerOptions): string |
   return takesDledgerLog === true && more.length === 0
     ? undefined
     : `it has a DLedger commit log (${found.path}). Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it`;
+}
+
+/**
+ * A plain log that has a disk of its own would go on under the store's root. If that disk fills up,
+ * the old files on the other one are removed first. Disks are told apart by their size.
+ */
+function findChangeOfDisk(disk: Disk, options: DledgerOptions): string | undefined {
+  const { dledgerDataFolder, dledgerId, folder } = options;
+  if (dledgerId === undefined || dledgerDataFolder !== undefined) return undefined;
+  const { log } = storeFolders(options);
+  if (!disk.exists(folder) || !disk.list(log).some(({ kind }) => kind === 'file')) return undefined;
+  if (disk.space(log).totalBytes === disk.space(folder).totalBytes) return undefined;
+  return `its log is in ${log}, but new messages would go to another disk, below ${folder}. Set storePathDLedgerCommitLog to a new folder on the disk that should get them`;
 }
 
 export function findUsedFolders(disk: Disk, options: DledgerOptions): DledgerFolder[] {

@@ -190,6 +190,18 @@ test.each(['dledger-n0/commitlog', `${DATA}/plain`])(
   },
 );
 
+test('a plain log on a disk of its own does not go on under the root without a word', async () => {
+  const commitLogFolder = `${FOLDER}/large/commitlog`;
+  const driven = new DrivenStore({ commitLogFolder }, {}, 1, { large: 2 ** 20 });
+  await driven.open();
+  driven.put();
+  await driven.close();
+  await expect(driven.open({ dledgerId })).rejects.toThrow('Set storePathDLedgerCommitLog');
+  driven.kill();
+  await driven.open({ dledgerId, dledgerDataFolder: `${FOLDER}/large/entries` });
+  expect(driven.store.writtenEnd).toBeGreaterThan(0);
+});
+
 test('the store of one broker is refused under the id of another', async () => {
   const driven = await leading();
   driven.put();

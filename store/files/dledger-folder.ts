@@ -139,8 +139,8 @@ export function findDledgerMisfit(disk: Disk, options: DledgerOptions): string |
 }
 
 /**
- * A plain log that has a disk of its own would go on under the store's root. If that disk fills up,
- * the old files on the other one are removed first. Disks are told apart by their size.
+ * By default, a DLedger log is on the disk of the store's root. If the plain log is on another disk,
+ * a full root disk would remove the plain files first. Disks of equal size count as one disk.
  */
 function findChangeOfDisk(disk: Disk, options: DledgerOptions): string | undefined {
   const { dledgerDataFolder, dledgerId, folder } = options;

@@ -133,9 +133,13 @@ export function findDledgerMisfit(disk: Disk, options: DledgerOptions): string |
       ? undefined
       : `dLegerSelfId is "${dledgerId}", but the store has ${found.path}. Use that id, or an empty store`;
   }
-  return takesDledgerLog === true && more.length === 0
+  if (takesDledgerLog !== true) {
+    return `it has a DLedger commit log (${found.path}). Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it`;
+  }
+  const paths = [found, ...more].map(({ path }) => path).join(', ');
+  return more.length === 0
     ? undefined
-    : `it has a DLedger commit log (${found.path}). Set enableDLegerCommitLog=true, or enableControllerMode=true to convert it`;
+    : `it has several DLedger commit logs (${paths}). Keep the one to convert, and move the others out of the store`;
 }
 
 /**

@@ -176,6 +176,18 @@ test('a DLedger log goes on as a plain one only in a group with controllers', as
   expect(driven.files('.').get('./gantry.json')?.toString()).toBe('{"formatVersion":2}\n');
 });
 
+test('a conversion names the logs if the store has a copy of one', async () => {
+  const driven = await leading();
+  driven.put(large);
+  await driven.close();
+  const { disk } = driven.runtime;
+  disk.makeFolder(`${FOLDER}/dledger-n0.bak/data`);
+  disk.open(`${FOLDER}/dledger-n0.bak/data/${'0'.repeat(20)}`, 'create').close();
+  await expect(driven.open({ dledgerId: undefined, takesDledgerLog: true })).rejects.toThrow(
+    `several DLedger commit logs (${FOLDER}/dledger-n0, ${FOLDER}/dledger-n0.bak)`,
+  );
+});
+
 test.each(['dledger-n0/commitlog', `${DATA}/plain`])(
   'a log that is converted into %s is not removed with the folder of DLedger',
   async (target) => {

@@ -53,6 +53,8 @@ export interface StoreFacts {
   readonly lacksCheckpoint: boolean;
   /** The first files of the log were missing at the start, and the retention had not removed them. */
   readonly lacksFirstFiles: boolean;
+  /** The last files of the log were missing at the start. */
+  readonly lacksLastFiles: boolean;
 }
 
 export class MessageStore extends StoredMessages implements AsyncDisposable {
@@ -345,6 +347,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       wasOurs,
       lacksCheckpoint: this.parts.lacksCheckpoint,
       lacksFirstFiles,
+      lacksLastFiles: this.parts.filesEnd.lacksFiles,
     };
   }
 

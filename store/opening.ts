@@ -39,7 +39,8 @@ import {
 import { lockStore } from './files/store-lock.ts';
 import { IndexGap } from './index/index-gap.ts';
 import { MessageIndex, type MessageIndexDeps } from './index/message-index.ts';
-import { CommitLog } from './log/commit-log.ts';
+import { CommitLog, type LogFiles } from './log/commit-log.ts';
+import { FilesEnd } from './log/files-end.ts';
 import { recordBefore } from './log/log-scan.ts';
 import { TruncationArchive } from './log/truncation-archive.ts';
 import { findMissingLog } from './misfits.ts';
@@ -90,6 +91,7 @@ export interface StoreParts {
   readonly wasOurs: boolean;
   readonly lacksCheckpoint: boolean;
   readonly lacksFirstFiles: boolean;
+  readonly filesEnd: FilesEnd;
   readonly recovered: Recovered;
   /** The confirm offset when the store was last used, as far as it is known. */
   readonly confirmOffset: number;
@@ -130,7 +132,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   const { folder } = options;
   const startedMs = clock.monotonicMs();
   const found = openFiles(runtime, options, committed);
-  const { wasCrash, segments, checkpoint, extents, files } = found;
+  const { wasCrash, segments, checkpoint, extents } = found;
   const derived = openDerived(runtime, options, found);
   const { dispatch, requests, queues } = derived;
 
@@ -142,7 +144,11 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     mode,
     options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
-  const log = openLog(segments, files, options, { recovered, mode });
+  if (found.filesEnd.lacksFiles) {
+    const facts = { folder: segments.folder, end: recovered.end };
+    logger.warn('The last files of the log are missing: this store has lost their messages', facts);
+  }
+  const log = openLog(found, options, { recovered, mode });
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
   if (dispatch.lastRecord < 0) dispatch.lastRecord = lastRecordOf(found, dispatch.end);
@@ -248,8 +254,11 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     const facts = { file: `${folder}/checkpoint` };
     logger.warn('The checkpoint is missing or damaged: a larger part of the log is scanned', facts);
   }
+  const wasOwnCrash = hasOwnAbort(disk, folder);
+  const filesEnd = new FilesEnd(disk, folder, segments, wasOwnCrash || !!checkpoint.point);
   return {
     files,
+    filesEnd,
     guard,
     segments,
     dledger,
@@ -258,7 +267,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     extents,
     unsyncedFolders,
     wasCrash,
-    wasOwnCrash: hasOwnAbort(disk, folder),
+    wasOwnCrash,
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     lacksCheckpoint,
     lacksFirstFiles: extents.lacksFirstFiles(segments.start),
@@ -360,12 +369,11 @@ function openLogSegments(
 
 /** Opens the log at the end that recovery found; everything after it is removed. */
 function openLog(
-  segments: Segments,
-  files: OpenFiles,
+  files: LogFiles,
   options: StoreOptions,
   { recovered, mode }: { recovered: Recovered; mode: StartMode },
 ): CommitLog {
-  const log = new CommitLog(segments, files, recovered.end, options);
+  const log = new CommitLog(files, recovered.end, options);
   if (mode === 'afterCrash' || recovered.isRebuilt || recovered.hasLeftovers) {
     log.repairEnd(recovered.start);
   }

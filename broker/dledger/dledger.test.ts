@@ -148,9 +148,13 @@ test('a group says why it has no master, and an empty store in place of a lost o
   expect(await group.served()).toEqual([expect.stringMatching(/^kept@/)]);
 });
 
-test.each([0, 1])(
-  'a broker that has only %i of its log files elects none that lags',
-  async (kept) => {
+test.each([
+  [0, ['/data/store/checkpoint']],
+  [1, ['/data/store/checkpoint']],
+  [1, []],
+])(
+  'a broker that has only %i of its log files, and lacks %j, elects none that lags',
+  async (kept, others) => {
     const group = new DledgerWorld(1, 3);
     group.mode = (host) => ['mappedFileSizeCommitLog=65536', ...group.dledgerSettingsOf(host)];
     await group.begin();
@@ -161,7 +165,7 @@ test.each([0, 1])(
     const { disk } = damaged.boot();
     const folder = `/data/store/dledger-n${group.brokers.indexOf(damaged)}/data`;
     const files = disk.list(folder).map(({ name }) => `${folder}/${name}`);
-    for (const path of [...files.sort().slice(kept), '/data/store/checkpoint']) {
+    for (const path of [...files.sort().slice(kept), ...others]) {
       await group.simulation.settle(disk.remove(path));
     }
     damaged.kill();

@@ -3,9 +3,9 @@
  * it has written; a machine that stops does. `gantry-boot` has the boot id of the last start, or `lost`
  * from a start after such a stop until the broker has caught up with a master. For the same time it
  * has `tables` after a start with damaged metadata, and while a log is copied whose beginning has
- * expired, and `restored` after a start without this file, which a backup does not contain. A stop
- * writes `synced` and the end of the log: the store may still need a recovery, but has lost nothing,
- * unless its log is shorter now.
+ * expired, and `restored` after a start without this file, which a backup does not contain, or without
+ * the last files of the log. A stop writes `synced` and the end of the log: the store may still need a
+ * recovery, but has lost nothing, unless its log is shorter now.
  */
 import type { LogState } from '../../protocol/mod.ts';
 import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
@@ -26,14 +26,14 @@ export class LogTrust {
   readonly isRestored: boolean;
 
   constructor(disk: Disk, storeFolder: string, store: Pick<MessageStore, 'facts' | 'writtenEnd'>) {
-    const { wasCrash } = store.facts();
+    const { lacksLastFiles, wasCrash } = store.facts();
     this.#disk = disk;
     this.#path = `${storeFolder}/gantry-boot`;
     const saved = readText(disk, this.#path);
     const isKept =
       saved === syncedUpTo(store.writtenEnd) || (saved !== '' && saved === disk.bootId);
     this.#lacksTables = saved === TABLES;
-    this.isRestored = saved === RESTORED || (wasCrash && saved === '');
+    this.isRestored = saved === RESTORED || (wasCrash && saved === '') || lacksLastFiles;
     const hasShrunk = syncedEndOf(saved) > store.writtenEnd;
     const wasLost = saved === LOST || this.#lacksTables || this.isRestored;
     const isLost = wasLost || hasShrunk || (wasCrash && !isKept);

@@ -16,6 +16,7 @@ import type { Segments } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import { BlockCache } from './block-cache.ts';
 import { headerBytesAt, writeBlank } from './entry-layout.ts';
+import type { FilesEnd } from './files-end.ts';
 import { LogPrefetcher, type MemoryLimit } from './log-prefetcher.ts';
 import { type Chunk, LogTail } from './log-tail.ts';
 import { type LogOffset, logOffset } from './offsets.ts';
@@ -31,10 +32,17 @@ const NEXT_FILE_AHEAD_BYTES = 64 * 1024 * 1024;
 /** Holds the log from offset `start` to `end`. */
 export type LogMemory = Readonly<Pick<Chunk, 'buffer' | 'view' | 'start' | 'end'>>;
 
+export interface LogFiles {
+  readonly segments: Segments;
+  readonly files: OpenFiles;
+  readonly filesEnd: FilesEnd;
+}
+
 export class CommitLog {
   readonly segments: Segments;
   readonly prefetcher: LogPrefetcher;
   readonly #files: OpenFiles;
+  readonly #filesEnd: FilesEnd;
   readonly #tail: LogTail;
   readonly #buffers = new ReadBuffers();
   readonly #blocks: BlockCache;
@@ -56,13 +64,13 @@ export class CommitLog {
 
   /** `end` is where recovery found the end of the log. */
   constructor(
-    segments: Segments,
-    files: OpenFiles,
+    { segments, files, filesEnd }: LogFiles,
     end: number,
     { readLimits, tailBytes }: { readLimits: MemoryLimit; tailBytes: number },
   ) {
     this.segments = segments;
     this.#files = files;
+    this.#filesEnd = filesEnd;
     this.#blocks = new BlockCache(segments, (offset) => this.prefetcher.offer(offset));
     const limit = (): number => Math.min(this.tailStart, this.#writtenEnd);
     this.prefetcher = new LogPrefetcher({ segments, disk: files.disk, limit, readLimits });
@@ -152,6 +160,7 @@ export class CommitLog {
       this.segments.fileAt(position).write(bytes, position % this.segments.fileBytes);
       this.#unsynced.add(this.segments.startFor(position));
     }
+    if (this.stagedBytes > 0) this.#filesEnd.note(this.#appendedEnd);
     this.#writtenEnd = this.#appendedEnd;
     this.#tail.unwrittenFrom = this.#writtenEnd;
     if (this.#writtenEnd >= this.#nextFileFrom) this.#makeNextFile();
@@ -190,6 +199,7 @@ export class CommitLog {
   truncate(offset: number): void {
     assert(this.stagedBytes === 0, 'nothing staged when the log is cut');
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
+    this.#filesEnd.note(offset);
     this.#blocks.clear();
     this.prefetcher.clear();
     this.#cut(offset);
@@ -235,6 +245,7 @@ export class CommitLog {
   beginAt(offset: number): void {
     this.#blocks.clear();
     this.prefetcher.clear();
+    this.#filesEnd.note(0);
     this.segments.removeFrom(0);
     this.#unsynced.clear();
     this.#syncingEnd = 0;

@@ -1,0 +1,46 @@
+/**
+ * `gantry-log-end`: where the last written file of the log ends, in 20 digits. After a crash it shows
+ * that files were removed which are newer than the checkpoint.
+ *
+ * Invariant: it is never beyond the files that the store has left. So it grows after a write, and
+ * shrinks before a cut.
+ */
+import type { Disk } from '../../runtime/mod.ts';
+import type { Segments } from '../files/segments.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import { readText, writeText } from '../files/store-files.ts';
+
+export class FilesEnd {
+  readonly #disk: Disk;
+  readonly #path: string;
+  readonly #segments: Segments;
+  #end: number;
+  /** Whether files were missing at the start. */
+  readonly lacksFiles: boolean;
+
+  /** `wasOurs`: RocketMQ has not used the store since, so it cannot have cut the log. */
+  constructor(disk: Disk, folder: string, segments: Segments, wasOurs: boolean) {
+    this.#disk = disk;
+    this.#path = `${folder}/gantry-log-end`;
+    this.#segments = segments;
+    const text = disk.exists(this.#path) ? readText(disk, this.#path) : '';
+    this.#end = /^\d{20}$/.test(text) ? Number(text) : 0;
+    if (!wasOurs) this.note(0);
+    this.lacksFiles = this.#end > segments.end;
+  }
+
+  /** The log is written up to `offset`, or will be cut there. */
+  note(offset: number): void {
+    const { end: filesEnd, fileBytes } = this.#segments;
+    const end = Math.min(Math.ceil(offset / fileBytes) * fileBytes, filesEnd);
+    if (end === this.#end) return;
+    const isCut = end < this.#end;
+    this.#end = end;
+    try {
+      writeText(this.#disk, this.#path, String(end).padStart(20, '0'), isCut);
+    } catch (error) {
+      // The log itself is written, so its senders must not be refused.
+      requireDiskError(error);
+    }
+  }
+}

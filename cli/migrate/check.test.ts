@@ -143,7 +143,7 @@ test('a haListenPort that a DLedger neighbour uses blocks, because one of them w
   expect(blocks('b', 30_911, 30_912)).toBe('');
 });
 
-test('members of one DLedger group with different names block, because they would refuse each other', () => {
+test('members of one DLedger group with different names or file sizes block, because they would refuse each other', () => {
   const blocks = (host: string, other: Record<string, string | number>): string => {
     const dLegerPeers = `n0-${host}:40911;n1-${host}:40912;n2-${host}:40913`;
     const one = { brokerName: 'g', enableDLegerCommitLog: true, dLegerPeers, dLegerSelfId: 'n0' };
@@ -152,6 +152,7 @@ test('members of one DLedger group with different names block, because they woul
   const second = { dLegerSelfId: 'n1', listenPort: 20_911 };
   expect(blocks('a', second)).toBe('');
   expect(blocks('a', { ...second, brokerName: 'h' })).toContain('brokerName is h, but n0');
+  expect(blocks('a', { ...second, mappedFileSizeCommitLog: 1 << 20 })).toContain('is 1048576, but');
   expect(blocks('127.0.0.1', { ...second, brokerName: 'h' })).toContain('brokerName is h');
   // Each machine has a whole group, with the same ports.
   expect(blocks('127.0.0.1', { brokerName: 'h', brokerIP1: '10.9.9.9' })).toBe('');

@@ -2,14 +2,18 @@
 import { type BrokerConfig, FAST_PORT_BELOW, peersOf } from '../../broker/mod.ts';
 import type { Survey } from './survey.ts';
 
-/** Members with different names refuse each other. */
-export function judgeName(survey: Survey, subject: string, config: BrokerConfig): void {
+/** Members refuse each other if these settings differ. */
+const SHARED_KEYS = ['brokerName', 'mappedFileSizeCommitLog'] as const;
+
+export function judgeSharedKeys(survey: Survey, subject: string, config: BrokerConfig): void {
   const group = groupOf(config);
   if (group === undefined) return;
   const other = survey.brokers.find((broker) => groupOf(broker.config) === group)?.config;
-  if (other === undefined || other.brokerName === config.brokerName) return;
-  const clash = `brokerName is ${config.brokerName}, but ${other.dLegerSelfId} with the same dLegerPeers has ${other.brokerName}`;
-  survey.add('blocks', subject, `${clash}: give all members of a DLedger group one name`);
+  for (const key of SHARED_KEYS) {
+    if (other === undefined || other[key] === config[key]) continue;
+    const clash = `${key} is ${config[key]}, but ${other.dLegerSelfId} with the same dLegerPeers has ${other[key]}`;
+    survey.add('blocks', subject, `${clash}: give all members of a DLedger group the same value`);
+  }
 }
 
 /** RocketMQ's DLedger mode leaves `haListenPort` unused, so a neighbour may have it. Gantry needs it. */

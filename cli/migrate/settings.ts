@@ -11,7 +11,7 @@ import {
   type Schema,
 } from '../../config/mod.ts';
 import { addBrokerSteps } from './extra-steps.ts';
-import { judgeName, judgePorts } from './members.ts';
+import { judgePorts, judgeSharedKeys } from './members.ts';
 import type { Settings, Survey, SurveyedBroker } from './survey.ts';
 
 export interface Source {
@@ -97,7 +97,7 @@ export function judgeBroker(
   }
   addBrokerSteps(survey, source.subject, config);
   judgePorts(survey, source.subject, config);
-  judgeName(survey, source.subject, config);
+  judgeSharedKeys(survey, source.subject, config);
   const broker = { config, settings, ...more };
   survey.brokers.push(broker);
   return broker;

@@ -1,5 +1,5 @@
 /** The real network: TCP on `node:net`. */
-import { createServer, type Server, Socket } from 'node:net';
+import { createServer, type LookupFunction, type Server, Socket } from 'node:net';
 import type { Log } from '../log.ts';
 import {
   type Address,
@@ -14,6 +14,7 @@ import {
 import type { StreamConnection } from '../stream-connection.ts';
 import { AcceptTurns } from './accept-turns.ts';
 import { borrowedInput, readBorrowed } from './borrowed-input.ts';
+import { HostLookups } from './host-lookups.ts';
 import { networkError } from './network-errors.ts';
 import { socketConnection } from './socket-connection.ts';
 
@@ -22,6 +23,19 @@ const BACKLOG = 1024;
 
 /** At most one warning of this kind in so long. */
 const WARNING_MS = 10_000;
+
+/** Shared by all runtimes of a thread, as the threads that run the lookups are. */
+const lookups = new HostLookups((host) => {
+  const { ADDRCONFIG, promises } = process.getBuiltinModule('node:dns');
+  return promises.lookup(host, { all: true, hints: ADDRCONFIG });
+});
+
+const lookUpToDial: LookupFunction = (host, { all }, done) => {
+  lookups.addressesOf(host).then(
+    (found) => done(null, all === true ? [...found] : (found[0]?.address ?? ''), found[0]?.family),
+    (error: Error) => done(error, ''),
+  );
+};
 
 export function nodeNetwork(log: Log): Network {
   const turns = new AcceptTurns({ now: () => performance.now(), endOfTurn: setImmediate });
@@ -119,7 +133,7 @@ function dial(
       fail(new NetworkError('TimedOut', `Cannot ${action}: no answer within ${timeoutMs} ms`));
     }, timeoutMs);
     socket.on('error', fail);
-    socket.connect({ host: address.host, port: address.port }, () => {
+    socket.connect({ host: address.host, port: address.port, lookup: lookUpToDial }, () => {
       clearTimeout(timer);
       socket.off('error', fail);
       connection = socketConnection(socket);

@@ -1,0 +1,75 @@
+/**
+ * Looks up host names for outgoing connections. Node runs only two lookups at a time and cannot cancel
+ * one, so a name that gets no answer must not delay the others:
+ *
+ * - A name has one lookup at a time, which all callers share.
+ * - Names whose last lookup got no answer take turns, so together they use one of the two places.
+ * - While a lookup is slow, callers get the addresses that the name had last.
+ */
+import type { LookupAddress } from 'node:dns';
+
+/** Less than the shortest timeout for a connection, and more than a healthy DNS server takes. */
+const SLOW_MS = 250;
+/** One more replaces the name that was used longest ago. */
+const NAMES_MAX = 4096;
+
+type Addresses = readonly LookupAddress[];
+
+interface Name {
+  last?: Addresses | undefined;
+  running?: Promise<Addresses> | undefined;
+  isSilent: boolean;
+}
+
+export class HostLookups {
+  readonly #lookUp: (host: string) => Promise<Addresses>;
+  readonly #names = new Map<string, Name>();
+  #silentTurns: Promise<unknown> = Promise.resolve();
+
+  constructor(lookUp: (host: string) => Promise<Addresses>) {
+    this.#lookUp = lookUp;
+  }
+
+  /** Rejects with the error of the system's lookup. */
+  addressesOf(host: string): Promise<Addresses> {
+    const name = this.#use(host);
+    const running = (name.running ??= this.#begin(host, name));
+    const { last } = name;
+    if (last === undefined) return running;
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => resolve(last), SLOW_MS);
+      void running.then(resolve, reject).finally(() => clearTimeout(timer));
+    });
+  }
+
+  #use(host: string): Name {
+    const name = this.#names.get(host) ?? { isSilent: false };
+    this.#names.delete(host);
+    this.#names.set(host, name);
+    const [oldest = host] = this.#names.keys();
+    if (this.#names.size > NAMES_MAX) this.#names.delete(oldest);
+    return name;
+  }
+
+  #begin(host: string, name: Name): Promise<Addresses> {
+    if (!name.isSilent) return this.#run(host, name);
+    const turn = this.#silentTurns.then(() => this.#run(host, name));
+    this.#silentTurns = turn.catch(() => undefined);
+    return turn;
+  }
+
+  async #run(host: string, name: Name): Promise<Addresses> {
+    try {
+      name.last = await this.#lookUp(host);
+      name.isSilent = false;
+      return name.last;
+    } catch (error) {
+      name.isSilent = (error as NodeJS.ErrnoException).code === 'EAI_AGAIN';
+      if (name.isSilent && name.last !== undefined) return name.last;
+      name.last = undefined;
+      throw error;
+    } finally {
+      name.running = undefined;
+    }
+  }
+}

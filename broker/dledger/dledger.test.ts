@@ -273,6 +273,29 @@ test('a master whose log nobody can copy steps down', async () => {
   expect(group.hasLogged('Too few brokers copy the log')).toBe(true);
 });
 
+test('a master whose replicas stay connected but get nothing leaves the group to them', async () => {
+  const group = await DledgerWorld.of(3);
+  await group.send('before');
+  const stuck = group.master;
+  {
+    using _ = replace(Replicas.prototype, 'endOf', () => () => 0);
+    let ends: Map<number, number> | undefined;
+    using _ends = replace(Replicas.prototype, 'ends', (real) => {
+      return function (this: Replicas) {
+        return (ends ??= real.call(this));
+      };
+    });
+    await group.simulation.run(200);
+    await group.send('stuck').catch(() => undefined);
+    for (let step = 0; step < 200 && !group.hasLogged('Too few brokers copy'); step++) {
+      await group.simulation.run(100);
+    }
+  }
+  await group.simulation.run(4000);
+  expect(group.master.name).not.toBe(stuck.name);
+  expect(await group.send('goes on')).toBeGreaterThan(0);
+});
+
 test('a preferred broker whose log nobody can copy leaves the group to the others for a while', async () => {
   const group = new DledgerWorld(1, 3);
   group.mode = (host) => ['preferredLeaderId=n0', ...group.dledgerSettingsOf(host)];

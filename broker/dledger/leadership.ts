@@ -43,7 +43,10 @@ export class Leadership {
   readonly #preferred: readonly string[];
   /** The brokers that keep up with the log, by their ids as slaves. No sender waits for all of them. */
   inSync: readonly number[];
+  /** For how long no majority has copied the log. */
   #aloneMs = 0;
+  /** How much of the log a majority had when it was last connected. */
+  #majorityEnd = -1;
   /** For how long name servers have known a possible successor, but not this broker. */
   #unlistedMs = 0;
   #isHandingOver = false;
@@ -83,17 +86,16 @@ export class Leadership {
     // So a log with messages always shares a term with the next master, unless disks were lost.
     admission.inSync(1 + following.filter((end) => end > termStart).length, requiredCopies);
     replicas.announce(confirmOffset, this.#tickMs);
-    const isAlone = 1 + following.filter((end) => end >= 0).length < requiredCopies;
-    this.#aloneMs = isAlone ? this.#aloneMs + this.#tickMs : 0;
+    this.#aloneMs = this.#isCopied(following) ? 0 : this.#aloneMs + this.#tickMs;
     if (this.#aloneMs < ALONE_MS_MAX) this.#handOverIfDue();
     else {
-      const { dLegerSelfId, haListenPort, listenPort } = this.#parts.config;
+      const { haListenPort, listenPort } = this.#parts.config;
       runtime.log.warn(
         'Too few brokers copy the log: stepping down. See their logs, and check that they reach these ports',
         { listenPort, haListenPort },
       );
-      // The next master would hand the group back at once.
-      if (this.#preferred.includes(dLegerSelfId)) elections.standBack();
+      // Its log is the longest, so it could win again. If it is preferred, it would get the group back.
+      elections.standBack();
       elections.stepDown();
     }
   }
@@ -123,6 +125,17 @@ export class Leadership {
       this.#isHandingOver = false;
       admission.endHandOver(elections.raft.isLeader);
     }
+  }
+
+  /** A connection alone proves little: a network may pass heartbeats and drop large packets. */
+  #isCopied(following: readonly number[]): boolean {
+    const { replication, store } = this.#parts;
+    const ends = [store.writtenEnd, ...following].toSorted((one, other) => other - one);
+    const majorityEnd = ends[replication.requiredCopies - 1] ?? -1;
+    if (majorityEnd < 0) return false;
+    const hasMoved = majorityEnd !== this.#majorityEnd;
+    this.#majorityEnd = majorityEnd;
+    return hasMoved || majorityEnd >= store.writtenEnd;
   }
 
   #findSuccessor(isWanted: (peer: Peer) => boolean): Peer | undefined {

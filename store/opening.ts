@@ -144,10 +144,6 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     mode,
     options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
-  if (found.filesEnd.lacksFiles) {
-    const facts = { folder: segments.folder, end: recovered.end };
-    logger.warn('The last files of the log are missing: this store has lost their messages', facts);
-  }
   const log = openLog(found, options, { recovered, mode });
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
@@ -254,11 +250,9 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     const facts = { file: `${folder}/checkpoint` };
     logger.warn('The checkpoint is missing or damaged: a larger part of the log is scanned', facts);
   }
-  const wasOwnCrash = hasOwnAbort(disk, folder);
-  const filesEnd = new FilesEnd(disk, folder, segments, wasOwnCrash || !!checkpoint.point);
   return {
     files,
-    filesEnd,
+    filesEnd: openFilesEnd(runtime, folder, segments, checkpoint),
     guard,
     segments,
     dledger,
@@ -267,7 +261,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     extents,
     unsyncedFolders,
     wasCrash,
-    wasOwnCrash,
+    wasOwnCrash: hasOwnAbort(disk, folder),
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     lacksCheckpoint,
     lacksFirstFiles: extents.lacksFirstFiles(segments.start),
@@ -277,6 +271,21 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     deps,
     folders,
   };
+}
+
+function openFilesEnd(
+  { disk, log }: StoreRuntime,
+  folder: string,
+  segments: Segments,
+  checkpoint: Checkpoint,
+): FilesEnd {
+  const wasOurs = hasOwnAbort(disk, folder) || checkpoint.point !== undefined;
+  const filesEnd = new FilesEnd(disk, folder, segments, wasOurs);
+  if (filesEnd.lacksFiles) {
+    const facts = { folder: segments.folder, end: segments.end };
+    log.warn('The last files of the log are missing: this store has lost their messages', facts);
+  }
+  return filesEnd;
 }
 
 /** A member of a DLedger group copies the files that it lacks. */

@@ -30,10 +30,11 @@ const lookups = new HostLookups((host) => {
   return promises.lookup(host, { all: true, hints: ADDRCONFIG });
 });
 
-const lookUpToDial: LookupFunction = (host, { all }, done) => {
+const lookUpToDial: LookupFunction = (host, { all }, answer) => {
   lookups.addressesOf(host).then(
-    (found) => done(null, all === true ? [...found] : (found[0]?.address ?? ''), found[0]?.family),
-    (error: Error) => done(error, ''),
+    (found) =>
+      answer(null, all === true ? [...found] : (found[0]?.address ?? ''), found[0]?.family),
+    (error: Error) => answer(error, ''),
   );
 };
 

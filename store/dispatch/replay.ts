@@ -111,7 +111,12 @@ export class Replay {
     const facts = { topic: queue.topic.name, queueId: queue.queueId };
     // The repair will find the message.
     if (queueOffset > 0 && queue.topic.hasBatches && queueOffset >= queue.damagedFrom) return false;
-    if (queueOffset < next && queueOffset > 0) {
+    const isBehind = queueOffset < next && queueOffset > 0;
+    if (isBehind && queue.minOffset === next && !queue.topic.hasBatches) {
+      this.#restartStale(queue, queueOffset, logOffset);
+      return true;
+    }
+    if (isBehind) {
       log.warn(
         'A message has a queue offset that is already in use: it is not added to its queue',
         {
@@ -142,5 +147,21 @@ export class Replay {
       queues.leaveHole(queue, queueOffset);
     }
     return true;
+  }
+
+  /** A slave of RocketMQ has kept this queue of a deleted topic, and its messages have expired. */
+  #restartStale(queue: ConsumeQueue, queueOffset: number, logOffset: number): void {
+    const { dispatch, extents, log, queues } = this.#parts;
+    log.warn('A consume queue is ahead of the log: it is rebuilt from the log', {
+      topic: queue.topic.name,
+      queueId: queue.queueId,
+      end: queue.nextOffset,
+      goesOnAt: queueOffset,
+    });
+    dispatch.advanceEarly(logOffset);
+    extents.note(queue);
+    queue.clear(0);
+    extents.restart(queue);
+    queues.leaveHole(queue, queueOffset);
   }
 }

@@ -176,6 +176,47 @@ test('a DLedger log goes on as a plain one only in a group with controllers', as
   expect(driven.files('.').get('./gantry.json')?.toString()).toBe('{"formatVersion":2}\n');
 });
 
+test.each(['a stop', 'a crash'])(
+  'after %s of a slave of RocketMQ, a topic that was created again has only its new messages',
+  async (end) => {
+    const driven = await leading();
+    const path = `consumequeue/orders/0/${'0'.repeat(20)}`;
+    driven.put(...Array.from({ length: 5 }, () => ({ body: 'old' })));
+    await driven.reopen();
+    const old = driven.files('consumequeue').get(path) ?? Buffer.alloc(0);
+    driven.store.removeTopic('orders');
+    driven.store.rawLog.beginTerm(8);
+    driven.put({ body: 'a' }, { body: 'b' }, { body: 'c' });
+    for (let count = 0; count < 12; count++) driven.put({ ...large, topic: 'other' });
+    await driven.close();
+    driven.files('consumequeue').get(path)?.copy(old, 100, 0, 20);
+    driven.write(path, old);
+    const checkpoint = Buffer.from(AS_ROCKETMQ_LEAVES_IT);
+    for (const at of [0, 8, 16]) checkpoint.writeBigInt64BE(2n ** 42n, at);
+    driven.write('checkpoint', checkpoint);
+    if (end === 'a crash') driven.write('abort', Buffer.from('77'));
+    await driven.open();
+    expect(driven.servedOf('orders', 0).map(({ body }) => body.toString())).toEqual([
+      'a',
+      'b',
+      'c',
+    ]);
+  },
+);
+
+test('an empty queue that is ahead of its master takes the messages of the log', async () => {
+  const [leader, follower] = [await leading(), new DrivenStore({ dledgerId })];
+  await follower.open();
+  leader.put({ body: 'a' }, { body: 'b' });
+  copyLog(leader, follower);
+  follower.store.alignQueues('orders', new Map([[0, 16]]), leader.output.logOffset);
+  expect(follower.served()).toEqual([]);
+  leader.put({ body: 'c' });
+  copyLog(leader, follower);
+  await follower.pass(1000);
+  expect(follower.served()).toEqual(leader.served());
+});
+
 test('a conversion names the logs if the store has a copy of one', async () => {
   const driven = await leading();
   driven.put(large);

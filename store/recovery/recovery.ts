@@ -21,6 +21,7 @@ import type { IndexGap } from '../index/index-gap.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import { ENTRY_HEADER_BYTES } from '../log/entry-layout.ts';
 import { LogScan, logDamage, type ScanOptions } from '../log/log-scan.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import type { Extents } from '../queues/extents.ts';
 import type { Queues } from '../queues/queues.ts';
 
@@ -83,9 +84,36 @@ export function recover(parts: RecoveryParts, mode: StartMode, confirmOffset: nu
     // Version 0.1 stops normally after a write that a full disk has cut.
     mayBeTorn: mode === 'afterCrash' || parts.checkpoint.point !== undefined,
   };
-  const recovered = start === undefined ? rebuild(parts, scan) : replay(parts, start, scan);
+  const recovered = scanLog(parts, start, scan);
   extendToExtents(parts);
   return recovered;
+}
+
+function scanLog(parts: RecoveryParts, start: number | undefined, scan: Scan): Recovered {
+  if (start === undefined) return rebuild(parts, scan);
+  const recovered = replay(parts, start, scan);
+  const stale = parts.checkpoint.point === undefined ? findStaleQueue(parts) : undefined;
+  if (stale === undefined) return recovered;
+  const facts = { topic: stale.topic.name, queueId: stale.queueId };
+  parts.log.warn('RocketMQ has kept a queue of a topic that was deleted and created again', facts);
+  return rebuild(parts, { ...scan, termBefore: 0 });
+}
+
+/**
+ * A slave of RocketMQ keeps the queues of a deleted topic. If the topic returns, it adds the first new
+ * message to the old queue, and leaves out the next ones.
+ */
+function findStaleQueue({ queues, segments }: RecoveryParts): ConsumeQueue | undefined {
+  const scan = new LogScan(segments);
+  for (const queue of queues.all()) {
+    const { lastRecord, maxOffset, minOffset, topic } = queue;
+    if (topic.hasBatches || maxOffset <= Math.max(minOffset, 1)) continue;
+    const record = scan.find(lastRecord);
+    if (record?.queueOffset !== 0 || record.queueId !== queue.queueId) continue;
+    const { buffer, topicStart, topicEnd } = record;
+    if (topic.name === buffer.toString('utf8', topicStart, topicEnd)) return queue;
+  }
+  return undefined;
 }
 
 /** Throws if the last known message of the log is missing, because others may be missing too. */

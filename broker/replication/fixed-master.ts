@@ -44,6 +44,11 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     if (config.brokerRole !== 'ASYNC_MASTER') {
       this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     }
+    if (config.brokerRole === 'SYNC_MASTER' && !this.isSync) {
+      runtime.log.warn(
+        'This SYNC_MASTER waits for no slave, unlike one of RocketMQ 4. Set inSyncReplicas=2 to make it wait',
+      );
+    }
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && this.#trust?.isRestored !== true;
     this.mayLackTail = this.isSync && !hasSyncedAll && this.#trust?.state === 'mayLackTail';
     this.logReceiver.follow(parseAddress(config.haMasterAddress));

@@ -10,7 +10,7 @@ import {
   readSetting,
   type Schema,
 } from '../../config/mod.ts';
-import { addBrokerSteps } from './extra-steps.ts';
+import { addBrokerSteps, judgeCopies } from './extra-steps.ts';
 import { judgePorts, judgeSharedKeys } from './members.ts';
 import type { Settings, Survey, SurveyedBroker } from './survey.ts';
 
@@ -96,6 +96,7 @@ export function judgeBroker(
     survey.add('differs', 'defaults of brokers', `${key} is ${ours}, in RocketMQ ${theirs}`);
   }
   addBrokerSteps(survey, source.subject, config);
+  judgeCopies(survey, source, config);
   judgePorts(survey, source.subject, config);
   judgeSharedKeys(survey, source.subject, config);
   const broker = { config, settings, ...more };

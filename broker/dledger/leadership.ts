@@ -23,6 +23,8 @@ const ALONE_MS_MAX = 15_000;
 /** Longer than a broker may take to register with a name server that has returned. */
 const UNLISTED_MS_MAX = 15_000;
 
+const UNFIT = 'it lacks metadata, its disk is full, or too few brokers could copy its log lately';
+
 export interface LeadershipParts {
   readonly runtime: Runtime;
   readonly config: BrokerConfig;
@@ -108,6 +110,7 @@ export class Leadership {
       let reason = `in sync are brokers ${this.inSync.join(', ')}`;
       if (this.#isHandingOver) reason = 'a hand-over is under way';
       else if (wanted === replication.ownId) reason = 'it is the master already';
+      else if (this.inSync.includes(wanted ?? -1)) reason = UNFIT;
       throw new Failure(
         'IllegalOperation',
         `Cannot hand over to ${wanted ?? 'a replica'}: ${reason}`,

@@ -74,6 +74,7 @@ export class Registration {
   #watch: Timer | undefined;
   #heartbeats: Timer | undefined;
   #hasRegistered = false;
+  #hasHeardOfMaster = false;
 
   constructor(parts: RegistrationParts) {
     this.#parts = parts;
@@ -113,6 +114,9 @@ export class Registration {
       for (const [address, link] of this.#links) {
         if (link.isRegistered && !connected.includes(address)) link.refresh();
       }
+      // A slave that starts just before its master would wait a whole period for it.
+      const lacksMaster = !this.#parts.role.isMaster && !this.#hasHeardOfMaster;
+      if (lacksMaster && this.isListed) this.askForMaster();
     });
     const { config, runtime } = this.#parts;
     if (!config.enableSlaveActingMaster) return;
@@ -265,6 +269,7 @@ export class Registration {
       body,
       timeoutMs: config.registerBrokerTimeoutMills,
     });
+    if (reply.header.masterAddr) this.#hasHeardOfMaster = true;
     this.#parts.onMaster?.(reply.header);
     if (reply.body.length > 0) this.#markOrdered(kvTable.decode(reply.body).table.keys());
   }

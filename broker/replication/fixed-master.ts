@@ -10,6 +10,7 @@ import { FRAME_BYTES_MAX } from './log-receiver.ts';
 import { LogTrust } from './log-trust.ts';
 import { MasterSlaveReplication, type ReplicationParts } from './master-slave.ts';
 import { PlainMaster, PlainReplica } from './plain-protocol.ts';
+import { Promotion } from './promotion.ts';
 import type { MasterProtocol, ReplicaProtocol } from './protocols.ts';
 import type { Offer } from './replica-gate.ts';
 import { isInSync } from './replicas.ts';
@@ -23,11 +24,15 @@ export interface FollowedMaster {
   readonly startMs: number | undefined;
 }
 
+const OLDER_MASTER =
+  'The master lacks all messages that this broker took as master: make this one the master again, and the other its slave. To give these messages up, remove this store';
+
 export class FixedMasterReplication extends MasterSlaveReplication {
   override readonly hasElections = false;
   override readonly mayLackTail: boolean;
   /** A slave has one too, because it may be made the master. */
   readonly #trust: LogTrust | undefined;
+  readonly #promotion: Promotion;
   /** Tells this process from earlier ones, whose log may have had another end. */
   readonly startMs: number;
   #aliveCount = Number.POSITIVE_INFINITY;
@@ -41,6 +46,8 @@ export class FixedMasterReplication extends MasterSlaveReplication {
         'This store leaves its group, because enableControllerMode is off. If the group goes on, it replaces what is stored here from now on',
       );
     }
+    this.#promotion = new Promotion(runtime.disk, config.storePathRootDir);
+    if (config.brokerRole !== 'SLAVE') this.#promotion.noteMaster(store.writtenEnd);
     if (config.brokerRole !== 'ASYNC_MASTER') {
       this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     }
@@ -126,6 +133,17 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     this.#trust?.noteComplete();
     // A slave may have cut its log.
     this.exit.leaveAt(this.parts.store.writtenEnd);
+  }
+
+  protected override onSameRecords(): void {
+    this.#promotion.noteFollowing();
+  }
+
+  /** A person has undone a failover before the former master had copied anything of this broker's. */
+  protected override findObjectionToCut(cut: number | undefined): string | undefined {
+    const { offset } = this.#promotion;
+    if (offset === undefined || cut === undefined || cut > offset) return undefined;
+    return this.hasMessagesFrom(offset) ? OLDER_MASTER : undefined;
   }
 
   protected override get replicatedEnd(): number {

@@ -155,42 +155,44 @@ test('a master whose replication port was taken at its start gets it when a slav
   expect(answer.code).toBe(responseCodes.SUCCESS);
 });
 
+/** Two hosts for the brokers of group `g`, with a name server and a client. */
+function pair() {
+  const simulation = new Simulation(1);
+  const names = simulation.host('names');
+  names.start(nameServerProgram(names));
+  const runtime = simulation.host('client').boot();
+  const connect = () => new RemotingClient(runtime);
+  const { GET_MAX_OFFSET, SEND_MESSAGE } = brokerRequests;
+  return {
+    simulation,
+    one: simulation.host('one'),
+    other: simulation.host('other'),
+    send: async ({ name }: Host) => {
+      const fields = SEND_MESSAGE.request.encode(sendHeader());
+      const request = { code: SEND_MESSAGE.code, fields, body: Buffer.alloc(5000) };
+      return (await simulation.settle(connect().call(`${name}:10911`, request))).code;
+    },
+    endOf: async ({ name }: Host) => {
+      const request = { header: { topic: 'orders', queueId: 0 } };
+      const reply = connect().request(`${name}:10911`, GET_MAX_OFFSET, request);
+      return (await simulation.settle(reply)).header.offset;
+    },
+    start: async (host: Host, settings: readonly string[]) => {
+      const group = ['brokerName=g', 'namesrvAddr=names:9876', 'flushIntervalCommitLog=60000'];
+      host.start(brokerProgram(host, [...group, ...settings]));
+      await simulation.run(5000);
+    },
+  };
+}
+
+const asSlave = ['brokerRole=SLAVE', 'brokerId=1'];
+
 test.each(['a power cut', 'a restore'])(
   'a slave keeps what its SYNC_MASTER has lost in %s, and can take over',
   async (loss) => {
-    const simulation = new Simulation(1);
-    const [names, one, other] = ['names', 'one', 'other'].map((name) => simulation.host(name)) as [
-      Host,
-      Host,
-      Host,
-    ];
-    const group = ['brokerName=g', 'namesrvAddr=names:9876', 'flushIntervalCommitLog=60000'];
-    const asMaster = [...group, 'brokerRole=SYNC_MASTER', 'inSyncReplicas=2'];
+    const { endOf, one, other, send, simulation, start } = pair();
+    const asMaster = ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2'];
     if (loss === 'a restore') asMaster.push('flushDiskType=SYNC_FLUSH');
-    const asSlave = [...group, 'brokerRole=SLAVE', 'brokerId=1'];
-    const runtime = simulation.host('client').boot();
-    const connect = () => new RemotingClient(runtime);
-    const { GET_MAX_OFFSET, SEND_MESSAGE } = brokerRequests;
-    const send = async ({ name }: Host) => {
-      const request = {
-        fields: SEND_MESSAGE.request.encode(sendHeader()),
-        body: Buffer.alloc(5000),
-      };
-      const { code } = SEND_MESSAGE;
-      return (await simulation.settle(connect().call(`${name}:10911`, { code, ...request }))).code;
-    };
-    const endOf = async ({ name }: Host) => {
-      const request = { header: { topic: 'orders', queueId: 0 } };
-      const reply = await simulation.settle(
-        connect().request(`${name}:10911`, GET_MAX_OFFSET, request),
-      );
-      return reply.header.offset;
-    };
-    const start = async (host: Host, settings: readonly string[]) => {
-      host.start(brokerProgram(host, settings));
-      await simulation.run(5000);
-    };
-    names.start(nameServerProgram(names));
     await start(one, asMaster);
     await start(other, asSlave);
     expect(await send(one)).toBe(0);
@@ -213,6 +215,35 @@ test.each(['a power cut', 'a restore'])(
     expect([await send(other), await endOf(other)]).toEqual([0, 21]);
   },
 );
+
+test('a promoted slave keeps its messages if a person undoes the failover too early', async () => {
+  const { endOf, one, other, send, simulation, start } = pair();
+  const roles = async (master: Host, slave: Host) => {
+    for (const host of [one, other]) host.kill();
+    await start(master, []);
+    await start(slave, asSlave);
+  };
+  await roles(one, other);
+  await send(one);
+  await simulation.run(1000);
+  for (const host of [one, other]) host.kill();
+  await start(other, []);
+  for (let count = 0; count < 5; count++) await send(other);
+  await roles(one, other);
+  expect([await endOf(one), await endOf(other)]).toEqual([1, 6]);
+  await roles(other, one);
+  await roles(one, other);
+  await send(one);
+  await roles(one, other);
+  expect([await endOf(one), await endOf(other)]).toEqual([7, 7]);
+});
+
+test('a slave that starts before its master follows it within seconds', async () => {
+  const { one, other, send, start } = pair();
+  await start(other, asSlave);
+  await start(one, ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2']);
+  expect(await send(one)).toBe(0);
+});
 
 test('a replica that claims more than its master has does not count', async () => {
   const settings = ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2', 'slaveTimeout=300'];

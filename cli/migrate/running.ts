@@ -1,5 +1,6 @@
 /** Looks at a running cluster. All its requests only read. */
 import { type Connection, requireBrokers } from '../../admin/mod.ts';
+import { topicKind } from '../../client/mod.ts';
 import type { Host } from '../../config/mod.ts';
 import { controllerSchema } from '../../controller/mod.ts';
 import { formatAddress } from '../../runtime/mod.ts';
@@ -7,6 +8,7 @@ import { exitNameOf } from '../failure.ts';
 import { addConsumerGroups, addTopics } from './entities.ts';
 import { judgeNameServer } from './files.ts';
 import { judgeBroker, judgeSettings } from './settings.ts';
+import { hasOtherQueues, type Pair } from './slave-queues.ts';
 import type { Settings, Survey } from './survey.ts';
 
 export async function surveyRunning(
@@ -33,13 +35,20 @@ export async function surveyRunning(
     await look(`name server ${address}`, asked, (source) => judgeNameServer(survey, source));
   }
   const listed = new Set<string>();
-  for (const { brokerName, address } of brokers) {
+  for (const { brokerName, brokerId, address } of brokers) {
     connection.onProgress(`Asking ${address}`);
     await look(`${brokerName} ${address}`, direct.brokerConfig(address, {}), async (source) => {
       const settings = new Map(source.settings);
       const isInContainer = settings.get('isInBrokerContainer') === 'true';
       settings.delete('isInBrokerContainer');
       const { config } = judgeBroker(survey, { ...source, settings }, { isInContainer });
+      const master = brokers.find((one) => one.brokerName === brokerName && one.brokerId === 0);
+      if (master !== undefined && brokerId !== 0) {
+        await judgeSlave(survey, connection, source.subject, {
+          master: master.address,
+          slave: address,
+        });
+      }
       // The master comes first.
       if (listed.has(brokerName)) return;
       listed.add(brokerName);
@@ -54,5 +63,19 @@ export async function surveyRunning(
     await look(`controller ${address}`, direct.controllerConfig(address, {}), (source) =>
       judgeSettings(survey, controllerSchema, source),
     );
+  }
+}
+
+async function judgeSlave(
+  survey: Survey,
+  connection: Connection,
+  subject: string,
+  pair: Pair,
+): Promise<void> {
+  for (const { topic } of await connection.direct.topicConfigs(pair.master, {})) {
+    if (topicKind(topic, []) === 'system') continue;
+    if (!(await hasOtherQueues(connection, pair, topic))) continue;
+    const text = `its queues of ${topic} are not its master's, so it would lack messages as master: start it with an empty store`;
+    survey.add('blocks', subject, text);
   }
 }

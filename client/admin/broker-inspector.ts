@@ -6,6 +6,7 @@
 import {
   brokerStats,
   type ConsumerRunningInfo,
+  consumeQueueAnswer,
   consumerRunningInfo,
   groupList,
   haRuntimeInfo,
@@ -101,6 +102,21 @@ export class BrokerInspector implements AsyncDisposable {
     const body = await asked.then((reply) => reply.body, nothingFound);
     const found = decodeMessages(body, broker.brokerName);
     return found.filter((message) => message.messageId === messageId && message.topic === topic);
+  }
+
+  /** Where the broker's queue says that the message at `offset` is in the log. */
+  async findLogOffset(
+    broker: string,
+    { topic, queueId }: MessageQueue,
+    offset: number,
+  ): Promise<number | undefined> {
+    const { body } = await this.#calls.ask(broker, brokerRequests.QUERY_CONSUME_QUEUE, {
+      header: { topic, queueId, index: offset, count: 1 },
+      what: `read a queue of "${topic}"`,
+    });
+    return body.length === 0
+      ? undefined
+      : consumeQueueAnswer.decode(body).queueData[0]?.physicOffset;
   }
 
   /** The groups that consume a topic now or have an offset in it. */

@@ -6,11 +6,11 @@
 import { type Address, parseAddress } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import { findMessage } from '../storing/store-message.ts';
+import { LogOrigin } from './log-origin.ts';
 import { FRAME_BYTES_MAX } from './log-receiver.ts';
 import { LogTrust } from './log-trust.ts';
-import { MasterSlaveReplication, type ReplicationParts } from './master-slave.ts';
+import { MasterSlaveReplication, type Prepared, type ReplicationParts } from './master-slave.ts';
 import { PlainMaster, PlainReplica } from './plain-protocol.ts';
-import { Promotion } from './promotion.ts';
 import type { MasterProtocol, ReplicaProtocol } from './protocols.ts';
 import type { Offer } from './replica-gate.ts';
 import { isInSync } from './replicas.ts';
@@ -27,12 +27,16 @@ export interface FollowedMaster {
 const OLDER_MASTER =
   'The master lacks all messages that this broker took as master: make this one the master again, and the other its slave. To give these messages up, remove this store';
 
+const SHORTER_MASTER =
+  'The master lacks messages that may have been acknowledged: make this slave the master. To give these messages up, remove this store';
+
 export class FixedMasterReplication extends MasterSlaveReplication {
   override readonly hasElections = false;
   override readonly mayLackTail: boolean;
   /** A slave has one too, because it may be made the master. */
   readonly #trust: LogTrust | undefined;
-  readonly #promotion: Promotion;
+  readonly #origin: LogOrigin;
+  readonly #lacksUnsyncedTail: boolean;
   /** Tells this process from earlier ones, whose log may have had another end. */
   readonly startMs: number;
   #aliveCount = Number.POSITIVE_INFINITY;
@@ -46,8 +50,8 @@ export class FixedMasterReplication extends MasterSlaveReplication {
         'This store leaves its group, because enableControllerMode is off. If the group goes on, it replaces what is stored here from now on',
       );
     }
-    this.#promotion = new Promotion(runtime.disk, config.storePathRootDir);
-    if (config.brokerRole !== 'SLAVE') this.#promotion.noteMaster(store.writtenEnd);
+    this.#origin = new LogOrigin(runtime.disk, config.storePathRootDir);
+    if (config.brokerRole !== 'SLAVE') this.#origin.noteMaster(store.writtenEnd);
     if (config.brokerRole !== 'ASYNC_MASTER') {
       this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     }
@@ -57,7 +61,9 @@ export class FixedMasterReplication extends MasterSlaveReplication {
       );
     }
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && this.#trust?.isRestored !== true;
-    this.mayLackTail = this.isSync && !hasSyncedAll && this.#trust?.state === 'mayLackTail';
+    const mayLackTail = this.#trust?.state === 'mayLackTail';
+    this.mayLackTail = this.isSync && !hasSyncedAll && mayLackTail;
+    this.#lacksUnsyncedTail = hasSyncedAll && mayLackTail;
     this.logReceiver.follow(parseAddress(config.haMasterAddress));
   }
 
@@ -79,8 +85,10 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     if (isOther && haMasterAddress !== '') this.logReceiver.reconnect();
   }
 
-  override offer(isForBroker: boolean): Offer & { readonly startMs: number } {
-    return { ...super.offer(isForBroker), startMs: this.startMs };
+  override offer(isForBroker: boolean): Offer & Prepared {
+    const { isSync, startMs } = this;
+    const lacksUnsyncedTail = this.#lacksUnsyncedTail;
+    return { ...super.offer(isForBroker), isSync, lacksUnsyncedTail, startMs };
   }
 
   /** On a slave: the master whose log it is connected to. That log begins with all of this one. */
@@ -136,14 +144,16 @@ export class FixedMasterReplication extends MasterSlaveReplication {
   }
 
   protected override onSameRecords(): void {
-    this.#promotion.noteFollowing();
+    this.#origin.noteFollowing(this.master.answer.isSync === true);
   }
 
-  /** A person has undone a failover before the former master had copied anything of this broker's. */
+  /** A former master may cut what its slave never copied. Other cuts come from a person's mistake. */
   protected override findObjectionToCut(cut: number | undefined): string | undefined {
-    const { offset } = this.#promotion;
-    if (offset === undefined || cut === undefined || cut > offset) return undefined;
-    return this.hasMessagesFrom(offset) ? OLDER_MASTER : undefined;
+    const { promotedAt, wasAwaited } = this.#origin;
+    if (cut === undefined || cut > (promotedAt ?? cut)) return undefined;
+    if (promotedAt !== undefined && this.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
+    const mayBeAcknowledged = wasAwaited && this.master.answer.lacksUnsyncedTail !== true;
+    return mayBeAcknowledged && this.hasMessagesFrom(cut) ? SHORTER_MASTER : undefined;
   }
 
   protected override get replicatedEnd(): number {

@@ -43,7 +43,7 @@ const PREPARE_MS = 10_000;
 const MASTER_LACKS_TAIL =
   'The master has lost messages in a power cut or a restore: make this slave the master';
 
-type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
+export type Prepared = ResponseHeader<typeof brokerRequests, 'PREPARE_REPLICA'>;
 
 export interface ReplicationParts {
   readonly runtime: Runtime;

@@ -187,7 +187,7 @@ function pair() {
 
 const asSlave = ['brokerRole=SLAVE', 'brokerId=1'];
 
-test.each(['a power cut', 'a restore'])(
+test.each(['a power cut', 'a restore', 'a return to a copy'])(
   'a slave keeps what its SYNC_MASTER has lost in %s, and can take over',
   async (loss) => {
     const { endOf, one, other, send, simulation, start } = pair();
@@ -198,9 +198,10 @@ test.each(['a power cut', 'a restore'])(
     expect(await send(one)).toBe(0);
     const backup = one.snapshot();
     for (let count = 1; count < 20; count++) expect(await send(one)).toBe(0);
-    one.crash();
+    if (loss === 'a return to a copy') one.kill();
+    else one.crash();
+    if (loss !== 'a power cut') one.replaceDisk(backup);
     if (loss === 'a restore') {
-      one.replaceDisk(backup);
       await simulation.settle(one.boot().disk.remove(`${STORE}/gantry-boot`));
       one.kill();
     }
@@ -236,6 +237,22 @@ test('a promoted slave keeps its messages if a person undoes the failover too ea
   await send(one);
   await roles(one, other);
   expect([await endOf(one), await endOf(other)]).toEqual([7, 7]);
+});
+
+test('a slave keeps acknowledged messages if a person promotes one that lacks them', async () => {
+  const { endOf, one, other, send, simulation, start } = pair();
+  const behind = simulation.host('behind');
+  await start(one, ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2']);
+  await start(other, asSlave);
+  await start(behind, ['brokerRole=SLAVE', 'brokerId=2']);
+  await send(one);
+  await simulation.run(1000);
+  behind.kill();
+  for (let count = 0; count < 5; count++) expect(await send(one)).toBe(0);
+  one.kill();
+  await start(behind, []);
+  await simulation.run(60_000);
+  expect([await endOf(behind), await endOf(other)]).toEqual([1, 6]);
 });
 
 test('a slave that starts before its master follows it within seconds', async () => {

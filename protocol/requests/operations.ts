@@ -222,6 +222,10 @@ export const operationRequests = {
       snapshotEnd: optional(long),
       /** A power cut may have removed messages that it had acknowledged: the slave must keep them. */
       mayLackTail: optional(flag),
+      /** A configured master answers senders only when slaves have the message. */
+      isSync: optional(flag),
+      /** A power cut may have removed messages, but only those that it had not acknowledged. */
+      lacksUnsyncedTail: optional(flag),
       /** For the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),

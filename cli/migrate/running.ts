@@ -11,6 +11,11 @@ import { judgeBroker, judgeSettings } from './settings.ts';
 import { hasOtherQueues, type Pair } from './slave-queues.ts';
 import type { Settings, Survey } from './survey.ts';
 
+const NOT_COMPARED =
+  'it does not know all topics of its master yet, so their queues were not compared: check again in a minute';
+const EMPTY_STORE =
+  'it would lack messages as master. Remove its store when the master runs as Gantry; in a DLedger group, before its own start as Gantry';
+
 export async function surveyRunning(
   survey: Survey,
   connection: Connection,
@@ -72,10 +77,14 @@ async function judgeSlave(
   subject: string,
   pair: Pair,
 ): Promise<void> {
-  for (const { topic } of await connection.direct.topicConfigs(pair.master, {})) {
+  const { direct } = connection;
+  const known = new Set((await direct.topicConfigs(pair.slave, {})).map(({ topic }) => topic));
+  for (const { topic } of await direct.topicConfigs(pair.master, {})) {
     if (topicKind(topic, []) === 'system') continue;
-    if (!(await hasOtherQueues(connection, pair, topic))) continue;
-    const text = `its queues of ${topic} are not its master's, so it would lack messages as master: start it with an empty store`;
-    survey.add('blocks', subject, text);
+    if (!known.has(topic)) {
+      survey.add('differs', subject, NOT_COMPARED);
+    } else if (await hasOtherQueues(connection, pair, topic)) {
+      survey.add('blocks', subject, `its queues of ${topic} are not its master's: ${EMPTY_STORE}`);
+    }
   }
 }

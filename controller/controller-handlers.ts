@@ -47,14 +47,14 @@ export function controllerHandlers(
       body: Buffer.from(formatAnswer(printConfig(controllerSchema, config))),
     }),
 
-    CONTROLLER_RAFT_MESSAGE: ({ header, body }) => {
+    CONTROLLER_RAFT_MESSAGE: ({ connection, header, body }) => {
       const message = read(body);
       if (header.group !== group || message.to !== self) {
         const expected = `this is "${self}" of "${group}"; check controllerDLegerPeers`;
         const found = `"${message.to}" of "${header.group}"`;
         throw new Failure('InvalidParameter', `Cannot take a message for ${found}: ${expected}`);
       }
-      transport.onMessageFrom(message.from);
+      transport.onMessageFrom(message.from, connection.remote.host);
       node.step(message);
       return NO_ANSWER;
     },

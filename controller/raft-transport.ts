@@ -23,8 +23,8 @@ export class RaftTransport {
     this.#sender = new PeerSender(parts.clock, parts.client);
   }
 
-  onMessageFrom(id: string): void {
-    this.#sender.onMessageFrom(id);
+  onMessageFrom(id: string, host: string): void {
+    this.#sender.onMessageFrom(id, host);
   }
 
   send(message: Message): void {

@@ -1,6 +1,7 @@
 /**
  * Sends oneway requests to peers that reply on connections of their own, as the nodes of a Raft group
- * do. So a connection counts as dead when no message has come from its peer for a while.
+ * do. So a connection counts as dead when no message has come from its peer for a while, and when
+ * the peer has moved to another host.
  */
 import type { Clock } from '../runtime/mod.ts';
 import type { Outgoing } from './command-to-send.ts';
@@ -12,19 +13,30 @@ import type { RemotingClient } from './remoting-client.ts';
  */
 const SILENT_MS_MAX = 2000;
 
+interface Contact {
+  /** The time of the peer's last message, or when the connection to it was last dropped. */
+  lastMs: number;
+  /** Where requests were sent to. */
+  address?: string;
+  /** Where its last message came from. */
+  host?: string;
+}
+
 export class PeerSender {
   readonly #clock: Clock;
   readonly #client: Pick<RemotingClient, 'disconnect' | 'notify'>;
-  /** By peer: the time of its last message, or when its connection was last dropped. */
-  readonly #lastContactMs = new Map<string, number>();
+  readonly #contacts = new Map<string, Contact>();
 
   constructor(clock: Clock, client: Pick<RemotingClient, 'disconnect' | 'notify'>) {
     this.#clock = clock;
     this.#client = client;
   }
 
-  onMessageFrom(id: string): void {
-    this.#lastContactMs.set(id, this.#clock.monotonicMs());
+  onMessageFrom(id: string, host: string): void {
+    const contact = this.#contactOf(id);
+    if (this.#isSilent(contact) || host !== (contact.host ?? host)) this.#disconnect(contact);
+    contact.host = host;
+    contact.lastMs = this.#clock.monotonicMs();
   }
 
   /** A lost request is not sent again. */
@@ -32,10 +44,24 @@ export class PeerSender {
     { id, address }: { readonly id: string; readonly address: string },
     request: Outgoing,
   ): void {
-    const lastContactMs = this.#lastContactMs.get(id);
-    const isSilent = this.#clock.monotonicMs() - (lastContactMs ?? Number.NaN) > SILENT_MS_MAX;
-    if (isSilent) this.#client.disconnect(address);
-    if (isSilent || lastContactMs === undefined) this.onMessageFrom(id);
+    const contact = this.#contactOf(id);
+    contact.address = address;
+    if (this.#isSilent(contact)) this.#disconnect(contact);
     this.#client.notify(address, request).catch(() => undefined);
+  }
+
+  #contactOf(id: string): Contact {
+    const contact = this.#contacts.get(id) ?? { lastMs: this.#clock.monotonicMs() };
+    this.#contacts.set(id, contact);
+    return contact;
+  }
+
+  #isSilent({ lastMs }: Contact): boolean {
+    return this.#clock.monotonicMs() - lastMs > SILENT_MS_MAX;
+  }
+
+  #disconnect(contact: Contact): void {
+    if (contact.address !== undefined) this.#client.disconnect(contact.address);
+    contact.lastMs = this.#clock.monotonicMs();
   }
 }

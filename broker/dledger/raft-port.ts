@@ -108,7 +108,7 @@ export class RaftPort {
         const master = { host, port: header.listenPort };
         const log = { host, port: header.haListenPort };
         this.#heard.set(message.from, { master, log, connection });
-        this.#sender.onMessageFrom(message.from);
+        this.#sender.onMessageFrom(message.from, connection.remote.host);
         this.#parts.onMessage(message);
         return NO_ANSWER;
       },

@@ -36,7 +36,6 @@ export class FixedMasterReplication extends MasterSlaveReplication {
   /** A slave has one too, because it may be made the master. */
   readonly #trust: LogTrust | undefined;
   readonly #origin: LogOrigin;
-  readonly #lacksUnsyncedTail: boolean;
   /** Tells this process from earlier ones, whose log may have had another end. */
   readonly startMs: number;
   #aliveCount = Number.POSITIVE_INFINITY;
@@ -61,9 +60,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
       );
     }
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && this.#trust?.isRestored !== true;
-    const mayLackTail = this.#trust?.state === 'mayLackTail';
-    this.mayLackTail = this.isSync && !hasSyncedAll && mayLackTail;
-    this.#lacksUnsyncedTail = hasSyncedAll && mayLackTail;
+    this.mayLackTail = this.isSync && !hasSyncedAll && this.#trust?.state === 'mayLackTail';
     this.logReceiver.follow(parseAddress(config.haMasterAddress));
   }
 
@@ -86,9 +83,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
   }
 
   override offer(isForBroker: boolean): Offer & Prepared {
-    const { isSync, startMs } = this;
-    const lacksUnsyncedTail = this.#lacksUnsyncedTail;
-    return { ...super.offer(isForBroker), isSync, lacksUnsyncedTail, startMs };
+    return { ...super.offer(isForBroker), isSync: this.isSync, startMs: this.startMs };
   }
 
   /** On a slave: the master whose log it is connected to. That log begins with all of this one. */
@@ -149,11 +144,19 @@ export class FixedMasterReplication extends MasterSlaveReplication {
 
   /** A former master may cut what its slave never copied. Other cuts come from a person's mistake. */
   protected override findObjectionToCut(cut: number | undefined): string | undefined {
-    const { promotedAt, wasAwaited } = this.#origin;
+    const { isCopy, promotedAt, wasAwaited } = this.#origin;
     if (cut === undefined || cut > (promotedAt ?? cut)) return undefined;
     if (promotedAt !== undefined && this.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
-    const mayBeAcknowledged = wasAwaited && this.master.answer.lacksUnsyncedTail !== true;
+    // A master of RocketMQ does not say whether it waits, so its successor's word counts too.
+    const mayBeAcknowledged = wasAwaited || (isCopy && this.master.answer.isSync === true);
     return mayBeAcknowledged && this.hasMessagesFrom(cut) ? SHORTER_MASTER : undefined;
+  }
+
+  /** A slave would keep what a power cut takes from this log, and the group would need a person. */
+  protected override get sendableEnd(): number {
+    const { config, store } = this.parts;
+    const isSyncedFirst = this.isSync && config.flushDiskType === 'SYNC_FLUSH';
+    return isSyncedFirst ? store.flushedEnd : store.writtenEnd;
   }
 
   protected override get replicatedEnd(): number {

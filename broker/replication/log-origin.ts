@@ -16,6 +16,10 @@ export class LogOrigin {
     this.#text = readText(disk, this.#path);
   }
 
+  get isCopy(): boolean {
+    return this.#text !== '';
+  }
+
   /** Whether senders were told that this store has the messages that it copied. */
   get wasAwaited(): boolean {
     return this.#text.startsWith('sync');
@@ -32,7 +36,7 @@ export class LogOrigin {
   }
 
   noteMaster(logEnd: number): void {
-    if (this.#text !== '' && this.promotedAt === undefined) this.#save(`${this.#text} ${logEnd}`);
+    if (this.isCopy && this.promotedAt === undefined) this.#save(`${this.#text} ${logEnd}`);
   }
 
   #save(text: string): void {

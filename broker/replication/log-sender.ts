@@ -28,6 +28,8 @@ export interface LogSenderParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly store: SentLog;
+  /** How much of the log the replica may get. */
+  readonly sendableEnd: () => number;
   readonly protocol: ReplicaProtocol;
   readonly fileBytes: number;
   readonly frameBytes: () => number;
@@ -193,10 +195,10 @@ export class LogSender implements ConnectionEvents {
 
   /** The next frames: headers, and bytes that are borrowed from the log until they are sent. */
   #take(): Buffer[] {
-    const { fileBytes, frameBytes, protocol, store } = this.#parts;
+    const { fileBytes, frameBytes, protocol, sendableEnd, store } = this.#parts;
     const buffers: Buffer[] = [];
     let next = this.#next ?? 0;
-    const end = Math.min(store.writtenEnd, next + WRITE_BYTES);
+    const end = Math.min(sendableEnd(), next + WRITE_BYTES);
     while (next < end) {
       const frameEnd = Math.min(end, protocol.frameEnd(next));
       const bytes = Math.min(frameBytes(), frameEnd - next, fileBytes - (next % fileBytes));

@@ -98,6 +98,7 @@ export abstract class MasterSlaveReplication implements Replication {
       gate: new ReplicaGate({ clock, log, random, config, tls: serverTlsOf(runtime, config) }),
       config,
       store,
+      sendableEnd: () => this.sendableEnd,
       protocol: () => this.replicaProtocol(),
       onReport: () => this.#onReport(),
       onEnd: () => this.recheckWaiting(),
@@ -136,6 +137,12 @@ export abstract class MasterSlaveReplication implements Replication {
   protected abstract replicaProtocol(): ReplicaProtocol;
   /** The protocol for a new connection to the master. */
   protected abstract masterProtocol(): MasterProtocol;
+
+  /** How much of the log slaves may get. */
+  protected get sendableEnd(): number {
+    return this.parts.store.writtenEnd;
+  }
+
   /** This broker has a slave or a master with the same log. */
   protected onFollowing(): void {}
 

@@ -27,6 +27,8 @@ export interface ReplicasParts {
   readonly gate: ReplicaGate;
   readonly config: BrokerConfig;
   readonly store: SentLog;
+  /** How much of the log replicas may get. */
+  readonly sendableEnd: () => number;
   /** Called for each connection. */
   readonly protocol: () => ReplicaProtocol;
   /** A replica has reported the end of its log. */
@@ -182,13 +184,14 @@ export class Replicas {
   }
 
   #add(connection: Connection): LogSender {
-    const { clock, config, log, onEnd, onReport, protocol, store } = this.#parts;
+    const { clock, config, log, onEnd, onReport, protocol, sendableEnd, store } = this.#parts;
     this.#makeRoom();
     const sender = new LogSender(connection, {
       clock,
       log,
       strangers: this.#strangers,
       store,
+      sendableEnd,
       protocol: protocol(),
       fileBytes: config.mappedFileSizeCommitLog,
       frameBytes: () => config.haTransferBatchSize,

@@ -187,12 +187,12 @@ function pair() {
 
 const asSlave = ['brokerRole=SLAVE', 'brokerId=1'];
 
-test.each(['a power cut', 'a restore', 'a return to a copy'])(
+test.each(['a power cut', 'a restore', 'a return to a copy', 'a return to a snapshot'])(
   'a slave keeps what its SYNC_MASTER has lost in %s, and can take over',
   async (loss) => {
     const { endOf, one, other, send, simulation, start } = pair();
     const asMaster = ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2'];
-    if (loss === 'a restore') asMaster.push('flushDiskType=SYNC_FLUSH');
+    if (/restore|snapshot/.test(loss)) asMaster.push('flushDiskType=SYNC_FLUSH');
     await start(one, asMaster);
     await start(other, asSlave);
     expect(await send(one)).toBe(0);
@@ -253,6 +253,22 @@ test('a slave keeps acknowledged messages if a person promotes one that lacks th
   await start(behind, []);
   await simulation.run(60_000);
   expect([await endOf(behind), await endOf(other)]).toEqual([1, 6]);
+});
+
+test('a SYNC_MASTER with SYNC_FLUSH needs no person after a power cut under load', async () => {
+  const { one, other, send, simulation, start } = pair();
+  const asMaster = ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2', 'flushDiskType=SYNC_FLUSH'];
+  await start(one, asMaster);
+  await start(other, asSlave);
+  expect(await send(one)).toBe(0);
+  const before = { ...one.diskFaults };
+  Object.assign(one.diskFaults, { syncUsMin: 6e7, syncUsMax: 6e7, survival: 'none' });
+  await send(one).catch(() => undefined);
+  one.crash();
+  Object.assign(one.diskFaults, before);
+  await start(one, asMaster);
+  await simulation.run(30_000);
+  expect(await send(one)).toBe(0);
 });
 
 test('a slave that starts before its master follows it within seconds', async () => {

@@ -224,8 +224,6 @@ export const operationRequests = {
       mayLackTail: optional(flag),
       /** A configured master answers senders only when slaves have the message. */
       isSync: optional(flag),
-      /** A power cut may have removed messages, but only those that it had not acknowledged. */
-      lacksUnsyncedTail: optional(flag),
       /** For the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),

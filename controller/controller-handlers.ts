@@ -52,6 +52,8 @@ export function controllerHandlers(
       if (header.group !== group || message.to !== self) {
         const expected = `this is "${self}" of "${group}"; check controllerDLegerPeers`;
         const found = `"${message.to}" of "${header.group}"`;
+        // An old DNS record may have led here. The sender looks the name up again.
+        connection.destroy();
         throw new Failure('InvalidParameter', `Cannot take a message for ${found}: ${expected}`);
       }
       transport.onMessageFrom(message.from, connection.remote.host);

@@ -11,6 +11,7 @@ import {
   PeerSender,
   RemotingClient,
   type RemotingServer,
+  type ServerConnection,
   withinGroup,
 } from '../../remoting/mod.ts';
 import { type Address, formatAddress, type Runtime, SampledWarning } from '../../runtime/mod.ts';
@@ -104,7 +105,7 @@ export class RaftPort {
       DLEDGER_HEART_BEAT: refuse,
       DLEDGER_RAFT_MESSAGE: ({ body, connection, header }) => {
         const message = read(body);
-        const { host } = this.#requireSender(header, message).place;
+        const { host } = this.#requireSender(header, message, connection).place;
         const master = { host, port: header.listenPort };
         const log = { host, port: header.haListenPort };
         this.#heard.set(message.from, { master, log, connection });
@@ -119,7 +120,7 @@ export class RaftPort {
    * Brokers with different lists of peers would count different majorities. A master with another
    * `brokerName` would leave the group without a master in the routes.
    */
-  #requireSender(header: Header, { from, to }: StreamMessage): Peer {
+  #requireSender(header: Header, { from, to }: StreamMessage, connection: ServerConnection): Peer {
     const { brokerName: ownName, dLegerSelfId: ownId } = this.#parts.config;
     const describe = (id: string, { brokerName = ownName, group, peers }: Header): string =>
       `"${id}" of "${group}" with the name "${brokerName}" and the peers ${peers}`;
@@ -128,6 +129,8 @@ export class RaftPort {
     if (peer !== undefined && found === expected) return peer;
     const reason = `it is from "${from}" for ${found}, this is ${expected}. Check brokerName, dLegerGroup, dLegerPeers and dLegerSelfId`;
     this.#strangers.raise({ reason });
+    // An old DNS record may have led here. The sender looks the name up again.
+    connection.destroy();
     throw new Failure('InvalidParameter', `Cannot take a Raft message: ${reason}`);
   }
 }

@@ -45,6 +45,8 @@ export class Controllers {
     } catch (error) {
       const isOther =
         error instanceof RemoteRefusal && error.code === responseCodes.CONTROLLER_NOT_LEADER;
+      // An old DNS record may have led to another controller.
+      if (isOther) this.#client.disconnect(leader);
       if (isOther || error instanceof NetworkError) this.#leader = undefined;
       throw error;
     }

@@ -9,7 +9,7 @@ import {
   type ResponseHeader,
   responseCodes,
 } from '../../protocol/mod.ts';
-import { RemotingClient, serverTlsOf, withinGroup } from '../../remoting/mod.ts';
+import { RemoteRefusal, RemotingClient, serverTlsOf, withinGroup } from '../../remoting/mod.ts';
 import {
   type Address,
   assert,
@@ -315,12 +315,18 @@ export abstract class MasterSlaveReplication implements Replication {
 
   /** Undefined if the master keeps no journal. */
   async #askMaster(master: Address, needsSnapshot: boolean): Promise<Prepared | undefined> {
-    const { code, header } = await this.client.request(master, brokerRequests.PREPARE_REPLICA, {
-      header: { needsSnapshot, ...sharedOptionsOf(this.parts.config) },
-      outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
-      timeoutMs: PREPARE_MS,
-    });
-    return code === responseCodes.SUCCESS ? header : undefined;
+    try {
+      const { code, header } = await this.client.request(master, brokerRequests.PREPARE_REPLICA, {
+        header: { needsSnapshot, ...sharedOptionsOf(this.parts.config) },
+        outcomes: [responseCodes.REQUEST_CODE_NOT_SUPPORTED],
+        timeoutMs: PREPARE_MS,
+      });
+      return code === responseCodes.SUCCESS ? header : undefined;
+    } catch (error) {
+      // An old DNS record may have led to another broker.
+      if (error instanceof RemoteRefusal) this.client.disconnect(formatAddress(master));
+      throw error;
+    }
   }
 
   /** Removes from this log what prevents it from following; resolves with false if it must not. */

@@ -3,9 +3,10 @@
  * With SYNC_MASTER, a sender is answered when `inSyncReplicas` brokers have its message. Consumers
  * do not wait for slaves, because no election can remove a message.
  */
-import { type Address, parseAddress } from '../../runtime/mod.ts';
+import { type Address, parseAddress, type Timer } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import { findMessage } from '../storing/store-message.ts';
+import { AcknowledgedEnd } from './acknowledged-end.ts';
 import { LogOrigin } from './log-origin.ts';
 import { FRAME_BYTES_MAX } from './log-receiver.ts';
 import { LogTrust } from './log-trust.ts';
@@ -24,6 +25,8 @@ export interface FollowedMaster {
   readonly startMs: number | undefined;
 }
 
+const SAVE_MS = 1000;
+
 const OLDER_MASTER =
   'The master lacks all messages that this broker took as master: make this one the master again, and the other its slave. To give these messages up, remove this store';
 
@@ -36,6 +39,8 @@ export class FixedMasterReplication extends MasterSlaveReplication {
   /** A slave has one too, because it may be made the master. */
   readonly #trust: LogTrust | undefined;
   readonly #origin: LogOrigin;
+  readonly #acknowledged: AcknowledgedEnd;
+  readonly #saving: Timer | undefined;
   /** Tells this process from earlier ones, whose log may have had another end. */
   readonly startMs: number;
   #aliveCount = Number.POSITIVE_INFINITY;
@@ -51,6 +56,11 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     }
     this.#origin = new LogOrigin(runtime.disk, config.storePathRootDir);
     if (config.brokerRole !== 'SLAVE') this.#origin.noteMaster(store.writtenEnd);
+    const { clock, disk } = runtime;
+    this.#acknowledged = new AcknowledgedEnd(disk, config.storePathRootDir, store.writtenEnd);
+    if (config.brokerRole === 'SYNC_MASTER') {
+      this.#saving = clock.every(SAVE_MS, () => this.#saveAcknowledged());
+    }
     if (config.brokerRole !== 'ASYNC_MASTER') {
       this.#trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     }
@@ -128,7 +138,14 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     return Math.max(minInSyncReplicas, Math.min(inSyncReplicas, this.inSyncCount));
   }
 
+  override close(): Promise<void> {
+    this.#saving?.cancel();
+    return super.close();
+  }
+
   override onLastSync(): void {
+    this.#saving?.cancel();
+    this.#saveAcknowledged();
     this.#trust?.noteStop(this.parts.store.writtenEnd);
   }
 
@@ -139,13 +156,16 @@ export class FixedMasterReplication extends MasterSlaveReplication {
   }
 
   protected override onSameRecords(): void {
+    this.#acknowledged.forget();
     this.#origin.noteFollowing(this.master.answer.isSync === true);
   }
 
   /** A former master may cut what its slave never copied. Other cuts come from a person's mistake. */
   protected override findObjectionToCut(cut: number | undefined): string | undefined {
     const { isCopy, promotedAt, wasAwaited } = this.#origin;
-    if (cut === undefined || cut > (promotedAt ?? cut)) return undefined;
+    if (cut === undefined) return undefined;
+    if (cut < this.#acknowledged.offset && this.hasMessagesFrom(cut)) return SHORTER_MASTER;
+    if (cut > (promotedAt ?? cut)) return undefined;
     if (promotedAt !== undefined && this.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
     // A master of RocketMQ does not say whether it waits, so its successor's word counts too.
     const mayBeAcknowledged = wasAwaited || (isCopy && this.master.answer.isSync === true);
@@ -190,5 +210,9 @@ export class FixedMasterReplication extends MasterSlaveReplication {
 
   protected override masterProtocol(): MasterProtocol {
     return new PlainMaster(FRAME_BYTES_MAX);
+  }
+
+  #saveAcknowledged(): void {
+    if (this.isSync) this.#acknowledged.advance(this.acknowledgedEnd);
   }
 }

@@ -255,6 +255,21 @@ test('a slave keeps acknowledged messages if a person promotes one that lacks th
   expect([await endOf(behind), await endOf(other)]).toEqual([1, 6]);
 });
 
+test('a former SYNC_MASTER keeps what it has acknowledged if its successor lacks that', async () => {
+  const { endOf, one, other, send, simulation, start } = pair();
+  await start(one, ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2']);
+  await start(other, asSlave);
+  await send(one);
+  const early = other.snapshot();
+  for (let count = 0; count < 5; count++) expect(await send(one)).toBe(0);
+  await simulation.run(1500);
+  for (const host of [one, other]) host.kill();
+  other.replaceDisk(early);
+  await start(other, []);
+  await start(one, asSlave);
+  expect([await endOf(other), await endOf(one)]).toEqual([1, 6]);
+});
+
 test('a SYNC_MASTER with SYNC_FLUSH needs no person after a power cut under load', async () => {
   const { one, other, send, simulation, start } = pair();
   const asMaster = ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2', 'flushDiskType=SYNC_FLUSH'];

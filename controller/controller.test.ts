@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { brokerReplicas, electMasterAnswer, syncStateSet } from '../protocol/bodies/mod.ts';
 import { controllerRequests, type RequestHeader, responseCodes } from '../protocol/mod.ts';
+import { encodeMessage } from '../raft/mod.ts';
 import { RemotingClient } from '../remoting/mod.ts';
 import { controllerProgram } from '../simulation/clusters/servers.ts';
 import { type Host, Simulation } from '../simulation/mod.ts';
@@ -255,3 +256,14 @@ test('only the leader answers, and names itself everywhere', () =>
       peers: 'n0:n0:9878;n1:n1:9878;n2:n2:9878;',
     });
   }));
+
+test('a Raft message for another controller ends its connection, so that the name is looked up again', async () => {
+  const world = new World();
+  await world.start();
+  const body = encodeMessage({ kind: 'take-over', from: 'n2', to: 'n1', term: 0 });
+  const asked = world.ask('CONTROLLER_RAFT_MESSAGE', { group: 'g' }, { body, at: 'n0:9878' });
+  await expect(asked).rejects.toMatchObject({
+    name: 'NetworkError',
+    code: expect.not.stringMatching('TimedOut'),
+  });
+});

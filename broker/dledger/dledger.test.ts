@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest';
 import { loadConfig } from '../../config/mod.ts';
 import { brokerRequests, dledgerRequests, responseCodes } from '../../protocol/mod.ts';
+import { encodeStreamMessage } from '../../raft/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { replaceFile } from '../../runtime/mod.ts';
 import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
@@ -237,6 +238,20 @@ test('a broker with other peers, or one of RocketMQ, is refused with the reason'
   const { code } = dledgerRequests.DLEDGER_VOTE;
   const { remark } = await group.simulation.settle(client.call(`${master.name}:40911`, { code }));
   expect(remark).toContain('cannot have brokers of both RocketMQ and Gantry');
+});
+
+test('a Raft message for another member ends its connection, so that the name is looked up again', async () => {
+  const group = await DledgerWorld.of(3);
+  const client = new RemotingClient(group.simulation.host('peer').boot());
+  const { code, request } = dledgerRequests.DLEDGER_RAFT_MESSAGE;
+  const header = { group: 'g', peers: 'n0;n1;n2', listenPort: 1, haListenPort: 2 };
+  const body = encodeStreamMessage({ kind: 'take-over', from: 'n2', to: 'n1', term: 0 });
+  await group.simulation.settle(
+    client.notify('a:40911', { code, fields: request.encode(header), body }),
+  );
+  expect(client.connected).toEqual(['a:40911']);
+  await group.simulation.run(100);
+  expect(client.connected).toEqual([]);
 });
 
 test('a broker with another brokerName does not join, so it cannot become the master of that name', async () => {

@@ -172,7 +172,7 @@ export class MasterElection {
     log.info('Elected a master', { brokerName, masterId, masterEpoch });
     if (acceptsLoss) log.warn('The new master may lack messages', { brokerName, masterId });
     if (!config.notifyBrokerRoleChanged) return group;
-    const fields = notice.request.encode(masterFieldsOf(group));
+    const fields = notice.request.encode({ ...masterFieldsOf(group), brokerName });
     const body = syncStateSetBody.encode({ syncStateSet, syncStateSetEpoch });
     for (const { address } of live.of(brokerName)) {
       // A broker that misses the notice asks for the master a little later.

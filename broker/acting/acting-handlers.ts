@@ -18,6 +18,8 @@ export interface ActingHandlerParts {
   readonly slave: SlaveSide;
 }
 
+import { requireOwnGroup } from '../replication/shared-options.ts';
+
 type Names = 'EXCHANGE_BROKER_HA_INFO' | 'TAKE_SLAVE_PROGRESS';
 
 export function actingHandlers(
@@ -27,13 +29,7 @@ export function actingHandlers(
   return {
     EXCHANGE_BROKER_HA_INFO: (request) => {
       const { brokerName, masterAddress, masterHaAddress, startMs } = request.header;
-      // This broker may have got the address of a slave that is down.
-      if (brokerName !== undefined && brokerName !== config.brokerName) {
-        throw new Failure(
-          'IllegalOperation',
-          `Cannot follow the master of ${brokerName}: this broker belongs to ${config.brokerName}`,
-        );
-      }
+      requireOwnGroup(config, brokerName);
       if (role.isMaster || masterHaAddress === undefined || !config.enableSlaveActingMaster) {
         return ordinary.EXCHANGE_BROKER_HA_INFO(request);
       }

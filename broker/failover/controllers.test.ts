@@ -12,7 +12,7 @@ test('the name of the leader is looked up again if it has led to another control
   const follower = dispatcher(server, rows, {
     CONTROLLER_GET_METADATA_INFO: () => ({ header: { controllerLeaderAddress: 'c:9878' } }),
     CONTROLLER_GET_SYNC_STATE_DATA: () => {
-      throw new Failure('NotLeaderForQueue', 'This controller does not lead');
+      throw new Failure('NotControllerLeader', 'This controller does not lead');
     },
   });
   const address = { host: 'c', port: 9878 };
@@ -20,5 +20,6 @@ test('the name of the leader is looked up again if it has led to another control
   const client = new RemotingClient(simulation.host('broker').boot());
   const controllers = new Controllers({ client, steadyClient: client }, () => [address]);
   await expect(simulation.settle(controllers.askForMembers('g'))).rejects.toThrow('does not lead');
+  await simulation.run(100);
   expect(client.connected).toEqual([]);
 });

@@ -12,7 +12,8 @@ const { EXCHANGE_BROKER_HA_INFO: exchange } = brokerRequests;
 
 export interface FollowedMasterParts {
   readonly clock: Clock;
-  readonly client: Pick<RemotingClient, 'request'>;
+  readonly brokerName: string;
+  readonly client: Pick<RemotingClient, 'disconnect' | 'request'>;
   readonly replication: Pick<ElectedMasterReplication, 'followElected'>;
 }
 
@@ -58,9 +59,9 @@ export class FollowedMaster {
   }
 
   async #findReplicationPort(master: Address): Promise<void> {
-    const { client, clock, replication } = this.#parts;
+    const { brokerName, client, clock, replication } = this.#parts;
     try {
-      const { header } = await client.request(master, exchange, { header: {} });
+      const { header } = await client.request(master, exchange, { header: { brokerName } });
       const log = parseAddress(header.masterHaAddress ?? '');
       if (master !== this.#master) return;
       if (log !== undefined) {
@@ -68,7 +69,8 @@ export class FollowedMaster {
         return;
       }
     } catch (error) {
-      requireExpected(error);
+      // An old DNS record may have led to a broker of another group.
+      if (requireExpected(error) instanceof RemoteRefusal) client.disconnect(master);
     }
     clock.after(RETRY_MS, () => {
       if (master === this.#master) void this.#findReplicationPort(master);

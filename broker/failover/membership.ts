@@ -91,7 +91,12 @@ export class Membership implements GroupMembership {
     this.#steadyClient = new RemotingClient(inGroup, { connectTimeoutMs: 500 });
     const clients = { client: this.#client, steadyClient: this.#steadyClient };
     this.#controllers = new Controllers(clients, () => config.controllerAddr);
-    this.#master = new FollowedMaster({ clock: runtime.clock, client: this.#client, replication });
+    this.#master = new FollowedMaster({
+      brokerName: config.brokerName,
+      clock: runtime.clock,
+      client: this.#client,
+      replication,
+    });
     this.#registration = new ControllerRegistration({
       runtime,
       config,

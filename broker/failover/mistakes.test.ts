@@ -1,6 +1,8 @@
 /** A group with controllers after damaged files and wrong options, on simulated hosts. */
 import { expect, test } from 'vitest';
+import { syncStateSet } from '../../protocol/bodies/mod.ts';
 import { brokerRequests, decodeRecords, responseCodes } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
 import { readBytes, replaceFile } from '../../runtime/mod.ts';
 import type { Host } from '../../simulation/mod.ts';
 import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
@@ -231,6 +233,20 @@ test('a master that went on alone brings its messages to the group when that sta
   await group.heal();
   await group.handOverTo(other);
   expect(await group.send('own')).toBe(3);
+});
+
+test('a master does not obey the role notice of another group', async () => {
+  const group = await Group.ofThree();
+  const { master, simulation } = group;
+  const { code, request } = brokerRequests.NOTIFY_BROKER_ROLE_CHANGED;
+  const state = { masterAddress: 'x:1', masterBrokerId: 9, masterEpoch: 9, syncStateSetEpoch: 9 };
+  const fields = request.encode({ ...state, brokerName: 'other' });
+  const body = syncStateSet.encode({ syncStateSet: [9], syncStateSetEpoch: 9 });
+  const client = new RemotingClient(simulation.host('stray').boot());
+  await simulation.settle(client.notify(`${master.name}:10911`, { code, fields, body }));
+  await simulation.run(100);
+  expect(client.connected).toEqual([]);
+  expect(await group.send('orders')).toBe(0);
 });
 
 test.each(['timerPrecisionMs=100', 'mappedFileSizeCommitLog=700000'])(

@@ -5,6 +5,7 @@ import type { Handlers } from '../../remoting/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
+import { requireOwnGroup } from '../replication/shared-options.ts';
 import type { BrokerRole } from '../role.ts';
 import type { GroupMembership } from './group-membership.ts';
 import { stateOf } from './group-state.ts';
@@ -18,24 +19,22 @@ export interface RoleHandlerParts {
   readonly membership: GroupMembership | undefined;
 }
 
-export function roleHandlers({
-  address,
-  config,
-  membership,
-  role,
-  store,
-}: RoleHandlerParts): Pick<
-  Handlers<typeof brokerRequests>,
+type Names =
   | 'CONTROLLER_GET_SYNC_STATE_DATA'
   | 'EXCHANGE_BROKER_HA_INFO'
   | 'GET_BROKER_EPOCH_CACHE'
   | 'HAND_OVER'
-  | 'NOTIFY_BROKER_ROLE_CHANGED'
-> {
+  | 'NOTIFY_BROKER_ROLE_CHANGED';
+
+export function roleHandlers(
+  parts: RoleHandlerParts,
+): Pick<Handlers<typeof brokerRequests>, Names> {
+  const { address, config, membership, role, store } = parts;
   const endAtStart = store.writtenEnd;
   return {
-    // Slaves ask with an empty header. A slave has no log to offer.
+    // Slaves ask without an address. A slave has no log to offer.
     EXCHANGE_BROKER_HA_INFO: ({ header }) => {
+      requireOwnGroup(config, header.brokerName);
       if (!role.isMaster || header.masterHaAddress !== undefined) return { header: {} };
       const masterHaAddress = formatAddress({ host: address.host, port: config.haListenPort });
       const masterFlushOffset = endAtStart;
@@ -85,8 +84,11 @@ export function roleHandlers({
       return { header: { masterBrokerId } };
     },
 
-    NOTIFY_BROKER_ROLE_CHANGED: ({ header, body }) => {
-      membership?.follow?.(stateOf(header, body));
+    NOTIFY_BROKER_ROLE_CHANGED: ({ connection, header, body }) => {
+      const { brokerName = config.brokerName } = header;
+      if (brokerName === config.brokerName) membership?.follow?.(stateOf(header, body));
+      // An old DNS record has led here. The controller looks the name up again.
+      else connection.destroy();
       return {};
     },
   };

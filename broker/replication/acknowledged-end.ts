@@ -1,6 +1,7 @@
 /**
- * `gantry-acknowledged`: how much of its log a `SYNC_MASTER` had acknowledged, in 20 digits. It is up to
- * a second behind, and is not synced. As a slave, the broker does not cut that part.
+ * `gantry-acknowledged`: how much of its log a `SYNC_MASTER` and a slave had when it was acknowledged,
+ * in 20 digits. It is up to a second behind, and is not synced. As a slave, the broker does not cut
+ * that part.
  */
 import { type Disk, DiskError, readText } from '../../runtime/mod.ts';
 

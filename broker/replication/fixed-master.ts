@@ -212,7 +212,9 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     return new PlainMaster(FRAME_BYTES_MAX);
   }
 
+  /** A master that goes on alone also writes records of its own. They must not prevent a failover. */
   #saveAcknowledged(): void {
-    if (this.isSync) this.#acknowledged.advance(this.acknowledgedEnd);
+    const end = Math.min(this.acknowledgedEnd, this.replicas.heldBy(1));
+    if (this.isSync) this.#acknowledged.advance(end);
   }
 }

@@ -270,6 +270,30 @@ test('a former SYNC_MASTER keeps what it has acknowledged if its successor lacks
   expect([await endOf(other), await endOf(one)]).toEqual([1, 6]);
 });
 
+test('a former SYNC_MASTER cuts what it wrote while it went on alone, and follows', async () => {
+  const { endOf, one, other, send, simulation, start } = pair();
+  const acting = ['enableSlaveActingMaster=true', 'enableAutoInSyncReplicas=true'];
+  await start(one, ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2', ...acting]);
+  await start(other, [...asSlave, ...acting]);
+  await send(one);
+  other.kill();
+  await simulation.run(5000);
+  expect(await send(one)).toBe(0);
+  await simulation.run(2000);
+  one.kill();
+  await start(other, []);
+  await start(one, asSlave);
+  expect(await endOf(one)).toBe(1);
+});
+
+test('a master prepares no replica of another group', () =>
+  withBroker([], async ({ ask }) => {
+    const { remark } = await ask('PREPARE_REPLICA', { needsSnapshot: false, brokerName: 'other' });
+    expect(remark).toContain('brokerName is other on the replica');
+    const exchange = await ask('EXCHANGE_BROKER_HA_INFO', { brokerName: 'other' });
+    expect(exchange.remark).toContain('a broker of other');
+  }));
+
 test('a SYNC_MASTER with SYNC_FLUSH needs no person after a power cut under load', async () => {
   const { one, other, send, simulation, start } = pair();
   const asMaster = ['brokerRole=SYNC_MASTER', 'inSyncReplicas=2', 'flushDiskType=SYNC_FLUSH'];

@@ -10,7 +10,7 @@ const haAddresses = header({
   masterHaAddress: optional(text),
   masterFlushOffset: optional(long),
   masterAddress: optional(text),
-  /** Only in Gantry. The group of the master that calls. */
+  /** Only in Gantry. The group of the broker that calls. */
   brokerName: optional(text),
   /** Only in Gantry. When the master started; whether the slave follows it and has given it its progress. */
   startMs: optional(long),
@@ -190,6 +190,8 @@ export const operationRequests = {
       syncStateSetEpoch: optional(int),
       masterBrokerId: optional(long),
       ...groupSafety,
+      /** Only from Gantry's controllers. */
+      brokerName: optional(text),
     }),
     response: nothing,
   },
@@ -212,6 +214,7 @@ export const operationRequests = {
     actions: ['update'],
     request: header({
       needsSnapshot: flag,
+      brokerName: optional(text),
       mappedFileSizeCommitLog: optional(long),
       timerPrecisionMs: optional(int),
     }),

@@ -4,6 +4,7 @@ import { hasRole } from '../access/mod.ts';
 import { type brokerRequests, isSystemTopic } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
+import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
@@ -61,7 +62,7 @@ export function handlersOf(
     hasElections,
     mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
   };
-  return withSafeAnswers(safety, {
+  const handlers = withSafeAnswers(safety, {
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
     ...replicaGroupHandlers(parts, registration),
@@ -69,6 +70,11 @@ export function handlersOf(
     ...progressAdminHandlers(parts),
     ...brokerAdminHandlers(parts, registration, configFile),
   });
+  const { brokerName } = parts.config;
+  return withAddresseeCheck(
+    { brokerName, clock: runtime.clock, topics: parts.tables.topics },
+    handlers,
+  );
 }
 
 function producerHandlers(parts: BrokerParts): BrokerHandlers {

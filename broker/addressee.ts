@@ -1,0 +1,55 @@
+/**
+ * Refuses requests about offsets that a client meant for another broker group. That happens when a
+ * broker gets the former address of another one. The client would otherwise read and commit by the
+ * offsets of the wrong queue, and skip messages. Clients before version 5 do not name the group.
+ */
+import { type brokerRequests, Failure } from '../protocol/mod.ts';
+import type { Handlers, Request } from '../remoting/mod.ts';
+import type { Clock } from '../runtime/mod.ts';
+import type { Topics } from './topics/topics.ts';
+
+type Table = typeof brokerRequests;
+
+const CHECKED = [
+  'PULL_MESSAGE',
+  'LITE_PULL_MESSAGE',
+  'QUERY_CONSUMER_OFFSET',
+  'UPDATE_CONSUMER_OFFSET',
+  'GET_MAX_OFFSET',
+  'GET_MIN_OFFSET',
+  'SEARCH_OFFSET_BY_TIMESTAMP',
+] as const;
+
+type Checked = Request<Table, (typeof CHECKED)[number]>;
+
+export interface AddresseeParts {
+  readonly clock: Clock;
+  readonly brokerName: string;
+  readonly topics: Pick<Topics, 'find'>;
+}
+
+export function withAddresseeCheck<H extends Partial<Handlers<Table>>>(
+  parts: AddresseeParts,
+  handlers: H,
+): H {
+  const checked = CHECKED.map((name) => {
+    const handler = handlers[name] as (request: Checked) => unknown;
+    const withCheck = (request: Checked): unknown => {
+      requireAddressee(parts, request);
+      return handler(request);
+    };
+    return [name, withCheck] as const;
+  });
+  return { ...handlers, ...Object.fromEntries(checked) };
+}
+
+function requireAddressee(
+  { brokerName, clock, topics }: AddresseeParts,
+  { connection, header: { bname, topic } }: Checked,
+): void {
+  // The queues of a static topic belong to no group, and have a made-up name.
+  if (!bname || bname === brokerName || topics.find(topic)?.mapping !== undefined) return;
+  // If an old DNS record has led here, the client must look the name up again.
+  clock.after(0, () => connection.close());
+  throw new Failure('NotLeaderForQueue', `The request is for ${bname}, this is ${brokerName}`);
+}

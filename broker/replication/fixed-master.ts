@@ -6,10 +6,10 @@
 import { type Address, parseAddress, type Timer } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import { findMessage } from '../storing/store-message.ts';
-import { AcknowledgedEnd } from './acknowledged-end.ts';
-import { LogOrigin } from './log-origin.ts';
 import { FRAME_BYTES_MAX } from './log-receiver.ts';
 import { LogTrust } from './log-trust.ts';
+import { AcknowledgedEnd } from './markers/acknowledged-end.ts';
+import { LogOrigin } from './markers/log-origin.ts';
 import { MasterSlaveReplication, type Prepared, type ReplicationParts } from './master-slave.ts';
 import { PlainMaster, PlainReplica } from './plain-protocol.ts';
 import type { MasterProtocol, ReplicaProtocol } from './protocols.ts';

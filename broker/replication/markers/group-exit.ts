@@ -2,8 +2,8 @@
  * `gantry-exit`: where the log of a group with elections ended when this store first ran without
  * them. What follows is not from the group's last epoch, although the file of epochs says so.
  */
-import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
-import type { Epochs } from './epochs.ts';
+import { type Disk, DiskError, readText, replaceFile } from '../../../runtime/mod.ts';
+import type { Epochs } from '../epochs.ts';
 
 export class GroupExit {
   readonly #disk: Disk;

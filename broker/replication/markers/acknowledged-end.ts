@@ -3,7 +3,7 @@
  * in 20 digits. It is up to a second behind, and is not synced. As a slave, the broker does not cut
  * that part.
  */
-import { type Disk, DiskError, readText } from '../../runtime/mod.ts';
+import { type Disk, DiskError, readText } from '../../../runtime/mod.ts';
 
 export class AcknowledgedEnd {
   readonly #disk: Disk;

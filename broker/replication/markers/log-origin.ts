@@ -3,7 +3,7 @@
  * `gantry-origin` has `async` or `sync`, by the master that it last copied from. The end of the log
  * follows if a person has made it the master since.
  */
-import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
+import { type Disk, DiskError, readText, replaceFile } from '../../../runtime/mod.ts';
 
 export class LogOrigin {
   readonly #disk: Disk;

@@ -5,7 +5,7 @@ import { pullHeader, sendHeader, withBroker } from '../test/fakes/broker-world.t
 
 const { NOT_LEADER_FOR_QUEUE, QUERY_NOT_FOUND, SUCCESS } = responseCodes;
 
-test('pulls and commits for another broker are refused, also after equal ones for this broker', () =>
+test('requests for another broker are refused, also after equal ones for this broker', () =>
   withBroker([], async ({ ask, client, runtime }) => {
     await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));
     for (const bname of ['broker-a', 'broker-a', undefined]) {
@@ -15,6 +15,8 @@ test('pulls and commits for another broker are refused, also after equal ones fo
     const wrong = [
       () => ask('PULL_MESSAGE', { ...pullHeader(), bname: 'b' }),
       () => ask('UPDATE_CONSUMER_OFFSET', { ...queue, commitOffset: 1, bname: 'b' }),
+      () => ask('CONSUMER_SEND_MSG_BACK', { offset: 0, group: 'g', delayLevel: 0, bname: 'b' }),
+      () => ask('END_TRANSACTION', { commitLogOffset: 0, commitOrRollback: 8, bname: 'b' }),
     ];
     for (const request of wrong) {
       expect((await request()).code).toBe(NOT_LEADER_FOR_QUEUE);

@@ -1,7 +1,7 @@
 /**
  * Refuses requests about offsets that a client meant for another broker group. That happens when a
- * broker gets the former address of another one. The client would otherwise read and commit by the
- * offsets of the wrong queue, and skip messages. Clients before version 5 do not name the group.
+ * broker gets the former address of another one. The client would otherwise skip messages, or retry
+ * and commit the wrong ones. Clients before version 5 do not name the group.
  */
 import { type brokerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers, Request } from '../remoting/mod.ts';
@@ -18,6 +18,8 @@ const CHECKED = [
   'GET_MAX_OFFSET',
   'GET_MIN_OFFSET',
   'SEARCH_OFFSET_BY_TIMESTAMP',
+  'CONSUMER_SEND_MSG_BACK',
+  'END_TRANSACTION',
 ] as const;
 
 type Checked = Request<Table, (typeof CHECKED)[number]>;
@@ -45,10 +47,13 @@ export function withAddresseeCheck<H extends Partial<Handlers<Table>>>(
 
 function requireAddressee(
   { brokerName, clock, topics }: AddresseeParts,
-  { connection, header: { bname, topic } }: Checked,
+  { connection, header }: Checked,
 ): void {
+  const { bname } = header;
+  if (!bname || bname === brokerName) return;
   // The queues of a static topic belong to no group, and have a made-up name.
-  if (!bname || bname === brokerName || topics.find(topic)?.mapping !== undefined) return;
+  const topic = 'offset' in header ? header.originTopic : header.topic;
+  if (topics.find(topic ?? '')?.mapping !== undefined) return;
   // If an old DNS record has led here, the client must look the name up again.
   clock.after(0, () => connection.close());
   throw new Failure('NotLeaderForQueue', `The request is for ${bname}, this is ${brokerName}`);

@@ -25,10 +25,16 @@ const BACKLOG = 1024;
 const WARNING_MS = 10_000;
 
 /** Shared by all runtimes of a thread, as the threads that run the lookups are. */
-const lookups = new HostLookups((host) => {
-  const { ADDRCONFIG, promises } = process.getBuiltinModule('node:dns');
-  return promises.lookup(host, { all: true, hints: ADDRCONFIG });
-});
+const lookups = new HostLookups(
+  (host) =>
+    new Promise((resolve, reject) => {
+      // Not `dns.promises`: programs replace this function to change how sockets find hosts.
+      const { ADDRCONFIG, lookup } = process.getBuiltinModule('node:dns');
+      lookup(host, { all: true, hints: ADDRCONFIG }, (error, found) =>
+        error ? reject(error) : resolve(found),
+      );
+    }),
+);
 
 const lookUpToDial: LookupFunction = (host, { all }, answer) => {
   lookups.addressesOf(host).then(

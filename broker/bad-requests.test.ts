@@ -1,7 +1,6 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { brokerRequests, responseCodes } from '../protocol/mod.ts';
-import { sleep } from '../runtime/mod.ts';
 import { BROKER_AT, sendHeader, withBroker } from '../test/fakes/broker-world.ts';
 import { oddRequests } from '../test/fakes/odd-requests.ts';
 
@@ -14,22 +13,18 @@ const requests = fc.array(oddRequests(brokerRequests, ['UPDATE_BROKER_CONFIG']),
 test('any request is answered or refused, and none stops the broker', async () => {
   await fc.assert(
     fc.asyncProperty(requests, async (asked) => {
-      await withBroker([], async ({ client, ask, runtime }) => {
+      await withBroker([], async ({ client, ask }) => {
         await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));
-        // A request for another broker ends its connection.
-        const reconnect = () => sleep(runtime.clock, 100);
         for (const request of asked) {
           // As in RocketMQ, a producer that has not decided gets no answer.
           if (Number(request.fields?.['commitOrRollback']) === 0) {
             await client.notify(BROKER_AT, request);
-            if (request.fields?.['bname']) await reconnect();
             await ask('GET_MAX_OFFSET', { topic: 'orders', queueId: 0 });
             continue;
           }
           // A pull may wait as long as it requests.
           const answer = await client.call(BROKER_AT, request, { timeoutMs: 3_000_000_000 });
           expect(Object.values(responseCodes)).toContain(answer.code);
-          if (answer.code === responseCodes.NOT_LEADER_FOR_QUEUE) await reconnect();
         }
       });
     }),

@@ -4,7 +4,6 @@ import { hasRole } from '../access/mod.ts';
 import { type brokerRequests, isSystemTopic } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
-import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
@@ -62,7 +61,7 @@ export function handlersOf(
     hasElections,
     mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
   };
-  const handlers = withSafeAnswers(safety, {
+  return withSafeAnswers(safety, {
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
     ...replicaGroupHandlers(parts, registration),
@@ -70,11 +69,6 @@ export function handlersOf(
     ...progressAdminHandlers(parts),
     ...brokerAdminHandlers(parts, registration, configFile),
   });
-  const { brokerName } = parts.config;
-  return withAddresseeCheck(
-    { brokerName, clock: runtime.clock, topics: parts.tables.topics },
-    handlers,
-  );
 }
 
 function producerHandlers(parts: BrokerParts): BrokerHandlers {

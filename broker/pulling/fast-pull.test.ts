@@ -41,7 +41,7 @@ const asked: fc.Arbitrary<Asked> = fc.record({
   isLite: fc.boolean(),
   serialization: fc.constantFrom('JSON', 'ROCKETMQ'),
   fields: fc
-    .tuple(header, fc.constantFrom({}, { bname: 'broker-a' }, { maxMsgNums: 'many' }))
+    .tuple(header, fc.constantFrom({}, { bname: 'b' }, { maxMsgNums: 'many' }))
     .map(([fields, odd]) => ({ ...PULL_MESSAGE.request.encode(pullHeader(fields)), ...odd })),
 });
 

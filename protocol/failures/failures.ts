@@ -167,7 +167,7 @@ export const failures = {
   NotLeaderForQueue: {
     remoting: 501,
     retriable: true,
-    doc: 'Another broker serves this queue: it has moved in a static topic, or the request names another broker.',
+    doc: 'Another broker serves this queue of a static topic.',
   },
   IllegalOperation: {
     remoting: 604,

@@ -1,7 +1,7 @@
 /**
  * The replication mode in which the configuration says which broker is the master (`brokerRole`).
  * With SYNC_MASTER, a sender is answered when `inSyncReplicas` brokers have its message. Consumers
- * do not wait for slaves, because no election can remove a message.
+ * do not wait for slaves, so a failover by hand can remove messages that they have read.
  */
 import { type Address, parseAddress, type Timer } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
@@ -160,19 +160,19 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     this.#origin.noteFollowing(this.master.answer.isSync === true);
   }
 
-  /** A former master may cut what its slave never copied. Other cuts come from a person's mistake. */
+  /** Refuses a cut that could remove the only copy of acknowledged messages. */
   protected override findObjectionToCut(cut: number | undefined): string | undefined {
     const { isCopy, promotedAt, wasAwaited } = this.#origin;
     if (cut === undefined) return undefined;
     if (cut < this.#acknowledged.offset && this.hasMessagesFrom(cut)) return SHORTER_MASTER;
     if (cut > (promotedAt ?? cut)) return undefined;
     if (promotedAt !== undefined && this.hasMessagesFrom(promotedAt)) return OLDER_MASTER;
-    // A master of RocketMQ does not say whether it waits, so its successor's word counts too.
+    // A master of RocketMQ does not say whether it waits, so the new master's setting counts too.
     const mayBeAcknowledged = wasAwaited || (isCopy && this.master.answer.isSync === true);
     return mayBeAcknowledged && this.hasMessagesFrom(cut) ? SHORTER_MASTER : undefined;
   }
 
-  /** A slave would keep what a power cut takes from this log, and the group would need a person. */
+  /** With SYNC_FLUSH only synced bytes: a slave that is ahead after a power cut would not follow. */
   protected override get sendableEnd(): number {
     const { config, store } = this.parts;
     const isSyncedFirst = this.isSync && config.flushDiskType === 'SYNC_FLUSH';
@@ -212,7 +212,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     return new PlainMaster(FRAME_BYTES_MAX);
   }
 
-  /** A master that goes on alone also writes records of its own. They must not prevent a failover. */
+  /** Counts only what a slave has. Records written without a slave must not prevent a failover. */
   #saveAcknowledged(): void {
     const end = Math.min(this.acknowledgedEnd, this.replicas.heldBy(1));
     if (this.isSync) this.#acknowledged.advance(end);

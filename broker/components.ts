@@ -10,6 +10,7 @@ import { bufferBytesMaxOf, type NoteRefusal, refusalsOf } from '../remoting/mod.
 import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
 import { MessageStore } from '../store/mod.ts';
 import { TakenEscapes } from './acting/escapes.ts';
+import { wasWrittenElsewhere } from './addressee.ts';
 import { Statistics } from './admin/statistics.ts';
 import { totals } from './admin/totals.ts';
 import { createBackups, type OpenBucket } from './backups.ts';
@@ -31,6 +32,7 @@ import { sizesOf } from './message-sizes.ts';
 import { LargeBodies } from './metadata/large-bodies.ts';
 import { type BrokerMeter, brokerMetrics } from './metrics.ts';
 import { NameServerList } from './name-server-list.ts';
+import { LostOffsets } from './offsets/lost-offsets.ts';
 import { OtherBrokers } from './other-brokers.ts';
 import { PopService } from './pop/pop-service.ts';
 import { ColdReads } from './pulling/cold-reads.ts';
@@ -99,6 +101,7 @@ interface Core {
   readonly timers: Timers | undefined;
   readonly journal: MetadataJournal;
   readonly clients: ClientParts;
+  readonly lostOffsets: LostOffsets;
   readonly delivered: DeliveryCounts;
   readonly nameServers: NameServerList;
   readonly otherBrokers: OtherBrokers;
@@ -134,6 +137,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       metrics,
       noteRefusal,
       address: addressOf(config),
+      mayHaveMoved: wasWrittenElsewhere(store, storeHostOf(config)),
       bootMs: clock.wallMs(),
       tables,
       group,
@@ -159,9 +163,10 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
 
 function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): Core {
   const { runtime, config, store, metrics, escaped, schedule } = base;
+  const { clock, log } = runtime;
   const tables = openTables(base);
   const { topics, mappings, groups, offsets, delays, modes, timerCounts } = tables;
-  const admission = new Admission(runtime.clock, config.startAcceptSendRequestTimeStamp);
+  const admission = new Admission(clock, config.startAcceptSendRequestTimeStamp);
   // A circle: replication copies the progress of timers, which store through the intake, which waits
   // for replication.
   const copied: CopiedTables = {
@@ -179,15 +184,16 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
     { runtime, config, store, tables: copied, journal: () => journal, schedule },
     { address: addressOf(config), admission, topics, ports: options.membershipPorts },
   );
-  const storing = createStoring(base, admission, group.replication);
+  const { replication } = group;
+  const storing = createStoring(base, admission, replication);
   const { intake } = storing;
   const timers = config.timerWheelEnable
     ? new Timers({ runtime, config, store, topics, intake, timerCounts, metrics, escaped })
     : undefined;
   const clients = createClients(base, tables);
   const journal: MetadataJournal = new MetadataJournal({
-    clock: runtime.clock,
-    log: runtime.log,
+    clock,
+    log,
     config,
     store,
     intake,
@@ -197,7 +203,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
       ...copied,
       users: tables.users,
       timers: new TimerTable(timers),
-      locks: group.replication.hasElections ? clients.locks : undefined,
+      locks: replication.hasElections ? clients.locks : undefined,
     },
   });
   const nameServers = new NameServerList(runtime, config);
@@ -208,6 +214,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
     timers,
     journal,
     clients,
+    lostOffsets: new LostOffsets({ clock, log, store, topics, offsets, replication }),
     delivered: new DeliveryCounts(),
     nameServers,
     otherBrokers: new OtherBrokers(runtime, nameServers),
@@ -382,7 +389,7 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
   const { runtime, config, store, metrics } = base;
   const { clock } = runtime;
   const { topics, groups, offsets, offsetLimit } = core.tables;
-  const { delivered, otherBrokers } = core;
+  const { delivered, lostOffsets, otherBrokers } = core;
   return {
     clock,
     config,
@@ -391,6 +398,7 @@ function createPulling(base: Base, core: Core): PullHandlerParts {
     groups,
     offsets,
     offsetLimit,
+    lostOffsets,
     delivered,
     otherBrokers,
     quotas: core.tables.receiveQuotas,
@@ -424,9 +432,11 @@ function keepLogFor(store: MessageStore, { group, journal }: Core, delivery: Del
  * They start in this order and stop in the reverse one: all need the tables of the journal, and POP
  * reads the state of the timers.
  */
-function runWithRole({ group, journal, clients: { locks } }: Core, delivery: Delivery): void {
-  const { role, replication } = group;
-  role.whileMaster(journal.masterSide);
+function runWithRole(core: Core, delivery: Delivery): void {
+  const { role, replication } = core.group;
+  const { locks } = core.clients;
+  role.whileMaster(core.journal.masterSide);
+  role.whileMaster(core.lostOffsets);
   if (replication.hasElections) {
     role.whileSlave({ start: () => locks.pause(), stop: () => locks.resume() });
   }

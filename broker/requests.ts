@@ -4,6 +4,7 @@ import { hasRole } from '../access/mod.ts';
 import { type brokerRequests, isSystemTopic } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
+import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
@@ -50,8 +51,9 @@ export function handlersOf(
   const { role, replication } = parts.group;
   const { hasElections } = replication;
   const { journal, runtime, store, storing } = parts;
+  const { clock } = runtime;
   const safety = {
-    clock: runtime.clock,
+    clock,
     journal,
     metadata: parts.tables.metadata,
     locks: parts.clients.locks,
@@ -61,7 +63,7 @@ export function handlersOf(
     hasElections,
     mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
   };
-  return withSafeAnswers(safety, {
+  const handlers = withSafeAnswers(safety, {
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
     ...replicaGroupHandlers(parts, registration),
@@ -69,6 +71,9 @@ export function handlersOf(
     ...progressAdminHandlers(parts),
     ...brokerAdminHandlers(parts, registration, configFile),
   });
+  if (!parts.mayHaveMoved) return handlers;
+  const { brokerName } = parts.config;
+  return withAddresseeCheck({ brokerName, clock, topics: parts.tables.topics }, handlers);
 }
 
 function producerHandlers(parts: BrokerParts): BrokerHandlers {
@@ -98,6 +103,7 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
     groups,
     offsets,
     offsetLimit,
+    lostOffsets: pulling.lostOffsets,
     store,
     isCatchingUp,
   });

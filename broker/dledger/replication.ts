@@ -93,6 +93,7 @@ export class DledgerReplication extends EpochReplication {
     this.epochs.begin(term, start);
     this.#termStart = start;
     this.takeOver();
+    this.mayLackConsumed = this.trust.state === 'mayLackTail';
     this.trust.noteComplete();
     return true;
   }

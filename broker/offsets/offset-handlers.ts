@@ -5,6 +5,7 @@ import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { ConsumerOffsets } from './consumer-offsets.ts';
+import type { LostOffsets } from './lost-offsets.ts';
 import type { OffsetLimit } from './offset-limit.ts';
 
 export interface OffsetParts {
@@ -13,6 +14,7 @@ export interface OffsetParts {
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
   readonly offsetLimit: OffsetLimit;
+  readonly lostOffsets: LostOffsets;
   /** Whether this is a replica that is still copying offsets. */
   readonly isCatchingUp: () => boolean;
   readonly store: Pick<MessageStore, 'offsetByTime' | 'storeTimeOf'>;
@@ -32,7 +34,7 @@ interface QueueFields {
 }
 
 export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { topics, groups, offsets, store } = parts;
+  const { topics, groups, offsets, lostOffsets, store } = parts;
 
   /** The requested queue. Like in RocketMQ, a queue that does not exist counts as empty. */
   const queueOf = ({ topic, queueId }: QueueFields) => {
@@ -65,7 +67,8 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },
 
-    UPDATE_CONSUMER_OFFSET: ({ header: { consumerGroup, topic, queueId, commitOffset } }) => {
+    UPDATE_CONSUMER_OFFSET: ({ header, connection }) => {
+      const { consumerGroup, topic, queueId, commitOffset } = header;
       if (groups.peek(consumerGroup) === undefined) {
         throw new Failure('GroupNotFound', `Group ${consumerGroup} not exist!`);
       }
@@ -81,18 +84,24 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
         throw new Failure('InvalidParameter', `Offset is ${commitOffset}, expected 0 or more`);
       }
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
-      const isTaken = offsets.commitUnlessReset(topic, consumerGroup, queueId, commitOffset);
+      const place = { topic, group: consumerGroup, queueId };
+      const offset = lostOffsets.limitCommit(place, commitOffset, connection);
+      const isTaken = offsets.commitUnlessReset(topic, consumerGroup, queueId, offset);
       return isTaken ? {} : { remark: 'Offset has been previously reset' };
     },
 
-    SEARCH_OFFSET_BY_TIMESTAMP: ({ header }) => {
+    SEARCH_OFFSET_BY_TIMESTAMP: ({ header, connection }) => {
+      lostOffsets.noteLookup(connection);
       const queue = queueOf(header);
       if (queue === undefined) return { header: { offset: 0 } };
       const boundary = header.boundaryType ?? 'LOWER';
       return { header: { offset: store.offsetByTime(queue, header.timestamp, boundary) } };
     },
 
-    GET_MAX_OFFSET: ({ header }) => ({ header: { offset: queueOf(header)?.maxOffset ?? 0 } }),
+    GET_MAX_OFFSET: ({ header, connection }) => {
+      lostOffsets.noteLookup(connection);
+      return { header: { offset: queueOf(header)?.maxOffset ?? 0 } };
+    },
 
     GET_MIN_OFFSET: ({ header }) => {
       const queue = queueOf(header);

@@ -94,6 +94,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
         ...parts,
       },
       offsets: new ConsumerOffsets(() => 0),
+      lostOffsets: { isWatching: false } as never,
       polling,
       heldMemory: new HeldMemory(1e6, () => undefined),
       delivered: new DeliveryCounts(),

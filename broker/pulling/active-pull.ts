@@ -15,6 +15,7 @@ import type { BrokerConfig } from '../config.ts';
 import type { FilterKind } from '../filters/filter-turns.ts';
 import { type RecordFilter, recordFilter } from '../filters/record-filter.ts';
 import type { ConsumerOffsets } from '../offsets/consumer-offsets.ts';
+import type { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { BrokerRole } from '../role.ts';
 import type { RateQuotas } from '../users/rate-quotas.ts';
 import type { ColdReads } from './cold-reads.ts';
@@ -65,6 +66,7 @@ export interface PullParts {
     'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
   >;
   readonly offsets: ConsumerOffsets;
+  readonly lostOffsets: LostOffsets;
   readonly polling: LongPolling;
   readonly heldMemory: HeldMemory;
   readonly delivered: DeliveryCounts;
@@ -133,7 +135,13 @@ export class ActivePull extends HeldPull {
 
   /** Answers now or starts to wait. After a `Failure` or a `DiskError` nothing was sent. */
   start(): void {
-    this.#parts.quotas.requireCredit(this.#permit.topic, this.#userName);
+    const { lostOffsets, quotas } = this.#parts;
+    if (lostOffsets.isWatching) {
+      const { topic, group } = this.#terms;
+      const { queueId, offset, connection } = this.#parameters;
+      lostOffsets.checkPull({ topic, group, queueId }, offset, connection);
+    }
+    quotas.requireCredit(this.#permit.topic, this.#userName);
     this.#select();
     const isNothing = codeOf(this.#status, this.#offset) === responseCodes.PULL_NOT_FOUND;
     this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#parts.polling.hold(this);

@@ -11,20 +11,21 @@ import {
 } from '../../protocol/mod.ts';
 import type { PullTerms } from './pull-terms.ts';
 
-/** The fields that contain the terms. One bit of `sysFlag` is also part of them. */
-const STATING = ['topic', 'consumerGroup', 'subVersion', 'subscription', 'expressionType'];
+/**
+ * The fields that contain the terms. One bit of `sysFlag` is also part of them. With `bname` among
+ * them, the slow path checks each new value.
+ */
+const STATING = ['topic', 'consumerGroup', 'subVersion', 'subscription', 'expressionType', 'bname'];
 /** The fields that differ from pull to pull. */
 const NUMBERS = {
-  sysFlag: 5,
-  queueId: 6,
-  queueOffset: 7,
-  maxMsgNums: 8,
-  commitOffset: 9,
-  suspendTimeoutMillis: 10,
-  maxMsgBytes: 11,
+  sysFlag: 6,
+  queueId: 7,
+  queueOffset: 8,
+  maxMsgNums: 9,
+  commitOffset: 10,
+  suspendTimeoutMillis: 11,
+  maxMsgBytes: 12,
 } as const;
-/** Fields without a meaning for a pull. */
-const IGNORED = ['bname', ...ACCESS_FIELDS];
 
 /**
  * New clients bring new terms. When there are more than this, all are forgotten and parsed again.
@@ -41,7 +42,7 @@ interface Known {
 }
 
 export class KnownTerms {
-  readonly #fields = new NamedFields([...STATING, ...Object.keys(NUMBERS), ...IGNORED]);
+  readonly #fields = new NamedFields([...STATING, ...Object.keys(NUMBERS), ...ACCESS_FIELDS]);
   readonly #known = new Map<number, Known>();
   #count = 0;
   #bytes = 0;

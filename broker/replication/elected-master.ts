@@ -101,6 +101,8 @@ export class ElectedMasterReplication extends EpochReplication {
     this.epochs.begin(epoch, isFirst ? store.minOffset : this.#groupEnd);
     this.exit.forget();
     this.takeOver();
+    const isLossAccepted = (this.lossEpoch ?? epoch) >= epoch;
+    this.mayLackConsumed = isLossAccepted || this.trust.state === 'mayLackTail';
     this.trust.noteComplete();
   }
 

@@ -1,7 +1,8 @@
 /**
  * The replication mode in which the configuration says which broker is the master (`brokerRole`).
  * With SYNC_MASTER, a sender is answered when `inSyncReplicas` brokers have its message. Consumers
- * do not wait for slaves, so a failover by hand can remove messages that they have read.
+ * do not wait for slaves, so a failover by hand can remove messages that they have read
+ * (`../offsets/lost-offsets.ts`).
  */
 import { type Address, parseAddress, type Timer } from '../../runtime/mod.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
@@ -55,6 +56,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
       );
     }
     this.#origin = new LogOrigin(runtime.disk, config.storePathRootDir);
+    const wasSlave = this.#origin.isCopy && this.#origin.promotedAt === undefined;
     if (config.brokerRole !== 'SLAVE') this.#origin.noteMaster(store.writtenEnd);
     const { clock, disk } = runtime;
     this.#acknowledged = new AcknowledgedEnd(disk, config.storePathRootDir, store.writtenEnd);
@@ -69,6 +71,8 @@ export class FixedMasterReplication extends MasterSlaveReplication {
         'This SYNC_MASTER waits for no slave, unlike one of RocketMQ 4. Set inSyncReplicas=2 to make it wait',
       );
     }
+    const { lacksLastFiles, wasCrash } = store.facts();
+    this.mayLackConsumed = wasSlave || wasCrash || lacksLastFiles;
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && this.#trust?.isRestored !== true;
     this.mayLackTail = this.isSync && !hasSyncedAll && this.#trust?.state === 'mayLackTail';
     this.logReceiver.follow(parseAddress(config.haMasterAddress));

@@ -70,6 +70,7 @@ export abstract class MasterSlaveReplication implements Replication {
   #master: Address | undefined;
   /** Of the master's last answer. */
   #offer: Prepared = {};
+  mayLackConsumed = false;
   protected isSlave = false;
   /** The master of the last comparison, if it lacks messages of this log, and they were kept. */
   protected lackingMaster: { readonly startMs: number | undefined } | undefined;

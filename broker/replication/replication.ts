@@ -21,6 +21,8 @@ export interface Replication {
   onTablesLost?(): void;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
+  /** Whether the log may have lacked messages that consumers had read when this master took over. */
+  readonly mayLackConsumed: boolean;
   /** What a replica needs for the replication port. */
   offer(isForBroker: boolean): Offer;
   /** How long senders wait at present, and the response code that they get after that time. */

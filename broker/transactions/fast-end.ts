@@ -22,11 +22,12 @@ const FIELDS = {
   commitLogOffset: 2,
   commitOrRollback: 3,
   fromTransactionCheck: 4,
+  bname: 5,
 } as const;
-const IGNORED = ['topic', 'msgId', 'transactionId', 'bname', ...ACCESS_FIELDS];
+const IGNORED = ['topic', 'msgId', 'transactionId', ...ACCESS_FIELDS];
 
 export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): FastHandler {
-  const { clock, metrics } = parts;
+  const { clock, config, metrics } = parts;
   const fields = new NamedFields([...Object.keys(FIELDS), ...IGNORED]);
   const reader = new MessageReader(parts.store);
   let times: HistogramSeries | undefined;
@@ -34,6 +35,8 @@ export function fastEnd(parts: EndParts & { readonly metrics: BrokerMeter }): Fa
     if ((scan.flag & ONEWAY_FLAG) === 0 || !fields.find(scan, buffer)) return false;
     const header = readHeader(fields, scan, buffer);
     if (header.producerGroup === undefined) return false;
+    const { brokerName } = config;
+    if ((fields.text(scan, buffer, FIELDS.bname) ?? brokerName) !== brokerName) return false;
     const startMs = clock.monotonicMs();
     try {
       endTransaction(parts, header, reader);

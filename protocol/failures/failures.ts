@@ -167,7 +167,7 @@ export const failures = {
   NotLeaderForQueue: {
     remoting: 501,
     retriable: true,
-    doc: 'Another broker serves this queue of a static topic.',
+    doc: 'Another broker serves this queue: it has moved in a static topic, or this broker has a new address and the request names another one.',
   },
   IllegalOperation: {
     remoting: 604,

@@ -1,0 +1,116 @@
+import { expect, test } from 'vitest';
+import { brokerRequests, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
+import { Simulation } from '../../simulation/mod.ts';
+import { pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
+
+type Requests = typeof brokerRequests;
+
+const { PULL_OFFSET_MOVED, SUCCESS } = responseCodes;
+const GROUP = ['brokerName=g', 'namesrvAddr=names:9876'];
+const QUEUE = { consumerGroup: 'consumers', topic: 'orders', queueId: 0 };
+
+function clientOf(simulation: Simulation, name: string, broker: string) {
+  const client = new RemotingClient(simulation.host(name).boot());
+  const ask = <N extends Extract<keyof Requests, string>>(
+    request: N,
+    header: RequestHeader<Requests, N>,
+    body?: Buffer,
+  ) => {
+    const row = brokerRequests[request];
+    const command = { code: row.code, fields: row.request.encode(header as never), body };
+    return simulation.settle(client.call(`${broker}:10911`, command));
+  };
+  return {
+    ask,
+    send: async (count: number): Promise<void> => {
+      for (let left = count; left > 0; left--) {
+        await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));
+      }
+    },
+    /** The code of the answer, and the next offset. */
+    pull: async (queueOffset: number): Promise<[number, number]> => {
+      const { code, fields } = await ask('PULL_MESSAGE', pullHeader({ queueOffset }));
+      return [code, Number(fields['nextBeginOffset'])];
+    },
+    commit: (commitOffset: number) => ask('UPDATE_CONSUMER_OFFSET', { ...QUEUE, commitOffset }),
+    committed: async () => Number((await ask('QUERY_CONSUMER_OFFSET', QUEUE)).fields['offset']),
+  };
+}
+
+/** The slave had 5 of 8 messages and the commit 3 when it was made the master. Now it has 15. */
+async function failOver() {
+  const simulation = new Simulation(1);
+  const names = simulation.host('names');
+  const [master, slave] = [simulation.host('master'), simulation.host('slave')];
+  names.start(nameServerProgram(names));
+  master.start(brokerProgram(master, GROUP));
+  slave.start(brokerProgram(slave, [...GROUP, 'brokerRole=SLAVE', 'brokerId=1']));
+  await simulation.run(5000);
+  const before = clientOf(simulation, 'before', 'master');
+  await before.send(5);
+  await before.pull(0);
+  await before.commit(3);
+  await simulation.run(10_000);
+  slave.kill();
+  await before.send(3);
+  master.kill();
+  slave.start(brokerProgram(slave, GROUP));
+  await simulation.run(2000);
+  const after = clientOf(simulation, 'after', 'slave');
+  await after.send(10);
+  return { simulation, ...after };
+}
+
+test('a consumer that has read what the new master lacks goes on from its commit', async () => {
+  const { pull } = await failOver();
+  expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
+  // The first answer may be lost.
+  expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
+  expect(await pull(3)).toEqual([SUCCESS, 15]);
+  expect(await pull(8)).toEqual([SUCCESS, 15]);
+});
+
+test('its commit counts up to the last message that the new master had', async () => {
+  const { commit, committed, pull } = await failOver();
+  await commit(8);
+  expect(await committed()).toBe(5);
+  expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 5]);
+});
+
+test('a consumer that has read nothing that is lost notices nothing', async () => {
+  const { commit, committed, pull } = await failOver();
+  expect(await pull(5)).toEqual([SUCCESS, 15]);
+  await commit(15);
+  expect(await committed()).toBe(15);
+});
+
+test('a program may skip to an offset that it has looked up at the new master', async () => {
+  const { ask, pull } = await failOver();
+  await ask('GET_MAX_OFFSET', QUEUE);
+  expect(await pull(12)).toEqual([SUCCESS, 15]);
+});
+
+test('after ten minutes every offset is accepted', async () => {
+  const { simulation, pull } = await failOver();
+  await simulation.run(600_000);
+  expect(await pull(8)).toEqual([SUCCESS, 15]);
+});
+
+test('after a crash, a saved offset beyond the end of its queue goes back to that end', async () => {
+  const simulation = new Simulation(1);
+  const host = simulation.host('broker');
+  host.start(brokerProgram(host, []));
+  await simulation.run(2000);
+  const { commit, committed, pull, send } = clientOf(simulation, 'client', 'broker');
+  await send(5);
+  await pull(0);
+  await commit(8);
+  await simulation.run(20_000);
+  host.crash();
+  host.restart();
+  await simulation.run(700_000);
+  await send(10);
+  expect(await committed()).toBe(5);
+});

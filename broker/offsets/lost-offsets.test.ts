@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { brokerRequests, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  PULL_FLAG,
+  type RequestHeader,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
@@ -84,6 +89,15 @@ test('a consumer that has read nothing that is lost notices nothing', async () =
   expect(await pull(5)).toEqual([SUCCESS, 15]);
   await commit(15);
   expect(await committed()).toBe(15);
+});
+
+test('a consumer that has not committed yet is set back too, but a tool is not', async () => {
+  const { ask } = await failOver();
+  const tool = pullHeader({ consumerGroup: 'new', queueOffset: 8 });
+  expect((await ask('PULL_MESSAGE', tool)).code).toBe(SUCCESS);
+  const waiting = { ...tool, sysFlag: tool.sysFlag | PULL_FLAG.suspend, suspendTimeoutMillis: 100 };
+  const answer = await ask('PULL_MESSAGE', waiting);
+  expect(answer).toMatchObject({ code: PULL_OFFSET_MOVED, fields: { nextBeginOffset: '5' } });
 });
 
 test('a program may skip to an offset that it has looked up at the new master', async () => {

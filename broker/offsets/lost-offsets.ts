@@ -43,6 +43,13 @@ export interface GroupQueue {
   readonly queueId: number;
 }
 
+interface Pull {
+  readonly connection: ServerConnection;
+  readonly offset: number;
+  /** 0 if it does not wait. */
+  readonly deadlineMs: number;
+}
+
 export class LostOffsets implements RoleService {
   readonly #parts: LostOffsetsParts;
   readonly #warning: SampledWarning;
@@ -94,16 +101,19 @@ export class LostOffsets implements RoleService {
   }
 
   /** Resets the group if `offset` is from the lost log. The pull then gets the new offset. */
-  checkPull(place: GroupQueue, offset: number, connection: ServerConnection): void {
+  checkPull(place: GroupQueue, { connection, deadlineMs, offset }: Pull): void {
+    const { offsets } = this.#parts;
+    const { topic, group, queueId } = place;
+    const committed = offsets.find(topic, group, queueId);
+    // Tools read at any offset. Unlike consumers, they neither commit nor wait for messages.
+    if (committed === undefined && deadlineMs === 0) return;
     const end = this.#findPassedEnd(place, offset);
     if (end === undefined || this.#informed.has(connection)) {
       this.#trusted.add(keyOf(place));
       return;
     }
-    const { offsets } = this.#parts;
-    const { topic, group, queueId } = place;
     // A client that is moved drops the messages that it has pulled and not yet consumed.
-    const to = Math.min(offsets.find(topic, group, queueId) ?? end, end);
+    const to = Math.min(committed ?? end, end);
     offsets.reset(topic, group, queueId, to);
     this.#warning.raise({ ...place, from: offset, to });
   }
@@ -130,14 +140,13 @@ export class LostOffsets implements RoleService {
   #findPassedEnd(place: GroupQueue, offset: number): number | undefined {
     const { offsets, topics } = this.#parts;
     const { topic, group, queueId } = place;
-    if (!this.isWatching || isSystemTopic(topic) || this.#trusted.has(keyOf(place)))
-      return undefined;
+    if (!this.isWatching || isSystemTopic(topic)) return undefined;
+    if (this.#trusted.has(keyOf(place))) return undefined;
     const stored = topics.find(topic)?.stored;
     // The offsets of a closed topic are about to change.
     if (stored === undefined || stored.isClosed) return undefined;
     const end = endAt(stored.queue(queueId), this.#logEnd);
-    const isNew = offsets.find(topic, group, queueId) === undefined;
-    if (isNew || (offsets.findReset(topic, group, queueId) ?? 0) > end) {
+    if ((offsets.findReset(topic, group, queueId) ?? 0) > end) {
       this.#trusted.add(keyOf(place));
       return undefined;
     }

@@ -138,8 +138,7 @@ export class ActivePull extends HeldPull {
     const { lostOffsets, quotas } = this.#parts;
     if (lostOffsets.isWatching) {
       const { topic, group } = this.#terms;
-      const { queueId, offset, connection } = this.#parameters;
-      lostOffsets.checkPull({ topic, group, queueId }, offset, connection);
+      lostOffsets.checkPull({ topic, group, queueId: this.#parameters.queueId }, this.#parameters);
     }
     quotas.requireCredit(this.#permit.topic, this.#userName);
     this.#select();

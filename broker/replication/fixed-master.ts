@@ -56,7 +56,7 @@ export class FixedMasterReplication extends MasterSlaveReplication {
       );
     }
     this.#origin = new LogOrigin(runtime.disk, config.storePathRootDir);
-    const wasSlave = this.#origin.isCopy && this.#origin.promotedAt === undefined;
+    this.mayLackConsumed = mayHaveLostEnd(store, this.#origin);
     if (config.brokerRole !== 'SLAVE') this.#origin.noteMaster(store.writtenEnd);
     const { clock, disk } = runtime;
     this.#acknowledged = new AcknowledgedEnd(disk, config.storePathRootDir, store.writtenEnd);
@@ -71,8 +71,6 @@ export class FixedMasterReplication extends MasterSlaveReplication {
         'This SYNC_MASTER waits for no slave, unlike one of RocketMQ 4. Set inSyncReplicas=2 to make it wait',
       );
     }
-    const { lacksLastFiles, wasCrash } = store.facts();
-    this.mayLackConsumed = wasSlave || wasCrash || lacksLastFiles;
     const hasSyncedAll = config.flushDiskType === 'SYNC_FLUSH' && this.#trust?.isRestored !== true;
     this.mayLackTail = this.isSync && !hasSyncedAll && this.#trust?.state === 'mayLackTail';
     this.logReceiver.follow(parseAddress(config.haMasterAddress));
@@ -221,4 +219,10 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     const end = Math.min(this.acknowledgedEnd, this.replicas.heldBy(1));
     if (this.isSync) this.#acknowledged.advance(end);
   }
+}
+
+/** After a crash, or at the first start of a slave as master. */
+function mayHaveLostEnd(store: ReplicationParts['store'], origin: LogOrigin): boolean {
+  const { lacksLastFiles, wasCrash } = store.facts();
+  return wasCrash || lacksLastFiles || (origin.isCopy && origin.promotedAt === undefined);
 }

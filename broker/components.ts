@@ -214,7 +214,7 @@ function createCore(base: Base, mode: ReplicationMode, options: PartsOptions): C
     timers,
     journal,
     clients,
-    lostOffsets: new LostOffsets({ clock, log, store, topics, offsets, replication }),
+    lostOffsets: new LostOffsets({ clock, log, topics, offsets, replication }),
     delivered: new DeliveryCounts(),
     nameServers,
     otherBrokers: new OtherBrokers(runtime, nameServers),

@@ -92,8 +92,7 @@ export class DledgerReplication extends EpochReplication {
     if (store.writtenEnd !== start) return false;
     this.epochs.begin(term, start);
     this.#termStart = start;
-    this.takeOver();
-    this.mayLackConsumed = this.trust.state === 'mayLackTail';
+    this.takeOver(this.trust.state === 'mayLackTail');
     this.trust.noteComplete();
     return true;
   }

@@ -1,10 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  brokerRequests,
-  PULL_FLAG,
-  type RequestHeader,
-  responseCodes,
-} from '../../protocol/mod.ts';
+import { brokerRequests, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
@@ -65,7 +60,19 @@ async function failOver() {
   await simulation.run(2000);
   const after = clientOf(simulation, 'after', 'slave');
   await after.send(10);
-  return { simulation, ...after };
+  return { simulation, slave, ...after };
+}
+
+/** A broker with 5 messages. */
+async function startAlone() {
+  const simulation = new Simulation(1);
+  const host = simulation.host('broker');
+  host.start(brokerProgram(host, []));
+  await simulation.run(2000);
+  const client = clientOf(simulation, 'client', 'broker');
+  await client.send(5);
+  await client.pull(0);
+  return { simulation, host, ...client };
 }
 
 test('a consumer that has read what the new master lacks goes on from its commit', async () => {
@@ -91,19 +98,51 @@ test('a consumer that has read nothing that is lost notices nothing', async () =
   expect(await committed()).toBe(15);
 });
 
-test('a consumer that has not committed yet is set back too, but a tool is not', async () => {
+test('a group without a commit is never moved: it would drop what it has pulled', async () => {
   const { ask } = await failOver();
-  const tool = pullHeader({ consumerGroup: 'new', queueOffset: 8 });
-  expect((await ask('PULL_MESSAGE', tool)).code).toBe(SUCCESS);
-  const waiting = { ...tool, sysFlag: tool.sysFlag | PULL_FLAG.suspend, suspendTimeoutMillis: 100 };
-  const answer = await ask('PULL_MESSAGE', waiting);
-  expect(answer).toMatchObject({ code: PULL_OFFSET_MOVED, fields: { nextBeginOffset: '5' } });
+  const pull = pullHeader({ consumerGroup: 'broadcasting', queueOffset: 8 });
+  expect((await ask('PULL_MESSAGE', pull)).code).toBe(SUCCESS);
 });
 
-test('a program may skip to an offset that it has looked up at the new master', async () => {
+test('a program may go to the end that it has looked up, and seek any offset', async () => {
+  const toEnd = await failOver();
+  await toEnd.ask('GET_MAX_OFFSET', QUEUE);
+  expect(await toEnd.pull(15)).toEqual([responseCodes.PULL_NOT_FOUND, 15]);
+  const seeking = await failOver();
+  await seeking.ask('GET_MIN_OFFSET', QUEUE);
+  await seeking.ask('GET_MAX_OFFSET', QUEUE);
+  expect(await seeking.pull(12)).toEqual([SUCCESS, 15]);
+});
+
+test('a consumer that asks for the end to show its lag is still set back', async () => {
   const { ask, pull } = await failOver();
   await ask('GET_MAX_OFFSET', QUEUE);
-  expect(await pull(12)).toEqual([SUCCESS, 15]);
+  await ask('GET_MIN_OFFSET', { ...QUEUE, queueId: 1 });
+  expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
+});
+
+test('a restart of the new master changes nothing, for stale groups and for checked ones', async () => {
+  const [stale, checked] = [await failOver(), await failOver()];
+  await checked.pull(5);
+  await checked.commit(12);
+  for (const { simulation, slave } of [stale, checked]) {
+    await simulation.run(20_000);
+    slave.kill();
+    slave.restart();
+    await simulation.run(2000);
+  }
+  expect(await stale.pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
+  expect(await checked.pull(14)).toEqual([SUCCESS, 15]);
+});
+
+test('a killed master has lost nothing, so a group may have read on at its slave', async () => {
+  const { host, simulation, commit, pull, send } = await startAlone();
+  await commit(3);
+  host.kill();
+  host.restart();
+  await simulation.run(2000);
+  await send(10);
+  expect(await pull(8)).toEqual([SUCCESS, 15]);
 });
 
 test('after ten minutes every offset is accepted', async () => {
@@ -112,14 +151,8 @@ test('after ten minutes every offset is accepted', async () => {
   expect(await pull(8)).toEqual([SUCCESS, 15]);
 });
 
-test('after a crash, a saved offset beyond the end of its queue goes back to that end', async () => {
-  const simulation = new Simulation(1);
-  const host = simulation.host('broker');
-  host.start(brokerProgram(host, []));
-  await simulation.run(2000);
-  const { commit, committed, pull, send } = clientOf(simulation, 'client', 'broker');
-  await send(5);
-  await pull(0);
+test('after a power cut, a saved offset beyond the end of its queue goes back to that end', async () => {
+  const { host, simulation, commit, committed, send } = await startAlone();
   await commit(8);
   await simulation.run(20_000);
   host.crash();

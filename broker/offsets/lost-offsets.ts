@@ -17,7 +17,9 @@ import {
   type Slices,
   type Timer,
 } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue } from '../../store/mod.ts';
+import type { LogLoss } from '../replication/markers/log-loss.ts';
+import type { Replication } from '../replication/replication.ts';
 import type { RoleService } from '../role.ts';
 import type { Topics } from '../topics/topics.ts';
 import { type ConsumerOffsets, halvesOf } from './consumer-offsets.ts';
@@ -26,28 +28,25 @@ import { type ConsumerOffsets, halvesOf } from './consumer-offsets.ts';
 const WATCH_MS = 600_000;
 /** The check of each may open a file. */
 const QUEUES_PER_SLICE = 16;
-const SET_BACK = 'Set a group back: it had read messages that this master does not have';
+const SET_BACK = 'Set a group back: it may have read messages that this master does not have';
+/** A lookup that a program makes before it goes to an offset of its own choice. */
+const ANY = -1;
 
 export interface LostOffsetsParts {
   readonly clock: Clock;
   readonly log: Log;
-  readonly store: Pick<MessageStore, 'writtenEnd'>;
   readonly topics: Pick<Topics, 'find'>;
   readonly offsets: ConsumerOffsets;
-  readonly replication: { readonly mayLackConsumed: boolean };
+  readonly replication: Pick<Replication, 'lastLoss'>;
 }
 
-export interface GroupQueue {
+interface Queue {
   readonly topic: string;
-  readonly group: string;
   readonly queueId: number;
 }
 
-interface Pull {
-  readonly connection: ServerConnection;
-  readonly offset: number;
-  /** 0 if it does not wait. */
-  readonly deadlineMs: number;
+export interface GroupQueue extends Queue {
+  readonly group: string;
 }
 
 export class LostOffsets implements RoleService {
@@ -56,10 +55,9 @@ export class LostOffsets implements RoleService {
   readonly #savedCheck: SlicedJob;
   /** The queues in which a group's offset is known to be from this log. */
   readonly #trusted = new Set<string>();
-  /** Connections that have looked up an offset here. */
-  readonly #informed = new WeakSet<ServerConnection>();
-  /** The end of the log at the takeover. */
-  #logEnd = 0;
+  /** The offset that a connection was last told, by queue. */
+  #told = new WeakMap<ServerConnection, Map<string, number>>();
+  #loss: LogLoss | undefined;
   #timer: Timer | undefined;
 
   constructor(parts: LostOffsetsParts) {
@@ -69,53 +67,65 @@ export class LostOffsets implements RoleService {
   }
 
   get isWatching(): boolean {
-    return this.#timer !== undefined;
+    return this.#loss !== undefined;
   }
 
   start(): void {
-    const { clock, replication, store } = this.#parts;
-    if (!replication.mayLackConsumed) return;
-    this.#logEnd = store.writtenEnd;
-    this.#timer = clock.after(WATCH_MS, () => this.stop());
-    this.#savedCheck.start(this.#checkSaved());
+    const { clock, replication } = this.#parts;
+    const loss = replication.lastLoss;
+    const leftMs = Math.min(WATCH_MS, (loss?.wallMs ?? 0) + WATCH_MS - clock.wallMs());
+    if (loss === undefined || leftMs <= 0) return;
+    this.#loss = loss;
+    this.#timer = clock.after(leftMs, () => this.stop());
+    if (loss.isNew) this.#savedCheck.start(this.#checkSaved());
   }
 
   stop(): void {
+    this.#loss = undefined;
     this.#timer?.cancel();
-    this.#timer = undefined;
     this.#savedCheck.cancel();
     this.#trusted.clear();
+    this.#told = new WeakMap();
   }
 
-  noteLookup(connection: ServerConnection): void {
-    if (this.isWatching) this.#informed.add(connection);
+  /**
+   * Without `offset`, the connection may go to any offset of the queue. The end of a queue permits
+   * only itself, because programs also ask for it to show their lag.
+   */
+  noteLookup(connection: ServerConnection, queue: Queue, offset = ANY): void {
+    if (!this.isWatching) return;
+    const told = this.#told.get(connection) ?? new Map<string, number>();
+    if (told.get(queueKeyOf(queue)) !== ANY) told.set(queueKeyOf(queue), offset);
+    this.#told.set(connection, told);
   }
 
   /** Returns the offset that the group may commit instead of `offset`. */
   limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
     const end = this.#findPassedEnd(place, offset);
     if (end === undefined) return offset;
-    if (!this.#informed.has(connection)) return end;
+    if (!this.#wasTold(connection, place, offset)) return end;
     this.#trusted.add(keyOf(place));
     return offset;
   }
 
   /** Resets the group if `offset` is from the lost log. The pull then gets the new offset. */
-  checkPull(place: GroupQueue, { connection, deadlineMs, offset }: Pull): void {
-    const { offsets } = this.#parts;
-    const { topic, group, queueId } = place;
-    const committed = offsets.find(topic, group, queueId);
-    // Tools read at any offset. Unlike consumers, they neither commit nor wait for messages.
-    if (committed === undefined && deadlineMs === 0) return;
+  checkPull(place: GroupQueue, offset: number, connection: ServerConnection): void {
     const end = this.#findPassedEnd(place, offset);
-    if (end === undefined || this.#informed.has(connection)) {
+    if (end === undefined || this.#wasTold(connection, place, offset)) {
       this.#trusted.add(keyOf(place));
       return;
     }
+    const { offsets } = this.#parts;
+    const { topic, group, queueId } = place;
     // A client that is moved drops the messages that it has pulled and not yet consumed.
-    const to = Math.min(committed ?? end, end);
+    const to = Math.min(offsets.find(topic, group, queueId) ?? 0, end);
     offsets.reset(topic, group, queueId, to);
     this.#warning.raise({ ...place, from: offset, to });
+  }
+
+  #wasTold(connection: ServerConnection, queue: Queue, offset: number): boolean {
+    const told = this.#told.get(connection)?.get(queueKeyOf(queue));
+    return told === ANY || told === offset;
   }
 
   /** The file of offsets may be newer than the log, and a group may not run now. */
@@ -138,24 +148,34 @@ export class LostOffsets implements RoleService {
 
   /** The end of the queue at the takeover, if `offset` is beyond it and cannot be from this log. */
   #findPassedEnd(place: GroupQueue, offset: number): number | undefined {
-    const { offsets, topics } = this.#parts;
-    const { topic, group, queueId } = place;
-    if (!this.isWatching || isSystemTopic(topic)) return undefined;
-    if (this.#trusted.has(keyOf(place))) return undefined;
-    const stored = topics.find(topic)?.stored;
+    const loss = this.#loss;
+    if (loss === undefined || this.#trusted.has(keyOf(place))) return undefined;
+    const stored = this.#parts.topics.find(place.topic)?.stored;
     // The offsets of a closed topic are about to change.
-    if (stored === undefined || stored.isClosed) return undefined;
-    const end = endAt(stored.queue(queueId), this.#logEnd);
-    if ((offsets.findReset(topic, group, queueId) ?? 0) > end) {
-      this.#trusted.add(keyOf(place));
-      return undefined;
-    }
-    return offset > end ? end : undefined;
+    if (stored === undefined || stored.isClosed || isSystemTopic(place.topic)) return undefined;
+    const end = endAt(stored.queue(place.queueId), loss.logEnd);
+    if (!this.#isExempt(place, end)) return offset > end ? end : undefined;
+    this.#trusted.add(keyOf(place));
+    return undefined;
+  }
+
+  #isExempt({ topic, group, queueId }: GroupQueue, end: number): boolean {
+    const { offsets } = this.#parts;
+    const committed = offsets.find(topic, group, queueId);
+    // Without a commit, nobody knows from where the group could go on without skipping.
+    if (committed === undefined) return true;
+    // An earlier process has checked the group.
+    if (committed > end && this.#loss?.isNew === false) return true;
+    return (offsets.findReset(topic, group, queueId) ?? 0) > end;
   }
 }
 
-function keyOf({ topic, group, queueId }: GroupQueue): string {
-  return `${topic}@${group}@${queueId}`;
+function queueKeyOf({ topic, queueId }: Queue): string {
+  return `${topic}@${queueId}`;
+}
+
+function keyOf(place: GroupQueue): string {
+  return `${queueKeyOf(place)}@${place.group}`;
 }
 
 /** The next offset of the queue when the log ended at `logEnd`; infinite if it cannot be read. */

@@ -1,5 +1,5 @@
 /** Requests about offsets: those committed by groups, and the ends of queues. */
-import { type brokerRequests, Failure } from '../../protocol/mod.ts';
+import { type brokerRequests, Failure, type RequestHeader } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -34,7 +34,7 @@ interface QueueFields {
 }
 
 export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerRequests>, Names> {
-  const { topics, groups, offsets, lostOffsets, store } = parts;
+  const { topics, offsets, lostOffsets, store } = parts;
 
   /** The requested queue. Like in RocketMQ, a queue that does not exist counts as empty. */
   const queueOf = ({ topic, queueId }: QueueFields) => {
@@ -69,20 +69,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
 
     UPDATE_CONSUMER_OFFSET: ({ header, connection }) => {
       const { consumerGroup, topic, queueId, commitOffset } = header;
-      if (groups.peek(consumerGroup) === undefined) {
-        throw new Failure('GroupNotFound', `Group ${consumerGroup} not exist!`);
-      }
-      const found = topics.find(topic);
-      if (found === undefined) {
-        throw new Failure('TopicNotFound', `Topic ${topic} not exist!`);
-      }
-      if (queueId < 0 || queueId >= found.queuesMax) {
-        const right = `expected 0 or more and less than ${found.queuesMax}`;
-        throw new Failure('InvalidParameter', `QueueId is ${queueId}, ${right}`);
-      }
-      if (commitOffset < 0) {
-        throw new Failure('InvalidParameter', `Offset is ${commitOffset}, expected 0 or more`);
-      }
+      requireValidCommit(parts, header);
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
       const place = { topic, group: consumerGroup, queueId };
       const offset = lostOffsets.limitCommit(place, commitOffset, connection);
@@ -91,20 +78,23 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
     },
 
     SEARCH_OFFSET_BY_TIMESTAMP: ({ header, connection }) => {
-      lostOffsets.noteLookup(connection);
       const queue = queueOf(header);
       if (queue === undefined) return { header: { offset: 0 } };
+      lostOffsets.noteLookup(connection, header);
       const boundary = header.boundaryType ?? 'LOWER';
       return { header: { offset: store.offsetByTime(queue, header.timestamp, boundary) } };
     },
 
     GET_MAX_OFFSET: ({ header, connection }) => {
-      lostOffsets.noteLookup(connection);
-      return { header: { offset: queueOf(header)?.maxOffset ?? 0 } };
+      const offset = queueOf(header)?.maxOffset ?? 0;
+      if (offset > 0) lostOffsets.noteLookup(connection, header, offset);
+      return { header: { offset } };
     },
 
-    GET_MIN_OFFSET: ({ header }) => {
+    GET_MIN_OFFSET: ({ header, connection }) => {
       const queue = queueOf(header);
+      // RocketMQ's client asks for it before each `seek`.
+      if (queue !== undefined) lostOffsets.noteLookup(connection, header);
       // As in RocketMQ, a queue for batches has no beginning before its first message.
       const isNew = queue?.topic.hasBatches === true && queue.maxOffset === 0;
       return { header: { offset: isNew ? -1 : (queue?.minOffset ?? 0) } };
@@ -116,4 +106,29 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       return { header: { timestamp: timestamp ?? -1 } };
     },
   };
+}
+
+function requireValidCommit(
+  { groups, topics }: OffsetParts,
+  {
+    consumerGroup,
+    topic,
+    queueId,
+    commitOffset,
+  }: RequestHeader<typeof brokerRequests, 'UPDATE_CONSUMER_OFFSET'>,
+): void {
+  if (groups.peek(consumerGroup) === undefined) {
+    throw new Failure('GroupNotFound', `Group ${consumerGroup} not exist!`);
+  }
+  const found = topics.find(topic);
+  if (found === undefined) {
+    throw new Failure('TopicNotFound', `Topic ${topic} not exist!`);
+  }
+  if (queueId < 0 || queueId >= found.queuesMax) {
+    const right = `expected 0 or more and less than ${found.queuesMax}`;
+    throw new Failure('InvalidParameter', `QueueId is ${queueId}, ${right}`);
+  }
+  if (commitOffset < 0) {
+    throw new Failure('InvalidParameter', `Offset is ${commitOffset}, expected 0 or more`);
+  }
 }

@@ -138,7 +138,8 @@ export class ActivePull extends HeldPull {
     const { lostOffsets, quotas } = this.#parts;
     if (lostOffsets.isWatching) {
       const { topic, group } = this.#terms;
-      lostOffsets.checkPull({ topic, group, queueId: this.#parameters.queueId }, this.#parameters);
+      const { queueId, offset, connection } = this.#parameters;
+      lostOffsets.checkPull({ topic, group, queueId }, offset, connection);
     }
     quotas.requireCredit(this.#permit.topic, this.#userName);
     this.#select();

@@ -100,9 +100,8 @@ export class ElectedMasterReplication extends EpochReplication {
     if (this.requiredCopies > 1) this.#loneEpochs.begin(epoch, this.rank);
     this.epochs.begin(epoch, isFirst ? store.minOffset : this.#groupEnd);
     this.exit.forget();
-    this.takeOver();
     const isLossAccepted = (this.lossEpoch ?? epoch) >= epoch;
-    this.mayLackConsumed = isLossAccepted || this.trust.state === 'mayLackTail';
+    this.takeOver(isLossAccepted || this.trust.state === 'mayLackTail');
     this.trust.noteComplete();
   }
 

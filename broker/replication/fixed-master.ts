@@ -10,6 +10,7 @@ import { findMessage } from '../storing/store-message.ts';
 import { FRAME_BYTES_MAX } from './log-receiver.ts';
 import { LogTrust } from './log-trust.ts';
 import { AcknowledgedEnd } from './markers/acknowledged-end.ts';
+import { noteLoss } from './markers/log-loss.ts';
 import { LogOrigin } from './markers/log-origin.ts';
 import { MasterSlaveReplication, type Prepared, type ReplicationParts } from './master-slave.ts';
 import { PlainMaster, PlainReplica } from './plain-protocol.ts';
@@ -56,8 +57,8 @@ export class FixedMasterReplication extends MasterSlaveReplication {
       );
     }
     this.#origin = new LogOrigin(runtime.disk, config.storePathRootDir);
-    this.mayLackConsumed = mayHaveLostEnd(store, this.#origin);
-    if (config.brokerRole !== 'SLAVE') this.#origin.noteMaster(store.writtenEnd);
+    const isPromoted = config.brokerRole !== 'SLAVE' && this.#origin.noteMaster(store.writtenEnd);
+    this.lastLoss = noteLoss(runtime, config.storePathRootDir, store, isPromoted);
     const { clock, disk } = runtime;
     this.#acknowledged = new AcknowledgedEnd(disk, config.storePathRootDir, store.writtenEnd);
     if (config.brokerRole === 'SYNC_MASTER') {
@@ -219,10 +220,4 @@ export class FixedMasterReplication extends MasterSlaveReplication {
     const end = Math.min(this.acknowledgedEnd, this.replicas.heldBy(1));
     if (this.isSync) this.#acknowledged.advance(end);
   }
-}
-
-/** After a crash, or at the first start of a slave as master. */
-function mayHaveLostEnd(store: ReplicationParts['store'], origin: LogOrigin): boolean {
-  const { lacksLastFiles, wasCrash } = store.facts();
-  return wasCrash || lacksLastFiles || (origin.isCopy && origin.promotedAt === undefined);
 }

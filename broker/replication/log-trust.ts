@@ -8,8 +8,9 @@
  * recovery, but has lost nothing, unless its log is shorter now.
  */
 import type { LogState } from '../../protocol/mod.ts';
-import { type Disk, DiskError, readText, replaceFile } from '../../runtime/mod.ts';
+import { type Disk, readText } from '../../runtime/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
+import { saveMarker } from './markers/marker-file.ts';
 
 const LOST = 'lost';
 const TABLES = 'tables';
@@ -81,12 +82,8 @@ export class LogTrust {
     if (text !== saved) this.#write(text);
   }
 
+  /** If the disk is full, the next crash counts as a loss. */
   #write(text: string): void {
-    try {
-      replaceFile(this.#disk, this.#path, text);
-    } catch (error) {
-      // A broker must start on a full disk. With the old text, the next crash counts as a loss.
-      if (!(error instanceof DiskError)) throw error;
-    }
+    saveMarker(this.#disk, this.#path, text);
   }
 }

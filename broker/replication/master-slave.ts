@@ -28,6 +28,7 @@ import { type Epoch, Epochs } from './epochs.ts';
 import { cutToCommonLog } from './log-comparison.ts';
 import { LogReceiver } from './log-receiver.ts';
 import { GroupExit } from './markers/group-exit.ts';
+import type { LogLoss } from './markers/log-loss.ts';
 import type { MasterConnection } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';
@@ -70,7 +71,7 @@ export abstract class MasterSlaveReplication implements Replication {
   #master: Address | undefined;
   /** Of the master's last answer. */
   #offer: Prepared = {};
-  mayLackConsumed = false;
+  lastLoss: LogLoss | undefined;
   protected isSlave = false;
   /** The master of the last comparison, if it lacks messages of this log, and they were kept. */
   protected lackingMaster: { readonly startMs: number | undefined } | undefined;
@@ -258,9 +259,15 @@ export abstract class MasterSlaveReplication implements Replication {
     this.#metadataCopy.stop();
   }
 
-  /** A new master must assume that its predecessor has acknowledged the whole log. */
-  protected takeOver(): void {
-    this.#acknowledgedEnd = this.parts.store.writtenEnd;
+  /**
+   * A new master must assume that its predecessor has acknowledged the whole log. `isLoss`: the log
+   * may lack messages that consumers have read.
+   */
+  protected takeOver(isLoss: boolean): void {
+    const { runtime, store } = this.parts;
+    const logEnd = store.writtenEnd;
+    this.#acknowledgedEnd = logEnd;
+    this.lastLoss = isLoss ? { logEnd, wallMs: runtime.clock.wallMs(), isNew: true } : undefined;
     this.#metadataCopy.onOtherMaster();
   }
 

@@ -10,6 +10,7 @@ import type { MasterAddresses } from '../registration/registration.ts';
 import type { RoleService } from '../role.ts';
 import type { SendTimeout } from '../storing/intake.ts';
 import type { Epoch } from './epochs.ts';
+import type { LogLoss } from './markers/log-loss.ts';
 import type { MasterConnection } from './master-link.ts';
 import type { Offer } from './replica-gate.ts';
 import type { ReplicaFacts } from './replicas.ts';
@@ -21,8 +22,8 @@ export interface Replication {
   onTablesLost?(): void;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
-  /** Whether the log may have lacked messages that consumers had read when this master took over. */
-  readonly mayLackConsumed: boolean;
+  /** Undefined if this master has every message that consumers have read. */
+  readonly lastLoss: LogLoss | undefined;
   /** What a replica needs for the replication port. */
   offer(isForBroker: boolean): Offer;
   /** How long senders wait at present, and the response code that they get after that time. */

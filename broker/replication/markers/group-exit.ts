@@ -2,8 +2,9 @@
  * `gantry-exit`: where the log of a group with elections ended when this store first ran without
  * them. What follows is not from the group's last epoch, although the file of epochs says so.
  */
-import { type Disk, DiskError, readText, replaceFile } from '../../../runtime/mod.ts';
+import { type Disk, readText, replaceFile } from '../../../runtime/mod.ts';
 import type { Epochs } from '../epochs.ts';
+import { saveMarker } from './marker-file.ts';
 
 export class GroupExit {
   readonly #disk: Disk;
@@ -30,12 +31,7 @@ export class GroupExit {
     const epoch = this.#epochs.last?.epoch;
     if (epoch === undefined || logEnd >= (this.#offset ?? Number.POSITIVE_INFINITY)) return false;
     this.#offset = logEnd;
-    try {
-      replaceFile(this.#disk, this.#path, `{"epoch":${epoch},"offset":${logEnd}}\n`);
-    } catch (error) {
-      // A broker must start on a full disk.
-      if (!(error instanceof DiskError)) throw error;
-    }
+    saveMarker(this.#disk, this.#path, `{"epoch":${epoch},"offset":${logEnd}}\n`);
     return true;
   }
 

@@ -3,7 +3,8 @@
  * `gantry-origin` has `async` or `sync`, by the master that it last copied from. The end of the log
  * follows if a person has made it the master since.
  */
-import { type Disk, DiskError, readText, replaceFile } from '../../../runtime/mod.ts';
+import { type Disk, readText } from '../../../runtime/mod.ts';
+import { saveMarker } from './marker-file.ts';
 
 export class LogOrigin {
   readonly #disk: Disk;
@@ -35,18 +36,16 @@ export class LogOrigin {
     this.#save(isAwaited ? 'sync' : 'async');
   }
 
-  noteMaster(logEnd: number): void {
-    if (this.isCopy && this.promotedAt === undefined) this.#save(`${this.#text} ${logEnd}`);
+  /** Returns whether it was a slave until now. */
+  noteMaster(logEnd: number): boolean {
+    const wasSlave = this.isCopy && this.promotedAt === undefined;
+    if (wasSlave) this.#save(`${this.#text} ${logEnd}`);
+    return wasSlave;
   }
 
   #save(text: string): void {
     if (text === this.#text) return;
     this.#text = text;
-    try {
-      replaceFile(this.#disk, this.#path, text);
-    } catch (error) {
-      // A broker must start on a full disk.
-      if (!(error instanceof DiskError)) throw error;
-    }
+    saveMarker(this.#disk, this.#path, text);
   }
 }

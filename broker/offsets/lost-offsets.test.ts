@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { brokerRequests, type RequestHeader, responseCodes } from '../../protocol/mod.ts';
+import {
+  brokerRequests,
+  PULL_FLAG,
+  type RequestHeader,
+  responseCodes,
+} from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { brokerProgram, nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
@@ -131,7 +136,12 @@ test('a restart of the new master changes nothing, for stale groups and for chec
     slave.restart();
     await simulation.run(2000);
   }
-  expect(await stale.pull(8)).toEqual([PULL_OFFSET_MOVED, 3]);
+  const sysFlag = PULL_FLAG.subscription | PULL_FLAG.commitOffset;
+  const committing = pullHeader({ queueOffset: 8, commitOffset: 8, sysFlag });
+  // The second one takes the fast path.
+  for (const pull of [committing, committing]) {
+    expect((await stale.ask('PULL_MESSAGE', pull)).fields['nextBeginOffset']).toBe('5');
+  }
   expect(await checked.pull(14)).toEqual([SUCCESS, 15]);
 });
 

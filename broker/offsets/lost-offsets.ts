@@ -99,8 +99,13 @@ export class LostOffsets implements RoleService {
     this.#told.set(connection, told);
   }
 
-  /** Returns the offset that the group may commit instead of `offset`. */
-  limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
+  /** Like `commitUnlessReset`, but an offset from the lost log counts only up to the end. */
+  commit(place: GroupQueue, offset: number, connection: ServerConnection): boolean {
+    const limited = this.#limitCommit(place, offset, connection);
+    return this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
+  }
+
+  #limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
     const end = this.#findPassedEnd(place, offset);
     if (end === undefined) return offset;
     if (!this.#wasTold(connection, place, offset)) return end;

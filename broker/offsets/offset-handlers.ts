@@ -72,8 +72,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       requireValidCommit(parts, header);
       parts.offsetLimit.requireRoomForTopic(topic, consumerGroup);
       const place = { topic, group: consumerGroup, queueId };
-      const offset = lostOffsets.limitCommit(place, commitOffset, connection);
-      const isTaken = offsets.commitUnlessReset(topic, consumerGroup, queueId, offset);
+      const isTaken = lostOffsets.commit(place, commitOffset, connection);
       return isTaken ? {} : { remark: 'Offset has been previously reset' };
     },
 

@@ -14,7 +14,7 @@ const INT32_MAX = 0x7fff_ffff;
 
 /** Returns the fast handler of a pull request. */
 export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
-  const { clock, knownTerms, offsets, quotas, topics } = parts;
+  const { clock, knownTerms, lostOffsets, offsets, quotas, topics } = parts;
   const isLite = name === 'LITE_PULL_MESSAGE';
   return (scan, buffer, connection) => {
     if ((scan.flag & ONEWAY_FLAG) !== 0) return false;
@@ -45,7 +45,9 @@ export function fastPull(parts: PullHandlerParts, name: PullName): FastHandler {
         deadlineMs: deadlineOf(parts, startMs, sysFlag, suspendMs),
       });
       if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
-        offsets.commitUnlessReset(terms.topic, terms.group, queueId, commitOffset);
+        const { group, topic } = terms;
+        if (!lostOffsets.isWatching) offsets.commitUnlessReset(topic, group, queueId, commitOffset);
+        else lostOffsets.commit({ topic, group, queueId }, commitOffset, connection);
       }
       pull.start();
     } catch (error) {

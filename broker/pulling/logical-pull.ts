@@ -62,15 +62,16 @@ export function pullLogical(
  * suffice.
  */
 function commit(
-  { config, offsets }: PullHandlerParts,
-  { header }: Request<Table, PullName>,
+  { config, lostOffsets }: PullHandlerParts,
+  { connection, header }: Request<Table, PullName>,
   queue: LogicalQueue,
 ): void {
   const { commitOffset, consumerGroup, sysFlag, topic } = header;
   if ((sysFlag & PULL_FLAG.commitOffset) === 0 || commitOffset < 0) return;
   const part = partAt(queue, commitOffset);
   if (part.bname !== config.brokerName) return;
-  offsets.commitUnlessReset(topic, consumerGroup, part.queueId, physicalOffset(part, commitOffset));
+  const place = { topic, group: consumerGroup, queueId: part.queueId };
+  lostOffsets.commit(place, physicalOffset(part, commitOffset), connection);
 }
 
 function pullHere(

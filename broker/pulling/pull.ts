@@ -28,7 +28,7 @@ export function pullHandlers(parts: PullHandlerParts): Pick<Handlers<Table>, Pul
     if (mapping !== undefined && lo !== false) return pullLogical(parts, request, terms, mapping);
     terms.permit(queueId, connection.remote);
     if ((sysFlag & PULL_FLAG.commitOffset) !== 0 && commitOffset >= 0) {
-      parts.offsets.commitUnlessReset(topic, consumerGroup, queueId, commitOffset);
+      parts.lostOffsets.commit({ topic, group: consumerGroup, queueId }, commitOffset, connection);
     }
     if (isOneway(command)) return NO_ANSWER;
     const startMs = parts.clock.monotonicMs();

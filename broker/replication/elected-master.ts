@@ -100,7 +100,7 @@ export class ElectedMasterReplication extends EpochReplication {
     if (this.requiredCopies > 1) this.#loneEpochs.begin(epoch, this.rank);
     this.epochs.begin(epoch, isFirst ? store.minOffset : this.#groupEnd);
     this.exit.forget();
-    const isLossAccepted = (this.lossEpoch ?? epoch) >= epoch;
+    const isLossAccepted = !isFirst && (this.lossEpoch ?? epoch) >= epoch;
     this.takeOver(isLossAccepted || this.trust.state === 'mayLackTail');
     this.trust.noteComplete();
   }

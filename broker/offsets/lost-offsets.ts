@@ -26,11 +26,11 @@ import { type ConsumerOffsets, halvesOf } from './consumer-offsets.ts';
 
 /** Running consumers find the new master long before this time has passed. */
 const WATCH_MS = 600_000;
-/** The check of each may open a file. */
+/** The check of a queue may open a file. */
 const QUEUES_PER_SLICE = 16;
 const SET_BACK = 'Set a group back: it may have read messages that this master does not have';
-/** A lookup that a program makes before it goes to an offset of its own choice. */
-const ANY = -1;
+/** In place of an offset: the connection may seek to any offset of the queue. */
+const ANY_OFFSET = -1;
 
 export interface LostOffsetsParts {
   readonly clock: Clock;
@@ -92,10 +92,10 @@ export class LostOffsets implements RoleService {
    * Without `offset`, the connection may go to any offset of the queue. The end of a queue permits
    * only itself, because programs also ask for it to show their lag.
    */
-  noteLookup(connection: ServerConnection, queue: Queue, offset = ANY): void {
+  noteLookup(connection: ServerConnection, queue: Queue, offset = ANY_OFFSET): void {
     if (!this.isWatching) return;
     const told = this.#told.get(connection) ?? new Map<string, number>();
-    if (told.get(queueKeyOf(queue)) !== ANY) told.set(queueKeyOf(queue), offset);
+    if (told.get(queueKeyOf(queue)) !== ANY_OFFSET) told.set(queueKeyOf(queue), offset);
     this.#told.set(connection, told);
   }
 
@@ -106,7 +106,7 @@ export class LostOffsets implements RoleService {
   }
 
   #limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
-    const end = this.#findPassedEnd(place, offset);
+    const end = this.#findExceededEnd(place, offset);
     if (end === undefined) return offset;
     if (!this.#wasTold(connection, place, offset)) return end;
     this.#trusted.add(keyOf(place));
@@ -115,7 +115,7 @@ export class LostOffsets implements RoleService {
 
   /** Resets the group if `offset` is from the lost log. The pull then gets the new offset. */
   checkPull(place: GroupQueue, offset: number, connection: ServerConnection): void {
-    const end = this.#findPassedEnd(place, offset);
+    const end = this.#findExceededEnd(place, offset);
     if (end === undefined || this.#wasTold(connection, place, offset)) {
       this.#trusted.add(keyOf(place));
       return;
@@ -130,7 +130,7 @@ export class LostOffsets implements RoleService {
 
   #wasTold(connection: ServerConnection, queue: Queue, offset: number): boolean {
     const told = this.#told.get(connection)?.get(queueKeyOf(queue));
-    return told === ANY || told === offset;
+    return told === ANY_OFFSET || told === offset;
   }
 
   /** The file of offsets may be newer than the log, and a group may not run now. */
@@ -143,7 +143,7 @@ export class LostOffsets implements RoleService {
         if (++checked % QUEUES_PER_SLICE === 0) yield 'pause';
         const place = { topic, group, queueId };
         const from = offsets.find(topic, group, queueId) ?? 0;
-        const to = this.#findPassedEnd(place, from);
+        const to = this.#findExceededEnd(place, from);
         if (to === undefined) continue;
         offsets.commit(topic, group, queueId, to);
         this.#warning.raise({ ...place, from, to });
@@ -152,7 +152,7 @@ export class LostOffsets implements RoleService {
   }
 
   /** The end of the queue at the takeover, if `offset` is beyond it and cannot be from this log. */
-  #findPassedEnd(place: GroupQueue, offset: number): number | undefined {
+  #findExceededEnd(place: GroupQueue, offset: number): number | undefined {
     const loss = this.#loss;
     if (loss === undefined || this.#trusted.has(keyOf(place))) return undefined;
     const stored = this.#parts.topics.find(place.topic)?.stored;
@@ -169,7 +169,7 @@ export class LostOffsets implements RoleService {
     const committed = offsets.find(topic, group, queueId);
     // Without a commit, nobody knows from where the group could go on without skipping.
     if (committed === undefined) return true;
-    // An earlier process has checked the group.
+    // An earlier process has accepted this commit. It does not check commits that come from a slave.
     if (committed > end && this.#loss?.isNew === false) return true;
     return (offsets.findReset(topic, group, queueId) ?? 0) > end;
   }

@@ -22,7 +22,7 @@ export interface Replication {
   onTablesLost?(): void;
   /** Whether this master may have lost acknowledged messages that only its slaves have. */
   readonly mayLackTail: boolean;
-  /** Undefined if this master has every message that consumers have read. */
+  /** The last takeover that may have lost messages which consumers had read, if one is known. */
   readonly lastLoss: LogLoss | undefined;
   /** What a replica needs for the replication port. */
   offer(isForBroker: boolean): Offer;

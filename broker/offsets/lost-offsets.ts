@@ -18,9 +18,6 @@ import {
   type Timer,
 } from '../../runtime/mod.ts';
 import type { ConsumeQueue } from '../../store/mod.ts';
-import type { LogLoss } from '../replication/markers/log-loss.ts';
-import type { Replication } from '../replication/replication.ts';
-import type { RoleService } from '../role.ts';
 import type { Topics } from '../topics/topics.ts';
 import { type ConsumerOffsets, halvesOf } from './consumer-offsets.ts';
 
@@ -32,12 +29,20 @@ const SET_BACK = 'Set a group back: it may have read messages that this master d
 /** In place of an offset: the connection may seek to any offset of the queue. */
 const ANY_OFFSET = -1;
 
+/** A master has taken over with a log that may lack messages which consumers have read. */
+export interface LogLoss {
+  readonly logEnd: number;
+  readonly wallMs: number;
+  /** False if an earlier process has taken over. */
+  readonly isNew: boolean;
+}
+
 export interface LostOffsetsParts {
   readonly clock: Clock;
   readonly log: Log;
   readonly topics: Pick<Topics, 'find'>;
   readonly offsets: ConsumerOffsets;
-  readonly replication: Pick<Replication, 'lastLoss'>;
+  readonly replication: { readonly lastLoss: LogLoss | undefined };
 }
 
 interface Queue {
@@ -49,7 +54,7 @@ export interface GroupQueue extends Queue {
   readonly group: string;
 }
 
-export class LostOffsets implements RoleService {
+export class LostOffsets {
   readonly #parts: LostOffsetsParts;
   readonly #warning: SampledWarning;
   readonly #savedCheck: SlicedJob;

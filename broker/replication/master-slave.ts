@@ -20,6 +20,7 @@ import {
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
+import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import type { RoleService } from '../role.ts';
 import type { SendTimeout } from '../storing/intake.ts';
@@ -28,7 +29,6 @@ import { type Epoch, Epochs } from './epochs.ts';
 import { cutToCommonLog } from './log-comparison.ts';
 import { LogReceiver } from './log-receiver.ts';
 import { GroupExit } from './markers/group-exit.ts';
-import type { LogLoss } from './markers/log-loss.ts';
 import type { MasterConnection } from './master-link.ts';
 import { TABLE_BYTES_MAX } from './master-tables.ts';
 import { MetadataCopy } from './metadata-copy.ts';

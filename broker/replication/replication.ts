@@ -6,11 +6,12 @@
  * - `elected-master.ts`: controllers elect the master.
  * - `../dledger/replication.ts`: the brokers elect the master by Raft.
  */
+
+import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import type { RoleService } from '../role.ts';
 import type { SendTimeout } from '../storing/intake.ts';
 import type { Epoch } from './epochs.ts';
-import type { LogLoss } from './markers/log-loss.ts';
 import type { MasterConnection } from './master-link.ts';
 import type { Offer } from './replica-gate.ts';
 import type { ReplicaFacts } from './replicas.ts';

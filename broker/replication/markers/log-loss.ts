@@ -4,15 +4,8 @@
  */
 import { type Runtime, readText } from '../../../runtime/mod.ts';
 import type { MessageStore } from '../../../store/mod.ts';
+import type { LogLoss } from '../../offsets/lost-offsets.ts';
 import { saveMarker } from './marker-file.ts';
-
-/** A master has taken over with a log that may lack messages which consumers have read. */
-export interface LogLoss {
-  readonly logEnd: number;
-  readonly wallMs: number;
-  /** False if an earlier process has taken over. */
-  readonly isNew: boolean;
-}
 
 /** Call it once at the start. `isPromoted`: the broker was a slave, and is the master now. */
 export function noteLoss(

@@ -145,6 +145,7 @@ export async function openParts(runtime: Runtime, config: BrokerConfig, options:
       journal,
       clients,
       delivered,
+      lostOffsets: core.lostOffsets,
       nameServers: core.nameServers,
       otherBrokers,
       escaped,

@@ -10,6 +10,7 @@ import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { MetadataJournal } from '../journal/journal.ts';
 import { type ConsumerOffsets, halvesOf, type OffsetWatcher } from '../offsets/consumer-offsets.ts';
+import type { LostOffsets } from '../offsets/lost-offsets.ts';
 import type { FixedMasterReplication } from '../replication/fixed-master.ts';
 import type { Admission } from '../storing/admission.ts';
 import type { Topics } from '../topics/topics.ts';
@@ -35,6 +36,7 @@ export interface MasterSideParts {
   readonly topics: Topics;
   readonly groups: SubscriptionGroups;
   readonly offsets: ConsumerOffsets;
+  readonly lostOffsets: Pick<LostOffsets, 'commitFromSlave'>;
   readonly journal: Pick<MetadataJournal, 'flush' | 'position'>;
   readonly replication: FixedMasterReplication;
   readonly admission: Admission;
@@ -116,7 +118,7 @@ export class MasterSide implements OffsetWatcher {
   }
 
   #takeCommit({ key, masterOffset, offset, queueId }: SlaveCommit): void {
-    const { config, groups, offsets, topics } = this.#parts;
+    const { config, groups, lostOffsets, offsets, topics } = this.#parts;
     const [name, group] = halvesOf(key);
     const topic = topics.find(name);
     if (topic === undefined || queueId < 0 || queueId >= topic.queuesMax || offset < 0) return;
@@ -126,7 +128,7 @@ export class MasterSide implements OffsetWatcher {
     const present = offsets.find(name, group, queueId);
     if (present !== masterOffset && (present === undefined || present >= offset)) return;
     const { nextOffset } = topic.stored.queue(queueId);
-    offsets.commitUnlessReset(name, group, queueId, Math.min(offset, nextOffset));
+    lostOffsets.commitFromSlave({ topic: name, group, queueId }, Math.min(offset, nextOffset));
   }
 
   #tick(): void {

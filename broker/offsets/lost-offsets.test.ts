@@ -65,7 +65,7 @@ async function failOver() {
   await simulation.run(2000);
   const after = clientOf(simulation, 'after', 'slave');
   await after.send(10);
-  return { simulation, slave, ...after };
+  return { simulation, master, slave, ...after };
 }
 
 /** A broker with 5 messages. */
@@ -94,6 +94,24 @@ test('its commit counts up to the last message that the new master had', async (
   await commit(8);
   expect(await committed()).toBe(5);
   expect(await pull(8)).toEqual([PULL_OFFSET_MOVED, 5]);
+});
+
+test('so does a commit at the former master, until the group has gone beyond that', async () => {
+  const { simulation, master, commit, committed, pull } = await failOver();
+  master.start(brokerProgram(master, [...GROUP, 'brokerRole=SLAVE', 'brokerId=1']));
+  await simulation.run(40_000);
+  const atSlave = clientOf(simulation, 'stale', 'master');
+  const commitAtSlave = async (offset: number): Promise<number> => {
+    await atSlave.commit(offset);
+    await simulation.run(20_000);
+    return committed();
+  };
+  expect(await commitAtSlave(8)).toBe(5);
+  await pull(5);
+  expect(await commitAtSlave(9)).toBe(5);
+  await commit(10);
+  await simulation.run(5000);
+  expect(await commitAtSlave(12)).toBe(12);
 });
 
 test('a consumer that has read nothing that is lost notices nothing', async () => {

@@ -110,6 +110,17 @@ export class LostOffsets {
     return this.#parts.offsets.commitUnlessReset(place.topic, place.group, place.queueId, limited);
   }
 
+  /**
+   * A commit that was made at a slave. It may arrive after the group was set back, so only an
+   * accepted commit beyond the end shows that the group reads this log.
+   */
+  commitFromSlave({ topic, group, queueId }: GroupQueue, offset: number): void {
+    const { offsets } = this.#parts;
+    const end = this.#findEnd({ topic, queueId }) ?? offset;
+    const isChecked = (offsets.find(topic, group, queueId) ?? 0) > end;
+    offsets.commitUnlessReset(topic, group, queueId, isChecked ? offset : Math.min(offset, end));
+  }
+
   #limitCommit(place: GroupQueue, offset: number, connection: ServerConnection): number {
     const end = this.#findExceededEnd(place, offset);
     if (end === undefined) return offset;
@@ -158,15 +169,21 @@ export class LostOffsets {
 
   /** The end of the queue at the takeover, if `offset` is beyond it and cannot be from this log. */
   #findExceededEnd(place: GroupQueue, offset: number): number | undefined {
-    const loss = this.#loss;
-    if (loss === undefined || this.#trusted.has(keyOf(place))) return undefined;
-    const stored = this.#parts.topics.find(place.topic)?.stored;
-    // The offsets of a closed topic are about to change.
-    if (stored === undefined || stored.isClosed || isSystemTopic(place.topic)) return undefined;
-    const end = endAt(stored.queue(place.queueId), loss.logEnd);
+    if (!this.isWatching || this.#trusted.has(keyOf(place))) return undefined;
+    const end = this.#findEnd(place);
+    if (end === undefined) return undefined;
     if (!this.#isExempt(place, end)) return offset > end ? end : undefined;
     this.#trusted.add(keyOf(place));
     return undefined;
+  }
+
+  /** The end of the queue at the takeover; undefined if the queue is not watched. */
+  #findEnd({ topic, queueId }: Queue): number | undefined {
+    const stored = this.#parts.topics.find(topic)?.stored;
+    if (this.#loss === undefined || stored === undefined) return undefined;
+    // The offsets of a closed topic are about to change.
+    if (stored.isClosed || isSystemTopic(topic)) return undefined;
+    return endAt(stored.queue(queueId), this.#loss.logEnd);
   }
 
   #isExempt({ topic, group, queueId }: GroupQueue, end: number): boolean {
@@ -174,7 +191,7 @@ export class LostOffsets {
     const committed = offsets.find(topic, group, queueId);
     // Without a commit, nobody knows from where the group could go on without skipping.
     if (committed === undefined) return true;
-    // An earlier process has accepted this commit. It does not check commits that come from a slave.
+    // An earlier process has accepted this commit.
     if (committed > end && this.#loss?.isNew === false) return true;
     return (offsets.findReset(topic, group, queueId) ?? 0) > end;
   }

@@ -145,6 +145,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     options.confirmBy === undefined ? Number.POSITIVE_INFINITY : found.confirmedEnd,
   );
   const log = openLog(found, options, { recovered, mode });
+  found.guard.logEnd = () => log.writtenEnd;
   const lastTimestamp = Math.max(recovered.lastTimestamp, checkpoint.newestMs);
   dispatch.lastTimestamp = lastTimestamp;
   if (dispatch.lastRecord < 0) dispatch.lastRecord = lastRecordOf(found, dispatch.end);

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { byForm } from '../../test/form.ts';
 import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
+import { findMisfits } from '../misfits.ts';
 import { hasSeveralLogFolders } from './log-folders.ts';
 
 const MIB = 1024 * 1024;
@@ -79,12 +80,19 @@ test('a disk that fills up is passed over, and nothing is removed while another 
   expect(driven.store.disks.log.folder).toBe(B);
 });
 
-test('the log is full if the file that is being written cannot grow', async () => {
+test.each([
+  ['a disk with finished files is full', B, 0.999, false],
+  ['the file that is being written just fits its disk', A, 0.99, false],
+  ['the file that is being written does not fit its disk', A, 0.999, true],
+])('nothing is removed if %s', async (_, folder, ratio, isFull) => {
   const driven = drivenWith(TWO);
   await driven.open();
-  await put(driven, 1);
-  fill(driven, A, 0.99);
-  expect(driven.store.disks.log).toMatchObject({ folder: A });
+  await put(driven, 17);
+  await driven.pass(60_000);
+  fill(driven, folder, ratio);
+  driven.store.clean();
+  expect([filesIn(driven, A), filesIn(driven, B)]).toEqual([[0, 2], [1]]);
+  expect(driven.store.disks.log.usedRatio > 0.98).toBe(isFull);
 });
 
 test('a missing folder and a file in two folders are refused', async () => {
@@ -95,7 +103,9 @@ test('a missing folder and a file in two folders are refused', async () => {
   await expect(driven.open({ moreLogFolders: [C] })).rejects.toThrow('8192: it is missing');
   driven.kill();
   driven.runtime.disk.open(`${B}/${'0'.repeat(20)}`, 'create').close();
-  await expect(driven.open()).rejects.toThrow(`is both in ${A} and in ${B}`);
+  const twice = `is both in ${A} and in ${B}. Remove the empty one in ${B}`;
+  expect(findMisfits(driven.runtime.disk, driven.options).join()).toContain(twice);
+  await expect(driven.open()).rejects.toThrow(twice);
 });
 
 test('a folder with the oldest files cannot be left out by mistake', async () => {

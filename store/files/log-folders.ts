@@ -85,6 +85,13 @@ export function requireListedFiles(
   }
 }
 
+/** RocketMQ leaves an empty second file if it is killed after one of its disks has filled up. */
+export function describeTwice(disk: Disk, name: string, folders: readonly string[]): string {
+  const empty = folders.find((folder) => !hasRecords(disk, `${folder}/${name}`));
+  const advice = empty ? `Remove the empty one in ${empty}` : 'Move one of them elsewhere';
+  return `its file "${name}" is both in ${folders.join(' and in ')}. ${advice}`;
+}
+
 /** A file that is only made ready begins with zeros. */
 function hasRecords(disk: Disk, path: string): boolean {
   const head = Buffer.alloc(4);
@@ -132,9 +139,11 @@ export class LogFolders {
     for (const folder of options.writable) makeDurableFolder(disk, folder);
   }
 
-  /** The folders of the file that is being written, and of the one that may be ready after it. */
-  get inUse(): string[] {
-    return [...this.#places.values()].slice(-2);
+  /** The folder of the file that gets the next bytes after `end`, and how many still fit into it. */
+  findWritten(end: number): { folder: string; leftBytes: number } | undefined {
+    const { fileBytes } = this.#options;
+    const folder = this.find(end - (end % fileBytes));
+    return folder === undefined ? undefined : { folder, leftBytes: fileBytes - (end % fileBytes) };
   }
 
   /** Finds the files of all folders, and returns their names in order. */
@@ -144,10 +153,8 @@ export class LogFolders {
       for (const { name } of this.#disk.list(folder).filter(({ kind }) => kind === 'file')) {
         const other = found.get(name);
         if (other !== undefined) {
-          throw new StoreError(
-            'Unreadable',
-            `Cannot open the log: its file "${name}" is both in ${other} and in ${folder}. Move one of them elsewhere`,
-          );
+          const twice = describeTwice(this.#disk, name, [other, folder]);
+          throw new StoreError('Unreadable', `Cannot open the log: ${twice}`);
         }
         found.set(name, folder);
       }

@@ -5,7 +5,8 @@
  *
  * Log, queues and index may be on different disks. The fullest one decides: removing messages frees
  * space on all three, and a message needs space on each. A log with several folders has room as long
- * as one of them has, and the file that is being written can grow.
+ * as one of them has, and the file that is being written can grow. If only that file cannot,
+ * messages are refused but none is removed: the oldest files may all be on other disks.
  */
 import type { Disk, DiskError, DiskSpace, Log } from '../../runtime/mod.ts';
 import type { LogFolders } from '../files/log-folders.ts';
@@ -42,6 +43,9 @@ export class DiskGuard {
   #isFull = false;
   #hasFailed = false;
   #ratio = 0;
+  #cleaningRatio = 0;
+  /** The end of the log, once it is open. */
+  logEnd: (() => number) | undefined;
 
   constructor(
     { disk, log }: { disk: Disk; log: Log },
@@ -71,8 +75,13 @@ export class DiskGuard {
     return this.#ratio;
   }
 
+  /** Like `ratio`, but only of disks that the removal of messages is sure to relieve. */
+  get cleaningRatio(): number {
+    return this.#cleaningRatio;
+  }
+
   measure(): StoreDisks {
-    const log = this.#measureLog();
+    const log = this.#findBlockedLog() ?? this.#measureLog();
     const queues = this.#measure(this.#folders.queues);
     const index = this.#measure(this.#folders.index);
     const fullest = [log, queues, index].reduce((a, b) => (b.usedRatio > a.usedRatio ? b : a));
@@ -80,7 +89,9 @@ export class DiskGuard {
   }
 
   check(): void {
-    const { folder, usedRatio } = this.measure().fullest;
+    const { fullest, index, queues } = this.measure();
+    const { folder, usedRatio } = fullest;
+    this.#cleaningRatio = Math.max(this.#measureLog().usedRatio, queues.usedRatio, index.usedRatio);
     this.#ratio = usedRatio;
     this.#hasFailed = false;
     const isFull = usedRatio > this.levels.refuseRatio;
@@ -102,10 +113,17 @@ export class DiskGuard {
 
   #measureLog(): StoreDisk {
     if (this.#spread === undefined) return this.#measure(this.#folders.log);
-    const inUse = this.#spread.inUse.map((folder) => this.#measure(folder));
     const writable = this.#spread.writable.map((folder) => this.#measure(folder));
-    const emptiest = writable.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
-    return inUse.find(({ usedRatio }) => usedRatio > RESERVE_END_RATIO) ?? emptiest;
+    return writable.reduce((a, b) => (b.usedRatio < a.usedRatio ? b : a));
+  }
+
+  /** The disk of the file that is being written, if it is full before that file is. */
+  #findBlockedLog(): StoreDisk | undefined {
+    const written = this.logEnd && this.#spread?.findWritten(this.logEnd());
+    if (written === undefined) return undefined;
+    const disk = this.#measure(written.folder);
+    const isBlocked = disk.usedRatio > RESERVE_END_RATIO && disk.freeBytes < written.leftBytes;
+    return isBlocked ? disk : undefined;
   }
 
   /** A folder that does not exist yet will be on its parent's disk. */

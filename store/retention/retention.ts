@@ -98,7 +98,7 @@ export class Retention {
   run(isRequested = false): void {
     const { guard } = this.#parts;
     const { cleanForciblyRatio, cleanRatio } = guard.levels;
-    const isForcible = guard.ratio > cleanForciblyRatio && this.options.mayCleanForcibly;
+    const isForcible = guard.cleaningRatio > cleanForciblyRatio && this.options.mayCleanForcibly;
     const isTime = isRequested || this.#isHour() || guard.ratio > cleanRatio || guard.isFull;
     if (isForcible || isTime) {
       const removed = this.#attempt(() => this.#removeArchived(isForcible)) ?? 0;
@@ -144,7 +144,8 @@ export class Retention {
     const { segments } = log;
     const next = segments.start + segments.fileBytes;
     if (segments.count < 2 || next > Math.min(keepFrom(), log.flushedEnd)) return false;
-    const isTight = guard.ratio > guard.levels.cleanForciblyRatio || guard.isFull;
+    const { cleanForciblyRatio, refuseRatio } = guard.levels;
+    const isTight = guard.cleaningRatio > Math.min(cleanForciblyRatio, refuseRatio);
     const needsRoom = isTight && next <= this.forcedLimit();
     return ((isForcible && needsRoom) || this.#hasExpired(next)) && !this.#isKept(next, !needsRoom);
   }

@@ -77,7 +77,7 @@ function addBrokers(survey: Survey, broker: unknown, common: Settings, host: Hos
         ...(isElected && { enableControllerMode: 'true', controllerAddr: 'controller:9878' }),
       };
       const settings = new Map([...common, ...Object.entries(added)]);
-      judgeBroker(survey, { subject, settings, host }, more);
+      judgeBroker(survey, { subject, settings, host, isReplaced: true }, more);
     }
   }
 }

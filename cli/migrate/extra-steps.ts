@@ -9,7 +9,7 @@ const CONTROLLERS =
   "Gantry's cannot read the data of RocketMQ's, or form a group with them: move them after all brokers, and together. That includes the name servers in which they run";
 
 const COPIES =
-  'a SYNC_MASTER of RocketMQ 4 waits for its slave; one of Gantry or RocketMQ 5 does so only with inSyncReplicas=2. Add that to its file, or inSyncReplicas=1 if it shall not wait, and check the file with -c';
+  'a SYNC_MASTER of RocketMQ 4 waits for its slave; one of Gantry or RocketMQ 5 does so only with inSyncReplicas=2. Add that to its file, or inSyncReplicas=1 if it shall not wait. RocketMQ 4 does not report the key, so only a check with -c sees it';
 
 export function addBrokerSteps(survey: Survey, subject: string, config: BrokerConfig): void {
   const { authenticationEnabled, enableDLegerCommitLog, haListenPort, listenPort } = config;

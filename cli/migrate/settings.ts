@@ -20,6 +20,8 @@ export interface Source {
   readonly host: Host;
   /** A running server lists all its keys, also those that its file does not have. */
   readonly isRunning?: boolean;
+  /** The move is to new groups, so no broker of Gantry starts with these settings. */
+  readonly isReplaced?: boolean;
 }
 
 /** RocketMQ's defaults where Gantry's are others. A test compares them with a running broker. */
@@ -96,7 +98,7 @@ export function judgeBroker(
     survey.add('differs', 'defaults of brokers', `${key} is ${ours}, in RocketMQ ${theirs}`);
   }
   addBrokerSteps(survey, source.subject, config);
-  judgeCopies(survey, source, config);
+  if (source.isReplaced !== true) judgeCopies(survey, source, config);
   judgePorts(survey, source.subject, config);
   judgeSharedKeys(survey, source.subject, config);
   const broker = { config, settings, ...more };

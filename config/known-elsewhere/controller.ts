@@ -15,6 +15,6 @@ const refused = {
 };
 
 export const controllerElsewhere: Elsewhere = {
-  ignored: [...everyKey, ...guideKeys],
+  ignored: [...everyKey, ...guideKeys, 'isProcessReadEvent'],
   refused,
 };

@@ -128,7 +128,7 @@ export class Escaping {
   }
 }
 
-/** One copy of each that has not escaped yet, oldest first. */
+/** The last copy of each, if it has not escaped yet; oldest first. It stands for the earlier ones. */
 function openTransactionsOf({ escapes, offsets, store }: EscapingParts): HalfMessage[] {
   const halves = new HalfMessages(store, offsets);
   halves.load();
@@ -137,6 +137,6 @@ function openTransactionsOf({ escapes, offsets, store }: EscapingParts): HalfMes
   const committed = findUnnotedCommit(store)?.key;
   return [...halves.all()].filter(
     ({ copies, key, logOffset, queueOffset }) =>
-      queueOffset === copies[0] && key !== committed && !escapes.halves.has(logOffset),
+      queueOffset === copies.at(-1) && key !== committed && !escapes.halves.has(logOffset),
   );
 }

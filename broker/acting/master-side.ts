@@ -143,7 +143,7 @@ export class MasterSide implements OffsetWatcher {
   }
 
   async #askSlaves(): Promise<void> {
-    const { clock, log, members, onOnline, replication } = this.#parts;
+    const { clock, escaped, log, members, onHalvesEscaped, onOnline, replication } = this.#parts;
     if (members.addresses === undefined) return;
     const slaves = [...new Map([...this.#keepers, ...members.addresses])].filter(
       ([id]) => id !== 0,
@@ -160,6 +160,7 @@ export class MasterSide implements OffsetWatcher {
     if (awaited.length === 0) {
       this.#setWaiting(false);
       onOnline();
+      if (escaped.halvesEnd > 0) onHalvesEscaped();
     } else if (clock.monotonicMs() >= this.#warnMs) {
       this.#warnMs = clock.monotonicMs() + WARN_MS;
       log.warn(awaited.some(([id]) => this.#keepers.has(id)) ? HAS_LOST : WAITS, {

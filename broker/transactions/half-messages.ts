@@ -163,6 +163,11 @@ export class HalfMessages {
     return this.#copies.get(key)?.slice() ?? [];
   }
 
+  /** Infinite if this copy is not open. */
+  logOffsetOf(queueOffset: number): number {
+    return this.#open.get(queueOffset)?.logOffset ?? Number.POSITIVE_INFINITY;
+  }
+
   countCopies(key: string): number {
     return this.#copies.get(key)?.length ?? 0;
   }

@@ -407,8 +407,9 @@ export class Transactions {
 
   /** Returns false if nothing can be stored now. */
   #checkOne(half: HalfMessage, nowMs: number): boolean {
-    const { config, escaped, log, store, topics } = this.#parts;
-    if (escaped.hasHalf(half.logOffset)) return this.#end(this.#halves.copiesOf(half.key), []);
+    const { config, log, store, topics } = this.#parts;
+    const moved = this.#movedCopiesOf(half);
+    if (moved.includes(half.queueOffset)) return this.#end(moved, []);
     const message = findMessage(store, half.logOffset);
     if (message === undefined) {
       if (store.awaitsRepair(half.logOffset)) return false;
@@ -435,6 +436,13 @@ export class Transactions {
     // A check that cannot be sent must not count.
     if (this.#checks.areAllBusy(message, properties)) return true;
     return this.#ask(half, message, Buffer.from(formatProperties(properties)));
+  }
+
+  /** The copies up to the last that has escaped. A later one may have come back from that group. */
+  #movedCopiesOf({ copies }: HalfMessage): readonly number[] {
+    const { escaped } = this.#parts;
+    const hasMoved = (copy: number): boolean => escaped.hasHalf(this.#halves.logOffsetOf(copy));
+    return copies.slice(0, copies.findLastIndex(hasMoved) + 1);
   }
 
   /**

@@ -51,10 +51,8 @@ interface Scan {
   readonly nowMs: number;
 }
 
-/** Messages read from one queue at most; bounds time and memory. */
+/** Waiting messages that are read from one queue at most. Delivered ones do not count. */
 const MESSAGES_MAX = 50_000;
-/** The default of the broker's `timerMaxDelaySec`. */
-const TIMER_DELAY_SECONDS_MAX = 259_200;
 const TIMER: DelayLevel = { level: null, delay: null };
 
 /** The queues of a broker in which messages wait: by delay level, then the timer. */
@@ -68,7 +66,6 @@ export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
     direct.findTopicStatus(address, TIMER_TOPIC, {}),
   ]);
   const delays = delayLevelsOf(settings);
-  const timerMaxMs = Number(settings.get('timerMaxDelaySec') ?? TIMER_DELAY_SECONDS_MAX) * 1000;
   const queues = await Promise.all([
     ...levels.map((queue) => {
       const level = queue.queueId + 1;
@@ -76,7 +73,7 @@ export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
       const waiting = { ...queue, offsetMin: Math.max(queue.offsetMin, delivered) };
       return readLevel(scan, waiting, { level, delay: delays[level - 1] ?? '' });
     }),
-    ...timers.map((queue) => readTimer(scan, queue, timerMaxMs)),
+    ...timers.map((queue) => readTimer(scan, queue, info)),
   ]);
   const rank = ({ level }: DelayQueue): number => level ?? Number.MAX_SAFE_INTEGER;
   return queues
@@ -104,25 +101,27 @@ async function readLevel(
 
 /**
  * A message whose delay is longer than the timer wheel is stored several times. A recalled message
- * is followed by a record that names it.
+ * is followed by a record that names it. People stop a broker when nothing waits, so reading never
+ * ends early with nothing found, and a message that is due counts while the timer is behind.
  */
 async function readTimer(
   { connection, master, query, nowMs }: Scan,
   queue: QueueStatus,
-  timerMaxMs: number,
+  info: ReadonlyMap<string, string>,
 ): Promise<DelayQueue> {
   const { address, brokerName } = master;
-  // Every message that was sent before this time is already due.
-  const timestamp = nowMs - timerMaxMs;
-  const oldest = await connection.direct.offsetByTime(address, queue, { timestamp });
-  const from = Math.max(queue.offsetMin, oldest);
-  const to = Math.min(queue.offsetMax, from + MESSAGES_MAX);
+  const deliveredMs = nowMs - Number(info.get('timerReadBehind') ?? 0) * 1000;
+  const unreadFrom = queue.offsetMax - Number(info.get('timerOffsetBehind') ?? 0);
+  const range = { from: queue.offsetMin, to: queue.offsetMax };
   const waiting = new Map<string, DelayedMessage>();
-  for await (const stored of connection.inspector.messages(address, queue, { from, to })) {
+  let isCut = false;
+  for await (const stored of connection.inspector.messages(address, queue, range)) {
+    isCut = waiting.size === MESSAGES_MAX;
+    if (isCut) break;
     const dueTimestamp = Number(stored.properties.get(PROPERTY.TIMER_OUT_MS) ?? 0);
     const recalled = stored.properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
     if (recalled !== undefined) waiting.delete(recalled);
-    else if (dueTimestamp > nowMs) {
+    else if (dueTimestamp > deliveredMs || stored.queueOffset >= unreadFrom) {
       const message = delayedMessage(stored, TIMER, dueTimestamp);
       waiting.set(`${message.topic}+${message.messageId}`, message);
     }
@@ -131,7 +130,7 @@ async function readTimer(
     (left, right) => left.dueTimestamp - right.dueTimestamp,
   );
   const first = all.filter((message) => matches(message, query)).slice(0, query.count);
-  return { brokerName, ...TIMER, messages: all.length, isCut: to < queue.offsetMax, first };
+  return { brokerName, ...TIMER, messages: all.length, isCut, first };
 }
 
 function delayedMessage(

@@ -2,7 +2,7 @@
  * Reads half messages from the system topics in which a broker keeps them, in RocketMQ's format. The
  * half topic holds the messages, and the operation topic lists the offsets of those that were
  * committed or rolled back. A message may be in the half topic several times: the newest copy is the
- * valid one, and all copies end together.
+ * valid one, and the end of a copy ends the earlier ones too.
  */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import {
@@ -54,13 +54,16 @@ export async function readOpen(
     }
   });
   const newest = new Map<string, HalfMessage>();
-  const endedIds = new Set<string>();
   const halves = await scan(connection, master, HALF_TOPIC, (stored) => {
-    if (endedOffsets.has(stored.queueOffset)) endedIds.add(stored.messageId);
-    newest.set(stored.messageId, halfMessage(stored));
+    const half = halfMessage(stored);
+    const key = `${half.topic} ${half.messageId}`;
+    if (endedOffsets.has(stored.queueOffset)) newest.delete(key);
+    else newest.set(key, half);
   });
-  const messages = [...newest.values()].filter(({ messageId }) => !endedIds.has(messageId));
-  return { messages: messages.toSorted(byAge), isCut: operations.isCut || halves.isCut };
+  return {
+    messages: [...newest.values()].toSorted(byAge),
+    isCut: operations.isCut || halves.isCut,
+  };
 }
 
 /** The newest half messages that the broker has given up, because no producer answered its checks. */

@@ -18,3 +18,19 @@ test('the preview of a check holds the open half messages, and refuses one that 
     const ended = admin.previewTransactionCheck(connection, { state: 'open', ids: ['one'] });
     await expect(ended).rejects.toMatchObject({ code: 'TransactionNotOpen' });
   }));
+
+test('a half message that is stored again after its end is open', () =>
+  withAdminWorld(1, async (it) => {
+    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+    await it.createTopic('payments');
+    // An older open transaction keeps the ended one in the part that is read.
+    await it.begin('payments', 'older');
+    await it.commit(
+      'again',
+      parseOffsetMessageId(await it.begin('payments', 'again')).logOffset,
+      1,
+    );
+    await it.begin('payments', 'again');
+    await sleep(it.runtime.clock, 100);
+    expect(await admin.countTransactions(connection)).toMatchObject([{ open: 2 }, { open: 0 }]);
+  }));

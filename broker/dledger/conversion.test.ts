@@ -55,6 +55,26 @@ test.each([65_536, 48 * 1024 * 1024])(
   },
 );
 
+test('a member that has lost the disk with its root and its plain log copies that log again', async () => {
+  const [group, before] = await pair([
+    'mappedFileSizeCommitLog=65536',
+    'storePathDLedgerCommitLog=/data/second',
+  ]);
+  await group.heal();
+  for (let count = 0; count < 4; count++) await group.send(large(`entry ${count}`));
+  // Each new master writes a snapshot of the metadata, so the member will not miss any.
+  await group.handOverTo(group.roles[1]);
+  await group.heal();
+  const member = group.roles[2];
+  member.kill();
+  await group.simulation.settle(member.boot().disk.remove('/data/store'));
+  member.kill();
+  await group.heal();
+  await group.handOverTo(member);
+  await group.heal();
+  expect((await group.served(member)).slice(0, 8)).toEqual(before);
+});
+
 test('the shorter plain log is not elected while the longer one is away', async () => {
   const [group, before] = await pair();
   for (const host of group.brokers.slice(1)) group.start(host);

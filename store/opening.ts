@@ -90,7 +90,7 @@ export interface StoreParts {
   readonly wasOwnCrash: boolean;
   readonly wasOurs: boolean;
   readonly lacksCheckpoint: boolean;
-  readonly lacksFirstFiles: boolean;
+  readonly mayLackFirstFiles: boolean;
   readonly filesEnd: FilesEnd;
   readonly recovered: Recovered;
   /** The confirm offset when the store was last used, as far as it is known. */
@@ -265,13 +265,18 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     wasOwnCrash: hasOwnAbort(disk, folder),
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     lacksCheckpoint,
-    lacksFirstFiles: extents.lacksFirstFiles(segments.start),
+    mayLackFirstFiles: mayLackFirstFiles(segments, checkpoint, extents),
     removers: [remover, batchRemover, segments.remover],
     truncationArchive: new TruncationArchive(disk, folder),
     indexGap: new IndexGap(disk, folder, remover),
     deps,
     folders,
   };
+}
+
+/** Without a checkpoint, the disk of the root may be new. It may have had the first files too. */
+function mayLackFirstFiles({ start }: Segments, checkpoint: Checkpoint, extents: Extents): boolean {
+  return checkpoint.isWhole ? extents.lacksFirstFiles(start) : start > 0;
 }
 
 function openFilesEnd(

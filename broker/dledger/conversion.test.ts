@@ -55,25 +55,33 @@ test.each([65_536, 48 * 1024 * 1024])(
   },
 );
 
-test('a member that has lost the disk with its root and its plain log copies that log again', async () => {
-  const [group, before] = await pair([
-    'mappedFileSizeCommitLog=65536',
-    'storePathDLedgerCommitLog=/data/second',
-  ]);
-  await group.heal();
-  for (let count = 0; count < 4; count++) await group.send(large(`entry ${count}`));
-  // Each new master writes a snapshot of the metadata, so the member will not miss any.
-  await group.handOverTo(group.roles[1]);
-  await group.heal();
-  const member = group.roles[2];
-  member.kill();
-  await group.simulation.settle(member.boot().disk.remove('/data/store'));
-  member.kill();
-  await group.heal();
-  await group.handOverTo(member);
-  await group.heal();
-  expect((await group.served(member)).slice(0, 8)).toEqual(before);
-});
+test.each(['ends', 'is killed'])(
+  'a member without the disk of its root and its plain log copies that log, if its first start %s',
+  async (start) => {
+    const [group, before] = await pair([
+      'mappedFileSizeCommitLog=65536',
+      'storePathDLedgerCommitLog=/data/second',
+    ]);
+    await group.heal();
+    for (let count = 0; count < 4; count++) await group.send(large(`entry ${count}`));
+    // Each new master writes a snapshot of the metadata, so the member will not miss any.
+    await group.handOverTo(group.roles[1]);
+    await group.heal();
+    const member = group.roles[2];
+    member.kill();
+    const { disk } = member.boot();
+    await group.simulation.settle(disk.remove('/data/store'));
+    if (start === 'is killed') {
+      disk.makeFolder('/data/store');
+      disk.open('/data/store/checkpoint', 'create').write(Buffer.alloc(4096), 0);
+    }
+    member.kill();
+    await group.heal();
+    await group.handOverTo(member);
+    await group.heal();
+    expect((await group.served(member)).slice(0, 8)).toEqual(before);
+  },
+);
 
 test('the shorter plain log is not elected while the longer one is away', async () => {
   const [group, before] = await pair();

@@ -31,10 +31,7 @@ export abstract class EpochReplication extends MasterSlaveReplication {
     const { config, runtime, store } = parts;
     this.trust = new LogTrust(runtime.disk, config.storePathRootDir, store);
     // Like a broker without tables, it is elected only if no other can be. It copies the log again.
-    const { lacksCheckpoint, lacksFirstFiles } = store.facts();
-    // The disk of the store's root is new, and it may have had the first files of the log too.
-    const hasUnknownStart = lacksCheckpoint && store.minOffset > 0 && !this.trust.isRestored;
-    if (lacksFirstFiles || hasUnknownStart) this.trust.noteLostTables();
+    if (store.facts().mayLackFirstFiles) this.trust.noteLostTables();
   }
 
   /** Cuts from this log what the master does not have. Throws a `StoreError` if it must not follow. */

@@ -51,8 +51,10 @@ export interface StoreFacts {
   readonly wasOurs: boolean;
   /** The file was missing at the start: the store is new, or somebody has removed it. */
   readonly lacksCheckpoint: boolean;
-  /** The log begins later than the retention has left it, or no checkpoint tells where that was. */
-  readonly mayLackFirstFiles: boolean;
+  /** The first files of the log were missing at the start, and the retention had not removed them. */
+  readonly lacksFirstFiles: boolean;
+  /** At the start the log began above 0, and no checkpoint told whether that is right. */
+  readonly hasUnknownStart: boolean;
   /** The last files of the log were missing at the start. */
   readonly lacksLastFiles: boolean;
 }
@@ -331,7 +333,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   }
 
   facts(): StoreFacts {
-    const { dispatch, guard, mayLackFirstFiles, log, wasCrash, wasOwnCrash, wasOurs } = this.parts;
+    const { dispatch, guard, lacksFirstFiles, log, wasCrash, wasOwnCrash, wasOurs } = this.parts;
     return {
       minOffset: log.minOffset,
       maxOffset: log.writtenEnd,
@@ -346,7 +348,8 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       wasOwnCrash,
       wasOurs,
       lacksCheckpoint: this.parts.lacksCheckpoint,
-      mayLackFirstFiles,
+      lacksFirstFiles,
+      hasUnknownStart: this.parts.hasUnknownStart,
       lacksLastFiles: this.parts.filesEnd.lacksFiles,
     };
   }

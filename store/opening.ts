@@ -90,7 +90,8 @@ export interface StoreParts {
   readonly wasOwnCrash: boolean;
   readonly wasOurs: boolean;
   readonly lacksCheckpoint: boolean;
-  readonly mayLackFirstFiles: boolean;
+  readonly lacksFirstFiles: boolean;
+  readonly hasUnknownStart: boolean;
   readonly filesEnd: FilesEnd;
   readonly recovered: Recovered;
   /** The confirm offset when the store was last used, as far as it is known. */
@@ -265,7 +266,8 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
     wasOwnCrash: hasOwnAbort(disk, folder),
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     lacksCheckpoint,
-    mayLackFirstFiles: mayLackFirstFiles(segments, checkpoint, extents),
+    lacksFirstFiles: extents.lacksFirstFiles(segments.start),
+    hasUnknownStart: hasUnknownStart(segments, checkpoint),
     removers: [remover, batchRemover, segments.remover],
     truncationArchive: new TruncationArchive(disk, folder),
     indexGap: new IndexGap(disk, folder, remover),
@@ -274,9 +276,8 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
   };
 }
 
-/** Without a checkpoint, the disk of the root may be new. It may have had the first files too. */
-function mayLackFirstFiles({ start }: Segments, checkpoint: Checkpoint, extents: Extents): boolean {
-  return checkpoint.isWhole ? extents.lacksFirstFiles(start) : start > 0;
+function hasUnknownStart({ start }: Segments, checkpoint: Checkpoint): boolean {
+  return start > 0 && !checkpoint.isWhole;
 }
 
 function openFilesEnd(

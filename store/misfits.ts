@@ -2,7 +2,7 @@
 import type { Disk } from '../runtime/mod.ts';
 import { isCheckpointOurs } from './checkpoint/checkpoint.ts';
 import { DledgerFolder, findDledgerMisfit, findUsedFolders } from './files/dledger-folder.ts';
-import { describeTwice } from './files/log-folders.ts';
+import { describeDuplicateFile } from './files/log-folders.ts';
 import { foldersIn, hasOwnAbort, storeFolders } from './files/store-files.ts';
 import { indexFileBytes } from './index/index-file.ts';
 import type { StoreOptions } from './store-options.ts';
@@ -12,7 +12,7 @@ export function findMisfits(disk: Disk, options: StoreOptions): string[] {
   return [
     findDledgerMisfit(disk, options),
     findMissingLog(disk, options),
-    findFileTwice(disk, options),
+    findDuplicateFile(disk, options),
     findOtherSize(disk, logFolders(disk, options), 'mappedFileSizeCommitLog', commitLogFileBytes),
     findOtherSize(
       disk,
@@ -39,14 +39,14 @@ export function findMissingLog(disk: Disk, options: StoreOptions): string | unde
   return `it has queues, but no log in ${ofLog.join(', ')}. Mount that disk, or correct ${key}; or remove ${checkpoint} to continue without the messages`;
 }
 
-function findFileTwice(disk: Disk, options: StoreOptions): string | undefined {
+function findDuplicateFile(disk: Disk, options: StoreOptions): string | undefined {
   const { moreLogFolders = [], readOnlyLogFolders = [] } = options;
   const folders = new Set([storeFolders(options).log, ...moreLogFolders, ...readOnlyLogFolders]);
   const seen = new Map<string, string>();
   for (const folder of folders) {
     for (const { name } of disk.list(folder).filter(({ kind }) => kind === 'file')) {
       const other = seen.get(name);
-      if (other !== undefined) return describeTwice(disk, name, [other, folder]);
+      if (other !== undefined) return describeDuplicateFile(disk, name, [other, folder]);
       seen.set(name, folder);
     }
   }

@@ -25,7 +25,7 @@ export class LogTrust {
   #lacksTables: boolean;
   /** Such a log may lack even records that were synced. */
   readonly isRestored: boolean;
-  /** No earlier start has left the file. */
+  /** `gantry-boot` was missing or empty at this start. */
   readonly isNew: boolean;
 
   constructor(disk: Disk, storeFolder: string, store: Pick<MessageStore, 'facts' | 'writtenEnd'>) {

@@ -86,7 +86,11 @@ export function requireListedFiles(
 }
 
 /** RocketMQ leaves an empty second file if it is killed after one of its disks has filled up. */
-export function describeTwice(disk: Disk, name: string, folders: readonly string[]): string {
+export function describeDuplicateFile(
+  disk: Disk,
+  name: string,
+  folders: readonly string[],
+): string {
   const empty = folders.find((folder) => !hasRecords(disk, `${folder}/${name}`));
   const advice = empty ? `Remove the empty one in ${empty}` : 'Move one of them elsewhere';
   return `its file "${name}" is both in ${folders.join(' and in ')}. ${advice}`;
@@ -140,7 +144,7 @@ export class LogFolders {
   }
 
   /** The folder of the file that gets the next bytes after `end`, and how many still fit into it. */
-  findWritten(end: number): { folder: string; leftBytes: number } | undefined {
+  findCurrentFile(end: number): { folder: string; leftBytes: number } | undefined {
     const { fileBytes } = this.#options;
     const folder = this.find(end - (end % fileBytes));
     return folder === undefined ? undefined : { folder, leftBytes: fileBytes - (end % fileBytes) };
@@ -153,8 +157,8 @@ export class LogFolders {
       for (const { name } of this.#disk.list(folder).filter(({ kind }) => kind === 'file')) {
         const other = found.get(name);
         if (other !== undefined) {
-          const twice = describeTwice(this.#disk, name, [other, folder]);
-          throw new StoreError('Unreadable', `Cannot open the log: ${twice}`);
+          const reason = describeDuplicateFile(this.#disk, name, [other, folder]);
+          throw new StoreError('Unreadable', `Cannot open the log: ${reason}`);
         }
         found.set(name, folder);
       }

@@ -75,7 +75,7 @@ export class DiskGuard {
     return this.#ratio;
   }
 
-  /** Like `ratio`, but only of disks that the removal of messages is sure to relieve. */
+  /** Like `ratio`, but only of disks on which removing messages is sure to free space. */
   get cleaningRatio(): number {
     return this.#cleaningRatio;
   }
@@ -119,7 +119,7 @@ export class DiskGuard {
 
   /** The disk of the file that is being written, if it is full before that file is. */
   #findBlockedLog(): StoreDisk | undefined {
-    const written = this.logEnd && this.#spread?.findWritten(this.logEnd());
+    const written = this.logEnd && this.#spread?.findCurrentFile(this.logEnd());
     if (written === undefined) return undefined;
     const disk = this.#measure(written.folder);
     const isBlocked = disk.usedRatio > RESERVE_END_RATIO && disk.freeBytes < written.leftBytes;

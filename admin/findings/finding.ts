@@ -1,0 +1,76 @@
+/**
+ * A finding is a problem that somebody should know about, with its evidence and the next step. Its
+ * sentences are templates in a table, and its facts are kept apart, so that a page can translate it.
+ */
+
+export type Severity = 'critical' | 'warning' | 'info';
+
+/** The end of a number's name gives its unit: `…Ms`, `…Bytes`, `…Ratio`, `…PerSecond`, or a count. */
+export type Facts = Readonly<Record<string, string | number>>;
+
+export interface Subject {
+  readonly type: 'cluster' | 'brokerGroup' | 'topic' | 'group';
+  /** Empty for the cluster. */
+  readonly name: string;
+}
+
+/** A row of a table of findings. `{name}` in a text stands for the fact of this name. */
+export interface FindingRow {
+  readonly severity: Severity;
+  /** One sentence that says what is wrong. */
+  readonly summary: string;
+  /** What to do next. */
+  readonly advice: string;
+}
+
+export interface Finding<Kind extends string = string> extends FindingRow {
+  readonly kind: Kind;
+  readonly subject: Subject;
+  readonly facts: Facts;
+}
+
+const RANKS: Readonly<Record<Severity, number>> = { critical: 0, warning: 1, info: 2 };
+const TIME_UNITS = [
+  ['d', 86_400_000],
+  ['h', 3_600_000],
+  ['min', 60_000],
+  ['s', 1000],
+] as const;
+const BYTE_UNITS = [
+  ['GiB', 2 ** 30],
+  ['MiB', 2 ** 20],
+  ['KiB', 2 ** 10],
+] as const;
+
+/** Fills the texts of a row with the facts. */
+export function findingOf<Kind extends string>(
+  table: Readonly<Record<Kind, FindingRow>>,
+  kind: Kind,
+  subject: Subject,
+  facts: Facts,
+): Finding<Kind> {
+  const { severity, summary, advice } = table[kind];
+  const fill = (text: string): string =>
+    text.replaceAll(/\{(\w+)\}/g, (whole, name: string) => showFact(name, facts[name] ?? whole));
+  return { kind, severity, subject, facts, summary: fill(summary), advice: fill(advice) };
+}
+
+/** The worst comes first. */
+export function bySeverity(left: Pick<Finding, 'severity'>, right: typeof left): number {
+  return RANKS[left.severity] - RANKS[right.severity];
+}
+
+function showFact(name: string, value: string | number): string {
+  if (typeof value === 'string') return value;
+  if (name.endsWith('Ms')) return inUnits(value, TIME_UNITS, 'ms');
+  if (name.endsWith('Bytes')) return inUnits(value, BYTE_UNITS, 'B');
+  if (name.endsWith('Ratio')) return `${Math.round(value * 100)} %`;
+  const count = value.toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 });
+  return name.endsWith('PerSecond') ? `${count}/s` : count;
+}
+
+/** Takes the largest unit of which there are at least two. */
+function inUnits(value: number, units: readonly (readonly [string, number])[], smallest: string) {
+  const [unit, size] = units.find(([, one]) => value >= 2 * one) ?? [smallest, 1];
+  return `${Math.round(value / size)} ${unit}`;
+}

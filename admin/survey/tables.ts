@@ -1,0 +1,50 @@
+/**
+ * One row for each topic and each consumer group, summed over the masters. Null means that a figure
+ * is not known. It never means zero.
+ */
+import type { TopicSummary } from '../topics/list.ts';
+
+export interface Tables {
+  readonly timestamp: number;
+  /** Sorted by name; includes retry, dead-letter and system topics. */
+  readonly topics: readonly TopicRow[];
+  /** Sorted by name, without the internal groups of brokers. */
+  readonly groups: readonly GroupRow[];
+  /** The broker groups whose figures are missing from the rows. */
+  readonly gaps: readonly Gap[];
+}
+
+export interface Gap {
+  readonly brokerName: string;
+  readonly error: string;
+}
+
+export interface TopicRow extends TopicSummary {
+  /** The attribute `message.type`, such as `FIFO`. */
+  readonly messageType: string | null;
+  readonly brokerNames: readonly string[];
+  readonly queues: number;
+  /** Stored messages. */
+  readonly messages: number | null;
+  readonly inPerSecond: number | null;
+  /** Without the reads of tools. */
+  readonly outPerSecond: number | null;
+  /** The groups that subscribe to it or have offsets in it. */
+  readonly groups: readonly string[];
+}
+
+export interface GroupRow {
+  readonly group: string;
+  /** Without retry topics. */
+  readonly topics: readonly string[];
+  readonly members: number | null;
+  readonly isEnabled: boolean;
+  /** Messages that it has not consumed, including retries. */
+  readonly lag: number | null;
+  /** Age of the oldest of them; 0 if there is none. */
+  readonly lagMs: number | null;
+  /** Messages that arrive in its topics. */
+  readonly inPerSecond: number | null;
+  readonly outPerSecond: number | null;
+  readonly deadLetters: number | null;
+}

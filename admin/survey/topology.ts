@@ -1,0 +1,84 @@
+/**
+ * The processes of a cluster and their roles at one moment. Null means that a figure is not known,
+ * because a process is silent or because Java RocketMQ does not tell it. It never means zero.
+ */
+import type { BrokerState } from '../brokers/status.ts';
+
+export interface Topology {
+  readonly timestamp: number;
+  readonly nameServers: readonly Server[];
+  /** Empty if no broker has controllers. */
+  readonly controllers: readonly ControllerStatus[];
+  /** Sorted by name. Includes groups that have left the routes because they have no master. */
+  readonly brokerGroups: readonly BrokerGroup[];
+  /** The newest comes first. */
+  readonly events: readonly ReplicaEvent[];
+}
+
+export interface Server {
+  /** host:port */
+  readonly address: string;
+  /** Why it did not answer. */
+  readonly error: string | null;
+}
+
+export interface ControllerStatus extends Server {
+  readonly id: string;
+  readonly isLeader: boolean;
+  readonly term: number | null;
+}
+
+export interface BrokerGroup {
+  readonly cluster: string;
+  readonly brokerName: string;
+  /** `configured`: the roles are set in the files of the brokers, and nobody elects a master. */
+  readonly mode: 'single' | 'configured' | 'controller' | 'dledger';
+  readonly implementation: 'gantry' | 'java' | null;
+  readonly epoch: number | null;
+  /** How many brokers the group can lose now and still have every acknowledged message. */
+  readonly lossesTolerated: number | null;
+  /** Sorted by id. Includes brokers that have stopped answering. */
+  readonly replicas: readonly Replica[];
+}
+
+export interface Replica extends Server {
+  /** The id that stays when the master changes, such as the id from the controllers. */
+  readonly id: number;
+  readonly isMaster: boolean;
+  readonly state: BrokerState;
+  readonly isInSync: boolean | null;
+  readonly behindBytes: number | null;
+  readonly version: string | null;
+  readonly startTimestamp: number | null;
+  readonly inPerSecond: number | null;
+  readonly outPerSecond: number | null;
+  readonly inToday: number | null;
+  readonly outToday: number | null;
+  readonly diskUsedRatio: number | null;
+  /** Store time of the oldest message. */
+  readonly oldestTimestamp: number | null;
+  /** How long it keeps messages. */
+  readonly retentionMs: number | null;
+  /** Timer messages that are not due yet. */
+  readonly timersWaiting: number | null;
+}
+
+export interface ReplicaEvent {
+  readonly timestamp: number;
+  readonly brokerName: string;
+  readonly kind:
+    | 'elected'
+    | 'handedOver'
+    | 'forcedElection'
+    | 'masterLost'
+    | 'joinedSync'
+    | 'leftSync'
+    | 'restarted';
+  /** The broker that the event is about: for an election, the new master. */
+  readonly id: number | null;
+  readonly formerMasterId: number | null;
+  readonly epoch: number | null;
+  readonly reason: string | null;
+  /** True if a controller or broker recorded it; false if it was inferred from two readings. */
+  readonly isRecorded: boolean;
+}

@@ -1,0 +1,86 @@
+/** The record of who did what: changes, refusals, logins and views of message bodies. */
+import { ConfigError } from '../../config/mod.ts';
+import { DiskError, type Runtime, SampledWarning } from '../../runtime/mod.ts';
+
+/** The page shows so many; older records are in the log and in the file. */
+const RECENT_MAX = 1000;
+const DETAILS_LENGTH_MAX = 2000;
+/** So that strangers cannot fill the disk, or push the other records off the page. */
+const ANONYMOUS_PER_MINUTE_MAX = 30;
+
+export interface AuditEvent {
+  /** Null if nobody is logged in. */
+  readonly person: string | null;
+  /** The IP address of the browser, or of the proxy in front of the dashboard. */
+  readonly client: string;
+  readonly action: string;
+  readonly result: 'started' | 'done' | 'failed' | 'stopped' | 'refused';
+  /** Never a password or the body of a message. */
+  readonly details: Readonly<Record<string, unknown>>;
+}
+
+export interface AuditRecord extends Omit<AuditEvent, 'details'> {
+  readonly timestamp: number;
+  /** JSON, which is cut if it is long. */
+  readonly details: string;
+}
+
+export class Audit {
+  readonly #runtime: Runtime;
+  readonly #path: string;
+  readonly #recent: AuditRecord[] = [];
+  readonly #unwritten: SampledWarning;
+  readonly #flood: SampledWarning;
+  #anonymous = { minute: 0, count: 0 };
+
+  /** `path` may be empty. Throws a `ConfigError` if the file cannot be written. */
+  constructor(runtime: Runtime, path: string) {
+    this.#runtime = runtime;
+    this.#path = path;
+    this.#unwritten = new SampledWarning(runtime, 'Cannot write the audit file');
+    this.#flood = new SampledWarning(runtime, 'Too many refusals of strangers to audit them all');
+    const reason = this.#append('');
+    if (reason !== undefined) throw new ConfigError('dashboard', [{ source: path, message: reason }]);
+  }
+
+  /** The newest comes first. */
+  get recent(): readonly AuditRecord[] {
+    return this.#recent.toReversed();
+  }
+
+  record(event: AuditEvent): void {
+    const timestamp = this.#runtime.clock.wallMs();
+    if (event.person === null && !this.#countAnonymous(timestamp)) return;
+    this.#runtime.log.info('Audit', { ...event });
+    const time = new Date(timestamp).toISOString();
+    const reason = this.#append(`${JSON.stringify({ time, ...event })}\n`);
+    if (reason !== undefined) this.#unwritten.raise({ reason });
+    const details = JSON.stringify(event.details).slice(0, DETAILS_LENGTH_MAX);
+    if (this.#recent.push({ ...event, timestamp, details }) > RECENT_MAX) this.#recent.shift();
+  }
+
+  #countAnonymous(timestamp: number): boolean {
+    const minute = Math.floor(timestamp / 60_000);
+    if (minute !== this.#anonymous.minute) this.#anonymous = { minute, count: 0 };
+    if (++this.#anonymous.count <= ANONYMOUS_PER_MINUTE_MAX) return true;
+    this.#flood.raise({});
+    return false;
+  }
+
+  /** Opens the file each time, so that it can be rotated. Returns why it has failed. */
+  #append(line: string): string | undefined {
+    if (this.#path === '') return undefined;
+    try {
+      const file = this.#runtime.disk.open(this.#path, 'create');
+      try {
+        file.write(Buffer.from(line), file.size());
+      } finally {
+        file.close();
+      }
+      return undefined;
+    } catch (error) {
+      if (error instanceof DiskError) return error.message;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,7 @@
+/** Recognises the hosts that only programs on this machine can reach. */
+
+const LOOPBACK = /^(?:localhost|127(?:\.\d{1,3}){3}|::1|\[::1\])$/i;
+
+export function isLoopback(host: string): boolean {
+  return LOOPBACK.test(host);
+}

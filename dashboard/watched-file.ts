@@ -1,0 +1,72 @@
+/**
+ * The parsed contents of a file that may change, such as a mounted Secret. It is read again when it
+ * is used, at most every few seconds. If it has become wrong, the last good contents stay.
+ */
+import { ConfigError, decodeFile } from '../config/mod.ts';
+import { DiskError, type Runtime, readBytes, SampledWarning } from '../runtime/mod.ts';
+
+const RELOAD_MS = 2000;
+
+type Machine = Pick<Runtime, 'clock' | 'disk' | 'log'>;
+
+/** Thrown by a parser. The message says what is wrong, and never repeats a password. */
+export class WrongContents extends Error {}
+
+export class WatchedFile<T> {
+  readonly #machine: Machine;
+  readonly #path: string;
+  readonly #parse: (text: string) => T;
+  readonly #warning: SampledWarning;
+  #bytes: Buffer | undefined;
+  #value: T;
+  #readMs: number;
+
+  /** Throws a `ConfigError` if the file is missing or wrong. */
+  constructor(machine: Machine, path: string, parse: (text: string) => T) {
+    this.#machine = machine;
+    this.#path = path;
+    this.#parse = parse;
+    this.#warning = new SampledWarning(machine, 'Keeps the old contents of a file');
+    this.#readMs = machine.clock.monotonicMs();
+    try {
+      this.#value = this.#read();
+    } catch (error) {
+      throw new ConfigError('dashboard', [{ source: path, message: reasonOf(error) }]);
+    }
+  }
+
+  get value(): T {
+    const nowMs = this.#machine.clock.monotonicMs();
+    if (nowMs - this.#readMs < RELOAD_MS) return this.#value;
+    this.#readMs = nowMs;
+    try {
+      this.#value = this.#read();
+    } catch (error) {
+      this.#warning.raise({ path: this.#path, reason: reasonOf(error) });
+    }
+    return this.#value;
+  }
+
+  #read(): T {
+    const { disk } = this.#machine;
+    if (!disk.exists(this.#path)) throw new WrongContents('the file does not exist');
+    const bytes = readBytes(disk, this.#path);
+    if (this.#bytes?.equals(bytes) === true) return this.#value;
+    const value = this.#parse(decodeFile(bytes));
+    this.#bytes = bytes;
+    return value;
+  }
+}
+
+/** A file with one secret. The line end that editors add is not part of it. */
+export function watchSecret(machine: Machine, path: string): WatchedFile<string> {
+  return new WatchedFile(machine, path, (text) => {
+    if (text.trim() === '') throw new WrongContents('the file is empty');
+    return text.replace(/\r?\n$/, '');
+  });
+}
+
+function reasonOf(error: unknown): string {
+  if (error instanceof WrongContents || error instanceof DiskError) return error.message;
+  throw error;
+}

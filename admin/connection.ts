@@ -7,10 +7,10 @@
  * returns plain data, and `apply…` takes that data. A preview may hold addresses that `apply…`
  * connects to, so a server must keep its previews itself and never accept one from a user.
  */
-import { Admin, BrokerInspector, DirectAdmin, MessageSearch, UserAdmin } from '../client/mod.ts';
+import { Admin, BrokerInspector, DirectAdmin, MessageSearch, SurveyClient, UserAdmin } from '../client/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 
-const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 64 };
+const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 512 };
 
 export interface ConnectOptions {
   /** host:port */
@@ -29,6 +29,8 @@ export interface Connection {
   readonly inspector: BrokerInspector;
   readonly search: MessageSearch;
   readonly users: UserAdmin;
+  /** Reads whole tables of one server, on connections that short calls do not share. */
+  readonly survey: SurveyClient;
   /**
    * Receives the current step of a long operation, such as `Reading orders`. To follow a single
    * operation, give it `{ ...connection, onProgress }`.
@@ -46,6 +48,7 @@ export function connect(
     direct: DirectAdmin.start(runtime, LIMITS),
     inspector: BrokerInspector.start(runtime, LIMITS),
     users: UserAdmin.start(runtime, LIMITS),
+    survey: SurveyClient.start(runtime, LIMITS),
     search: MessageSearch.start(runtime, { nameServers }),
   };
   return {

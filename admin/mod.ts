@@ -60,6 +60,8 @@ export {
   listDelayed,
 } from './delayed/delayed-messages.ts';
 export { applyRecall, previewRecall, type RecallPreview } from './delayed/recall.ts';
+export { type ProblemKind, problemTexts } from './findings/problem-texts.ts';
+export { findProblems, type Survey } from './findings/problems.ts';
 export {
   applyGroupDeletion,
   createGroup,
@@ -111,6 +113,7 @@ export {
   traceSteps,
 } from './messages/trace.ts';
 export { type Delivery, type MessageTrack, trackMessage } from './messages/tracking.ts';
+export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export {
   applyTopicDeletion,
   createTopic,

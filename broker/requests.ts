@@ -14,6 +14,7 @@ import type { RuntimeFacts } from './admin/runtime-info.ts';
 import { brokerState } from './admin/state.ts';
 import { staticTopicHandlers } from './admin/static-topic-handlers.ts';
 import { statsHandlers } from './admin/stats-handlers.ts';
+import { summaryHandlers } from './admin/summary-handlers.ts';
 import { topicHandlers } from './admin/topic-handlers.ts';
 import { backupInfo } from './backup/reporting.ts';
 import { clientHandlers } from './clients/client-handlers.ts';
@@ -200,6 +201,17 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
     ...resetHandlers({ config, topics, groups, offsets, store, pop }),
     ...relayHandlers({ config, consumers, groups, topics, store }),
     ...coldReadHandlers({ config, groups, coldReads: parts.pulling.coldReads }),
+    ...summaryHandlers({
+      clock: runtime.clock,
+      topics,
+      groups,
+      consumers,
+      offsets,
+      pop,
+      store,
+      statistics,
+      delivered: parts.delivered,
+    }),
     ...statsHandlers({
       config,
       topics,

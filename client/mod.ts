@@ -35,6 +35,7 @@ export type {
   TopicConsumeStats,
 } from './admin/inspector-answers.ts';
 export { type KeyQuery, MessageSearch } from './admin/message-search.ts';
+export { type ControllerView, SurveyClient } from './admin/survey-client.ts';
 export { UserAdmin, type UserSettings } from './admin/user-admin.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export type { StartFrom } from './consumer/queue-consumer.ts';

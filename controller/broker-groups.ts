@@ -15,6 +15,7 @@ import type {
   RegisterBroker,
   Replica,
 } from './commands.ts';
+import { withElection, withSetChange } from './election-history.ts';
 import { chooseMaster } from './master-choice.ts';
 import { safetyAfterChange } from './safety.ts';
 import { findSyncStateSetRefusal, isSameSet } from './sync-state-set.ts';
@@ -87,7 +88,8 @@ export class BrokerGroups {
     // Version 0.1 refuses the same set, so its epoch must not change.
     const syncStateSetEpoch = group.syncStateSetEpoch + Number(!isSameSet(group, syncStateSet));
     const safety = { ...safetyAfterChange(group, syncStateSet, requiredCopies), syncStateSetEpoch };
-    return this.#put({ ...group, syncStateSet, syncStateSetEpoch, safety });
+    const changed = { ...group, syncStateSet, syncStateSetEpoch, safety };
+    return this.#put(withSetChange(group, changed, command.cause));
   }
 
   #electMaster(command: ElectMaster): Outcome {
@@ -105,13 +107,16 @@ export class BrokerGroups {
       const syncStateSetEpoch = group.syncStateSetEpoch + 1;
       const elected = { masterId, masterEpoch, syncStateSet: [masterId], syncStateSetEpoch };
       const safety = command.safety && { safety: { ...command.safety, syncStateSetEpoch } };
-      return this.#put({ ...group, ...elected, ...safety });
+      return this.#put(withElection(group, { ...group, ...elected, ...safety }, command.cause));
     }
     if (command.brokerId !== undefined) {
       return refused('ElectMasterFailed', 'No replica that is in sync is alive');
     }
     const { masterId: lastMasterId } = group;
-    if (lastMasterId !== undefined) this.#put({ ...group, masterId, masterEpoch, lastMasterId });
+    if (lastMasterId !== undefined) {
+ const ended = { ...group, masterId, masterEpoch, lastMasterId };
+ this.#put(withElection(group, ended, command.cause));
+}
     return refused('MasterNotAvailable', 'No replica that is in sync is alive');
   }
 

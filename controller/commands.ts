@@ -49,6 +49,28 @@ export interface BrokerGroup {
   readonly syncStateSetEpoch: number;
   /** Valid only for its epoch of the set: a controller of version 0.1 keeps it without updates. */
   readonly safety?: Safety & { readonly syncStateSetEpoch: number };
+  /** The oldest comes first. `election-history.ts` has the rules. */
+  readonly history?: readonly GroupEvent[];
+}
+
+/** A change of the master or of the SyncStateSet. */
+export interface GroupEvent {
+  readonly timestamp: number;
+  readonly kind: NonNullable<Cause['kind']> | 'masterLost' | 'joinedSync' | 'leftSync';
+  /** For an election, the new master. */
+  readonly brokerId: number | undefined;
+  readonly formerMasterId?: number | undefined;
+  readonly epoch: number;
+  readonly reason?: string | undefined;
+}
+
+/** When and why the leader proposed a command. It is only for the history. */
+export interface Cause {
+  readonly timestamp: number;
+  readonly kind?: 'elected' | 'handedOver' | 'forcedElection';
+  readonly reason?: string;
+  /** The brokers whose heartbeats the leader received. */
+  readonly heard?: readonly number[];
 }
 
 export interface AlterSyncStateSet {
@@ -61,6 +83,7 @@ export interface AlterSyncStateSet {
   readonly alive: readonly number[];
   /** Absent if the master is RocketMQ's. */
   readonly requiredCopies?: number | undefined;
+  readonly cause?: Cause;
 }
 
 /**
@@ -83,6 +106,7 @@ export interface ElectMaster {
    */
   readonly hasRestarted?: boolean;
   readonly safety?: Safety;
+  readonly cause?: Cause;
 }
 
 export interface ApplyBrokerId {

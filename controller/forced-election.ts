@@ -7,11 +7,14 @@ import { type ForcedElection, forcedElection } from '../protocol/bodies/mod.ts';
 import { type controllerRequests, Failure } from '../protocol/mod.ts';
 import type { Handlers } from '../remoting/mod.ts';
 import type { BrokerGroup } from './commands.ts';
+import { REASONS } from './election-history.ts';
 import { chooseBest } from './election-rules.ts';
 import type { Heartbeat } from './live-brokers.ts';
 import type { ControllerParts } from './parts.ts';
 import { completeReplicas } from './safety.ts';
 import { awaitReadBarrier, orThrow } from './state-access.ts';
+
+const FORCED = { kind: 'forcedElection', reason: REASONS.forced } as const;
 
 export function forcedElectionHandlers(
   parts: ControllerParts,
@@ -29,7 +32,7 @@ export function forcedElectionHandlers(
       const body = forcedElection.encode(describe(parts, group, master));
       if (masterEpoch === undefined) return { body };
       const changed = 'Cannot force the election: the group has had another one since the preview';
-      const outcome = await elections.hold(brokerName, (now) =>
+      const outcome = await elections.hold(brokerName, FORCED, (now) =>
         now.group.masterEpoch === masterEpoch
           ? { master, acceptsLoss: true }
           : new Failure('ElectMasterFailed', changed),

@@ -27,7 +27,7 @@ import { controllerHandlers } from './controller-handlers.ts';
 import { forcedElectionHandlers } from './forced-election.ts';
 import { LiveBrokers } from './live-brokers.ts';
 import { MasterElection } from './master-election.ts';
-import { masterHandlers } from './master-handlers.ts';
+import { historyHandlers, masterHandlers } from './master-handlers.ts';
 import { type ControllerMeter, controllerMeter, observe } from './metrics.ts';
 import type { ControllerParts } from './parts.ts';
 import { Proposals } from './proposals.ts';
@@ -187,6 +187,7 @@ async function listen(
   const handlers = {
     ...brokerHandlers(parts),
     ...masterHandlers(parts),
+    ...historyHandlers(parts),
     ...forcedElectionHandlers(parts),
     ...controllerHandlers(parts),
   };

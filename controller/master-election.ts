@@ -8,8 +8,9 @@ import { brokerRequests, Failure } from '../protocol/mod.ts';
 import type { RemotingClient } from '../remoting/mod.ts';
 import { assert, type Clock, type Log } from '../runtime/mod.ts';
 import type { BrokerGroups, Outcome } from './broker-groups.ts';
-import type { BrokerGroup } from './commands.ts';
+import type { BrokerGroup, Cause } from './commands.ts';
 import type { ControllerConfig } from './config.ts';
+import { REASONS } from './election-history.ts';
 import {
   type Choice,
   chooseBest,
@@ -55,6 +56,11 @@ export interface ElectionRequest {
 /** The result of a decision: a new master, or the reason why there is none. */
 type Decide = (situation: Situation) => Choice | Failure;
 
+/** Why an election is held. */
+type Occasion = Pick<Cause, 'kind' | 'reason'>;
+
+const LOSSES = { 'it is silent': REASONS.silent, 'its connection is closed': REASONS.closed };
+
 /** Elections of a group after its first, by the state of the master that they replaced. */
 type Replacements = Readonly<Record<'alive' | 'lost', number>>;
 
@@ -96,26 +102,28 @@ export class MasterElection {
     for (const group of groups.all) {
       if (live.hasMaster(group)) this.#replaceIfStalled(group, nowMs);
       else if (!isNew || live.isSurelyLost(group.brokerName, group.masterId)) {
-        if (this.#needsElection(group)) this.#begin(group, (it) => this.#replaceDead(it));
+        if (this.#needsElection(group)) this.#replace(group, REASONS.notAlive);
       }
     }
   }
 
   /** Brokers have died, or have lost their connection to this controller. */
-  onBrokersLost(brokers: readonly Heartbeat[], reason: string): void {
+  onBrokersLost(brokers: readonly Heartbeat[], reason: keyof typeof LOSSES): void {
     const { groups, isLeader, log } = this.#parts;
     for (const broker of brokers) {
       const { brokerName, brokerId, address } = broker;
       log.warn('Lost a broker', { brokerName, brokerId, address, reason });
       const group = groups.find(brokerName);
       if (!isLeader() || group === undefined || !isMasterOf(group, broker)) continue;
-      this.#begin(group, (situation) => this.#replaceDead(situation));
+      this.#replace(group, LOSSES[reason]);
     }
   }
 
   /** Elects a master at the request of a broker or a person, and notifies the brokers. */
   async elect({ brokerName, brokerId, isDesignated }: ElectionRequest): Promise<Outcome> {
-    const outcome = await this.hold(brokerName, (situation) => {
+    const occasion: Occasion =
+ isDesignated === true ? { kind: 'handedOver', reason: REASONS.requested } : { reason: REASONS.notAlive };
+    const outcome = await this.hold(brokerName, occasion, (situation) => {
       if (isDesignated === true) return this.#designate(situation, brokerId);
       return this.#replaceDead(withFirstBroker(situation, brokerId));
     });
@@ -133,7 +141,8 @@ export class MasterElection {
     const { groups } = this.#parts;
     const before = groups.find(brokerName);
     if (before !== undefined && endsTerm(before, registeredId)) {
-      await this.hold(brokerName, (situation) =>
+      const reason = before.masterId === registeredId ? REASONS.restarted : REASONS.betterLog;
+      await this.hold(brokerName, { reason }, (situation) =>
         endsTerm(situation.group, registeredId)
           ? this.#choose(withRestarted(situation, registeredId))
           : masterStays(situation.group),
@@ -145,24 +154,25 @@ export class MasterElection {
   }
 
   /** Holds an election with the current state. `MasterNotAvailable` ends the master's term. */
-  hold(brokerName: string, decide: Decide): Promise<Outcome> {
-    const { groups, proposals } = this.#parts;
+  hold(brokerName: string, occasion: Occasion, decide: Decide): Promise<Outcome> {
+    const { clock, groups, proposals } = this.#parts;
     return proposals.decide(brokerName, async (propose) => {
       const group = groups.find(brokerName);
       if (group === undefined) return new Failure('BrokerNotRegistered', UNKNOWN_GROUP);
       const situation = this.#situationOf(group);
       const choice = decide(situation);
-      if (!(choice instanceof Failure)) return this.#record(situation, choice, propose);
+      const cause = { timestamp: clock.wallMs(), ...occasionIn(group, occasion) };
+      if (!(choice instanceof Failure)) return this.#record(situation, choice, cause, propose);
       const hasEnded = choice.name === 'MasterNotAvailable' && group.masterId !== undefined;
-      if (hasEnded) await propose(commandWithoutMaster(group));
+      if (hasEnded) await propose({ ...commandWithoutMaster(group), cause });
       return choice;
     });
   }
 
-  async #record(situation: Situation, choice: Choice, propose: Propose): Promise<BrokerGroup> {
-    const { client, clock, config, live, log } = this.#parts;
+  async #record(situation: Situation, choice: Choice, cause: Cause, propose: Propose): Promise<BrokerGroup> {
+    const { client, config, live, log } = this.#parts;
     const former = live.hasMaster(situation.group) ? 'alive' : 'lost';
-    const group = await propose(commandFor(situation, choice, clock.wallMs()));
+    const group = await propose({ ...commandFor(situation, choice, cause.timestamp), cause });
     const { master, acceptsLoss } = choice;
     assert(!(group instanceof Failure) && group.masterId === master.brokerId, 'the chosen master');
     const { brokerName, masterEpoch, masterId, syncStateSet, syncStateSetEpoch } = group;
@@ -251,17 +261,21 @@ export class MasterElection {
     const { brokerName, masterId } = group;
     const master = this.#stalled.findSuccessor(group, live.of(brokerName), nowMs);
     if (master === undefined) return;
-    this.#begin(group, (now) => {
+    this.#begin(group, { reason: REASONS.stalled }, (now) => {
       if (now.group !== group) return masterStays(now.group);
       log.warn('The master reaches too few replicas: trying another one', { brokerName, masterId });
       return { master, acceptsLoss: false };
     });
   }
 
-  #begin({ brokerName }: BrokerGroup, decide: Decide): void {
+  #replace(group: BrokerGroup, reason: string): void {
+ this.#begin(group, { reason }, (situation) => this.#replaceDead(situation));
+}
+
+  #begin({ brokerName }: BrokerGroup, occasion: Occasion, decide: Decide): void {
     if (this.#underWay.has(brokerName)) return;
     this.#underWay.add(brokerName);
-    void this.hold(brokerName, decide)
+    void this.hold(brokerName, occasion, decide)
       .catch((error: unknown) => {
         // This controller has lost the leadership: the next leader holds the election.
         if (!(error instanceof Failure)) throw error;
@@ -271,6 +285,12 @@ export class MasterElection {
 }
 
 const UNKNOWN_GROUP = 'Broker metadata is not existed';
+
+/** Without a master there is no hand-over and no loss, whatever has started the election. */
+function occasionIn({ masterEpoch, masterId }: BrokerGroup, occasion: Occasion): Occasion {
+  if (masterId !== undefined || occasion.kind === 'forcedElection') return occasion;
+  return { reason: masterEpoch === 0 ? REASONS.first : REASONS.noMaster };
+}
 
 function endsTerm(group: BrokerGroup, registeredId: number): boolean {
   const { isBlank, masterStartId } = safetyOf(group);

@@ -2,6 +2,7 @@
 import {
   brokerNames,
   brokerReplicas,
+  electionHistory,
   electMasterAnswer,
   syncStateSet,
 } from '../protocol/bodies/mod.ts';
@@ -22,7 +23,7 @@ export function masterHandlers(
   | 'CONTROLLER_GET_REPLICA_INFO'
   | 'CONTROLLER_GET_SYNC_STATE_DATA'
 > {
-  const { propose, elections, groups, live } = parts;
+  const { clock, propose, elections, groups, live } = parts;
   return {
     CONTROLLER_ALTER_SYNC_STATE_SET: async ({ header, body }) => {
       const { brokerName = '', masterBrokerId: masterId = 0, masterEpoch = 0 } = header;
@@ -34,9 +35,9 @@ export function masterHandlers(
       const alive =
         requiredCopies === undefined ? [...live.idsOf(brokerName), ...present] : asked.syncStateSet;
       const kind = 'alter-sync-state-set';
-      const group = orThrow(
-        await propose({ kind, brokerName, masterId, masterEpoch, ...asked, alive, requiredCopies }),
-      );
+      const cause = { timestamp: clock.wallMs(), heard: live.idsOf(brokerName) };
+      const change = { brokerName, masterId, masterEpoch, ...asked, alive, requiredCopies, cause };
+      const group = orThrow(await propose({ kind, ...change }));
       return {
         header: { newSyncStateSetEpoch: group.syncStateSetEpoch, ...safetyFieldsOf(group) },
         body: syncStateSet.encode(group),
@@ -85,6 +86,20 @@ export function masterHandlers(
         found.map((group) => [group.brokerName, replicasOf(group, live.isAlive.bind(live))]),
       );
       return { body: brokerReplicas.encode({ replicasInfoTable }) };
+    },
+  };
+}
+
+export function historyHandlers(
+  parts: ControllerParts,
+): Pick<Handlers<typeof controllerRequests>, 'CONTROLLER_GET_ELECTION_HISTORY'> {
+  return {
+    CONTROLLER_GET_ELECTION_HISTORY: async () => {
+      await awaitReadBarrier(parts);
+      const entries = parts.groups.all.map(({ brokerName, clusterName, history = [] }) => {
+        return [brokerName, { cluster: clusterName, events: history }] as const;
+      });
+      return { body: electionHistory.encode({ groups: new Map(entries) }) };
     },
   };
 }

@@ -74,6 +74,7 @@ export {
   parseLenient,
   printJson,
 } from './json/json.ts';
+export { splitList } from './json/json-split.ts';
 export { copyUnescaped } from './json/json-unescape.ts';
 export {
   type BatchItem,

@@ -60,12 +60,7 @@ export function stateOf({
 }
 
 function summaryOf(status: BrokerStatus): BrokerSummary {
-  const { cluster, brokerName, brokerId, address, runtimeInfo: info, error } = status;
-  const value = (key: string): number | null => numberOrNull(info?.get(key));
-  const today = (direction: 'Put' | 'Get'): number | null => {
-    const total = value(`msg${direction}TotalTodayNow`);
-    return total === null ? null : total - (value(`msg${direction}TotalTodayMorning`) ?? 0);
-  };
+  const { cluster, brokerName, brokerId, address, runtimeInfo, error } = status;
   return {
     cluster,
     brokerName,
@@ -73,6 +68,20 @@ function summaryOf(status: BrokerStatus): BrokerSummary {
     address,
     state: stateOf(status),
     error: error?.message ?? null,
+    ...figuresOf(runtimeInfo),
+  };
+}
+
+/** The figures in a broker's description of itself. */
+export function figuresOf(
+  info: BrokerStatus['runtimeInfo'],
+): Omit<BrokerSummary, keyof BrokerProcess | 'state' | 'error'> {
+  const value = (key: string): number | null => numberOrNull(info?.get(key));
+  const today = (direction: 'Put' | 'Get'): number | null => {
+    const total = value(`msg${direction}TotalTodayNow`);
+    return total === null ? null : total - (value(`msg${direction}TotalTodayMorning`) ?? 0);
+  };
+  return {
     version: info?.get('brokerVersionDesc') ?? null,
     inPerSecond: currentRate(info?.get('putTps')),
     outPerSecond: currentRate(info?.get('getTransferredTps') ?? info?.get('getTransferedTps')),

@@ -5,6 +5,7 @@
 import type { TopicSummary } from '../topics/list.ts';
 
 export interface Tables {
+  /** When the oldest of the figures was read. */
   readonly timestamp: number;
   /** Sorted by name; includes retry, dead-letter and system topics. */
   readonly topics: readonly TopicRow[];

@@ -37,6 +37,8 @@ export interface BrokerGroup {
   readonly epoch: number | null;
   /** How many brokers the group can lose now and still have every acknowledged message. */
   readonly lossesTolerated: number | null;
+  /** With fewer brokers in sync, including the master, it refuses messages. */
+  readonly inSyncMin: number | null;
   /** Sorted by id. Includes brokers that have stopped answering. */
   readonly replicas: readonly Replica[];
 }
@@ -45,6 +47,9 @@ export interface Replica extends Server {
   /** The id that stays when the master changes, such as the id from the controllers. */
   readonly id: number;
   readonly isMaster: boolean;
+  /** Whether a name server lists it. */
+  readonly isInRoutes: boolean;
+  readonly implementation: BrokerGroup['implementation'];
   readonly state: BrokerState;
   readonly isInSync: boolean | null;
   readonly behindBytes: number | null;

@@ -12,13 +12,17 @@ export interface TopicSummary {
 /** All topics, sorted by name. */
 export async function listTopics({ admin }: Connection): Promise<TopicSummary[]> {
   const [names, { clusters, brokers }] = await Promise.all([admin.topics(), admin.clusterInfo()]);
-  // Brokers create topics that are named after them and after their cluster.
-  const own = new Set([
-    ...clusters.keys(),
-    ...brokers.keys(),
-    ...[...clusters.keys()].map(replyTopic),
-  ]);
-  return names.map((topic) => ({ topic, kind: own.has(topic) ? 'system' : kindOf(topic) }));
+  const kindOfTopic = topicKinds(new Set(clusters.keys()), [...brokers.keys()]);
+  return names.map((topic) => ({ topic, kind: kindOfTopic(topic) }));
+}
+
+/** Tells the kind of a topic. Brokers create topics that are named after them and their cluster. */
+export function topicKinds(
+  clusters: ReadonlySet<string>,
+  brokerNames: readonly string[],
+): (topic: string) => TopicSummary['kind'] {
+  const own = new Set([...clusters, ...brokerNames, ...Array.from(clusters, replyTopic)]);
+  return (topic) => (own.has(topic) ? 'system' : kindOf(topic));
 }
 
 /** The existing topic that a mistyped name probably stands for. */

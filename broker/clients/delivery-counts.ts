@@ -62,6 +62,11 @@ export class DeliveryCounts {
     return this.#pairs.get(topic)?.get(group);
   }
 
+  /** The groups that have received messages of a topic. */
+  groupsOf(topic: string): Iterable<string> {
+    return this.#pairs.get(topic)?.keys() ?? [];
+  }
+
   forgetTopic(topic: string): void {
     this.#pairCount -= this.#pairs.get(topic)?.size ?? 0;
     this.#pairs.delete(topic);

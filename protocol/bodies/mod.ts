@@ -9,4 +9,5 @@ export * from './registration.ts';
 export * from './route.ts';
 export * from './shared-types.ts';
 export * from './slave-progress.ts';
+export * from './survey.ts';
 export * from './topics.ts';

@@ -3,7 +3,6 @@
 const [QUOTE, APOSTROPHE, BACKSLASH, COMMA, OPEN, CLOSE] = Buffer.from('"\'\\,{}');
 /** Turns a square bracket into a brace. */
 const BRACE_BIT = 0x20;
-const TABLE_END = Buffer.from('}}');
 /** The depth of the table's entries. */
 const IN_TABLE = 2;
 
@@ -12,13 +11,21 @@ const IN_TABLE = 2;
  * body has the remaining entries and all other members. The table is only recognized as brokers
  * write it, without white space after its name; otherwise the body stays whole.
  */
-export function* splitTable(bytes: Buffer, name: string, partBytes: number): Generator<Buffer> {
-  const opening = Buffer.from(`"${name}":{`);
+export function splitTable(bytes: Buffer, name: string, partBytes: number): Generator<Buffer> {
+  return split(bytes, Buffer.from(`"${name}":{`), Buffer.from('}}'), partBytes);
+}
+
+/** Like `splitTable`, for a member that is a list. */
+export function splitList(bytes: Buffer, name: string, partBytes: number): Generator<Buffer> {
+  return split(bytes, Buffer.from(`"${name}":[`), Buffer.from(']}'), partBytes);
+}
+
+function* split(bytes: Buffer, opening: Buffer, end: Buffer, partBytes: number): Generator<Buffer> {
   const start = findTable(bytes, opening);
   const head = Buffer.concat([Buffer.from('{'), opening]);
   let from = start;
   for (let cut = findCut(bytes, from, partBytes); cut >= 0; cut = findCut(bytes, from, partBytes)) {
-    yield Buffer.concat([head, bytes.subarray(from, cut), TABLE_END]);
+    yield Buffer.concat([head, bytes.subarray(from, cut), end]);
     from = cut + 1;
   }
   yield from === start ? bytes : Buffer.concat([bytes.subarray(0, start), bytes.subarray(from)]);

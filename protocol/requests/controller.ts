@@ -182,4 +182,13 @@ export const controllerRequests = {
     request: header({ brokerName: text, brokerId: optional(long), masterEpoch: optional(int) }),
     response: nothing,
   },
+  /** Only in Gantry. */
+  CONTROLLER_GET_ELECTION_HISTORY: {
+    code: 52_012,
+    doc: 'All broker groups, with the times and reasons of their last elections and changes of replicas.',
+    servedBy,
+    actions: ['get'],
+    request: nothing,
+    response: nothing,
+  },
 } as const satisfies RequestTable;

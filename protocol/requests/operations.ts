@@ -205,6 +205,17 @@ export const operationRequests = {
     response: header({ masterBrokerId: long }),
   },
   /** Only in Gantry. */
+  GET_BROKER_SUMMARY: {
+    code: 52_011,
+    doc: 'Sizes, rates, members and lag of all topics and groups, in pages, for dashboards.',
+    servedBy,
+    actions: ['get'],
+    /** Without a cursor, the first page. */
+    request: header({ cursor: optional(text) }),
+    /** The cursor of the next page, which can be used once. The last page has none. */
+    response: header({ cursor: optional(text) }),
+  },
+  /** Only in Gantry. */
   PREPARE_REPLICA: {
     code: 52_004,
     doc: 'Before a replica connects: the master keeps its metadata in the log, and says where that is.',

@@ -1,0 +1,86 @@
+/**
+ * Problems of consumer groups. A group has at most one finding about its lag, and one about its dead
+ * letters. Only the worst groups of each kind are named; the others are counted.
+ */
+import { deadLetterTopic, isDeadLetterTopic } from '../../protocol/mod.ts';
+import type { GroupRow, Tables } from '../survey/tables.ts';
+import type { Topology } from '../survey/topology.ts';
+import { type Facts, type Finding, findingOf } from './finding.ts';
+import { type ProblemKind, problemTexts } from './problem-texts.ts';
+
+const NAMED_MAX = 5;
+/** As in the alert GantryConsumerLag. */
+const LAG_MS_MAX = 10 * 60_000;
+/** A message is about to expire after this share of its retention. */
+const EXPIRING_RATIO = 0.9;
+
+/** For each kind, the kind that counts the groups that are not named. */
+const REST = {
+  messagesExpiring: 'moreGroupsBehind',
+  groupDisabled: 'moreGroupsBehind',
+  groupWithoutMembers: 'moreGroupsBehind',
+  groupBehind: 'moreGroupsBehind',
+  groupIdle: 'moreGroupsIdle',
+  deadLettersArriving: 'moreDeadLetters',
+  deadLetters: 'moreDeadLetters',
+} as const satisfies Partial<Record<ProblemKind, ProblemKind>>;
+
+type Kind = keyof typeof REST;
+
+export function findGroupProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
+  const retentionMs = shortestRetentionMs(topology);
+  const growing = tables.topics.filter((it) => it.inPerSecond && isDeadLetterTopic(it.topic));
+  const growingNames = new Set(growing.map(({ topic }) => topic));
+  const behind = tables.groups.filter(({ lag }) => lag).toSorted(byLag);
+  const failing = tables.groups
+    .filter(({ deadLetters }) => deadLetters)
+    .toSorted((left, right) => (right.deadLetters ?? 0) - (left.deadLetters ?? 0));
+  const byKind = [
+    ...Map.groupBy(behind, (row) => findLagKind(row, retentionMs)),
+    ...Map.groupBy(failing, ({ group }): Kind => {
+      return growingNames.has(deadLetterTopic(group)) ? 'deadLettersArriving' : 'deadLetters';
+    }),
+  ];
+  const findings: Finding<ProblemKind>[] = [];
+  const rest = new Map<ProblemKind, number>();
+  for (const [kind, rows] of byKind) {
+    if (kind === undefined) continue;
+    for (const row of rows.slice(0, NAMED_MAX)) {
+      const subject = { type: 'group', name: row.group } as const;
+      findings.push(findingOf(problemTexts, kind, subject, factsOf(row, retentionMs)));
+    }
+    const unnamed = rows.length - NAMED_MAX;
+    if (unnamed > 0) rest.set(REST[kind], (rest.get(REST[kind]) ?? 0) + unnamed);
+  }
+  for (const [kind, count] of rest) {
+    findings.push(findingOf(problemTexts, kind, { type: 'cluster', name: '' }, { count }));
+  }
+  return findings;
+}
+
+/** With a retention of 0, the size of the log's files decides when messages are removed. */
+function shortestRetentionMs({ brokerGroups }: Topology): number | null {
+  const masters = brokerGroups.flatMap(({ replicas }) => replicas.filter((it) => it.isMaster));
+  const times = masters.flatMap(({ retentionMs }) => retentionMs || []);
+  return times.length === 0 ? null : Math.min(...times);
+}
+
+function byLag(left: GroupRow, right: GroupRow): number {
+  return (right.lagMs ?? 0) - (left.lagMs ?? 0) || (right.lag ?? 0) - (left.lag ?? 0);
+}
+
+/** For a group that has lag. */
+function findLagKind(row: GroupRow, retentionMs: number | null): Kind | undefined {
+  const { isEnabled, members } = row;
+  const lagMs = row.lagMs ?? 0;
+  if (retentionMs !== null && lagMs > retentionMs * EXPIRING_RATIO) return 'messagesExpiring';
+  if (!isEnabled) return 'groupDisabled';
+  if (lagMs > LAG_MS_MAX) return members === 0 ? 'groupWithoutMembers' : 'groupBehind';
+  return members === 0 ? 'groupIdle' : undefined;
+}
+
+function factsOf({ group, lag, lagMs, deadLetters }: GroupRow, retentionMs: number | null): Facts {
+  const figures = Object.entries({ lag, lagMs, deadLetters, retentionMs });
+  const known = figures.flatMap(([name, value]) => (value === null ? [] : [[name, value] as const]));
+  return { group, ...Object.fromEntries(known) };
+}

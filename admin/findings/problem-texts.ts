@@ -1,0 +1,168 @@
+/**
+ * The problems that a survey can show. Among those of one severity, earlier rows are listed first,
+ * so a cause comes before its effects. The texts hold on Kubernetes and on plain machines.
+ */
+import type { FindingRow } from './finding.ts';
+
+export const problemTexts = {
+  noNameServer: {
+    severity: 'critical',
+    summary: 'No name server answers: {error}',
+    advice:
+      'Check the addresses, TLS and the user, or start a name server. Do not restart clients meanwhile: they would lose their routes.',
+  },
+  noBroker: {
+    severity: 'critical',
+    summary: 'No broker is registered with the name servers.',
+    advice: 'Start the brokers. If they run, check their namesrvAddr and their logs.',
+  },
+  noControllerLeader: {
+    severity: 'critical',
+    summary: 'The controllers have no leader; {answering} of {controllers} answer.',
+    advice:
+      'No master can be elected until more than half of them run and reach each other. Do not restart brokers meanwhile.',
+  },
+  brokerDown: {
+    severity: 'critical',
+    summary: 'The master of {brokerName} at {address} does not answer: {error}',
+    advice: 'Its group takes no messages. Read the log of the broker, and start it again.',
+  },
+  noMaster: {
+    severity: 'critical',
+    summary: 'Broker group {brokerName} has no master; {answering} of {brokers} brokers answer.',
+    advice:
+      'It takes no messages. Bring back the master, or a broker that was in sync, with its data.',
+  },
+  tooFewInSync: {
+    severity: 'critical',
+    summary: 'Broker group {brokerName} refuses messages: {inSync} in sync, {needed} needed.',
+    advice: 'Bring back a replica. Do not restart the master meanwhile.',
+  },
+  diskFull: {
+    severity: 'critical',
+    summary: 'The disk of {brokerName} at {address} is {usedRatio} full: too full for sends.',
+    advice: 'Enlarge the disk now, or keep messages for a shorter time.',
+  },
+  diskAlmostFull: {
+    severity: 'critical',
+    summary: 'The disk of {brokerName} at {address} is {usedRatio} full.',
+    advice: 'By default a broker refuses messages above 90 %. Enlarge the disk now.',
+  },
+  messagesExpiring: {
+    severity: 'critical',
+    summary:
+      'Group {group} may lose messages: its oldest has waited {lagMs}, and brokers keep them for {retentionMs}.',
+    advice: 'Start more consumers, or keep messages for longer until the group has caught up.',
+  },
+  nameServerDown: {
+    severity: 'warning',
+    summary: 'Name server {address} does not answer: {error}',
+    advice: 'Clients use the others. Read its log and start it again; nothing is lost.',
+  },
+  controllerDown: {
+    severity: 'warning',
+    summary: 'Controller {address} does not answer: {error}',
+    advice: 'Read its log and start it again. Without a majority, no master can be elected.',
+  },
+  replicaDown: {
+    severity: 'warning',
+    summary: 'Replica {id} of {brokerName} at {address} does not answer: {error}',
+    advice: 'One more fault may stop the group. Read the log of the broker, and start it again.',
+  },
+  masterReadOnly: {
+    severity: 'warning',
+    summary: 'The master of {brokerName} at {address} takes no messages.',
+    advice:
+      'This is normal while the group is being removed. Otherwise check its disk and its brokerPermission.',
+  },
+  masterNotInRoutes: {
+    severity: 'warning',
+    summary: 'The master of {brokerName} at {address} runs, but no name server lists it.',
+    advice: 'Clients cannot find it. Check its namesrvAddr and the network to the name servers.',
+  },
+  replicaOutOfSync: {
+    severity: 'warning',
+    summary: 'Replica {id} of {brokerName} at {address} is not in sync.',
+    advice: 'A new or restarted broker must copy the log first. Otherwise its log says why.',
+  },
+  replicaBehind: {
+    severity: 'warning',
+    summary: 'Replica {id} of {brokerName} at {address} is {behindBytes} behind.',
+    advice: 'If the figure falls, wait. Otherwise its disk or network is slower than the producers.',
+  },
+  frequentElections: {
+    severity: 'warning',
+    summary: 'Broker group {brokerName} has had {elections} elections within {periodMs}.',
+    advice:
+      'Each one makes senders wait. Check the masters for lack of memory or processor time, stalled disks and network faults.',
+  },
+  diskFilling: {
+    severity: 'warning',
+    summary: 'The disk of {brokerName} at {address} is {usedRatio} full.',
+    advice:
+      'By default a broker deletes messages early above 85 %. Enlarge the disk, or keep messages for a shorter time.',
+  },
+  figuresMissing: {
+    severity: 'warning',
+    summary: 'The topics and groups of {brokerName} cannot be read: {error}',
+    advice: 'Lag and rates are incomplete. Check the load of the broker and the rights of the user.',
+  },
+  groupDisabled: {
+    severity: 'warning',
+    summary: 'Group {group} is disabled, and its lag is {lag}.',
+    advice: 'Enable the group, or delete it if nobody needs it.',
+  },
+  groupWithoutMembers: {
+    severity: 'warning',
+    summary: 'Group {group} has no members, and its lag is {lag}.',
+    advice: 'Start its consumers, or delete the group if nobody needs it.',
+  },
+  groupBehind: {
+    severity: 'warning',
+    summary: 'Group {group} is {lagMs} behind, with a lag of {lag}.',
+    advice:
+      'If all queues are behind, start more consumers. If only one is, its consumer fails or hangs.',
+  },
+  moreGroupsBehind: {
+    severity: 'warning',
+    summary: 'More groups are behind: {count}.',
+    advice: 'Sort the list of groups by lag to see them.',
+  },
+  deadLettersArriving: {
+    severity: 'warning',
+    summary: 'Group {group} is giving up messages; its dead letters number {deadLetters}.',
+    advice: 'The log of its consumers says why they fail. Fix that, then resend the dead letters.',
+  },
+  moreBrokerProblems: {
+    severity: 'warning',
+    summary: 'More problems of servers are not listed: {count}.',
+    advice: 'The list of brokers shows the state of each.',
+  },
+  groupIdle: {
+    severity: 'info',
+    summary: 'Group {group} has no members at the moment, and its lag is {lag}.',
+    advice: 'Nothing is wrong if its consumers start again soon.',
+  },
+  moreGroupsIdle: {
+    severity: 'info',
+    summary: 'More groups have lag and no members: {count}.',
+    advice: 'Sort the list of groups by lag to see them.',
+  },
+  deadLetters: {
+    severity: 'info',
+    summary: 'Group {group} has dead letters: {deadLetters}.',
+    advice: 'Resend them once the cause is fixed. Otherwise they expire like other messages.',
+  },
+  moreDeadLetters: {
+    severity: 'info',
+    summary: 'More groups have dead letters: {count}.',
+    advice: 'Sort the list of groups by dead letters to see them.',
+  },
+  mixedVersions: {
+    severity: 'info',
+    summary: 'The brokers run different versions: {versions}.',
+    advice: 'This is normal during an upgrade or a migration. Finish it.',
+  },
+} as const satisfies Record<string, FindingRow>;
+
+export type ProblemKind = keyof typeof problemTexts;

@@ -1,0 +1,36 @@
+/**
+ * What is wrong in a cluster, judged from one survey. Unlike an alert, a finding does not wait: it
+ * also shows a problem that will be over in a moment, such as a replica that is restarting.
+ */
+import type { Tables } from '../survey/tables.ts';
+import type { Topology } from '../survey/topology.ts';
+import { bySeverity, type Finding, findingOf } from './finding.ts';
+import { findGroupProblems } from './group-problems.ts';
+import { type ProblemKind, problemTexts } from './problem-texts.ts';
+import { findServerProblems } from './server-problems.ts';
+
+const OF_SERVERS_MAX = 30;
+const KINDS = Object.keys(problemTexts);
+
+export interface Survey {
+  readonly topology: Topology;
+  /** Without them, only the servers are judged. */
+  readonly tables?: Tables | null | undefined;
+}
+
+/** The worst comes first. There are fewer than 70, however large the cluster is. */
+export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>[] {
+  const ofServers = findServerProblems(topology, tables?.gaps ?? []).toSorted(byUrgency);
+  const findings = ofServers.slice(0, OF_SERVERS_MAX);
+  const count = ofServers.length - findings.length;
+  if (count > 0) {
+    const subject = { type: 'cluster', name: '' } as const;
+    findings.push(findingOf(problemTexts, 'moreBrokerProblems', subject, { count }));
+  }
+  if (tables) findings.push(...findGroupProblems(topology, tables));
+  return findings.toSorted(byUrgency);
+}
+
+function byUrgency(left: Finding, right: Finding): number {
+  return bySeverity(left, right) || KINDS.indexOf(left.kind) - KINDS.indexOf(right.kind);
+}

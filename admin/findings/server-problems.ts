@@ -1,0 +1,126 @@
+/** Problems of name servers, controllers and brokers. The thresholds are those of the alerts. */
+import { findWorkingMaster } from '../survey/replica-events.ts';
+import type { Gap } from '../survey/tables.ts';
+import type { BrokerGroup, Replica, Server, Topology } from '../survey/topology.ts';
+import { type Facts, type Finding, findingOf } from './finding.ts';
+import { type ProblemKind, problemTexts } from './problem-texts.ts';
+
+const BEHIND_BYTES_MAX = 64 * 2 ** 20;
+const DISK_LEVELS = [
+  ['diskFull', 0.9],
+  ['diskAlmostFull', 0.88],
+  ['diskFilling', 0.8],
+] as const;
+const ELECTIONS = { periodMs: 30 * 60_000, afterLosses: 3, ofAnyKind: 10 };
+
+type Problem = readonly [kind: ProblemKind, facts: Facts];
+
+export function findServerProblems(
+  topology: Topology,
+  gaps: readonly Gap[],
+): Finding<ProblemKind>[] {
+  const ofCluster = [
+    ...nameServerProblems(topology),
+    ...controllerProblems(topology),
+    ...versionProblems(topology),
+  ].map(([kind, facts]) => findingOf(problemTexts, kind, { type: 'cluster', name: '' }, facts));
+  const ofGroups = topology.brokerGroups.flatMap((group) => {
+    const { brokerName } = group;
+    const subject = { type: 'brokerGroup', name: brokerName } as const;
+    return [
+      ...masterProblems(group, gaps),
+      ...group.replicas.flatMap((replica) => replicaProblems(group, replica)),
+      ...group.replicas.flatMap(diskProblems),
+      ...electionProblems(topology, brokerName),
+    ].map(([kind, facts]) => findingOf(problemTexts, kind, subject, { brokerName, ...facts }));
+  });
+  return [...ofCluster, ...ofGroups];
+}
+
+function nameServerProblems({ brokerGroups, nameServers }: Topology): Problem[] {
+  const silent = silentOf(nameServers);
+  if (silent.length === nameServers.length) {
+    return [['noNameServer', { error: silent[0]?.error ?? 'none is configured' }]];
+  }
+  const problems = silent.map((facts): Problem => ['nameServerDown', facts]);
+  return brokerGroups.length === 0 ? [['noBroker', {}], ...problems] : problems;
+}
+
+function controllerProblems({ controllers }: Topology): Problem[] {
+  const silent = silentOf(controllers);
+  const problems = silent.map((facts): Problem => ['controllerDown', facts]);
+  if (controllers.length === 0 || controllers.some(({ isLeader }) => isLeader)) return problems;
+  const facts = { answering: controllers.length - silent.length, controllers: controllers.length };
+  return [['noControllerLeader', facts], ...problems];
+}
+
+function versionProblems({ brokerGroups }: Topology): Problem[] {
+  const names = brokerGroups.flatMap(({ replicas }) =>
+    replicas.flatMap(({ implementation, version }) => {
+      if (version === null) return [];
+      const number = version.replace(/^V/, '').replaceAll('_', '.');
+      return implementation === 'gantry' ? 'Gantry' : `RocketMQ ${number}`;
+    }),
+  );
+  const versions = [...new Set(names)].toSorted();
+  return versions.length > 1 ? [['mixedVersions', { versions: versions.join(', ') }]] : [];
+}
+
+function masterProblems(group: BrokerGroup, gaps: readonly Gap[]): Problem[] {
+  const { brokerName, inSyncMin: needed, replicas } = group;
+  const master = findWorkingMaster(group);
+  if (master === undefined) {
+    const [lost] = silentOf(replicas.filter(({ isMaster }) => isMaster));
+    const answering = replicas.length - silentOf(replicas).length;
+    return [lost ? ['brokerDown', lost] : ['noMaster', { answering, brokers: replicas.length }]];
+  }
+  const { address } = master;
+  const problems: Problem[] = [];
+  // A replica whose state is not known may be in sync.
+  const inSync = replicas.filter((it) => it.error === null && it.isInSync !== false).length;
+  if (needed !== null && inSync < needed) problems.push(['tooFewInSync', { inSync, needed }]);
+  if (master.state === 'read only') problems.push(['masterReadOnly', { address }]);
+  if (!master.isInRoutes) problems.push(['masterNotInRoutes', { address }]);
+  const gap = gaps.find((it) => it.brokerName === brokerName);
+  if (gap !== undefined) problems.push(['figuresMissing', { error: gap.error }]);
+  return problems;
+}
+
+function replicaProblems(group: BrokerGroup, replica: Replica): Problem[] {
+  const { address, behindBytes, error, id, isInSync, isMaster } = replica;
+  if (isMaster) return [];
+  if (error !== null) return [['replicaDown', { id, address, error }]];
+  if (findWorkingMaster(group) === undefined) return [];
+  if (behindBytes !== null && behindBytes > BEHIND_BYTES_MAX) {
+    return [['replicaBehind', { id, address, behindBytes }]];
+  }
+  return isInSync === false ? [['replicaOutOfSync', { id, address }]] : [];
+}
+
+function diskProblems({ address, diskUsedRatio }: Replica): Problem[] {
+  const usedRatio = diskUsedRatio ?? 0;
+  const level = DISK_LEVELS.find(([, ratio]) => usedRatio > ratio);
+  return level === undefined ? [] : [[level[0], { address, usedRatio }]];
+}
+
+function electionProblems({ events, timestamp }: Topology, brokerName: string): Problem[] {
+  const { afterLosses, ofAnyKind, periodMs } = ELECTIONS;
+  const recent = events.filter(
+    (event) => event.brokerName === brokerName && timestamp - event.timestamp < periodMs,
+  );
+  const count = (kind: string, isRecorded: boolean): number =>
+    recent.filter(
+      (it) => it.kind === kind && it.isRecorded === isRecorded && it.formerMasterId !== null,
+    ).length;
+  // An inferred election may have been a hand-over, unless a reading saw the loss.
+  const inferred = count('elected', false);
+  const losses = count('elected', true) + Math.min(inferred, count('masterLost', false));
+  const planned = count('handedOver', true) + count('forcedElection', true);
+  const elections = count('elected', true) + inferred + planned;
+  const isFrequent = losses >= afterLosses || elections >= ofAnyKind;
+  return isFrequent ? [['frequentElections', { elections, periodMs }]] : [];
+}
+
+function silentOf(servers: readonly Server[]): { address: string; error: string }[] {
+  return servers.flatMap(({ address, error }) => (error === null ? [] : [{ address, error }]));
+}

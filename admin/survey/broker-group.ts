@@ -1,0 +1,149 @@
+/**
+ * Describes one broker group from the answers of its brokers. Controllers or a DLedger master say who
+ * the master is and who is in sync; without their answer, the routes and the brokers themselves do.
+ */
+import { type BrokerState, figuresOf } from '../brokers/status.ts';
+import type { BrokerGroup, Replica } from './topology.ts';
+import type { GroupSettings, WatchedBroker } from './watched-broker.ts';
+import type { Members } from './watched-controllers.ts';
+
+/** The ends of two logs can be compared only if they were read at almost the same time. */
+const SAME_TIME_MS = 250;
+
+interface Roles {
+  readonly mode: BrokerGroup['mode'];
+  readonly master: WatchedBroker | undefined;
+  /** Undefined if it is not known. */
+  readonly inSync: ReadonlySet<WatchedBroker> | undefined;
+}
+
+/** `brokers` has at least one item. */
+export function describeGroup(
+  brokers: readonly WatchedBroker[],
+  members: Members | undefined,
+): BrokerGroup {
+  const master =
+    members === undefined
+      ? findMaster(brokers)
+      : brokers.find(({ address }) => address === members.masterAddress);
+  const ordered = master === undefined ? brokers : [master, ...brokers];
+  const settings = ordered.find((broker) => broker.settings.last)?.settings.last;
+  const mode = modeOf(brokers, settings, members);
+  const inSync = findInSync(brokers, { mode, master }, members);
+  const replicas = brokers.map((broker) => replicaOf(broker, { mode, master, inSync }));
+  const { cluster = '', brokerName = '' } = brokers[0] ?? {};
+  return {
+    cluster,
+    brokerName,
+    mode,
+    implementation: ordered.find((broker) => broker.implementation)?.implementation ?? null,
+    epoch: members?.masterEpoch ?? null,
+    lossesTolerated: lossesTolerated(replicas, settings),
+    inSyncMin: settings?.inSyncMin ?? null,
+    replicas: replicas.toSorted((left, right) => left.id - right.id),
+  };
+}
+
+/** The master according to the routes. One that has left them stays the master until another comes. */
+export function findMaster(brokers: readonly WatchedBroker[]): WatchedBroker | undefined {
+  const named = brokers.filter(({ routeId }) => routeId === 0);
+  return (
+    named.find(({ isInRoutes, error }) => isInRoutes && error === null) ??
+    brokers.find(({ replication }) => replication.value?.isMaster === true) ??
+    named.find(({ isInRoutes }) => isInRoutes) ??
+    named.find(({ replication }) => replication.value === undefined)
+  );
+}
+
+/** The id that stays when the master changes. */
+export function idOf({ memberId, routeId, settings }: WatchedBroker): number {
+  return memberId ?? settings.last?.dledgerId ?? routeId ?? 0;
+}
+
+function modeOf(
+  brokers: readonly WatchedBroker[],
+  settings: GroupSettings | undefined,
+  members: Members | undefined,
+): BrokerGroup['mode'] {
+  const mode = settings?.mode ?? (members === undefined ? 'configured' : 'controller');
+  const isAlone = brokers.length === 1 && brokers[0]?.routeId === 0;
+  return mode === 'configured' && isAlone ? 'single' : mode;
+}
+
+function findInSync(
+  brokers: readonly WatchedBroker[],
+  { master, mode }: Omit<Roles, 'inSync'>,
+  members: Members | undefined,
+): Roles['inSync'] {
+  if (members !== undefined) {
+    const ids = new Set(members.inSyncReplicas.map(({ brokerId }) => brokerId));
+    return new Set(brokers.filter((broker) => ids.has(idOf(broker))));
+  }
+  if (master === undefined || master.error !== null) return undefined;
+  if (mode === 'single') return new Set([master]);
+  const connections = master.replication.value?.replicas;
+  if (connections === undefined) return undefined;
+  // A master names its replicas by the ports that they call from, so only their number can be used.
+  const count = connections.filter(({ isInSync }) => isInSync).length;
+  const replicas = brokers
+    .filter((broker) => broker !== master && broker.error === null)
+    .toSorted((left, right) => (right.logEnd?.offset ?? 0) - (left.logEnd?.offset ?? 0));
+  return new Set([master, ...replicas.slice(0, count)]);
+}
+
+function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
+  const { address, error, isInRoutes } = broker;
+  const info = error === null ? broker.info.last : undefined;
+  const timers = Number(info?.get('timerCongestNum'));
+  return {
+    address,
+    error,
+    id: idOf(broker),
+    isMaster: broker === master,
+    isInRoutes,
+    implementation: broker.implementation,
+    state: stateOf(broker, broker === master),
+    isInSync: inSync?.has(broker) ?? null,
+    behindBytes: error === null ? behindBytes(broker, master) : null,
+    ...figuresOf(info),
+    startTimestamp: error === null ? broker.startTimestamp : null,
+    retentionMs: broker.settings.last?.retentionMs ?? null,
+    timersWaiting: Number.isNaN(timers) ? null : timers,
+  };
+}
+
+function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {
+  if (broker.error !== null) return 'no answer';
+  // A broker that was just elected is a replica until it has heard of it.
+  if (!isMaster || broker.replication.value?.isMaster === false) return 'replica';
+  // RocketMQ reports here whether its delivery services run, which says nothing about sends.
+  const isActive =
+    broker.implementation === 'java' || broker.info.last?.get('brokerActive') !== 'false';
+  return isActive && broker.settings.last?.mayWrite !== false ? 'ready' : 'read only';
+}
+
+function behindBytes(broker: WatchedBroker, master: WatchedBroker | undefined): number | null {
+  if (broker === master) return 0;
+  const [own, wanted] = [broker.logEnd, master?.error === null ? master.logEnd : undefined];
+  if (own === undefined || wanted === undefined) return null;
+  const isComparable = Math.abs(own.atMs - wanted.atMs) <= SAME_TIME_MS;
+  return isComparable ? Math.max(0, wanted.offset - own.offset) : null;
+}
+
+function lossesTolerated(
+  replicas: readonly Replica[],
+  settings: GroupSettings | undefined,
+): number | null {
+  if (settings === undefined) return null;
+  const answering = replicas.filter(({ error }) => error === null);
+  if (settings.mode === 'dledger') {
+    // Every acknowledged message is on a majority, and the silent brokers may be among them.
+    const missing = Math.max(0, settings.dledgerSize - answering.length);
+    const inSync = answering.filter(({ isInSync }) => isInSync === true).length;
+    return Math.max(0, Math.max(settings.copies - missing, Math.min(settings.copies, inSync)) - 1);
+  }
+  if (!settings.waitsForAll && settings.copies === 1) return 0;
+  if (answering.some(({ isInSync }) => isInSync === null)) return null;
+  const inSync = answering.filter(({ isInSync }) => isInSync).length;
+  return Math.max(0, (settings.waitsForAll ? inSync : Math.min(inSync, settings.copies)) - 1);
+}

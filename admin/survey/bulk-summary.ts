@@ -1,0 +1,147 @@
+/**
+ * Builds the summary of a broker that cannot make one: RocketMQ, or Gantry 0.1. Bulk requests give the
+ * names and the lag. Members, ages and stored messages need a request each, so only `SINGLES_MAX` of
+ * each kind are made, for the groups that are furthest behind and for dead letters first.
+ */
+import type { ConsumeStats } from '../../protocol/bodies/mod.ts';
+import {
+  isDeadLetterTopic,
+  isDerivedTopic,
+  isSystemGroup,
+  isSystemTopic,
+} from '../../protocol/mod.ts';
+import { endOfTurn } from '../../runtime/mod.ts';
+import type { Connection } from '../connection.ts';
+import { requireCallError } from './probe.ts';
+import type { GroupEntry, Page, TopicEntry } from './table-sums.ts';
+
+const SINGLES_MAX = 20;
+
+/** A group in one topic. The figures are null if the broker cannot tell the progress of all groups. */
+interface Reading {
+  readonly topic: string;
+  readonly lag: number | null;
+  readonly outPerSecond: number | null;
+}
+
+interface Progress {
+  readonly isKnown: boolean;
+  readonly byGroup: ReadonlyMap<string, readonly Reading[]>;
+}
+
+export async function readBulkSummary(connection: Connection, address: string): Promise<Page> {
+  const progress = await readProgress(connection, address);
+  const topics = await readTopics(connection, address, progress);
+  return { topics, groups: await readGroups(connection, address, progress) };
+}
+
+async function readProgress({ survey }: Connection, address: string): Promise<Progress> {
+  const byGroup = new Map<string, Reading[]>();
+  try {
+    for await (const [group, stats] of survey.progress(address)) {
+      if (!isSystemGroup(group)) byGroup.set(group, stats.flatMap(readingOf));
+    }
+    return { isKnown: true, byGroup };
+  } catch (error) {
+    requireCallError(error);
+  }
+  // With some 100,000 queues the progress exceeds a frame. The offsets still show who reads what.
+  byGroup.clear();
+  for (const key of await survey.offsetKeys(address)) {
+    const [topic = '', group = ''] = key.split('@');
+    const readings = byGroup.get(group) ?? [];
+    readings.push({ topic, lag: null, outPerSecond: null });
+    byGroup.set(group, readings);
+  }
+  return { isKnown: false, byGroup };
+}
+
+function readingOf({ consumeTps, offsetTable }: ConsumeStats): Reading[] {
+  const [queue] = offsetTable.keys();
+  let lag = 0;
+  for (const { brokerOffset, consumerOffset } of offsetTable.values()) {
+    lag += Math.max(0, brokerOffset - consumerOffset);
+  }
+  return queue === undefined ? [] : [{ topic: queue.topic, lag, outPerSecond: consumeTps }];
+}
+
+async function readTopics(
+  { direct, survey }: Connection,
+  address: string,
+  { byGroup, isKnown }: Progress,
+): Promise<TopicEntry[]> {
+  const configs = await survey.topics(address);
+  const names = [...configs.keys()];
+  const ofUsers = names.filter((name) => !isDerivedTopic(name) && !isSystemTopic(name));
+  const stored = await askSome([...names.filter(isDeadLetterTopic), ...ofUsers], async (topic) => {
+    const queues = await direct.findTopicStatus(address, topic, {});
+    return total(queues ?? [], ({ offsetMin, offsetMax }) => offsetMax - offsetMin);
+  });
+  const rates = new Map<string, number>();
+  for (const readings of byGroup.values()) {
+    for (const { topic, outPerSecond } of readings) {
+      rates.set(topic, (rates.get(topic) ?? 0) + (outPerSecond ?? 0));
+    }
+  }
+  return Array.from(configs, ([topic, { attributes, readQueueNums, writeQueueNums }]) => [
+    topic,
+    Math.max(readQueueNums, writeQueueNums),
+    attributes.get('message.type') ?? null,
+    stored.get(topic) ?? null,
+    null,
+    isKnown ? (rates.get(topic) ?? 0) : null,
+  ]);
+}
+
+async function readGroups(
+  { direct, runtime, survey }: Connection,
+  address: string,
+  { byGroup, isKnown }: Progress,
+): Promise<GroupEntry[]> {
+  const configs = await survey.groups(address);
+  const groups = [...configs]
+    .filter(([group]) => !isSystemGroup(group))
+    .map(([group, { consumeEnable }]) => {
+      const readings = byGroup.get(group) ?? [];
+      const behind = readings.filter(({ lag }) => lag).map(({ topic }) => ({ topic, group }));
+      return { group, consumeEnable, readings, behind, lag: total(readings, ({ lag }) => lag) };
+    })
+    .toSorted((left, right) => right.lag - left.lag);
+  await endOfTurn(runtime.clock);
+  const members = await askSome(groups, async ({ group }) => {
+    const found = await direct.findMembers(address, group, {});
+    return new Set(found?.members.map(({ clientId }) => clientId)).size;
+  });
+  const pairs = groups.slice(0, SINGLES_MAX).flatMap(({ behind }) => behind);
+  const ages = await askSome(pairs, ({ topic, group }) => survey.lagMs(address, topic, group));
+  return groups.map((its) => {
+    const { behind, consumeEnable, group, lag, readings } = its;
+    const hasAges = isKnown && behind.every((pair) => ages.has(pair));
+    return [
+      group,
+      readings.map(({ topic }) => topic),
+      members.get(its) ?? null,
+      consumeEnable ? 1 : 0,
+      isKnown ? lag : null,
+      hasAges ? Math.max(0, ...behind.map((pair) => ages.get(pair) ?? 0)) : null,
+      isKnown ? total(readings, ({ outPerSecond }) => outPerSecond) : null,
+    ];
+  });
+}
+
+/** Asks about the first items. Those whose call fails are left out. */
+async function askSome<T>(
+  items: readonly T[],
+  ask: (item: T) => Promise<number>,
+): Promise<Map<T, number>> {
+  const answers = new Map<T, number>();
+  const calls = items
+    .slice(0, SINGLES_MAX)
+    .map((item) => ask(item).then((answer) => answers.set(item, answer), requireCallError));
+  await Promise.all(calls);
+  return answers;
+}
+
+function total<T>(items: readonly T[], figureOf: (item: T) => number | null): number {
+  return items.reduce((sum, item) => sum + (figureOf(item) ?? 0), 0);
+}

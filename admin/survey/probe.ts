@@ -1,0 +1,121 @@
+/**
+ * One question that is put to one server again and again. At most one call is under way, so a frozen
+ * server does not collect requests. While a call is late, the answer before it stays valid for a
+ * moment, so a server that is briefly slow is not reported as silent.
+ */
+import { Failure, NetworkError, RemoteRefusal } from '../../client/mod.ts';
+import { type Clock, TlsError } from '../../runtime/mod.ts';
+
+/** A server is silent once a call has taken this long. */
+const SILENT_MS = 1500;
+
+export type CallError = Failure | NetworkError | RemoteRefusal | TlsError;
+
+export class Probe<T> {
+  readonly #clock: Clock;
+  readonly #ask: () => Promise<T>;
+  #beganMs = Number.NEGATIVE_INFINITY;
+  #isRunning = false;
+  #isStale = false;
+  #failure: CallError | undefined;
+  /** The last answer, however old it is. */
+  last: T | undefined;
+  answeredMs = Number.NEGATIVE_INFINITY;
+
+  constructor(clock: Clock, ask: () => Promise<T>) {
+    this.#clock = clock;
+    this.#ask = ask;
+  }
+
+  /** The answer, unless the server is silent or has refused. */
+  get value(): T | undefined {
+    return this.error === null ? this.last : undefined;
+  }
+
+  /** Why there is no value. */
+  get error(): string | null {
+    if (this.#failure !== undefined) return this.#failure.message;
+    const isLate = this.#isRunning && this.ageMs >= SILENT_MS;
+    if (isLate) return `No answer within ${SILENT_MS} ms`;
+    return this.last === undefined ? 'No answer yet' : null;
+  }
+
+  /** The response code, if the server has refused the last call. */
+  get refusalCode(): number | undefined {
+    return this.#failure instanceof RemoteRefusal ? this.#failure.code : undefined;
+  }
+
+  /** The time since the last call began. */
+  get ageMs(): number {
+    return this.#clock.monotonicMs() - this.#beganMs;
+  }
+
+  /** Makes the next `refresh` ask, however recent the answer is. */
+  expire(): void {
+    this.#isStale = true;
+  }
+
+  /** Begins a call, unless one is under way or the last answer is younger than `validMs`. */
+  refresh(validMs: number): Promise<void> | undefined {
+    const isUnreachable = this.#failure !== undefined && this.refusalCode === undefined;
+    const isDue = this.#isStale || isUnreachable || this.ageMs >= validMs;
+    return isDue && !this.#isRunning ? this.#call() : undefined;
+  }
+
+  async #call(): Promise<void> {
+    this.#beganMs = this.#clock.monotonicMs();
+    this.#isRunning = true;
+    this.#isStale = false;
+    try {
+      this.last = await this.#ask();
+      this.answeredMs = this.#clock.monotonicMs();
+      this.#failure = undefined;
+    } catch (error) {
+      this.#failure = requireCallError(error);
+    } finally {
+      this.#isRunning = false;
+    }
+  }
+}
+
+/** Asks a probe, if its answer is older than `validMs`. Without that, in every reading. */
+export type Ask = (probe: Probe<unknown>, validMs?: number) => void;
+
+/** Throws the error again if it is a bug. */
+export function requireCallError(error: unknown): CallError {
+  if (error instanceof NetworkError || error instanceof RemoteRefusal) return error;
+  if (error instanceof Failure || error instanceof TlsError) return error;
+  throw error;
+}
+
+/**
+ * One reading. `explore` asks the probes that it wants; it runs again after answers, because they may
+ * name more servers. Each probe is asked once. Calls of earlier readings are not waited for.
+ */
+export async function askAround(
+  clock: Clock,
+  waitMs: number,
+  explore: (ask: Ask) => void,
+): Promise<void> {
+  const endMs = clock.monotonicMs() + waitMs;
+  const asked = new Set<Probe<unknown>>();
+  const calls = new Set<Promise<unknown>>();
+  const ask: Ask = (probe, validMs = 0) => {
+    const call = asked.has(probe) ? undefined : probe.refresh(validMs);
+    if (call === undefined) return;
+    asked.add(probe);
+    const running: Promise<unknown> = call.then(() => calls.delete(running));
+    calls.add(running);
+  };
+  for (explore(ask); calls.size > 0; explore(ask)) {
+    const leftMs = endMs - clock.monotonicMs();
+    if (leftMs <= 0) return;
+    const pause = Promise.withResolvers<void>();
+    const timer = clock.after(Math.min(leftMs, EXPLORE_MS), pause.resolve);
+    await Promise.race([Promise.all(calls), pause.promise]);
+    timer.cancel();
+  }
+}
+
+/** While one server is slow, the answers of the others are looked at this often. */
+const EXPLORE_MS = 50;

@@ -1,0 +1,121 @@
+/**
+ * The time line of broker groups. Where controllers keep no history, changes of master and of the
+ * replicas in sync are inferred from successive readings, so quick changes back and forth are missed.
+ *
+ * Bound: the newest `EVENTS_MAX` events.
+ */
+import type { BrokerGroup, Replica, ReplicaEvent } from './topology.ts';
+import type { WatchedControllers } from './watched-controllers.ts';
+
+const EVENTS_MAX = 500;
+const RECORDED_KINDS: readonly ReplicaEvent['kind'][] = [
+  'elected',
+  'handedOver',
+  'forcedElection',
+  'masterLost',
+  'joinedSync',
+  'leftSync',
+];
+
+type History = WatchedControllers['history'];
+type Change = Pick<ReplicaEvent, 'kind' | 'id'> & Partial<ReplicaEvent>;
+
+/** What was last known of a group. A reading that does not know a value leaves it unchanged. */
+interface Known {
+  /** The last master that worked, and whether it still did in the last reading. */
+  masterId: number | undefined;
+  hasMaster: boolean;
+  replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
+}
+
+export class ReplicaEvents {
+  #known = new Map<string, Known>();
+  #own: ReplicaEvent[] = [];
+
+  /** Takes a reading, and returns all events, the newest first. */
+  update(timestamp: number, groups: readonly BrokerGroup[], history: History): ReplicaEvent[] {
+    const known = new Map<string, Known>();
+    for (const group of groups) {
+      const { brokerName, epoch } = group;
+      const before = this.#known.get(brokerName);
+      known.set(brokerName, knownOf(group, before));
+      if (before === undefined) continue;
+      const inferred = history.has(brokerName)
+        ? []
+        : [...masterChanges(group, before), ...syncChanges(group, before)];
+      const usual = { timestamp, brokerName, epoch, formerMasterId: null, reason: null };
+      for (const change of [...restarts(group, before), ...inferred]) {
+        this.#own.push({ ...usual, isRecorded: false, ...change });
+      }
+    }
+    this.#known = known;
+    this.#own = this.#own.filter(({ brokerName }) => known.has(brokerName)).slice(-EVENTS_MAX);
+    const recorded = groups.flatMap(({ brokerName }) => recordedEvents(brokerName, history));
+    return [...recorded, ...this.#own]
+      .toReversed()
+      .toSorted((left, right) => right.timestamp - left.timestamp)
+      .slice(0, EVENTS_MAX);
+  }
+}
+
+/** The master, if it answers and knows that it is the master. */
+export function findWorkingMaster({ replicas }: BrokerGroup): Replica | undefined {
+  return replicas.find(({ state }) => state === 'ready' || state === 'read only');
+}
+
+function knownOf(group: BrokerGroup, before: Known | undefined): Known {
+  const master = findWorkingMaster(group);
+  const replicas = group.replicas.map(({ id, isInSync, startTimestamp }) => {
+    const former = before?.replicas.get(id);
+    const start = startTimestamp ?? former?.startTimestamp ?? null;
+    return [id, { isInSync: isInSync ?? former?.isInSync ?? null, startTimestamp: start }] as const;
+  });
+  return {
+    masterId: master?.id ?? before?.masterId,
+    hasMaster: master !== undefined,
+    replicas: new Map(replicas),
+  };
+}
+
+function masterChanges(group: BrokerGroup, { masterId, hasMaster }: Known): Change[] {
+  const master = findWorkingMaster(group);
+  const former = group.replicas.find(({ id }) => id === masterId);
+  const formerMasterId = masterId ?? null;
+  if (master === undefined) {
+    // During a hand-over the former master still answers, as a replica.
+    const isLost = hasMaster && former?.state !== 'replica';
+    const reason = former?.error ?? null;
+    return isLost ? [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }] : [];
+  }
+  const hasElections = group.mode === 'controller' || group.mode === 'dledger';
+  const isNew = master.id !== masterId || !hasMaster;
+  // Two readings do not show whether a master that still runs has handed over or was voted out.
+  return hasElections && isNew ? [{ kind: 'elected', id: master.id, formerMasterId }] : [];
+}
+
+function syncChanges({ replicas }: BrokerGroup, before: Known): Change[] {
+  return replicas.flatMap(({ id, isInSync, isMaster }): Change[] => {
+    const former = before.replicas.get(id);
+    const was = former === undefined ? false : former.isInSync;
+    if (isMaster || isInSync === null || was === null || was === isInSync) return [];
+    return [{ kind: isInSync ? 'joinedSync' : 'leftSync', id }];
+  });
+}
+
+function restarts({ replicas }: BrokerGroup, before: Known): Change[] {
+  return replicas.flatMap(({ id, startTimestamp: timestamp }): Change[] => {
+    const former = before.replicas.get(id)?.startTimestamp ?? null;
+    if (timestamp === null || former === null || former === timestamp) return [];
+    return [{ kind: 'restarted', id, timestamp, epoch: null, isRecorded: true }];
+  });
+}
+
+/** Kinds that only later versions know are left out. */
+function recordedEvents(brokerName: string, history: History): ReplicaEvent[] {
+  return (history.get(brokerName)?.events ?? []).flatMap((event) => {
+    const { brokerId: id = null, epoch, formerMasterId = null, reason = null, timestamp } = event;
+    const kind = RECORDED_KINDS.find((name) => name === event.kind);
+    if (kind === undefined) return [];
+    return [{ timestamp, brokerName, kind, id, formerMasterId, epoch, reason, isRecorded: true }];
+  });
+}

@@ -1,0 +1,176 @@
+/**
+ * Adds up the topics and groups of the masters as their pages arrive, so that memory grows with the
+ * number of names and not with the number of brokers. A sum with an unknown part is unknown.
+ */
+import { deadLetterTopic, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
+import { type Clock, endOfTurn } from '../../runtime/mod.ts';
+import type { TopicSummary } from '../topics/list.ts';
+import type { GroupRow, Tables, TopicRow } from './tables.ts';
+
+const ROWS_A_TURN = 4000;
+const NONE: readonly string[] = [];
+
+type Figure = number | null;
+type Mutable<T> = { -readonly [Name in keyof T]: T[Name] };
+
+/** What one broker tells. The entries are those of its summary, but any figure may be unknown. */
+export interface Page {
+  readonly topics: readonly TopicEntry[];
+  readonly groups: readonly GroupEntry[];
+}
+
+export type TopicEntry = readonly [
+  topic: string,
+  queues: number,
+  messageType: string | null,
+  messages: Figure,
+  inPerSecond: Figure,
+  outPerSecond: Figure,
+];
+
+export type GroupEntry = readonly [
+  group: string,
+  topics: readonly string[],
+  members: Figure,
+  isEnabled: 0 | 1,
+  lag: Figure,
+  lagMs: Figure,
+  outPerSecond: Figure,
+];
+
+export class TableSums {
+  readonly #kindOf: (topic: string) => TopicSummary['kind'];
+  readonly #topics = new Map<string, Mutable<TopicRow>>();
+  readonly #groups = new Map<string, Mutable<GroupRow>>();
+  /** The brokers that have told of each group. */
+  readonly #brokersOfGroups = new Map<string, readonly string[]>();
+  /** Most rows have the same brokers, so they share one list. */
+  readonly #lists = new Map<readonly string[], Map<string, readonly string[]>>();
+
+  constructor(kindOf: (topic: string) => TopicSummary['kind']) {
+    this.#kindOf = kindOf;
+  }
+
+  add(brokerName: string, { topics, groups }: Page): void {
+    for (const entry of topics) this.#addTopic(brokerName, entry);
+    for (const entry of groups) this.#addGroup(brokerName, entry);
+  }
+
+  /** Keeps the rows that only silent brokers have, without figures, so that they do not disappear. */
+  keepNames(former: Tables, silent: ReadonlySet<string>): void {
+    for (const row of former.topics) {
+      if (this.#topics.has(row.topic) || !row.brokerNames.some((name) => silent.has(name))) continue;
+      const unknown = { messages: null, inPerSecond: null, outPerSecond: null };
+      this.#topics.set(row.topic, { ...row, ...unknown, groups: NONE });
+    }
+    for (const row of former.groups) {
+      if (this.#groups.has(row.group)) continue;
+      const unknown = { members: null, lag: null, lagMs: null, outPerSecond: null };
+      this.#groups.set(row.group, { ...row, ...unknown });
+    }
+  }
+
+  /** Sorts the rows, and links groups and topics. */
+  async finish(clock: Clock): Promise<Pick<Tables, 'topics' | 'groups'>> {
+    await endOfTurn(clock);
+    const groups = sortedValues(this.#groups);
+    for (const [index, row] of groups.entries()) {
+      if (index % ROWS_A_TURN === 0) await endOfTurn(clock);
+      this.#link(row);
+    }
+    await endOfTurn(clock);
+    return { topics: sortedValues(this.#topics), groups };
+  }
+
+  #addTopic(brokerName: string, entry: TopicEntry): void {
+    const [topic, queues, messageType, messages, inPerSecond, outPerSecond] = entry;
+    const row = this.#topics.get(topic);
+    if (row?.brokerNames.includes(brokerName) === true) return;
+    const brokerNames = this.#listWith(row?.brokerNames ?? NONE, brokerName);
+    if (row === undefined) {
+      this.#topics.set(topic, {
+        topic,
+        kind: this.#kindOf(topic),
+        messageType,
+        brokerNames,
+        queues,
+        messages,
+        inPerSecond,
+        outPerSecond,
+        groups: NONE,
+      });
+      return;
+    }
+    row.brokerNames = brokerNames;
+    row.messageType ??= messageType;
+    row.queues += queues;
+    row.messages = sum(row.messages, messages);
+    row.inPerSecond = sum(row.inPerSecond, inPerSecond);
+    row.outPerSecond = sum(row.outPerSecond, outPerSecond);
+  }
+
+  #addGroup(brokerName: string, entry: GroupEntry): void {
+    const [group, topics, members, isEnabled, lag, lagMs, outPerSecond] = entry;
+    const brokers = this.#brokersOfGroups.get(group) ?? NONE;
+    if (isSystemGroup(group) || brokers.includes(brokerName)) return;
+    this.#brokersOfGroups.set(group, this.#listWith(brokers, brokerName));
+    const row = this.#groups.get(group);
+    if (row === undefined) {
+      this.#groups.set(group, {
+        group,
+        topics,
+        members,
+        isEnabled: isEnabled === 1,
+        lag,
+        lagMs,
+        inPerSecond: null,
+        outPerSecond,
+        deadLetters: null,
+      });
+      return;
+    }
+    const isSame = topics.length === row.topics.length && topics.every((t, i) => t === row.topics[i]);
+    if (!isSame) row.topics = [...new Set([...row.topics, ...topics])];
+    // A member is connected to every master of its topics, so one count that is known is enough.
+    row.members = largest(row.members, members) ?? (row.members || members || null);
+    row.isEnabled &&= isEnabled === 1;
+    row.lag = sum(row.lag, lag);
+    row.lagMs = largest(row.lagMs, lagMs);
+    row.outPerSecond = sum(row.outPerSecond, outPerSecond);
+  }
+
+  #link(row: Mutable<GroupRow>): void {
+    row.inPerSecond = 0;
+    for (const name of row.topics) {
+      const topic = this.#topics.get(name);
+      if (topic === undefined) continue;
+      if (topic.groups === NONE) topic.groups = [row.group];
+      else (topic.groups as string[]).push(row.group);
+      if (topic.kind !== 'retry') row.inPerSecond = sum(row.inPerSecond, topic.inPerSecond);
+    }
+    row.topics = row.topics.filter((name) => !isRetryTopic(name)).toSorted();
+    const deadLetters = this.#topics.get(deadLetterTopic(row.group));
+    row.deadLetters = deadLetters === undefined ? 0 : deadLetters.messages;
+  }
+
+  #listWith(list: readonly string[], name: string): readonly string[] {
+    const longer = this.#lists.get(list) ?? new Map<string, readonly string[]>();
+    const found = longer.get(name);
+    if (found !== undefined) return found;
+    const made = [...list, name].toSorted();
+    this.#lists.set(list, longer.set(name, made));
+    return made;
+  }
+}
+
+function sortedValues<T>(rows: ReadonlyMap<string, T>): T[] {
+  return [...rows.keys()].toSorted().map((name) => rows.get(name) as T);
+}
+
+function sum(left: Figure, right: Figure): Figure {
+  return left === null || right === null ? null : left + right;
+}
+
+function largest(left: Figure, right: Figure): Figure {
+  return left === null || right === null ? null : Math.max(left, right);
+}

@@ -1,0 +1,108 @@
+/**
+ * Reads the topics and groups of all masters. Gantry's brokers send a summary. For others it is built
+ * from bulk requests, which cost a large broker much more, so that result is reused for a while.
+ */
+import { RemoteRefusal } from '../../client/mod.ts';
+import { responseCodes } from '../../protocol/mod.ts';
+import { endOfTurn } from '../../runtime/mod.ts';
+import type { Connection } from '../connection.ts';
+import { topicKinds } from '../topics/list.ts';
+import { readBulkSummary } from './bulk-summary.ts';
+import { requireCallError } from './probe.ts';
+import { findWorkingMaster } from './replica-events.ts';
+import { type Page, TableSums } from './table-sums.ts';
+import type { Gap, Tables } from './tables.ts';
+import type { BrokerGroup, Replica, Topology } from './topology.ts';
+
+/** With 10,000 topics and 10,000 groups, bulk requests are made every 30 s. */
+const REUSE_MS_A_ROW = 1.5;
+const REUSE_MS_MAX = 60_000;
+
+/** The last summary of a master that cannot make one itself. */
+interface BulkSummary extends Pick<Replica, 'address' | 'startTimestamp'> {
+  readonly page: Page;
+  readonly timestamp: number;
+  readonly validUntilMs: number;
+}
+
+export class TablesReader {
+  readonly #connection: Connection;
+  /** By the name of the broker group. */
+  readonly #bulk = new Map<string, BulkSummary>();
+  #last: Tables | undefined;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  async read({ brokerGroups }: Topology): Promise<Tables> {
+    const { clock } = this.#connection.runtime;
+    const beginTimestamp = clock.wallMs();
+    const names = brokerGroups.map(({ brokerName }) => brokerName);
+    for (const name of this.#bulk.keys()) if (!names.includes(name)) this.#bulk.delete(name);
+    const sums = new TableSums(topicKinds(new Set(brokerGroups.map((it) => it.cluster)), names));
+    const gaps = (await Promise.all(brokerGroups.map((group) => this.#add(sums, group)))).flat();
+    const silent = new Set(gaps.map(({ brokerName }) => brokerName));
+    if (this.#last !== undefined && silent.size > 0) sums.keepNames(this.#last, silent);
+    const reused = [...this.#bulk].filter(([name]) => !silent.has(name));
+    const timestamp = Math.min(beginTimestamp, ...reused.map(([, bulk]) => bulk.timestamp));
+    this.#last = { timestamp, ...(await sums.finish(clock)), gaps };
+    return this.#last;
+  }
+
+  async #add(sums: TableSums, group: BrokerGroup): Promise<Gap[]> {
+    const { brokerName, implementation, replicas } = group;
+    const master = findWorkingMaster(group);
+    if (master === undefined) {
+      const error = replicas.find(({ isMaster }) => isMaster)?.error ?? 'The group has no master';
+      return [{ brokerName, error }];
+    }
+    try {
+      const needsBulk = implementation === 'java' || this.#findBulk(brokerName, master);
+      if (needsBulk || !(await this.#addSummary(sums, brokerName, master))) {
+        sums.add(brokerName, await this.#readBulk(brokerName, master));
+      }
+      return [];
+    } catch (error) {
+      return [{ brokerName, error: requireCallError(error).message }];
+    }
+  }
+
+  /** Returns false if the broker does not know the request. */
+  async #addSummary(sums: TableSums, brokerName: string, { address }: Replica): Promise<boolean> {
+    const { runtime, survey } = this.#connection;
+    this.#bulk.delete(brokerName);
+    try {
+      for await (const page of survey.summary(address)) {
+        sums.add(brokerName, page);
+        await endOfTurn(runtime.clock);
+      }
+      return true;
+    } catch (error) {
+      const code = error instanceof RemoteRefusal ? error.code : undefined;
+      if (code === responseCodes.REQUEST_CODE_NOT_SUPPORTED) return false;
+      throw error;
+    }
+  }
+
+  async #readBulk(brokerName: string, master: Replica): Promise<Page> {
+    const { clock } = this.#connection.runtime;
+    const known = this.#findBulk(brokerName, master);
+    if (known !== undefined && clock.monotonicMs() < known.validUntilMs) return known.page;
+    const { address, startTimestamp } = master;
+    const timestamp = clock.wallMs();
+    const page = await readBulkSummary(this.#connection, address);
+    const rows = page.topics.length + page.groups.length;
+    const validUntilMs = clock.monotonicMs() + Math.min(REUSE_MS_MAX, rows * REUSE_MS_A_ROW);
+    this.#bulk.set(brokerName, { address, startTimestamp, page, timestamp, validUntilMs });
+    await endOfTurn(clock);
+    return page;
+  }
+
+  /** Another process may be of another version. */
+  #findBulk(brokerName: string, master: Replica): BulkSummary | undefined {
+    const bulk = this.#bulk.get(brokerName);
+    const isSame = bulk?.address === master.address && bulk.startTimestamp === master.startTimestamp;
+    return isSame ? bulk : undefined;
+  }
+}

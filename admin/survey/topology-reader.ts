@@ -1,0 +1,160 @@
+/**
+ * Finds and watches all servers of a cluster. Name servers name the brokers, the brokers' settings name
+ * the controllers, and these name the brokers that have left the routes.
+ *
+ * A broker is remembered after it has left the routes. It is forgotten when it is silent and another
+ * has taken its id, when its controllers have removed it, or after `FORGET_MS` without a sign of it.
+ */
+import type { ClusterInfo } from '../../client/mod.ts';
+import type { Connection } from '../connection.ts';
+import { describeGroup, findMaster, idOf } from './broker-group.ts';
+import { type Ask, askAround, Probe } from './probe.ts';
+import { ReplicaEvents } from './replica-events.ts';
+import type { Topology } from './topology.ts';
+import { WatchedBroker } from './watched-broker.ts';
+import { type Members, WatchedControllers } from './watched-controllers.ts';
+
+const FORGET_MS = 15 * 60_000;
+
+export class TopologyReader {
+  readonly #connection: Connection;
+  readonly #givenControllers: readonly string[];
+  readonly #nameServers: ReadonlyMap<string, Probe<ClusterInfo>>;
+  /** By address. */
+  readonly #brokers = new Map<string, WatchedBroker>();
+  readonly #controllers: WatchedControllers;
+  readonly #events = new ReplicaEvents();
+
+  constructor(connection: Connection, controllers: readonly string[]) {
+    const { direct, nameServers, runtime } = connection;
+    this.#connection = connection;
+    this.#givenControllers = controllers;
+    this.#controllers = new WatchedControllers(connection);
+    this.#nameServers = new Map(
+      nameServers.map((address) => {
+        return [address, new Probe(runtime.clock, () => direct.clusterInfo(address, {}))];
+      }),
+    );
+  }
+
+  async read(waitMs: number): Promise<Topology> {
+    const { clock } = this.#connection.runtime;
+    await askAround(clock, waitMs, (ask) => this.#explore(ask));
+    for (const [name, brokers] of this.#groups()) this.#forgetRemoved(name, brokers);
+    const timestamp = clock.wallMs();
+    const brokerGroups = Array.from(this.#groups(), ([name, brokers]) =>
+      describeGroup(brokers, this.#findMembers(name, brokers)),
+    ).toSorted((left, right) => left.brokerName.localeCompare(right.brokerName));
+    return {
+      timestamp,
+      nameServers: Array.from(this.#nameServers, ([address, { error }]) => ({ address, error })),
+      controllers: this.#controllers.statuses(),
+      brokerGroups,
+      events: this.#events.update(timestamp, brokerGroups, this.#controllers.history),
+    };
+  }
+
+  #explore(ask: Ask): void {
+    for (const probe of this.#nameServers.values()) ask(probe);
+    this.#noteRoutes();
+    const groups = this.#groups();
+    const clusters = this.#clustersOfGroups(groups);
+    const settings = [...this.#brokers.values()].map((broker) => broker.settings.last);
+    const named = settings.flatMap((one) => one?.controllers ?? []);
+    const addresses = new Set(named.length > 0 ? named : this.#givenControllers);
+    this.#controllers.explore(ask, addresses, [...clusters.keys()]);
+    for (const [name, cluster] of clusters) {
+      const brokers = groups.get(name) ?? [];
+      const informant = findDledgerInformant(brokers);
+      if (informant !== undefined) ask(informant.members);
+      this.#noteMembers(cluster, name, this.#findMembers(name, brokers));
+    }
+    for (const broker of this.#brokers.values()) broker.explore(ask);
+  }
+
+  /** If no name server answers, the last routes stay. If they disagree, the first one is right. */
+  #noteRoutes(): void {
+    const answers = [...this.#nameServers.values()].flatMap(({ value }) => value ?? []);
+    if (answers.length === 0) return;
+    for (const broker of this.#brokers.values()) broker.isInRoutes = false;
+    const routes = answers.toReversed().flatMap(({ brokers }) => [...brokers.values()]);
+    for (const { addresses, brokerName, cluster } of routes) {
+      for (const [routeId, address] of addresses) {
+        const broker = this.#note(cluster, brokerName, address);
+        broker.routeId = routeId;
+        broker.isInRoutes = true;
+      }
+    }
+  }
+
+  /** Includes groups that only the controllers know, unless they belong to another cluster. */
+  #clustersOfGroups(groups: ReadonlyMap<string, readonly WatchedBroker[]>): Map<string, string> {
+    const clusters = new Map(Array.from(groups, ([name, [one]]) => [name, one?.cluster ?? '']));
+    const own = new Set(clusters.values());
+    for (const [name, { cluster }] of this.#controllers.history) {
+      if (own.size === 0 || own.has(cluster)) clusters.set(name, cluster);
+    }
+    return clusters;
+  }
+
+  #noteMembers(cluster: string, brokerName: string, members: Members | undefined): void {
+    if (members === undefined) return;
+    // A broker that has lost its store has a second id at the same address. The living one comes last.
+    const all = [...members.notInSyncReplicas, ...members.inSyncReplicas].toSorted(
+      (left, right) =>
+        Number(left.alive === true) - Number(right.alive === true) ||
+        left.brokerId - right.brokerId,
+    );
+    for (const { brokerAddress: address, brokerId } of all) {
+      const other = this.#brokers.get(address);
+      if (other?.isInRoutes === true && other.brokerName !== brokerName) continue;
+      this.#note(cluster, brokerName, address).memberId = brokerId;
+    }
+  }
+
+  #note(cluster: string, brokerName: string, address: string): WatchedBroker {
+    const known = this.#brokers.get(address);
+    const broker =
+      known?.brokerName === brokerName ? known : new WatchedBroker(this.#connection, address);
+    this.#brokers.set(address, broker);
+    const seenMs = this.#connection.runtime.clock.monotonicMs();
+    return Object.assign(broker, { cluster, brokerName, seenMs });
+  }
+
+  #findMembers(name: string, brokers: readonly WatchedBroker[]): Members | undefined {
+    const informant = findDledgerInformant(brokers);
+    if (informant !== undefined) return informant.members.value?.get(name);
+    const modes = brokers.flatMap(({ settings }) => settings.last?.mode ?? []);
+    const hasControllers = modes.length === 0 || modes.includes('controller');
+    return hasControllers ? this.#controllers.findMembers(name) : undefined;
+  }
+
+  #forgetRemoved(name: string, brokers: readonly WatchedBroker[]): void {
+    const nowMs = this.#connection.runtime.clock.monotonicMs();
+    const members = this.#findMembers(name, brokers);
+    const listed = members && [...members.inSyncReplicas, ...members.notInSyncReplicas];
+    const canKnow = this.#nameServers.values().some(({ error }) => error === null);
+    for (const broker of brokers) {
+      if (broker.error === null || !canKnow) broker.seenMs = nowMs;
+      if (broker.error === null || broker.isInRoutes) continue;
+      const isRemoved =
+        listed === undefined
+          ? brokers.some((other) => other.isInRoutes && idOf(other) === idOf(broker))
+          : listed.every(({ brokerAddress }) => brokerAddress !== broker.address);
+      if (isRemoved || nowMs - broker.seenMs >= FORGET_MS) this.#brokers.delete(broker.address);
+    }
+  }
+
+  #groups(): Map<string, WatchedBroker[]> {
+    return Map.groupBy(this.#brokers.values(), ({ brokerName }) => brokerName);
+  }
+}
+
+/** The master of a Gantry DLedger group lists its brokers. While there is none, any broker does. */
+function findDledgerInformant(brokers: readonly WatchedBroker[]): WatchedBroker | undefined {
+  const able = brokers.filter(
+    ({ error, implementation, settings }) =>
+      error === null && implementation === 'gantry' && settings.last?.mode === 'dledger',
+  );
+  return findMaster(able) ?? able[0];
+}

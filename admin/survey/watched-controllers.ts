@@ -1,0 +1,119 @@
+/**
+ * The controllers, and what their leader knows: the members of broker groups and the history of
+ * elections. The history is read again only when an epoch has changed, or after `HISTORY_VALID_MS`.
+ */
+import type { ControllerView, ReplicasByGroup } from '../../client/mod.ts';
+import type { ElectionHistory } from '../../protocol/bodies/mod.ts';
+import { responseCodes } from '../../protocol/mod.ts';
+import type { Connection } from '../connection.ts';
+import { type Ask, Probe } from './probe.ts';
+import type { ControllerStatus } from './topology.ts';
+
+const HISTORY_VALID_MS = 10_000;
+/** RocketMQ logs each request that it does not know. */
+const REFUSAL_VALID_MS = 600_000;
+
+/** The master and the replicas of one broker group. */
+export type Members = NonNullable<ReturnType<ReplicasByGroup['get']>>;
+
+interface WatchedController {
+  readonly view: Probe<ControllerView>;
+  readonly replicas: Probe<ReplicasByGroup>;
+  readonly history: Probe<ElectionHistory['groups']>;
+  /** The sum of all epochs when the history was asked for. */
+  epochSum: number;
+}
+
+export class WatchedControllers {
+  readonly #connection: Connection;
+  readonly #all = new Map<string, WatchedController>();
+  /** The broker groups to ask for. */
+  #names: readonly string[] = [];
+  /** The groups that the controllers keep a history of. It stays while they have no leader. */
+  readonly history = new Map<string, NonNullable<ReturnType<ElectionHistory['groups']['get']>>>();
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  explore(ask: Ask, addresses: ReadonlySet<string>, names: readonly string[]): void {
+    this.#watchOnly(this.#withPeers(addresses));
+    this.#names = names;
+    for (const controller of this.#all.values()) {
+      ask(controller.view);
+      if (controller.view.value?.isLeader === true) this.#exploreLeader(ask, controller);
+    }
+  }
+
+  /** Undefined if no leader answers, or if it does not know the group. */
+  findMembers(brokerName: string): Members | undefined {
+    const found = this.#leaders().flatMap(({ replicas }) => replicas.value?.get(brokerName) ?? []);
+    return found.toSorted((left, right) => right.masterEpoch - left.masterEpoch)[0];
+  }
+
+  statuses(): ControllerStatus[] {
+    const views = [...this.#all.values()].flatMap(({ view }) => view.last ?? []);
+    return Array.from(this.#all, ([address, { view }]) => {
+      const listed = views.find(({ ids }) => ids.has(address))?.ids.get(address);
+      const own = view.last?.isLeader === true ? view.last.leaderId : undefined;
+      const { isLeader = false, term = null } = view.value ?? {};
+      return { address, error: view.error, id: listed ?? own ?? address, isLeader, term };
+    }).toSorted((left, right) => left.id.localeCompare(right.id));
+  }
+
+  #exploreLeader(ask: Ask, leader: WatchedController): void {
+    const { history, replicas } = leader;
+    if (this.#names.length > 0) ask(replicas);
+    const isUnsupported = history.refusalCode === responseCodes.REQUEST_CODE_NOT_SUPPORTED;
+    let epochSum = 0;
+    for (const { masterEpoch, syncStateSetEpoch } of replicas.value?.values() ?? []) {
+      epochSum += masterEpoch + syncStateSetEpoch;
+    }
+    if (epochSum !== leader.epochSum && !isUnsupported) history.expire();
+    leader.epochSum = epochSum;
+    ask(history, isUnsupported ? REFUSAL_VALID_MS : HISTORY_VALID_MS);
+    if (isUnsupported) this.history.clear();
+  }
+
+  /** An address may be that of a service in front of all controllers. Then their own list is better. */
+  #withPeers(addresses: ReadonlySet<string>): ReadonlySet<string> {
+    if (addresses.size === 0) return addresses;
+    const views = [...this.#all.values()].map(({ view }) => view);
+    const newest = views.toSorted((left, right) => right.answeredMs - left.answeredMs)[0];
+    const peers = newest?.last?.ids;
+    return peers !== undefined && peers.size > addresses.size ? new Set(peers.keys()) : addresses;
+  }
+
+  #watchOnly(addresses: ReadonlySet<string>): void {
+    for (const address of addresses) {
+      if (!this.#all.has(address)) this.#all.set(address, this.#watch(address));
+    }
+    // The list of peers must not be lost before one of them has answered.
+    const isAnswered = [...addresses].some((address) => this.#all.get(address)?.view.last);
+    if (!isAnswered && addresses.size > 0) return;
+    for (const address of this.#all.keys()) if (!addresses.has(address)) this.#all.delete(address);
+  }
+
+  #watch(address: string): WatchedController {
+    const { direct, runtime, survey } = this.#connection;
+    const readHistory = async (): Promise<ElectionHistory['groups']> => {
+      const groups = await survey.electionHistory(address);
+      for (const name of history.last?.keys() ?? []) this.history.delete(name);
+      if (this.#leaders().length <= 1) this.history.clear();
+      for (const [name, group] of groups) this.history.set(name, group);
+      return groups;
+    };
+    const history: WatchedController['history'] = new Probe(runtime.clock, readHistory);
+    return {
+      view: new Probe(runtime.clock, () => survey.controllerView(address)),
+      replicas: new Probe(runtime.clock, () => direct.replicas(address, this.#names, {})),
+      history,
+      epochSum: 0,
+    };
+  }
+
+  /** Clusters that share name servers may each have controllers of their own. */
+  #leaders(): WatchedController[] {
+    return [...this.#all.values()].filter(({ view }) => view.value?.isLeader === true);
+  }
+}

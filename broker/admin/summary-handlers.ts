@@ -1,0 +1,116 @@
+/**
+ * Serves the summary of all topics and groups, which dashboards ask for every few seconds. A page is
+ * made in short slices with a timer between them, so that a send waits for one slice at most.
+ *
+ * Bounds: `READINGS_MAX` pages are made at once, and further requests are refused. As many summaries
+ * may wait for the request for their next page; beyond that, the oldest is dropped.
+ */
+import { type brokerRequests, Failure } from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import { type Clock, sleep } from '../../runtime/mod.ts';
+import { type SummaryParts, SummaryRows, type SummaryStep } from './summary-rows.ts';
+
+const READINGS_MAX = 8;
+const SLICE_MS = 0.1;
+/** Also ends a slice where the clock stands still during work, as in a simulation. */
+const SLICE_STEPS = 512;
+const PAUSE_MS = 1;
+/** A page ends at this size or age, so that it is quick to parse and comes before any timeout. */
+const PAGE_BYTES = 256 * 1024;
+const PAGE_MS = 1000;
+const TOPIC_ITEMS = 6;
+
+type Steps = Iterator<SummaryStep, void>;
+
+export function summaryHandlers(
+  parts: SummaryParts,
+): Pick<Handlers<typeof brokerRequests>, 'GET_BROKER_SUMMARY'> {
+  const { clock } = parts;
+  const rows = new SummaryRows(parts);
+  const unfinished = new Map<string, Steps>();
+  let running = 0;
+  let cursorCount = 0;
+  const take = (cursor: string): Steps => {
+    const steps = unfinished.get(cursor);
+    if (unfinished.delete(cursor) && steps !== undefined) return steps;
+    throw new Failure('InvalidParameter', 'Cannot continue the summary: its cursor has expired');
+  };
+  const keep = (steps: Steps): string => {
+    const [oldest = ''] = unfinished.keys();
+    if (unfinished.size >= READINGS_MAX) unfinished.delete(oldest);
+    const cursor = `${clock.wallMs()}-${++cursorCount}`;
+    unfinished.set(cursor, steps);
+    return cursor;
+  };
+  return {
+    GET_BROKER_SUMMARY: async ({ header: { cursor }, connection }) => {
+      if (running >= READINGS_MAX) {
+        throw new Failure('SystemBusy', `Cannot make a summary now: ${running} are being made`);
+      }
+      const page = new Page(clock, cursor === undefined ? rows.all() : take(cursor));
+      running++;
+      try {
+        while (page.addSlice()) {
+          await sleep(clock, PAUSE_MS);
+          // A broker that stops closes its connections before its store.
+          if (connection.closed) throw new Failure('ServiceNotAvailable', CLOSED);
+        }
+      } finally {
+        running--;
+      }
+      return { header: { cursor: page.isLast ? undefined : keep(page.steps) }, body: page.body() };
+    },
+  };
+}
+
+const CLOSED = 'Cannot finish the summary: the connection is closed';
+
+/** Keeps its rows as bytes outside the heap, so that a garbage collection need not move them. */
+class Page {
+  readonly #clock: Clock;
+  readonly #endMs: number;
+  readonly #parts = { topics: [] as Buffer[], groups: [] as Buffer[] };
+  #bytes = 0;
+  readonly steps: Steps;
+  isLast = false;
+
+  constructor(clock: Clock, steps: Steps) {
+    this.#clock = clock;
+    this.#endMs = clock.monotonicMs() + PAGE_MS;
+    this.steps = steps;
+  }
+
+  /** Returns whether the page needs more. */
+  addSlice(): boolean {
+    const endMs = this.#clock.monotonicMs() + SLICE_MS;
+    const found = { topics: [] as unknown[], groups: [] as unknown[] };
+    for (let count = 0; count < SLICE_STEPS && !this.isLast; count++) {
+      const { done = false, value } = this.steps.next();
+      this.isLast = done;
+      if (value) found[value.length === TOPIC_ITEMS ? 'topics' : 'groups'].push(value);
+      if (this.#clock.monotonicMs() >= endMs) break;
+    }
+    this.#append(this.#parts.topics, found.topics);
+    this.#append(this.#parts.groups, found.groups);
+    return !this.isLast && this.#bytes < PAGE_BYTES && endMs < this.#endMs;
+  }
+
+  body(): Buffer {
+    const { topics, groups } = this.#parts;
+    const [open, between, close] = ['{"topics":[', '],"groups":[', ']}'];
+    return Buffer.concat([
+      Buffer.from(open),
+      ...topics,
+      Buffer.from(between),
+      ...groups,
+      Buffer.from(close),
+    ]);
+  }
+
+  #append(parts: Buffer[], rows: readonly unknown[]): void {
+    if (rows.length === 0) return;
+    const part = Buffer.from((parts.length > 0 ? ',' : '') + JSON.stringify(rows).slice(1, -1));
+    parts.push(part);
+    this.#bytes += part.length;
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * The rows of a broker's summary: first all topics, then all groups. They are made while they are
+ * read, in steps of a few microseconds, from the live tables; a step never waits.
+ *
+ * The age of a group's oldest message needs reads from the store. It is remembered until one of the
+ * group's offsets moves, and a summary makes at most `READS_MAX` reads; further ages are unknown.
+ */
+import type { GroupSummaryEntry, TopicSummaryEntry } from '../../protocol/bodies/mod.ts';
+import { isSystemGroup } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumerGroup, Consumers } from '../clients/consumers.ts';
+import type { DeliveryCounts } from '../clients/delivery-counts.ts';
+import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
+import { isSubscribed, type ProgressParts, progressIn } from '../offsets/progress.ts';
+import type { Topic } from '../topics/topic.ts';
+import type { Topics } from '../topics/topics.ts';
+import type { Statistics } from './statistics.ts';
+
+const READS_MAX = 20_000;
+
+export interface SummaryParts extends ProgressParts {
+  readonly clock: Clock;
+  readonly topics: Topics;
+  readonly groups: SubscriptionGroups;
+  readonly consumers: Consumers;
+  readonly delivered: DeliveryCounts;
+  readonly statistics: Statistics;
+  readonly store: Pick<MessageStore, 'storeTimeOf' | 'topicNames'>;
+}
+
+/** A row, or `undefined` for a step that has not finished one. */
+export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | undefined;
+
+/** The first message of a queue that a group has not finished. */
+type Waiting = readonly [queue: ConsumeQueue, offset: number];
+
+export class SummaryRows {
+  readonly #parts: SummaryParts;
+  /** For each group with lag, the store time of its oldest message and a hash of its offsets. */
+  readonly #oldest = new Map<string, { readonly hash: number; readonly storedMs: number }>();
+
+  constructor(parts: SummaryParts) {
+    this.#parts = parts;
+  }
+
+  *all(): Generator<SummaryStep, void> {
+    const { groups, topics } = this.#parts;
+    for (const topic of topics.all()) yield yield* this.#topicRow(topic);
+    const budget = { reads: READS_MAX };
+    for (const group of groups.names()) {
+      yield isSystemGroup(group) ? undefined : yield* this.#groupRow(group, budget);
+    }
+    for (const group of this.#oldest.keys()) {
+      if (groups.peek(group) === undefined) this.#oldest.delete(group);
+      yield undefined;
+    }
+  }
+
+  *#topicRow(topic: Topic): Generator<undefined, TopicSummaryEntry> {
+    const { delivered, store } = this.#parts;
+    const { config, messagesIn, name, queuesMax } = topic;
+    let messages = 0;
+    // Looking up a queue opens it, which would cost memory for topics that were never used.
+    for (let queueId = 0; queueId < queuesMax && store.topicNames.has(name); queueId++) {
+      const { minOffset, maxOffset } = topic.stored.queue(queueId);
+      messages += maxOffset - minOffset;
+      if (queueId % 4 === 3) yield undefined;
+    }
+    let outPerSecond = 0;
+    for (const group of delivered.groupsOf(name)) {
+      if (!isSystemGroup(group)) outPerSecond += this.#rate('GROUP_GET_NUMS', `${name}@${group}`);
+      yield undefined;
+    }
+    const inPerSecond = messagesIn === 0 ? 0 : this.#rate('TOPIC_PUT_NUMS', name);
+    const messageType = config.attributes.get('message.type') ?? null;
+    return [name, queuesMax, messageType, messages, rounded(inPerSecond), rounded(outPerSecond)];
+  }
+
+  *#groupRow(group: string, budget: { reads: number }): Generator<undefined, SummaryStep> {
+    const { consumers, delivered, groups, offsets, topics } = this.#parts;
+    const connected = consumers.find(group);
+    const names: string[] = [];
+    const waiting: Waiting[] = [];
+    let [lag, outPerSecond] = [0, 0];
+    for (const name of this.#topicsOf(group, connected)) {
+      yield undefined;
+      const topic = topics.find(name);
+      if (topic === undefined) continue;
+      names.push(name);
+      if (delivered.find(name, group) !== undefined) {
+        outPerSecond += this.#rate('GROUP_GET_NUMS', `${name}@${group}`);
+      }
+      if (offsets.has(name, group)) lag += this.#lagIn(topic, group, waiting);
+    }
+    const lagMs = yield* this.#oldestAgeMs(group, waiting, budget);
+    const config = groups.peek(group);
+    if (config === undefined) return undefined;
+    // Members that consume in broadcast mode keep their offsets to themselves.
+    const known = connected?.messageModel === 'BROADCASTING' ? null : { lag, lagMs };
+    const isEnabled = config.consumeEnable ? 1 : 0;
+    const figures = [known?.lag ?? null, known?.lagMs ?? null, rounded(outPerSecond)] as const;
+    return [group, names, countMembers(connected), isEnabled, ...figures];
+  }
+
+  /** Like the progress of a single group, it leaves out topics that the members have dropped. */
+  #topicsOf(group: string, connected: ConsumerGroup | undefined): Iterable<string> {
+    const withOffsets = this.#parts.offsets.topicsOf(group);
+    if (connected === undefined || connected.subscriptions.size === 0) return withOffsets;
+    const { subscriptions } = connected;
+    const kept = withOffsets.filter((topic) => isSubscribed(subscriptions, group, topic));
+    return new Set([...subscriptions.keys(), ...kept]);
+  }
+
+  /** Also adds the queues that have lag to `waiting`. */
+  #lagIn(topic: Topic, group: string, waiting: Waiting[]): number {
+    if (!this.#parts.store.topicNames.has(topic.name)) return 0;
+    let lag = 0;
+    for (const progress of progressIn(this.#parts, topic, group)) {
+      const { brokerOffset, consumerOffset, oldestOffset, queue } = progress;
+      lag += Math.max(0, brokerOffset - consumerOffset);
+      const offset = Math.max(oldestOffset, queue.minOffset);
+      if (offset < brokerOffset) waiting.push([queue, offset]);
+    }
+    return lag;
+  }
+
+  *#oldestAgeMs(
+    group: string,
+    waiting: readonly Waiting[],
+    budget: { reads: number },
+  ): Generator<undefined, number | null> {
+    const { clock, store } = this.#parts;
+    if (waiting.length === 0) {
+      this.#oldest.delete(group);
+      return 0;
+    }
+    const hash = hashOf(waiting);
+    const known = this.#oldest.get(group);
+    if (known?.hash === hash) return Math.max(0, clock.wallMs() - known.storedMs);
+    if (budget.reads <= 0) return null;
+    budget.reads -= waiting.length + 1;
+    // All queues share one log, so only the message that comes first in it has to be read.
+    let first: Waiting | undefined;
+    let firstLogOffset = Number.POSITIVE_INFINITY;
+    for (const one of waiting) {
+      const logOffset = isStored(one) ? one[0].logOffsetOf(one[1]) : -1;
+      if (logOffset >= 0 && logOffset < firstLogOffset) [first, firstLogOffset] = [one, logOffset];
+      yield undefined;
+    }
+    const storedMs = first && isStored(first) ? store.storeTimeOf(...first) : undefined;
+    if (storedMs === undefined) return null;
+    this.#oldest.set(group, { hash, storedMs });
+    return Math.max(0, clock.wallMs() - storedMs);
+  }
+
+  #rate(statistic: string, key: string): number {
+    return this.#parts.statistics.rate(statistic, key, 'minute')?.perSecond ?? 0;
+  }
+}
+
+/** Between two steps, the topic may have been deleted or the message may have expired. */
+function isStored([queue, offset]: Waiting): boolean {
+  return !queue.topic.isRemoved && offset >= queue.minOffset && offset < queue.maxOffset;
+}
+
+function hashOf(waiting: readonly Waiting[]): number {
+  let hash = 0;
+  for (const [{ queueId, topic }, offset] of waiting) {
+    hash = Math.imul(hash ^ topic.keyHashSeed ^ queueId, 0x9e37_79b1);
+    hash = Math.imul(hash ^ (hash >>> 15) ^ offset, 0x85eb_ca6b);
+  }
+  return hash;
+}
+
+/** A client may have several connections. */
+function countMembers(group: ConsumerGroup | undefined): number {
+  if (group === undefined || group.members.size <= 1) return group?.members.size ?? 0;
+  return new Set(Array.from(group.members.values(), ({ clientId }) => clientId)).size;
+}
+
+function rounded(rate: number): number {
+  return Math.round(rate * 1000) / 1000;
+}

@@ -1,0 +1,83 @@
+/** Only in Gantry: what tools read to see a whole cluster at once. */
+import { Failure } from '../failures/failures.ts';
+import { type BodyOf, body, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
+
+/** Rates are those of the last minute. Later versions may append items. */
+export type TopicSummaryEntry = readonly [
+  topic: string,
+  queues: number,
+  messageType: string | null,
+  messages: number,
+  inPerSecond: number,
+  outPerSecond: number,
+];
+
+/** Null stands for a figure that the broker does not know. Later versions may append items. */
+export type GroupSummaryEntry = readonly [
+  group: string,
+  topics: readonly string[],
+  members: number,
+  isEnabled: 0 | 1,
+  lag: number | null,
+  lagMs: number | null,
+  outPerSecond: number,
+];
+
+/** The body of GET_BROKER_SUMMARY: standard JSON, with arrays in place of objects to keep it small. */
+export interface SummaryPage {
+  readonly topics: readonly TopicSummaryEntry[];
+  readonly groups: readonly GroupSummaryEntry[];
+}
+
+/** Uses the native parser, which is several times faster than the codecs. */
+export function decodeSummaryPage(bytes: Buffer): SummaryPage {
+  let page: Partial<Record<keyof SummaryPage, unknown>> | null;
+  try {
+    page = JSON.parse(bytes.toString()) as typeof page;
+  } catch (cause) {
+    throw new Failure('MalformedRequest', 'Cannot read a summary: it is not JSON', { cause });
+  }
+  const isValid = isListOf(page?.topics, isTopicEntry) && isListOf(page?.groups, isGroupEntry);
+  if (isValid) return page as SummaryPage;
+  throw new Failure('MalformedRequest', 'Cannot read a summary: expected topics and groups');
+}
+
+function isListOf(list: unknown, isItem: (item: unknown) => boolean): boolean {
+  return Array.isArray(list) && list.every(isItem);
+}
+
+function isTopicEntry(entry: unknown): boolean {
+  return Array.isArray(entry) && entry.length >= 6 && isText(entry[0]);
+}
+
+function isGroupEntry(entry: unknown): boolean {
+  return (
+    Array.isArray(entry) && entry.length >= 7 && isText(entry[0]) && isListOf(entry[1], isText)
+  );
+}
+
+function isText(value: unknown): boolean {
+  return typeof value === 'string';
+}
+
+/** The last changes of master and SyncStateSet, by the name of the broker group. */
+export const electionHistory = body({
+  groups: tableOf(
+    body({
+      cluster: text,
+      /** The oldest comes first. */
+      events: listOf(
+        body({
+          brokerId: maybe(whole),
+          epoch: whole,
+          formerMasterId: maybe(whole),
+          /** `elected`, `handedOver`, `forcedElection`, `masterLost`, `joinedSync` or `leftSync`. */
+          kind: text,
+          reason: maybe(text),
+          timestamp: whole,
+        }),
+      ),
+    }),
+  ),
+});
+export type ElectionHistory = BodyOf<typeof electionHistory>;

@@ -7,7 +7,14 @@
  * returns plain data, and `apply…` takes that data. A preview may hold addresses that `apply…`
  * connects to, so a server must keep its previews itself and never accept one from a user.
  */
-import { Admin, BrokerInspector, DirectAdmin, MessageSearch, SurveyClient, UserAdmin } from '../client/mod.ts';
+import {
+  Admin,
+  BrokerInspector,
+  DirectAdmin,
+  MessageSearch,
+  SurveyClient,
+  UserAdmin,
+} from '../client/mod.ts';
 import type { Runtime } from '../runtime/mod.ts';
 
 const LIMITS = { connectTimeoutMs: 3000, callTimeoutMs: 5000, connectionsMax: 512 };

@@ -24,6 +24,7 @@ export const exitCodes = {
   Rejected: { code: 12, doc: 'A server answered with an error.' },
   NoSpace: { code: 13, doc: 'The disk is full.' },
   Blocked: { code: 14, doc: '`migrate check` has found something that blocks the move.' },
+  Unhealthy: { code: 15, doc: '`doctor` has found a critical problem.' },
   Unavailable: {
     code: 69,
     doc: 'Node is missing or too old, the packages are not installed, or kubectl is missing.',

@@ -114,9 +114,9 @@ export class BrokerGroups {
     }
     const { masterId: lastMasterId } = group;
     if (lastMasterId !== undefined) {
- const ended = { ...group, masterId, masterEpoch, lastMasterId };
- this.#put(withElection(group, ended, command.cause));
-}
+      const ended = { ...group, masterId, masterEpoch, lastMasterId };
+      this.#put(withElection(group, ended, command.cause));
+    }
     return refused('MasterNotAvailable', 'No replica that is in sync is alive');
   }
 

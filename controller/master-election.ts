@@ -122,7 +122,9 @@ export class MasterElection {
   /** Elects a master at the request of a broker or a person, and notifies the brokers. */
   async elect({ brokerName, brokerId, isDesignated }: ElectionRequest): Promise<Outcome> {
     const occasion: Occasion =
- isDesignated === true ? { kind: 'handedOver', reason: REASONS.requested } : { reason: REASONS.notAlive };
+      isDesignated === true
+        ? { kind: 'handedOver', reason: REASONS.requested }
+        : { reason: REASONS.notAlive };
     const outcome = await this.hold(brokerName, occasion, (situation) => {
       if (isDesignated === true) return this.#designate(situation, brokerId);
       return this.#replaceDead(withFirstBroker(situation, brokerId));
@@ -169,7 +171,12 @@ export class MasterElection {
     });
   }
 
-  async #record(situation: Situation, choice: Choice, cause: Cause, propose: Propose): Promise<BrokerGroup> {
+  async #record(
+    situation: Situation,
+    choice: Choice,
+    cause: Cause,
+    propose: Propose,
+  ): Promise<BrokerGroup> {
     const { client, config, live, log } = this.#parts;
     const former = live.hasMaster(situation.group) ? 'alive' : 'lost';
     const group = await propose({ ...commandFor(situation, choice, cause.timestamp), cause });
@@ -269,8 +276,8 @@ export class MasterElection {
   }
 
   #replace(group: BrokerGroup, reason: string): void {
- this.#begin(group, { reason }, (situation) => this.#replaceDead(situation));
-}
+    this.#begin(group, { reason }, (situation) => this.#replaceDead(situation));
+  }
 
   #begin({ brokerName }: BrokerGroup, occasion: Occasion, decide: Decide): void {
     if (this.#underWay.has(brokerName)) return;

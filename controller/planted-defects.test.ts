@@ -59,8 +59,8 @@ const defects: readonly Defect[] = [
       replace(
         MasterElection.prototype,
         'hold',
-        (hold) => (brokerName, decide) =>
-          hold(brokerName, (situation) => {
+        (hold) => (brokerName, occasion, decide) =>
+          hold(brokerName, occasion, (situation) => {
             const choice = decide(situation);
             const isNone = choice instanceof Failure && choice.name === 'MasterNotAvailable';
             const [master] = situation.alive;

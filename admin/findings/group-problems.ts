@@ -81,6 +81,8 @@ function findLagKind(row: GroupRow, retentionMs: number | null): Kind | undefine
 
 function factsOf({ group, lag, lagMs, deadLetters }: GroupRow, retentionMs: number | null): Facts {
   const figures = Object.entries({ lag, lagMs, deadLetters, retentionMs });
-  const known = figures.flatMap(([name, value]) => (value === null ? [] : [[name, value] as const]));
+  const known = figures.flatMap(([name, value]) =>
+    value === null ? [] : [[name, value] as const],
+  );
   return { group, ...Object.fromEntries(known) };
 }

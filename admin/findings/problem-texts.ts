@@ -88,7 +88,8 @@ export const problemTexts = {
   replicaBehind: {
     severity: 'warning',
     summary: 'Replica {id} of {brokerName} at {address} is {behindBytes} behind.',
-    advice: 'If the figure falls, wait. Otherwise its disk or network is slower than the producers.',
+    advice:
+      'If the figure falls, wait. Otherwise its disk or network is slower than the producers.',
   },
   frequentElections: {
     severity: 'warning',
@@ -105,7 +106,8 @@ export const problemTexts = {
   figuresMissing: {
     severity: 'warning',
     summary: 'The topics and groups of {brokerName} cannot be read: {error}',
-    advice: 'Lag and rates are incomplete. Check the load of the broker and the rights of the user.',
+    advice:
+      'Lag and rates are incomplete. Check the load of the broker and the rights of the user.',
   },
   groupDisabled: {
     severity: 'warning',

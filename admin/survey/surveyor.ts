@@ -24,7 +24,10 @@ export class Surveyor {
   #topology: Promise<Topology> | undefined;
   #tables: Promise<Tables> | undefined;
 
-  constructor(connection: Connection, { controllers = [], waitMs = WAIT_MS }: SurveyorOptions = {}) {
+  constructor(
+    connection: Connection,
+    { controllers = [], waitMs = WAIT_MS }: SurveyorOptions = {},
+  ) {
     this.#waitMs = waitMs;
     this.#topologyReader = new TopologyReader(connection, controllers);
     this.#tablesReader = new TablesReader(connection);

@@ -59,7 +59,8 @@ export class TableSums {
   /** Keeps the rows that only silent brokers have, without figures, so that they do not disappear. */
   keepNames(former: Tables, silent: ReadonlySet<string>): void {
     for (const row of former.topics) {
-      if (this.#topics.has(row.topic) || !row.brokerNames.some((name) => silent.has(name))) continue;
+      if (this.#topics.has(row.topic) || !row.brokerNames.some((name) => silent.has(name)))
+        continue;
       const unknown = { messages: null, inPerSecond: null, outPerSecond: null };
       this.#topics.set(row.topic, { ...row, ...unknown, groups: NONE });
     }
@@ -129,7 +130,8 @@ export class TableSums {
       });
       return;
     }
-    const isSame = topics.length === row.topics.length && topics.every((t, i) => t === row.topics[i]);
+    const isSame =
+      topics.length === row.topics.length && topics.every((t, i) => t === row.topics[i]);
     if (!isSame) row.topics = [...new Set([...row.topics, ...topics])];
     // A member is connected to every master of its topics, so one count that is known is enough.
     row.members = largest(row.members, members) ?? (row.members || members || null);

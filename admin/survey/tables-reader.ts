@@ -102,7 +102,8 @@ export class TablesReader {
   /** Another process may be of another version. */
   #findBulk(brokerName: string, master: Replica): BulkSummary | undefined {
     const bulk = this.#bulk.get(brokerName);
-    const isSame = bulk?.address === master.address && bulk.startTimestamp === master.startTimestamp;
+    const isSame =
+      bulk?.address === master.address && bulk.startTimestamp === master.startTimestamp;
     return isSame ? bulk : undefined;
   }
 }

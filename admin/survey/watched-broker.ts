@@ -51,7 +51,9 @@ export class WatchedBroker {
     this.address = address;
     this.replication = new Probe(clock, () => inspector.replication(address));
     this.info = new Probe(clock, () => direct.runtimeInfo(address, {}));
-    this.settings = new Probe(clock, async () => settingsOf(await direct.brokerConfig(address, {})));
+    this.settings = new Probe(clock, async () =>
+      settingsOf(await direct.brokerConfig(address, {})),
+    );
     this.members = new Probe(clock, () => direct.replicas(address, [this.brokerName], {}));
   }
 

@@ -8,7 +8,7 @@
 import type { GroupSummaryEntry, TopicSummaryEntry } from '../../protocol/bodies/mod.ts';
 import { isSystemGroup } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
+import type { ConsumeQueue, MessageStore, StoredTopic } from '../../store/mod.ts';
 import type { ConsumerGroup, Consumers } from '../clients/consumers.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -33,7 +33,7 @@ export interface SummaryParts extends ProgressParts {
 export type SummaryStep = TopicSummaryEntry | GroupSummaryEntry | undefined;
 
 /** The first message of a queue that a group has not finished. */
-type Waiting = readonly [queue: ConsumeQueue, offset: number];
+type Waiting = readonly [queue: ConsumeQueue, offset: number, topic: StoredTopic];
 
 export class SummaryRows {
   readonly #parts: SummaryParts;
@@ -120,7 +120,7 @@ export class SummaryRows {
       const { brokerOffset, consumerOffset, oldestOffset, queue } = progress;
       lag += Math.max(0, brokerOffset - consumerOffset);
       const offset = Math.max(oldestOffset, queue.minOffset);
-      if (offset < brokerOffset) waiting.push([queue, offset]);
+      if (offset < brokerOffset) waiting.push([queue, offset, topic.stored]);
     }
     return lag;
   }
@@ -148,7 +148,7 @@ export class SummaryRows {
       if (logOffset >= 0 && logOffset < firstLogOffset) [first, firstLogOffset] = [one, logOffset];
       yield undefined;
     }
-    const storedMs = first && isStored(first) ? store.storeTimeOf(...first) : undefined;
+    const storedMs = first && isStored(first) ? store.storeTimeOf(first[0], first[1]) : undefined;
     if (storedMs === undefined) return null;
     this.#oldest.set(group, { hash, storedMs });
     return Math.max(0, clock.wallMs() - storedMs);
@@ -160,13 +160,13 @@ export class SummaryRows {
 }
 
 /** Between two steps, the topic may have been deleted or the message may have expired. */
-function isStored([queue, offset]: Waiting): boolean {
-  return !queue.topic.isRemoved && offset >= queue.minOffset && offset < queue.maxOffset;
+function isStored([queue, offset, topic]: Waiting): boolean {
+  return !topic.isRemoved && offset >= queue.minOffset && offset < queue.maxOffset;
 }
 
 function hashOf(waiting: readonly Waiting[]): number {
   let hash = 0;
-  for (const [{ queueId, topic }, offset] of waiting) {
+  for (const [{ queueId }, offset, topic] of waiting) {
     hash = Math.imul(hash ^ topic.keyHashSeed ^ queueId, 0x9e37_79b1);
     hash = Math.imul(hash ^ (hash >>> 15) ^ offset, 0x85eb_ca6b);
   }

@@ -1,7 +1,7 @@
 /** The table of all commands of `gantry admin`. */
 import type { Command } from 'commander';
 import { brokerCommands, clusterCommands } from './brokers/commands.ts';
-import { addCommands, type CommandTable } from './command-table.ts';
+import { addCommands, type CommandTable, command, word } from './command-table.ts';
 import { deadLetterCommands } from './dead-letters/commands.ts';
 import { delayedCommands } from './delayed/commands.ts';
 import { groupCommands } from './groups/commands.ts';
@@ -10,7 +10,19 @@ import { topicCommands } from './topics/commands.ts';
 import { transactionCommands } from './transactions/commands.ts';
 import { aclCommands, userCommands } from './users/commands.ts';
 
+const doctor = command({
+  doc: 'check a running cluster and list its problems, the worst first',
+  options: {
+    controller: word(
+      '--controller <address>',
+      'any of its controllers, as host:port; needed only if no broker answers',
+    ),
+  },
+  run: async (it, options) => (await import('./doctor.ts')).doctor(it, options),
+});
+
 export const adminCommands: CommandTable = {
+  doctor,
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },
   broker: { doc: 'single brokers', commands: brokerCommands },
   topic: { doc: 'topics, their routes and their queues', commands: topicCommands },
@@ -36,5 +48,5 @@ export const adminCommands: CommandTable = {
 
 export function addAdmin(gantry: Command): void {
   const doc = 'look at a running cluster, change it, send and consume';
-  addCommands(gantry, { admin: { doc, commands: adminCommands } });
+  addCommands(gantry, { admin: { doc, commands: adminCommands }, doctor });
 }

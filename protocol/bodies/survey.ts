@@ -1,6 +1,7 @@
 /** Only in Gantry: what tools read to see a whole cluster at once. */
-import { Failure } from '../failures/failures.ts';
+
 import { type BodyOf, body, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
+import { Failure } from '../failures/failures.ts';
 
 /** Rates are those of the last minute. Later versions may append items. */
 export type TopicSummaryEntry = readonly [

@@ -1,0 +1,158 @@
+import { describe, expect, test } from 'vitest';
+import { brokerProgram, SMALL_FILES } from '../../simulation/clusters/servers.ts';
+import { Cluster } from '../../simulation/life/cluster.ts';
+import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
+import { type Host, Simulation } from '../../simulation/mod.ts';
+import { REGISTERED, Surveyed } from '../../test/fakes/surveyed.ts';
+import type { Topology } from './topology.ts';
+
+class RegisteredCluster extends Cluster {
+  protected override modeOf(host: Host): readonly string[] {
+    return [...super.modeOf(host), REGISTERED];
+  }
+}
+
+async function surveyedGroup(group: Cluster = new RegisteredCluster(1)) {
+  const surveyed = new Surveyed(group.simulation);
+  group.grow(3);
+  await group.heal();
+  await surveyed.watch(1000);
+  return { group, surveyed };
+}
+
+function replicasOf(topology: Topology | undefined) {
+  return topology?.brokerGroups[0]?.replicas ?? [];
+}
+
+function stateOf(topology: Topology | undefined, id: number) {
+  return replicasOf(topology).find((replica) => replica.id === id)?.state;
+}
+
+function electionsOf({ events }: Topology) {
+  return events.filter(({ kind }) => !kind.endsWith('Sync'));
+}
+
+describe('a group with controllers', () => {
+  test('shows a killed master at once, then its successor and why it was elected', async () => {
+    const { group, surveyed } = await surveyedGroup();
+    const healthy = await surveyed.survey();
+    expect(healthy.kinds).toEqual([]);
+    expect(healthy.topology.controllers.map(({ id }) => id)).toEqual(['c0', 'c1', 'c2']);
+    expect(healthy.topology.brokerGroups).toMatchObject([
+      { mode: 'controller', implementation: 'gantry', lossesTolerated: 2, inSyncMin: 2 },
+    ]);
+    const [former, formerMasterId] = [group.master, group.idOf(group.master)];
+    former.kill();
+    expect(stateOf(await surveyed.read(), formerMasterId)).toBe('no answer');
+    await surveyed.watch(2000);
+    const { topology, kinds } = await surveyed.survey();
+    const id = group.idOf(group.master);
+    expect(stateOf(topology, id)).toBe('ready');
+    expect(kinds).toEqual(['replicaDown']);
+    expect(topology.brokerGroups[0]?.lossesTolerated).toBe(1);
+    const reason = 'The connection of the master was closed';
+    expect(electionsOf(topology)).toMatchObject([
+      { kind: 'elected', id, formerMasterId, reason, isRecorded: true },
+      { kind: 'elected', id: formerMasterId, formerMasterId: null, reason: 'The group is new' },
+    ]);
+    await group.heal();
+    await surveyed.watch(500);
+    expect((await surveyed.read()).events.slice(0, 2)).toMatchObject([
+      { kind: 'joinedSync', id: formerMasterId },
+      { kind: 'restarted', id: formerMasterId },
+    ]);
+  });
+
+  test('keeps its history when the controllers change their leader or all restart', async () => {
+    const { group, surveyed } = await surveyedGroup();
+    await group.handOverTo(group.replicas()[0] as Host);
+    await group.heal();
+    const { events } = await surveyed.read();
+    expect(events.map(({ kind }) => kind)).toContain('handedOver');
+    group.leader?.kill();
+    await surveyed.watch(4000);
+    surveyed.beginAgain();
+    const after = await surveyed.survey();
+    expect(after.topology.events).toEqual(events);
+    expect(after.kinds).toEqual(['controllerDown']);
+    for (const host of group.controllers) host.kill();
+    const without = await surveyed.survey();
+    expect(without.kinds[0]).toBe('noControllerLeader');
+    expect(stateOf(without.topology, group.idOf(group.brokers[0] as Host))).toBeDefined();
+    await group.heal();
+    surveyed.beginAgain();
+    expect((await surveyed.read()).events).toEqual(events);
+  });
+
+  test('does not report a slow broker, and does not wait for a frozen one', async () => {
+    const { group, surveyed } = await surveyedGroup();
+    const replica = group.replicas()[0] as Host;
+    const id = group.idOf(replica);
+    replica.pause(1600);
+    const slow = await surveyed.watch(3000);
+    expect(new Set(slow.map((topology) => stateOf(topology, id)))).toEqual(new Set(['replica']));
+    replica.pause(12_000);
+    surveyed.nameServer.pause(12_000);
+    const frozen = await surveyed.watch(10_000);
+    expect(stateOf(frozen[3], id)).toBe('no answer');
+    expect(frozen.at(-1)?.nameServers[0]?.error).not.toBeNull();
+    expect(frozen.length).toBeGreaterThan(14);
+    expect(surveyed.slowestMs).toBeLessThan(700);
+  });
+
+  test('is found through its controllers when all its brokers are down', async () => {
+    const { group, surveyed } = await surveyedGroup();
+    for (const host of group.brokers) host.kill();
+    await group.simulation.run(2000);
+    surveyed.beginAgain({ controllers: ['c1:9878'] });
+    const { topology, tables, kinds } = await surveyed.survey();
+    expect(kinds).toEqual(['noMaster', 'replicaDown', 'replicaDown', 'replicaDown']);
+    expect(topology.controllers).toHaveLength(3);
+    expect(topology.events[0]?.kind).toBe('masterLost');
+    expect(tables.gaps).toEqual([{ brokerName: 'group', error: 'The group has no master' }]);
+  });
+});
+
+test('the election of a DLedger group is inferred from its readings', async () => {
+  const dledger = new DledgerCluster(1, 3);
+  dledger.mode = (host) => [...dledger.dledgerSettingsOf(host), REGISTERED];
+  const { group, surveyed } = await surveyedGroup(dledger);
+  const healthy = await surveyed.survey();
+  expect(healthy.kinds).toEqual([]);
+  expect(healthy.topology.brokerGroups).toMatchObject([{ mode: 'dledger', lossesTolerated: 1 }]);
+  expect(replicasOf(healthy.topology).map(({ id }) => id)).toEqual([1, 2, 3]);
+  const formerMasterId = group.idOf(group.master);
+  group.master.kill();
+  await surveyed.watch(3000);
+  const { topology, kinds } = await surveyed.survey();
+  expect(kinds).toEqual(['replicaDown']);
+  const id = group.idOf(group.master);
+  const elected = { kind: 'elected', id, formerMasterId, isRecorded: false };
+  expect(electionsOf(topology)[0]).toMatchObject(elected);
+});
+
+test('a configured master stays in view after its death, and is forgotten in the end', async () => {
+  const simulation = new Simulation(1);
+  const surveyed = new Surveyed(simulation);
+  const [master, slave] = [simulation.host('a'), simulation.host('b')];
+  const shared = [...SMALL_FILES, REGISTERED, 'brokerName=pair'];
+  master.start(brokerProgram(master, [...shared, 'brokerRole=SYNC_MASTER', 'inSyncReplicas=2']));
+  await simulation.run(500);
+  slave.start(brokerProgram(slave, [...shared, 'brokerRole=SLAVE', 'brokerId=1']));
+  await surveyed.watch(5000);
+  const healthy = await surveyed.survey();
+  expect(healthy.kinds).toEqual([]);
+  expect(healthy.topology.brokerGroups).toMatchObject([{ mode: 'configured', lossesTolerated: 1 }]);
+  expect(replicasOf(healthy.topology)[1]).toMatchObject({ isInSync: true, behindBytes: 0 });
+  slave.kill();
+  await simulation.run(100);
+  expect((await surveyed.survey()).kinds).toEqual(['tooFewInSync', 'replicaDown']);
+  master.kill();
+  await simulation.run(100);
+  const { kinds, tables } = await surveyed.survey();
+  expect(kinds).toEqual(['brokerDown', 'replicaDown']);
+  expect(tables.topics).toHaveLength(healthy.tables.topics.length);
+  expect(tables.topics[0]?.messages).toBeNull();
+  await simulation.run(15 * 60_000);
+  expect((await surveyed.survey()).kinds).toEqual(['noBroker']);
+});

@@ -123,7 +123,10 @@ export class TopologyReader {
 
   #findMembers(name: string, brokers: readonly WatchedBroker[]): Members | undefined {
     const informant = findDledgerInformant(brokers);
-    if (informant !== undefined) return informant.members.value?.get(name);
+    if (informant !== undefined) {
+      const members = informant.members.value?.get(name);
+      return members && withKnownAddresses(members, brokers);
+    }
     const modes = brokers.flatMap(({ settings }) => settings.last?.mode ?? []);
     const hasControllers = modes.length === 0 || modes.includes('controller');
     return hasControllers ? this.#controllers.findMembers(name) : undefined;
@@ -136,7 +139,8 @@ export class TopologyReader {
     const canKnow = this.#nameServers.values().some(({ error }) => error === null);
     for (const broker of brokers) {
       if (broker.error === null || !canKnow) broker.seenMs = nowMs;
-      if (broker.error === null || broker.isInRoutes) continue;
+      const isAlias = broker.settings.last?.mode === 'dledger' && listed !== undefined;
+      if ((broker.error === null && !isAlias) || broker.isInRoutes) continue;
       const isRemoved =
         listed === undefined
           ? brokers.some((other) => other.isInRoutes && idOf(other) === idOf(broker))
@@ -157,4 +161,20 @@ function findDledgerInformant(brokers: readonly WatchedBroker[]): WatchedBroker 
       error === null && implementation === 'gantry' && settings.last?.mode === 'dledger',
   );
   return findMaster(able) ?? able[0];
+}
+
+/** `dLegerPeers` may name a host differently than the routes do, so brokers are matched by their ids. */
+function withKnownAddresses(members: Members, brokers: readonly WatchedBroker[]): Members {
+  const findAddress = (id: number | undefined): string | undefined => {
+    const same = brokers.filter((broker) => idOf(broker) === id);
+    return (same.find(({ isInRoutes }) => isInRoutes) ?? same[0])?.address;
+  };
+  const renamed = (replicas: Members['inSyncReplicas']) =>
+    replicas.map((it) => ({ ...it, brokerAddress: findAddress(it.brokerId) ?? it.brokerAddress }));
+  return {
+    ...members,
+    masterAddress: findAddress(members.masterBrokerId) ?? members.masterAddress,
+    inSyncReplicas: renamed(members.inSyncReplicas),
+    notInSyncReplicas: renamed(members.notInSyncReplicas),
+  };
 }

@@ -155,3 +155,6 @@ export {
   type RuleRow,
   type UserRow,
 } from './users/users.ts';
+export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
+export { withMasters } from './brokers/masters.ts';
+export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';

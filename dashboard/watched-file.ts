@@ -31,7 +31,7 @@ export class WatchedFile<T> {
     try {
       this.#value = this.#read();
     } catch (error) {
-      throw new ConfigError('dashboard', [{ source: path, message: reasonOf(error) }]);
+      throw new ConfigError('dashboard', [{ place: path, message: reasonOf(error) }]);
     }
   }
 
@@ -52,7 +52,7 @@ export class WatchedFile<T> {
     if (!disk.exists(this.#path)) throw new WrongContents('the file does not exist');
     const bytes = readBytes(disk, this.#path);
     if (this.#bytes?.equals(bytes) === true) return this.#value;
-    const value = this.#parse(decodeFile(bytes));
+    const value = this.#parse(decodeFile(bytes).text);
     this.#bytes = bytes;
     return value;
   }

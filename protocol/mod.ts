@@ -134,3 +134,6 @@ export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
 export { ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';
+export { type Evaluate, readExpression } from './filters/expression.ts';
+export { FAILED } from './filters/values.ts';
+export { FilterSyntaxError } from './filters/words.ts';

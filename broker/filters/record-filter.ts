@@ -1,6 +1,6 @@
 /** Evaluates a filter expression on messages in the log. */
 import type { PropertyReader } from '../../store/mod.ts';
-import type { Evaluate } from './expression.ts';
+import type { Evaluate } from '../../protocol/mod.ts';
 
 export type RecordFilter = (logOffset: number, size: number) => boolean;
 

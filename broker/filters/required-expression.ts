@@ -1,8 +1,6 @@
 /** The filter expression of a consumer, or the reason why the broker refuses it. */
-import { Failure } from '../../protocol/mod.ts';
+import { type Evaluate, Failure, FilterSyntaxError, readExpression } from '../../protocol/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { type Evaluate, readExpression } from './expression.ts';
-import { FilterSyntaxError } from './words.ts';
 
 interface Stated {
   readonly expression: string;

@@ -15,7 +15,7 @@ import {
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { Evaluate } from '../filters/expression.ts';
+import type { Evaluate } from '../../protocol/mod.ts';
 import { requireExpression } from '../filters/required-expression.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';

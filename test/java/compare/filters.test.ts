@@ -4,7 +4,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { FAILED, FilterSyntaxError, readExpression } from '../../../broker/mod.ts';
+import { FAILED, FilterSyntaxError, readExpression } from '../../../protocol/mod.ts';
 import { Prng } from '../../../simulation/core/prng.ts';
 import { firstSeed, isLong } from '../../form.ts';
 import { peer } from '../../processes/java.ts';

@@ -7,7 +7,7 @@
  *                 name [NOT] IN ('text', …), name [NOT] CONTAINS|STARTSWITH|ENDSWITH 'text'
  *     value       name, 'text', number, TRUE, FALSE, NULL, -value, +value, NOT value, (expression)
  */
-import type { PropertyLookup } from '../../protocol/mod.ts';
+import type { PropertyLookup } from '../properties/property-list.ts';
 import {
   compareAsDecimals,
   compareValues,

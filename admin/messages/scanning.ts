@@ -1,0 +1,206 @@
+/**
+ * Reads the queues of a topic in the order of store time, forwards or backwards, and keeps the
+ * messages that pass a filter. One call has a budget of messages, bytes and time; its result says
+ * where the next call goes on. No body is kept unless the caller keeps it.
+ */
+import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
+import {
+  Failure,
+  FilterSyntaxError,
+  parseTagExpression,
+  readExpression,
+} from '../../protocol/mod.ts';
+import type { Masters } from '../brokers/masters.ts';
+import { offsetAt } from '../topics/queues.ts';
+
+const BUDGET = { messages: 20_000, bytes: 64 * 2 ** 20, ms: 1000 };
+/** One read of a queue takes so many messages, or fewer if they are large. */
+const READ = { messages: 32, bytes: 256 * 2 ** 10 };
+const QUEUES_AT_ONCE = 4;
+
+export interface MessageFilter {
+  /** `TagA || TagB` */
+  readonly tag?: string | undefined;
+  /** A part of the body or of a key. */
+  readonly text?: string | undefined;
+  /** An SQL92 expression of properties. */
+  readonly sql?: string | undefined;
+}
+
+/** Offsets by `brokerName:queueId`. Forwards it is the next message, backwards the one after it. */
+type Positions = ReadonlyMap<string, number>;
+
+export interface MessageScan extends MessageFilter {
+  readonly queues: readonly QueueStatus[];
+  readonly isForwards: boolean;
+  readonly fromTimestamp?: number | undefined;
+  /** Not included. */
+  readonly toTimestamp?: number | undefined;
+  readonly positions: Positions;
+  readonly count: number;
+}
+
+export interface ScanResult<T> {
+  readonly messages: readonly T[];
+  readonly positions: Positions;
+  readonly hasMore: boolean;
+  readonly scanned: number;
+}
+
+interface Entry<T> {
+  readonly offset: number;
+  readonly timestamp: number;
+  /** Undefined if the filter has rejected it. */
+  readonly kept: T | undefined;
+}
+
+interface Lane<T> {
+  readonly queue: QueueStatus;
+  /** Up to here its messages have been taken. */
+  position: number;
+  /** Up to here they have been read. */
+  readPosition: number;
+  readCount: number;
+  /** Read and not yet taken; the next one is the last. */
+  entries: Entry<T>[];
+}
+
+/** Throws a `Failure` if the filter is malformed. */
+export async function scanMessages<T>(
+  masters: Masters,
+  scan: MessageScan,
+  keep: (message: ReceivedMessage) => T,
+): Promise<ScanResult<T>> {
+  const passes = testOf(scan);
+  const scanner = new Scanner<T>(masters, scan, (one) => (passes(one) ? keep(one) : undefined));
+  await scanner.open();
+  return scanner.take();
+}
+
+class Scanner<T> {
+  readonly #masters: Masters;
+  readonly #scan: MessageScan;
+  readonly #keep: (message: ReceivedMessage) => T | undefined;
+  readonly #lanes: Lane<T>[] = [];
+  #bytes = 0;
+
+  constructor(masters: Masters, scan: MessageScan, keep: (one: ReceivedMessage) => T | undefined) {
+    this.#masters = masters;
+    this.#scan = scan;
+    this.#keep = keep;
+  }
+
+  /** Reads the first message of each queue. */
+  async open(): Promise<void> {
+    const waiting = this.#scan.queues.values();
+    const work = async (): Promise<void> => {
+      for (const queue of waiting) {
+        const position = await this.#startOf(queue);
+        const lane = { queue, position, readPosition: position, readCount: 1, entries: [] };
+        this.#lanes.push(lane);
+        await this.#fill(lane);
+      }
+    };
+    await Promise.all(Array.from({ length: QUEUES_AT_ONCE }, work));
+  }
+
+  async take(): Promise<ScanResult<T>> {
+    const { clock } = this.#masters.runtime;
+    const { count, isForwards } = this.#scan;
+    const endMs = clock.monotonicMs() + BUDGET.ms;
+    const bytesMax = this.#bytes + BUDGET.bytes;
+    const messages: T[] = [];
+    let scanned = 0;
+    let lane = this.#findNext();
+    while (lane !== undefined && messages.length < count && scanned < BUDGET.messages) {
+      const { kept, offset } = lane.entries.pop() as Entry<T>;
+      lane.position = isForwards ? offset + 1 : offset;
+      scanned++;
+      if (kept !== undefined) messages.push(kept);
+      if (lane.entries.length === 0) {
+        await this.#fill(lane);
+        if (this.#bytes > bytesMax || clock.monotonicMs() > endMs) break;
+      }
+      lane = this.#findNext();
+    }
+    const positions = new Map(this.#scan.positions);
+    for (const { queue, position } of this.#lanes) positions.set(keyOf(queue), position);
+    return { messages, positions, hasMore: this.#findNext() !== undefined, scanned };
+  }
+
+  async #startOf(queue: QueueStatus): Promise<number> {
+    const { isForwards, fromTimestamp, toTimestamp, positions } = this.#scan;
+    const known = positions.get(keyOf(queue));
+    if (known !== undefined) return Math.min(Math.max(known, queue.offsetMin), queue.offsetMax);
+    const timestamp = isForwards ? fromTimestamp : toTimestamp;
+    if (timestamp === undefined) return isForwards ? queue.offsetMin : queue.offsetMax;
+    if (timestamp > queue.lastUpdateTimestamp) return queue.offsetMax;
+    return offsetAt(this.#masters, queue, new Date(timestamp));
+  }
+
+  /** Reads until the lane has a message or is at its end. */
+  async #fill(lane: Lane<T>): Promise<void> {
+    const { isForwards } = this.#scan;
+    const { queue } = lane;
+    const end = isForwards ? queue.offsetMax : queue.offsetMin;
+    while (lane.entries.length === 0 && lane.readPosition !== end) {
+      const { readPosition: at, readCount } = lane;
+      const range = isForwards
+        ? { from: at, to: Math.min(end, at + readCount) }
+        : { from: Math.max(end, at - readCount), to: at };
+      const entries: Entry<T>[] = [];
+      let largest = 1;
+      const address = this.#masters.addressOf(queue);
+      for await (const message of this.#masters.inspector.messages(address, queue, range)) {
+        const { queueOffset: offset, storeTimestamp: timestamp, body } = message;
+        // A read that begins inside a batch returns the whole batch.
+        if (offset >= range.from) entries.push({ offset, timestamp, kept: this.#keep(message) });
+        largest = Math.max(largest, body.length);
+        this.#bytes += body.length;
+      }
+      lane.entries = isForwards ? entries.reverse() : entries;
+      lane.readPosition = isForwards ? range.to : range.from;
+      lane.readCount = Math.min(READ.messages, 4 * readCount, Math.ceil(READ.bytes / largest));
+    }
+  }
+
+  /** The lane whose message comes next; undefined if none has one in the range of time. */
+  #findNext(): Lane<T> | undefined {
+    const { isForwards, fromTimestamp = -Infinity, toTimestamp = Infinity } = this.#scan;
+    let best: Lane<T> | undefined;
+    let bestRank = isForwards ? toTimestamp : 1 - fromTimestamp;
+    for (const lane of this.#lanes) {
+      const timestamp = lane.entries.at(-1)?.timestamp;
+      if (timestamp === undefined) continue;
+      const rank = isForwards ? timestamp : -timestamp;
+      if (rank < bestRank) [best, bestRank] = [lane, rank];
+    }
+    return best;
+  }
+}
+
+function keyOf({ brokerName, queueId }: QueueStatus): string {
+  return `${brokerName}:${queueId}`;
+}
+
+function testOf({ tag = '', text = '', sql = '' }: MessageFilter) {
+  const tags = parseTagExpression(tag);
+  if (tags === undefined) {
+    throw new Failure('InvalidParameter', `Cannot filter by "${tag}": expected TagA || TagB`);
+  }
+  const evaluate = sql.trim() === '' ? () => true : requireExpression(sql);
+  const bytes = Buffer.from(text);
+  return (message: ReceivedMessage): boolean =>
+    (tags.length === 0 || tags.includes(message.tags ?? '')) &&
+    evaluate(message.properties) === true &&
+    (message.body.includes(bytes) || message.keys.some((key) => key.includes(text)));
+}
+
+function requireExpression(sql: string): ReturnType<typeof readExpression> {
+  try {
+    return readExpression(sql);
+  } catch (error) {
+    if (!(error instanceof FilterSyntaxError)) throw error;
+    throw new Failure('InvalidParameter', `Cannot read the SQL92 filter: ${error.message}`);
+  }
+}

@@ -1,0 +1,110 @@
+/** The answers about topics, consumer groups and producers. */
+import { flag, list, number, object, oneOf, orNull, text } from '../shapes.ts';
+import { figure, findingFields, gaps, groupRow, queue, topicRow } from './cluster.ts';
+
+/** The Kubernetes object that defines it, such as `topic/orders`. */
+const managedBy = orNull(text);
+
+export const topic = object({
+  row: orNull(topicRow),
+  managedBy,
+  settings: list(
+    object({
+      brokerName: text,
+      readQueues: number,
+      writeQueues: number,
+      perm: number,
+      order: flag,
+      attributes: list(object({ key: text, value: text })),
+    }),
+  ),
+  queues: list(
+    object({
+      brokerName: text,
+      queueId: number,
+      offsetMin: number,
+      offsetMax: number,
+      lastUpdateTimestamp: number,
+    }),
+  ),
+  groups: list(groupRow),
+  gaps,
+});
+
+export const member = object({
+  clientId: text,
+  address: text,
+  language: text,
+  version: text,
+  protocol: orNull(oneOf('remoting', 'grpc')),
+  queues: figure,
+  lag: figure,
+  isHanging: orNull(flag),
+  startTimestamp: figure,
+  subscriptions: orNull(list(object({ topic: text, expression: text, expressionType: text }))),
+  work: list(
+    object({ topic: text, consumedPerSecond: number, failedPerSecond: number, handlerMs: number }),
+  ),
+});
+
+export const verdict = object({
+  ...findingFields,
+  queues: list(object(queue)),
+  members: list(text),
+  messages: list(object({ ...queue, queueOffset: number })),
+});
+
+export const group = object({
+  timestamp: number,
+  row: orNull(groupRow),
+  managedBy,
+  verdicts: list(verdict),
+  lag: number,
+  lagMs: figure,
+  inPerSecond: figure,
+  outPerSecond: figure,
+  messageModel: orNull(oneOf('CLUSTERING', 'BROADCASTING')),
+  settings: list(
+    object({
+      brokerName: text,
+      consume: flag,
+      broadcast: flag,
+      order: flag,
+      retries: number,
+      retryQueues: number,
+    }),
+  ),
+  members: list(member),
+  queues: list(
+    object({
+      ...queue,
+      brokerOffset: number,
+      consumerOffset: number,
+      lag: number,
+      lagMs: figure,
+      owners: list(text),
+      inFlight: figure,
+    }),
+  ),
+  gaps,
+});
+
+export const stacks = object({
+  members: list(object({ clientId: text, stacks: orNull(text) })),
+});
+
+export const producers = object({
+  producers: list(
+    object({
+      group: text,
+      clientId: text,
+      address: text,
+      language: text,
+      version: text,
+      brokerNames: list(text),
+      lastSeenTimestamp: figure,
+    }),
+  ),
+  total: number,
+  gaps,
+});

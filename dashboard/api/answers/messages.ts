@@ -1,0 +1,133 @@
+/** The answers about messages, and about actions. */
+import { dictionary, flag, list, number, object, oneOf, orNull, text } from '../shapes.ts';
+import { figure, finding, gaps, queue } from './cluster.ts';
+
+export const BODY_FORMATS = ['json', 'text', 'gb18030', 'protobuf', 'msgpack', 'hex'] as const;
+
+const summaryFields = {
+  ...queue,
+  queueOffset: number,
+  messageId: text,
+  offsetMessageId: text,
+  storeTimestamp: number,
+  tag: orNull(text),
+  keys: list(text),
+  bodyBytes: number,
+  /** The first 256 bytes; null for a person who may not read bodies. */
+  preview: orNull(object({ text, isBinary: flag })),
+};
+
+export const messageSummary = object(summaryFields);
+
+const scanFields = {
+  /** Continues the list. */
+  cursor: text,
+  hasMore: flag,
+  /** How many messages were read to find these. */
+  scanned: number,
+  gaps,
+};
+
+export const messageList = object({ messages: list(messageSummary), ...scanFields });
+
+export const deadLetterList = object({
+  messages: list(
+    object({ ...summaryFields, originTopic: text, failures: number, isResent: orNull(flag) }),
+  ),
+  ...scanFields,
+});
+
+export const messageHits = object({
+  messages: list(messageSummary),
+  /** Continues the search in more topics; null at the end. */
+  cursor: orNull(text),
+  topicsLeft: number,
+  topicCount: number,
+  /** Why some topics could not be searched. */
+  errors: list(text),
+});
+
+export const message = object({
+  ...summaryFields,
+  bornTimestamp: number,
+  bornHost: text,
+  storeHost: text,
+  reconsumeTimes: number,
+  properties: list(object({ key: text, value: text })),
+  body: orNull(
+    object({
+      format: oneOf(...BODY_FORMATS),
+      /** The formats in which the body can be shown. */
+      formats: list(oneOf(...BODY_FORMATS)),
+      text,
+      isCut: flag,
+    }),
+  ),
+});
+
+export const lifeStep = object({
+  kind: text,
+  timestamp: figure,
+  group: orNull(text),
+  host: orNull(text),
+  durationMs: figure,
+  attempt: figure,
+  isRecorded: flag,
+});
+
+export const life = object({
+  steps: list(lifeStep),
+  groups: list(object({ group: text, state: text, facts: dictionary(number) })),
+  hasTrace: flag,
+});
+
+const waitingFields = {
+  topic: text,
+  brokerName: text,
+  messageId: text,
+  offsetMessageId: text,
+  bornTimestamp: number,
+  keys: list(text),
+};
+
+export const delayedList = object({
+  messages: list(object({ ...waitingFields, dueTimestamp: number, level: figure })),
+  hasMore: flag,
+});
+
+export const transactionList = object({
+  messages: list(object({ ...waitingFields, producerGroup: text, checks: number })),
+  hasMore: flag,
+});
+
+export const change = object({
+  name: text,
+  before: orNull(text),
+  after: orNull(text),
+  /** For an offset: how many messages are skipped, or repeated if it is negative. */
+  difference: figure,
+});
+
+export const preview = object({
+  /** Confirms the action within ten minutes. Null if the operator manages the subject. */
+  id: orNull(text),
+  notes: list(finding),
+  changes: list(change),
+  /** The command that does the same. */
+  command: text,
+  /** What to write into the manifest instead. */
+  manifest: orNull(text),
+});
+
+export const job = object({
+  id: text,
+  state: oneOf('running', 'done', 'failed', 'stopped'),
+  done: number,
+  total: figure,
+  notes: list(finding),
+  error: orNull(text),
+  /** The input of the action `restore-offsets` that takes this one back. */
+  undo: orNull(
+    object({ group: text, offsets: list(object({ ...queue, offset: number })) }),
+  ),
+});

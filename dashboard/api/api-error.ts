@@ -1,0 +1,61 @@
+/** The errors of the HTTP API. An answer has the status of its code, and `{code, message}` as body. */
+import { AdminError, isTopicMissing } from '../../admin/mod.ts';
+import { Failure, NetworkError, RemoteRefusal } from '../../client/mod.ts';
+
+export const STATUS_OF_CODE = {
+  BadRequest: 400,
+  NotLoggedIn: 401,
+  WrongPassword: 401,
+  Forbidden: 403,
+  ReadOnly: 403,
+  WrongOrigin: 403,
+  NotFound: 404,
+  /** The state of the cluster does not allow it. */
+  Conflict: 409,
+  /** The operator manages it. */
+  Managed: 409,
+  PreviewExpired: 410,
+  TooManyLogins: 429,
+  Bug: 500,
+  /** A broker has refused. */
+  Refused: 502,
+  Busy: 503,
+  Unreachable: 504,
+} as const;
+
+export type ApiErrorCode = keyof typeof STATUS_OF_CODE;
+
+export class ApiError extends Error {
+  override readonly name = 'ApiError';
+  readonly code: ApiErrorCode;
+
+  constructor(code: ApiErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+/** An error of an unknown class has the code `Bug`, and its message stays in the log. */
+export function apiErrorOf(error: unknown): ApiError {
+  if (error instanceof ApiError) return error;
+  const code = findCode(error);
+  const message = code === undefined ? 'The dashboard has a bug: see its log' : messageOf(error);
+  return new ApiError(code ?? 'Bug', message, { cause: error });
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+function findCode(error: unknown): ApiErrorCode | undefined {
+  if (error instanceof NetworkError) return 'Unreachable';
+  if (isTopicMissing(error)) return 'NotFound';
+  if (error instanceof RemoteRefusal) return 'Refused';
+  if (error instanceof AdminError) {
+    return /NotFound$|NotInTopic$/.test(error.code) ? 'NotFound' : 'Conflict';
+  }
+  if (error instanceof Failure) return error.name.endsWith('NotFound') ? 'NotFound' : 'BadRequest';
+  // The HTTP library refuses a body that is too long or no JSON in this way.
+  const { statusCode = 500 } = error instanceof Error ? (error as { statusCode?: number }) : {};
+  return statusCode < 500 ? 'BadRequest' : undefined;
+}

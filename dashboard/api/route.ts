@@ -1,0 +1,67 @@
+/**
+ * A route of the HTTP API is a row: its address, the role that it needs, the schemas of its input and
+ * answer, and a function. The server's checks and the OpenAPI document are derived from these rows.
+ */
+import type { TObject, TSchema } from 'typebox';
+import type { Connection } from '../../admin/mod.ts';
+import type { DashboardConfig } from '../config.ts';
+import type { AuditEvent } from '../login/audit.ts';
+import type { Person } from '../login/person.ts';
+import type { Collector } from '../state/collector.ts';
+import type { Managed } from '../state/managed.ts';
+import type { SharedReads } from '../state/shared-reads.ts';
+import type { Role } from './roles.ts';
+import type { Shape } from './shapes.ts';
+
+/** One request of a person who has passed the checks of the route. */
+export interface Call {
+  readonly config: DashboardConfig;
+  readonly connection: Connection;
+  readonly collector: Collector;
+  readonly reads: SharedReads;
+  readonly managed: Managed;
+  readonly person: Person;
+  readonly audit: (event: Omit<AuditEvent, 'person' | 'client'>) => void;
+}
+
+/** An answer that is not JSON. */
+export interface Download {
+  readonly contentType: string;
+  /** If absent, it is a stream of events and no file. */
+  readonly fileName?: string;
+  readonly body: Buffer | ((signal: AbortSignal) => AsyncIterable<string>);
+}
+
+export interface RouteRow<Input extends TObject, Answer extends TSchema | 'download'> {
+  /** A `POST` changes the cluster or prepares that, so the read-only switch refuses it. */
+  readonly method: 'GET' | 'POST';
+  /** Below `/api`. `:name` stands for a field of the input. */
+  readonly path: string;
+  readonly doc: string;
+  /** It is needed for the fields `topic` and `group` of the input, if there are any. */
+  readonly role: Role;
+  /** The role is needed without a pattern of names. */
+  readonly isClusterWide?: true;
+  /** The fields of the path, and of the query or the body. */
+  readonly input: Input;
+  readonly answer: Answer;
+  readonly run: (call: Call, input: Shape<Input>) => Later<AnswerOf<Answer>>;
+}
+
+type AnswerOf<Answer> = Answer extends TSchema ? Shape<Answer> : Download;
+type Later<T> = T | Promise<T>;
+
+export interface Route extends Omit<RouteRow<TObject, TSchema | 'download'>, 'run'> {
+  readonly run: (call: Call, input: never) => unknown;
+}
+
+export function route<Input extends TObject, Answer extends TSchema | 'download'>(
+  row: RouteRow<Input, Answer>,
+): Route {
+  return row;
+}
+
+/** The names of the fields in a path. */
+export function pathFieldsOf({ path }: Pick<Route, 'path'>): string[] {
+  return Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => name);
+}

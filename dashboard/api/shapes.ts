@@ -1,0 +1,63 @@
+/** Short forms for JSON schemas. One schema gives a check, a type and a part of the OpenAPI document. */
+import Type, { type TProperties, type TSchema } from 'typebox';
+import Value from 'typebox/value';
+
+export const text = Type.String();
+export const number = Type.Number();
+export const flag = Type.Boolean();
+export const optional = Type.Optional;
+export const list = Type.Array;
+export const object = Type.Object;
+
+/** The name of a topic, group, broker or user. */
+export const name = Type.String({ minLength: 1, maxLength: 400 });
+
+/** Null means that it is not known. */
+export function orNull<T extends TSchema>(schema: T) {
+  return Type.Union([schema, Type.Null()]);
+}
+
+export function oneOf<const T extends readonly string[]>(...values: T) {
+  return Type.Unsafe<T[number]>({ type: 'string', enum: values });
+}
+
+export function whole(minimum: number, maximum = Number.MAX_SAFE_INTEGER) {
+  return Type.Integer({ minimum, maximum });
+}
+
+export function described<T extends TSchema>(schema: T, description: string): T {
+  return Object.create(Object.getPrototypeOf(schema) as object, {
+    ...Object.getOwnPropertyDescriptors(schema),
+    description: { value: description, enumerable: true },
+  }) as T;
+}
+
+/** An object without other members, for input. */
+export function strict<T extends TProperties>(properties: T) {
+  return Type.Object(properties, { additionalProperties: false });
+}
+
+export function dictionary<T extends TSchema>(value: T) {
+  return Type.Record(Type.String(), value);
+}
+
+/** What is wrong with a value, and what would be right. It never repeats the value. */
+export function findMisfit(schema: TSchema, value: unknown): string | undefined {
+  if (Value.Check(schema, value)) return undefined;
+  const errors = Value.Errors(schema, value);
+  const error = errors.find(({ keyword }) => keyword === 'additionalProperties') ?? errors[0];
+  if (error === undefined) return 'it is not valid';
+  const place = error.instancePath.slice(1).replaceAll('/', '.') || 'it';
+  if (error.keyword === 'additionalProperties') {
+    return `${place} has the unknown field ${error.params.additionalProperties[0]?.slice(0, 60)}`;
+  }
+  if (error.keyword !== 'enum') return `${place} ${error.message}`;
+  return `${place} must be one of ${error.params.allowedValues.join(', ')}`;
+}
+
+export type DeepReadonly<T> = T extends object
+  ? { readonly [K in keyof T]: DeepReadonly<T[K]> }
+  : T;
+
+/** The type of the values of a schema. */
+export type Shape<T extends TSchema> = DeepReadonly<Type.Static<T>>;

@@ -1,0 +1,63 @@
+/** The formats in which messages are exported. A body that is not UTF-8 text is written as base64. */
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { decodeText } from './body-views.ts';
+
+const COLUMNS = [
+  'messageId',
+  'topic',
+  'brokerName',
+  'queueId',
+  'queueOffset',
+  'storeTime',
+  'tag',
+  'keys',
+  'properties',
+  'bodyEncoding',
+  'body',
+] as const;
+
+/** Spreadsheets take a cell for a formula if it begins with one of these, also after spaces. */
+const FORMULA = /^(?:[\t\r\n]|\s*[=+\-@＝＋－＠])/;
+
+export const EXPORT_FORMATS = {
+  csv: {
+    contentType: 'text/csv; charset=utf-8',
+    // Without the byte order mark, Excel does not read UTF-8.
+    header: `\uFEFF${COLUMNS.join(',')}\r\n`,
+    print: (message: ReceivedMessage): string => {
+      const record = recordOf(message);
+      return `${COLUMNS.map((column) => cellOf(record[column])).join(',')}\r\n`;
+    },
+  },
+  jsonl: {
+    contentType: 'application/jsonl; charset=utf-8',
+    header: '',
+    print: (message: ReceivedMessage): string => `${JSON.stringify(recordOf(message))}\n`,
+  },
+};
+
+function recordOf(message: ReceivedMessage) {
+  const { messageId, topic, brokerName, queueId, queueOffset, body } = message;
+  const text = decodeText(body, 'utf-8');
+  return {
+    messageId,
+    topic,
+    brokerName,
+    queueId,
+    queueOffset,
+    storeTime: new Date(message.storeTimestamp).toISOString(),
+    tag: message.tags ?? '',
+    keys: message.keys.join(' '),
+    properties: Object.fromEntries(message.properties),
+    bodyEncoding: text === undefined ? 'base64' : 'utf-8',
+    body: text ?? body.toString('base64'),
+  };
+}
+
+function cellOf(value: string | number | object): string {
+  if (typeof value === 'number') return String(value);
+  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  // Where `;` separates cells, a spreadsheet does not see our quotes, and starts cells inside ours.
+  const guarded = text.replace(/([;\t\n\r])(?=[\s"]{0,64}[=+\-@])/g, "$1'");
+  return `"${(FORMULA.test(guarded) ? `'${guarded}` : guarded).replaceAll('"', '""')}"`;
+}

@@ -1,0 +1,145 @@
+/** The routes for the cluster as a whole: overview, charts, search, settings and users. */
+import { listRules, listUsers, lookUpMasters } from '../../admin/mod.ts';
+import * as answers from '../api/answers/cluster.ts';
+import { ApiError } from '../api/api-error.ts';
+import { type Call, type Route, route } from '../api/route.ts';
+import { described, name, oneOf, optional, type Shape, strict } from '../api/shapes.ts';
+import { overviewEvents, overviewOf } from './overview.ts';
+
+const HITS_MAX = 6;
+/** Java brokers tell these settings in plain text. */
+const SECRET_SETTING = /password|secret|credential|token|accesskey|initAuthenticationUser/i;
+
+export const clusterRoutes: readonly Route[] = [
+  route({
+    method: 'GET',
+    path: '/overview',
+    doc: 'Findings, servers, replicas, elections, and the groups that are furthest behind',
+    role: 'viewer',
+    input: strict({}),
+    answer: answers.overview,
+    run: ({ collector, person }) => overviewOf(collector.state, person),
+  }),
+  route({
+    method: 'GET',
+    path: '/events',
+    doc: 'Server-sent events, each with the current overview',
+    role: 'viewer',
+    input: strict({}),
+    answer: 'download',
+    run: (call) => ({
+      contentType: 'text/event-stream',
+      body: (signal: AbortSignal) => overviewEvents(call, signal),
+    }),
+  }),
+  route({
+    method: 'GET',
+    path: '/history',
+    doc: 'Recent rates and lag of the cluster, or of one broker group, topic or group',
+    role: 'viewer',
+    input: strict({
+      span: oneOf('10m', '1h', '1d'),
+      brokerName: optional(name),
+      topic: optional(name),
+      group: optional(name),
+    }),
+    answer: answers.history,
+    run: ({ collector, connection }, { span, brokerName, topic, group }) => {
+      const named = [
+        ['group', group],
+        ['topic', topic],
+        ['brokerGroup', brokerName],
+      ] as const;
+      const [type, subject = ''] = named.find(([, one]) => one !== undefined) ?? ['cluster'];
+      if (type === 'group' || type === 'topic') collector.watch(type, subject);
+      return collector.history.read(`${type}/${subject}`, span, connection.runtime.clock.wallMs());
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/search',
+    doc: 'The topics, groups, brokers and group members whose names contain a text',
+    role: 'viewer',
+    input: strict({ text: name }),
+    answer: answers.searchHits,
+    run: (call, { text }) => ({ hits: search(call, text.trim()) }),
+  }),
+  route({
+    method: 'GET',
+    path: '/settings',
+    doc: 'The settings of a broker, name server or controller, without secrets',
+    role: 'viewer',
+    isClusterWide: true,
+    input: strict({ server: described(name, 'Its host:port, as in the overview') }),
+    answer: answers.settings,
+    run: async (call, { server }) => {
+      const all = await call.reads.read(['settings', server], 2000, readerOfSettings(call, server));
+      const settings = Array.from(all, ([key, value]) => ({ key, value: masked(key, value) }));
+      return { settings: settings.toSorted((left, right) => (left.key < right.key ? -1 : 1)) };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/users',
+    doc: 'The users of the brokers, and their rules',
+    role: 'admin',
+    isClusterWide: true,
+    input: strict({}),
+    answer: answers.users,
+    run: ({ connection, managed, reads }) =>
+      reads.read(['users'], 2000, async () => {
+        const masters = await lookUpMasters(connection);
+        const [users, rules] = await Promise.all([listUsers(masters), listRules(masters)]);
+        return {
+          users: users.map((row) => ({ ...row, isManaged: !!managed.find('users', row.user) })),
+          rules: rules.map((row) => ({ ...row, sourceIps: row.sourceIps ?? [] })),
+        };
+      }),
+  }),
+];
+
+export function masked(key: string, value: string): string {
+  return value !== '' && SECRET_SETTING.test(key) ? '******' : value;
+}
+
+function search({ collector, person }: Call, text: string): Shape<typeof answers.searchHits>['hits'] {
+  const { snapshot, topology } = collector;
+  const part = text.toLowerCase();
+  const mayView = (subject: string): boolean => person.may('viewer', subject);
+  const groups = snapshot.groups.search(text, ({ group }) => mayView(group), HITS_MAX);
+  const topics = snapshot.topics.search(
+    text,
+    ({ kind, topic }) => mayView(topic) && (kind === 'normal' || topic.toLowerCase().startsWith(part)),
+    HITS_MAX,
+  );
+  const brokers = topology.brokerGroups.flatMap(({ brokerName, replicas }) => {
+    const address = replicas.find((one) => one.address.includes(part))?.address ?? null;
+    const isHit = address !== null || brokerName.toLowerCase().includes(part);
+    return isHit ? [{ type: 'brokerGroup' as const, name: brokerName, detail: address }] : [];
+  });
+  const members = snapshot.groups.rows.flatMap(({ group, clientIds }) =>
+    clientIds
+      .filter((id) => id.toLowerCase().includes(part) && mayView(group))
+      .map((id) => ({ type: 'member' as const, name: group, detail: id })),
+  );
+  const hits = [
+    ...groups.map(({ group }) => ({ type: 'group' as const, name: group, detail: null })),
+    ...topics.map(({ topic }) => ({ type: 'topic' as const, name: topic, detail: null })),
+    ...brokers.slice(0, HITS_MAX),
+    ...members.slice(0, HITS_MAX),
+  ];
+  return hits.toSorted((left, right) => Number(right.name === text) - Number(left.name === text));
+}
+
+/** The address must be one that the cluster has named: the dashboard calls no other. */
+function readerOfSettings({ collector, connection: { direct } }: Call, address: string) {
+  const { brokerGroups, controllers, nameServers } = collector.topology;
+  const isAmong = (servers: readonly { readonly address: string }[]): boolean =>
+    servers.some((server) => server.address === address);
+  if (isAmong(nameServers)) return () => direct.nameServerConfig(address, {});
+  if (isAmong(controllers)) return () => direct.controllerConfig(address, {});
+  if (brokerGroups.some(({ replicas }) => isAmong(replicas))) {
+    return () => direct.brokerConfig(address, {});
+  }
+  throw new ApiError('NotFound', `The cluster has no server at ${address}`);
+}

@@ -1,0 +1,123 @@
+/** Reads pages of messages for a person. Who may not read bodies can neither see nor search them. */
+import { type Gap, scanMessages } from '../../admin/mod.ts';
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { requireTopicName } from '../../protocol/mod.ts';
+import type { messageSummary } from '../api/answers/messages.ts';
+import { ApiError } from '../api/api-error.ts';
+import type { Call } from '../api/route.ts';
+import { described, name, object, oneOf, optional, type Shape, whole } from '../api/shapes.ts';
+import { previewOf } from '../bodies/body-views.ts';
+import { gather, liveMasters } from '../state/masters.ts';
+import Type from 'typebox';
+
+const MESSAGES = 50;
+const filterText = Type.String({ maxLength: 1000 });
+
+export const selectionFields = {
+  order: optional(described(oneOf('newest', 'oldest'), 'Which come first; default newest')),
+  from: optional(described(whole(0, 2 ** 48), 'Stored at this time or later')),
+  to: optional(described(whole(0, 2 ** 48), 'Stored before this time')),
+  brokerName: optional(name),
+  queueId: optional(whole(0)),
+  tag: optional(described(filterText, 'TagA || TagB')),
+  text: optional(described(filterText, 'A part of the body or of a key; needs the role reader')),
+  sql: optional(described(filterText, 'An SQL92 expression of properties')),
+};
+
+export const listFields = {
+  ...selectionFields,
+  cursor: optional(described(Type.String(), 'From the page before')),
+  limit: optional(whole(1, 200)),
+};
+
+const listInput = object(listFields);
+
+export type ListInput = Shape<typeof listInput>;
+export type MessageSummary = Shape<typeof messageSummary>;
+
+export interface MessagePage<T> {
+  readonly messages: readonly T[];
+  readonly cursor: string;
+  readonly hasMore: boolean;
+  readonly scanned: number;
+  readonly gaps: readonly Gap[];
+}
+
+export async function readPage<T>(
+  { collector, connection }: Call,
+  topic: string,
+  input: ListInput,
+  keep: (message: ReceivedMessage) => T,
+): Promise<MessagePage<T>> {
+  requireTopicName(topic);
+  const masters = liveMasters(connection, collector.topology);
+  const { rows, gaps } = await gather(
+    masters,
+    async ({ address }) => (await connection.direct.findTopicStatus(address, topic, {})) ?? [],
+  );
+  const { brokerName, queueId, order, from, to, cursor = '', limit = MESSAGES } = input;
+  const scan = {
+    ...input,
+    queues: rows.filter(
+      (queue) =>
+        queue.brokerName === (brokerName ?? queue.brokerName) &&
+        queue.queueId === (queueId ?? queue.queueId),
+    ),
+    isForwards: order === 'oldest',
+    fromTimestamp: from,
+    toTimestamp: to,
+    positions: parseCursor(cursor),
+    count: limit,
+  };
+  const { positions, ...found } = await scanMessages(masters, scan, keep);
+  return { ...found, cursor: printCursor(positions), gaps };
+}
+
+/** Throws if the input searches bodies and the person may not read them. */
+export function mayReadBodies({ person }: Call, topic: string, { text = '' }: ListInput): boolean {
+  if (person.may('reader', topic)) return true;
+  if (text === '') return false;
+  throw new ApiError('Forbidden', 'Cannot search in bodies: this needs the role reader');
+}
+
+export function summaryOf(message: ReceivedMessage, hasPreview: boolean): MessageSummary {
+  const { topic, brokerName, queueId, queueOffset, messageId, offsetMessageId, keys } = message;
+  return {
+    topic,
+    brokerName,
+    queueId,
+    queueOffset,
+    messageId,
+    offsetMessageId,
+    keys,
+    storeTimestamp: message.storeTimestamp,
+    tag: message.tags ?? null,
+    bodyBytes: message.body.length,
+    preview: hasPreview ? previewOf(message.body) : null,
+  };
+}
+
+/** `broker-a=12.7.30,broker-b=…`, with a number for each queue id, so that it fits into a URL. */
+function printCursor(positions: ReadonlyMap<string, number>): string {
+  const offsets = new Map<string, number[]>();
+  for (const [key, offset] of positions) {
+    const colon = key.lastIndexOf(':');
+    const own = offsets.get(key.slice(0, colon)) ?? [];
+    own[Number(key.slice(colon + 1))] = offset;
+    offsets.set(key.slice(0, colon), own);
+  }
+  return Array.from(offsets, ([broker, own]) => `${encodeURIComponent(broker)}=${own.join('.')}`).join();
+}
+
+function parseCursor(cursor: string): Map<string, number> {
+  const positions = new Map<string, number>();
+  for (const [broker, offsets] of new URLSearchParams(cursor.replaceAll(',', '&'))) {
+    if (!/^[\d.]+$/.test(offsets)) {
+      throw new ApiError('BadRequest', 'cursor must come from the answer with the page before');
+    }
+    for (const [queueId, offset] of offsets.split('.').entries()) {
+      if (offset !== '') positions.set(`${broker}:${queueId}`, Number(offset));
+    }
+  }
+  return positions;
+}

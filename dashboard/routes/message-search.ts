@@ -1,0 +1,121 @@
+/**
+ * Finds messages by an id or a key. Brokers index these by topic, so without a topic every topic is
+ * asked: a part of them in each call, first the busiest and then all by name.
+ */
+import { isTopicMissing, type TopicRow } from '../../admin/mod.ts';
+import { NetworkError, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import type { messageHits } from '../api/answers/messages.ts';
+import type { Call } from '../api/route.ts';
+import type { Shape } from '../api/shapes.ts';
+import { type MessageSummary, summaryOf } from './message-lists.ts';
+
+const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
+const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC];
+const BUSIEST = 32;
+const TOPICS_AT_ONCE = 8;
+const BUDGET_MS = 700;
+const HITS_MAX = 200;
+
+type Hits = Shape<typeof messageHits>;
+
+export interface SearchInput {
+  readonly text: string;
+  readonly topic?: string;
+  /** The last topic that was searched. */
+  readonly cursor?: string;
+}
+
+export async function searchMessages(call: Call, input: SearchInput): Promise<Hits> {
+  const { clock } = call.connection.runtime;
+  const search = new Search(call, input.text.trim());
+  const { topic, cursor } = input;
+  if (cursor === undefined && (await search.byOffsetId())) return search.result(1, []);
+  if (topic !== undefined) {
+    await search.inTopics([topic]);
+    return search.result(1, []);
+  }
+  const rows = call.collector.snapshot.topics.sorted('inPerSecond', true);
+  const wanted = rows.filter((row) => isSearched(call, row)).map((row) => row.topic);
+  const all = [...new Set([...wanted, ...WAITING_TOPICS.filter((one) => search.mayView(one))])];
+  if (cursor === undefined && all.length > BUSIEST) await search.inTopics(all.slice(0, BUSIEST));
+  const left = all.filter((name) => name > (cursor ?? '')).toSorted();
+  const endMs = clock.monotonicMs() + BUDGET_MS;
+  let last: string | undefined;
+  while (left.length > 0 && (last === undefined || (clock.monotonicMs() < endMs && !search.isFull))) {
+    const part = left.splice(0, TOPICS_AT_ONCE);
+    await search.inTopics(part);
+    last = part.at(-1);
+  }
+  return search.result(all.length, left, last);
+}
+
+function isSearched({ config, person }: Call, { kind, messages, topic }: TopicRow): boolean {
+  const isOfUsers = kind === 'normal' || kind === 'dead letter';
+  // A topic that was empty at the last reading may have its first message by now, unless it is idle.
+  return isOfUsers && topic !== config.traceTopic && person.may('viewer', topic) && messages !== -1;
+}
+
+class Search {
+  readonly #call: Call;
+  readonly #text: string;
+  readonly #hits = new Map<string, MessageSummary>();
+  readonly #errors = new Set<string>();
+
+  constructor(call: Call, text: string) {
+    this.#call = call;
+    this.#text = text;
+  }
+
+  get isFull(): boolean {
+    return this.#hits.size >= HITS_MAX;
+  }
+
+  mayView(topic: string): boolean {
+    return this.#call.person.may('viewer', topic);
+  }
+
+  /** Whether the text is the id that a broker has given to a message. */
+  async byOffsetId(): Promise<boolean> {
+    if (!OFFSET_ID.test(this.#text)) return false;
+    const found = this.#call.connection.search.findByOffsetId(this.#text);
+    await this.#add(found.then((message) => (message === undefined ? [] : [message])));
+    return this.#hits.size > 0;
+  }
+
+  async inTopics(topics: readonly string[]): Promise<void> {
+    const { search } = this.#call.connection;
+    const key = this.#text;
+    const searches = topics.flatMap((topic) => [
+      search.findByKey({ topic, key, messagesMax: 64 }),
+      search.findById(topic, key),
+    ]);
+    await Promise.all(searches.map((found) => this.#add(found)));
+  }
+
+  result(topicCount: number, left: readonly string[], last?: string): Hits {
+    const messages = [...this.#hits.values()];
+    return {
+      messages: messages.toSorted((one, other) => other.storeTimestamp - one.storeTimestamp),
+      cursor: left.length === 0 ? null : (last ?? ''),
+      topicsLeft: left.length,
+      topicCount,
+      errors: [...this.#errors].slice(0, 3),
+    };
+  }
+
+  async #add(found: Promise<readonly ReceivedMessage[]>): Promise<void> {
+    try {
+      for (const message of await found) {
+        const { topic, brokerName, queueId, queueOffset } = message;
+        if (!this.mayView(topic)) continue;
+        const summary = summaryOf(message, this.#call.person.may('reader', topic));
+        this.#hits.set(`${topic} ${brokerName} ${queueId} ${queueOffset}`, summary);
+      }
+    } catch (error) {
+      if (isTopicMissing(error)) return;
+      if (!(error instanceof NetworkError || error instanceof RemoteRefusal)) throw error;
+      this.#errors.add(error.message);
+    }
+  }
+}

@@ -1,0 +1,77 @@
+/** The first page, and the stream that keeps it current. Both come from the collector's memory. */
+import type * as answers from '../api/answers/cluster.ts';
+import type { Call } from '../api/route.ts';
+import type { Shape } from '../api/shapes.ts';
+import type { Person } from '../login/person.ts';
+import type { ClusterState } from '../state/collector.ts';
+import { visibleTopic } from './visible-rows.ts';
+
+const TOP_ROWS = 8;
+/** If no broker has changed its state, figures are sent this often. */
+const FIGURES_MS = 2000;
+
+type Overview = Shape<typeof answers.overview>;
+
+export function overviewOf({ topology, snapshot, findings }: ClusterState, person: Person): Overview {
+  const { groups, topics, tables } = snapshot;
+  const ownTopics = topics
+    .sorted('inPerSecond', true)
+    .filter(({ kind, topic }) => kind === 'normal' && person.may('viewer', topic));
+  const ownGroups = groups.sorted('lagMs', true).filter(({ group }) => person.may('viewer', group));
+  return {
+    ...topology,
+    tablesTimestamp: tables.timestamp,
+    findings: findings.filter(
+      ({ subject: { type, name } }) =>
+        (type !== 'topic' && type !== 'group') || person.may('viewer', name),
+    ),
+    gaps: tables.gaps,
+    topicCount: ownTopics.length,
+    groupCount: ownGroups.length,
+    groupsBehind: ownGroups
+      .filter(({ lag }) => (lag ?? 0) > 0)
+      .slice(0, TOP_ROWS)
+      .map((row) => snapshot.withTrend(row)),
+    busiestTopics: ownTopics.slice(0, TOP_ROWS).map((row) => visibleTopic(person, row)),
+  };
+}
+
+/** Server-sent events. A slow reader gets only the newest state, so nothing piles up. */
+export async function* overviewEvents(
+  { collector, connection, person }: Call,
+  signal: AbortSignal,
+): AsyncGenerator<string> {
+  const { clock } = connection.runtime;
+  let next = Promise.withResolvers<void>();
+  const wake = (): void => next.resolve();
+  const stopListening = collector.listen(wake);
+  signal.addEventListener('abort', wake);
+  let sent = { outline: '', atMs: 0 };
+  try {
+    yield 'retry: 1000\n\n';
+    while (!signal.aborted) {
+      next = Promise.withResolvers<void>();
+      const { state } = collector;
+      const now = { outline: outlineOf(state), atMs: clock.monotonicMs() };
+      if (now.outline !== sent.outline || now.atMs - sent.atMs >= FIGURES_MS) {
+        sent = now;
+        yield `data: ${JSON.stringify(overviewOf(state, person))}\n\n`;
+      }
+      await next.promise;
+    }
+  } finally {
+    stopListening();
+  }
+}
+
+/** What must be shown at once when it changes. */
+function outlineOf({ topology, snapshot }: ClusterState): string {
+  const { brokerGroups, controllers, nameServers, events } = topology;
+  return JSON.stringify([
+    snapshot.tables.timestamp,
+    events[0],
+    nameServers.map(({ error }) => error === null),
+    controllers.map(({ error, isLeader }) => [error === null, isLeader]),
+    brokerGroups.map(({ replicas }) => replicas.map((one) => [one.state, one.isMaster, one.isInSync])),
+  ]);
+}

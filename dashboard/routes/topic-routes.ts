@@ -1,0 +1,109 @@
+/** The routes for topics and producers. */
+import { listProducers, versionName } from '../../admin/mod.ts';
+import { requireTopicName } from '../../protocol/mod.ts';
+import * as answers from '../api/answers/clients.ts';
+import { pageOf, topicRow } from '../api/answers/cluster.ts';
+import { ApiError } from '../api/api-error.ts';
+import { type Call, type Route, route } from '../api/route.ts';
+import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
+import { nameOfObject } from '../state/managed.ts';
+import { gather, liveMasters } from '../state/masters.ts';
+import { TOPIC_COLUMNS } from '../state/snapshot.ts';
+import { pageFields, pageQueryOf } from './paging.ts';
+import { visibleGroups, visibleTopic } from './visible-rows.ts';
+
+const ROWS_MAX = 500;
+
+export const topicRoutes: readonly Route[] = [
+  route({
+    method: 'GET',
+    path: '/topics',
+    doc: 'A page of the topics',
+    role: 'viewer',
+    input: strict({
+      ...pageFields(TOPIC_COLUMNS),
+      kind: optional(oneOf('normal', 'retry', 'dead letter', 'system', 'all')),
+      messageType: optional(name),
+    }),
+    answer: pageOf(topicRow),
+    run: ({ collector, person }, { kind = 'normal', messageType, ...page }) => {
+      const { topics, tables } = collector.snapshot;
+      const { rows, total } = topics.page(
+        pageQueryOf(page),
+        (row) =>
+          (kind === 'all' || row.kind === kind) &&
+          (messageType === undefined || row.messageType === messageType) &&
+          person.may('viewer', row.topic),
+      );
+      const { timestamp, gaps } = tables;
+      return { timestamp, gaps, total, rows: rows.map((row) => visibleTopic(person, row)) };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/topics/:topic',
+    doc: 'A topic with its settings, queues and groups',
+    role: 'viewer',
+    input: strict({ topic: name }),
+    answer: answers.topic,
+    run: async (call, { topic }) => {
+      const { collector, managed, person, reads } = call;
+      const found = await reads.read(['topic', topic], 2000, () => readTopic(call, topic));
+      const { snapshot } = collector;
+      const row = snapshot.topics.find(topic);
+      const groups = visibleGroups(snapshot, person, row?.groups ?? []);
+      return {
+        ...found,
+        row: row === undefined ? null : visibleTopic(person, row),
+        managedBy: nameOfObject(managed.find('topics', topic)),
+        groups: groups.toSorted((one, other) => (other.lag ?? 0) - (one.lag ?? 0)).slice(0, ROWS_MAX),
+      };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/producers',
+    doc: 'The producers that are connected to the brokers',
+    role: 'viewer',
+    input: strict({ search: optional(text) }),
+    answer: answers.producers,
+    run: async ({ connection, person, reads }, { search = '' }) => {
+      const { producers, gaps } = await reads.read(['producers'], 5000, () =>
+        listProducers(connection, {}),
+      );
+      const part = search.trim().toLowerCase();
+      const wanted = producers.filter(
+        ({ address, clientId, group }) =>
+          person.may('viewer', group) && `${group} ${clientId} ${address}`.toLowerCase().includes(part),
+      );
+      const rows = wanted.slice(0, ROWS_MAX);
+      return {
+        producers: rows.map((row) => ({ ...row, version: versionName(row.version) })),
+        total: wanted.length,
+        gaps,
+      };
+    },
+  }),
+];
+
+async function readTopic({ collector, connection }: Call, topic: string) {
+  requireTopicName(topic);
+  const { direct } = connection;
+  const masters = liveMasters(connection, collector.topology);
+  const { rows, gaps } = await gather(masters, async ({ address, brokerName }) => {
+    const [config, queues = []] = await Promise.all([
+      direct.findTopic(address, topic, {}),
+      direct.findTopicStatus(address, topic, {}),
+    ]);
+    if (config === undefined) return [];
+    const attributes = Array.from(config.attributes, ([key, value]) => ({ key, value }));
+    const sorted = queues.toSorted((left, right) => left.queueId - right.queueId);
+    return [{ settings: { ...config, brokerName, attributes }, queues: sorted }];
+  });
+  if (rows.length + gaps.length === 0) throw new ApiError('NotFound', `There is no topic "${topic}"`);
+  return {
+    settings: rows.map(({ settings }) => settings),
+    queues: rows.flatMap(({ queues }) => queues),
+    gaps,
+  };
+}

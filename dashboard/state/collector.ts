@@ -1,0 +1,198 @@
+/**
+ * Reads the cluster in two loops, whether or not anybody looks: the brokers often, all topics and
+ * groups less often. Lists and the overview are served from the latest readings, so their cost for
+ * the brokers does not depend on the number of viewers.
+ */
+import { type Finding, findProblems, type Surveyor, type Topology } from '../../admin/mod.ts';
+import type { Clock, Timer } from '../../runtime/mod.ts';
+import { type Figures, History } from './history.ts';
+import { Snapshot } from './snapshot.ts';
+
+const TOPOLOGY_MS = 500;
+const TABLES_MS = 5000;
+/** Charts are kept for so many of the busiest topics, and of the groups that are furthest behind. */
+const CHARTED_MAX = 60;
+/** And for so many topics and groups that somebody has looked at. */
+const WATCHED_MAX = 200;
+
+export interface ClusterState {
+  readonly topology: Topology;
+  readonly snapshot: Snapshot;
+  readonly findings: readonly Finding[];
+}
+
+type Source = Pick<Surveyor, 'readTopology' | 'readTables'>;
+
+export class Collector {
+  readonly history = new History();
+  readonly #clock: Clock;
+  readonly #source: Source;
+  readonly #listeners = new Set<() => void>();
+  readonly #watched = new Set<string>();
+  #topology: Topology;
+  #snapshot: Snapshot;
+  #state: ClusterState | undefined;
+  #topologyTimer: Timer | undefined;
+  #tablesTimer: Timer | undefined;
+  #reading: Promise<void> = Promise.resolve();
+  #nextReading: Promise<void> | undefined;
+  #isStopped = false;
+
+  private constructor(clock: Clock, source: Source, topology: Topology, snapshot: Snapshot) {
+    this.#clock = clock;
+    this.#source = source;
+    this.#topology = topology;
+    this.#snapshot = snapshot;
+  }
+
+  /** Resolves after the first reading, even if no server has answered. */
+  static async start(clock: Clock, source: Source): Promise<Collector> {
+    const topology = await source.readTopology();
+    const snapshot = new Snapshot(await source.readTables(topology));
+    const collector = new Collector(clock, source, topology, snapshot);
+    collector.#chartTables();
+    collector.#topologyTimer = clock.after(TOPOLOGY_MS, () => void collector.#readTopology());
+    collector.#planTables();
+    return collector;
+  }
+
+  get state(): ClusterState {
+    const [topology, snapshot] = [this.#topology, this.#snapshot];
+    this.#state ??= {
+      topology,
+      snapshot,
+      findings: findProblems({ topology, tables: snapshot.tables }),
+    };
+    return this.#state;
+  }
+
+  get snapshot(): Snapshot {
+    return this.#snapshot;
+  }
+
+  get topology(): Topology {
+    return this.#topology;
+  }
+
+  /** Calls `listener` after each reading, until the returned function is called. */
+  listen(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Keeps the history of a topic or group from now on. */
+  watch(type: 'topic' | 'group', name: string): void {
+    const subject = `${type}/${name}`;
+    const isNew = !this.#watched.delete(subject);
+    if (this.#watched.size >= WATCHED_MAX) {
+      this.#watched.delete(this.#watched.values().next().value ?? '');
+    }
+    this.#watched.add(subject);
+    if (isNew) this.#chart(subject);
+  }
+
+  /** Resolves after a reading of the tables that began after this call. One runs at a time. */
+  refresh(): Promise<void> {
+    this.#nextReading ??= this.#reading.then(() => {
+      this.#nextReading = undefined;
+      this.#reading = this.#readTables();
+      return this.#reading;
+    });
+    return this.#nextReading;
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#topologyTimer?.cancel();
+    this.#tablesTimer?.cancel();
+  }
+
+  async #readTopology(): Promise<void> {
+    const startMs = this.#clock.monotonicMs();
+    const before = mastersOf(this.#topology);
+    this.#topology = await this.#source.readTopology();
+    if (this.#isStopped) return;
+    this.#chartBrokers();
+    this.#publish();
+    if (mastersOf(this.#topology) !== before) void this.refresh();
+    const pauseMs = Math.max(0, TOPOLOGY_MS - (this.#clock.monotonicMs() - startMs));
+    this.#topologyTimer = this.#clock.after(pauseMs, () => void this.#readTopology());
+  }
+
+  async #readTables(): Promise<void> {
+    if (!this.#isStopped) await this.#replaceSnapshot();
+  }
+
+  async #replaceSnapshot(): Promise<void> {
+    this.#tablesTimer?.cancel();
+    const tables = await this.#source.readTables(this.#topology);
+    if (this.#isStopped) return;
+    this.#snapshot = new Snapshot(tables, this.#snapshot);
+    this.#chartTables();
+    this.#publish();
+    this.#planTables();
+  }
+
+  /** At the start of the next step of the charts, so that each step gets a value. */
+  #planTables(): void {
+    const pauseMs = TABLES_MS - (this.#clock.wallMs() % TABLES_MS) + TOPOLOGY_MS;
+    this.#tablesTimer = this.#clock.after(pauseMs, () => void this.refresh());
+  }
+
+  #publish(): void {
+    this.#state = undefined;
+    for (const listener of this.#listeners) listener();
+  }
+
+  #chartBrokers(): void {
+    const { brokerGroups, timestamp } = this.#topology;
+    const rates = brokerGroups.map(({ brokerName, replicas }) => {
+      const master = replicas.find(({ isMaster }) => isMaster);
+      const figures = {
+        inPerSecond: master?.inPerSecond ?? null,
+        outPerSecond: sumOf(replicas.map(({ outPerSecond }) => outPerSecond)),
+      };
+      this.history.add(`brokerGroup/${brokerName}`, timestamp, figures);
+      return figures;
+    });
+    this.history.add('cluster/', timestamp, {
+      inPerSecond: sumOf(rates.map(({ inPerSecond }) => inPerSecond)),
+      outPerSecond: sumOf(rates.map(({ outPerSecond }) => outPerSecond)),
+    });
+  }
+
+  #chartTables(): void {
+    const { groups, topics, tables } = this.#snapshot;
+    const busiest = topics.sorted('inPerSecond', true).slice(0, CHARTED_MAX);
+    const behind = groups.sorted('lag', true).slice(0, CHARTED_MAX);
+    const subjects = new Set([
+      ...busiest.map(({ topic }) => `topic/${topic}`),
+      ...behind.map(({ group }) => `group/${group}`),
+      ...this.#watched,
+    ]);
+    for (const subject of subjects) this.#chart(subject);
+    const lag = sumOf(groups.rows.map((row) => row.lag));
+    this.history.add('cluster/', tables.timestamp, { lag });
+  }
+
+  #chart(subject: string): void {
+    const { groups, topics, tables } = this.#snapshot;
+    const name = subject.slice(subject.indexOf('/') + 1);
+    const row = subject.startsWith('topic/') ? topics.find(name) : groups.find(name);
+    if (row === undefined) return;
+    const rates: Figures = { inPerSecond: row.inPerSecond, outPerSecond: row.outPerSecond };
+    this.history.add(subject, tables.timestamp, 'lag' in row ? { ...rates, lag: row.lag } : rates);
+  }
+}
+
+function mastersOf({ brokerGroups }: Topology): string {
+  const masters = brokerGroups.flatMap(({ replicas }) =>
+    replicas.filter(({ isMaster, error }) => isMaster && error === null),
+  );
+  return masters.map(({ address }) => address).join();
+}
+
+/** Null if no value is known. */
+function sumOf(values: readonly (number | null)[]): number | null {
+  return values.reduce((sum, value) => (value === null ? sum : (sum ?? 0) + value), null);
+}

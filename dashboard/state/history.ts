@@ -1,0 +1,85 @@
+/**
+ * The recent values of a few hundred subjects, for charts. Each figure has a fine ring for ten
+ * minutes and a coarse one for a day. A step without a value stays a gap.
+ *
+ * Bound: `SUBJECTS_MAX` subjects of about 20 KiB. Beyond it, the one that was updated longest ago
+ * is dropped.
+ */
+
+export const SPANS = {
+  '10m': { stepMs: 5000, steps: 120 },
+  '1h': { stepMs: 60_000, steps: 60 },
+  '1d': { stepMs: 60_000, steps: 1440 },
+} as const;
+const SUBJECTS_MAX = 500;
+
+export type Span = keyof typeof SPANS;
+export type Figures = Readonly<Record<string, number | null>>;
+
+export interface Chart {
+  readonly startTimestamp: number;
+  readonly stepMs: number;
+  readonly series: Readonly<Record<string, readonly (number | null)[]>>;
+}
+
+export class History {
+  readonly #subjects = new Map<string, Map<string, readonly [fine: Ring, coarse: Ring]>>();
+
+  add(subject: string, timestamp: number, figures: Figures): void {
+    const rings = this.#subjects.get(subject) ?? new Map<string, readonly [Ring, Ring]>();
+    this.#subjects.delete(subject);
+    if (this.#subjects.size >= SUBJECTS_MAX) {
+      this.#subjects.delete(this.#subjects.keys().next().value ?? '');
+    }
+    this.#subjects.set(subject, rings);
+    for (const [name, value] of Object.entries(figures)) {
+      const pair = rings.get(name) ?? [new Ring(SPANS['10m']), new Ring(SPANS['1d'])];
+      rings.set(name, pair);
+      if (value !== null) for (const ring of pair) ring.add(timestamp, value);
+    }
+  }
+
+  read(subject: string, span: Span, nowTimestamp: number): Chart {
+    const { stepMs, steps } = SPANS[span];
+    const first = Math.floor(nowTimestamp / stepMs) - steps + 1;
+    const series = Array.from(this.#subjects.get(subject) ?? [], ([name, [fine, coarse]]) => {
+      const ring = span === '10m' ? fine : coarse;
+      return [name, Array.from({ length: steps }, (_, at) => ring.find(first + at))] as const;
+    });
+    return { startTimestamp: first * stepMs, stepMs, series: Object.fromEntries(series) };
+  }
+}
+
+/** The mean of the values of each step. */
+class Ring {
+  readonly #stepMs: number;
+  readonly #means: Float32Array;
+  #step = 0;
+  #count = 0;
+
+  constructor({ stepMs, steps }: (typeof SPANS)[Span]) {
+    this.#stepMs = stepMs;
+    this.#means = new Float32Array(steps).fill(Number.NaN);
+  }
+
+  add(timestamp: number, value: number): void {
+    const step = Math.floor(timestamp / this.#stepMs);
+    const { length } = this.#means;
+    if (step !== this.#step) {
+      // If the clock was set back, nothing is at its right place any more.
+      const skipped = step < this.#step ? length : Math.min(step - this.#step, length);
+      for (let back = 0; back < skipped; back++) this.#means[(step - back) % length] = Number.NaN;
+      this.#step = step;
+      this.#count = 0;
+    }
+    const mean = this.#count === 0 ? 0 : (this.#means[step % length] ?? 0);
+    this.#means[step % length] = mean + (value - mean) / ++this.#count;
+  }
+
+  find(step: number): number | null {
+    const { length } = this.#means;
+    if (step > this.#step || step <= this.#step - length) return null;
+    const mean = this.#means[step % length] ?? Number.NaN;
+    return Number.isNaN(mean) ? null : Math.round(mean * 100) / 100;
+  }
+}

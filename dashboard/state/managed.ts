@@ -1,0 +1,64 @@
+/** What the operator manages, from the file that it writes. It would undo a change of these things. */
+import type { Runtime } from '../../runtime/mod.ts';
+import { dictionary, findMisfit, object, type Shape, text } from '../api/shapes.ts';
+import { WatchedFile, WrongContents } from '../watched-file.ts';
+
+/** By the name among clients: `namespace/name` of the Kubernetes object. */
+const objects = dictionary(text);
+const managedFile = object({
+  /** `namespace/name` of the RocketMQCluster. */
+  cluster: text,
+  topics: objects,
+  groups: objects,
+  users: objects,
+});
+
+const KINDS = { topics: 'topic', groups: 'consumergroup', users: 'user' } as const;
+
+export interface ManagedObject {
+  /** Such as `topic`. */
+  readonly kind: string;
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export class Managed {
+  readonly #file: WatchedFile<Shape<typeof managedFile>> | undefined;
+
+  /** If `path` is empty, nothing is managed. */
+  constructor(runtime: Runtime, path: string) {
+    this.#file = path === '' ? undefined : new WatchedFile(runtime, path, parse);
+  }
+
+  /** The object with the settings of all servers. */
+  get cluster(): ManagedObject | undefined {
+    return objectOf('rocketmqcluster', this.#file?.value.cluster);
+  }
+
+  find(table: keyof typeof KINDS, name: string): ManagedObject | undefined {
+    const all = this.#file?.value[table] ?? {};
+    return objectOf(KINDS[table], Object.hasOwn(all, name) ? all[name] : undefined);
+  }
+}
+
+/** Such as `topic/orders`. */
+export function nameOfObject(found: ManagedObject | undefined): string | null {
+  return found === undefined ? null : `${found.kind}/${found.name}`;
+}
+
+function objectOf(kind: string, path: string | undefined): ManagedObject | undefined {
+  const [namespace = '', name] = path?.split('/') ?? [];
+  return name === undefined ? undefined : { kind, namespace, name };
+}
+
+function parse(json: string): Shape<typeof managedFile> {
+  let value: unknown;
+  try {
+    value = JSON.parse(json);
+  } catch {
+    throw new WrongContents('it is not JSON');
+  }
+  const misfit = findMisfit(managedFile, value);
+  if (misfit !== undefined) throw new WrongContents(misfit);
+  return value as Shape<typeof managedFile>;
+}

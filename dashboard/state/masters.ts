@@ -1,0 +1,43 @@
+/** Asks the masters of the latest reading. One that is silent is named, and not waited for. */
+import {
+  type BrokerProcess,
+  type Connection,
+  type Gap,
+  type Masters,
+  type Topology,
+  withMasters,
+} from '../../admin/mod.ts';
+import { NetworkError, RemoteRefusal } from '../../client/mod.ts';
+
+export interface LiveMasters extends Masters {
+  /** The broker groups without a master that answers. */
+  readonly gaps: readonly Gap[];
+}
+
+export function liveMasters(connection: Connection, { brokerGroups }: Topology): LiveMasters {
+  const all: BrokerProcess[] = [];
+  const gaps: Gap[] = [];
+  for (const { cluster, brokerName, replicas } of brokerGroups) {
+    const masters = replicas.filter(({ isMaster }) => isMaster);
+    const master = masters.find(({ error }) => error === null);
+    if (master !== undefined) all.push({ cluster, brokerName, brokerId: 0, address: master.address });
+    else gaps.push({ brokerName, error: masters[0]?.error ?? 'it has no master' });
+  }
+  return { ...withMasters(connection, all), gaps };
+}
+
+/** Joins the answers of the masters that give one. */
+export async function gather<T>(
+  masters: LiveMasters,
+  question: (master: BrokerProcess) => Promise<readonly T[]>,
+): Promise<{ readonly rows: T[]; readonly gaps: Gap[] }> {
+  const gaps = [...masters.gaps];
+  const answers = await masters.askAll((master) =>
+    question(master).catch((error: unknown) => {
+      if (!(error instanceof NetworkError || error instanceof RemoteRefusal)) throw error;
+      gaps.push({ brokerName: master.brokerName, error: error.message });
+      return [];
+    }),
+  );
+  return { rows: answers.flat(), gaps };
+}

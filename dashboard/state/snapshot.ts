@@ -1,0 +1,78 @@
+/** One reading of all topics and groups, prepared for the pages. */
+import type { GroupRow, Tables, TopicRow } from '../../admin/mod.ts';
+import { Catalog } from './catalog.ts';
+
+/** A trend needs readings that are at least this far apart, and uses none older than a minute. */
+const TREND_MS_MIN = 4000;
+const TREND_MS_MAX = 60_000;
+
+export interface GroupWithTrend extends GroupRow {
+  readonly lagPerSecond: number | null;
+}
+
+export const TOPIC_COLUMNS = {
+  name: (row: TopicRow) => row.topic,
+  queues: (row: TopicRow) => row.queues,
+  messages: (row: TopicRow) => row.messages,
+  inPerSecond: (row: TopicRow) => row.inPerSecond,
+  outPerSecond: (row: TopicRow) => row.outPerSecond,
+  groups: (row: TopicRow) => row.groups.length,
+};
+
+export const GROUP_COLUMNS = {
+  name: (row: GroupRow) => row.group,
+  members: (row: GroupRow) => row.members,
+  lag: (row: GroupRow) => row.lag,
+  lagMs: (row: GroupRow) => row.lagMs,
+  outPerSecond: (row: GroupRow) => row.outPerSecond,
+  deadLetters: (row: GroupRow) => row.deadLetters,
+};
+
+/** The lags of one reading, in the order of `names`. NaN is not known. */
+interface Lags {
+  readonly timestamp: number;
+  readonly places: ReadonlyMap<string, number>;
+  readonly values: Float64Array;
+}
+
+export class Snapshot {
+  readonly tables: Tables;
+  readonly topics: Catalog<TopicRow, keyof typeof TOPIC_COLUMNS>;
+  readonly groups: Catalog<GroupRow, keyof typeof GROUP_COLUMNS>;
+  /** The oldest comes first; the last is of this reading. */
+  readonly #lags: readonly Lags[];
+
+  constructor(tables: Tables, before?: Snapshot) {
+    this.tables = tables;
+    this.topics = new Catalog(tables.topics, TOPIC_COLUMNS);
+    this.groups = new Catalog(tables.groups, GROUP_COLUMNS);
+    const earlier = before === undefined ? [] : before.#lags;
+    // The lag jumps when a broker stops answering or answers again.
+    const isComparable = gapsOf(tables) === (before && gapsOf(before.tables));
+    const recent = earlier.filter(({ timestamp }) => tables.timestamp - timestamp <= TREND_MS_MAX);
+    this.#lags = [...(isComparable ? recent : []), lagsOf(tables, earlier.at(-1))];
+  }
+
+  withTrend(row: GroupRow): GroupWithTrend {
+    for (const { timestamp, places, values } of this.#lags) {
+      const elapsedMs = this.tables.timestamp - timestamp;
+      const before = values[places.get(row.group) ?? -1] ?? Number.NaN;
+      if (row.lag === null || elapsedMs < TREND_MS_MIN || Number.isNaN(before)) continue;
+      return { ...row, lagPerSecond: ((row.lag - before) * 1000) / elapsedMs };
+    }
+    return { ...row, lagPerSecond: null };
+  }
+}
+
+function gapsOf({ gaps }: Tables): string {
+  return gaps.map(({ brokerName }) => brokerName).join();
+}
+
+/** Readings with the same groups share their names. */
+function lagsOf({ groups, timestamp }: Tables, last: Lags | undefined): Lags {
+  const known = last?.places;
+  const isSame =
+    known?.size === groups.length && groups.every(({ group }, at) => known.get(group) === at);
+  const places = isSame ? known : new Map(groups.map(({ group }, at) => [group, at]));
+  return { timestamp, places, values: Float64Array.from(groups, ({ lag }) => lag ?? Number.NaN) };
+}

@@ -69,6 +69,11 @@ export class StoredMessages {
     return this.parts.queues.queuesOf(topic);
   }
 
+  /** Ids of the topic's queues that have had messages. Reads a folder, and opens no queue. */
+  storedQueueIds(topic: string): ReadonlySet<number> {
+    return this.parts.queues.storedIds(topic);
+  }
+
   // Messages
 
   /** Selects the messages to send for `query`; `lend` or `copy` then fetches them. */

@@ -11,7 +11,7 @@ import { type Clock, sleep } from '../../runtime/mod.ts';
 import { type SummaryParts, SummaryRows, type SummaryStep } from './summary-rows.ts';
 
 const READINGS_MAX = 8;
-const SLICE_MS = 0.1;
+const SLICE_MS = 0.2;
 /** Also ends a slice where the clock stands still during work, as in a simulation. */
 const SLICE_STEPS = 512;
 const PAUSE_MS = 1;

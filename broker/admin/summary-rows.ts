@@ -26,7 +26,7 @@ export interface SummaryParts extends ProgressParts {
   readonly consumers: Consumers;
   readonly delivered: DeliveryCounts;
   readonly statistics: Statistics;
-  readonly store: Pick<MessageStore, 'storeTimeOf' | 'topicNames'>;
+  readonly store: Pick<MessageStore, 'storedQueueIds' | 'storeTimeOf' | 'topicNames'>;
 }
 
 /** A row, or `undefined` for a step that has not finished one. */
@@ -39,6 +39,8 @@ export class SummaryRows {
   readonly #parts: SummaryParts;
   /** For each group with lag, the store time of its oldest message and a hash of its offsets. */
   readonly #oldest = new Map<string, { readonly hash: number; readonly storedMs: number }>();
+  /** The topics whose queues with messages are all open. */
+  readonly #opened = new WeakSet<StoredTopic>();
 
   constructor(parts: SummaryParts) {
     this.#parts = parts;
@@ -60,13 +62,7 @@ export class SummaryRows {
   *#topicRow(topic: Topic): Generator<undefined, TopicSummaryEntry> {
     const { delivered, store } = this.#parts;
     const { config, messagesIn, name, queuesMax } = topic;
-    let messages = 0;
-    // Looking up a queue opens it, which would cost memory for topics that were never used.
-    for (let queueId = 0; queueId < queuesMax && store.topicNames.has(name); queueId++) {
-      const { minOffset, maxOffset } = topic.stored.queue(queueId);
-      messages += maxOffset - minOffset;
-      if (queueId % 4 === 3) yield undefined;
-    }
+    const messages = store.topicNames.has(name) ? yield* this.#countMessages(topic.stored) : 0;
     let outPerSecond = 0;
     for (const group of delivered.groupsOf(name)) {
       if (!isSystemGroup(group)) outPerSecond += this.#rate('GROUP_GET_NUMS', `${name}@${group}`);
@@ -75,6 +71,21 @@ export class SummaryRows {
     const inPerSecond = messagesIn === 0 ? 0 : this.#rate('TOPIC_PUT_NUMS', name);
     const messageType = config.attributes.get('message.type') ?? null;
     return [name, queuesMax, messageType, messages, rounded(inPerSecond), rounded(outPerSecond)];
+  }
+
+  /** An open queue costs memory, so those that have never had a message stay closed. */
+  *#countMessages(stored: StoredTopic): Generator<undefined, number> {
+    if (!this.#opened.has(stored)) {
+      for (const queueId of this.#parts.store.storedQueueIds(stored.name)) {
+        if (stored.isRemoved) return 0;
+        stored.queue(queueId);
+        yield undefined;
+      }
+      this.#opened.add(stored);
+    }
+    let messages = 0;
+    for (const { minOffset, maxOffset } of stored.openQueues()) messages += maxOffset - minOffset;
+    return messages;
   }
 
   *#groupRow(group: string, budget: { reads: number }): Generator<undefined, SummaryStep> {
@@ -116,7 +127,7 @@ export class SummaryRows {
   #lagIn(topic: Topic, group: string, waiting: Waiting[]): number {
     if (!this.#parts.store.topicNames.has(topic.name)) return 0;
     let lag = 0;
-    for (const progress of progressIn(this.#parts, topic, group)) {
+    for (const progress of progressIn(this.#parts, topic, group, 'open')) {
       const { brokerOffset, consumerOffset, oldestOffset, queue } = progress;
       lag += Math.max(0, brokerOffset - consumerOffset);
       const offset = Math.max(oldestOffset, queue.minOffset);

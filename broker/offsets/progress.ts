@@ -55,17 +55,19 @@ export function queuesOf({ queuesMax, stored }: Topic): ConsumeQueue[] {
   return queues;
 }
 
-/** The progress of a group in each readable queue of a topic. */
+/** The progress of a group in each readable queue of a topic, or in those that are open. */
 export function progressIn(
   { offsets, pop }: ProgressParts,
   { config, name, queuesMax, stored }: Topic,
   group: string,
+  which: 'all' | 'open' = 'all',
 ): Progress[] {
   const committed = offsets.queues(name, group);
   const pulled = offsets.pulledQueues(name, group);
   const hasPopped = pop.hasPopped(name, group);
   const all: Progress[] = [];
   for (let queueId = 0; queueId < Math.min(queuesMax, config.readQueueNums); queueId++) {
+    if (which === 'open' && !stored.isOpen(queueId)) continue;
     const queue = stored.queue(queueId);
     const popped = hasPopped ? pop.findProgress(name, group, queueId) : undefined;
     const consumerOffset = popped?.consumerOffset ?? Math.max(0, committed.get(queueId) ?? 0);

@@ -134,8 +134,16 @@ export class Queues {
   /** The topic's queues, both those on disk and those looked up so far, by queue id. */
   queuesOf(name: string): ConsumeQueue[] {
     const topic = this.topic(name);
-    for (const queueId of this.#storedIds(name)) topic.queue(queueId);
+    for (const queueId of this.storedIds(name)) topic.queue(queueId);
     return topic.openQueues().sort((a, b) => a.queueId - b.queueId);
+  }
+
+  /** Ids of the topic's queues that have had messages. */
+  storedIds(name: string): Set<number> {
+    const { extents, files } = this.#deps;
+    const folders = foldersIn(files.disk, this.#folderOf(name));
+    const ids = folders.filter((folder) => QUEUE_NAME.test(folder)).map(Number);
+    return new Set([...ids, ...extents.queuesOf(name)]);
   }
 
   /** All queues of all topics. */
@@ -146,7 +154,7 @@ export class Queues {
   /** Like `all`, but does not open the queues. */
   *places(): Generator<QueuePlace> {
     for (const name of this.#names) {
-      const ids = this.#storedIds(name);
+      const ids = this.storedIds(name);
       const topic = this.topic(name);
       for (const { queueId } of topic.openQueues()) ids.add(queueId);
       for (const queueId of ids) yield { topic, queueId };
@@ -236,14 +244,6 @@ export class Queues {
     }
     remover.discard(folder);
     unsyncedFolders.add(parent);
-  }
-
-  /** Ids of the topic's queues that have had messages. */
-  #storedIds(name: string): Set<number> {
-    const { extents, files } = this.#deps;
-    const folders = foldersIn(files.disk, this.#folderOf(name));
-    const ids = folders.filter((folder) => QUEUE_NAME.test(folder)).map(Number);
-    return new Set([...ids, ...extents.queuesOf(name)]);
   }
 
   readonly #open = (topic: StoredTopic, queueId: number): ConsumeQueue => {

@@ -46,6 +46,11 @@ export class StoredTopic implements QueueTopic {
     return this.#queues[queueId] ?? this.#open(queueId);
   }
 
+  /** Whether the queue was looked up since the store was opened. */
+  isOpen(queueId: number): boolean {
+    return this.#queues[queueId] !== undefined;
+  }
+
   /** Whether its records are stored also when the disk is too full for messages. */
   get usesReserve(): boolean {
     return this.name === POP_JOURNAL_TOPIC;

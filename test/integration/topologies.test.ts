@@ -7,6 +7,7 @@ import { optionFile } from '../processes/gantry.ts';
 import { sendFields } from '../processes/message-fields.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { surveyOf } from '../processes/survey.ts';
 import { addressOf, NAME_SERVER, type Server, topologies } from '../processes/topologies.ts';
 import { Wire } from '../processes/wire.ts';
 
@@ -77,6 +78,7 @@ test.each(topologies)('$name', { timeout: 400_000 }, async ({ servers, groups })
       await expect.poll(stored, PATIENT).toBeGreaterThan(0);
     }
   }
+  await expect.poll(async () => (await surveyOf(NAME_SERVER)).kinds, PATIENT).toEqual([]);
   for (const server of running.toReversed()) {
     expect(await server.stop('SIGTERM', PATIENT.timeout), server.tail()).toMatchObject({ code: 0 });
   }

@@ -7,6 +7,7 @@ import { startBroker, startNameServer } from '../processes/gantry.ts';
 import { startJavaBroker } from '../processes/java.ts';
 import { send, served } from '../processes/numbered-messages.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { surveyOf } from '../processes/survey.ts';
 
 const CONTROLLER = '127.0.16.8:9878';
 const NAME_SERVER = '127.0.16.9:9876';
@@ -43,6 +44,8 @@ test('either takes over from the other, and their logs are the same', async () =
   await using again = await startBroker(ours);
   expect(await master(2)).toBe(java.address);
   await send(java, 300, 400);
+  const kinds = async () => (await surveyOf(NAME_SERVER)).kinds;
+  await expect.poll(kinds).toEqual(['mixedVersions']);
   const all = Array.from({ length: 400 }, (_, number) => `message ${number}`);
   expect(await served(java, 'message 399')).toEqual(all);
 

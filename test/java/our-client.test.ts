@@ -1,8 +1,9 @@
-/** Transactions and SQL92 filters of our client, against the Java servers. */
+/** Transactions and SQL92 filters of our client, and the survey of a cluster, against the Java servers. */
 import { expect, test } from 'vitest';
-import { Admin, Consumer, TransactionProducer } from '../../client/mod.ts';
+import { Admin, Consumer, DirectAdmin, TransactionProducer } from '../../client/mod.ts';
 import { startJavaBroker, startJavaNameServer } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { surveyOf } from '../processes/survey.ts';
 
 const nameServers = '127.0.83.2:9876';
 const address = '127.0.83.1:10911';
@@ -60,4 +61,25 @@ test('the Java broker delivers what is committed or checked, and matches the fil
   await expect(consume('amount >')).rejects.toThrow('Cannot subscribe to "orders"');
   await using _consumer = await consume('amount > 100');
   await expect.poll(() => [...bodies], POLLING).toEqual(['committed', 'checked']);
+  await expectSurvey();
 });
+
+/** `billing` has consumed all of the three stored messages; `audit` is put before the first. */
+async function expectSurvey(): Promise<void> {
+  const limits = { connectTimeoutMs: 20_000, callTimeoutMs: 20_000, connectionsMax: 1 };
+  await using direct = DirectAdmin.start(limits);
+  await direct.beginAt(address, { group: 'audit', topic, queueId: 0 }, { offset: 0 });
+  const { topology, tables, kinds } = await surveyOf(nameServers);
+  const master = { address, state: 'ready', isInSync: true, retentionMs: 72 * 3_600_000 };
+  expect(topology.brokerGroups).toMatchObject([
+    { mode: 'single', implementation: 'java', replicas: [master] },
+  ]);
+  const row = tables.topics.find((one) => one.topic === topic);
+  expect(row).toMatchObject({ kind: 'normal', queues: 1, messages: 3, inPerSecond: null });
+  expect(tables.groups).toMatchObject([
+    { group: 'audit', topics: [topic], members: 0, lag: 3, deadLetters: 0 },
+    { group: 'billing', members: 1 },
+  ]);
+  expect(tables.groups[0]?.lagMs).toSatisfy((ms: number) => ms > 0 && ms < 600_000);
+  expect(kinds).toEqual(['groupIdle']);
+}

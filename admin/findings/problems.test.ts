@@ -1,0 +1,131 @@
+import { expect, test } from 'vitest';
+import type { GroupRow, Tables, TopicRow } from '../survey/tables.ts';
+import type { BrokerGroup, Replica, ReplicaEvent, Topology } from '../survey/topology.ts';
+import { type ProblemKind, problemTexts } from './problem-texts.ts';
+import { findProblems, type Survey } from './problems.ts';
+
+const HOUR_MS = 3_600_000;
+const NOW = 100 * HOUR_MS;
+const SILENT = { error: 'refused', state: 'no answer' } as const;
+
+interface Changes {
+  readonly topology?: Partial<Topology>;
+  readonly master?: Partial<Replica>;
+  readonly replica?: Partial<Replica>;
+  readonly brokerGroup?: Partial<BrokerGroup>;
+  readonly tables?: Partial<Tables>;
+}
+
+function replica(id: number, changes: Partial<Replica> = {}): Replica {
+  const isMaster = id === 1;
+  return {
+    ...({} as Replica),
+    ...{ address: `b${id}:10911`, error: null, id, isMaster, isInRoutes: true, isInSync: true },
+    ...{ implementation: 'gantry', version: 'V5_3_3', state: isMaster ? 'ready' : 'replica' },
+    ...{ behindBytes: 0, diskUsedRatio: 0.8, retentionMs: 10 * HOUR_MS },
+    ...changes,
+  };
+}
+
+function group(changes: Partial<GroupRow>): GroupRow {
+  const figures = { lag: 7, lagMs: 600_000, inPerSecond: 1, outPerSecond: 1, deadLetters: 0 };
+  return { group: 'billing', topics: [], members: 1, isEnabled: true, ...figures, ...changes };
+}
+
+/** Without changes, every figure is at the limit of what is healthy. */
+function survey(changes: Changes): Survey {
+  const replicas = [replica(1, changes.master), replica(2, changes.replica)];
+  const brokerGroup = { brokerName: 'a', inSyncMin: 1, replicas, ...changes.brokerGroup };
+  return {
+    topology: {
+      timestamp: NOW,
+      nameServers: [{ address: 'n:9876', error: null }],
+      controllers: [],
+      brokerGroups: [brokerGroup as BrokerGroup],
+      events: events(2, 'elected'),
+      ...changes.topology,
+    },
+    tables: { timestamp: NOW, topics: [], groups: [group({})], gaps: [], ...changes.tables },
+  };
+}
+
+function events(length: number, kind: ReplicaEvent['kind'], changes = {}): ReplicaEvent[] {
+  const event = { timestamp: NOW, brokerName: 'a', id: 1, formerMasterId: 2, epoch: 2 };
+  return Array.from({ length }, () => ({
+    ...event,
+    kind,
+    reason: null,
+    isRecorded: true,
+    ...changes,
+  }));
+}
+
+const groups = (changes: Partial<GroupRow>, length = 1): Changes => ({
+  tables: { groups: Array.from({ length }, () => group(changes)) },
+});
+const server = (error: string | null) => ({ address: 'x:1', error, id: 'x', term: 1 });
+const filling = { topic: '%DLQ%billing', inPerSecond: 0.1 } as TopicRow;
+const manySilent = Array.from({ length: 40 }, (_, index) => replica(index + 2, SILENT));
+
+const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
+  [{}],
+  [groups({ lag: null, lagMs: null, members: null, deadLetters: null })],
+  [groups({ lag: 0, lagMs: 0, members: 0, isEnabled: false })],
+  [{ topology: { events: events(9, 'handedOver') } }],
+  [{ topology: { events: events(9, 'elected', { isRecorded: false }) } }],
+  [{ topology: { events: events(9, 'elected', { timestamp: NOW - HOUR_MS }) } }],
+  [{ topology: { nameServers: [server('refused')], brokerGroups: [] } }, 'noNameServer'],
+  [{ topology: { nameServers: [server('refused'), server(null)] } }, 'nameServerDown'],
+  [{ topology: { brokerGroups: [] } }, 'noBroker'],
+  [
+    { topology: { controllers: [{ ...server('refused'), isLeader: false }] } },
+    'noControllerLeader',
+    'controllerDown',
+  ],
+  [{ master: SILENT, tables: { gaps: [{ brokerName: 'a', error: 'refused' }] } }, 'brokerDown'],
+  [{ master: { isMaster: false, state: 'replica' } }, 'noMaster'],
+  [{ replica: SILENT, brokerGroup: { inSyncMin: 2 } }, 'tooFewInSync', 'replicaDown'],
+  [{ replica: { isInSync: false } }, 'replicaOutOfSync'],
+  [{ replica: { behindBytes: 65 * 2 ** 20 } }, 'replicaBehind'],
+  [{ replica: { implementation: 'java' } }, 'mixedVersions'],
+  [{ replica: { diskUsedRatio: 0.81 } }, 'diskFilling'],
+  [{ master: { diskUsedRatio: 0.89 } }, 'diskAlmostFull'],
+  [{ master: { diskUsedRatio: 0.91, state: 'read only' } }, 'diskFull', 'masterReadOnly'],
+  [{ master: { isInRoutes: false } }, 'masterNotInRoutes'],
+  [{ topology: { events: events(3, 'elected') } }, 'frequentElections'],
+  [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],
+  [{ tables: { gaps: [{ brokerName: 'a', error: 'busy' }] } }, 'figuresMissing'],
+  [groups({ lagMs: HOUR_MS }), 'groupBehind'],
+  [groups({ lagMs: HOUR_MS, members: 0 }), 'groupWithoutMembers'],
+  [groups({ lagMs: 9.5 * HOUR_MS }), 'messagesExpiring'],
+  [groups({ isEnabled: false }), 'groupDisabled'],
+  [groups({ members: 0 }, 6), 'groupIdle', 'moreGroupsIdle'],
+  [groups({ lagMs: HOUR_MS }, 6), 'groupBehind', 'moreGroupsBehind'],
+  [groups({ deadLetters: 2 }, 6), 'deadLetters', 'moreDeadLetters'],
+  [{ tables: { groups: [group({ deadLetters: 2 })], topics: [filling] } }, 'deadLettersArriving'],
+  [{ brokerGroup: { replicas: [replica(1), ...manySilent] } }, 'replicaDown', 'moreBrokerProblems'],
+];
+
+test.for(cases.map(([changes, ...kinds]) => ({ changes, kinds })))(
+  'finds exactly $kinds, and fills in all their facts (%#)',
+  ({ changes, kinds }) => {
+    const findings = findProblems(survey(changes));
+    expect([...new Set(findings.map(({ kind }) => kind))]).toEqual(kinds);
+    for (const { summary, advice } of findings) expect(summary + advice).not.toMatch(/[{}]/);
+  },
+);
+
+test('every kind has a case', () => {
+  const covered = new Set(cases.flatMap(([, ...kinds]) => kinds));
+  expect([...covered].toSorted()).toEqual(Object.keys(problemTexts).toSorted());
+});
+
+test('names the groups that are furthest behind, and counts the others', () => {
+  const rows = Array.from({ length: 9005 }, (_, at) =>
+    group({ group: `g${at}`, lagMs: HOUR_MS + at }),
+  );
+  const findings = findProblems(survey({ tables: { groups: rows } }));
+  expect(findings.map(({ subject }) => subject.name).slice(0, 2)).toEqual(['g9004', 'g9003']);
+  expect(findings).toHaveLength(6);
+  expect(findings.at(-1)?.summary).toBe('More groups are behind: 9,000.');
+});

@@ -1,0 +1,27 @@
+import { expect, test } from 'vitest';
+import { DirectAdmin, newGroupConfig } from '../../client/mod.ts';
+import { brokerRequests } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { withCluster } from '../../test/fakes/real-cluster.ts';
+
+const BROKER = '127.0.0.1:10911';
+const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 5000, connectionsMax: 1 };
+
+test('a cursor works once, and only eight summaries are kept or made at a time', () =>
+  withCluster(1, 1, async (runtime) => {
+    await using direct = DirectAdmin.start(runtime, LIMITS);
+    await using remoting = new RemotingClient(runtime);
+    const names = Array.from({ length: 1600 }, (_, index) => `${'g'.repeat(250)}${index}`);
+    await direct.putGroups(BROKER, names.map(newGroupConfig), {});
+    const ask = async (cursor?: string) => {
+      const request = { header: { cursor } };
+      return (await remoting.request(BROKER, brokerRequests.GET_BROKER_SUMMARY, request)).header;
+    };
+    const oldest = await ask();
+    const atOnce = await Promise.allSettled(Array.from({ length: 9 }, () => ask()));
+    const cursors = atOnce.flatMap((one) => (one.status === 'fulfilled' ? [one.value.cursor] : []));
+    expect(cursors).toHaveLength(8);
+    await expect(ask(oldest.cursor)).rejects.toThrow('its cursor has expired');
+    expect(await ask(cursors[0])).toEqual({});
+    await expect(ask(cursors[0])).rejects.toThrow('its cursor has expired');
+  }));

@@ -20,6 +20,7 @@ const plantedDefects = `{${components}}/**/planted-defects.test.ts`;
 const leftOut = byForm({
   quick: [
     plantedDefects,
+    'admin/survey/{surveyor,topology-reader}.test.ts',
     'broker/{backups,limits,restoring}.test.ts',
     'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
     'proxy/receiving/consumer-handlers.test.ts',

@@ -5,6 +5,7 @@
  */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
+import { setPriority } from 'node:os';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as pause } from 'node:timers/promises';
 import { connect, findProblems, Surveyor } from '../admin/mod.ts';
@@ -119,6 +120,8 @@ async function compareSends(wire: Wire): Promise<void> {
 
 /** Reads for five seconds whenever it is told to. */
 function serve(): void {
+  // A dashboard does not usually take processor time from a broker and its producers.
+  setPriority(19);
   const runtime = nodeRuntime();
   limitYoungHeap(runtime.clock);
   console.log('Surveyor at its start', { rssMiB: Math.round(process.memoryUsage.rss() / 2 ** 20) });

@@ -6,7 +6,7 @@
  */
 
 export type AdminErrorCode =
-  /** No such cluster, broker, queue, dead letter or trace topic. */
+  /** No such cluster, broker, queue, member, dead letter or trace topic. */
   | 'NotFound'
   /** None of the selected brokers is a master. */
   | 'NoMaster'

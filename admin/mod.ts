@@ -95,11 +95,19 @@ export {
 } from './groups/offset-reset.ts';
 export { describeRetries, type RetrySchedule } from './groups/retries.ts';
 export {
+  type ConsumeNowRequest,
+  type ConsumeNowResult,
+  consumeNow,
+} from './messages/consume-now.ts';
+export {
   type ConsumeListener,
   type ConsumeRequest,
   type ConsumeResult,
   consumeMessages,
 } from './messages/consuming.ts';
+export type { Delivery } from './messages/delivery.ts';
+export { type LifeQuery, type MessageLife, readMessageLife } from './messages/life.ts';
+export type { LifeStep } from './messages/life-steps.ts';
 export { listMessages, type MessageList, type MessageRange } from './messages/list.ts';
 export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
 export { type SendRequest, sendMessages } from './messages/sending.ts';
@@ -110,7 +118,14 @@ export {
   traceMessage,
   traceSteps,
 } from './messages/trace.ts';
-export { type Delivery, type MessageTrack, trackMessage } from './messages/tracking.ts';
+export { type MessageTrack, trackMessage } from './messages/tracking.ts';
+export {
+  listProducers,
+  type ProducerList,
+  type ProducerQuery,
+  type ProducerSummary,
+  type RecentSender,
+} from './producers/list.ts';
 export {
   applyTopicDeletion,
   createTopic,
@@ -152,3 +167,12 @@ export {
   type RuleRow,
   type UserRow,
 } from './users/users.ts';
+export {
+  type DiagnosedMember,
+  type DiagnosedQueue,
+  type Diagnosis,
+  type DiagnosisQuery,
+  diagnoseGroup,
+} from './verdicts/diagnosis.ts';
+export { type VerdictKind, verdictTexts } from './verdicts/texts.ts';
+export type { Verdict } from './verdicts/verdict.ts';

@@ -7,6 +7,7 @@ import { formatAddress } from '../runtime/mod.ts';
 import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
+import { popStateHandlers } from './admin/pop-state-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
 import { resetHandlers } from './admin/reset-handlers.ts';
 import { rocksDbHandlers } from './admin/rocksdb-handlers.ts';
@@ -184,7 +185,7 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
       producers,
       offsets,
       address: formatAddress(parts.address),
-      wallMs: () => clock.wallMs(),
+      clock,
       forgetGroup: (group, withOffsets) => forgetGroup(parts, group, withOffsets),
     }),
   };
@@ -200,6 +201,7 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
     ...resetHandlers({ config, topics, groups, offsets, store, pop }),
     ...relayHandlers({ config, consumers, groups, topics, store }),
     ...coldReadHandlers({ config, groups, coldReads: parts.pulling.coldReads }),
+    ...popStateHandlers({ pop, statistics }),
     ...statsHandlers({
       config,
       topics,

@@ -1,4 +1,4 @@
-export type { StoredUser } from '../protocol/bodies/mod.ts';
+export type { PopGroupState, PopQueueState, StoredUser } from '../protocol/bodies/mod.ts';
 export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
@@ -26,6 +26,12 @@ export {
 export { type CommittedOffset, isOwnGroup, topicKind } from './admin/direct-answers.ts';
 export { type ElectionLoss, lossOfElection } from './admin/election-loss.ts';
 export type { GroupMember, GroupMembers, GroupSubscription } from './admin/group-answers.ts';
+export type {
+  ConnectedProducer,
+  DirectConsumption,
+  GroupEntry,
+  QueueTimes,
+} from './admin/group-inspector.ts';
 export type {
   AssignedQueue,
   MemberState,

@@ -36,8 +36,8 @@ export async function groupNames(masters: Masters): Promise<string[]> {
 export async function readGroup(masters: Masters, group: string): Promise<GroupOnMaster[]> {
   requireGroupName(group);
   return masters.askAll(async (master) => {
-    const groups = await masters.direct.groupConfigs(master.address, {});
-    return { master, config: groups.find(({ groupName }) => groupName === group) };
+    const { config } = await masters.inspector.groups.entry(master.address, group);
+    return { master, config };
   });
 }
 
@@ -49,9 +49,18 @@ export async function requireGroup(
 ): Promise<GroupOnMaster[]> {
   const onMasters = await readGroup(masters, group);
   if (findAnyConfig(onMasters) !== undefined) return onMasters;
+  throw await groupNotFound(masters, group, action);
+}
+
+/** The failure for a group that no master has. It suggests a similar name. */
+export async function groupNotFound(
+  masters: Masters,
+  group: string,
+  action: string,
+): Promise<Failure> {
   const similar = findNearest(group, await groupNames(masters));
   const hint = similar === undefined ? '' : ` (did you mean ${similar}?)`;
-  throw new Failure('GroupNotFound', `Cannot ${action} group "${group}": no broker has it${hint}`);
+  return new Failure('GroupNotFound', `Cannot ${action} group "${group}": no broker has it${hint}`);
 }
 
 /** The config to copy to masters that do not have the group. */

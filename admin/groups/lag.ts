@@ -34,7 +34,7 @@ export function sumLag(queues: readonly { readonly lag: number }[]): number {
   return queues.reduce((sum, { lag }) => sum + lag, 0);
 }
 
-function queueLag(queue: QueueProgress): QueueLag {
+export function queueLag(queue: QueueProgress): QueueLag {
   const { topic, brokerName, queueId, brokerOffset, consumerOffset, lastTimestamp } = queue;
   const lag = Math.max(0, brokerOffset - Math.max(0, consumerOffset));
   return { topic, brokerName, queueId, brokerOffset, consumerOffset, lag, lastTimestamp };

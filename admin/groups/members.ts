@@ -19,7 +19,7 @@ import { requireGroup } from './configs.ts';
 import { type QueueLag, readGroupLag, sumLag } from './lag.ts';
 
 /** RocketMQ's limit: a member hangs if it holds messages and has finished none for this long. */
-const HANG_MS = 60_000;
+export const HANG_MS = 60_000;
 
 export interface MembersQuery extends ClusterSelection {
   /** Also asks for the stack traces of threads, which Java clients provide. */

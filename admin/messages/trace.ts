@@ -30,8 +30,16 @@ export type TraceStep = Exclude<TraceRecord, ConsumeStartedRecord | ConsumedReco
 /** Sorted by time; empty if no client has written a trace of the message. */
 export async function traceMessage(
   connection: Connection,
-  { id, traceTopic }: TraceQuery,
+  query: TraceQuery,
 ): Promise<TraceStep[]> {
+  return traceSteps((await readTraceRecords(connection, query)).map(({ record }) => record));
+}
+
+/** Each record comes with the address of the client that wrote it. */
+export async function readTraceRecords(
+  connection: Connection,
+  { id, traceTopic }: TraceQuery,
+): Promise<{ readonly record: TraceRecord; readonly host: string }[]> {
   connection.onProgress(`Searching ${traceTopic}`);
   const found = await connection.search
     .findByKey({ topic: traceTopic, key: id, messagesMax: MESSAGES_MAX })
@@ -40,8 +48,9 @@ export async function traceMessage(
       const message = `No broker has the topic "${traceTopic}", so no client writes traces there: a broker makes it when it starts with traceTopicEnable=true`;
       throw new AdminError('NotFound', message, { cause: error });
     });
-  const records = found.flatMap(({ body }) => parseTrace(body));
-  return traceSteps(records.filter(({ messageId }) => messageId === id));
+  return found
+    .flatMap(({ body, bornHost }) => parseTrace(body).map((record) => ({ record, host: bornHost })))
+    .filter(({ record }) => record.messageId === id);
 }
 
 /** Joins the start and the end of each consume attempt, and sorts the steps by time. */

@@ -19,7 +19,7 @@ import {
   requireGroupName,
 } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
-import { formatAddress } from '../../runtime/mod.ts';
+import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
 import type { Producers } from '../clients/producers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
@@ -34,6 +34,7 @@ type Names =
   | 'UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST'
   | 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'
   | 'GET_SUBSCRIPTIONGROUP_CONFIG'
+  | 'FIND_SUBSCRIPTIONGROUP'
   | 'DELETE_SUBSCRIPTIONGROUP'
   | 'UPDATE_AND_GET_GROUP_FORBIDDEN'
   | 'GET_CONSUMER_CONNECTION_LIST'
@@ -51,7 +52,7 @@ export interface GroupParts {
   readonly offsets: ConsumerOffsets;
   /** `host:port` of this broker. */
   readonly address: string;
-  readonly wallMs: () => number;
+  readonly clock: Pick<Clock, 'wallMs' | 'monotonicMs'>;
   /** Port to all parts (`../deletions.ts`): removes what they keep for the group. */
   readonly forgetGroup: (group: string, withOffsets: boolean) => Promise<void>;
 }
@@ -99,6 +100,16 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
       return { body: subscriptionGroupConfig.encode(found) };
     },
 
+    FIND_SUBSCRIPTIONGROUP: ({ header: { group } }) => {
+      const { config, forbidden } = groups.entryOf(group) ?? {};
+      const table = {
+        dataVersion: groups.version,
+        forbiddenTable: new Map(forbidden && [[group, forbidden]]),
+        subscriptionGroupTable: new Map(config && [[group, config]]),
+      };
+      return { body: subscriptionGroupTable.encode(table) };
+    },
+
     DELETE_SUBSCRIPTIONGROUP: async ({ header: { groupName, cleanOffset } }) => {
       groups.remove(groupName);
       await forgetGroup(groupName, cleanOffset === true);
@@ -116,7 +127,7 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
   } satisfies Partial<Handlers<typeof brokerRequests>>;
 }
 
-function connectionHandlers({ consumers, producers, wallMs, largeBodies }: GroupParts) {
+function connectionHandlers({ consumers, producers, clock, largeBodies }: GroupParts) {
   return {
     GET_CONSUMER_CONNECTION_LIST: ({ header: { consumerGroup } }) => {
       const group = consumers.find(consumerGroup);
@@ -145,12 +156,12 @@ function connectionHandlers({ consumers, producers, wallMs, largeBodies }: Group
     },
 
     GET_ALL_PRODUCER_INFO: async () => {
-      const lastUpdateTimestamp = wallMs();
+      const originMs = clock.wallMs() - clock.monotonicMs();
       const data = [...producers.all()].map(([group, members]) => {
-        const infos = members.map(({ clientId, connection, language, version }) => ({
+        const infos = members.map(({ clientId, connection, language, seenMs, version }) => ({
           clientId,
           language: languageName(language),
-          lastUpdateTimestamp,
+          lastUpdateTimestamp: Math.round(originMs + seenMs),
           remoteIP: formatAddress(connection.remote),
           version,
         }));

@@ -49,10 +49,16 @@ test('the progress of all groups takes a few hundred reads of the log a turn', a
 test('the producers of one large group are written in several turns', async () => {
   const turns = new Turns();
   const connection = { remote: { host: '127.0.0.1', port: 1 } };
-  const members = names.map((clientId) => ({ clientId, connection, language: 0, version: 1 }));
+  const members = names.map((clientId) => ({
+    clientId,
+    connection,
+    language: 0,
+    version: 1,
+    seenMs: 90,
+  }));
   const handlers = groupHandlers({
     producers: { all: () => [['senders', members]] },
-    wallMs: () => 7,
+    clock: { wallMs: () => 17, monotonicMs: () => 100 },
     largeBodies: new LargeBodies(turns.clock),
   } as never);
   const { work, body } = await answerOf(turns, () => handlers.GET_ALL_PRODUCER_INFO({} as never));

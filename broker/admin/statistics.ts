@@ -166,6 +166,14 @@ export class Statistics {
     return { sum, perSecond: seconds > 0 ? sum / seconds : 0 };
   }
 
+  /** The increase over the last minute. Unlike `rate`, it includes what is not sampled yet. */
+  recentSum(name: string, key: string): number {
+    const history = this.#find(name, key);
+    const sampled = history?.at('minute', history.round) ?? 0;
+    const current = [...this.#readTotals(key)].find((it) => it.name === name && it.key === key);
+    return (this.rate(name, key, 'minute')?.sum ?? 0) + (current?.value ?? sampled) - sampled;
+  }
+
   #find(name: string, key: string): History | undefined {
     return this.#histories.get(topicOf(key))?.get(idOf(name, key));
   }

@@ -49,6 +49,11 @@ export class PopService {
     return this.#session?.state;
   }
 
+  /** Whether `state` tells the truth; if it is undefined then, no group pops. */
+  get isStateKnown(): boolean {
+    return this.#isMaster && this.#loading === undefined;
+  }
+
   /**
    * Number of messages that POP groups have not acknowledged; undefined if it is not known here. It
    * includes those that are not popped yet, so after a 0 only new messages can be in flight.

@@ -6,6 +6,7 @@ import { deadLetterCommands } from './dead-letters/commands.ts';
 import { delayedCommands } from './delayed/commands.ts';
 import { groupCommands } from './groups/commands.ts';
 import { consumeCommand, messageCommands, sendCommand } from './messages/commands.ts';
+import { producerCommands } from './producers/commands.ts';
 import { topicCommands } from './topics/commands.ts';
 import { transactionCommands } from './transactions/commands.ts';
 import { aclCommands, userCommands } from './users/commands.ts';
@@ -15,6 +16,7 @@ export const adminCommands: CommandTable = {
   broker: { doc: 'single brokers', commands: brokerCommands },
   topic: { doc: 'topics, their routes and their queues', commands: topicCommands },
   group: { doc: 'consumer groups', commands: groupCommands },
+  producer: { doc: 'producers that are connected', commands: producerCommands },
   send: sendCommand,
   consume: consumeCommand,
   message: { doc: 'messages that are stored', commands: messageCommands },

@@ -17,6 +17,7 @@ import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
 import { decodeMessages } from '../messages/message-encoding.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
+import { GroupInspector } from './group-inspector.ts';
 import {
   type MemberState,
   memberState,
@@ -42,10 +43,13 @@ export interface OffsetRange {
 }
 
 export class BrokerInspector implements AsyncDisposable {
+  /** Questions about single groups and their clients, over the same connections. */
+  readonly groups: GroupInspector;
   readonly #calls: DirectCalls;
 
   private constructor(runtime: Runtime, options: DirectAdminOptions) {
     this.#calls = new DirectCalls(runtime, options);
+    this.groups = new GroupInspector(this.#calls);
   }
 
   static start(options: DirectAdminOptions): BrokerInspector;

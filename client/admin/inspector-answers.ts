@@ -1,12 +1,19 @@
 /** The result types of `BrokerInspector`, and their conversion from the answers of brokers. */
 import type { ConsumerRunningInfo, HaRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
+import type { GroupSubscription } from './group-answers.ts';
 
 /** A queue that is assigned to a member. Times are 0 for never. */
 export interface AssignedQueue extends MessageQueue {
   /** Messages that the member has fetched and not finished. */
   readonly unfinished: number;
   readonly lastConsumeTimestamp: number;
+  /** Messages that an ordered handler has now. They are not counted in `unfinished`. */
+  readonly inOrderedHandler: number;
+  /** The first message that the member has not finished; negative if it does not know yet. */
+  readonly firstOffset: number;
+  /** Whether the member is giving the queue up. */
+  readonly isDropped: boolean;
 }
 
 /** The statistics of a member for one topic, over the last minute. */
@@ -27,6 +34,12 @@ export interface MemberState {
   readonly work: readonly TopicConsumeStats[];
   /** The stacks of its threads, if they were asked for and it has some. */
   readonly stacks: string | undefined;
+  readonly subscriptions: readonly GroupSubscription[];
+  /** For gRPC clients the proxy answers, without queues, work and start time. */
+  readonly protocol: 'remoting' | 'grpc';
+  /** `push` and `pull` members are assigned queues; `pop` members share them. */
+  readonly mode: 'push' | 'pull' | 'pop';
+  readonly isOrdered: boolean;
 }
 
 export interface Rates {
@@ -53,13 +66,22 @@ export interface Replication {
 }
 
 export function memberState(info: ConsumerRunningInfo): MemberState {
-  const { properties, mqTable, statusTable, jstack } = info;
+  const { properties, mqTable, statusTable, jstack, subscriptionSet } = info;
+  const isGrpc = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_POP';
+  const pulls = properties.get('PROP_CONSUME_TYPE') === 'CONSUME_ACTIVELY';
+  const assignedMode = pulls ? 'pull' : 'push';
   return {
     startTimestamp: Number(properties.get('PROP_CONSUMER_START_TIMESTAMP') ?? 0),
     queues: Array.from(mqTable, ([queue, held]) => ({
       ...queue,
       unfinished: held.cachedMsgCount,
       lastConsumeTimestamp: held.lastConsumeTimestamp,
+      inOrderedHandler: held.transactionMsgCount,
+      firstOffset:
+        held.transactionMsgCount > 0
+          ? held.transactionMsgMinOffset
+          : Math.max(held.commitOffset, held.cachedMsgCount > 0 ? held.cachedMsgMinOffset : -1),
+      isDropped: held.droped,
     })),
     work: Array.from(statusTable, ([topic, work]) => ({
       topic,
@@ -69,6 +91,12 @@ export function memberState(info: ConsumerRunningInfo): MemberState {
       handlerMs: work.consumeRT,
     })),
     stacks: jstack,
+    subscriptions: subscriptionSet.map(({ topic, subString, expressionType }) => {
+      return { topic, expression: subString, expressionType };
+    }),
+    protocol: isGrpc ? 'grpc' : 'remoting',
+    mode: isGrpc || info.mqPopTable.size > 0 ? 'pop' : assignedMode,
+    isOrdered: properties.get('PROP_CONSUMEORDERLY') === 'true',
   };
 }
 

@@ -2,10 +2,12 @@
 import {
   type BodyOf,
   body,
+  bool,
   int,
   listOf,
   maybe,
   numberTableOf,
+  oneOf,
   tableOf,
   text,
   whole,
@@ -98,3 +100,37 @@ export const popJournalRecord = body({
   entries: listOf(popJournalEntry),
 });
 export type PopJournalRecord = BodyOf<typeof popJournalRecord>;
+
+/** The unacknowledged message with the lowest offset in a queue. */
+const oldestInFlight = body({
+  queueOffset: whole,
+  /** Its deliveries so far, including the current one. */
+  attempts: whole,
+  /** When it was popped. Without order, a new invisible time counts as a pop. */
+  popTimestamp: whole,
+  visibleTimestamp: whole,
+});
+
+const popQueueState = body({
+  topic: text,
+  queueId: int,
+  inFlight: whole,
+  oldest: maybe(oldestInFlight),
+  /** Age of the oldest message that is in flight or not yet popped; 0 if there is none. */
+  lagMs: whole,
+  /** Whether the last pop was ordered. */
+  isOrdered: bool,
+  /** Whether an order lock keeps the group from popping now. */
+  isLocked: bool,
+});
+export type PopQueueState = BodyOf<typeof popQueueState>;
+
+/** Only in Gantry: the answer to GET_POP_STATE. It has no queues if the group does not pop. */
+export const popGroupState = body({
+  queues: listOf(popQueueState),
+  /** Messages that the group has received in the last minute, up to this moment. */
+  recentDeliveries: whole,
+  /** Only if the request names a message. The answer then has no queues. */
+  stage: maybe(oneOf(['waiting', 'inFlight', 'passed'])),
+});
+export type PopGroupState = BodyOf<typeof popGroupState>;

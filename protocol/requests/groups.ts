@@ -180,4 +180,25 @@ export const groupRequests = {
     request: header({ group, topic, readable: optional(flag), ...topicAddressed }),
     response: nothing,
   },
+  GET_POP_STATE: {
+    code: 52_020,
+    doc: 'What a POP group has in flight in each queue, and which queues an order lock blocks; or the stage of one message.',
+    servedBy,
+    actions: ['get'],
+    request: header({
+      consumerGroup: group,
+      topic: optional(topic),
+      queueId: optional(int),
+      queueOffset: optional(long),
+    }),
+    response: nothing,
+  },
+  FIND_SUBSCRIPTIONGROUP: {
+    code: 52_021,
+    doc: 'The answer to 201 for one group. Unlike 352, it never creates the group.',
+    servedBy,
+    actions: ['get'],
+    request: header({ group }),
+    response: nothing,
+  },
 } as const satisfies RequestTable;

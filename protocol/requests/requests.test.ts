@@ -55,7 +55,7 @@ test('every code of the protocol is in a table', () => {
     1013, 2001, 2002, 2003, 2004, 3001, 3002, 3003, 3004, 3005, 3006, 3007, 3008, 3009, 3010,
     200_050, 200_051, 200_052, 200_053, 200_054, 200_055, 200_056, 200_151,
   ];
-  const ours = [52_001, 52_002, 52_003, 52_004, 52_005, 52_030, 52_010];
+  const ours = [52_001, 52_002, 52_003, 52_004, 52_005, 52_030, 52_010, 52_020, 52_021];
   const ofDledger = [51_001, 51_002];
   const known = new Set(tables.flatMap(([, table]) => [...namesByCode(table).keys()]));
   expect(all.filter((code) => !known.has(code))).toEqual([]);

@@ -52,7 +52,7 @@ export const groupCommands: CommandTable = {
       (await import('./progress.ts')).showProgress(it, name, options),
   }),
   describe: command({
-    doc: 'show who is in a group, what it consumes and how far it is',
+    doc: 'show who is in a group, what it consumes, how far it is, and why it is behind',
     arguments: { group },
     options: { cluster },
     isWatched: true,

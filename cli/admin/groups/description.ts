@@ -1,6 +1,7 @@
 /** `gantry admin group describe`. */
 import * as admin from '../../../admin/mod.ts';
 import type { GroupMember } from '../../../client/mod.ts';
+import { showText } from '../../../runtime/mod.ts';
 import { table } from '../../output.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
@@ -28,8 +29,25 @@ export async function describeGroup(
   group: string,
   selection: admin.ClusterSelection,
 ): Promise<void> {
-  const found = await withConnection(invocation, (it) => admin.describeGroup(it, group, selection));
-  invocation.print(invocation.form === 'json' ? jsonText(found) : descriptionText(found));
+  const { found, diagnosis } = await withConnection(invocation, async (it) => ({
+    found: await admin.describeGroup(it, group, selection),
+    diagnosis: await admin.diagnoseGroup(it, group, selection),
+  }));
+  const { verdicts, lagMs, inPerSecond, outPerSecond, gaps } = diagnosis;
+  if (invocation.form === 'json') {
+    invocation.print(jsonText({ ...found, verdicts, lagMs, inPerSecond, outPerSecond, gaps }));
+    return;
+  }
+  // The verdicts come last, where they stay in sight below many queues.
+  invocation.print([descriptionText(found), ...verdicts.map(verdictText)].join('\n\n'));
+  for (const { brokerName, error } of gaps) {
+    invocation.note(`The verdicts are without ${brokerName}: ${error}`);
+  }
+}
+
+/** The texts contain client ids and filters, which anyone may choose. */
+function verdictText({ severity, summary, advice }: admin.Verdict): string {
+  return `${severity.toUpperCase()}: ${showText(summary)}\n  ${showText(advice)}`;
 }
 
 function descriptionText(description: admin.GroupDescription): string {

@@ -132,6 +132,17 @@ export const messageCommands: CommandTable = {
     run: async (it, { id: name, ...options }) =>
       (await import('./track.ts')).trackMessage(it, name, options),
   }),
+  redeliver: command({
+    doc: 'hand a message to one member of a group now, and show what its handler says',
+    arguments: { id },
+    options: {
+      group: needed(word('-g, --group <group>', 'the consumer group')),
+      member: word('--member <client-id>', 'this member; the first when left out'),
+      topic,
+    },
+    run: async (it, { id: name, ...options }) =>
+      (await import('./redeliver.ts')).redeliverMessage(it, name, options),
+  }),
   trace: command({
     doc: 'show the way of a message through producer and consumers, where they write traces',
     arguments: { id: argument('<id>', 'the id from its producer') },

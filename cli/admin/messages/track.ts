@@ -34,6 +34,7 @@ function showDetail(delivery: admin.Delivery): string {
       return delivery.retry === null ? '' : `at retry ${delivery.retry}`;
     case 'not yet': {
       const { messagesBefore: before, isOnline } = delivery;
+      if (delivery.isInFlight) return 'it was delivered and is not acknowledged';
       const position = before === 0 ? 'it is the next one' : `${before} messages are before it`;
       return isOnline ? position : `${position}; no member is connected`;
     }

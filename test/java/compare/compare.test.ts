@@ -17,6 +17,8 @@ import type { Server } from './steps.ts';
 const OURS: readonly string[] = [
   'CONTROLLER_GET_SYNC_STATE_DATA',
   'COPY_LOG_RECORD',
+  'GET_POP_STATE',
+  'FIND_SUBSCRIPTIONGROUP',
   'HAND_OVER',
   'PREPARE_REPLICA',
   'TAKE_SLAVE_PROGRESS',

@@ -1,0 +1,60 @@
+/** Asks all masters within a time limit, so that one silent master gives a partial answer. */
+import { RemoteRefusal } from '../../client/mod.ts';
+import { type Clock, NetworkError } from '../../runtime/mod.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+
+/** A broker group about which an answer says nothing. */
+export interface Gap {
+  readonly brokerName: string;
+  readonly error: string;
+}
+
+/** Gives the outcome of a call, or why it has none. It rejects only because of a bug. */
+export type Attempt = <T>(call: Promise<T>) => Promise<Outcome<T>>;
+
+export type Outcome<T> =
+  | { readonly value: T; readonly error?: undefined }
+  | { readonly value?: undefined; readonly error: Error };
+
+/** All attempts share one deadline. A late call is not cancelled: it ends by its own timeout. */
+export function deadlineAfter(clock: Clock, limitMs: number): Disposable & { attempt: Attempt } {
+  const late = Promise.withResolvers<{ readonly error: Error }>();
+  const timer = clock.after(limitMs, () => {
+    late.resolve({ error: new Error(`no answer within ${limitMs} ms`) });
+  });
+  return {
+    attempt: (call) => Promise.race([call.then((value) => ({ value }), failed), late.promise]),
+    [Symbol.dispose]: () => timer.cancel(),
+  };
+}
+
+/** One answer or one gap for each broker group, also for a group that has no master. */
+export async function askMasters<T>(
+  brokers: readonly BrokerProcess[],
+  attempt: Attempt,
+  question: (master: BrokerProcess) => Promise<T>,
+): Promise<{ readonly answers: T[]; readonly gaps: Gap[] }> {
+  const groups = [...Map.groupBy(brokers, ({ brokerName }) => brokerName)];
+  const outcomes = await Promise.all(
+    groups.map(async ([brokerName, replicas]) => {
+      const master = replicas.find(({ brokerId }) => brokerId === 0);
+      const outcome: Outcome<T> = master
+        ? await attempt(question(master))
+        : { error: new Error('it has no master') };
+      return { brokerName, outcome };
+    }),
+  );
+  return {
+    answers: outcomes.flatMap(({ outcome }) =>
+      outcome.error === undefined ? [outcome.value] : [],
+    ),
+    gaps: outcomes.flatMap(({ brokerName, outcome: { error } }) =>
+      error === undefined ? [] : [{ brokerName, error: error.message }],
+    ),
+  };
+}
+
+function failed(error: unknown): { readonly error: Error } {
+  if (error instanceof NetworkError || error instanceof RemoteRefusal) return { error };
+  throw error;
+}

@@ -1,0 +1,193 @@
+/**
+ * The life of one message, from its producer to each consumer group. It is read from the copies that
+ * the message's broker stores, so it needs no traces. Traces add hosts and durations.
+ */
+import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import {
+  deadLetterTopic,
+  HALF_TOPIC,
+  isDeadLetterTopic,
+  isRetryTopic,
+  PROPERTY,
+  retryTopic,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  TRACE_TOPIC,
+  TRANSACTION_EXPIRED_TOPIC,
+} from '../../protocol/mod.ts';
+import { NetworkError } from '../../runtime/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import { type BrokerProcess, requireMasters } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { originOf, resendIdOf } from '../dead-letters/dead-letter.ts';
+import { readOpen } from '../transactions/half-messages.ts';
+import { type Delivery, findCopiesIfAllowed, readDelivery, readWaitingCopies } from './delivery.ts';
+import {
+  type BeforeGroups,
+  type InGroup,
+  type LifeStep,
+  stepsBeforeGroups,
+  stepsInGroup,
+  type TracedRecord,
+} from './life-steps.ts';
+import { readTraceRecords } from './trace.ts';
+import { askGroups, groupsOfTopic } from './tracking.ts';
+
+/** A group costs about seven requests. */
+const GROUPS_MAX = 100;
+/** The topics in which a broker keeps a message before it reaches its own topic. */
+const HOLDING_TOPICS = new Set([
+  HALF_TOPIC,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+  TRANSACTION_EXPIRED_TOPIC,
+]);
+
+export interface LifeQuery {
+  /** `RMQ_SYS_TRACE_TOPIC` if absent. */
+  readonly traceTopic?: string | undefined;
+}
+
+export interface MessageLife {
+  /** First the steps without a group, then those of each group, each part in its order. */
+  readonly steps: readonly LifeStep[];
+  readonly groups: readonly { readonly group: string; readonly delivery: Delivery }[];
+  /** How many groups of the topic are left out, because there are too many. */
+  readonly groupsOmitted: number;
+  readonly hasTrace: boolean;
+}
+
+interface MessageAtMaster {
+  readonly connection: Connection;
+  readonly master: BrokerProcess;
+  readonly message: ReceivedMessage;
+}
+
+/** `message` may be any copy: a dead letter, a retry, a half message or one that waits for its time. */
+export async function readMessageLife(
+  connection: Connection,
+  message: ReceivedMessage,
+  { traceTopic = TRACE_TOPIC }: LifeQuery = {},
+): Promise<MessageLife> {
+  const [master] = await requireMasters(connection, { broker: message.brokerName });
+  if (master === undefined) throw new AdminError('NoMaster', 'No master is there now');
+  const at = { connection, master, message };
+  const [original, waiting, halves, trace] = await Promise.all([
+    findOriginal(at),
+    readWaitingCopies(connection, master, message),
+    findCopiesIfAllowed(connection, master, HALF_TOPIC, message),
+    readTrace(at, traceTopic),
+  ]);
+  const topic = original?.topic ?? targetOf(message);
+  const found = [...halves, ...waiting, ...(HOLDING_TOPICS.has(message.topic) ? [message] : [])];
+  const held = found.filter((copy) => targetOf(copy) === topic && !isRetryTopic(topic));
+  const outcome = original ?? (await readOutcome(at, halves));
+  const names = await selectGroups(at, original);
+  const groups = await askGroups(connection, names.slice(0, GROUPS_MAX), (group) =>
+    readInGroup({ ...at, message: original ?? message }, group, waiting),
+  );
+  return {
+    steps: [
+      ...stepsBeforeGroups({ message: original ?? message, held, outcome }, trace),
+      ...groups.flatMap((one) => stepsInGroup(one, trace)),
+    ],
+    groups: groups.map(({ group, delivery }) => ({ group, delivery })),
+    groupsOmitted: names.length - groups.length,
+    hasTrace: trace.length > 0,
+  };
+}
+
+/** The topic that a copy is in, or waits for. */
+function targetOf({ properties, topic }: ReceivedMessage): string {
+  return HOLDING_TOPICS.has(topic) ? (properties.get(PROPERTY.REAL_TOPIC) ?? topic) : topic;
+}
+
+/** The message in the topic that it was sent to; undefined if it is not there yet, or has expired. */
+async function findOriginal({
+  connection,
+  master,
+  message,
+}: MessageAtMaster): Promise<ReceivedMessage | undefined> {
+  const topics = possibleOrigins(message);
+  if (topics[0] === message.topic) return message;
+  const found = await Promise.all(
+    topics.map((topic) => findCopiesIfAllowed(connection, master, topic, message)),
+  );
+  const firstId = message.properties.get(PROPERTY.ORIGIN_MESSAGE_ID);
+  return found.flat().find(({ offsetMessageId }) => offsetMessageId === firstId) ?? found.flat()[0];
+}
+
+/** A POP retry names its origin only in its topic, `%RETRY%group_topic`, and names may contain `_`. */
+function possibleOrigins(message: ReceivedMessage): string[] {
+  const target = targetOf(message);
+  if (isDeadLetterTopic(target)) return [originOf(message)];
+  if (!isRetryTopic(target)) return [target];
+  const named = message.properties.get(PROPERTY.RETRY_TOPIC);
+  const endings = Array.from(target.matchAll(/[+_]/g), ({ index }) => target.slice(index + 1));
+  return named === undefined || isRetryTopic(named) ? endings : [named];
+}
+
+/** A trace is an extra: its topic may be missing, forbidden, or on a broker that is down. */
+async function readTrace(
+  { connection, message }: MessageAtMaster,
+  traceTopic: string,
+): Promise<TracedRecord[]> {
+  try {
+    return await readTraceRecords(connection, { id: message.messageId, traceTopic });
+  } catch (error) {
+    if ([AdminError, NetworkError, RemoteRefusal].some((type) => error instanceof type)) return [];
+    throw error;
+  }
+}
+
+/** What has become of a message that is not in its topic. */
+async function readOutcome(
+  { connection, master, message }: MessageAtMaster,
+  halves: readonly ReceivedMessage[],
+): Promise<BeforeGroups['outcome']> {
+  const { messageId, properties, storeTimestamp, topic } = message;
+  if (topic === SCHEDULE_TOPIC) return isRetryTopic(targetOf(message)) ? 'unknown' : 'waiting';
+  if (topic === TIMER_TOPIC) {
+    // After its time, it may have been recalled.
+    const dueTimestamp = Number(properties.get(PROPERTY.TIMER_OUT_MS) ?? storeTimestamp) + 2000;
+    return dueTimestamp > connection.runtime.clock.wallMs() ? 'waiting' : 'unknown';
+  }
+  if (topic !== HALF_TOPIC) return 'unknown';
+  const [open, givenUp] = await Promise.all([
+    readOpen(connection, master),
+    findCopiesIfAllowed(connection, master, TRANSACTION_EXPIRED_TOPIC, message),
+  ]);
+  if (open.messages.some((half) => half.messageId === messageId)) return 'waiting';
+  // If the index lacks the half message, it would lack a committed one too.
+  return open.isCut || givenUp.length > 0 || halves.length === 0 ? 'unknown' : 'rolledBack';
+}
+
+/** The group whose retry or dead letter was given comes first, so that it is never left out. */
+async function selectGroups(
+  { connection, master, message }: MessageAtMaster,
+  original: ReceivedMessage | undefined,
+): Promise<string[]> {
+  const target = targetOf(message);
+  const prefix = [retryTopic(''), deadLetterTopic('')].find((one) => target.startsWith(one));
+  const name = prefix === undefined ? undefined : target.slice(prefix.length);
+  if (original === undefined) return name === undefined ? [] : [name.split('+')[0] ?? name];
+  const all = await groupsOfTopic(connection, master, original.topic);
+  const isOwner = (group: string): boolean =>
+    [group, `${group}_${original.topic}`, `${group}+${original.topic}`].includes(name ?? '');
+  const owner = all.find(isOwner) ?? (isDeadLetterTopic(target) ? name : undefined);
+  return owner === undefined ? all : [...new Set([owner, ...all])];
+}
+
+async function readInGroup(
+  { connection, master, message }: MessageAtMaster,
+  group: string,
+  waiting: readonly ReceivedMessage[],
+): Promise<InGroup> {
+  const { delivery, copies } = await readDelivery(connection, { master, message, group, waiting });
+  const resent = await Promise.all(
+    copies.dead.map((letter) =>
+      findCopiesIfAllowed(connection, master, originOf(letter), { messageId: resendIdOf(letter) }),
+    ),
+  );
+  return { group, delivery, copies, resent: resent.flat() };
+}

@@ -1,0 +1,125 @@
+/**
+ * The producers that brokers know: those that send heartbeats. A gRPC producer does so, through its
+ * proxy, only for transactional topics, and its group is then the name of the topic.
+ *
+ * Brokers do not know the topics of a producer. For one topic, the addresses in its newest messages
+ * show who sends to it, also for producers without heartbeats.
+ */
+import type { ConnectedProducer } from '../../client/mod.ts';
+import { PROPERTY } from '../../protocol/mod.ts';
+import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { askMasters, deadlineAfter, type Gap } from '../groups/answering-masters.ts';
+import { requireRoute } from '../topics/description.ts';
+
+const ANSWER_MS_MAX = 2500;
+/** On each master, the newest messages of the queues that were written last. */
+const SAMPLE = { queues: 8, messages: 8 };
+/** Every Java client has this producer for its own use. */
+const INTERNAL_GROUP = 'CLIENT_INNER_PRODUCER';
+
+export interface ProducerQuery {
+  /** Only the producers that have sent one of the newest messages of this topic. */
+  readonly topic?: string | undefined;
+}
+
+export interface ProducerList {
+  /** Sorted by group and client id. */
+  readonly producers: readonly ProducerSummary[];
+  /** The sources of the topic's newest messages, the latest first. Empty without a topic. */
+  readonly senders: readonly RecentSender[];
+  readonly gaps: readonly Gap[];
+}
+
+export interface ProducerSummary {
+  readonly group: string;
+  readonly clientId: string;
+  /** The `host:port` of its connection to the first of `brokerNames`. */
+  readonly address: string;
+  readonly language: string;
+  readonly version: number;
+  readonly brokerNames: readonly string[];
+  /** Its last heartbeat. */
+  readonly lastSeenTimestamp: number | null;
+}
+
+export interface RecentSender {
+  /** The `host:port` of a connection, or the host name that a gRPC client gives. */
+  readonly host: string;
+  readonly lastStoreTimestamp: number;
+}
+
+export async function listProducers(
+  connection: Connection,
+  { topic }: ProducerQuery = {},
+): Promise<ProducerList> {
+  const all = await requireBrokers(connection, {});
+  const route =
+    topic === undefined
+      ? undefined
+      : await requireRoute(connection, topic, 'list the producers of');
+  const brokers = all.filter(
+    ({ brokerName }) => route?.brokers.some((one) => one.brokerName === brokerName) ?? true,
+  );
+  using deadline = deadlineAfter(connection.runtime.clock, ANSWER_MS_MAX);
+  const { answers, gaps } = await askMasters(brokers, deadline.attempt, async (master) => {
+    const [connected, senders] = await Promise.all([
+      connection.inspector.groups.producers(master.address),
+      topic === undefined ? [] : readSenders(connection, master, topic),
+    ]);
+    const hosts = new Set(senders.map(({ host }) => host));
+    const producers = connected
+      .filter(({ group }) => group !== INTERNAL_GROUP)
+      .filter(({ address, group }) => topic === undefined || group === topic || hosts.has(address))
+      .map((producer) => ({ ...producer, brokerName: master.brokerName }));
+    return { producers, senders };
+  });
+  const senders = answers
+    .flatMap((answer) => answer.senders)
+    .toSorted((left, right) => right.lastStoreTimestamp - left.lastStoreTimestamp);
+  return {
+    producers: summarise(answers.flatMap(({ producers }) => producers)),
+    senders: [...Map.groupBy(senders, ({ host }) => host).values()].flatMap((it) => it.slice(0, 1)),
+    gaps,
+  };
+}
+
+async function readSenders(
+  { direct, inspector }: Connection,
+  { address }: BrokerProcess,
+  topic: string,
+): Promise<RecentSender[]> {
+  const queues = ((await direct.findTopicStatus(address, topic, {})) ?? [])
+    .toSorted((left, right) => right.lastUpdateTimestamp - left.lastUpdateTimestamp)
+    .slice(0, SAMPLE.queues);
+  const senders: RecentSender[] = [];
+  // One queue at a time, because the bodies come along.
+  for (const queue of queues) {
+    const from = Math.max(queue.offsetMin, queue.offsetMax - SAMPLE.messages);
+    for await (const it of inspector.messages(address, queue, { from, to: queue.offsetMax })) {
+      const host = it.properties.get(PROPERTY.BORN_HOST) ?? it.bornHost;
+      senders.push({ host, lastStoreTimestamp: it.storeTimestamp });
+    }
+  }
+  return senders;
+}
+
+/** A producer is connected to several masters. */
+function summarise(
+  connections: readonly (ConnectedProducer & { readonly brokerName: string })[],
+): ProducerSummary[] {
+  const byProducer = Map.groupBy(connections, ({ group, clientId }) => `${group} ${clientId}`);
+  return [...byProducer]
+    .toSorted(([left], [right]) => left.localeCompare(right))
+    .flatMap(([, own]) =>
+      own.slice(0, 1).map(({ group, clientId, address, language, version }) => ({
+        group,
+        clientId,
+        address,
+        language,
+        version,
+        brokerNames: [...new Set(own.map(({ brokerName }) => brokerName))],
+        lastSeenTimestamp: Math.max(...own.map((it) => it.lastSeenTimestamp)) || null,
+      })),
+    );
+}

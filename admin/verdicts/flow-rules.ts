@@ -1,0 +1,166 @@
+/** Rules about groups that work but do not keep up: failures, uneven lag, rates and expiry. */
+import { showQueue } from '../../client/mod.ts';
+import { isRetryTopic } from '../../protocol/mod.ts';
+import {
+  BEHIND_MS,
+  findSubscription,
+  hasNewMember,
+  heldBy,
+  isBehind,
+  type Observations,
+  type ObservedQueue,
+} from './observations.ts';
+import { isFiltered } from './stuck-rules.ts';
+import { byWait, type Cause, type Evidence, lagFacts, sumOf } from './verdict.ts';
+
+/** In one minute. */
+const FAILURES_MIN = 5;
+const FAILED_RATIO_MIN = 0.1;
+const SAMPLES_MAX = 5;
+/** A queue or member stands out if it has this part of a topic's lag, and this many messages. */
+const UNEVEN = { ratio: 0.8, lag: 100 };
+/** Rates count as different if one is this many times the other. */
+const RATE_MARGIN = 1.05;
+/** The part of the retention after which a waiting message is in danger. */
+const EXPIRING_RATIO = 0.75;
+
+export interface Flow {
+  readonly inPerSecond: number;
+  readonly outPerSecond: number;
+}
+
+/** Java members count their failures. For all others, the stored copies show them. */
+export function findFailures({ brokers, members, open, queues }: Evidence): Cause[] {
+  const work = members.flatMap(({ state }) => state?.work ?? []);
+  const counted = 60 * sumOf(work, (it) => it.failedPerSecond);
+  const stored = sumOf(brokers, (it) => it.recentFailures);
+  const topics = brokers.flatMap((broker) => broker.topics);
+  const [failures, deliveries] =
+    counted > 0
+      ? [counted, counted + 60 * sumOf(work, (it) => it.consumedPerSecond)]
+      : [stored, Math.max(stored, 60 * sumOf(topics, (it) => it.outPerSecond))];
+  const failedRatio = failures / deliveries;
+  // An ordered member stores no copies. If one of its queues is stuck, that verdict says more.
+  const isExplained = stored === 0 && open.length < queues.length;
+  const isOften = failures >= FAILURES_MIN && failedRatio >= FAILED_RATIO_MIN;
+  if (members.length === 0 || !isOften || isExplained) return [];
+  const failing = members.filter(({ state }) => state?.work.some((it) => it.failedPerSecond > 0));
+  return [
+    {
+      kind: 'handlerFails',
+      facts: { failures: Math.round(failures), failedRatio },
+      queues: open.filter(({ lag, topic }) => lag > 0 && isRetryTopic(topic)),
+      members: failing.map(({ clientId }) => clientId),
+      messages: brokers.flatMap((it) => it.failureSamples).slice(0, SAMPLES_MAX),
+    },
+  ];
+}
+
+/** Without order, POP members share all queues, so it does not matter which queue has the lag. */
+export function findUnevenLag(evidence: Evidence): Cause[] {
+  const { gaps, holdersOf } = evidence;
+  return topicsBehind(evidence).flatMap(({ topic, all, open }): Cause[] => {
+    const total = sumOf(all, ({ lag }) => lag);
+    const standsOut = (queues: readonly ObservedQueue[]): boolean =>
+      queues.some(isBehind) &&
+      2 * queues.length <= all.length &&
+      sumOf(queues, ({ lag }) => lag) >= Math.max(UNEVEN.lag, UNEVEN.ratio * total);
+    const factsOf = (queues: readonly ObservedQueue[]) => {
+      return { ...lagFacts(queues), topic, lagRatio: sumOf(queues, ({ lag }) => lag) / total };
+    };
+    const ownerOf = (queue: ObservedQueue) => holdersOf(queue)[0]?.clientId;
+    if (gaps.length > 0) return [];
+    const hot = open.find((it) => (ownerOf(it) || it.pop?.isOrdered) && standsOut([it]));
+    if (hot !== undefined) {
+      const members = holdersOf(hot).map(({ clientId }) => clientId);
+      return [{ kind: 'hotQueue', facts: factsOf([hot]), queues: [hot], members }];
+    }
+    return [...Map.groupBy(open, ownerOf)].flatMap(([member, queues]) => {
+      if (member === undefined || !standsOut(queues)) return [];
+      const facts = { ...factsOf(queues), member, queueRatio: queues.length / all.length };
+      return [{ kind: 'slowMember', facts, queues, members: [member] }];
+    });
+  });
+}
+
+/** The last rule for a topic: every queue that is still behind gets one of these verdicts. */
+export function compareRates(evidence: Evidence): Cause[] {
+  return topicsBehind(evidence).map(({ topic, all, open }): Cause => {
+    const queues = open.filter(({ lag }) => lag > 0);
+    const { inPerSecond, outPerSecond } = flowOf(evidence, topic);
+    const facts = { ...lagFacts(queues), topic, inPerSecond, outPerSecond };
+    // The rates are those of the whole topic, so they say nothing about a part of its queues.
+    const isWhole = open.length === all.length && evidence.gaps.length === 0;
+    if (isWhole && outPerSecond > inPerSecond * RATE_MARGIN) {
+      const catchUpMs = (1000 * sumOf(queues, ({ lag }) => lag)) / (outPerSecond - inPerSecond);
+      return { kind: 'catchingUp', facts: { ...facts, catchUpMs }, queues };
+    }
+    const isSlower = outPerSecond > 0 && inPerSecond > outPerSecond * RATE_MARGIN;
+    if (!isWhole || !isSlower || !isOverloaded(evidence, topic, all)) {
+      return { kind: 'behind', facts, queues };
+    }
+    const members = evidence.members.filter((member) => findSubscription(member, topic));
+    const isShared = all.some(({ pop }) => pop?.isOrdered === false);
+    const membersNeeded = Math.ceil((members.length * inPerSecond) / outPerSecond);
+    return {
+      kind: !isShared && members.length >= all.length ? 'tooFewQueues' : 'tooFewMembers',
+      facts: { ...facts, members: members.length, queues: all.length, membersNeeded },
+      queues,
+      members: members.map(({ clientId }) => clientId),
+    };
+  });
+}
+
+/** An offset of 0 may stand for a queue that the group has never read, where nothing was lost. */
+export function findExpiry({ brokers, queues }: Evidence): Cause[] {
+  const lostIn = ({ consumerOffset, offsetMin }: ObservedQueue): number =>
+    consumerOffset > 0 ? Math.max(0, (offsetMin ?? 0) - consumerOffset) : 0;
+  const lost = queues.filter((queue) => lostIn(queue) > 0);
+  if (lost[0] !== undefined) {
+    const facts = { expired: sumOf(lost, lostIn), queue: showQueue(lost[0]) };
+    return [{ kind: 'messagesExpired', facts, queues: lost }];
+  }
+  const retentions = new Map(brokers.map((it) => [it.brokerName, it.retentionMs]));
+  const retentionOf = ({ brokerName }: ObservedQueue): number =>
+    retentions.get(brokerName) ?? Number.POSITIVE_INFINITY;
+  const endangered = queues
+    .filter((queue) => isBehind(queue) && (queue.lagMs ?? 0) >= EXPIRING_RATIO * retentionOf(queue))
+    .toSorted(byWait);
+  const [oldest] = endangered;
+  if (oldest === undefined) return [];
+  const retentionMs = retentionOf(oldest);
+  const leftMs = Math.max(0, retentionMs - (oldest.lagMs ?? 0));
+  const facts = { ...lagFacts(endangered), retentionMs, leftMs };
+  return [{ kind: 'messagesExpiring', facts, queues: endangered }];
+}
+
+/** Brokers count what is fetched, and members fetch far ahead. So their own counts come first. */
+export function flowOf({ brokers, members }: Observations, topic: string): Flow {
+  const rates = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
+  const work = members.map(({ state }) => state?.work.find((it) => it.topic === topic));
+  const counted = work.every((it) => it !== undefined)
+    ? sumOf(work, (it) => it.consumedPerSecond + it.failedPerSecond)
+    : 0;
+  return {
+    inPerSecond: sumOf(rates, (it) => it.inPerSecond),
+    outPerSecond: counted > 0 ? counted : sumOf(rates, (it) => it.outPerSecond),
+  };
+}
+
+/** The topics with an unexplained queue that is behind. */
+function topicsBehind({ open, queues }: Evidence) {
+  const byTopic = Map.groupBy(queues, ({ topic }) => topic);
+  return [...Map.groupBy(open, ({ topic }) => topic)]
+    .filter(([, own]) => own.some(isBehind))
+    .map(([topic, own]) => ({ topic, open: own, all: byTopic.get(topic) ?? own }));
+}
+
+/** With a filter, fewer messages go out than come in even if the group keeps up. */
+function isOverloaded(evidence: Evidence, topic: string, queues: readonly ObservedQueue[]) {
+  const { holdersOf, members } = evidence;
+  if (isFiltered(members, topic) || hasNewMember(evidence, BEHIND_MS)) return false;
+  if (members.some(({ state }) => state === null) || isRetryTopic(topic)) return false;
+  if (queues.some(({ pop }) => pop !== null)) return members.length > 0;
+  const byMember = Map.groupBy(queues.flatMap(holdersOf), ({ clientId }) => clientId);
+  return byMember.size > 0 && [...byMember.values()].every((own) => sumOf(own, heldBy) > 0);
+}

@@ -1,0 +1,74 @@
+/**
+ * Makes the verdicts from the observations. Pure.
+ *
+ * The rules run from causes to symptoms. A verdict explains the queues that it names, and later
+ * rules leave these alone: a queue that nobody may read is not also called unowned, hot and slow.
+ */
+import { type MessageQueue, showQueue } from '../../client/mod.ts';
+import { bySeverity, findingOf } from '../findings/finding.ts';
+import { compareRates, findExpiry, findFailures, findUnevenLag } from './flow-rules.ts';
+import { holdersByQueue, type Observations } from './observations.ts';
+import {
+  findBans,
+  findDifferentSubscriptions,
+  findNoMembers,
+  findSharedQueues,
+  findSilentMembers,
+  findUnownedQueues,
+} from './setup-rules.ts';
+import {
+  findBlockedOrder,
+  findHangingMembers,
+  findHeldOffsets,
+  findIdleMembers,
+  findUnacknowledged,
+} from './stuck-rules.ts';
+import { verdictTexts } from './texts.ts';
+import type { Cause, Rule, Verdict } from './verdict.ts';
+
+const RULES: readonly Rule[] = [
+  findBans,
+  findNoMembers,
+  findDifferentSubscriptions,
+  findSilentMembers,
+  findUnownedQueues,
+  findSharedQueues,
+  findBlockedOrder,
+  findHeldOffsets,
+  findHangingMembers,
+  findIdleMembers,
+  findFailures,
+  findUnacknowledged,
+  findUnevenLag,
+  compareRates,
+  // Expiry is a consequence of any cause, so it neither hides a verdict nor is hidden.
+  findExpiry,
+];
+const KINDS = Object.keys(verdictTexts);
+
+/** The worst verdict comes first. A group that keeps up without failures has none. */
+export function judgeGroup(observations: Observations): Verdict[] {
+  const holders = holdersByQueue(observations.members);
+  const holdersOf = (queue: MessageQueue) => holders.get(showQueue(queue)) ?? [];
+  const causes: Cause[] = [];
+  let open = observations.queues;
+  for (const rule of RULES) {
+    const found = rule({ ...observations, open, holdersOf });
+    const explained = new Set(found.flatMap(({ queues }) => queues));
+    open = open.filter((queue) => !explained.has(queue));
+    causes.push(...found);
+  }
+  return causes
+    .map((cause) => verdictOf(observations.group, cause))
+    .toSorted((a, b) => bySeverity(a, b) || KINDS.indexOf(a.kind) - KINDS.indexOf(b.kind));
+}
+
+function verdictOf(group: string, cause: Cause): Verdict {
+  const { kind, facts, queues, members = [], messages = [] } = cause;
+  return {
+    ...findingOf(verdictTexts, kind, { type: 'group', name: group }, { ...facts, group }),
+    queues: queues.map(({ topic, brokerName, queueId }) => ({ topic, brokerName, queueId })),
+    members,
+    messages,
+  };
+}

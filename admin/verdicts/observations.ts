@@ -1,0 +1,141 @@
+/** What was seen of a group at one moment: plain data, from which the rules make the verdicts. */
+import {
+  type AssignedQueue,
+  type GroupMember,
+  type GroupSubscription,
+  type MemberState,
+  type MessageQueue,
+  type PopQueueState,
+  showQueue,
+} from '../../client/mod.ts';
+import { splitTagExpression } from '../../protocol/mod.ts';
+import type { Gap } from '../groups/answering-masters.ts';
+import type { GroupSettings } from '../groups/configs.ts';
+import type { QueueLag } from '../groups/lag.ts';
+
+/**
+ * A group is behind in a queue whose oldest message has waited this long. Healthy consumers need up
+ * to 25 s to commit an offset: one long poll and one commit period.
+ */
+export const BEHIND_MS = 30_000;
+
+export interface Observations {
+  readonly group: string;
+  readonly timestamp: number;
+  readonly messageModel: 'CLUSTERING' | 'BROADCASTING' | null;
+  readonly brokers: readonly ObservedBroker[];
+  readonly members: readonly ObservedMember[];
+  readonly queues: readonly ObservedQueue[];
+  readonly gaps: readonly Gap[];
+}
+
+export interface ObservedBroker {
+  readonly brokerName: string;
+  /** Null if the broker does not have the group. */
+  readonly settings: GroupSettings | null;
+  readonly forbiddenTopics: readonly string[];
+  /** The group's topics that the broker has. */
+  readonly topics: readonly ObservedTopic[];
+  /** This and the next are read only if the group is behind on the broker. */
+  readonly isReadable: boolean | null;
+  readonly retentionMs: number | null;
+  /** Messages that the group has popped in the last minute; null if the broker does not tell. */
+  readonly recentPops: number | null;
+  /** Copies that were stored as retries or dead letters in the last minute. */
+  readonly recentFailures: number;
+  readonly failureSamples: readonly MessagePlace[];
+}
+
+/** Rates are averages over the last minute, and up to ten seconds old. */
+export interface ObservedTopic {
+  readonly topic: string;
+  readonly isReadable: boolean;
+  readonly inPerSecond: number;
+  /** What the group fetches, which includes what its members have not finished yet. */
+  readonly outPerSecond: number;
+}
+
+export interface ObservedMember extends GroupMember {
+  /** Null if it gave no report. Without a refusal, it did not answer in time. */
+  readonly state: MemberState | null;
+  readonly refusal: string | null;
+  /** Whether one broker has several connections with this client id. */
+  readonly isDuplicate: boolean;
+}
+
+export interface ObservedQueue extends QueueLag {
+  readonly offsetMin: number | null;
+  /** The first message that was not delivered. */
+  readonly pullOffset: number;
+  /** Age of the oldest waiting message. */
+  readonly lagMs: number | null;
+  /** Null if the group does not pop from the queue, or the broker does not tell. */
+  readonly pop: PopQueueState | null;
+  /** Null unless the queue seemed stuck and a second look at it succeeded. */
+  readonly recheck: Recheck | null;
+}
+
+/** A queue about half a second after the first look. */
+export interface Recheck {
+  readonly pullOffset: number;
+  readonly pop: PopQueueState | null;
+  readonly holders: readonly Holder[];
+  /**
+   * With a tag filter: how many of the first delivered messages match it. Others are skipped, which
+   * must not be taken for finished work.
+   */
+  readonly matching: number | null;
+}
+
+/** A member's report about one of its queues. */
+export interface Holder extends AssignedQueue {
+  readonly clientId: string;
+}
+
+export interface MessagePlace extends MessageQueue {
+  readonly queueOffset: number;
+}
+
+export function isBehind({ lag, lagMs }: ObservedQueue): boolean {
+  return lag > 0 && lagMs !== null && lagMs >= BEHIND_MS;
+}
+
+/** The members that report each queue, by `showQueue`. */
+export function holdersByQueue(members: readonly ObservedMember[]): Map<string, Holder[]> {
+  const all = members.flatMap(({ clientId, state }) =>
+    (state?.queues ?? []).filter((it) => !it.isDropped).map((it) => ({ ...it, clientId })),
+  );
+  return Map.groupBy(all, showQueue);
+}
+
+/** Messages that the member has fetched and not finished. */
+export function heldBy({ unfinished, inOrderedHandler }: AssignedQueue): number {
+  return unfinished + inOrderedHandler;
+}
+
+export function findSubscription(
+  { state }: ObservedMember,
+  topic: string,
+): GroupSubscription | undefined {
+  return state?.subscriptions.find((subscription) => subscription.topic === topic);
+}
+
+/** The filter in a form that is equal for equal filters; `*` if it lets every message pass. */
+export function filterOf({ expression, expressionType }: GroupSubscription): string {
+  if (expressionType === 'SQL92') return expression.trim();
+  const tags = splitTagExpression(expression).filter((tag) => tag !== '');
+  return tags.length === 0 || tags.includes('*') ? '*' : [...new Set(tags)].toSorted().join(' || ');
+}
+
+/** How long the member has run; null if it does not say. */
+export function findUptimeMs({ state }: ObservedMember, nowMs: number): number | null {
+  return state === null || state.startTimestamp <= 0 ? null : nowMs - state.startTimestamp;
+}
+
+/** Whether a member is known to have started less than `ms` ago. */
+export function hasNewMember(
+  { members, timestamp }: Pick<Observations, 'members' | 'timestamp'>,
+  ms: number,
+): boolean {
+  return members.some((member) => (findUptimeMs(member, timestamp) ?? ms) < ms);
+}

@@ -1,0 +1,179 @@
+/** Reads what one master knows about a group. Its requests grow with the group's topics only. */
+import {
+  type GroupMembers,
+  type PopGroupState,
+  type QueueProgress,
+  type QueueStatus,
+  type QueueTimes,
+  RemoteRefusal,
+} from '../../client/mod.ts';
+import { deadLetterTopic, isRetryTopic, PERMISSION } from '../../protocol/mod.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { settingsOf } from '../groups/configs.ts';
+import { queueLag } from '../groups/lag.ts';
+import { isBehind, type ObservedBroker, type ObservedQueue } from './observations.ts';
+
+const MINUTE_MS = 60_000;
+const HOUR_MS = 3_600_000;
+const SAMPLES_PER_QUEUE = 3;
+
+export interface GroupAtMaster {
+  readonly connection: Connection;
+  readonly master: BrokerProcess;
+  readonly group: string;
+}
+
+export interface MasterView {
+  readonly broker: ObservedBroker;
+  readonly messageModel: GroupMembers['messageModel'];
+  readonly queues: readonly ObservedQueue[];
+  /** Queues of subscribed topics in which the group has no offset yet. They count from 0. */
+  readonly unstarted: readonly ObservedQueue[];
+}
+
+/** Calls `onMembers` as early as possible, so that the members can be asked meanwhile. */
+export async function observeMaster(
+  at: GroupAtMaster,
+  onMembers: (members: GroupMembers) => void,
+): Promise<MasterView> {
+  const { connection, master, group } = at;
+  const { groups } = connection.inspector;
+  const [members, progress, pop, { config, forbiddenTopics }] = await Promise.all([
+    connection.direct.findMembers(master.address, group, {}).then((found) => {
+      if (found !== undefined) onMembers(found);
+      return found;
+    }),
+    groups.progress(master.address, group),
+    groups.findPopState(master.address, group),
+    groups.entry(master.address, group),
+  ]);
+  const started = Map.groupBy(progress.queues, ({ topic }) => topic);
+  const subscribed = members?.subscriptions.map(({ topic }) => topic) ?? [];
+  const names = new Set([...started.keys(), ...subscribed, ...(pop?.queues ?? []).map(topicOf)]);
+  const [deadLetters = [], ...found] = await Promise.all([
+    connection.direct.findTopicStatus(master.address, deadLetterTopic(group), {}),
+    ...Array.from(names, (topic) => observeTopic(at, topic, started.get(topic), pop)),
+  ]);
+  const topics = found.filter((topic) => topic !== undefined);
+  const all = topics.flatMap(({ queues }) => queues);
+  const retries = topics.flatMap(({ statuses }) => statuses).filter((it) => isRetryTopic(it.topic));
+  const [failures, limits] = await Promise.all([
+    readFailures(at, [...retries, ...deadLetters]),
+    all.some(isBehind) ? readLimits(at) : UNKNOWN_LIMITS,
+  ]);
+  const isStarted = (queue: ObservedQueue) => started.has(queue.topic) || queue.pop !== null;
+  return {
+    broker: {
+      brokerName: master.brokerName,
+      settings: config === undefined ? null : settingsOf(master, config),
+      forbiddenTopics,
+      topics: topics.map(({ topic }) => topic),
+      recentPops: pop?.recentDeliveries ?? null,
+      ...limits,
+      ...failures,
+    },
+    messageModel: members?.messageModel,
+    queues: all.filter(isStarted),
+    unstarted: all.filter((queue) => !isStarted(queue) && subscribed.includes(queue.topic)),
+  };
+}
+
+const UNKNOWN_LIMITS = { isReadable: null, retentionMs: null };
+
+function topicOf({ topic }: { readonly topic: string }): string {
+  return topic;
+}
+
+/** Undefined if the master does not have the topic. */
+async function observeTopic(
+  { connection: { direct, inspector, runtime }, master: { address }, group }: GroupAtMaster,
+  topic: string,
+  known: readonly QueueProgress[] | undefined,
+  pop: PopGroupState | undefined,
+) {
+  const [config, statuses = [], times, put, got, progress] = await Promise.all([
+    direct.findTopic(address, topic, {}),
+    direct.findTopicStatus(address, topic, {}),
+    inspector.groups.queueTimes(address, group, topic),
+    inspector.findRates(address, 'TOPIC_PUT_NUMS', topic),
+    inspector.findRates(address, 'GROUP_GET_NUMS', `${topic}@${group}`),
+    known ?? inspector.groups.progress(address, group, topic).then(({ queues }) => queues),
+  ]);
+  if (config === undefined) return undefined;
+  const statusById = byQueueId(statuses);
+  const timesById = byQueueId(times);
+  const popById = byQueueId(pop?.queues.filter((queue) => queue.topic === topic) ?? []);
+  const queues = progress.map((one): ObservedQueue => {
+    const queue = {
+      ...queueLag(one),
+      pullOffset: one.pullOffset,
+      offsetMin: statusById.get(one.queueId)?.offsetMin ?? null,
+      pop: popById.get(one.queueId) ?? null,
+      recheck: null,
+    };
+    return { ...queue, lagMs: lagMsOf(queue, timesById.get(one.queueId), runtime.clock.wallMs()) };
+  });
+  const isReadable = (config.perm & PERMISSION.read) !== 0;
+  // A broker has no statistic for what it has never counted.
+  const rates = { inPerSecond: put?.perSecond ?? 0, outPerSecond: got?.perSecond ?? 0 };
+  return { topic: { topic, isReadable, ...rates }, queues, statuses };
+}
+
+function byQueueId<T extends { readonly queueId: number }>(all: readonly T[]): Map<number, T> {
+  return new Map(all.map((one) => [one.queueId, one]));
+}
+
+function lagMsOf(
+  { consumerOffset, lag, offsetMin, pop }: Omit<ObservedQueue, 'lagMs'>,
+  times: QueueTimes | undefined,
+  nowMs: number,
+): number | null {
+  if (lag === 0) return 0;
+  if (pop !== null) return pop.lagMs;
+  if (times === undefined) return null;
+  if (consumerOffset >= (offsetMin ?? 0)) return Math.max(0, times.lagMs);
+  return times.firstTimestamp > 0 ? Math.max(0, nowMs - times.firstTimestamp) : null;
+}
+
+/** Counts the copies of the last minute in the queues of retries and dead letters. */
+async function readFailures(
+  { connection: { direct, runtime }, master }: GroupAtMaster,
+  queues: readonly QueueStatus[],
+): Promise<Pick<ObservedBroker, 'recentFailures' | 'failureSamples'>> {
+  const timestamp = runtime.clock.wallMs() - MINUTE_MS;
+  const recent = queues.filter(({ lastUpdateTimestamp }) => lastUpdateTimestamp >= timestamp);
+  const counts = await Promise.all(
+    recent.map(async (queue) => {
+      const first = await direct.offsetByTime(master.address, queue, { timestamp });
+      return Math.max(0, queue.offsetMax - first);
+    }),
+  );
+  return {
+    recentFailures: counts.reduce((sum, count) => sum + count, 0),
+    failureSamples: recent.flatMap(({ topic, brokerName, queueId, offsetMax }, at) =>
+      Array.from({ length: Math.min(SAMPLES_PER_QUEUE, counts[at] ?? 0) }, (_, back) => {
+        return { topic, brokerName, queueId, queueOffset: offsetMax - 1 - back };
+      }),
+    ),
+  };
+}
+
+/** A user who may look at the group need not have the right to read the broker's settings. */
+async function readLimits({
+  connection,
+  master,
+}: GroupAtMaster): Promise<Pick<ObservedBroker, 'isReadable' | 'retentionMs'>> {
+  try {
+    const settings = await connection.direct.brokerConfig(master.address, {});
+    const permission = settings.get('brokerPermission');
+    const hours = settings.get('fileReservedTime');
+    return {
+      isReadable: permission === undefined ? null : (Number(permission) & PERMISSION.read) !== 0,
+      retentionMs: hours === undefined ? null : Number(hours) * HOUR_MS,
+    };
+  } catch (error) {
+    if (error instanceof RemoteRefusal) return UNKNOWN_LIMITS;
+    throw error;
+  }
+}

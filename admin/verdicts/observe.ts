@@ -1,0 +1,114 @@
+/**
+ * Collects the observations of a group from its masters and members. Whoever has not answered after
+ * `FIRST_LOOK_MS` is reported as silent.
+ */
+import { type GroupMember, type GroupMembers, RemoteRefusal } from '../../client/mod.ts';
+import { requireGroupName, responseCodes } from '../../protocol/mod.ts';
+import { withMasters } from '../brokers/masters.ts';
+import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { type Attempt, askMasters, deadlineAfter } from '../groups/answering-masters.ts';
+import { groupNotFound } from '../groups/configs.ts';
+import type { MembersQuery } from '../groups/members.ts';
+import {
+  BEHIND_MS,
+  hasNewMember,
+  type Observations,
+  type ObservedMember,
+  type ObservedQueue,
+} from './observations.ts';
+import { type GroupAtMaster, type MasterView, observeMaster } from './observe-master.ts';
+import { recheckQueues } from './recheck.ts';
+
+const FIRST_LOOK_MS = 2200;
+
+interface AskedMember {
+  /** The master that forwards the questions. */
+  readonly master: BrokerProcess;
+  readonly answer: Promise<ObservedMember>;
+}
+
+export async function observeGroup(
+  connection: Connection,
+  group: string,
+  { cluster, withStacks = false }: MembersQuery,
+): Promise<Observations> {
+  requireGroupName(group);
+  const { clock } = connection.runtime;
+  const brokers = await requireBrokers(connection, { cluster });
+  const masters = withMasters(
+    connection,
+    brokers.filter(({ brokerId }) => brokerId === 0),
+  );
+  using deadline = deadlineAfter(clock, FIRST_LOOK_MS);
+  const asked = new Map<string, AskedMember>();
+  let answeredMs = clock.monotonicMs();
+  const askMembers = (at: GroupAtMaster, { members }: GroupMembers): void => {
+    for (const [clientId, [member, twin]] of Map.groupBy(members, (one) => one.clientId)) {
+      if (member === undefined || asked.has(clientId)) continue;
+      const answer = askMember(at, member, deadline.attempt, withStacks).then((report) => {
+        if (report.state !== null) answeredMs = clock.monotonicMs();
+        return { ...member, ...report, isDuplicate: twin !== undefined };
+      });
+      asked.set(clientId, { master: at.master, answer });
+    }
+  };
+  const { answers: views, gaps } = await askMasters(brokers, deadline.attempt, async (master) => {
+    const at = { connection, master, group };
+    return observeMaster(at, (members) => askMembers(at, members));
+  });
+  const members = await Promise.all(Array.from(asked.values(), ({ answer }) => answer));
+  const isMissing = views.every(({ broker }) => broker.settings === null) && members.length === 0;
+  if (isMissing && gaps.length === 0) throw await groupNotFound(masters, group, 'diagnose');
+  const timestamp = clock.wallMs();
+  const messageModel = views.find((view) => view.messageModel)?.messageModel ?? null;
+  const first: Observations = {
+    group,
+    timestamp,
+    messageModel,
+    brokers: views.map(({ broker }) => broker),
+    members: members.toSorted((left, right) => left.clientId.localeCompare(right.clientId)),
+    // In broadcast mode each member keeps its own offsets, and those of the brokers mean nothing.
+    queues: messageModel === 'BROADCASTING' ? [] : queuesOf(views, { members, timestamp }),
+    gaps,
+  };
+  const relays = new Map(Array.from(asked, ([clientId, { master }]) => [clientId, master.address]));
+  return { ...first, queues: await recheckQueues(masters, first, { relays, answeredMs }) };
+}
+
+/** The stacks have their own question: a proxy answers at once, unless it must ask its client. */
+async function askMember(
+  { connection: { inspector }, master, group }: GroupAtMaster,
+  { clientId }: GroupMember,
+  attempt: Attempt,
+  withStacks: boolean,
+): Promise<Pick<ObservedMember, 'state' | 'refusal'>> {
+  const ask = (stacks: boolean) =>
+    attempt(inspector.memberState(master.address, { group, clientId }, { withStacks: stacks }));
+  const [{ value, error }, detailed] = await Promise.all([ask(false), withStacks && ask(true)]);
+  if (error === undefined) {
+    return {
+      state: { ...value, stacks: detailed ? detailed.value?.stacks : undefined },
+      refusal: null,
+    };
+  }
+  const isRefused =
+    error instanceof RemoteRefusal && error.code !== responseCodes.CONSUME_MSG_TIMEOUT;
+  return { state: null, refusal: isRefused ? error.remark || error.message : null };
+}
+
+/** A new member may begin at the end of a topic, and needs some time to commit its first offset. */
+function queuesOf(
+  views: readonly MasterView[],
+  seen: Pick<Observations, 'members' | 'timestamp'>,
+): ObservedQueue[] {
+  const isStarting = hasNewMember(seen, BEHIND_MS);
+  return views
+    .flatMap(({ queues, unstarted }) => (isStarting ? queues : [...queues, ...unstarted]))
+    .toSorted(
+      (left, right) =>
+        left.topic.localeCompare(right.topic) ||
+        left.brokerName.localeCompare(right.brokerName) ||
+        left.queueId - right.queueId,
+    );
+}

@@ -1,0 +1,134 @@
+/** Rules about how a group is set up: permissions, members, subscriptions, the sharing of queues. */
+import { showQueue } from '../../client/mod.ts';
+import { isRetryTopic } from '../../protocol/mod.ts';
+import {
+  BEHIND_MS,
+  filterOf,
+  findSubscription,
+  hasNewMember,
+  isBehind,
+  type ObservedBroker,
+  type ObservedMember,
+} from './observations.ts';
+import type { VerdictKind } from './texts.ts';
+import { type Cause, type Evidence, lagFacts } from './verdict.ts';
+
+/** Stands for the filter of a member that does not subscribe to the topic. */
+const NO_SUBSCRIPTION = '–';
+
+export function findBans({ brokers, messageModel, open }: Evidence): Cause[] {
+  const ban = (kind: VerdictKind, applies: (broker: ObservedBroker) => boolean, topic?: string) => {
+    const names = brokers.filter(applies).map(({ brokerName }) => brokerName);
+    const queues = open.filter(
+      (queue) => names.includes(queue.brokerName) && queue.topic === (topic ?? queue.topic),
+    );
+    const facts = { brokers: names.join(', '), ...(topic !== undefined && { topic }) };
+    return names.length === 0 ? [] : [{ kind, facts, queues }];
+  };
+  const isBroadcast = messageModel === 'BROADCASTING';
+  const topics = new Set(brokers.flatMap((broker) => broker.topics.map(({ topic }) => topic)));
+  return [
+    ...ban('groupDisabled', ({ settings }) => settings?.consume === false),
+    ...ban('broadcastDisabled', ({ settings }) => isBroadcast && settings?.broadcast === false),
+    ...ban('brokerNotReadable', ({ isReadable }) => isReadable === false),
+    ...[...topics].flatMap((topic) => [
+      ...ban(
+        'topicNotReadable',
+        (broker) => broker.topics.some((one) => one.topic === topic && !one.isReadable),
+        topic,
+      ),
+      ...ban('topicForbidden', ({ forbiddenTopics }) => forbiddenTopics.includes(topic), topic),
+    ]),
+  ];
+}
+
+/** A Java broker does not know the clients of a Java proxy, so there deliveries count as members. */
+export function findNoMembers({ brokers, members, queues }: Evidence): Cause[] {
+  const waiting = queues.filter(({ lag }) => lag > 0);
+  const mayHideMembers = brokers.some(
+    ({ recentPops, topics }) => recentPops === null && topics.some((it) => it.outPerSecond > 0),
+  );
+  if (members.length > 0 || waiting.length === 0 || mayHideMembers) return [];
+  return [{ kind: 'noMembers', facts: lagFacts(waiting), queues: waiting }];
+}
+
+/** POP members may consume different topics, because they own no queues. Their filters must agree. */
+export function findDifferentSubscriptions({ members, queues }: Evidence): Cause[] {
+  const subscribers = members.filter((member) => topicsOf(member).length > 0);
+  return [...new Set(subscribers.flatMap(topicsOf))].toSorted().flatMap((topic): Cause[] => {
+    const filters = subscribers.flatMap((member) => {
+      const subscription = findSubscription(member, topic);
+      if (subscription === undefined && member.state?.mode === 'pop') return [];
+      const filter = subscription === undefined ? NO_SUBSCRIPTION : `"${filterOf(subscription)}"`;
+      return [{ clientId: member.clientId, filter }];
+    });
+    const one = filters.find(({ filter }) => filter !== NO_SUBSCRIPTION);
+    const other = filters.find(({ filter }) => filter !== one?.filter);
+    if (one === undefined || other === undefined) return [];
+    return [
+      {
+        kind: 'subscriptionsDiffer',
+        facts: {
+          topic,
+          member: one.clientId,
+          subscription: one.filter,
+          otherMember: other.clientId,
+          otherSubscription: other.filter,
+        },
+        queues: queues.filter((queue) => queue.topic === topic),
+        members: [one.clientId, other.clientId],
+      },
+    ];
+  });
+}
+
+/** A silent member cannot say which queues it has, so it is blamed for those that nobody reports. */
+export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause[] {
+  const silent = members.filter(({ state, refusal }) => state === null && refusal === null);
+  const queues = open.filter(
+    (queue) =>
+      isBehind(queue) &&
+      queue.pop === null &&
+      holdersOf(queue).length === 0 &&
+      queue.recheck?.pullOffset === queue.pullOffset,
+  );
+  if (silent[0] === undefined || queues.length === 0) return [];
+  const facts = { ...lagFacts(queues), member: silent[0].clientId };
+  return [{ kind: 'memberSilent', facts, queues, members: silent.map((it) => it.clientId) }];
+}
+
+/** Only push members report all their queues. After a start, they need time to share them. */
+export function findUnownedQueues(evidence: Evidence): Cause[] {
+  const { holdersOf, members, open } = evidence;
+  const isReported = members.every(({ state }) => state?.mode === 'push');
+  if (!isReported || hasNewMember(evidence, BEHIND_MS)) return [];
+  const queues = open.filter(
+    (queue) =>
+      isBehind(queue) &&
+      members.some((member) => findSubscription(member, queue.topic)) &&
+      holdersOf(queue).length === 0 &&
+      queue.recheck?.holders.length === 0,
+  );
+  if (queues.length === 0) return [];
+  const facts = { ...lagFacts(queues), queues: queues.length };
+  const member = members.find(({ isDuplicate }) => isDuplicate)?.clientId;
+  if (member === undefined) return [{ kind: 'queueUnowned', facts, queues }];
+  return [{ kind: 'duplicateClientId', facts: { ...facts, member }, queues, members: [member] }];
+}
+
+export function findSharedQueues(evidence: Evidence): Cause[] {
+  const { holdersOf, open } = evidence;
+  if (hasNewMember(evidence, BEHIND_MS)) return [];
+  const queues = open.filter(
+    (queue) => holdersOf(queue).length > 1 && (queue.recheck?.holders.length ?? 0) > 1,
+  );
+  if (queues[0] === undefined) return [];
+  const members = [...new Set(queues.flatMap(holdersOf).map(({ clientId }) => clientId))];
+  const [member = '', otherMember = ''] = holdersOf(queues[0]).map(({ clientId }) => clientId);
+  const facts = { member, otherMember, queue: showQueue(queues[0]), queues: queues.length };
+  return [{ kind: 'queueShared', facts, queues, members }];
+}
+
+function topicsOf({ state }: ObservedMember): string[] {
+  return (state?.subscriptions ?? []).map(({ topic }) => topic).filter((it) => !isRetryTopic(it));
+}

@@ -1,0 +1,190 @@
+/**
+ * The sentences of all verdicts. Among verdicts of the same severity, the order of the rows is the
+ * order in which they are shown.
+ */
+import type { FindingRow } from '../findings/finding.ts';
+
+export const verdictTexts = {
+  groupDisabled: {
+    severity: 'critical',
+    summary: 'The group gets no messages from {brokers}: consuming is switched off for it.',
+    advice:
+      'If this is not intended, switch it on again (consumeEnable): gantry admin group update {group} --consume',
+  },
+  broadcastDisabled: {
+    severity: 'critical',
+    summary: 'The members consume in broadcast mode, which the group may not use on {brokers}.',
+    advice:
+      'Set the members to clustering mode, or allow broadcasts (consumeBroadcastEnable): gantry admin group update {group} --broadcast',
+  },
+  brokerNotReadable: {
+    severity: 'critical',
+    summary: 'No group can read from {brokers}: the setting brokerPermission forbids it.',
+    advice: 'If the broker is not under maintenance, set its brokerPermission back to 6.',
+  },
+  topicNotReadable: {
+    severity: 'critical',
+    summary: 'No group can read topic {topic} on {brokers}: its permission does not allow reading.',
+    advice: 'If this is not intended, change the permission of the topic to read and write.',
+  },
+  topicForbidden: {
+    severity: 'critical',
+    summary: 'An administrator has forbidden this group to read topic {topic} on {brokers}.',
+    advice:
+      'Find out why. To lift the ban, call updateAndGetGroupReadForbidden of RocketMQ’s admin API with readable=true.',
+  },
+  noMembers: {
+    severity: 'critical',
+    summary: 'No consumer is connected. Waiting messages: {lag}, the oldest for {lagMs}.',
+    advice:
+      'Start the consumer application. If it is running, check its group name, its server address and its log. If the group is no longer used, delete it.',
+  },
+  subscriptionsDiffer: {
+    severity: 'critical',
+    summary:
+      'The members subscribe differently to topic {topic}, so messages are skipped or left waiting: {member} has {subscription}, but {otherMember} has {otherSubscription}.',
+    advice:
+      'Give all members the same topics and filters, or give each application its own group. Then reset the offsets to get the skipped messages.',
+  },
+  memberSilent: {
+    severity: 'critical',
+    summary:
+      'Member {member} is connected but does not answer. Messages that wait in queues of no other member: {lag}, the oldest for {lagMs}.',
+    advice:
+      'Its process may be paused, out of memory or cut off from the network. Restart it: the other members take its queues when its connection closes.',
+  },
+  duplicateClientId: {
+    severity: 'critical',
+    summary:
+      'Several members have the client id {member}, so they take the same queues and leave others unread. Messages waiting there: {lag}.',
+    advice:
+      'Give each process its own instance name. Equal ids are common in containers that use the network of their host.',
+  },
+  queueUnowned: {
+    severity: 'critical',
+    summary:
+      'No member consumes {queues} of the queues, such as {queue}. Messages waiting there: {lag}, the oldest for {lagMs}.',
+    advice:
+      'Members share the queues anew every 20 s. If this stays, check that all use the same allocation strategy and the same name servers, and can reach that broker.',
+  },
+  memberHangs: {
+    severity: 'critical',
+    summary:
+      'Member {member} has finished no message for {idleMs}, although it holds {unfinished}. The first is at offset {offset} of {queue}.',
+    advice:
+      'Its handler probably waits for a lock, a database or a call without a timeout. Look at its thread stacks and at the message, then restart the member.',
+  },
+  popMembersHang: {
+    severity: 'critical',
+    summary:
+      'The members have fetched no message for a minute, and have not acknowledged {inFlight} that they received. The first is at offset {offset} of {queue}.',
+    advice:
+      'Their handlers probably wait for a lock, a database or a call without a timeout. Look at their logs and thread stacks, then restart them. Unacknowledged messages are delivered again.',
+  },
+  membersIdle: {
+    severity: 'critical',
+    summary:
+      'The members are connected but have fetched no message for a minute. Waiting messages: {lag}, the oldest for {lagMs}.',
+    advice:
+      'Check that the application still polls or receives, that it has not paused the consumer, and that its log shows no refused requests.',
+  },
+  orderBlocked: {
+    severity: 'critical',
+    summary:
+      'The message at offset {offset} of {queue} fails again and again in member {member}. The queue is consumed in order, so it stands still with {lag} waiting.',
+    advice:
+      'Find the error in the log of the member, and fix the handler. To give such messages up as dead letters, set maxReconsumeTimes in the consumer: by default it tries for ever.',
+  },
+  orderLocked: {
+    severity: 'critical',
+    summary:
+      'The message at offset {offset} of {queue} is not acknowledged after delivery {attempts}. The queue is consumed in order, so it stands still with {lag} waiting. The next delivery is due in {nextTryMs}.',
+    advice:
+      'Find the error in the log of the consumers, and fix the handler. The queue moves on when the message is acknowledged, or becomes a dead letter after its last retry.',
+  },
+  messagesExpired: {
+    severity: 'critical',
+    summary: 'Messages were deleted before the group read them: {expired}, for example in {queue}.',
+    advice:
+      'The group goes on with the oldest stored message. Send the lost messages again from their source, and keep messages longer (fileReservedTime) or enlarge the disk.',
+  },
+  messagesExpiring: {
+    severity: 'critical',
+    summary:
+      'Unread messages may be deleted in {leftMs}: the oldest in {queue} has waited for {lagMs}, and its broker keeps messages for {retentionMs}.',
+    advice:
+      'Raise fileReservedTime of the broker now, if its disk has room. Then make the group catch up.',
+  },
+  queueShared: {
+    severity: 'warning',
+    summary:
+      'Members {member} and {otherMember} both consume {queue}, so its messages are handled twice. Queues with several members: {queues}.',
+    advice:
+      'Members share the queues anew every 20 s. If this stays, check that all use the same allocation strategy and the same name servers.',
+  },
+  messageHoldsOffset: {
+    severity: 'warning',
+    summary:
+      'Member {member} has not finished the message at offset {offset} of {queue}, although it has finished later ones. The offset cannot pass this message, so {lag} count as waiting.',
+    advice:
+      'Look at the message, and at the thread stacks of the member to see what its handler waits for. After a restart, the later messages are delivered again.',
+  },
+  messageUnacknowledged: {
+    severity: 'warning',
+    summary:
+      'The message at offset {offset} of {queue} is {lagMs} old and not acknowledged after delivery {attempts}. The next delivery is due in {nextTryMs}.',
+    advice:
+      'A consumer still works on it, has failed, or forgot to acknowledge it. Look for the message in the log of the consumers. It does not block other messages.',
+  },
+  handlerFails: {
+    severity: 'warning',
+    summary:
+      'The handler fails for {failedRatio} of the deliveries. Failures in the last minute: {failures}.',
+    advice:
+      'Look at the failed messages, and find the error in the log of the consumers. A message is retried with growing delays, and becomes a dead letter after its last retry.',
+  },
+  slowMember: {
+    severity: 'warning',
+    summary:
+      'Member {member} has {lagRatio} of the waiting messages of topic {topic} ({lag}), but only {queueRatio} of its queues.',
+    advice:
+      'Compare its processor load, memory, network and version with those of the other members. If it is unhealthy, stop it, and the others take its queues.',
+  },
+  hotQueue: {
+    severity: 'warning',
+    summary:
+      'Queue {queue} alone has {lagRatio} of the waiting messages of its topic ({lag}), the oldest for {lagMs}.',
+    advice:
+      'Either producers send most messages with the same sharding key, or the member of this queue is slow. Look at the keys of its messages. More members do not help, because only one consumes a queue at a time.',
+  },
+  tooFewQueues: {
+    severity: 'warning',
+    summary:
+      'Topic {topic} gets {inPerSecond}, but the group consumes only {outPerSecond}. More members cannot help, because there is no queue left for them (members: {members}, queues: {queues}).',
+    advice:
+      'Add queues to the topic, or make the handler faster or give it more threads. New queues change which queue a sharding key goes to.',
+  },
+  tooFewMembers: {
+    severity: 'warning',
+    summary:
+      'Topic {topic} gets {inPerSecond}, but the group consumes only {outPerSecond}, although all members are busy (members: {members}, queues: {queues}).',
+    advice:
+      'Start more members: at this speed, {membersNeeded} are needed to keep up. Or make the handler faster or give it more threads.',
+  },
+  behind: {
+    severity: 'warning',
+    summary:
+      'The group is behind in topic {topic}, and the rates do not show that it catches up. Waiting messages: {lag}, the oldest for {lagMs}. No known cause applies.',
+    advice:
+      'Look again in a minute to see whether the lag falls. If it does not, check the log of the consumers and how long their handler takes.',
+  },
+  catchingUp: {
+    severity: 'info',
+    summary:
+      'The group is catching up in topic {topic}: it consumes {outPerSecond} while {inPerSecond} arrive. Waiting messages: {lag}.',
+    advice:
+      'At this speed it needs about {catchUpMs}. Nothing has to be done unless that is too long.',
+  },
+} as const satisfies Record<string, FindingRow>;
+
+export type VerdictKind = keyof typeof verdictTexts;

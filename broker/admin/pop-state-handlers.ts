@@ -1,0 +1,126 @@
+/**
+ * Tells tools what a POP group has in flight. Only the broker knows this: POP consumers have no
+ * queues of their own. The request never loads the state, so it costs nothing where nobody pops.
+ */
+import {
+  type PopGroupState,
+  type PopQueueState,
+  popGroupState,
+} from '../../protocol/bodies/mod.ts';
+import { type brokerRequests, Failure, isRetryTopic } from '../../protocol/mod.ts';
+import type { Handlers } from '../../remoting/mod.ts';
+import type { ConsumeQueue } from '../../store/mod.ts';
+import { offsetsIn } from '../pop/message-bits.ts';
+import { lockedUntilMs, unackedOf } from '../pop/order-lock.ts';
+import type { PopParts } from '../pop/parts.ts';
+import type { PopService } from '../pop/pop-service.ts';
+import { type Checkpoint, type GroupQueue, visibleMsOf } from '../pop/state.ts';
+import { findMessage } from '../storing/store-message.ts';
+import type { Statistics } from './statistics.ts';
+
+export interface PopStateParts {
+  readonly pop: PopService;
+  readonly statistics: Statistics;
+}
+
+export function popStateHandlers({
+  pop,
+  statistics,
+}: PopStateParts): Pick<Handlers<typeof brokerRequests>, 'GET_POP_STATE'> {
+  return {
+    GET_POP_STATE: ({ header: { consumerGroup, topic, queueId = 0, queueOffset } }) => {
+      if (!pop.isStateKnown) {
+        const reason = 'this broker is a slave, or is loading it';
+        throw new Failure('ServiceNotAvailable', `Cannot tell the POP state: ${reason}`);
+      }
+      if (topic !== undefined && queueOffset !== undefined) {
+        const queue = pop.state?.findQueues(topic, consumerGroup)?.get(queueId);
+        const stage = queue && findStage(pop.parts, queue, queueOffset);
+        return { body: popGroupState.encode({ queues: [], recentDeliveries: 0, stage }) };
+      }
+      return { body: popGroupState.encode(groupState({ pop, statistics }, consumerGroup)) };
+    },
+  };
+}
+
+function groupState({ pop, statistics }: PopStateParts, group: string): PopGroupState {
+  const suffix = `@${group}`;
+  const queues: PopQueueState[] = [];
+  let recentDeliveries = 0;
+  for (const [reader, own] of pop.state?.byReader ?? []) {
+    if (!reader.endsWith(suffix)) continue;
+    recentDeliveries += statistics.recentSum('GROUP_GET_NUMS', reader);
+    for (const queue of own.values()) queues.push(...stateOf(pop.parts, queue));
+  }
+  return { queues, recentDeliveries };
+}
+
+function findStage(parts: PopParts, queue: GroupQueue, offset: number): PopGroupState['stage'] {
+  const isLocked = queue.lock !== undefined && unackedOf(queue.lock).includes(offset);
+  if (isLocked || findCheckpoint(queue, offset) !== undefined) return 'inFlight';
+  const next = findNext(parts, queue);
+  if (next === undefined) return undefined;
+  return offset < next ? 'passed' : 'waiting';
+}
+
+/** Empty if the topic was deleted, or the group no longer pops from the queue. */
+function stateOf(parts: PopParts, queue: GroupQueue): PopQueueState[] {
+  const { inflight, lock, next, oldestOffset, queueId, topic } = queue;
+  const stored = parts.topics.find(topic)?.stored.queue(queueId);
+  const hasLeft = findNext(parts, queue) === undefined && !Number.isFinite(oldestOffset);
+  if (stored === undefined || hasLeft) return [];
+  const nowMs = parts.clock.wallMs();
+  const first = Math.max(stored.minOffset, Math.min(oldestOffset, next ?? oldestOffset));
+  return [
+    {
+      topic,
+      queueId,
+      inFlight: inflight + (lock === undefined ? 0 : unackedOf(lock).length),
+      oldest: findOldest(parts, queue, stored),
+      lagMs: Math.max(0, nowMs - (parts.store.storeTimeOf(stored, first) ?? nowMs)),
+      isOrdered: lock !== undefined,
+      isLocked: lock !== undefined && lockedUntilMs(lock) > nowMs,
+    },
+  ];
+}
+
+function findOldest(
+  parts: PopParts,
+  queue: GroupQueue,
+  stored: ConsumeQueue,
+): PopQueueState['oldest'] {
+  const { lock, oldestOffset: queueOffset, topic } = queue;
+  if (lock !== undefined && unackedOf(lock).includes(queueOffset)) {
+    return {
+      queueOffset,
+      attempts: (lock.oc?.get(queueOffset) ?? 0) + 1,
+      popTimestamp: lock.popTime,
+      visibleTimestamp: lockedUntilMs(lock),
+    };
+  }
+  const checkpoint = findCheckpoint(queue, queueOffset);
+  if (checkpoint === undefined) return undefined;
+  return {
+    queueOffset,
+    attempts: (isRetryTopic(topic) ? retriesOf(parts, stored, queueOffset) : 0) + 1,
+    popTimestamp: checkpoint.popMs,
+    visibleTimestamp: visibleMsOf(checkpoint),
+  };
+}
+
+/** Undefined if another request, such as a pull, has moved the offset since the last pop. */
+function findNext({ offsets }: PopParts, queue: GroupQueue): number | undefined {
+  const { committed, group, next, queueId, topic } = queue;
+  return offsets.find(topic, group, queueId) === committed ? next : undefined;
+}
+
+function findCheckpoint({ checkpoints }: GroupQueue, offset: number): Checkpoint | undefined {
+  return checkpoints.values().find((it) => offsetsIn(it.offsets, ~it.acked).includes(offset));
+}
+
+/** A copy in a retry topic counts its retries. One that cannot be read had at least one. */
+function retriesOf({ store }: PopParts, stored: ConsumeQueue, offset: number): number {
+  const isStored = offset >= stored.minOffset && offset < stored.maxOffset;
+  if (!isStored || !store.isIntact(stored, offset)) return 1;
+  return findMessage(store, stored.logOffsetOf(offset))?.reconsumeTimes ?? 1;
+}

@@ -1,0 +1,13 @@
+/** The commands for producers. */
+import { type CommandTable, command, word } from '../command-table.ts';
+
+export const producerCommands: CommandTable = {
+  list: command({
+    doc: 'show the producers that send heartbeats to brokers',
+    options: {
+      topic: word('-t, --topic <topic>', 'those that have sent its newest messages'),
+    },
+    isWatched: true,
+    run: async (it, options) => (await import('./list.ts')).listProducers(it, options),
+  }),
+};

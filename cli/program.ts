@@ -72,6 +72,7 @@ function addRoles(gantry: Command): void {
     container: 'run several brokers in one process in the foreground, from a broker-container.conf',
     controller: 'run a controller in the foreground, from a controller.conf',
     proxy: 'run a proxy for gRPC and remoting clients in the foreground, from an rmq-proxy.json',
+    dashboard: 'run the web dashboard in the foreground, for a cluster of Gantry or of RocketMQ',
     operator:
       'run the operator in the foreground: it makes clusters of the manifests in a Kubernetes',
   };

@@ -12,6 +12,7 @@ const keys: Readonly<Record<string, () => Promise<Keys>>> = {
   container: async () => (await import('../container/mod.ts')).containerSchema,
   controller: async () => (await import('../controller/mod.ts')).controllerSchema,
   proxy: async () => (await import('../proxy/mod.ts')).proxySchema,
+  dashboard: async () => (await import('../dashboard/mod.ts')).dashboardSchema,
   operator: async () => (await import('../operator/mod.ts')).operatorSchema,
 };
 

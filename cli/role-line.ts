@@ -9,7 +9,7 @@ export interface RoleLine extends RoleArguments {
   readonly role: string;
 }
 
-const ROLES = ['nameserver', 'broker', 'container', 'controller', 'proxy', 'operator'];
+const ROLES = ['nameserver', 'broker', 'container', 'controller', 'proxy', 'operator', 'dashboard'];
 
 /** Undefined if the library should read the command line. */
 export function readRoleLine([role, ...rest]: readonly string[]): RoleLine | undefined {

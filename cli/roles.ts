@@ -3,6 +3,7 @@
 import { resolve } from 'node:path';
 import type { Runtime } from '../runtime/mod.ts';
 import { configuration, workingFolder } from './configuration.ts';
+import { ownFile } from './own-package.ts';
 import { type RoleArguments, runRole } from './role.ts';
 import { ownVersion } from './version.ts';
 import { limitYoungHeap } from './young-heap.ts';
@@ -36,6 +37,17 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   controller: async (options) => {
     const { controllerSchema, startController } = await import('../controller/mod.ts');
     await runRole({ schema: controllerSchema, start: startController }, options);
+  },
+  dashboard: async (options) => {
+    const { dashboardSchema, startDashboard } = await import('../dashboard/mod.ts');
+    const files = { version: ownVersion(), pageFolder: ownFile('dist/dashboard') };
+    await runRole(
+      {
+        schema: dashboardSchema,
+        start: (runtime, config) => startDashboard(runtime, config, files),
+      },
+      { ...options, mayMoveManagement: true },
+    );
   },
   operator: async (options) => {
     const { operatorSchema, startOperator } = await import('../operator/mod.ts');

@@ -117,7 +117,11 @@ export const dashboardSchema: Schema<typeof dashboardOptions> = {
   options: dashboardOptions,
   elsewhere: { ignored: [], refused: {} },
   variables: { NAMESRV_ADDR: 'namesrvAddr' },
-  check: (config) => [...checkTls(tlsSettingsOf(config)), ...checkWeb(config), ...checkOidc(config)],
+  check: (config) => [
+    ...checkTls(tlsSettingsOf(config)),
+    ...checkWeb(config),
+    ...checkOidc(config),
+  ],
   checkAtStart: ({ namesrvAddr }) =>
     namesrvAddr.length === 0 ? ['namesrvAddr is empty: expected host:port of a name server'] : [],
 };

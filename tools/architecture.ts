@@ -33,6 +33,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   manifest: ['runtime', 'config'],
   operator: ['runtime', 'config', 'metrics', 'client', 'manifest'],
   admin: ['runtime', 'protocol', 'config', 'access', 'client'],
+  dashboard: ['runtime', 'protocol', 'config', 'metrics', 'remoting', 'client', 'admin'],
   cli: [
     'runtime',
     'protocol',
@@ -48,12 +49,14 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'manifest',
     'operator',
     'admin',
+    'dashboard',
   ],
 };
 
 /** The layers in the picture, highest first. Every import goes at least one line down. */
 export const layers: readonly (readonly string[])[] = [
   ['cli'],
+  ['dashboard'],
   ['operator', 'admin'],
   ['nameserver', 'broker', 'container', 'controller', 'proxy', 'client'],
   ['remoting', 'access', 'grpc', 'store', 'bucket', 'raft', 'manifest'],
@@ -68,7 +71,13 @@ export const beside: readonly string[] = ['simulation', 'test', 'bench', 'tools'
 export const programs: readonly string[] = ['cli'];
 
 /** The only places that may use the machine without a `Runtime`, because they compose programs. */
-export const machineUsers = ['runtime/node/', 'cli/', 'metrics/management', 'operator/'];
+export const machineUsers = [
+  'runtime/node/',
+  'cli/',
+  'metrics/management',
+  'operator/',
+  'dashboard/http/',
+];
 
 /** TLS only works on connections that it is given, and uses nothing else of the machine. */
 export const tlsFiles = ['remoting/tls-', 'runtime/tls/', 'bucket/http.ts'];
@@ -82,8 +91,12 @@ export const packages: Readonly<Record<string, readonly string[]>> = {
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
   '@kubernetes/client-node': ['operator/kube/'],
-  typebox: ['manifest/'],
-  yaml: ['manifest/', 'operator/', 'cli/'],
+  typebox: ['manifest/', 'dashboard/'],
+  yaml: ['manifest/', 'operator/', 'cli/', 'dashboard/'],
+  fastify: ['dashboard/http/'],
+  '@fastify/cookie': ['dashboard/http/'],
+  'openid-client': ['dashboard/login/oidc.ts'],
+  preact: ['dashboard/web/'],
   commander: ['cli/'],
   croner: ['broker/options/times.ts'],
   s3mini: ['bucket/s3-bucket.ts'],

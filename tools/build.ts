@@ -9,6 +9,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { rolldown } from 'rolldown';
+import { buildPage } from './page.ts';
 import { bundledPackages, namesBeside, packagesBeside, type Shipped } from './shipped/packages.ts';
 import { writeShipped } from './shipped/write.ts';
 import { root } from './tree.ts';
@@ -24,7 +25,7 @@ const olderNode = join(root, 'tools/older-node.ts');
 /**
  * Bundles into `folder`, whose `parts/` are replaced: `main.js` is `gantry`, `client.js` is for
  * applications, `broker-thread.js` is a broker in a container, and `parts/` holds what they load
- * when they need it. The bill of materials and the notices
+ * when they need it. `dashboard/` is the web page. The bill of materials and the notices
  * list what is bundled, what npm installs beside it, and `more`.
  */
 export async function build(folder: string, more: readonly Shipped[] = []): Promise<void> {
@@ -52,7 +53,10 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
     entryFileNames: '[name].js',
     chunkFileNames: 'parts/[name].js',
   });
-  const files = output.flatMap((file) => (file.type === 'chunk' ? file.moduleIds : []));
+  const page = await buildPage(join(folder, 'dashboard'));
+  const files = [...output, ...page].flatMap((file) =>
+    file.type === 'chunk' ? file.moduleIds : [],
+  );
   writeShipped(folder, [...bundledPackages(files), ...packagesBeside(), ...more]);
 }
 

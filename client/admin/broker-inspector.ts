@@ -108,6 +108,22 @@ export class BrokerInspector implements AsyncDisposable {
     return found.filter((message) => message.messageId === messageId && message.topic === topic);
   }
 
+  /** The newest messages with this key that a topic has on the broker. */
+  async findByKey(
+    broker: { readonly address: string; readonly brokerName: string },
+    topic: string,
+    key: string,
+  ): Promise<ReceivedMessage[]> {
+    const { _UNIQUE_KEY_QUERY: _unique, ...limits } = uniqueQuery;
+    const asked = this.#calls.ask(broker.address, brokerRequests.QUERY_MESSAGE, {
+      header: { ...limits, topic, key },
+      what: `search "${topic}"`,
+    });
+    const body = await asked.then((reply) => reply.body, nothingFound);
+    const found = decodeMessages(body, broker.brokerName);
+    return found.filter((message) => message.keys.includes(key) && message.topic === topic);
+  }
+
   /** Where the broker's queue says that the message at `offset` is in the log. */
   async findLogOffset(
     broker: string,

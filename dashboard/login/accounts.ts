@@ -52,7 +52,9 @@ export class Accounts {
   #all(): NonNullable<AccountsFile['accounts']> {
     const password = this.#adminPassword?.value;
     const listed = this.#file?.value.accounts ?? [];
-    return password === undefined ? listed : [{ name: 'admin', password, role: 'admin' }, ...listed];
+    return password === undefined
+      ? listed
+      : [{ name: 'admin', password, role: 'admin' }, ...listed];
   }
 }
 

@@ -8,6 +8,9 @@ const DETAILS_LENGTH_MAX = 2000;
 /** So that strangers cannot fill the disk, or push the other records off the page. */
 const ANONYMOUS_PER_MINUTE_MAX = 30;
 
+/** The same view by the same person is recorded once in this time. */
+const REPEAT_MS = 60_000;
+
 export interface AuditEvent {
   /** Null if nobody is logged in. */
   readonly person: string | null;
@@ -40,7 +43,8 @@ export class Audit {
     this.#unwritten = new SampledWarning(runtime, 'Cannot write the audit file');
     this.#flood = new SampledWarning(runtime, 'Too many refusals of strangers to audit them all');
     const reason = this.#append('');
-    if (reason !== undefined) throw new ConfigError('dashboard', [{ place: path, message: reason }]);
+    if (reason !== undefined)
+      throw new ConfigError('dashboard', [{ place: path, message: reason }]);
   }
 
   /** The newest comes first. */
@@ -51,12 +55,24 @@ export class Audit {
   record(event: AuditEvent): void {
     const timestamp = this.#runtime.clock.wallMs();
     if (event.person === null && !this.#countAnonymous(timestamp)) return;
+    if (event.action.startsWith('view-') && this.#isRepeated(event, timestamp)) return;
     this.#runtime.log.info('Audit', { ...event });
     const time = new Date(timestamp).toISOString();
     const reason = this.#append(`${JSON.stringify({ time, ...event })}\n`);
     if (reason !== undefined) this.#unwritten.raise({ reason });
     const details = JSON.stringify(event.details).slice(0, DETAILS_LENGTH_MAX);
     if (this.#recent.push({ ...event, timestamp, details }) > RECENT_MAX) this.#recent.shift();
+  }
+
+  /** A live list asks every second. */
+  #isRepeated({ action, client, details, person }: AuditEvent, timestamp: number): boolean {
+    const json = JSON.stringify(details);
+    return this.#recent.some(
+      (one) =>
+        timestamp - one.timestamp < REPEAT_MS &&
+        one.details === json &&
+        [one.action, one.client, one.person].join() === [action, client, person].join(),
+    );
   }
 
   #countAnonymous(timestamp: number): boolean {

@@ -102,14 +102,18 @@ export function masked(key: string, value: string): string {
   return value !== '' && SECRET_SETTING.test(key) ? '******' : value;
 }
 
-function search({ collector, person }: Call, text: string): Shape<typeof answers.searchHits>['hits'] {
+function search(
+  { collector, person }: Call,
+  text: string,
+): Shape<typeof answers.searchHits>['hits'] {
   const { snapshot, topology } = collector;
   const part = text.toLowerCase();
   const mayView = (subject: string): boolean => person.may('viewer', subject);
   const groups = snapshot.groups.search(text, ({ group }) => mayView(group), HITS_MAX);
   const topics = snapshot.topics.search(
     text,
-    ({ kind, topic }) => mayView(topic) && (kind === 'normal' || topic.toLowerCase().startsWith(part)),
+    ({ kind, topic }) =>
+      mayView(topic) && (kind === 'normal' || topic.toLowerCase().startsWith(part)),
     HITS_MAX,
   );
   const brokers = topology.brokerGroups.flatMap(({ brokerName, replicas }) => {

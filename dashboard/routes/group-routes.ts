@@ -44,7 +44,9 @@ export const groupRoutes: readonly Route[] = [
     input: strict({ group: name }),
     answer: answers.group,
     run: async ({ collector, connection, managed, person, reads }, { group }) => {
-      const found = await reads.read(['group', group], 3000, () => diagnoseGroup(connection, group));
+      const found = await reads.read(['group', group], 3000, () =>
+        diagnoseGroup(connection, group),
+      );
       return {
         ...found,
         row: visibleGroups(collector.snapshot, person, [group])[0] ?? null,

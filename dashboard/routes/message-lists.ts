@@ -1,4 +1,6 @@
 /** Reads pages of messages for a person. Who may not read bodies can neither see nor search them. */
+
+import Type from 'typebox';
 import { type Gap, scanMessages } from '../../admin/mod.ts';
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
@@ -8,7 +10,6 @@ import type { Call } from '../api/route.ts';
 import { described, name, object, oneOf, optional, type Shape, whole } from '../api/shapes.ts';
 import { previewOf } from '../bodies/body-views.ts';
 import { gather, liveMasters } from '../state/masters.ts';
-import Type from 'typebox';
 
 const MESSAGES = 50;
 const filterText = Type.String({ maxLength: 1000 });
@@ -40,6 +41,7 @@ export interface MessagePage<T> {
   readonly cursor: string;
   readonly hasMore: boolean;
   readonly scanned: number;
+  readonly newestTimestamp: number;
   readonly gaps: readonly Gap[];
 }
 
@@ -70,7 +72,8 @@ export async function readPage<T>(
     count: limit,
   };
   const { positions, ...found } = await scanMessages(masters, scan, keep);
-  return { ...found, cursor: printCursor(positions), gaps };
+  const newestTimestamp = rows.reduce((max, one) => Math.max(max, one.lastUpdateTimestamp), 0);
+  return { ...found, cursor: printCursor(positions), newestTimestamp, gaps };
 }
 
 /** Throws if the input searches bodies and the person may not read them. */
@@ -106,7 +109,10 @@ function printCursor(positions: ReadonlyMap<string, number>): string {
     own[Number(key.slice(colon + 1))] = offset;
     offsets.set(key.slice(0, colon), own);
   }
-  return Array.from(offsets, ([broker, own]) => `${encodeURIComponent(broker)}=${own.join('.')}`).join();
+  return Array.from(
+    offsets,
+    ([broker, own]) => `${encodeURIComponent(broker)}=${own.join('.')}`,
+  ).join();
 }
 
 function parseCursor(cursor: string): Map<string, number> {

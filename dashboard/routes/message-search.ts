@@ -1,6 +1,6 @@
 /**
  * Finds messages by an id or a key. Brokers index these by topic, so without a topic every topic is
- * asked: a part of them in each call, first the busiest and then all by name.
+ * asked: a part of them in each call, first the busiest and largest, and then all by name.
  */
 import { isTopicMissing, type TopicRow } from '../../admin/mod.ts';
 import { NetworkError, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
@@ -8,11 +8,12 @@ import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
 import type { Call } from '../api/route.ts';
 import type { Shape } from '../api/shapes.ts';
+import { type LiveMasters, liveMasters } from '../state/masters.ts';
 import { type MessageSummary, summaryOf } from './message-lists.ts';
 
 const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
 const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC];
-const BUSIEST = 32;
+const LIKELY = 16;
 const TOPICS_AT_ONCE = 8;
 const BUDGET_MS = 700;
 const HITS_MAX = 200;
@@ -35,14 +36,22 @@ export async function searchMessages(call: Call, input: SearchInput): Promise<Hi
     await search.inTopics([topic]);
     return search.result(1, []);
   }
-  const rows = call.collector.snapshot.topics.sorted('inPerSecond', true);
-  const wanted = rows.filter((row) => isSearched(call, row)).map((row) => row.topic);
-  const all = [...new Set([...wanted, ...WAITING_TOPICS.filter((one) => search.mayView(one))])];
-  if (cursor === undefined && all.length > BUSIEST) await search.inTopics(all.slice(0, BUSIEST));
+  const { topics } = call.collector.snapshot;
+  const namesBy = (column: 'inPerSecond' | 'messages'): string[] =>
+    topics.sorted(column, true).flatMap((row) => (isSearched(call, row) ? row.topic : []));
+  const busiest = namesBy('inPerSecond');
+  const all = [...busiest, ...WAITING_TOPICS.filter((one) => search.mayView(one))];
+  if (cursor === undefined && all.length > 2 * LIKELY) {
+    await search.inTopics(busiest.slice(0, LIKELY));
+    await search.inTopics(namesBy('messages').slice(0, LIKELY));
+  }
   const left = all.filter((name) => name > (cursor ?? '')).toSorted();
   const endMs = clock.monotonicMs() + BUDGET_MS;
   let last: string | undefined;
-  while (left.length > 0 && (last === undefined || (clock.monotonicMs() < endMs && !search.isFull))) {
+  while (
+    left.length > 0 &&
+    (last === undefined || (clock.monotonicMs() < endMs && !search.isFull))
+  ) {
     const part = left.splice(0, TOPICS_AT_ONCE);
     await search.inTopics(part);
     last = part.at(-1);
@@ -50,21 +59,23 @@ export async function searchMessages(call: Call, input: SearchInput): Promise<Hi
   return search.result(all.length, left, last);
 }
 
-function isSearched({ config, person }: Call, { kind, messages, topic }: TopicRow): boolean {
+function isSearched({ config, person }: Call, { kind, topic }: TopicRow): boolean {
   const isOfUsers = kind === 'normal' || kind === 'dead letter';
-  // A topic that was empty at the last reading may have its first message by now, unless it is idle.
-  return isOfUsers && topic !== config.traceTopic && person.may('viewer', topic) && messages !== -1;
+  return isOfUsers && topic !== config.traceTopic && person.may('viewer', topic);
 }
 
 class Search {
   readonly #call: Call;
   readonly #text: string;
   readonly #hits = new Map<string, MessageSummary>();
-  readonly #errors = new Set<string>();
+  readonly #masters: LiveMasters;
+  readonly #errors: Set<string>;
 
   constructor(call: Call, text: string) {
     this.#call = call;
     this.#text = text;
+    this.#masters = liveMasters(call.connection, call.collector.topology);
+    this.#errors = new Set(this.#masters.gaps.map((gap) => `${gap.brokerName}: ${gap.error}`));
   }
 
   get isFull(): boolean {
@@ -84,12 +95,13 @@ class Search {
   }
 
   async inTopics(topics: readonly string[]): Promise<void> {
-    const { search } = this.#call.connection;
-    const key = this.#text;
-    const searches = topics.flatMap((topic) => [
-      search.findByKey({ topic, key, messagesMax: 64 }),
-      search.findById(topic, key),
-    ]);
+    const { all, inspector } = this.#masters;
+    const searches = topics.flatMap((topic) =>
+      all.flatMap((master) => [
+        inspector.findByKey(master, topic, this.#text),
+        inspector.findCopies(master, topic, this.#text),
+      ]),
+    );
     await Promise.all(searches.map((found) => this.#add(found)));
   }
 

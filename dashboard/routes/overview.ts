@@ -12,7 +12,10 @@ const FIGURES_MS = 2000;
 
 type Overview = Shape<typeof answers.overview>;
 
-export function overviewOf({ topology, snapshot, findings }: ClusterState, person: Person): Overview {
+export function overviewOf(
+  { topology, snapshot, findings }: ClusterState,
+  person: Person,
+): Overview {
   const { groups, topics, tables } = snapshot;
   const ownTopics = topics
     .sorted('inPerSecond', true)
@@ -72,6 +75,8 @@ function outlineOf({ topology, snapshot }: ClusterState): string {
     events[0],
     nameServers.map(({ error }) => error === null),
     controllers.map(({ error, isLeader }) => [error === null, isLeader]),
-    brokerGroups.map(({ replicas }) => replicas.map((one) => [one.state, one.isMaster, one.isInSync])),
+    brokerGroups.map(({ replicas }) =>
+      replicas.map((one) => [one.state, one.isMaster, one.isInSync]),
+    ),
   ]);
 }

@@ -56,29 +56,33 @@ export const topicRoutes: readonly Route[] = [
         ...found,
         row: row === undefined ? null : visibleTopic(person, row),
         managedBy: nameOfObject(managed.find('topics', topic)),
-        groups: groups.toSorted((one, other) => (other.lag ?? 0) - (one.lag ?? 0)).slice(0, ROWS_MAX),
+        groups: groups
+          .toSorted((one, other) => (other.lag ?? 0) - (one.lag ?? 0))
+          .slice(0, ROWS_MAX),
       };
     },
   }),
   route({
     method: 'GET',
     path: '/producers',
-    doc: 'The producers that are connected to the brokers',
+    doc: 'The producers that are connected to the brokers; with a topic, those that have sent its newest messages',
     role: 'viewer',
-    input: strict({ search: optional(text) }),
+    input: strict({ search: optional(text), topic: optional(name) }),
     answer: answers.producers,
-    run: async ({ connection, person, reads }, { search = '' }) => {
-      const { producers, gaps } = await reads.read(['producers'], 5000, () =>
-        listProducers(connection, {}),
+    run: async ({ connection, person, reads }, { search = '', topic }) => {
+      const { producers, senders, gaps } = await reads.read(['producers', topic], 5000, () =>
+        listProducers(connection, { topic }),
       );
       const part = search.trim().toLowerCase();
       const wanted = producers.filter(
         ({ address, clientId, group }) =>
-          person.may('viewer', group) && `${group} ${clientId} ${address}`.toLowerCase().includes(part),
+          person.may('viewer', group) &&
+          `${group} ${clientId} ${address}`.toLowerCase().includes(part),
       );
       const rows = wanted.slice(0, ROWS_MAX);
       return {
         producers: rows.map((row) => ({ ...row, version: versionName(row.version) })),
+        senders,
         total: wanted.length,
         gaps,
       };
@@ -100,7 +104,8 @@ async function readTopic({ collector, connection }: Call, topic: string) {
     const sorted = queues.toSorted((left, right) => left.queueId - right.queueId);
     return [{ settings: { ...config, brokerName, attributes }, queues: sorted }];
   });
-  if (rows.length + gaps.length === 0) throw new ApiError('NotFound', `There is no topic "${topic}"`);
+  if (rows.length + gaps.length === 0)
+    throw new ApiError('NotFound', `There is no topic "${topic}"`);
   return {
     settings: rows.map(({ settings }) => settings),
     queues: rows.flatMap(({ queues }) => queues),

@@ -1,5 +1,5 @@
 /** The rows of topics and groups without the names that a person may not see. */
-import type { GroupRow, TopicRow } from '../../admin/mod.ts';
+import type { TopicRow } from '../../admin/mod.ts';
 import type { Person } from '../login/person.ts';
 import type { GroupWithTrend, Snapshot } from '../state/snapshot.ts';
 

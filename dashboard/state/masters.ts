@@ -20,7 +20,8 @@ export function liveMasters(connection: Connection, { brokerGroups }: Topology):
   for (const { cluster, brokerName, replicas } of brokerGroups) {
     const masters = replicas.filter(({ isMaster }) => isMaster);
     const master = masters.find(({ error }) => error === null);
-    if (master !== undefined) all.push({ cluster, brokerName, brokerId: 0, address: master.address });
+    if (master !== undefined)
+      all.push({ cluster, brokerName, brokerId: 0, address: master.address });
     else gaps.push({ brokerName, error: masters[0]?.error ?? 'it has no master' });
   }
   return { ...withMasters(connection, all), gaps };

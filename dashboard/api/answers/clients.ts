@@ -105,6 +105,7 @@ export const producers = object({
       lastSeenTimestamp: figure,
     }),
   ),
+  senders: list(object({ host: text, lastStoreTimestamp: number })),
   total: number,
   gaps,
 });

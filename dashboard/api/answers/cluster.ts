@@ -1,7 +1,8 @@
 /** The answers about a cluster as a whole. Times are milliseconds since 1970; null is not known. */
+
+import Type, { type TSchema } from 'typebox';
 import { ROLES } from '../roles.ts';
 import { dictionary, flag, list, number, object, oneOf, orNull, text } from '../shapes.ts';
-import Type, { type TSchema } from 'typebox';
 
 export const figure = orNull(number);
 export const queue = { topic: text, brokerName: text, queueId: number };

@@ -25,6 +25,8 @@ const scanFields = {
   hasMore: flag,
   /** How many messages were read to find these. */
   scanned: number,
+  /** The newest message of the topic was stored then. A tail asks from there on. */
+  newestTimestamp: number,
   gaps,
 };
 
@@ -78,6 +80,7 @@ export const lifeStep = object({
 export const life = object({
   steps: list(lifeStep),
   groups: list(object({ group: text, state: text, facts: dictionary(number) })),
+  groupsOmitted: number,
   hasTrace: flag,
 });
 
@@ -128,6 +131,10 @@ export const job = object({
   error: orNull(text),
   /** The input of the action `restore-offsets` that takes this one back. */
   undo: orNull(
-    object({ group: text, offsets: list(object({ ...queue, offset: number })) }),
+    object({
+      group: text,
+      topic: text,
+      offsets: list(object({ brokerName: text, queueId: number, offset: number })),
+    }),
   ),
 });

@@ -1,0 +1,72 @@
+/**
+ * An action changes the cluster in two steps. `plan` changes nothing, and says what would happen.
+ * If the person confirms, the server runs the `apply` of that plan, which never leaves the server.
+ */
+import type { TObject } from 'typebox';
+import type { Finding } from '../../admin/mod.ts';
+import type { change, job } from '../api/answers/messages.ts';
+import type { Role } from '../api/roles.ts';
+import type { Call } from '../api/route.ts';
+import type { Shape } from '../api/shapes.ts';
+import type { ManagedObject } from '../state/managed.ts';
+
+export type Change = Shape<typeof change>;
+
+export interface Outcome {
+  readonly notes?: readonly Finding[];
+  readonly undo?: Shape<typeof job>['undo'];
+}
+
+export interface Progress {
+  /** Aborted when the person stops the action. */
+  readonly signal: AbortSignal;
+  readonly advance: (total: number) => void;
+}
+
+export interface Plan {
+  readonly notes?: readonly Finding[];
+  readonly changes?: readonly Change[];
+  /** The command that does the same. */
+  readonly command: string;
+  /** The operator would undo the action, so it is not applied. `spec` says what to write instead. */
+  readonly managed?: { readonly object: ManagedObject | undefined; readonly spec?: object };
+  readonly apply: (progress: Progress) => Promise<Outcome | undefined>;
+}
+
+interface ActionRow<Input extends TObject> {
+  readonly doc: string;
+  readonly role: Role;
+  readonly isClusterWide?: true;
+  readonly input: Input;
+  /** Fields that the audit leaves out. */
+  readonly secrets?: readonly (keyof Shape<Input>)[];
+  readonly plan: (call: Call, input: Shape<Input>) => Plan | Promise<Plan>;
+}
+
+export interface Action extends Omit<ActionRow<TObject>, 'plan' | 'secrets'> {
+  readonly secrets?: readonly PropertyKey[];
+  readonly plan: (call: Call, input: never) => Plan | Promise<Plan>;
+}
+
+export function action<Input extends TObject>(row: ActionRow<Input>): Action {
+  return row;
+}
+
+type Value = string | number | boolean | null | undefined;
+
+export function changeOf(name: string, before: Value, after: Value): Change {
+  const show = (value: Value) => (value === undefined || value === null ? null : String(value));
+  return { name, before: show(before), after: show(after), difference: null };
+}
+
+/** One row for each setting that is given and differs from one of the `present` ones. */
+export function changesOf<Key extends string>(
+  present: readonly Readonly<Partial<Record<Key, Value>>>[],
+  wanted: Readonly<Partial<Record<Key, Value>>>,
+): Change[] {
+  return (Object.keys(wanted) as Key[]).flatMap((key) => {
+    const before = [...new Set(present.map((one) => String(one[key] ?? '')))].join(', ');
+    const isSame = wanted[key] === undefined || before === String(wanted[key]);
+    return isSame ? [] : changeOf(key, before || null, wanted[key]);
+  });
+}

@@ -1,0 +1,159 @@
+/**
+ * Keeps plans until they are confirmed, and runs confirmed ones as jobs. A plan belongs to the
+ * person who asked for it, and runs once. A job goes on when its browser is closed.
+ *
+ * Bounds: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond them the oldest plan, or the oldest job that
+ * has ended, is dropped.
+ */
+import { stringify } from 'yaml';
+import type { Runtime } from '../../runtime/mod.ts';
+import type * as answers from '../api/answers/messages.ts';
+import { ApiError, apiErrorOf } from '../api/api-error.ts';
+import type { Call } from '../api/route.ts';
+import type { Shape } from '../api/shapes.ts';
+import { type ManagedObject, nameOfObject } from '../state/managed.ts';
+import type { Plan } from './action.ts';
+import { quoted } from './command-line.ts';
+import { note } from './notes.ts';
+
+const PLAN_MS = 600_000;
+const PLANS_MAX = 50;
+const JOBS_MAX = 100;
+/** A confirmation waits this long for its job, so that a short one needs no second request. */
+const WAIT_MS = 2000;
+
+type JobView = Shape<typeof answers.job>;
+
+export interface Intent {
+  readonly action: string;
+  /** The input without its secrets. */
+  readonly input: object;
+  /** Throws if the person has lost the role since the preview. */
+  readonly authorize: (call: Call) => void;
+}
+
+interface Job {
+  readonly owner: string;
+  readonly stopper: AbortController;
+  view: JobView;
+}
+
+export class Jobs {
+  readonly #runtime: Runtime;
+  readonly #plans = new Map<string, Intent & { plan: Plan; owner: string }>();
+  readonly #jobs = new Map<string, Job>();
+  readonly #running = new Set<Promise<void>>();
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime;
+  }
+
+  preview({ person }: Call, intent: Intent, plan: Plan): Shape<typeof answers.preview> {
+    const { notes = [], changes = [], command, managed } = plan;
+    if (managed?.object !== undefined)
+      return { changes, ...refusalOf(managed.object, managed.spec) };
+    const id = this.#runtime.random.bytes(16).toString('hex');
+    if (this.#plans.size >= PLANS_MAX) this.#plans.delete(this.#plans.keys().next().value ?? '');
+    this.#plans.set(id, { ...intent, plan, owner: person.name });
+    this.#runtime.clock.after(PLAN_MS, () => this.#plans.delete(id));
+    return { id, notes, changes, command, manifest: null };
+  }
+
+  /** A second confirmation returns the job of the first. */
+  async confirm(call: Call, id: string): Promise<JobView> {
+    if (this.#jobs.has(id)) return this.require(call, id);
+    const found = this.#plans.get(id);
+    if (found?.owner !== call.person.name) {
+      throw new ApiError('PreviewExpired', 'The preview has expired: ask for a new one');
+    }
+    found.authorize(call);
+    this.#makeRoom();
+    this.#plans.delete(id);
+    const view = { id, done: 0, total: null, notes: [], error: null, undo: null };
+    const job: Job = {
+      owner: found.owner,
+      stopper: new AbortController(),
+      view: { ...view, state: 'running' },
+    };
+    this.#jobs.set(id, job);
+    const ended = this.#run(call, job, found, found.plan).finally(() =>
+      this.#running.delete(ended),
+    );
+    this.#running.add(ended);
+    const waited = Promise.withResolvers<void>();
+    const timer = this.#runtime.clock.after(WAIT_MS, waited.resolve);
+    await Promise.race([ended, waited.promise]);
+    timer.cancel();
+    return job.view;
+  }
+
+  require(call: Call, id: string): JobView {
+    return this.#require(call, id).view;
+  }
+
+  stop(call: Call, id: string): JobView {
+    const job = this.#require(call, id);
+    job.stopper.abort();
+    return job.view;
+  }
+
+  async close(): Promise<void> {
+    for (const { stopper } of this.#jobs.values()) stopper.abort();
+    await Promise.all(this.#running);
+  }
+
+  async #run(call: Call, job: Job, { action, input }: Intent, plan: Plan): Promise<void> {
+    const { signal } = job.stopper;
+    const { id } = job.view;
+    call.audit({ action, result: 'started', details: { id, input, changes: plan.changes } });
+    const advance = (total: number): void => {
+      job.view = { ...job.view, done: job.view.done + 1, total };
+    };
+    let end: Pick<JobView, 'notes' | 'undo' | 'error'> & { state: 'done' | 'failed' | 'stopped' };
+    try {
+      const { notes = [], undo = null } = (await plan.apply({ signal, advance })) ?? {};
+      end = { state: signal.aborted ? 'stopped' : 'done', notes, undo, error: null };
+    } catch (error) {
+      const { code, message } = apiErrorOf(error);
+      if (code === 'Bug') this.#runtime.log.error('An action has failed', { action, error });
+      end = { state: 'failed', notes: [], undo: null, error: message };
+    }
+    const outcome = end.error ?? end.notes.map(({ summary }) => summary).join(' ');
+    call.audit({
+      action,
+      result: end.state,
+      details: { id, input, outcome, undo: end.undo ?? undefined },
+    });
+    call.reads.forget();
+    await call.collector.refresh();
+    job.view = { ...job.view, ...end };
+  }
+
+  #require({ person }: Call, id: string): Job {
+    const job = this.#jobs.get(id);
+    if (job?.owner === person.name) return job;
+    throw new ApiError('NotFound', 'There is no such job: the dashboard may have restarted');
+  }
+
+  #makeRoom(): void {
+    if (this.#jobs.size < JOBS_MAX) return;
+    const oldest = this.#jobs.values().find(({ view }) => view.state !== 'running');
+    if (oldest === undefined) throw new ApiError('Busy', 'Too many actions are running');
+    this.#jobs.delete(oldest.view.id);
+  }
+}
+
+function refusalOf(object: ManagedObject, spec: object | undefined) {
+  const resource = `${object.kind}.gantrymq.io/${object.name}`;
+  return {
+    id: null,
+    notes: [note('managed', { object: nameOfObject(object) ?? '' })],
+    command: `kubectl -n ${quoted(object.namespace)} edit ${quoted(resource)}`,
+    manifest: spec === undefined ? null : stringify({ spec }, withoutEmpty),
+  };
+}
+
+function withoutEmpty(_key: unknown, value: unknown): unknown {
+  const isObject = typeof value === 'object' && value !== null;
+  return isObject && Object.values(value).every((one) => one === undefined) ? undefined : value;
+}

@@ -1,0 +1,177 @@
+/** Sends, resends, redelivers and recalls messages, and has transactions checked. */
+import Type from 'typebox';
+import * as admin from '../../admin/mod.ts';
+import { showQueue } from '../../client/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+import type { Call } from '../api/route.ts';
+import { dictionary, list, name, oneOf, optional, strict, text, whole } from '../api/shapes.ts';
+import { placeFields, requireMessage } from '../routes/message-place.ts';
+import { action, type Progress } from './action.ts';
+import { commandLine } from './command-line.ts';
+import { note } from './notes.ts';
+
+/** A longer body is not written into the command. */
+const COMMAND_BODY_MAX = 500;
+const time = whole(0, 2 ** 47);
+const ids = list(name, { minItems: 1, maxItems: 200 });
+
+export const messageActions = {
+  'send-message': action({
+    doc: 'Send a message. With `deliverAt` it is delayed; with a queue it keeps its order there',
+    role: 'operator',
+    input: strict({
+      topic: name,
+      body: Type.String({ minLength: 1 }),
+      tag: optional(name),
+      keys: optional(list(name, { maxItems: 100 })),
+      properties: optional(dictionary(text)),
+      deliverAt: optional(time),
+      brokerName: optional(name),
+      queueId: optional(whole(0)),
+    }),
+    secrets: ['body', 'properties'],
+    plan: async ({ connection }, { brokerName, queueId, tag, ...rest }) => {
+      const { topic, body, keys, properties = {}, deliverAt } = rest;
+      // Without this check, the send would create the topic.
+      await admin.describeRoute(connection, topic);
+      const message = { ...rest, ...(tag !== undefined && { tags: tag }) };
+      const queue = queueId === undefined ? undefined : { brokerName, queueId };
+      return {
+        notes: [note('messageSends', { topic, bodyBytes: Buffer.byteLength(body) })],
+        command: commandLine('send', [], {
+          topic,
+          tag,
+          key: keys,
+          property: Object.entries(properties).map((pair) => pair.join('=')),
+          at: isoOf(deliverAt),
+          queue: queue && [brokerName ?? [], queueId].flat().join(':'),
+          ...(body.length > COMMAND_BODY_MAX ? { file: 'body.txt' } : { body }),
+        }),
+        apply: async () => {
+          const notes = [];
+          for await (const sent of admin.sendMessages(connection, { message, count: 1, queue })) {
+            const { messageId, queueOffset: offset, recallHandle: handle } = sent;
+            notes.push(note('messageSent', { messageId, offset, queue: showQueue(sent.queue) }));
+            if (handle !== undefined) notes.push(note('recallHandle', { handle }));
+          }
+          return { notes };
+        },
+      };
+    },
+  }),
+  'resend-dead-letters': action({
+    doc: 'Send dead letters to their topics again, each once: those with these ids, or all that match',
+    role: 'operator',
+    input: strict({
+      group: name,
+      ids: optional(ids),
+      topic: optional(name),
+      from: optional(time),
+      to: optional(time),
+    }),
+    plan: async (call, { group, ids: chosen, topic, from, to }) => {
+      const dateOf = (timestamp?: number) =>
+        timestamp === undefined ? undefined : new Date(timestamp);
+      const filter = { topic, from: dateOf(from), to: dateOf(to) };
+      const preview = await admin.previewResend(
+        call.connection,
+        group,
+        chosen ? { ids: chosen } : filter,
+      );
+      requireTopics(call, chosen ? preview.letters.map(admin.originOf) : [topic]);
+      const flags = { topic, from: isoOf(from), to: isoOf(to) };
+      const all = Object.values(flags).every((value) => value === undefined) || undefined;
+      return {
+        notes: [note('resends', { count: preview.countMax, group })],
+        command: commandLine(
+          'dead-letter send',
+          [group, ...(chosen ?? [])],
+          chosen ? {} : { ...flags, all },
+        ),
+        apply: (progress) => resend(call, preview, progress),
+      };
+    },
+  }),
+  'redeliver-message': action({
+    doc: 'Hand a message to one member of a group now',
+    role: 'operator',
+    input: strict({ ...placeFields, group: name, clientId: optional(name) }),
+    plan: async (call, { group, clientId, ...place }) => {
+      const message = await requireMessage(call, place);
+      return {
+        notes: [note('redelivers', { group })],
+        command: commandLine('message redeliver', [message.offsetMessageId], {
+          group,
+          member: clientId,
+        }),
+        apply: async () => {
+          const answer = await admin.consumeNow(call.connection, { group, clientId, message });
+          const { clientId: member, result, remark, spentMs } = answer;
+          return {
+            notes: [note('redelivered', { member, result, spentMs, remark: remark ?? '' })],
+          };
+        },
+      };
+    },
+  }),
+  'recall-message': action({
+    doc: 'Take a timer message back before it is due',
+    role: 'operator',
+    input: strict({ handle: Type.String({ maxLength: 2000 }) }),
+    plan: (call, { handle }) => {
+      const preview = admin.previewRecall(handle);
+      requireTopics(call, [preview.topic]);
+      return {
+        notes: [note('recalls', { messageId: preview.messageId, topic: preview.topic })],
+        command: commandLine('delayed recall', [handle]),
+        apply: async () => void (await admin.applyRecall(call.connection, preview)),
+      };
+    },
+  }),
+  'check-transactions': action({
+    doc: 'Make brokers ask the producers again how transactions ended',
+    role: 'operator',
+    input: strict({ ids, state: oneOf('open', 'given up') }),
+    plan: async (call, check) => {
+      const preview = await admin.previewTransactionCheck(call.connection, check);
+      requireTopics(
+        call,
+        preview.messages.map(({ topic }) => topic),
+      );
+      return {
+        notes: [note('transactionsChecked', { count: preview.messages.length })],
+        command: commandLine('transaction ask', check.ids, {
+          'given-up': check.state !== 'open' || undefined,
+        }),
+        apply: async () => void (await admin.applyTransactionCheck(call.connection, preview)),
+      };
+    },
+  }),
+};
+
+async function resend({ connection }: Call, preview: admin.ResendPreview, progress: Progress) {
+  const counts = { sent: 0, skipped: 0, refused: 0 };
+  let reason: string | undefined;
+  for await (const result of admin.applyResend(connection, preview, progress.signal)) {
+    counts[result.outcome]++;
+    if (result.outcome === 'refused') reason ??= result.reason;
+    progress.advance(preview.countMax);
+  }
+  const refusals =
+    reason === undefined ? [] : [note('resendRefused', { count: counts.refused, reason })];
+  return { notes: [note('resent', counts), ...refusals] };
+}
+
+/** For topics that the input does not name. Undefined stands for any topic. */
+function requireTopics({ person }: Call, topics: readonly (string | undefined)[]): void {
+  for (const topic of topics) {
+    if (topic === undefined ? person.hasEverywhere('operator') : person.may('operator', topic))
+      continue;
+    const reason = topic === undefined ? 'name the topic' : `you are no operator of "${topic}"`;
+    throw new ApiError('Forbidden', `Cannot write to topics of others: ${reason}`);
+  }
+}
+
+function isoOf(timestamp: number | undefined): string | undefined {
+  return timestamp === undefined ? undefined : new Date(timestamp).toISOString();
+}

@@ -1,0 +1,67 @@
+/** The sentences of previews and results. */
+import { type Facts, type Finding, type FindingRow, findingOf } from '../../admin/mod.ts';
+
+const info = (summary: string, advice = '') => ({ severity: 'info', summary, advice }) as const;
+const warning = (summary: string, advice = '') =>
+  ({ severity: 'warning', summary, advice }) as const;
+const danger = (summary: string, advice = '') =>
+  ({ severity: 'critical', summary, advice }) as const;
+
+export const noteTexts = {
+  managed: warning(
+    'The operator manages this in {object}, and would undo the change.',
+    'Change the manifest instead.',
+  ),
+  onBrokers: info('This applies to {brokers}.'),
+  topicDeleted: danger(
+    'The topic is deleted from {brokers} with its messages: {messages}.',
+    'This cannot be undone.',
+  ),
+  topicInUse: warning('Groups that consume it: {groups}.'),
+  queuesHidden: danger(
+    'Messages in the queues from {first} on can no longer be consumed.',
+    'Reduce the write queues first, and wait until all groups have caught up.',
+  ),
+  groupDeleted: danger('The group is deleted. Its offsets stay.'),
+  groupCleaned: danger(
+    'The group is deleted with its offsets, retries and dead letters.',
+    'This cannot be undone.',
+  ),
+  groupHasMembers: warning('The group has members, which may create it again.'),
+  offsetsRepeat: warning('Messages that the group will get again: {count}.'),
+  offsetsSkip: danger('Messages that the group will skip: {count}.'),
+  offsetsStay: info('The group is at this place already.'),
+  messageSends: info('One message of {bodyBytes} goes to {topic}. All its groups will get it.'),
+  messageSent: info('Message {messageId} is stored at offset {offset} of {queue}.'),
+  recallHandle: info('Its recall handle is {handle}'),
+  resends: warning(
+    'Dead letters that go back to their topic: at most {count}. All groups of the topic get them, not only {group}.',
+    'Each is sent once: those that were resent before are skipped.',
+  ),
+  resent: info('Resent: {sent}. Skipped because they were resent before: {skipped}.'),
+  resendRefused: warning('Refused: {count}. The first because: {reason}'),
+  redelivers: warning('A member of {group} handles the message once more. No offset changes.'),
+  redelivered: info('Member {member} answered {result} after {spentMs}. {remark}'),
+  recalls: danger('Message {messageId} will never be delivered to {topic}.'),
+  transactionsChecked: info('Transactions about which brokers ask the producers again: {count}.'),
+  handsOver: info(
+    'A replica of {brokerName} that is in sync takes over from {address}.',
+    'No message is lost. Senders wait for a moment.',
+  ),
+  handedOver: info('Broker {id} is now the master of {brokerName}.'),
+  electionIsSafe: warning(
+    'Broker {id} becomes the master of {brokerName}. No loss of messages is known.',
+  ),
+  electionMayLose: danger(
+    'Broker {id} becomes the master of {brokerName}, although it may lack acknowledged messages. Known to be lost: {lostBytes}.',
+    'If you can bring back a broker that was in sync, do that instead.',
+  ),
+  settingIgnored: warning('{address} has {key}={value}, not the requested value.'),
+  userDeleted: danger('The user and its rules are deleted. Its clients are refused from then on.'),
+} as const satisfies Record<string, FindingRow>;
+
+export type NoteKind = keyof typeof noteTexts;
+
+export function note(kind: NoteKind, facts: Facts = {}): Finding {
+  return findingOf(noteTexts, kind, { type: 'cluster', name: '' }, facts);
+}

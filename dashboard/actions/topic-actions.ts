@@ -1,0 +1,117 @@
+/** Creates, changes and deletes topics. */
+import * as admin from '../../admin/mod.ts';
+import { requireTopicName } from '../../protocol/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+import { flag, name, object, oneOf, optional, type Shape, strict, whole } from '../api/shapes.ts';
+import { action, changesOf } from './action.ts';
+import { commandLine } from './command-line.ts';
+import { note } from './notes.ts';
+
+const PERMISSIONS = { r: 4, w: 2, rw: 6 } as const;
+const MANIFEST_PERMISSIONS = { r: 'ReadOnly', w: undefined, rw: 'ReadWrite' } as const;
+
+const settingFields = {
+  readQueues: optional(whole(1, 1024)),
+  writeQueues: optional(whole(1, 1024)),
+  perm: optional(oneOf('r', 'w', 'rw')),
+  order: optional(flag),
+};
+const settingsShape = object(settingFields);
+const target = { topic: name, cluster: optional(name), broker: optional(name) };
+
+type Settings = Shape<typeof settingsShape>;
+
+export const topicActions = {
+  'create-topic': action({
+    doc: 'Create a topic',
+    role: 'operator',
+    input: strict({
+      ...target,
+      ...settingFields,
+      messageType: optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION')),
+    }),
+    plan: async ({ connection }, { topic, cluster, broker, messageType, ...settings }) => {
+      requireTopicName(topic);
+      const masters = await admin.requireMasters(connection, { cluster, broker });
+      const attributes = messageType && { 'message.type': messageType };
+      const attribute = messageType && `message.type=${messageType}`;
+      const change = { ...changeOf(settings), cluster, broker, attributes };
+      return {
+        notes: [note('onBrokers', { brokers: masters.map((one) => one.brokerName).join(', ') })],
+        changes: changesOf([], { ...settings, messageType }),
+        command: commandLine('topic create', [topic], {
+          cluster,
+          broker,
+          ...flagsOf(settings),
+          attribute,
+        }),
+        apply: async () => void (await admin.createTopic(connection, topic, change)),
+      };
+    },
+  }),
+  'update-topic': action({
+    doc: 'Change a topic',
+    role: 'operator',
+    input: strict({ ...target, ...settingFields }),
+    plan: async ({ connection, managed }, { topic, cluster, broker, ...settings }) => {
+      const masters = await admin.requireMasters(connection, { cluster, broker });
+      const found = await Promise.all(
+        masters.map(({ address }) => connection.direct.findTopic(address, topic, {})),
+      );
+      const present = found.flatMap((one) => (one ? { ...one, perm: letterOf(one.perm) } : []));
+      if (present.length === 0) throw new ApiError('NotFound', `There is no topic "${topic}"`);
+      const { readQueues: read, writeQueues: write, perm } = settings;
+      const isShrunk = present.some(({ readQueues }) => readQueues > (read ?? readQueues));
+      const change = { ...changeOf(settings), cluster, broker };
+      return {
+        notes: isShrunk ? [note('queuesHidden', { first: read ?? 0 })] : [],
+        changes: changesOf<keyof Settings>(present, settings),
+        command: commandLine('topic update', [topic], { cluster, broker, ...flagsOf(settings) }),
+        managed: {
+          object: managed.find('topics', topic),
+          spec: {
+            queues: (read ?? write) && { read, write },
+            permission: perm && MANIFEST_PERMISSIONS[perm],
+          },
+        },
+        apply: async () => void (await admin.updateTopic(connection, topic, change)),
+      };
+    },
+  }),
+  'delete-topic': action({
+    doc: 'Delete a topic with its messages',
+    role: 'operator',
+    input: strict({ topic: name, cluster: optional(name) }),
+    plan: async ({ collector, connection, managed, person }, { topic, cluster }) => {
+      const preview = await admin.previewTopicDeletion(connection, topic, { cluster });
+      const { brokerNames } = preview;
+      const messages = (await admin.describeQueues(connection, topic))
+        .filter(({ brokerName }) => brokerNames.includes(brokerName))
+        .reduce((sum, queue) => sum + queue.messages, 0);
+      const groups = (collector.snapshot.topics.find(topic)?.groups ?? [])
+        .map((group) => (person.may('viewer', group) ? group : '…'))
+        .slice(0, 20);
+      return {
+        notes: [
+          note('topicDeleted', { brokers: brokerNames.join(', '), messages }),
+          ...(groups.length > 0 ? [note('topicInUse', { groups: groups.join(', ') })] : []),
+        ],
+        command: commandLine('topic delete', [topic], { cluster }),
+        managed: { object: managed.find('topics', topic) },
+        apply: async () => void (await admin.applyTopicDeletion(connection, preview)),
+      };
+    },
+  }),
+};
+
+function changeOf({ perm, ...rest }: Settings): admin.TopicChange {
+  return { ...rest, perm: perm && PERMISSIONS[perm] };
+}
+
+function flagsOf({ readQueues, writeQueues, perm, order }: Settings) {
+  return { 'read-queues': readQueues, 'write-queues': writeQueues, perm, order };
+}
+
+function letterOf(perm: number): string {
+  return `${perm & PERMISSIONS.r ? 'r' : ''}${perm & PERMISSIONS.w ? 'w' : ''}` || '-';
+}

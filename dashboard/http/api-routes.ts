@@ -1,0 +1,98 @@
+/** Serves the table of routes. Every request passes the same checks: login, read-only, input, role. */
+import { Readable } from 'node:stream';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { Clock } from '../../runtime/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+import { authorize } from '../api/authorize.ts';
+import type { Call, Download, Route } from '../api/route.ts';
+import { findMisfit } from '../api/shapes.ts';
+import type { Audit } from '../login/audit.ts';
+import type { Person } from '../login/person.ts';
+import type { Gate } from './gate.ts';
+
+/** A stream of events ends after this time, so that its browser must show its login again. */
+const EVENTS_MS = 30_000;
+
+export interface ApiParts extends Omit<Call, 'person' | 'audit'> {
+  readonly gate: Gate;
+  readonly audit: Audit;
+  readonly routes: readonly Route[];
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const people = new WeakMap<FastifyRequest, Person>();
+
+/** Who has sent a request, if that has been checked. */
+export function findSender(request: FastifyRequest): Person | undefined {
+  return people.get(request);
+}
+
+export function addApiRoutes(server: FastifyInstance, parts: ApiParts): void {
+  const { audit, config, connection, gate } = parts;
+  for (const route of parts.routes) {
+    server.route({
+      method: route.method,
+      url: `/api${route.path}`,
+      // This runs before the body is read.
+      onRequest: async (request) => {
+        const person = gate.findPerson(request);
+        if (person === undefined) throw new ApiError('NotLoggedIn', 'Log in first');
+        people.set(request, person);
+        authorize(person, route, {});
+        if (route.method === 'POST' && config.readOnly) {
+          throw new ApiError('ReadOnly', 'This dashboard is read-only');
+        }
+      },
+      handler: async (request, reply) => {
+        const person = findSender(request) as Person;
+        const input = requireInput(route, request);
+        authorize(person, route, input);
+        const record: Call['audit'] = (event) =>
+          audit.record({ person: person.name, client: request.ip, ...event });
+        const answer = await route.run({ ...parts, person, audit: record }, input as never);
+        if (route.answer !== 'download') return answer;
+        return send(reply, answer as Download, connection.runtime.clock);
+      },
+    });
+  }
+}
+
+function requireInput({ input }: Route, { params, query, body }: FastifyRequest): Fields {
+  const texts = Object.entries({ ...(query as Fields), ...(params as Fields) });
+  const fields = texts.map(([field, text]) => {
+    const isNumber = (input.properties[field] as { type?: string } | undefined)?.type === 'integer';
+    return [
+      field,
+      isNumber && typeof text === 'string' && /^\d+$/.test(text) ? Number(text) : text,
+    ];
+  });
+  const value = {
+    ...(typeof body === 'object' && body),
+    ...(Object.fromEntries(fields) as Fields),
+  };
+  const misfit = findMisfit(input, value);
+  if (misfit === undefined) return value;
+  throw new ApiError('BadRequest', `Cannot use this input: ${misfit}`);
+}
+
+function send(reply: FastifyReply, { contentType, fileName, body }: Download, clock: Clock) {
+  reply.type(contentType);
+  if (fileName !== undefined) {
+    reply.header(
+      'content-disposition',
+      `attachment; filename="${fileName.replaceAll(/[^\w.-]/g, '_')}"`,
+    );
+  }
+  if (Buffer.isBuffer(body)) return reply.send(body);
+  const stopper = new AbortController();
+  const timer = fileName === undefined ? clock.after(EVENTS_MS, () => stopper.abort()) : undefined;
+  reply.raw.once('close', () => {
+    timer?.cancel();
+    stopper.abort();
+  });
+  // nginx would otherwise hold events back.
+  reply.header('x-accel-buffering', 'no');
+
+  return reply.send(Readable.from(body(stopper.signal), { highWaterMark: 1 }));
+}

@@ -1,0 +1,87 @@
+/**
+ * Decides who sends a request. Without a login that is an admin, so the gate then refuses pages of
+ * other sites that reach the loopback port through the browser, under its own name or another.
+ */
+import type { FastifyReply, FastifyRequest } from 'fastify';
+import { ApiError } from '../api/api-error.ts';
+import { type DashboardConfig, hasLogin } from '../config.ts';
+import { Person } from '../login/person.ts';
+import { type Proof, SESSION_MS, type Sessions } from '../login/sessions.ts';
+import { isLoopback } from '../loopback.ts';
+
+const LOCAL_PERSON = new Person('local', [{ role: 'admin' }]);
+
+export class Gate {
+  /** The path below which the dashboard is served, without a last slash. */
+  readonly prefix: string;
+  readonly #config: DashboardConfig;
+  readonly #sessions: Sessions;
+  readonly #publicUrl: URL | undefined;
+
+  constructor(config: DashboardConfig, sessions: Sessions) {
+    this.#config = config;
+    this.#sessions = sessions;
+    this.#publicUrl = config.publicUrl === '' ? undefined : new URL(config.publicUrl);
+    this.prefix = this.#publicUrl?.pathname.replace(/\/$/, '') ?? '';
+  }
+
+  /** Throws if the request comes from a page of another site. */
+  requireOwnSite({ headers, hostname, host, method, url }: FastifyRequest): void {
+    if (!hasLogin(this.#config) && !isLoopback(hostname) && host !== this.#publicUrl?.host) {
+      throw new ApiError(
+        'WrongOrigin',
+        'Without a login, the host must be localhost or that of publicUrl',
+      );
+    }
+    const { origin, 'sec-fetch-site': site = 'none' } = headers;
+    const isOwnOrigin = [
+      undefined,
+      `http://${host}`,
+      `https://${host}`,
+      this.#publicUrl?.origin,
+    ].includes(origin);
+    const isForeign = !isOwnOrigin || (site !== 'none' && site !== 'same-origin');
+    if (isForeign && (method === 'POST' || url.startsWith('/api/'))) {
+      throw new ApiError('WrongOrigin', 'Pages of other sites may not use the API');
+    }
+  }
+
+  /** By the cookie of a session, or by HTTP Basic. Throws if a password is wrong. */
+  findPerson(request: FastifyRequest): Person | undefined {
+    if (!hasLogin(this.#config)) return LOCAL_PERSON;
+    const person = this.#sessions.findPerson(request.cookies[cookieName(request)]);
+    const [, encoded] = /^Basic (.+)$/i.exec(request.headers.authorization ?? '') ?? [];
+    if (person !== undefined || encoded === undefined) return person;
+    const [name = '', ...rest] = Buffer.from(encoded, 'base64').toString().split(':');
+    return this.#sessions.findPersonOf(
+      this.#sessions.requirePassword(name, rest.join(':'), request.ip),
+    );
+  }
+
+  logIn(request: FastifyRequest, reply: FastifyReply, proof: Proof): void {
+    this.#sessions.end(request.cookies[cookieName(request)]);
+    const options = { ...this.cookieOptions(request), maxAge: SESSION_MS / 1000 };
+    reply.setCookie(cookieName(request), this.#sessions.begin(proof), options);
+  }
+
+  logOut(request: FastifyRequest, reply: FastifyReply): void {
+    this.#sessions.end(request.cookies[cookieName(request)]);
+    reply.clearCookie(cookieName(request), this.cookieOptions(request));
+  }
+
+  /** A forwarded port on localhost has neither the TLS nor the path of the public address. */
+  cookieOptions({ hostname, host, protocol }: FastifyRequest) {
+    const isPublic = host === this.#publicUrl?.host || !isLoopback(hostname);
+    return {
+      httpOnly: true,
+      sameSite: 'lax',
+      path: isPublic ? `${this.prefix}/` : '/',
+      secure: protocol === 'https' || (isPublic && this.#publicUrl?.protocol === 'https:'),
+    } as const;
+  }
+}
+
+/** Browsers share cookies between the ports of a host. */
+function cookieName({ port }: FastifyRequest): string {
+  return `gantry-session-${port ?? ''}`;
+}

@@ -1,0 +1,121 @@
+/** The HTTP server: its limits, the headers of every answer, and what becomes of errors. */
+import type { Server } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import cookies from '@fastify/cookie';
+import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
+import { type Address, formatAddress, NetworkError, type Runtime } from '../../runtime/mod.ts';
+import { ApiError, apiErrorOf, messageOf, STATUS_OF_CODE } from '../api/api-error.ts';
+import { openApiOf } from '../api/open-api.ts';
+import type { DashboardMeter } from '../metrics.ts';
+import { type ApiParts, addApiRoutes, findSender } from './api-routes.ts';
+import type { HttpsCertificate } from './https-certificate.ts';
+import { addLoginRoutes, type LoginParts } from './login-routes.ts';
+import { addPageFiles } from './page-files.ts';
+
+/** Scripts, styles and requests come only from the dashboard itself, and no script may write HTML. */
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'self'",
+  "frame-ancestors 'none'",
+  "require-trusted-types-for 'script'",
+].join('; ');
+
+const HEADERS = {
+  'content-security-policy': POLICY,
+  'x-content-type-options': 'nosniff',
+  'referrer-policy': 'same-origin',
+  'cross-origin-resource-policy': 'same-origin',
+  'cache-control': 'no-store',
+};
+
+const CONNECTIONS_MAX = 2000;
+const REFUSALS = new Set([
+  'WrongPassword',
+  'Forbidden',
+  'ReadOnly',
+  'WrongOrigin',
+  'TooManyLogins',
+]);
+
+export interface ServerParts extends ApiParts, LoginParts {
+  readonly runtime: Runtime;
+  readonly metrics: DashboardMeter;
+  readonly certificate: HttpsCertificate | undefined;
+  readonly pageFolder: string;
+}
+
+export async function createServer(parts: ServerParts): Promise<FastifyInstance> {
+  const { certificate, gate, metrics, routes, runtime, version } = parts;
+  const { prefix } = gate;
+  // The cursor of a topic with thousands of queues is long.
+  const limits = { maxHeaderSize: 65_536 };
+  const server = fastify({
+    ...(certificate ? { https: { ...limits, ...certificate.pem } } : { http: limits }),
+    bodyLimit: 1_048_576,
+    requestTimeout: 30_000,
+    forceCloseConnections: true,
+    exposeHeadRoutes: false,
+    routerOptions: { maxParamLength: 1200 },
+    // A proxy in front may have removed the prefix already.
+    rewriteUrl: ({ url = '/' }) => (url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : url),
+  }) as unknown as FastifyInstance;
+  server.server.maxConnections = CONNECTIONS_MAX;
+  server.removeContentTypeParser('text/plain');
+  await server.register(cookies, { secret: runtime.random.bytes(32) });
+  server.addHook('onRequest', async (request, reply) => {
+    reply.headers(HEADERS);
+    gate.requireOwnSite(request);
+  });
+  server.addHook('onResponse', async ({ routeOptions }, { statusCode }) => {
+    const labels = { route: routeOptions.url ?? 'other', status: String(statusCode) };
+    metrics.gantry_dashboard_requests_total.labelled(labels).add(1);
+  });
+  server.setErrorHandler((error, request, reply) => answerError(parts, error, request, reply));
+  server.setNotFoundHandler(({ url }, reply) => {
+    // The page has relative links, so its address must end with a slash.
+    if (url === prefix) return reply.redirect(`${prefix}/`);
+    throw new ApiError('NotFound', 'There is nothing at this address: see api/openapi.json');
+  });
+  addPageFiles(server, runtime.disk, parts.pageFolder);
+  addLoginRoutes(server, parts);
+  addApiRoutes(server, parts);
+  server.get('/api/openapi.json', () => openApiOf(routes, version));
+  const stopRenewing = certificate?.renew(server.server as Server);
+  server.addHook('onClose', async () => stopRenewing?.());
+  return server;
+}
+
+/** Returns the address with the actual port. */
+export async function listen(server: FastifyInstance, { host, port }: Address): Promise<Address> {
+  try {
+    await server.listen({ host, port });
+  } catch (cause) {
+    const isInUse = (cause as { code?: string }).code === 'EADDRINUSE';
+    const why = isInUse ? 'the port is in use; set listenPort to another one' : messageOf(cause);
+    const message = `Cannot listen on ${formatAddress({ host, port })}: ${why}`;
+    throw new NetworkError(isInUse ? 'AddressInUse' : 'Other', message, { cause });
+  }
+  return { host, port: (server.server.address() as AddressInfo).port };
+}
+
+function answerError(
+  { audit, log }: ServerParts,
+  error: unknown,
+  request: FastifyRequest,
+  reply: FastifyReply,
+) {
+  const { code, message } = apiErrorOf(error);
+  const action = `${request.method} ${request.routeOptions.url ?? ''}`;
+  if (code === 'Bug') log.error('A request has failed', { action, error });
+  if (REFUSALS.has(code)) {
+    const person = findSender(request)?.name ?? null;
+    audit.record({ person, client: request.ip, action, result: 'refused', details: { message } });
+  }
+  reply.removeHeader('content-disposition');
+  return reply.code(STATUS_OF_CODE[code]).type('application/json').send({ code, message });
+}

@@ -1,0 +1,123 @@
+/**
+ * The dashboard: a web page and an HTTP API over the operations of `admin/`. It stores nothing. This
+ * is the composition root.
+ */
+import { connect, Surveyor } from '../admin/mod.ts';
+import type { Credentials } from '../client/mod.ts';
+import { MetricsRegistry, meter, parseLabels } from '../metrics/mod.ts';
+import { secured } from '../remoting/mod.ts';
+import { type Address, formatAddress, type Runtime } from '../runtime/mod.ts';
+import { Jobs } from './actions/jobs.ts';
+import { type DashboardConfig, tlsSettingsOf } from './config.ts';
+import { Gate } from './http/gate.ts';
+import { HttpsCertificate } from './http/https-certificate.ts';
+import { createServer, listen } from './http/server.ts';
+import { Accounts } from './login/accounts.ts';
+import { Audit } from './login/audit.ts';
+import { Oidc } from './login/oidc.ts';
+import { Sessions } from './login/sessions.ts';
+import { dashboardMetrics } from './metrics.ts';
+import { allRoutes } from './routes/all-routes.ts';
+import { Collector } from './state/collector.ts';
+import { Managed } from './state/managed.ts';
+import { SharedReads } from './state/shared-reads.ts';
+import { watchSecret } from './watched-file.ts';
+
+export interface DashboardFiles {
+  readonly version: string;
+  /** The folder with the built page. */
+  readonly pageFolder: string;
+}
+
+export interface RunningDashboard extends AsyncDisposable {
+  readonly address: Address;
+  readonly registry: MetricsRegistry;
+  /** It serves even if the cluster is down, because then it is needed most. */
+  ready(): boolean;
+  close(): Promise<void>;
+}
+
+/** Resolves when the dashboard listens. */
+export async function startDashboard(
+  machine: Runtime,
+  config: DashboardConfig,
+  files: DashboardFiles,
+): Promise<RunningDashboard> {
+  const runtime = secured(machine, tlsSettingsOf(config), findCredentials(machine, config));
+  const registry = new MetricsRegistry({
+    node_type: 'dashboard',
+    ...parseLabels(config.metricsLabel),
+  });
+  const parts = {
+    ...makeParts(runtime, config),
+    ...files,
+    metrics: registry.add(meter(dashboardMetrics)),
+  };
+  const connection = connect(runtime, { nameServers: config.namesrvAddr.map(formatAddress) });
+  const surveyor = new Surveyor(connection, {
+    controllers: config.controllerAddr.map(formatAddress),
+  });
+  const collector = await Collector.start(runtime.clock, surveyor);
+  const disconnect = async (): Promise<void> => {
+    await parts.jobs.close();
+    collector.stop();
+    await connection[Symbol.asyncDispose]();
+  };
+  try {
+    const server = await createServer({
+      ...parts,
+      connection,
+      collector,
+      routes: allRoutes(() => parts),
+    });
+    const address = await listen(server, { host: config.bindAddress, port: config.listenPort });
+    const ownUrl = `${parts.certificate ? 'https' : 'http'}://${formatAddress(address)}/`;
+    runtime.log.info('Dashboard started', { url: config.publicUrl || ownUrl });
+    let closing: Promise<void> | undefined;
+    const close = (): Promise<void> => (closing ??= server.close().then(disconnect));
+    return {
+      address,
+      registry,
+      ready: () => closing === undefined,
+      close,
+      [Symbol.asyncDispose]: close,
+    };
+  } catch (error) {
+    await disconnect();
+    throw error;
+  }
+}
+
+/** Throws if a file is wrong. */
+function makeParts(runtime: Runtime, config: DashboardConfig) {
+  const accounts = new Accounts(runtime, config);
+  const sessions = new Sessions(runtime, accounts);
+  return {
+    runtime,
+    config,
+    accounts,
+    sessions,
+    log: runtime.log,
+    gate: new Gate(config, sessions),
+    oidc: config.oidcIssuer === '' ? undefined : new Oidc(runtime, config),
+    certificate: config.httpsCertPath === '' ? undefined : new HttpsCertificate(runtime, config),
+    audit: new Audit(runtime, config.auditPath),
+    managed: new Managed(runtime, config.managedPath),
+    reads: new SharedReads(runtime.clock),
+    jobs: new Jobs(runtime),
+  };
+}
+
+function findCredentials(machine: Runtime, { userPath }: DashboardConfig): Credentials | undefined {
+  if (userPath === '') return undefined;
+  const name = watchSecret(machine, `${userPath}/username`);
+  const password = watchSecret(machine, `${userPath}/password`);
+  return {
+    get accessKey() {
+      return name.value;
+    },
+    get secretKey() {
+      return password.value;
+    },
+  };
+}

@@ -1,0 +1,96 @@
+/** The table of all routes that need a role. Each action has a route that returns its preview. */
+import type { Action } from '../actions/action.ts';
+import { brokerActions } from '../actions/broker-actions.ts';
+import { groupActions } from '../actions/group-actions.ts';
+import type { Jobs } from '../actions/jobs.ts';
+import { messageActions } from '../actions/message-actions.ts';
+import { topicActions } from '../actions/topic-actions.ts';
+import { userActions } from '../actions/user-actions.ts';
+import { auditRecords } from '../api/answers/cluster.ts';
+import { job, preview } from '../api/answers/messages.ts';
+import { authorize } from '../api/authorize.ts';
+import { type Route, route } from '../api/route.ts';
+import { name, strict } from '../api/shapes.ts';
+import type { Audit } from '../login/audit.ts';
+import { clusterRoutes } from './cluster-routes.ts';
+import { groupRoutes } from './group-routes.ts';
+import { messageRoutes } from './message-routes.ts';
+import { topicRoutes } from './topic-routes.ts';
+import { waitingRoutes } from './waiting-routes.ts';
+
+const actions: Readonly<Record<string, Action>> = {
+  ...topicActions,
+  ...groupActions,
+  ...messageActions,
+  ...brokerActions,
+  ...userActions,
+};
+
+interface Parts {
+  readonly jobs: Jobs;
+  readonly audit: Audit;
+}
+
+/** `parts` is called only when a route runs, so the table can be described without a server. */
+export function allRoutes(parts: () => Parts): readonly Route[] {
+  const ofJob = { role: 'operator', input: strict({ id: name }), answer: job } as const;
+  return [
+    ...clusterRoutes,
+    ...topicRoutes,
+    ...groupRoutes,
+    ...messageRoutes,
+    ...waitingRoutes,
+    route({
+      method: 'GET',
+      path: '/audit',
+      doc: 'The newest audit records since the dashboard has started',
+      role: 'admin',
+      isClusterWide: true,
+      input: strict({}),
+      answer: auditRecords,
+      run: () => ({ records: parts().audit.recent }),
+    }),
+    ...Object.entries(actions).map(([title, row]) => previewRoute(title, row, parts)),
+    route({
+      ...ofJob,
+      method: 'POST',
+      path: '/jobs/:id',
+      doc: 'Confirm the preview with this id. Waits up to two seconds for the end of its job',
+      run: (call, { id }) => parts().jobs.confirm(call, id),
+    }),
+    route({
+      ...ofJob,
+      method: 'GET',
+      path: '/jobs/:id',
+      doc: 'The progress of a job',
+      run: (call, { id }) => parts().jobs.require(call, id),
+    }),
+    route({
+      ...ofJob,
+      method: 'POST',
+      path: '/jobs/:id/stop',
+      doc: 'Stop a job after its current step',
+      run: (call, { id }) => parts().jobs.stop(call, id),
+    }),
+  ];
+}
+
+function previewRoute(action: string, row: Action, parts: () => Parts): Route {
+  const { plan, secrets = [], ...rest } = row;
+  return route({
+    ...rest,
+    method: 'POST',
+    path: `/actions/${action}`,
+    doc: `Preview: ${row.doc}`,
+    answer: preview,
+    run: async (call, input) => {
+      const shown = Object.entries(input).filter(([field]) => !secrets.includes(field));
+      const audited = Object.fromEntries(shown);
+      return parts().jobs.preview(
+        call,
+        { action, input: audited, authorize: ({ person }) => authorize(person, row, audited) },
+        await plan(call, input as never),
+      );
+    },
+  });
+}

@@ -1,0 +1,31 @@
+/** The place of a stored message, which is its address in the API and in the page. */
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+import type { Call } from '../api/route.ts';
+import { name, object, type Shape, whole } from '../api/shapes.ts';
+import { liveMasters } from '../state/masters.ts';
+
+export const placeFields = {
+  topic: name,
+  brokerName: name,
+  queueId: whole(0, 2 ** 31 - 1),
+  queueOffset: whole(0),
+};
+
+const placeShape = object(placeFields);
+
+export function requireMessage(
+  { collector, connection, reads }: Call,
+  { topic, brokerName, queueId, queueOffset }: Shape<typeof placeShape>,
+): Promise<ReceivedMessage> {
+  const queue = { topic, brokerName, queueId };
+  return reads.read(['message', queue, queueOffset], 0, async () => {
+    const address = liveMasters(connection, collector.topology).addressOf(queue);
+    const range = { from: queueOffset, to: queueOffset + 1 };
+    for await (const message of connection.inspector.messages(address, queue, range)) {
+      if (message.queueOffset === queueOffset) return message;
+    }
+    const where = `offset ${queueOffset} of ${topic}@${brokerName}:${queueId}`;
+    throw new ApiError('NotFound', `There is no message at ${where}: it may have expired`);
+  });
+}

@@ -1,0 +1,189 @@
+/** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
+import { failuresOf, isResent, originOf, readMessageLife } from '../../admin/mod.ts';
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { deadLetterTopic } from '../../protocol/mod.ts';
+import * as answers from '../api/answers/messages.ts';
+import { ApiError } from '../api/api-error.ts';
+import { type Call, type Route, route } from '../api/route.ts';
+import { name, oneOf, optional, strict } from '../api/shapes.ts';
+import { viewOf } from '../bodies/body-views.ts';
+import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
+import { liveMasters } from '../state/masters.ts';
+import {
+  type ListInput,
+  listFields,
+  mayReadBodies,
+  readPage,
+  selectionFields,
+  summaryOf,
+} from './message-lists.ts';
+import { placeFields, requireMessage } from './message-place.ts';
+import { searchMessages } from './message-search.ts';
+
+const PLACE = '/messages/:topic/:brokerName/:queueId/:queueOffset';
+/** Bodies are large, so an export holds only a few at a time. */
+const EXPORT_PAGE = 8;
+
+export const messageRoutes: readonly Route[] = [
+  route({
+    method: 'GET',
+    path: '/topics/:topic/messages',
+    doc: 'A page of the messages of a topic. With a filter, a page may be empty and still have more',
+    role: 'viewer',
+    input: strict({ topic: name, ...listFields }),
+    answer: answers.messageList,
+    run: (call, { topic, ...input }) => {
+      const hasBodies = auditedBodies(call, topic, input);
+      return call.reads.read(['messages', topic, input, hasBodies], 800, () =>
+        readPage(call, topic, input, (message) => summaryOf(message, hasBodies)),
+      );
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/topics/:topic/export',
+    doc: 'The selected messages of a topic as a file. For dead letters the topic is %DLQ%group',
+    role: 'reader',
+    input: strict({ topic: name, format: oneOf('csv', 'jsonl'), ...selectionFields }),
+    answer: 'download',
+    run: async (call, { topic, format, ...selection }) => {
+      const { contentType, header, print } = EXPORT_FORMATS[format];
+      // Without an end, the export of a busy topic would go on for ever.
+      const input = { to: call.connection.runtime.clock.wallMs() + 1, ...selection };
+      const read = (cursor: string) =>
+        call.reads.read(['export', topic, format, input, cursor], 0, () =>
+          readWholePage(call, topic, { ...input, cursor, limit: EXPORT_PAGE }),
+        );
+      let page = await read('');
+      call.audit({ action: 'export', result: 'done', details: { topic, ...selection } });
+      async function* body(signal: AbortSignal): AsyncGenerator<string> {
+        yield header;
+        for (;;) {
+          yield page.messages.map(print).join('');
+          if (!page.hasMore || signal.aborted) return;
+          page = await read(page.cursor);
+        }
+      }
+      return { contentType, fileName: `${topic}.${format}`, body };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/groups/:group/dead-letters',
+    doc: 'A page of the dead letters of a group',
+    role: 'viewer',
+    input: strict({ group: name, ...listFields }),
+    answer: answers.deadLetterList,
+    run: (call, { group, ...input }) => {
+      const topic = deadLetterTopic(group);
+      const hasBodies = auditedBodies(call, topic, input);
+      return call.reads.read(['dead letters', group, input, hasBodies], 800, async () => {
+        const masters = liveMasters(call.connection, call.collector.topology);
+        const page = await readPage(call, topic, input, (message) => ({
+          summary: summaryOf(message, hasBodies),
+          letter: { ...message, body: Buffer.alloc(0) },
+        }));
+        const messages = page.messages.map(async ({ summary, letter }) => ({
+          ...summary,
+          originTopic: originOf(letter),
+          failures: failuresOf(letter),
+          // A silent broker may have the copy.
+          isResent: (await isResent(masters, letter)) || (masters.gaps.length === 0 ? false : null),
+        }));
+        return { ...page, messages: await Promise.all(messages) };
+      });
+    },
+  }),
+  route({
+    method: 'GET',
+    path: '/messages',
+    doc: 'The messages with an id or key. Without a topic, each call searches a part of all topics',
+    role: 'viewer',
+    input: strict({ text: name, topic: optional(name), cursor: optional(name) }),
+    answer: answers.messageHits,
+    run: async (call, input) => {
+      const key = ['search', input, call.person.grants];
+      const hits = await call.reads.read(key, 0, () => searchMessages(call, input));
+      const shown = hits.messages.filter(({ preview }) => preview !== null);
+      const topics = [...new Set(shown.map(({ topic }) => topic))];
+      if (topics.length > 0) {
+        call.audit({ action: 'view-previews', result: 'done', details: { topics } });
+      }
+      return hits;
+    },
+  }),
+  route({
+    method: 'GET',
+    path: PLACE,
+    doc: 'One message. A reader also gets the first 64 KiB of its body, decoded',
+    role: 'viewer',
+    input: strict({ ...placeFields, format: optional(oneOf(...answers.BODY_FORMATS)) }),
+    answer: answers.message,
+    run: async (call, { format, ...place }) => {
+      const message = await requireMessage(call, place);
+      const hasBody = call.person.may('reader', place.topic);
+      if (hasBody) call.audit({ action: 'view-body', result: 'done', details: place });
+      const { bornTimestamp, bornHost, storeHost, reconsumeTimes } = message;
+      return {
+        ...summaryOf(message, hasBody),
+        bornTimestamp,
+        bornHost,
+        storeHost,
+        reconsumeTimes,
+        properties: Array.from(message.properties, ([key, value]) => ({ key, value })),
+        body: hasBody ? viewOf(message.body, format) : null,
+      };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: `${PLACE}/body`,
+    doc: 'The whole body of a message as a file',
+    role: 'reader',
+    input: strict(placeFields),
+    answer: 'download',
+    run: async (call, place) => {
+      const { body, offsetMessageId } = await requireMessage(call, place);
+      call.audit({ action: 'download-body', result: 'done', details: place });
+      return { contentType: 'application/octet-stream', fileName: `${offsetMessageId}.bin`, body };
+    },
+  }),
+  route({
+    method: 'GET',
+    path: `${PLACE}/life`,
+    doc: 'What has happened to a message, and its state in each group',
+    role: 'viewer',
+    input: strict(placeFields),
+    answer: answers.life,
+    run: async (call, place) => {
+      const { config, connection, person, reads } = call;
+      const message = await requireMessage(call, place);
+      const life = await reads.read(['life', place], 3000, () =>
+        readMessageLife(connection, message, config),
+      );
+      const isVisible = ({ group }: { readonly group: string | null }): boolean =>
+        group === null || person.may('viewer', group);
+      const groups = life.groups.filter(isVisible).map(({ group, delivery }) => {
+        const facts = Object.entries(delivery).filter(([, value]) => typeof value === 'number');
+        return { group, state: delivery.state, facts: Object.fromEntries(facts) as {} };
+      });
+      return { ...life, steps: life.steps.filter(isVisible), groups };
+    },
+  }),
+];
+
+/** Whether the person gets the starts of the bodies, which is recorded. */
+function auditedBodies(call: Call, topic: string, input: ListInput): boolean {
+  const hasBodies = mayReadBodies(call, topic, input);
+  if (hasBodies)
+    call.audit({ action: 'view-previews', result: 'done', details: { topics: [topic] } });
+  return hasBodies;
+}
+
+/** A file must not lack the messages of a silent broker without saying so. */
+async function readWholePage(call: Call, topic: string, input: ListInput) {
+  const page = await readPage(call, topic, input, (message): ReceivedMessage => message);
+  const gap = page.gaps.find(({ brokerName }) => brokerName === (input.brokerName ?? brokerName));
+  if (gap === undefined) return page;
+  throw new ApiError('Unreachable', `Cannot export from ${gap.brokerName}: ${gap.error}`);
+}

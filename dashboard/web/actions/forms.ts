@@ -1,0 +1,284 @@
+/** The forms of all actions. */
+import { linkTo } from '../address.ts';
+import type { BrokerGroup, Group, Topic, Users } from '../answers.ts';
+import { overview } from '../live.ts';
+import type { Options } from '../parts/filters.tsx';
+import type { Field, Input } from '../parts/form.tsx';
+import { t } from '../texts/language.ts';
+import type { ActionForm } from './dialog.tsx';
+
+const PERMISSIONS: Readonly<Record<number, string>> = { 2: 'w', 4: 'r', 6: 'rw' };
+
+export function formOf(
+  action: string,
+  title: string,
+  fixed: Input,
+  fields: readonly Field[] = [],
+): ActionForm {
+  return { action, title, fields, inputOf: (entered) => ({ ...fixed, ...entered }) };
+}
+
+/** Sends only the fields that the person has changed, because the others may differ between brokers. */
+function editForm(
+  action: string,
+  title: string,
+  fixed: Input,
+  fields: readonly Field[],
+): ActionForm {
+  const isChanged = ([name, value]: [string, unknown]) =>
+    fields.find((field) => field.name === name)?.value !== value;
+  return {
+    action,
+    title,
+    fields: [...fields, ...clusterFields()],
+    inputOf: (entered) => ({
+      ...fixed,
+      ...Object.fromEntries(Object.entries(entered).filter(isChanged)),
+    }),
+  };
+}
+
+export function optionsOf(values: readonly string[]): Options {
+  return values.map((value) => [value, value]);
+}
+
+/** Only if the name servers know several clusters. */
+function clusterFields(): Field[] {
+  const clusters = [...new Set(overview.value?.brokerGroups.map(({ cluster }) => cluster))];
+  return clusters.length > 1
+    ? [{ name: 'cluster', label: t('Cluster'), type: optionsOf(clusters) }]
+    : [];
+}
+
+export function permissionOptions(): Options {
+  return [
+    ['rw', t('Read and write')],
+    ['r', t('Read only')],
+    ['w', t('Write only')],
+  ];
+}
+
+function topicFields(present?: Topic['settings'][number]): Field[] {
+  const { readQueues = 8, writeQueues = 8, perm = 6, order = false } = present ?? {};
+  return [
+    { name: 'writeQueues', label: t('Write queues'), type: 'number', value: writeQueues },
+    { name: 'readQueues', label: t('Read queues'), type: 'number', value: readQueues },
+    {
+      name: 'perm',
+      label: t('Permission'),
+      type: permissionOptions(),
+      value: PERMISSIONS[perm & 6] ?? '',
+    },
+    {
+      name: 'order',
+      label: t('Keep its queues in the routes while a broker is down'),
+      type: 'flag',
+      value: order,
+    },
+  ];
+}
+
+function groupFields(present?: Group['settings'][number]): Field[] {
+  const {
+    retries = 16,
+    retryQueues = 1,
+    consume = true,
+    broadcast = true,
+    order = false,
+  } = present ?? {};
+  return [
+    { name: 'retries', label: t('Retries'), type: 'number', value: retries },
+    { name: 'retryQueues', label: t('Retry queues'), type: 'number', value: retryQueues },
+    { name: 'consume', label: t('May consume'), type: 'flag', value: consume },
+    { name: 'broadcast', label: t('May broadcast'), type: 'flag', value: broadcast },
+    { name: 'order', label: t('Consumes in order'), type: 'flag', value: order },
+  ];
+}
+
+export function createTopic(): ActionForm {
+  const brokers = optionsOf(overview.value?.brokerGroups.map(({ brokerName }) => brokerName) ?? []);
+  return {
+    ...formOf('create-topic', t('Create topic'), {}, [
+      { name: 'topic', label: t('Name'), type: 'text', isNeeded: true },
+      {
+        name: 'messageType',
+        label: t('Message type'),
+        type: optionsOf(['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']),
+      },
+      ...clusterFields(),
+      { name: 'broker', label: t('Broker group'), type: [['', t('All')], ...brokers] },
+      ...topicFields(),
+    ]),
+    next: ({ topic }) => linkTo(['topics', String(topic)]),
+  };
+}
+
+export function updateTopic(topic: string, { settings }: Topic): ActionForm {
+  return editForm('update-topic', t('Change topic'), { topic }, topicFields(settings[0]));
+}
+
+export function deleteTopic(topic: string): ActionForm {
+  return {
+    ...formOf('delete-topic', t('Delete topic'), { topic }, clusterFields()),
+    next: () => linkTo(['topics']),
+  };
+}
+
+export function sendMessage(topic: string, { queues }: Topic): ActionForm {
+  const places = optionsOf(queues.map(({ brokerName, queueId }) => `${brokerName}:${queueId}`));
+  return {
+    action: 'send-message',
+    title: t('Send message'),
+    fields: [
+      { name: 'body', label: t('Body'), type: 'lines', isNeeded: true },
+      { name: 'tag', label: t('Tag'), type: 'text' },
+      { name: 'keys', label: t('Keys'), type: 'words' },
+      {
+        name: 'properties',
+        label: t('Properties'),
+        type: 'lines',
+        hint: t('One name=value in each line'),
+      },
+      { name: 'queue', label: t('Queue'), type: [['', t('Any')], ...places] },
+      { name: 'deliverAt', label: t('Deliver at'), type: 'time' },
+    ],
+    inputOf: ({ queue, properties, ...rest }) => {
+      const [, brokerName, queueId] =
+        /^(.*):(\d+)$/.exec((queue as string | undefined) ?? '') ?? [];
+      const lines = (properties as string | undefined)
+        ?.split('\n')
+        .filter((line) => line.trim() !== '');
+      const pairs = lines
+        ?.map((line) => line.split('='))
+        .map(([key = '', ...value]) => [key.trim(), value.join('=')]);
+      return {
+        ...rest,
+        topic,
+        brokerName,
+        queueId: queueId && Number(queueId),
+        properties: pairs && Object.fromEntries(pairs),
+      };
+    },
+  };
+}
+
+export function createGroup(): ActionForm {
+  const name: Field = { name: 'group', label: t('Name'), type: 'text', isNeeded: true };
+  return {
+    ...formOf('create-group', t('Create group'), {}, [name, ...clusterFields(), ...groupFields()]),
+    next: ({ group }) => linkTo(['groups', String(group)]),
+  };
+}
+
+export function updateGroup(group: string, { settings }: Group): ActionForm {
+  return editForm('update-group', t('Change group'), { group }, groupFields(settings[0]));
+}
+
+export function deleteGroup(group: string): ActionForm {
+  const clean: Field = {
+    name: 'clean',
+    label: t('Also delete its offsets, retries and dead letters'),
+    type: 'flag',
+  };
+  return {
+    ...formOf('delete-group', t('Delete group'), { group }, [...clusterFields(), clean]),
+    next: () => linkTo(['groups']),
+  };
+}
+
+export function resetOffsets(group: string, topics: readonly string[]): ActionForm {
+  const places: Options = [
+    ['time', t('A time')],
+    ['first', t('The first stored message')],
+    ['last', t('The end: skip all waiting messages')],
+  ];
+  return {
+    action: 'reset-offsets',
+    title: t('Replay or skip'),
+    fields: [
+      {
+        name: 'topic',
+        label: t('Topic'),
+        type: topics.length > 0 ? optionsOf(topics) : 'text',
+        isNeeded: true,
+      },
+      { name: 'to', label: t('Move the group to'), type: places },
+      {
+        name: 'time',
+        label: t('Time'),
+        type: 'time',
+        value: Date.now() - 3_600_000,
+        isNeeded: true,
+        onlyIf: ['to', 'time'],
+      },
+    ],
+    inputOf: ({ topic, to, time }) => ({ group, topic, to: time ?? to }),
+  };
+}
+
+export function resendAll(group: string): ActionForm {
+  return formOf('resend-dead-letters', t('Resend dead letters'), { group }, [
+    { name: 'topic', label: t('Original topic'), type: 'text', placeholder: t('All') },
+    { name: 'from', label: t('From'), type: 'time' },
+    { name: 'to', label: t('Until'), type: 'time' },
+  ]);
+}
+
+export function changeMaster(
+  action: 'hand-over' | 'force-election',
+  { brokerName, replicas }: BrokerGroup,
+): ActionForm {
+  const others = replicas.filter(({ isMaster, error }) => !isMaster && error === null);
+  const choices = others.map(({ id, address }) => [String(id), `${id} (${address})`] as const);
+  return {
+    action,
+    title: action === 'hand-over' ? t('Hand over') : t('Force election'),
+    fields: [{ name: 'to', label: t('New master'), type: [['', t('Any')], ...choices] }],
+    inputOf: ({ to }) => ({ brokerName, to: to === undefined ? undefined : Number(to) }),
+  };
+}
+
+export function changeSetting(brokers: Options, key: string, value: string): ActionForm {
+  return formOf('change-setting', t('Change setting'), { key, value: '' }, [
+    { name: 'value', label: key, type: 'text', value: value === '******' ? '' : value },
+    { name: 'broker', label: t('Apply to'), type: brokers },
+  ]);
+}
+
+export function createUser(): ActionForm {
+  return formOf('create-user', t('Create user'), {}, [
+    { name: 'user', label: t('Name'), type: 'text', isNeeded: true },
+    { name: 'password', label: t('Password'), type: 'password', isNeeded: true },
+    { name: 'type', label: t('Type'), type: optionsOf(['Normal', 'Super']) },
+  ]);
+}
+
+export function updateUser({ user, type, status }: Users['users'][number]): ActionForm {
+  return formOf('update-user', t('Change user'), { user }, [
+    { name: 'password', label: t('New password'), type: 'password' },
+    { name: 'type', label: t('Type'), type: optionsOf(['Normal', 'Super']), value: type },
+    { name: 'status', label: t('State'), type: optionsOf(['enable', 'disable']), value: status },
+  ]);
+}
+
+export function putRule(users: readonly string[]): ActionForm {
+  return formOf('put-rule', t('Add rule'), {}, [
+    { name: 'user', label: t('User'), type: optionsOf(users), isNeeded: true },
+    { name: 'decision', label: t('Decision'), type: optionsOf(['Allow', 'Deny']) },
+    {
+      name: 'resource',
+      label: t('Resource'),
+      type: 'text',
+      isNeeded: true,
+      placeholder: 'Topic:orders',
+    },
+    {
+      name: 'actions',
+      label: t('Operations'),
+      type: 'words',
+      isNeeded: true,
+      hint: 'Pub, Sub, Create, Update, Delete, Get, List, All',
+    },
+    { name: 'sourceIps', label: t('Source addresses'), type: 'words', placeholder: t('Any') },
+  ]);
+}

@@ -1,0 +1,97 @@
+/** Calls the HTTP API, and keeps what a view has read current. */
+import { useEffect, useState } from 'preact/hooks';
+import { ROLES, type Role } from '../api/roles.ts';
+import type { Session } from './answers.ts';
+import { Store, useStore } from './store.ts';
+
+export class Problem extends Error {
+  /** That of the API, or `Offline` if the dashboard itself has not answered. */
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+export interface Reading<T> {
+  /** Stays while a newer answer is read, and if that fails. */
+  readonly data?: T | undefined;
+  readonly problem?: Problem | undefined;
+  readonly isLoading: boolean;
+}
+
+export const session = new Store<Session | undefined>(undefined);
+/** Counts the changes that this page has made. Each makes all views read again. */
+export const changes = new Store(0);
+
+/** `address` comes from `addressOf`. With a body it is a POST. Rejects with a `Problem`. */
+export async function call<T>(address: string, body?: object, signal?: AbortSignal): Promise<T> {
+  const post = body && {
+    method: 'POST',
+    body: JSON.stringify(body),
+    headers: { 'content-type': 'application/json' },
+  };
+  let response: Response;
+  let answer: unknown;
+  try {
+    response = await fetch(`api${address}`, { ...post, signal: signal ?? null });
+    answer = await response.json();
+  } catch {
+    throw new Problem('Offline', '');
+  }
+  if (response.ok) return answer as T;
+  const { code = 'Offline', message = '' } = answer as Partial<Problem>;
+  if (code === 'NotLoggedIn' && session.value) session.set({ ...session.value, person: null });
+  throw new Problem(code, message);
+}
+
+/** Reads `address`, and again every `refreshMs` while the page is visible. */
+export function useApi<T>(address: string | undefined, refreshMs?: number): Reading<T> {
+  const [reading, setReading] = useState<Omit<Reading<T>, 'isLoading'> & { address?: string }>({});
+  const changeCount = useStore(changes);
+  useEffect(() => {
+    if (address === undefined) return undefined;
+    const stopper = new AbortController();
+    let timer: number | undefined;
+    const read = async (isFirst: boolean): Promise<void> => {
+      if (isFirst || !document.hidden) {
+        const result = await call<T>(address, undefined, stopper.signal).then(
+          (data) => ({ data, problem: undefined }),
+          (problem: Problem) => ({ problem }),
+        );
+        if (stopper.signal.aborted) return;
+        setReading((old) => ({
+          data: old.address === address ? old.data : undefined,
+          address,
+          ...result,
+        }));
+      }
+      if (refreshMs !== undefined) timer = setTimeout(() => void read(false), refreshMs);
+    };
+    void read(true);
+    return () => {
+      stopper.abort();
+      clearTimeout(timer);
+    };
+  }, [address, refreshMs, changeCount]);
+  const isLoading = reading.address !== address;
+  return { data: reading.data, problem: isLoading ? undefined : reading.problem, isLoading };
+}
+
+/** Whether the server would let the person use a role: for a topic or group, or else for all names. */
+export function may(role: Role, name?: string): boolean {
+  const owner = name?.replace(/^%(?:RETRY|DLQ)%/, '');
+  const matches = (pattern: string): boolean =>
+    pattern.endsWith('*') ? owner?.startsWith(pattern.slice(0, -1)) === true : owner === pattern;
+  return (session.value?.person?.grants ?? []).some(
+    (grant) =>
+      ROLES.indexOf(grant.role) >= ROLES.indexOf(role) &&
+      (grant.names === null || name === '' || grant.names.some(matches)),
+  );
+}
+
+/** Like `may`, for an action. The name `''` stands for any name that the person has. */
+export function mayChange(role: Role, name?: string): boolean {
+  return session.value?.isReadOnly === false && may(role, name);
+}

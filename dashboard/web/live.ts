@@ -1,0 +1,57 @@
+/**
+ * The overview, kept current by one stream of events. A hidden tab closes its stream, because a
+ * browser opens only six connections to a host.
+ */
+import type { Overview, Session } from './answers.ts';
+import { call, session } from './api.ts';
+import { Store } from './store.ts';
+
+/** The server sends at least every two seconds. */
+const SILENCE_MS = 6000;
+const RETRY_MS = 1500;
+
+export const overview = new Store<Overview | undefined>(undefined);
+export const isOffline = new Store(false);
+
+/** Until the returned function is called. */
+export function followCluster(): () => void {
+  let source: EventSource | undefined;
+  let timer: number | undefined;
+  const close = (): void => {
+    source?.close();
+    clearTimeout(timer);
+  };
+  const fail = (): void => {
+    close();
+    isOffline.set(true);
+    timer = setTimeout(open, RETRY_MS);
+    // The stream does not tell why it was refused.
+    call<Session>('/session').then(
+      (current) => current.person === null && session.set(current),
+      () => undefined,
+    );
+  };
+  function open(): void {
+    close();
+    if (document.hidden && overview.value !== undefined) return;
+    let hasWorked = false;
+    source = new EventSource('api/events');
+    timer = setTimeout(fail, SILENCE_MS);
+    source.addEventListener('message', ({ data }: MessageEvent<string>) => {
+      hasWorked = true;
+      clearTimeout(timer);
+      timer = setTimeout(fail, SILENCE_MS);
+      if (isOffline.value) isOffline.set(false);
+      overview.set(JSON.parse(data) as Overview);
+    });
+    // The server ends each stream after a while.
+    source.addEventListener('error', () => (hasWorked ? open() : fail()));
+  }
+  document.addEventListener('visibilitychange', open);
+  open();
+  return () => {
+    document.removeEventListener('visibilitychange', open);
+    close();
+    overview.set(undefined);
+  };
+}

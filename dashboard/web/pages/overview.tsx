@@ -1,0 +1,156 @@
+/** The first page: is all well, and which groups are behind? */
+import { useState } from 'preact/hooks';
+import { linkTo } from '../address.ts';
+import type { Finding, Overview } from '../answers.ts';
+import { overview } from '../live.ts';
+import { Charts } from '../parts/chart.tsx';
+import { Card, Figures, Link, PageHeader } from '../parts/layout.tsx';
+import { Loading, Notice } from '../parts/states.tsx';
+import { Table } from '../parts/table.tsx';
+import { useStore } from '../store.ts';
+import { sentencesOf, showCount, showRate } from '../texts/format.ts';
+import { t } from '../texts/language.ts';
+import { groupColumns } from './groups.tsx';
+import { ReplicaBadges, ratesOf } from './replicas.tsx';
+
+const FINDINGS_AT_FIRST = 4;
+
+export function OverviewPage() {
+  const data = useStore(overview);
+  return (
+    <>
+      <PageHeader title={t('Overview')} />
+      {data === undefined ? <Loading /> : <Contents data={data} />}
+    </>
+  );
+}
+
+function Contents({ data }: { readonly data: Overview }) {
+  const { brokerGroups, findings, groupsBehind, busiestTopics } = data;
+  const replicas = brokerGroups.flatMap((group) => group.replicas);
+  const answering = replicas.filter(({ error }) => error === null).length;
+  const { name, members, lag, lagMs, trend } = groupColumns();
+  const rates = ratesOf(brokerGroups);
+  const counted = (count: number) => showCount(answering === 0 ? null : count);
+  return (
+    <>
+      {findings.every(({ severity }) => severity === 'info') && (
+        <Notice tone="ok" kind="well" title={t('All is well')}>
+          <p>{t('Every server answers, and no consumer group is far behind.')}</p>
+        </Notice>
+      )}
+      <Findings findings={findings} />
+      <Figures
+        pairs={[
+          [t('Produced'), showRate(rates.inPerSecond)],
+          [t('Consumed'), showRate(rates.outPerSecond)],
+          [t('Brokers that answer'), `${answering} / ${replicas.length}`],
+          [t('Topics'), counted(data.topicCount)],
+          [t('Consumer groups'), counted(data.groupCount)],
+        ]}
+      />
+      <Charts hasLag />
+      <Card
+        title={t('Groups that are behind')}
+        tools={<a href={linkTo(['groups'])}>{t('All groups')}</a>}
+      >
+        <Table
+          label={t('Groups that are behind')}
+          columns={[name, members, lag, lagMs, trend]}
+          rows={groupsBehind}
+          keyOf={({ group }) => group}
+          empty={[answering === 0 ? t('Not known') : t('No group has waiting messages')]}
+        />
+      </Card>
+      <div class="columns">
+        <Card
+          title={t('Broker groups')}
+          tools={<a href={linkTo(['brokers'])}>{t('All brokers')}</a>}
+        >
+          <Table
+            label={t('Broker groups')}
+            rows={brokerGroups}
+            rowsAtFirst={8}
+            keyOf={({ brokerName }) => brokerName}
+            empty={[t('No broker is known')]}
+            columns={[
+              {
+                title: t('Name'),
+                cell: ({ brokerName }) => <Link to="brokers" name={brokerName} />,
+              },
+              { title: t('Replicas'), cell: (group) => <ReplicaBadges group={group} /> },
+            ]}
+          />
+        </Card>
+        <Card
+          title={t('Busiest topics')}
+          tools={<a href={linkTo(['topics'])}>{t('All topics')}</a>}
+        >
+          <Table
+            label={t('Busiest topics')}
+            rows={busiestTopics}
+            keyOf={({ topic }) => topic}
+            empty={[t('No topics')]}
+            columns={[
+              { title: t('Name'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
+              { title: t('Produced'), cell: (row) => showRate(row.inPerSecond), kind: 'number' },
+              { title: t('Consumed'), cell: (row) => showRate(row.outPerSecond), kind: 'number' },
+            ]}
+          />
+        </Card>
+      </div>
+    </>
+  );
+}
+
+function Findings({ findings }: { readonly findings: readonly Finding[] }) {
+  const [isWhole, setWhole] = useState(false);
+  if (findings.length === 0) return null;
+  return (
+    <section class="card findings" aria-label={t('Findings')}>
+      {(isWhole ? findings : findings.slice(0, FINDINGS_AT_FIRST)).map((finding) => {
+        const { summary, advice } = sentencesOf(finding, 'problems');
+        const [label, link] = destinationOf(finding);
+        const { kind, severity, subject, facts } = finding;
+        const end = (
+          <a class="button small" href={link}>
+            {label}
+          </a>
+        );
+        return (
+          <Notice
+            key={`${kind} ${subject.name} ${facts['address']}`}
+            tone={severity}
+            kind={kind}
+            title={summary}
+            end={end}
+          >
+            <p>{advice}</p>
+          </Notice>
+        );
+      })}
+      {findings.length > FINDINGS_AT_FIRST && (
+        <div class="card-footer">
+          <button type="button" class="small" onClick={() => setWhole(!isWhole)}>
+            {isWhole
+              ? t('Show fewer')
+              : t('Show all {count}', { count: showCount(findings.length) })}
+          </button>
+        </div>
+      )}
+    </section>
+  );
+}
+
+function destinationOf({ kind, subject: { type, name } }: Finding): readonly [string, string] {
+  if (/deadLetters/i.test(kind)) {
+    return [
+      t('Dead letters'),
+      name ? linkTo(['groups', name], { tab: 'dead-letters' }) : linkTo(['dead-letters']),
+    ];
+  }
+  if (type === 'group') return [t('Why?'), linkTo(['groups', name])];
+  if (type === 'topic') return [t('Details'), linkTo(['topics', name])];
+  if (type === 'brokerGroup') return [t('Details'), linkTo(['brokers', name])];
+  return [t('Details'), linkTo([kind.startsWith('moreGroups') ? 'groups' : 'brokers'])];
+}

@@ -1,0 +1,160 @@
+/** One topic: what flows through it, who reads and writes it, and what still waits. */
+import { ActionButton } from '../actions/dialog.tsx';
+import { deleteTopic, sendMessage, updateTopic } from '../actions/forms.ts';
+import { addressOf, linkTo } from '../address.ts';
+import type { Topic } from '../answers.ts';
+import { mayChange, useApi } from '../api.ts';
+import { overview } from '../live.ts';
+import { Charts } from '../parts/chart.tsx';
+import { Badge, Card, Figures, Link, PageHeader, Tabs, Time } from '../parts/layout.tsx';
+import { Loaded, Partial } from '../parts/states.tsx';
+import { Table } from '../parts/table.tsx';
+import { showCount, showDuration, showRate } from '../texts/format.ts';
+import { type Text, t } from '../texts/language.ts';
+import { groupColumns, ManagedBadge } from './groups.tsx';
+import { MessageBrowser } from './message-browser.tsx';
+import { ProducerTables } from './producers.tsx';
+import { WaitingTables } from './waiting.tsx';
+
+const PERMISSIONS: Readonly<Record<number, Text>> = {
+  2: 'Write only',
+  4: 'Read only',
+  6: 'Read and write',
+};
+
+export function TopicPage({ name }: { readonly name: string }) {
+  const reading = useApi<Topic>(addressOf(['topics', name]), 5000);
+  const { data } = reading;
+  const badges = data && (
+    <>
+      {data.row?.messageType && <Badge>{data.row.messageType}</Badge>}
+      <ManagedBadge managedBy={data.managedBy} />
+    </>
+  );
+  return (
+    <>
+      <PageHeader title={name} parent={[t('Topics'), ['topics']]} badges={badges}>
+        {data && mayChange('operator', name) && (
+          <>
+            <ActionButton form={deleteTopic(name)} label={t('Delete')} kind="danger" />
+            <ActionButton form={updateTopic(name, data)} label={t('Change')} />
+            <ActionButton form={sendMessage(name, data)} kind="primary" />
+          </>
+        )}
+      </PageHeader>
+      <Loaded reading={reading}>{(topic) => <Contents name={name} topic={topic} />}</Loaded>
+    </>
+  );
+}
+
+function Contents({ name, topic }: { readonly name: string; readonly topic: Topic }) {
+  const { gaps, groups, queues, row } = topic;
+  const stored = queues.reduce((sum, { offsetMax, offsetMin }) => sum + offsetMax - offsetMin, 0);
+  const { name: group, members, lag, lagMs, trend } = groupColumns();
+  const drawGroups = () => (
+    <Card>
+      <Table
+        label={t('Consumer groups')}
+        columns={[group, members, lag, lagMs, trend]}
+        rows={groups}
+        keyOf={(one) => one.group}
+        empty={[t('No group consumes this topic')]}
+      />
+    </Card>
+  );
+  return (
+    <>
+      <Partial gaps={gaps} />
+      <Figures
+        pairs={[
+          [t('Produced'), showRate(row?.inPerSecond)],
+          [t('Consumed'), showRate(row?.outPerSecond)],
+          [t('Stored messages'), showCount(queues.length === 0 ? null : stored)],
+          [t('Queues'), showCount(queues.length || null)],
+          [t('Consumer groups'), showCount(row && groups.length)],
+        ]}
+      />
+      <Tabs
+        tabs={[
+          ['messages', t('Messages'), () => <MessageBrowser topic={name} queues={queues} />],
+          ['queues', t('Queues and traffic'), () => <Queues name={name} topic={topic} />],
+          ['groups', t('Consumer groups'), drawGroups],
+          ['producers', t('Producers'), () => <ProducerTables topic={name} />],
+          ['waiting', t('Not delivered yet'), () => <WaitingTables topic={name} />],
+          ['settings', t('Settings'), () => <Settings topic={topic} />],
+        ]}
+      />
+    </>
+  );
+}
+
+function Queues({ name, topic }: { readonly name: string; readonly topic: Topic }) {
+  const retentionOf = (brokerName: string) =>
+    overview.value?.brokerGroups
+      .find((group) => group.brokerName === brokerName)
+      ?.replicas.find(({ isMaster }) => isMaster)?.retentionMs;
+  const keyOf = ({ brokerName, queueId }: Topic['queues'][number]) => `${brokerName}:${queueId}`;
+  return (
+    <>
+      <Charts subject={{ topic: name }} />
+      <Card>
+        <Table
+          label={t('Queues')}
+          rows={topic.queues}
+          keyOf={keyOf}
+          columns={[
+            {
+              title: t('Queue'),
+              cell: (queue) => (
+                <a href={linkTo(['topics', name], { queue: keyOf(queue) })}>{keyOf(queue)}</a>
+              ),
+            },
+            {
+              title: t('Stored messages'),
+              kind: 'number',
+              cell: (one) => showCount(one.offsetMax - one.offsetMin),
+            },
+            { title: t('First offset'), kind: 'number', cell: (one) => showCount(one.offsetMin) },
+            { title: t('End offset'), kind: 'number', cell: (one) => showCount(one.offsetMax) },
+            {
+              title: t('Newest message'),
+              cell: (one) => <Time timestamp={one.lastUpdateTimestamp} />,
+            },
+            {
+              title: t('Keeps messages for'),
+              kind: 'number',
+              cell: (one) => showDuration(retentionOf(one.brokerName)),
+            },
+          ]}
+        />
+      </Card>
+    </>
+  );
+}
+
+function Settings({ topic }: { readonly topic: Topic }) {
+  return (
+    <Card>
+      <Table
+        label={t('Settings')}
+        rows={topic.settings}
+        keyOf={({ brokerName }) => brokerName}
+        columns={[
+          {
+            title: t('Broker group'),
+            cell: ({ brokerName }) => <Link to="brokers" name={brokerName} />,
+          },
+          { title: t('Write queues'), kind: 'number', cell: (one) => one.writeQueues },
+          { title: t('Read queues'), kind: 'number', cell: (one) => one.readQueues },
+          { title: t('Permission'), cell: ({ perm }) => t(PERMISSIONS[perm & 6] ?? 'None') },
+          { title: t('Ordered'), cell: ({ order }) => (order ? t('Yes') : t('No')) },
+          {
+            title: t('Attributes'),
+            kind: 'mono',
+            cell: (one) => one.attributes.map(({ key, value }) => `${key}=${value}`).join(' '),
+          },
+        ]}
+      />
+    </Card>
+  );
+}

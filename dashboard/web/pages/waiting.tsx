@@ -1,0 +1,164 @@
+/** Why has it not arrived yet? Delayed messages and open transactions, of all topics or of one. */
+import { ActionButton } from '../actions/dialog.tsx';
+import { formOf } from '../actions/forms.ts';
+import { addressOf, linkTo, useView } from '../address.ts';
+import type { DelayedList, TransactionList } from '../answers.ts';
+import { mayChange, useApi } from '../api.ts';
+import { Segments } from '../parts/filters.tsx';
+import { Card, Link, PageHeader, Time } from '../parts/layout.tsx';
+import { Loaded } from '../parts/states.tsx';
+import { type Column, Table } from '../parts/table.tsx';
+import { showCount, showDuration } from '../texts/format.ts';
+import { t } from '../texts/language.ts';
+
+type Waiting = Pick<
+  DelayedList['messages'][number],
+  'topic' | 'messageId' | 'offsetMessageId' | 'keys' | 'bornTimestamp'
+>;
+
+interface Selection {
+  readonly topic?: string | undefined;
+}
+
+/** Each reading goes through a system topic of every broker. */
+const REFRESH_MS = 30_000;
+
+export function WaitingPage() {
+  return (
+    <>
+      <PageHeader
+        title={t('Not delivered yet')}
+        hint={t(
+          'Consumers do not see a message before it is due, or before its transaction is committed.',
+        )}
+      />
+      <WaitingTables />
+    </>
+  );
+}
+
+export function WaitingTables({ topic }: Selection) {
+  return (
+    <>
+      <Delayed topic={topic} />
+      <Transactions topic={topic} />
+    </>
+  );
+}
+
+function commonColumns(): Column<Waiting>[] {
+  return [
+    {
+      title: t('Message'),
+      kind: 'mono',
+      cell: (one) => (
+        <a href={linkTo(['messages'], { text: one.offsetMessageId })}>{one.messageId}</a>
+      ),
+    },
+    { title: t('Topic'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
+    { title: t('Keys'), cell: ({ keys }) => <span class="clipped short">{keys.join(' ')}</span> },
+  ];
+}
+
+function More({ isShown }: { readonly isShown: boolean }) {
+  return isShown ? (
+    <div class="card-footer muted">{t('More are waiting; only the first are shown.')}</div>
+  ) : null;
+}
+
+function Delayed({ topic }: Selection) {
+  const reading = useApi<DelayedList>(addressOf(['delayed'], { topic }), REFRESH_MS);
+  const recall = formOf('recall-message', t('Recall a message'), {}, [
+    {
+      name: 'handle',
+      label: t('Recall handle'),
+      type: 'text',
+      isNeeded: true,
+      hint: t('The producer got it when it sent the message.'),
+    },
+  ]);
+  return (
+    <Card
+      title={t('Delayed messages')}
+      tools={mayChange('operator', topic ?? '') && <ActionButton form={recall} kind="small" />}
+    >
+      <Loaded reading={reading}>
+        {({ messages, hasMore }) => (
+          <>
+            <Table
+              label={t('Delayed messages')}
+              rows={messages}
+              rowsAtFirst={15}
+              keyOf={({ offsetMessageId }) => offsetMessageId}
+              empty={[t('No message waits for its time')]}
+              columns={[
+                ...commonColumns(),
+                { title: t('Due'), cell: (one) => <Time timestamp={one.dueTimestamp} /> },
+                {
+                  title: t('Due in'),
+                  kind: 'number',
+                  cell: (one) => showDuration(Math.max(0, one.dueTimestamp - Date.now())),
+                },
+              ]}
+            />
+            <More isShown={hasMore} />
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}
+
+function Transactions({ topic }: Selection) {
+  const { state = 'open' } = useView().query;
+  const reading = useApi<TransactionList>(
+    addressOf(['transactions'], { topic, state }),
+    REFRESH_MS,
+  );
+  const states = [
+    ['open', t('Open')],
+    ['given up', t('Given up')],
+  ] as const;
+  const check: Column<Waiting> = {
+    title: t('Action'),
+    kind: 'narrow',
+    cell: (one) =>
+      mayChange('operator', one.topic) && (
+        <ActionButton
+          form={formOf('check-transactions', t('Ask the producer'), {
+            state,
+            ids: [one.offsetMessageId],
+          })}
+          kind="small"
+        />
+      ),
+  };
+  return (
+    <Card
+      title={t('Transactions')}
+      tools={<Segments field="state" label={t('State')} options={states} />}
+    >
+      <Loaded reading={reading}>
+        {({ messages, hasMore }) => (
+          <>
+            <Table
+              label={t('Transactions')}
+              rows={messages}
+              rowsAtFirst={15}
+              keyOf={({ offsetMessageId }) => offsetMessageId}
+              empty={[t('No such transaction')]}
+              columns={[
+                ...commonColumns(),
+                { title: t('Producer group'), cell: (one) => one.producerGroup },
+                { title: t('Started'), cell: (one) => <Time timestamp={one.bornTimestamp} /> },
+                { title: t('Checks'), kind: 'number', cell: (one) => showCount(one.checks) },
+                ...(mayChange('operator', '') ? [check] : []),
+              ]}
+            />
+            <More isShown={hasMore} />
+          </>
+        )}
+      </Loaded>
+    </Card>
+  );
+}

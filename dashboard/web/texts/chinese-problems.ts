@@ -1,0 +1,117 @@
+/** The findings of the overview in Simplified Chinese: summary and advice by kind. */
+export const CHINESE_PROBLEMS = {
+  noNameServer: [
+    '所有 NameServer 均无响应：{error}',
+    '请检查地址、TLS 和用户，或启动一个 NameServer。期间不要重启客户端，否则它们会丢失路由。',
+  ],
+  noBroker: [
+    '没有 Broker 注册到 NameServer。',
+    '请启动 Broker。如果已在运行，请检查其 namesrvAddr 和日志。',
+  ],
+  noControllerLeader: [
+    'Controller 没有 Leader；{controllers} 个中有 {answering} 个有响应。',
+    '超过半数的 Controller 运行且互通之后才能选主。期间不要重启 Broker。',
+  ],
+  brokerDown: [
+    '{brokerName} 的主节点 {address} 无响应：{error}',
+    '该组无法接收消息。请查看 Broker 日志并重新启动。',
+  ],
+  noMaster: [
+    'Broker 组 {brokerName} 没有主节点；{brokers} 个节点中有 {answering} 个有响应。',
+    '该组无法接收消息。请连同数据一起恢复主节点或任一曾保持同步的节点。',
+  ],
+  tooFewInSync: [
+    'Broker 组 {brokerName} 拒绝写入：同步副本 {inSync} 个，需要 {needed} 个。',
+    '请恢复一个从节点。期间不要重启主节点。',
+  ],
+  diskFull: [
+    '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}，无法写入。',
+    '请立即扩容磁盘，或缩短消息保留时间。',
+  ],
+  diskAlmostFull: [
+    '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}。',
+    '默认超过 90 % 时 Broker 会拒绝写入。请立即扩容磁盘。',
+  ],
+  messagesExpiring: [
+    '消费者组 {group} 可能丢失消息：最早的消息已等待 {lagMs}，而 Broker 只保留 {retentionMs}。',
+    '请增加消费者，或在追平之前延长消息保留时间。',
+  ],
+  nameServerDown: [
+    'NameServer {address} 无响应：{error}',
+    '客户端会使用其他 NameServer。请查看日志并重新启动，不会丢失数据。',
+  ],
+  controllerDown: [
+    'Controller {address} 无响应：{error}',
+    '请查看日志并重新启动。不足多数时无法选主。',
+  ],
+  replicaDown: [
+    '{brokerName} 的从节点 {id}（{address}）无响应：{error}',
+    '再发生一次故障，该组就可能不可用。请查看 Broker 日志并重新启动。',
+  ],
+  masterReadOnly: [
+    '{brokerName} 的主节点 {address} 不接收消息。',
+    '该组正在下线时属于正常现象。否则请检查其磁盘和 brokerPermission。',
+  ],
+  masterNotInRoutes: [
+    '{brokerName} 的主节点 {address} 在运行，但不在任何 NameServer 的路由中。',
+    '客户端无法找到它。请检查其 namesrvAddr 以及到 NameServer 的网络。',
+  ],
+  replicaOutOfSync: [
+    '{brokerName} 的从节点 {id}（{address}）未同步。',
+    '新加入或刚重启的节点需要先复制日志。否则请在其日志中查找原因。',
+  ],
+  replicaBehind: [
+    '{brokerName} 的从节点 {id}（{address}）落后 {behindBytes}。',
+    '如果数值在下降，请等待。否则说明其磁盘或网络跟不上生产速度。',
+  ],
+  frequentElections: [
+    'Broker 组 {brokerName} 在 {periodMs}内发生了 {elections} 次选举。',
+    '每次选举都会让生产者等待。请检查主节点是否缺少内存或 CPU、磁盘是否卡顿、网络是否故障。',
+  ],
+  diskFilling: [
+    '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}。',
+    '默认超过 85 % 时 Broker 会提前删除消息。请扩容磁盘，或缩短消息保留时间。',
+  ],
+  figuresMissing: [
+    '无法读取 {brokerName} 的主题和消费者组：{error}',
+    '堆积量和速率不完整。请检查 Broker 的负载和用户权限。',
+  ],
+  groupDisabled: [
+    '消费者组 {group} 已被禁用，堆积 {lag} 条。',
+    '请启用该组；如已不再使用，请删除。',
+  ],
+  groupWithoutMembers: [
+    '消费者组 {group} 没有消费者，堆积 {lag} 条。',
+    '请启动其消费者；如已不再使用，请删除该组。',
+  ],
+  groupBehind: [
+    '消费者组 {group} 延迟 {lagMs}，堆积 {lag} 条。',
+    '如果所有队列都有堆积，请增加消费者。如果只有一个队列，说明其消费者出错或卡住。',
+  ],
+  moreGroupsBehind: ['另有 {count} 个消费者组存在延迟。', '在消费者组列表中按堆积量排序即可查看。'],
+  deadLettersArriving: [
+    '消费者组 {group} 正在产生死信，现有 {deadLetters} 条。',
+    '失败原因见消费者日志。修复后再重发死信消息。',
+  ],
+  moreBrokerProblems: ['另有 {count} 个服务器问题未列出。', 'Broker 列表显示每个节点的状态。'],
+  groupIdle: [
+    '消费者组 {group} 目前没有消费者，堆积 {lag} 条。',
+    '如果其消费者很快会重新启动，则无需处理。',
+  ],
+  moreGroupsIdle: [
+    '另有 {count} 个消费者组有堆积且没有消费者。',
+    '在消费者组列表中按堆积量排序即可查看。',
+  ],
+  deadLetters: [
+    '消费者组 {group} 有 {deadLetters} 条死信消息。',
+    '排除原因后请重发。否则它们会像其他消息一样过期。',
+  ],
+  moreDeadLetters: [
+    '另有 {count} 个消费者组有死信消息。',
+    '在消费者组列表中按死信数量排序即可查看。',
+  ],
+  mixedVersions: [
+    '各 Broker 的版本不一致：{versions}。',
+    '升级或迁移期间属于正常现象。请完成升级或迁移。',
+  ],
+} as const;

@@ -1,0 +1,20 @@
+/** Translates texts. The English text is the key, so the type checker finds a missing translation. */
+import { preference } from '../store.ts';
+import { CHINESE } from './chinese.ts';
+
+export type Text = keyof typeof CHINESE;
+
+export const language = preference(
+  'gantry-language',
+  ['en', 'zh-CN'],
+  navigator.language.startsWith('zh') ? 'zh-CN' : 'en',
+);
+
+export function t(text: Text, values: Readonly<Record<string, string>> = {}): string {
+  return fill(language.value === 'en' ? text : CHINESE[text], (name) => values[name]);
+}
+
+/** Replaces each `{name}`. */
+export function fill(template: string, valueOf: (name: string) => string | undefined): string {
+  return template.replaceAll(/\{(\w+)\}/g, (whole, name: string) => valueOf(name) ?? whole);
+}

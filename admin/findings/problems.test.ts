@@ -20,9 +20,18 @@ function replica(id: number, changes: Partial<Replica> = {}): Replica {
   const isMaster = id === 1;
   return {
     ...({} as Replica),
-    ...{ address: `b${id}:10911`, error: null, id, isMaster, isInRoutes: true, isInSync: true },
-    ...{ implementation: 'gantry', version: 'V5_3_3', state: isMaster ? 'ready' : 'replica' },
-    ...{ behindBytes: 0, diskUsedRatio: 0.8, retentionMs: 10 * HOUR_MS },
+    address: `b${id}:10911`,
+    error: null,
+    id,
+    isMaster,
+    isInRoutes: true,
+    isInSync: true,
+    implementation: 'gantry',
+    version: 'V5_3_3',
+    state: isMaster ? 'ready' : 'replica',
+    behindBytes: 0,
+    diskUsedRatio: 0.8,
+    retentionMs: 10 * HOUR_MS,
     ...changes,
   };
 }

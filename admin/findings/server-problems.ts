@@ -24,11 +24,12 @@ export function findServerProblems(
     ...controllerProblems(topology),
     ...versionProblems(topology),
   ].map(([kind, facts]) => findingOf(problemTexts, kind, { type: 'cluster', name: '' }, facts));
+  const hasRoutes = topology.nameServers.some(({ error }) => error === null);
   const ofGroups = topology.brokerGroups.flatMap((group) => {
     const { brokerName } = group;
     const subject = { type: 'brokerGroup', name: brokerName } as const;
     return [
-      ...masterProblems(group, gaps),
+      ...masterProblems(group, gaps).filter(([kind]) => hasRoutes || kind !== 'masterNotInRoutes'),
       ...group.replicas.flatMap((replica) => replicaProblems(group, replica)),
       ...group.replicas.flatMap(diskProblems),
       ...electionProblems(topology, brokerName),

@@ -19,21 +19,18 @@ interface Roles {
 
 /** `brokers` has at least one item. */
 export function describeGroup(
+  brokerName: string,
   brokers: readonly WatchedBroker[],
   members: Members | undefined,
 ): BrokerGroup {
-  const master =
-    members === undefined
-      ? findMaster(brokers)
-      : brokers.find(({ address }) => address === members.masterAddress);
+  const master = findMaster(brokers, members);
   const ordered = master === undefined ? brokers : [master, ...brokers];
   const settings = ordered.find((broker) => broker.settings.last)?.settings.last;
   const mode = modeOf(brokers, settings, members);
   const inSync = findInSync(brokers, { mode, master }, members);
   const replicas = brokers.map((broker) => replicaOf(broker, { mode, master, inSync }));
-  const { cluster = '', brokerName = '' } = brokers[0] ?? {};
   return {
-    cluster,
+    cluster: brokers[0]?.cluster ?? '',
     brokerName,
     mode,
     implementation: ordered.find((broker) => broker.implementation)?.implementation ?? null,
@@ -44,8 +41,13 @@ export function describeGroup(
   };
 }
 
-/** The master according to the routes. One that has left them stays the master until another comes. */
-export function findMaster(brokers: readonly WatchedBroker[]): WatchedBroker | undefined {
+/** Without `members`, a master that has left the routes stays the master until another one comes. */
+export function findMaster(
+  brokers: readonly WatchedBroker[],
+  members?: Members,
+): WatchedBroker | undefined {
+  if (members !== undefined)
+    return brokers.find(({ address }) => address === members.masterAddress);
   const named = brokers.filter(({ routeId }) => routeId === 0);
   return (
     named.find(({ isInRoutes, error }) => isInRoutes && error === null) ??
@@ -94,7 +96,7 @@ function findInSync(
 function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
   const { address, error, isInRoutes } = broker;
   const info = error === null ? broker.info.last : undefined;
-  const timers = Number(info?.get('timerCongestNum'));
+  const figures = figuresOf(info);
   return {
     address,
     error,
@@ -105,11 +107,19 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     state: stateOf(broker, broker === master),
     isInSync: inSync?.has(broker) ?? null,
     behindBytes: error === null ? behindBytes(broker, master) : null,
-    ...figuresOf(info),
+    ...figures,
+    // RocketMQ reports -1 for an empty store.
+    oldestTimestamp: figures.oldestTimestamp === -1 ? null : figures.oldestTimestamp,
     startTimestamp: error === null ? broker.startTimestamp : null,
     retentionMs: broker.settings.last?.retentionMs ?? null,
-    timersWaiting: Number.isNaN(timers) ? null : timers,
+    timersWaiting: timersWaiting(info),
   };
+}
+
+/** Without the timer messages in which the broker notes what POP consumers hold. */
+function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | null {
+  const count = Number(info?.get('timerCongestNum')) - Number(info?.get('popTimerNotes') ?? 0);
+  return Number.isNaN(count) ? null : Math.max(0, count);
 }
 
 function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {

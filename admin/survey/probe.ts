@@ -16,7 +16,8 @@ export class Probe<T> {
   readonly #ask: () => Promise<T>;
   #beganMs = Number.NEGATIVE_INFINITY;
   #isRunning = false;
-  #isStale = false;
+  /** Set by `expire`. */
+  isStale = false;
   #failure: CallError | undefined;
   /** The last answer, however old it is. */
   last: T | undefined;
@@ -52,20 +53,20 @@ export class Probe<T> {
 
   /** Makes the next `refresh` ask, however recent the answer is. */
   expire(): void {
-    this.#isStale = true;
+    this.isStale = true;
   }
 
   /** Begins a call, unless one is under way or the last answer is younger than `validMs`. */
   refresh(validMs: number): Promise<void> | undefined {
     const isUnreachable = this.#failure !== undefined && this.refusalCode === undefined;
-    const isDue = this.#isStale || isUnreachable || this.ageMs >= validMs;
+    const isDue = this.isStale || isUnreachable || this.ageMs >= validMs;
     return isDue && !this.#isRunning ? this.#call() : undefined;
   }
 
   async #call(): Promise<void> {
     this.#beganMs = this.#clock.monotonicMs();
     this.#isRunning = true;
-    this.#isStale = false;
+    this.isStale = false;
     try {
       this.last = await this.#ask();
       this.answeredMs = this.#clock.monotonicMs();
@@ -90,7 +91,8 @@ export function requireCallError(error: unknown): CallError {
 
 /**
  * One reading. `explore` asks the probes that it wants; it runs again after answers, because they may
- * name more servers. Each probe is asked once. Calls of earlier readings are not waited for.
+ * name more servers. Each probe is asked once, unless it expires. Calls of earlier readings are not
+ * waited for.
  */
 export async function askAround(
   clock: Clock,
@@ -101,7 +103,7 @@ export async function askAround(
   const asked = new Set<Probe<unknown>>();
   const calls = new Set<Promise<unknown>>();
   const ask: Ask = (probe, validMs = 0) => {
-    const call = asked.has(probe) ? undefined : probe.refresh(validMs);
+    const call = asked.has(probe) && !probe.isStale ? undefined : probe.refresh(validMs);
     if (call === undefined) return;
     asked.add(probe);
     const running: Promise<unknown> = call.then(() => calls.delete(running));

@@ -23,7 +23,7 @@ type Change = Pick<ReplicaEvent, 'kind' | 'id'> & Partial<ReplicaEvent>;
 /** What was last known of a group. A reading that does not know a value leaves it unchanged. */
 interface Known {
   /** The last master that worked, and whether it still did in the last reading. */
-  masterId: number | undefined;
+  master: (Pick<Replica, 'address' | 'id'> & Pick<BrokerGroup, 'epoch'>) | undefined;
   hasMaster: boolean;
   replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
 }
@@ -71,26 +71,40 @@ function knownOf(group: BrokerGroup, before: Known | undefined): Known {
     return [id, { isInSync: isInSync ?? former?.isInSync ?? null, startTimestamp: start }] as const;
   });
   return {
-    masterId: master?.id ?? before?.masterId,
+    master: master
+      ? { address: master.address, id: master.id, epoch: group.epoch }
+      : before?.master,
     hasMaster: master !== undefined,
     replicas: new Map(replicas),
   };
 }
 
-function masterChanges(group: BrokerGroup, { masterId, hasMaster }: Known): Change[] {
+function masterChanges(group: BrokerGroup, before: Known): Change[] {
   const master = findWorkingMaster(group);
-  const former = group.replicas.find(({ id }) => id === masterId);
-  const formerMasterId = masterId ?? null;
-  if (master === undefined) {
-    // During a hand-over the former master still answers, as a replica.
-    const isLost = hasMaster && former?.state !== 'replica';
-    const reason = former?.error ?? null;
-    return isLost ? [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }] : [];
+  const formerMasterId = before.master?.id ?? null;
+  if (master !== undefined) {
+    // Two readings do not show whether a master that still runs has handed over or was voted out.
+    return isElected(group, master, before)
+      ? [{ kind: 'elected', id: master.id, formerMasterId }]
+      : [];
   }
-  const hasElections = group.mode === 'controller' || group.mode === 'dledger';
-  const isNew = master.id !== masterId || !hasMaster;
-  // Two readings do not show whether a master that still runs has handed over or was voted out.
-  return hasElections && isNew ? [{ kind: 'elected', id: master.id, formerMasterId }] : [];
+  const former = group.replicas.find(({ id }) => id === formerMasterId);
+  // During a hand-over the former master still answers, as a replica.
+  const isLost = before.hasMaster && former?.state !== 'replica';
+  const reason = former?.error ?? null;
+  return isLost ? [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }] : [];
+}
+
+/** A master may get another address, or be silent for a moment, without an election. */
+function isElected(
+  { epoch, mode }: BrokerGroup,
+  master: Replica,
+  { master: former }: Known,
+): boolean {
+  if (mode !== 'controller' && mode !== 'dledger') return false;
+  if (former === undefined) return true;
+  if (epoch !== null && former.epoch !== null) return epoch !== former.epoch;
+  return master.id !== former.id && master.address !== former.address;
 }
 
 function syncChanges({ replicas }: BrokerGroup, before: Known): Change[] {

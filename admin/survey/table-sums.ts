@@ -59,8 +59,8 @@ export class TableSums {
   /** Keeps the rows that only silent brokers have, without figures, so that they do not disappear. */
   keepNames(former: Tables, silent: ReadonlySet<string>): void {
     for (const row of former.topics) {
-      if (this.#topics.has(row.topic) || !row.brokerNames.some((name) => silent.has(name)))
-        continue;
+      const isSilent = row.brokerNames.some((name) => silent.has(name));
+      if (!isSilent || this.#topics.has(row.topic)) continue;
       const unknown = { messages: null, inPerSecond: null, outPerSecond: null };
       this.#topics.set(row.topic, { ...row, ...unknown, groups: NONE });
     }

@@ -3,7 +3,7 @@ import { brokerProgram, SMALL_FILES } from '../../simulation/clusters/servers.ts
 import { Cluster } from '../../simulation/life/cluster.ts';
 import { DledgerCluster } from '../../simulation/life/dledger-cluster.ts';
 import { type Host, Simulation } from '../../simulation/mod.ts';
-import { REGISTERED, Surveyed } from '../../test/fakes/surveyed.ts';
+import { REGISTERED, Surveyed } from './fixtures/surveyed.ts';
 import type { Topology } from './topology.ts';
 
 class RegisteredCluster extends Cluster {
@@ -110,6 +110,13 @@ describe('a group with controllers', () => {
     expect(topology.controllers).toHaveLength(3);
     expect(topology.events[0]?.kind).toBe('masterLost');
     expect(tables.gaps).toEqual([{ brokerName: 'group', error: 'The group has no master' }]);
+
+    const other = group.simulation.host('other');
+    group.start(other, ['brokerName=other', 'minInSyncReplicas=1']);
+    await group.simulation.run(5000);
+    surveyed.beginAgain();
+    const names = (await surveyed.read()).brokerGroups.map(({ brokerName }) => brokerName);
+    expect(names).toEqual(['group', 'other']);
   });
 });
 

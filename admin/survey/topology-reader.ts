@@ -43,7 +43,7 @@ export class TopologyReader {
     for (const [name, brokers] of this.#groups()) this.#forgetRemoved(name, brokers);
     const timestamp = clock.wallMs();
     const brokerGroups = Array.from(this.#groups(), ([name, brokers]) =>
-      describeGroup(brokers, this.#findMembers(name, brokers)),
+      describeGroup(name, brokers, this.#findMembers(name, brokers)),
     ).toSorted((left, right) => left.brokerName.localeCompare(right.brokerName));
     return {
       timestamp,
@@ -135,23 +135,33 @@ export class TopologyReader {
   #forgetRemoved(name: string, brokers: readonly WatchedBroker[]): void {
     const nowMs = this.#connection.runtime.clock.monotonicMs();
     const members = this.#findMembers(name, brokers);
-    const listed = members && [...members.inSyncReplicas, ...members.notInSyncReplicas];
     const canKnow = this.#nameServers.values().some(({ error }) => error === null);
     for (const broker of brokers) {
       if (broker.error === null || !canKnow) broker.seenMs = nowMs;
-      const isAlias = broker.settings.last?.mode === 'dledger' && listed !== undefined;
-      if ((broker.error === null && !isAlias) || broker.isInRoutes) continue;
-      const isRemoved =
-        listed === undefined
-          ? brokers.some((other) => other.isInRoutes && idOf(other) === idOf(broker))
-          : listed.every(({ brokerAddress }) => brokerAddress !== broker.address);
-      if (isRemoved || nowMs - broker.seenMs >= FORGET_MS) this.#brokers.delete(broker.address);
+      const isGone = isRemoved(broker, brokers, members) || nowMs - broker.seenMs >= FORGET_MS;
+      if (isGone && !broker.isInRoutes) this.#brokers.delete(broker.address);
     }
   }
 
   #groups(): Map<string, WatchedBroker[]> {
     return Map.groupBy(this.#brokers.values(), ({ brokerName }) => brokerName);
   }
+}
+
+/** For a broker that is not in the routes. */
+function isRemoved(
+  broker: WatchedBroker,
+  brokers: readonly WatchedBroker[],
+  members: Members | undefined,
+): boolean {
+  const isSilent = broker.error !== null;
+  if (members === undefined) {
+    return isSilent && brokers.some((other) => other.isInRoutes && idOf(other) === idOf(broker));
+  }
+  // A DLedger broker that answers may be one that has since registered under another host name.
+  const listed = [...members.inSyncReplicas, ...members.notInSyncReplicas];
+  const isListed = listed.some(({ brokerAddress }) => brokerAddress === broker.address);
+  return !isListed && (isSilent || broker.settings.last?.mode === 'dledger');
 }
 
 /** The master of a Gantry DLedger group lists its brokers. While there is none, any broker does. */

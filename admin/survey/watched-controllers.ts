@@ -28,7 +28,7 @@ export class WatchedControllers {
   readonly #connection: Connection;
   readonly #all = new Map<string, WatchedController>();
   /** The broker groups to ask for. */
-  #names: readonly string[] = [];
+  #names: ReadonlySet<string> = new Set();
   /** The groups that the controllers keep a history of. It stays while they have no leader. */
   readonly history = new Map<string, NonNullable<ReturnType<ElectionHistory['groups']['get']>>>();
 
@@ -38,8 +38,10 @@ export class WatchedControllers {
 
   explore(ask: Ask, addresses: ReadonlySet<string>, names: readonly string[]): void {
     this.#watchOnly(this.#withPeers(addresses));
-    this.#names = names;
+    const hasNew = names.some((name) => !this.#names.has(name));
+    this.#names = new Set(names);
     for (const controller of this.#all.values()) {
+      if (hasNew) controller.replicas.expire();
       ask(controller.view);
       if (controller.view.value?.isLeader === true) this.#exploreLeader(ask, controller);
     }
@@ -63,7 +65,7 @@ export class WatchedControllers {
 
   #exploreLeader(ask: Ask, leader: WatchedController): void {
     const { history, replicas } = leader;
-    if (this.#names.length > 0) ask(replicas);
+    if (this.#names.size > 0) ask(replicas);
     const isUnsupported = history.refusalCode === responseCodes.REQUEST_CODE_NOT_SUPPORTED;
     let epochSum = 0;
     for (const { masterEpoch, syncStateSetEpoch } of replicas.value?.values() ?? []) {
@@ -106,7 +108,7 @@ export class WatchedControllers {
     const history: WatchedController['history'] = new Probe(runtime.clock, readHistory);
     return {
       view: new Probe(runtime.clock, () => survey.controllerView(address)),
-      replicas: new Probe(runtime.clock, () => direct.replicas(address, this.#names, {})),
+      replicas: new Probe(runtime.clock, () => direct.replicas(address, [...this.#names], {})),
       history,
       epochSum: 0,
     };

@@ -18,6 +18,7 @@ import type { Topics } from '../topics/topics.ts';
 import type { Statistics } from './statistics.ts';
 
 const READS_MAX = 20_000;
+const UNKNOWN = [null, null] as const;
 
 export interface SummaryParts extends ProgressParts {
   readonly clock: Clock;
@@ -108,10 +109,9 @@ export class SummaryRows {
     const config = groups.peek(group);
     if (config === undefined) return undefined;
     // Members that consume in broadcast mode keep their offsets to themselves.
-    const known = connected?.messageModel === 'BROADCASTING' ? null : { lag, lagMs };
+    const lags = connected?.messageModel === 'BROADCASTING' ? UNKNOWN : ([lag, lagMs] as const);
     const isEnabled = config.consumeEnable ? 1 : 0;
-    const figures = [known?.lag ?? null, known?.lagMs ?? null, rounded(outPerSecond)] as const;
-    return [group, names, countMembers(connected), isEnabled, ...figures];
+    return [group, names, countMembers(connected), isEnabled, ...lags, rounded(outPerSecond)];
   }
 
   /** Like the progress of a single group, it leaves out topics that the members have dropped. */

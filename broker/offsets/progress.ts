@@ -70,9 +70,13 @@ export function progressIn(
     if (which === 'open' && !stored.isOpen(queueId)) continue;
     const queue = stored.queue(queueId);
     const popped = hasPopped ? pop.findProgress(name, group, queueId) : undefined;
-    const consumerOffset = popped?.consumerOffset ?? Math.max(0, committed.get(queueId) ?? 0);
-    const pullOffset = popped?.pullOffset ?? Math.max(consumerOffset, pulled.get(queueId) ?? 0);
-    const oldestOffset = popped?.oldestOffset ?? consumerOffset;
+    if (popped !== undefined) {
+      all.push({ queue, brokerOffset: queue.maxOffset, ...popped });
+      continue;
+    }
+    const consumerOffset = Math.max(0, committed.get(queueId) ?? 0);
+    const pullOffset = Math.max(consumerOffset, pulled.get(queueId) ?? 0);
+    const oldestOffset = consumerOffset;
     all.push({ queue, brokerOffset: queue.maxOffset, consumerOffset, pullOffset, oldestOffset });
   }
   return all;

@@ -20,11 +20,11 @@ const plantedDefects = `{${components}}/**/planted-defects.test.ts`;
 const leftOut = byForm({
   quick: [
     plantedDefects,
-    'admin/survey/{surveyor,topology-reader}.test.ts',
+    'admin/survey/topology-reader.test.ts',
     'broker/{backups,limits,restoring}.test.ts',
     'broker/failover/{damaged-logs,full-disks,lost-controllers,mistakes,recovery}.test.ts',
     'proxy/receiving/consumer-handlers.test.ts',
-    'test/{closed-cluster,quotas}.test.ts',
+    'test/{closed-cluster,quotas,survey}.test.ts',
     'simulation/life/versions.test.ts',
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',

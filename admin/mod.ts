@@ -13,7 +13,7 @@ export {
   type NewMaster,
   previewHandOver,
 } from './brokers/hand-over.ts';
-export { lookUpMasters, type Masters } from './brokers/masters.ts';
+export { lookUpMasters, type Masters, withMasters } from './brokers/masters.ts';
 export {
   type BrokerProcess,
   type BrokerSelection,
@@ -36,6 +36,7 @@ export {
   listBrokers,
 } from './brokers/status.ts';
 export { type Connection, type ConnectOptions, connect } from './connection.ts';
+export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
 export {
   countDeadLetters,
   type DeadLetter,
@@ -103,6 +104,7 @@ export {
   consumeMessages,
 } from './messages/consuming.ts';
 export { listMessages, type MessageList, type MessageRange } from './messages/list.ts';
+export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';
 export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
 export { type SendRequest, sendMessages } from './messages/sending.ts';
 export {
@@ -155,6 +157,3 @@ export {
   type RuleRow,
   type UserRow,
 } from './users/users.ts';
-export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
-export { withMasters } from './brokers/masters.ts';
-export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';

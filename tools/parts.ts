@@ -405,6 +405,8 @@ export const inside: Readonly<Record<string, Layering>> = {
       groups: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'delayed'],
       transactions: ['connection.ts', 'admin-error.ts', 'brokers', 'topics'],
       messages: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'groups'],
+      survey: ['connection.ts', 'brokers', 'topics'],
+      findings: ['survey'],
       'dead-letters': [
         'connection.ts',
         'admin-error.ts',
@@ -416,8 +418,8 @@ export const inside: Readonly<Record<string, Layering>> = {
     },
     layers: [
       ['dead-letters'],
-      ['messages'],
-      ['groups', 'transactions'],
+      ['messages', 'findings'],
+      ['groups', 'transactions', 'survey'],
       ['topics', 'delayed', 'users'],
       ['brokers'],
       ['connection.ts', 'admin-error.ts'],

@@ -46,8 +46,9 @@ export function findMaster(
   brokers: readonly WatchedBroker[],
   members?: Members,
 ): WatchedBroker | undefined {
-  if (members !== undefined)
+  if (members !== undefined) {
     return brokers.find(({ address }) => address === members.masterAddress);
+  }
   const named = brokers.filter(({ routeId }) => routeId === 0);
   return (
     named.find(({ isInRoutes, error }) => isInRoutes && error === null) ??
@@ -118,7 +119,9 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
 
 /** Without the timer messages in which the broker notes what POP consumers hold. */
 function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | null {
-  const count = Number(info?.get('timerCongestNum')) - Number(info?.get('popTimerNotes') ?? 0);
+  const part = (key: string): number => Number(info?.get(key) ?? 0);
+  const onWheel = Number(info?.get('timerCongestNum'));
+  const count = onWheel + part('timerOffsetBehind') - part('popTimerNotes');
   return Number.isNaN(count) ? null : Math.max(0, count);
 }
 

@@ -1,18 +1,21 @@
 import { expect, test } from 'vitest';
-import { DirectAdmin, newGroupConfig } from '../../client/mod.ts';
+import { subscriptionGroupConfig, subscriptionGroupList } from '../../protocol/bodies/mod.ts';
 import { brokerRequests } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import { withCluster } from '../../test/fakes/real-cluster.ts';
 
 const BROKER = '127.0.0.1:10911';
-const LIMITS = { connectTimeoutMs: 1000, callTimeoutMs: 5000, connectionsMax: 1 };
 
 test('a cursor works once, and only eight summaries are kept or made at a time', () =>
   withCluster(1, 1, async (runtime) => {
-    await using direct = DirectAdmin.start(runtime, LIMITS);
     await using remoting = new RemotingClient(runtime);
     const names = Array.from({ length: 1600 }, (_, index) => `${'g'.repeat(250)}${index}`);
-    await direct.putGroups(BROKER, names.map(newGroupConfig), {});
+    const usual = subscriptionGroupConfig.fallback();
+    const groupConfigList = names.map((groupName) => ({ ...usual, groupName }));
+    await remoting.request(BROKER, brokerRequests.UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, {
+      header: {},
+      body: subscriptionGroupList.encode({ groupConfigList }),
+    });
     const ask = async (cursor?: string) => {
       const request = { header: { cursor } };
       return (await remoting.request(BROKER, brokerRequests.GET_BROKER_SUMMARY, request)).header;

@@ -1,16 +1,10 @@
+/** The survey of a cluster with a proxy, and of one with TLS and users. */
 import { expect, test } from 'vitest';
-import { CLIENT_TYPE } from '../../proxy/api/messages.ts';
-import type { Runtime } from '../../runtime/mod.ts';
-import * as grpc from '../../simulation/clusters/proxied-cluster.ts';
-import {
-  ADMIN,
-  ClosedCluster,
-  ENFORCED_TLS,
-  NAME_SERVER,
-} from '../../test/fakes/closed-cluster.ts';
-import { connect } from '../connection.ts';
-import { findProblems } from '../findings/problems.ts';
-import { Surveyor } from './surveyor.ts';
+import { connect, findProblems, Surveyor } from '../admin/mod.ts';
+import { CLIENT_TYPE } from '../proxy/api/messages.ts';
+import type { Runtime } from '../runtime/mod.ts';
+import * as grpc from '../simulation/clusters/proxied-cluster.ts';
+import { ADMIN, ClosedCluster, ENFORCED_TLS, NAME_SERVER } from './fakes/closed-cluster.ts';
 
 async function survey(runtime: Runtime) {
   await using connection = connect(runtime, { nameServers: [NAME_SERVER] });

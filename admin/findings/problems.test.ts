@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { NOT_YET } from '../survey/probe.ts';
 import type { GroupRow, Tables, TopicRow } from '../survey/tables.ts';
 import type { BrokerGroup, Replica, ReplicaEvent, Topology } from '../survey/topology.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
@@ -78,6 +79,7 @@ const manySilent = Array.from({ length: 40 }, (_, index) => replica(index + 2, S
 
 const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{}],
+  [{ master: { ...SILENT, error: NOT_YET } }],
   [groups({ lag: null, lagMs: null, members: null, deadLetters: null })],
   [groups({ lag: 0, lagMs: 0, members: 0, isEnabled: false })],
   [{ topology: { events: events(9, 'handedOver') } }],

@@ -1,4 +1,5 @@
 /** Problems of name servers, controllers and brokers. The thresholds are those of the alerts. */
+import { NOT_YET } from '../survey/probe.ts';
 import { findWorkingMaster } from '../survey/replica-events.ts';
 import type { Gap } from '../survey/tables.ts';
 import type { BrokerGroup, Replica, Server, Topology } from '../survey/topology.ts';
@@ -26,6 +27,7 @@ export function findServerProblems(
   ].map(([kind, facts]) => findingOf(problemTexts, kind, { type: 'cluster', name: '' }, facts));
   const hasRoutes = topology.nameServers.some(({ error }) => error === null);
   const ofGroups = topology.brokerGroups.flatMap((group) => {
+    if (isAwaited(group.replicas)) return [];
     const { brokerName } = group;
     const subject = { type: 'brokerGroup', name: brokerName } as const;
     return [
@@ -39,6 +41,7 @@ export function findServerProblems(
 }
 
 function nameServerProblems({ brokerGroups, nameServers }: Topology): Problem[] {
+  if (isAwaited(nameServers)) return [];
   const silent = silentOf(nameServers);
   if (silent.length === nameServers.length) {
     return [['noNameServer', { error: silent[0]?.error ?? 'none is configured' }]];
@@ -48,6 +51,7 @@ function nameServerProblems({ brokerGroups, nameServers }: Topology): Problem[] 
 }
 
 function controllerProblems({ controllers }: Topology): Problem[] {
+  if (isAwaited(controllers)) return [];
   const silent = silentOf(controllers);
   const problems = silent.map((facts): Problem => ['controllerDown', facts]);
   if (controllers.length === 0 || controllers.some(({ isLeader }) => isLeader)) return problems;
@@ -120,6 +124,11 @@ function electionProblems({ events, timestamp }: Topology, brokerName: string): 
   const elections = count('elected', true) + inferred + planned;
   const isFrequent = losses >= afterLosses || elections >= ofAnyKind;
   return isFrequent ? [['frequentElections', { elections, periodMs }]] : [];
+}
+
+/** Servers that were just found get a moment for their first answer before they are judged. */
+function isAwaited(servers: readonly Server[]): boolean {
+  return servers.some(({ error }) => error === NOT_YET);
 }
 
 function silentOf(servers: readonly Server[]): { address: string; error: string }[] {

@@ -10,6 +10,20 @@ import type { Members } from './watched-controllers.ts';
 /** The ends of two logs can be compared only if they were read at almost the same time. */
 const SAME_TIME_MS = 250;
 
+const UNLISTED = {
+  error: 'No name server lists it',
+  isMaster: false,
+  isInRoutes: false,
+  implementation: null,
+  state: 'no answer',
+  isInSync: null,
+  behindBytes: null,
+  ...figuresOf(undefined),
+  startTimestamp: null,
+  retentionMs: null,
+  timersWaiting: null,
+} as const;
+
 interface Roles {
   readonly mode: BrokerGroup['mode'];
   readonly master: WatchedBroker | undefined;
@@ -29,6 +43,7 @@ export function describeGroup(
   const mode = modeOf(brokers, settings, members);
   const inSync = findInSync(brokers, { mode, master }, members);
   const replicas = brokers.map((broker) => replicaOf(broker, { mode, master, inSync }));
+  replicas.push(...missingPeers(brokers));
   return {
     cluster: brokers[0]?.cluster ?? '',
     brokerName,
@@ -49,7 +64,9 @@ export function findMaster(
   if (members !== undefined) {
     return brokers.find(({ address }) => address === members.masterAddress);
   }
-  const named = brokers.filter(({ routeId }) => routeId === 0);
+  const named = brokers
+    .filter(({ routeId }) => routeId === 0)
+    .toSorted((left, right) => right.seenMs - left.seenMs);
   return (
     named.find(({ isInRoutes, error }) => isInRoutes && error === null) ??
     brokers.find(({ replication }) => replication.value?.isMaster === true) ??
@@ -96,7 +113,7 @@ function findInSync(
 
 function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
   const { address, error, isInRoutes } = broker;
-  const info = error === null ? broker.info.last : undefined;
+  const info = broker.figures;
   const figures = figuresOf(info);
   return {
     address,
@@ -111,10 +128,23 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     ...figures,
     // RocketMQ reports -1 for an empty store.
     oldestTimestamp: figures.oldestTimestamp === -1 ? null : figures.oldestTimestamp,
-    startTimestamp: error === null ? broker.startTimestamp : null,
+    startTimestamp: broker.startTimestamp,
     retentionMs: broker.settings.last?.retentionMs ?? null,
     timersWaiting: timersWaiting(info),
   };
+}
+
+/**
+ * The brokers of a DLedger group that nobody lists: RocketMQ's do not tell of each other. Only their
+ * election addresses are known, so they cannot be asked.
+ */
+function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
+  const ids = brokers.map(({ settings }) => settings.last?.dledgerId);
+  if (ids.includes(undefined)) return [];
+  const peers = [...(brokers[0]?.settings.last?.dledgerPeers ?? [])];
+  return peers
+    .filter(([id]) => !ids.includes(id))
+    .map(([id, address]) => ({ id, address, ...UNLISTED }));
 }
 
 /** Without the timer messages in which the broker notes what POP consumers hold. */
@@ -151,7 +181,7 @@ function lossesTolerated(
   const answering = replicas.filter(({ error }) => error === null);
   if (settings.mode === 'dledger') {
     // Every acknowledged message is on a majority, and the silent brokers may be among them.
-    const missing = Math.max(0, settings.dledgerSize - answering.length);
+    const missing = Math.max(0, settings.dledgerPeers.size - answering.length);
     const inSync = answering.filter(({ isInSync }) => isInSync === true).length;
     return Math.max(0, Math.max(settings.copies - missing, Math.min(settings.copies, inSync)) - 1);
   }

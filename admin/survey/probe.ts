@@ -9,6 +9,9 @@ import { type Clock, TlsError } from '../../runtime/mod.ts';
 /** A server is silent once a call has taken this long. */
 const SILENT_MS = 1500;
 
+/** The error of a server that was just found, and is not late with its first answer. */
+export const NOT_YET = 'No answer yet';
+
 export type CallError = Failure | NetworkError | RemoteRefusal | TlsError;
 
 export class Probe<T> {
@@ -38,7 +41,7 @@ export class Probe<T> {
     if (this.#failure !== undefined) return this.#failure.message;
     const isLate = this.#isRunning && this.ageMs >= SILENT_MS;
     if (isLate) return `No answer within ${SILENT_MS} ms`;
-    return this.last === undefined ? 'No answer yet' : null;
+    return this.last === undefined ? NOT_YET : null;
   }
 
   /** The response code, if the server has refused the last call. */

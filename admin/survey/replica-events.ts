@@ -25,6 +25,8 @@ interface Known {
   /** The last master that worked, and whether it still did in the last reading. */
   master: (Pick<Replica, 'address' | 'id'> & Pick<BrokerGroup, 'epoch'>) | undefined;
   hasMaster: boolean;
+  /** Whether no broker was named as the master, not even a silent one. */
+  isVacant: boolean;
   replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
 }
 
@@ -75,6 +77,7 @@ function knownOf(group: BrokerGroup, before: Known | undefined): Known {
       ? { address: master.address, id: master.id, epoch: group.epoch }
       : before?.master,
     hasMaster: master !== undefined,
+    isVacant: !group.replicas.some(({ isMaster }) => isMaster),
     replicas: new Map(replicas),
   };
 }
@@ -99,10 +102,10 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
 function isElected(
   { epoch, mode }: BrokerGroup,
   master: Replica,
-  { master: former }: Known,
+  { isVacant, master: former }: Known,
 ): boolean {
   if (mode !== 'controller' && mode !== 'dledger') return false;
-  if (former === undefined) return true;
+  if (former === undefined) return isVacant;
   if (epoch !== null && former.epoch !== null) return epoch !== former.epoch;
   return master.id !== former.id && master.address !== former.address;
 }

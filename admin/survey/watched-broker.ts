@@ -4,21 +4,27 @@
  */
 import type { ReplicasByGroup, Replication } from '../../client/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 
-const INFO_VALID_MS = 2000;
+/** For its figures, RocketMQ counts the whole timer wheel, which can take a second. */
+const INFO_VALID_MS = { gantry: 2000, java: 15_000 };
+const INFO_SHOWN_MS = 60_000;
 const SETTINGS_VALID_MS = 15_000;
-/** RocketMQ refuses the question about replication in DLedger mode, and logs it each time. */
+/**
+ * In DLedger mode RocketMQ refuses the question about replication, and logs it each time. Then the
+ * settings are read in every reading instead.
+ */
 const REFUSAL_VALID_MS = 600_000;
 
 /** The settings that the survey needs. */
 export interface GroupSettings {
   readonly mode: 'configured' | 'controller' | 'dledger';
   readonly controllers: readonly string[];
-  /** The id of this broker in its DLedger group, and the size of the group. */
+  /** The id of this broker in its DLedger group, and the election address of each id there. */
   readonly dledgerId: number | undefined;
-  readonly dledgerSize: number;
+  readonly dledgerPeers: ReadonlyMap<number, string>;
   /** Whether senders wait for all brokers that are in sync. */
   readonly waitsForAll: boolean;
   /** The brokers that must have a message before its sender is answered. */
@@ -45,9 +51,11 @@ export class WatchedBroker {
   memberId: number | undefined;
   /** When it last answered, or was named by a name server or a controller. */
   seenMs = 0;
-  #wasMaster: boolean | undefined;
+  readonly #clock: Clock;
+  #role = 'silent';
 
   constructor({ direct, inspector, runtime: { clock } }: Connection, address: string) {
+    this.#clock = clock;
     this.address = address;
     this.replication = new Probe(clock, () => inspector.replication(address));
     this.info = new Probe(clock, () => direct.runtimeInfo(address, {}));
@@ -59,7 +67,13 @@ export class WatchedBroker {
 
   /** Why it counts as silent. */
   get error(): string | null {
-    return (this.#hasReplication ? this.replication.error : null) ?? this.info.error;
+    return this.#hasReplication ? this.replication.error : this.settings.error;
+  }
+
+  /** Its description of itself, if it answers and that is recent. */
+  get figures(): ReadonlyMap<string, string> | undefined {
+    const isRecent = this.#clock.monotonicMs() - this.info.answeredMs < INFO_SHOWN_MS;
+    return this.error === null && isRecent ? this.info.last : undefined;
   }
 
   /** Only Gantry tells the number of open transactions. */
@@ -69,7 +83,7 @@ export class WatchedBroker {
   }
 
   get startTimestamp(): number | null {
-    return Number(this.info.last?.get('bootTimestamp')) || null;
+    return Number(this.figures?.get('bootTimestamp')) || null;
   }
 
   /** The end of its log, and when it told it. */
@@ -82,16 +96,17 @@ export class WatchedBroker {
   }
 
   explore(ask: Ask): void {
-    // A broker that has another role, or is back from a silence, has other figures too.
-    const isMaster = this.replication.value?.isMaster;
-    if (isMaster !== this.#wasMaster && this.info.last !== undefined) {
-      this.info.expire();
-      this.settings.expire();
-    }
-    this.#wasMaster = isMaster;
     ask(this.replication, this.#hasReplication ? 0 : REFUSAL_VALID_MS);
-    if (this.#hasReplication && isMaster === undefined) return;
-    ask(this.info, this.#hasReplication ? INFO_VALID_MS : 0);
+    if (!this.#hasReplication) ask(this.settings);
+    // A broker that has another role, or is back from a silence, has other figures too.
+    const role = this.error === null ? `master: ${this.replication.value?.isMaster}` : 'silent';
+    if (role !== this.#role) {
+      this.info.expire();
+      if (this.#hasReplication) this.settings.expire();
+    }
+    this.#role = role;
+    if (role === 'silent') return;
+    ask(this.info, INFO_VALID_MS[this.implementation ?? 'gantry']);
     ask(this.settings, SETTINGS_VALID_MS);
   }
 
@@ -105,12 +120,12 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   const count = (name: string): number => Number(all.get(name)) || 1;
   const list = (name: string): string[] => all.get(name)?.match(/[^;\s]+/g) ?? [];
   const mode = modeOf(isOn);
-  const dledgerSize = list('dLegerPeers').length;
+  const dledgerPeers = peersOf(all.get('dLegerPeers'));
   const ownNumber = /\d+$/.exec(all.get('dLegerSelfId') ?? '')?.[0];
   const hours = Number(all.get('fileReservedTime'));
   const configured = all.get('brokerRole') === 'SYNC_MASTER' ? count('inSyncReplicas') : 1;
   const isElastic = isOn('enableAutoInSyncReplicas') && isOn('enableSlaveActingMaster');
-  const majority = Math.floor(dledgerSize / 2) + 1;
+  const majority = Math.floor(dledgerPeers.size / 2) + 1;
   const least = count('minInSyncReplicas');
   const [copies, inSyncMin] = {
     configured: [configured, isElastic ? Math.min(least, configured) : configured] as const,
@@ -121,13 +136,19 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
     mode,
     controllers: mode === 'controller' ? list('controllerAddr') : [],
     dledgerId: mode === 'dledger' && ownNumber !== undefined ? Number(ownNumber) + 1 : undefined,
-    dledgerSize,
+    dledgerPeers,
     waitsForAll: mode === 'controller' && isOn('allAckInSyncStateSet'),
     copies,
     inSyncMin,
     mayWrite: (Number(all.get('brokerPermission') ?? PERMISSION.write) & PERMISSION.write) !== 0,
     retentionMs: Number.isNaN(hours) ? null : hours * 3_600_000,
   };
+}
+
+/** `n0-host:port` has the id 1. */
+function peersOf(text = ''): Map<number, string> {
+  const peers = text.matchAll(/(\d+)-([^;]+)/g);
+  return new Map(Array.from(peers, ([, id, address = '']) => [Number(id) + 1, address]));
 }
 
 function modeOf(isOn: (name: string) => boolean): GroupSettings['mode'] {

@@ -7,6 +7,7 @@ import { formatAddress } from '../runtime/mod.ts';
 import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
+import { popStateHandlers } from './admin/pop-state-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
 import { resetHandlers } from './admin/reset-handlers.ts';
 import { rocksDbHandlers } from './admin/rocksdb-handlers.ts';
@@ -185,7 +186,7 @@ function tableAdminHandlers(parts: BrokerParts): BrokerHandlers {
       producers,
       offsets,
       address: formatAddress(parts.address),
-      wallMs: () => clock.wallMs(),
+      clock,
       forgetGroup: (group, withOffsets) => forgetGroup(parts, group, withOffsets),
     }),
   };
@@ -212,6 +213,7 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
       statistics,
       delivered: parts.delivered,
     }),
+    ...popStateHandlers({ pop, statistics }),
     ...statsHandlers({
       config,
       topics,

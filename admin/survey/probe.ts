@@ -9,6 +9,9 @@ import { type Clock, TlsError } from '../../runtime/mod.ts';
 /** A server is silent once a call has taken this long. */
 const SILENT_MS = 1500;
 
+/** The error of a server that was just found, and is not late with its first answer. */
+export const NOT_YET = 'No answer yet';
+
 export type CallError = Failure | NetworkError | RemoteRefusal | TlsError;
 
 export class Probe<T> {
@@ -16,7 +19,8 @@ export class Probe<T> {
   readonly #ask: () => Promise<T>;
   #beganMs = Number.NEGATIVE_INFINITY;
   #isRunning = false;
-  #isStale = false;
+  /** Set by `expire`. */
+  isStale = false;
   #failure: CallError | undefined;
   /** The last answer, however old it is. */
   last: T | undefined;
@@ -37,7 +41,7 @@ export class Probe<T> {
     if (this.#failure !== undefined) return this.#failure.message;
     const isLate = this.#isRunning && this.ageMs >= SILENT_MS;
     if (isLate) return `No answer within ${SILENT_MS} ms`;
-    return this.last === undefined ? 'No answer yet' : null;
+    return this.last === undefined ? NOT_YET : null;
   }
 
   /** The response code, if the server has refused the last call. */
@@ -52,20 +56,20 @@ export class Probe<T> {
 
   /** Makes the next `refresh` ask, however recent the answer is. */
   expire(): void {
-    this.#isStale = true;
+    this.isStale = true;
   }
 
   /** Begins a call, unless one is under way or the last answer is younger than `validMs`. */
   refresh(validMs: number): Promise<void> | undefined {
     const isUnreachable = this.#failure !== undefined && this.refusalCode === undefined;
-    const isDue = this.#isStale || isUnreachable || this.ageMs >= validMs;
+    const isDue = this.isStale || isUnreachable || this.ageMs >= validMs;
     return isDue && !this.#isRunning ? this.#call() : undefined;
   }
 
   async #call(): Promise<void> {
     this.#beganMs = this.#clock.monotonicMs();
     this.#isRunning = true;
-    this.#isStale = false;
+    this.isStale = false;
     try {
       this.last = await this.#ask();
       this.answeredMs = this.#clock.monotonicMs();
@@ -90,7 +94,8 @@ export function requireCallError(error: unknown): CallError {
 
 /**
  * One reading. `explore` asks the probes that it wants; it runs again after answers, because they may
- * name more servers. Each probe is asked once. Calls of earlier readings are not waited for.
+ * name more servers. Each probe is asked once, unless it expires. Calls of earlier readings are not
+ * waited for.
  */
 export async function askAround(
   clock: Clock,
@@ -101,7 +106,7 @@ export async function askAround(
   const asked = new Set<Probe<unknown>>();
   const calls = new Set<Promise<unknown>>();
   const ask: Ask = (probe, validMs = 0) => {
-    const call = asked.has(probe) ? undefined : probe.refresh(validMs);
+    const call = asked.has(probe) && !probe.isStale ? undefined : probe.refresh(validMs);
     if (call === undefined) return;
     asked.add(probe);
     const running: Promise<unknown> = call.then(() => calls.delete(running));

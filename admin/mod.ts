@@ -60,6 +60,8 @@ export {
   listDelayed,
 } from './delayed/delayed-messages.ts';
 export { applyRecall, previewRecall, type RecallPreview } from './delayed/recall.ts';
+export { type ProblemKind, problemTexts } from './findings/problem-texts.ts';
+export { findProblems, type Survey } from './findings/problems.ts';
 export {
   applyGroupDeletion,
   createGroup,
@@ -126,6 +128,7 @@ export {
   type ProducerSummary,
   type RecentSender,
 } from './producers/list.ts';
+export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export {
   applyTopicDeletion,
   createTopic,

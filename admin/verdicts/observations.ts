@@ -9,7 +9,7 @@ import {
   showQueue,
 } from '../../client/mod.ts';
 import { splitTagExpression } from '../../protocol/mod.ts';
-import type { Gap } from '../groups/answering-masters.ts';
+import type { Gap } from '../survey/tables.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
 

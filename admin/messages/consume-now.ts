@@ -1,6 +1,6 @@
 /**
  * Hands a stored message to one member of a group and waits for its handler. No offset moves, and a
- * failure causes no retry. Only push consumers can do this: others have no handler to call.
+ * failure causes no retry. Only the push consumers of RocketMQ's clients serve this request.
  */
 import type { DirectConsumption, ReceivedMessage } from '../../client/mod.ts';
 import { requireGroupName } from '../../protocol/mod.ts';

@@ -7,10 +7,10 @@ import {
 } from '../../client/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
 import type { Connection } from '../connection.ts';
-import type { Gap } from '../survey/tables.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import { sumLag } from '../groups/lag.ts';
 import type { MemberReport, MembersQuery } from '../groups/members.ts';
+import type { Gap } from '../survey/tables.ts';
 import { flowOf } from './flow-rules.ts';
 import { judgeGroup } from './judge.ts';
 import {

@@ -21,6 +21,8 @@ const SAMPLES_MAX = 5;
 const UNEVEN = { ratio: 0.8, lag: 100 };
 /** Rates count as different if one is this many times the other. */
 const RATE_MARGIN = 1.05;
+/** Messages still arrive if the newest is no older than this. */
+const ARRIVING_MS = 10_000;
 /** The part of the retention after which a waiting message is in danger. */
 const EXPIRING_RATIO = 0.75;
 
@@ -70,7 +72,8 @@ export function findUnevenLag(evidence: Evidence): Cause[] {
     };
     const ownerOf = (queue: ObservedQueue) => holdersOf(queue)[0]?.clientId;
     if (gaps.length > 0) return [];
-    const hot = open.find((it) => (ownerOf(it) || it.pop?.isOrdered) && standsOut([it]));
+    const isOrdered = popsInOrder(evidence, all);
+    const hot = open.find((it) => (it.pop === null ? ownerOf(it) : isOrdered) && standsOut([it]));
     if (hot !== undefined) {
       const members = holdersOf(hot).map(({ clientId }) => clientId);
       return [{ kind: 'hotQueue', facts: factsOf([hot]), queues: [hot], members }];
@@ -100,7 +103,7 @@ export function compareRates(evidence: Evidence): Cause[] {
       return { kind: 'behind', facts, queues };
     }
     const members = evidence.members.filter((member) => findSubscription(member, topic));
-    const isShared = all.some(({ pop }) => pop?.isOrdered === false);
+    const isShared = all.some(({ pop }) => pop !== null) && !popsInOrder(evidence, all);
     const membersNeeded = Math.ceil((members.length * inPerSecond) / outPerSecond);
     return {
       kind: !isShared && members.length >= all.length ? 'tooFewQueues' : 'tooFewMembers',
@@ -155,9 +158,21 @@ function topicsBehind({ open, queues }: Evidence) {
     .map(([topic, own]) => ({ topic, open: own, all: byTopic.get(topic) ?? own }));
 }
 
-/** With a filter, fewer messages go out than come in even if the group keeps up. */
+/** A queue has no lock between two pops, so the setting of the group counts too. */
+function popsInOrder({ brokers }: Evidence, queues: readonly ObservedQueue[]): boolean {
+  return (
+    brokers.some(({ settings }) => settings?.order) || queues.some(({ pop }) => pop?.isOrdered)
+  );
+}
+
+/**
+ * With a filter, fewer messages go out than come in even if the group keeps up. After a burst, the
+ * rate stays high for a minute although nothing arrives.
+ */
 function isOverloaded(evidence: Evidence, topic: string, queues: readonly ObservedQueue[]) {
-  const { holdersOf, members } = evidence;
+  const { brokers, holdersOf, members, timestamp } = evidence;
+  const own = brokers.flatMap(({ topics }) => topics).filter((it) => it.topic === topic);
+  if (own.every((it) => timestamp - it.lastStoreTimestamp > ARRIVING_MS)) return false;
   if (isFiltered(members, topic) || hasNewMember(evidence, BEHIND_MS)) return false;
   if (members.some(({ state }) => state === null) || isRetryTopic(topic)) return false;
   if (queues.some(({ pop }) => pop !== null)) return members.length > 0;

@@ -11,6 +11,7 @@ import { holdersByQueue, type Observations } from './observations.ts';
 import {
   findBans,
   findDifferentSubscriptions,
+  findDuplicateIds,
   findNoMembers,
   findSharedQueues,
   findSilentMembers,
@@ -31,6 +32,7 @@ const RULES: readonly Rule[] = [
   findNoMembers,
   findDifferentSubscriptions,
   findSilentMembers,
+  findDuplicateIds,
   findUnownedQueues,
   findSharedQueues,
   findBlockedOrder,

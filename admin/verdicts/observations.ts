@@ -9,9 +9,9 @@ import {
   showQueue,
 } from '../../client/mod.ts';
 import { splitTagExpression } from '../../protocol/mod.ts';
-import type { Gap } from '../survey/tables.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
+import type { Gap } from '../survey/tables.ts';
 
 /**
  * A group is behind in a queue whose oldest message has waited this long. Healthy consumers need up
@@ -50,6 +50,8 @@ export interface ObservedBroker {
 export interface ObservedTopic {
   readonly topic: string;
   readonly isReadable: boolean;
+  /** 0 if it has no message. */
+  readonly lastStoreTimestamp: number;
   readonly inPerSecond: number;
   /** What the group fetches, which includes what its members have not finished yet. */
   readonly outPerSecond: number;

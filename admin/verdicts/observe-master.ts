@@ -17,6 +17,7 @@ import { isBehind, type ObservedBroker, type ObservedQueue } from './observation
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 const SAMPLES_PER_QUEUE = 3;
+const UNKNOWN_LIMITS = { isReadable: null, retentionMs: null };
 
 export interface GroupAtMaster {
   readonly connection: Connection;
@@ -50,7 +51,7 @@ export async function observeMaster(
   ]);
   const started = Map.groupBy(progress.queues, ({ topic }) => topic);
   const subscribed = members?.subscriptions.map(({ topic }) => topic) ?? [];
-  const names = new Set([...started.keys(), ...subscribed, ...(pop?.queues ?? []).map(topicOf)]);
+  const names = new Set([...started.keys(), ...subscribed]);
   const [deadLetters = [], ...found] = await Promise.all([
     connection.direct.findTopicStatus(master.address, deadLetterTopic(group), {}),
     ...Array.from(names, (topic) => observeTopic(at, topic, started.get(topic), pop)),
@@ -77,12 +78,6 @@ export async function observeMaster(
     queues: all.filter(isStarted),
     unstarted: all.filter((queue) => !isStarted(queue) && subscribed.includes(queue.topic)),
   };
-}
-
-const UNKNOWN_LIMITS = { isReadable: null, retentionMs: null };
-
-function topicOf({ topic }: { readonly topic: string }): string {
-  return topic;
 }
 
 /** Undefined if the master does not have the topic. */
@@ -117,7 +112,8 @@ async function observeTopic(
   const isReadable = (config.perm & PERMISSION.read) !== 0;
   // A broker has no statistic for what it has never counted.
   const rates = { inPerSecond: put?.perSecond ?? 0, outPerSecond: got?.perSecond ?? 0 };
-  return { topic: { topic, isReadable, ...rates }, queues, statuses };
+  const lastStoreTimestamp = Math.max(0, ...statuses.map((it) => it.lastUpdateTimestamp));
+  return { topic: { topic, isReadable, lastStoreTimestamp, ...rates }, queues, statuses };
 }
 
 function byQueueId<T extends { readonly queueId: number }>(all: readonly T[]): Map<number, T> {

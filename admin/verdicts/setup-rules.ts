@@ -9,6 +9,7 @@ import {
   isBehind,
   type ObservedBroker,
   type ObservedMember,
+  type ObservedQueue,
 } from './observations.ts';
 import type { VerdictKind } from './texts.ts';
 import { type Cause, type Evidence, lagFacts } from './verdict.ts';
@@ -97,23 +98,20 @@ export function findSilentMembers({ holdersOf, members, open }: Evidence): Cause
   return [{ kind: 'memberSilent', facts, queues, members: silent.map((it) => it.clientId) }];
 }
 
-/** Only push members report all their queues. After a start, they need time to share them. */
+/** Members with one id compute the same share. Only one of them is asked for its queues. */
+export function findDuplicateIds(evidence: Evidence): Cause[] {
+  const members = evidence.members
+    .filter(({ isDuplicate, state }) => isDuplicate && state?.mode !== 'pop')
+    .map(({ clientId }) => clientId);
+  const [member] = members;
+  if (member === undefined || evidence.messageModel === 'BROADCASTING') return [];
+  return [{ kind: 'duplicateClientId', facts: { member }, queues: unownedOf(evidence), members }];
+}
+
 export function findUnownedQueues(evidence: Evidence): Cause[] {
-  const { holdersOf, members, open } = evidence;
-  const isReported = members.every(({ state }) => state?.mode === 'push');
-  if (!isReported || hasNewMember(evidence, BEHIND_MS)) return [];
-  const queues = open.filter(
-    (queue) =>
-      isBehind(queue) &&
-      members.some((member) => findSubscription(member, queue.topic)) &&
-      holdersOf(queue).length === 0 &&
-      queue.recheck?.holders.length === 0,
-  );
+  const queues = unownedOf(evidence);
   if (queues.length === 0) return [];
-  const facts = { ...lagFacts(queues), queues: queues.length };
-  const member = members.find(({ isDuplicate }) => isDuplicate)?.clientId;
-  if (member === undefined) return [{ kind: 'queueUnowned', facts, queues }];
-  return [{ kind: 'duplicateClientId', facts: { ...facts, member }, queues, members: [member] }];
+  return [{ kind: 'queueUnowned', facts: { ...lagFacts(queues), queues: queues.length }, queues }];
 }
 
 export function findSharedQueues(evidence: Evidence): Cause[] {
@@ -122,11 +120,26 @@ export function findSharedQueues(evidence: Evidence): Cause[] {
   const queues = open.filter(
     (queue) => holdersOf(queue).length > 1 && (queue.recheck?.holders.length ?? 0) > 1,
   );
-  if (queues[0] === undefined) return [];
+  const example = queues.find(({ topic }) => !isRetryTopic(topic)) ?? queues[0];
+  if (example === undefined) return [];
   const members = [...new Set(queues.flatMap(holdersOf).map(({ clientId }) => clientId))];
-  const [member = '', otherMember = ''] = holdersOf(queues[0]).map(({ clientId }) => clientId);
-  const facts = { member, otherMember, queue: showQueue(queues[0]), queues: queues.length };
+  const [member = '', otherMember = ''] = holdersOf(example).map(({ clientId }) => clientId);
+  const facts = { member, otherMember, queue: showQueue(example), queues: queues.length };
   return [{ kind: 'queueShared', facts, queues, members }];
+}
+
+/** Only push members report all their queues. After a start, they need time to share them. */
+function unownedOf(evidence: Evidence): ObservedQueue[] {
+  const { holdersOf, members, open } = evidence;
+  const isReported = members.every(({ state }) => state?.mode === 'push');
+  if (!isReported || hasNewMember(evidence, BEHIND_MS)) return [];
+  return open.filter(
+    (queue) =>
+      isBehind(queue) &&
+      members.some((member) => findSubscription(member, queue.topic)) &&
+      holdersOf(queue).length === 0 &&
+      queue.recheck?.holders.length === 0,
+  );
 }
 
 function topicsOf({ state }: ObservedMember): string[] {

@@ -53,19 +53,12 @@ export const verdictTexts = {
     advice:
       'Its process may be paused, out of memory or cut off from the network. Restart it: the other members take its queues when its connection closes.',
   },
-  duplicateClientId: {
-    severity: 'critical',
-    summary:
-      'Several members have the client id {member}, so they take the same queues and leave others unread. Messages waiting there: {lag}.',
-    advice:
-      'Give each process its own instance name. Equal ids are common in containers that use the network of their host.',
-  },
   queueUnowned: {
     severity: 'critical',
     summary:
       'No member consumes {queues} of the queues, such as {queue}. Messages waiting there: {lag}, the oldest for {lagMs}.',
     advice:
-      'Members share the queues anew every 20 s. If this stays, check that all use the same allocation strategy and the same name servers, and can reach that broker.',
+      'Members share the queues anew every 20 s. If this stays, check that none is paused, that all use the same allocation strategy and the same name servers, and that they can reach that broker.',
   },
   memberHangs: {
     severity: 'critical',
@@ -114,6 +107,13 @@ export const verdictTexts = {
       'Unread messages may be deleted in {leftMs}: the oldest in {queue} has waited for {lagMs}, and its broker keeps messages for {retentionMs}.',
     advice:
       'Raise fileReservedTime of the broker now, if its disk has room. Then make the group catch up.',
+  },
+  duplicateClientId: {
+    severity: 'warning',
+    summary:
+      'Several connections have the client id {member}. If they belong to different processes, these take the same queues: messages are handled twice, and other queues may stay unread.',
+    advice:
+      'Give each process its own instance name. Equal ids are common in containers that use the network of their host. If the member has only reconnected, this ends within two minutes.',
   },
   queueShared: {
     severity: 'warning',

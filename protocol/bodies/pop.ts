@@ -118,7 +118,7 @@ const popQueueState = body({
   oldest: maybe(oldestInFlight),
   /** Age of the oldest message that is in flight or not yet popped; 0 if there is none. */
   lagMs: whole,
-  /** Whether the last pop was ordered. */
+  /** Whether the messages in flight were popped in order. */
   isOrdered: bool,
   /** Whether an order lock keeps the group from popping now. */
   isLocked: bool,

@@ -182,7 +182,7 @@ export const groupRequests = {
   },
   GET_POP_STATE: {
     code: 52_020,
-    doc: 'What a POP group has in flight in each queue, and which queues an order lock blocks; or the stage of one message.',
+    doc: 'What a POP group has in flight and locked in each queue, or whether it has passed one message.',
     servedBy,
     actions: ['get'],
     request: header({

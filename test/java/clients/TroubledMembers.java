@@ -45,10 +45,13 @@ public final class TroubledMembers {
                   : ConsumeOrderlyStatus.SUCCESS;
       consumer.registerMessageListener(listener);
     } else {
-      MessageListenerConcurrently listener = (messages, context) -> consume(habit, messages.get(0));
+      MessageListenerConcurrently listener =
+          (messages, context) -> {
+            if (habit.equals("pauses")) consumer.suspend();
+            return consume(habit, messages.get(0));
+          };
       consumer.registerMessageListener(listener);
     }
-    if (habit.equals("paused")) consumer.suspend();
     consumer.start();
     if (traces) sendTraced(nameServer, topic);
   }

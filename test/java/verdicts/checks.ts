@@ -2,7 +2,7 @@
 import { expect } from 'vitest';
 import * as admin from '../../../admin/mod.ts';
 import type { Planted } from './plant.ts';
-import { topicOf } from './situations.ts';
+import { situations, topicOf } from './situations.ts';
 
 const RIPE_MS_MAX = 100_000;
 /** While a fault ripens, its group may be called behind, but nothing else. */
@@ -17,7 +17,7 @@ export async function expectVerdicts(
   const readKinds = async () => {
     const all = Array.from(expected, async ([group, kinds]) => {
       const { verdicts } = await admin.diagnoseGroup(connection, group);
-      const allowed = kinds.length === 0 ? [] : [...kinds, ...VAGUE];
+      const allowed = kinds.length === 0 ? [] : [...kinds, ...VAGUE, situations[group]?.before];
       for (const { kind, summary, advice } of verdicts) {
         if (!allowed.includes(kind) || /\{\w+\}/.test(summary + advice))
           wrong.add(`${group}: ${summary}`);
@@ -29,7 +29,7 @@ export async function expectVerdicts(
   };
   const shown = new Map();
   try {
-    await expect.poll(readKinds, { timeout: RIPE_MS_MAX, interval: 4000 }).toEqual(expected);
+    await expect.poll(readKinds, { timeout: RIPE_MS_MAX, interval: 3000 }).toEqual(expected);
   } finally {
     console.log([...shown.values()].join('\n'));
   }

@@ -26,7 +26,7 @@ export interface Place {
 }
 
 export interface Planted extends AsyncDisposable {
-  /** The kinds of verdicts by group. They hold from 75 s after the start, for ten minutes. */
+  /** The kinds of verdicts by group. They hold from 75 s after the start, for five minutes. */
   readonly expected: ReadonlyMap<string, readonly VerdictKind[]>;
 }
 

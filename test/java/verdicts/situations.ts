@@ -9,7 +9,7 @@ export type Habit =
   | 'fails'
   /** The others are for Java members only. */
   | 'traces'
-  | 'paused'
+  | 'pauses'
   | 'failsInOrder'
   | 'takesFirst'
   | 'takesAll';
@@ -24,6 +24,8 @@ export interface Member {
 export interface Situation {
   /** All verdicts, in their order. */
   readonly kinds: readonly VerdictKind[];
+  /** A true but less exact verdict that it may get before. */
+  readonly before?: VerdictKind;
   readonly members: readonly Member[];
   readonly isGrpc?: true;
   /** 4 if absent. */
@@ -65,8 +67,13 @@ export const situations: Readonly<Record<string, Situation>> = {
   customs: { kinds: ['memberHangs'], members: [hangs], backlog: [10] },
   delivery: { kinds: ['messageHoldsOffset'], members: [works], ...poisoned },
   discounts: { kinds: ['messageHoldsOffset'], members: [onlyA], ...poisoned },
-  invoices: { kinds: ['orderBlocked'], members: [{ habit: 'failsInOrder' }], ...poisoned },
-  labels: { kinds: ['membersIdle'], members: [{ habit: 'paused' }], backlog: [10] },
+  invoices: {
+    kinds: ['orderBlocked'],
+    before: 'handlerFails',
+    members: [{ habit: 'failsInOrder' }],
+    ...poisoned,
+  },
+  labels: { kinds: ['membersIdle'], members: [{ habit: 'pauses' }], backlog: [200] },
   loyalty: { kinds: ['handlerFails'], members: [fails], perSecond: 1 },
   mail: { kinds: ['hotQueue'], members: [slow], backlog: [3000, 0] },
   packing: { kinds: ['slowMember'], members: [works, slow], backlog: [900] },
@@ -94,7 +101,13 @@ export const situations: Readonly<Record<string, Situation>> = {
     setting: 'disabled',
   },
   search: { isGrpc, kinds: ['subscriptionsDiffer'], members: [onlyA, onlyB], perSecond: 2 },
-  shipping: { isGrpc, kinds: ['popMembersHang'], members: [hangs], backlog: [10] },
+  shipping: {
+    isGrpc,
+    kinds: ['popMembersHang'],
+    before: 'messageUnacknowledged',
+    members: [hangs],
+    backlog: [10],
+  },
   stock: { isGrpc, kinds: ['messageUnacknowledged'], members: [works], ...poisoned },
   taxes: { isGrpc, kinds: ['orderLocked'], members: [works], ...poisoned, setting: 'ordered' },
   tracking: { isGrpc, kinds: ['handlerFails'], members: [fails], perSecond: 1 },

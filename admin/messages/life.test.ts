@@ -1,0 +1,131 @@
+import { expect, test } from 'vitest';
+import {
+  Consumer,
+  newGroupConfig,
+  type ReceivedMessage,
+  TransactionProducer,
+} from '../../client/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
+import { assert, sleep } from '../../runtime/mod.ts';
+import { PopClient } from '../../simulation/mod.ts';
+import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
+import * as admin from '../mod.ts';
+
+const BROKER = '127.0.0.1:10911';
+
+interface World {
+  readonly it: AdminWorld;
+  readonly connection: admin.Connection;
+  /** The first message of a topic. */
+  readonly first: (topic: string) => Promise<ReceivedMessage>;
+  /** The steps in short, with `?` for those that are inferred. */
+  readonly story: (message: ReceivedMessage) => Promise<string>;
+}
+
+function withTopic(body: (world: World) => Promise<void>): Promise<void> {
+  const run = async (it: AdminWorld): Promise<void> => {
+    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+    await it.createTopic('my_T');
+    const first = async (topic: string): Promise<ReceivedMessage> => {
+      const [message] = await it.stored(topic);
+      assert(message !== undefined, `a message in ${topic}`);
+      return message;
+    };
+    const story = async (message: ReceivedMessage): Promise<string> => {
+      const { steps } = await admin.readMessageLife(connection, message);
+      return steps
+        .map((one) => `${one.kind}${one.attempt ?? ''}${one.isRecorded ? '' : '?'}`)
+        .join(' ');
+    };
+    await body({ it, connection, first, story });
+  };
+  return withAdminWorld(1, run, 1);
+}
+
+test('a message, its retry and its dead letter have the same life', () =>
+  withTopic(async ({ it, connection, first, story }) => {
+    await it.send('my_T', ['a']);
+    const consumer = await Consumer.start(it.runtime, {
+      ...{ nameServers: NAME_SERVER, group: 'g', subscriptions: { my_T: '*' }, startFrom: 'first' },
+      onMessage: () => Promise.reject(new Error('no')),
+    });
+    await sleep(it.runtime.clock, 2000);
+    await consumer.close();
+    expect(await story(await first('my_T'))).toBe('born stored failed1 waiting?');
+    await sleep(it.runtime.clock, 10_000);
+    await it.giveUp('g', await first('%RETRY%g'));
+    const preview = await admin.previewResend(connection, 'g', {});
+    for await (const { topic } of admin.applyResend(connection, preview))
+      expect(topic).toBe('my_T');
+    for (const topic of ['my_T', '%RETRY%g', '%DLQ%g']) {
+      expect(await story(await first(topic))).toBe(
+        'born stored failed1 retried2 failed2 deadLetter resent',
+      );
+    }
+  }));
+
+test('a popped message is not passed until it or its retry is acknowledged', () =>
+  withTopic(async ({ it, first, story }) => {
+    await using remoting = new RemotingClient(it.runtime, { callTimeoutMs: 5000 });
+    const usual = { consumerGroup: 'my_g', topic: 'my_T' };
+    const popClient = new PopClient((request) => remoting.call(BROKER, request), usual);
+    await it.send('my_T', ['a']);
+    await popClient.pop();
+    await sleep(it.runtime.clock, 7000);
+    expect(await story(await first('my_T'))).toBe('born stored received waiting?');
+    await sleep(it.runtime.clock, 5000);
+    const again = await popClient.pop();
+    const retry = await first('%RETRY%my_g_my_T');
+    expect(await story(retry)).toBe('born stored received1 failed1? retried2 waiting?');
+    await popClient.ackAll(again);
+    expect(await story(retry)).toBe('born stored received1 failed1? retried2 passed?');
+  }));
+
+test('a timed message waits, and is stored when it is due', () =>
+  withTopic(async ({ it, connection, first, story }) => {
+    await it.sendLater('my_T', 'later', 20);
+    expect(await story(await first('rmq_sys_wheel_timer'))).toBe('born delayed waiting?');
+    await sleep(it.runtime.clock, 22_000);
+    const { steps, hasTrace } = await admin.readMessageLife(connection, await first('my_T'));
+    expect(steps.map(({ kind }) => kind)).toEqual(['born', 'delayed', 'stored']);
+    expect(steps[1]?.durationMs).toBeCloseTo(20_000, -4);
+    expect(hasTrace).toBe(false);
+  }));
+
+test('a half message is open, committed or rolled back', () =>
+  withTopic(async ({ it, story }) => {
+    const options = {
+      nameServers: NAME_SERVER,
+      group: 'payers',
+      topics: ['my_T'],
+      checker: () => 'unknown' as const,
+    };
+    await using producer = await TransactionProducer.start(it.runtime, options);
+    for (const decision of ['unknown', 'commit', 'rollback'] as const) {
+      await producer.send({ topic: 'my_T', body: decision }, () => decision);
+    }
+    await sleep(it.runtime.clock, 4000);
+    expect(await Promise.all((await it.stored('RMQ_SYS_TRANS_HALF_TOPIC')).map(story))).toEqual([
+      'born prepared waiting?',
+      'born prepared committed stored',
+      'born prepared rolledBack?',
+    ]);
+  }));
+
+test('of very many groups some are left out, but never that of the given dead letter', () =>
+  withTopic(async ({ it, connection, first }) => {
+    await it.send('my_T', ['a']);
+    const names = [...Array.from({ length: 104 }, (_, at) => `g${at}`), 'z'];
+    await connection.direct.putGroups(BROKER, names.map(newGroupConfig), {});
+    const begin = (group: string) =>
+      connection.direct.beginAt(BROKER, { group, topic: 'my_T', queueId: 0 }, { offset: 0 });
+    await Promise.all(names.map(begin));
+    await it.giveUp('z', await first('my_T'));
+    const { groups, groupsOmitted } = await admin.readMessageLife(
+      connection,
+      await first('%DLQ%z'),
+    );
+    expect([groups.length, groupsOmitted]).toEqual([100, 5]);
+    expect(groups[0]).toMatchObject({ group: 'z', delivery: { state: 'dead letter' } });
+  }));

@@ -202,7 +202,6 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
     ...resetHandlers({ config, topics, groups, offsets, store, pop }),
     ...relayHandlers({ config, consumers, groups, topics, store }),
     ...coldReadHandlers({ config, groups, coldReads: parts.pulling.coldReads }),
-    ...popStateHandlers({ pop, statistics }),
     ...summaryHandlers({
       clock: runtime.clock,
       topics,
@@ -214,6 +213,7 @@ function progressAdminHandlers(parts: BrokerParts): BrokerHandlers {
       statistics,
       delivered: parts.delivered,
     }),
+    ...popStateHandlers({ pop, statistics }),
     ...statsHandlers({
       config,
       topics,

@@ -51,6 +51,10 @@ test('the state of a member in Java is understood', () => {
   const answer = `{"jstack":"main","mqPopTable":{},"mqTable":{{"brokerName":"a","queueId":1,"topic":"T"}:{"cachedMsgCount":2,"commitOffset":5,"droped":false,"lastConsumeTimestamp":17,"lastPullTimestamp":18,"locked":true}},"properties":{"PROP_CONSUMEORDERLY":"true","PROP_CONSUMER_START_TIMESTAMP":"9"},"statusTable":{"T":{"consumeFailedMsgs":3,"consumeFailedTPS":0.5,"consumeOKTPS":1.5,"consumeRT":7.0,"pullRT":0.0,"pullTPS":0.0}},"subscriptionSet":[],"userConsumerInfo":{}}`;
   expect(memberState(consumerRunningInfo.decode(Buffer.from(answer)))).toEqual({
     startTimestamp: 9,
+    subscriptions: [],
+    protocol: 'remoting',
+    mode: 'push',
+    isOrdered: true,
     queues: [
       {
         topic: 'T',
@@ -58,6 +62,9 @@ test('the state of a member in Java is understood', () => {
         queueId: 1,
         unfinished: 2,
         lastConsumeTimestamp: 17,
+        firstOffset: 5,
+        inOrderedHandler: 0,
+        isDropped: false,
       },
     ],
     work: [{ topic: 'T', consumedPerSecond: 1.5, failedPerSecond: 0.5, failed: 3, handlerMs: 7 }],

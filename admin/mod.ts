@@ -120,6 +120,7 @@ export {
   traceMessage,
   traceSteps,
 } from './messages/trace.ts';
+export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export { type MessageTrack, trackMessage } from './messages/tracking.ts';
 export {
   listProducers,
@@ -128,7 +129,6 @@ export {
   type ProducerSummary,
   type RecentSender,
 } from './producers/list.ts';
-export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export {
   applyTopicDeletion,
   createTopic,
@@ -170,6 +170,9 @@ export {
   type RuleRow,
   type UserRow,
 } from './users/users.ts';
+export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
+export { withMasters } from './brokers/masters.ts';
+export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';
 export {
   type DiagnosedMember,
   type DiagnosedQueue,
@@ -179,3 +182,6 @@ export {
 } from './verdicts/diagnosis.ts';
 export { type VerdictKind, verdictTexts } from './verdicts/texts.ts';
 export type { Verdict } from './verdicts/verdict.ts';
+export { type Facts, type Finding, type FindingRow, findingOf } from './findings/finding.ts';
+export type { Gap, GroupRow, Tables, TopicRow } from './survey/tables.ts';
+export type { Topology } from './survey/topology.ts';

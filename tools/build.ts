@@ -20,6 +20,9 @@ import { root } from './tree.ts';
  */
 const accidental = ['supports-color'];
 
+/** Fastify loads these for schemas and for its own tests. The dashboard uses neither. */
+const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'];
+
 const olderNode = join(root, 'tools/older-node.ts');
 
 /**
@@ -38,7 +41,7 @@ export async function build(folder: string, more: readonly Shipped[] = []): Prom
       'broker-thread': 'cli/container/broker-thread.ts',
     },
     platform: 'node',
-    external: [...namesBeside(), ...accidental],
+    external: [...namesBeside(), ...accidental, ...unused],
     transform: {
       target: 'node20',
       inject: {

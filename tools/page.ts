@@ -14,7 +14,7 @@ export async function buildPage(folder: string): Promise<RolldownOutput['output'
     cwd: root,
     input: { page: join(SOURCES, 'main.tsx') },
     platform: 'browser',
-    transform: { target: 'es2022', jsx: { runtime: 'automatic', importSource: 'preact' } },
+    transform: { target: 'es2022' },
   });
   const { output } = await bundle.write({ dir: folder, format: 'esm', minify: true });
   const styles = STYLES.map((name) => readFileSync(join(SOURCES, `styles/${name}.css`), 'utf8'));

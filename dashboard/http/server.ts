@@ -3,7 +3,7 @@ import type { Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import cookies from '@fastify/cookie';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
-import { type Address, formatAddress, NetworkError, type Runtime } from '../../runtime/mod.ts';
+import { type Address, AssertionError, formatAddress, NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf, messageOf, STATUS_OF_CODE } from '../api/api-error.ts';
 import { openApiOf } from '../api/open-api.ts';
 import type { DashboardMeter } from '../metrics.ts';
@@ -60,6 +60,7 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
     requestTimeout: 30_000,
     forceCloseConnections: true,
     exposeHeadRoutes: false,
+    schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
     routerOptions: { maxParamLength: 1200 },
     // A proxy in front may have removed the prefix already.
     rewriteUrl: ({ url = '/' }) => (url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : url),
@@ -101,6 +102,11 @@ export async function listen(server: FastifyInstance, { host, port }: Address): 
     throw new NetworkError(isInUse ? 'AddressInUse' : 'Other', message, { cause });
   }
   return { host, port: (server.server.address() as AddressInfo).port };
+}
+
+/** Routes check their input themselves, so the compilers of Fastify are not shipped. */
+function noSchemas(): never {
+  throw new AssertionError('no route gives Fastify a schema');
 }
 
 function answerError(

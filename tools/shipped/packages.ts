@@ -32,6 +32,8 @@ interface Lock {
 }
 
 const LICENCE_FILE = /^(?:(?:un)?licen[cs]e|copying|notice)/i;
+/** A few packages state their licence only there. */
+const LICENCE_SECTION = /^#+ Licen[cs]e\s*\n([^#]+)/im;
 
 /** `package.json` of a folder of the checkout, by default our own. */
 export function manifestIn(folder = ''): Manifest {
@@ -112,11 +114,13 @@ function shipped(folder: string, form: Shipped['form'], lock: Lock, inherited = 
 }
 
 function licenceTextIn(folder: string): string {
-  return readdirSync(folder)
-    .filter((name) => LICENCE_FILE.test(name))
-    .toSorted()
-    .map((name) => readFileSync(join(folder, name), 'utf8').trim())
-    .join('\n\n');
+  const textsOf = (pattern: RegExp): string[] =>
+    readdirSync(folder)
+      .filter((name) => pattern.test(name))
+      .toSorted()
+      .map((name) => readFileSync(join(folder, name), 'utf8').trim());
+  const inReadme = LICENCE_SECTION.exec(textsOf(/^readme/i).join('\n'))?.[1] ?? '';
+  return textsOf(LICENCE_FILE).join('\n\n') || inReadme.trim();
 }
 
 function readLock(): Lock {

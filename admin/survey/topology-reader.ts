@@ -2,6 +2,8 @@
  * Finds and watches all servers of a cluster. Name servers name the brokers, the brokers' settings name
  * the controllers, and these name the brokers that have left the routes.
  *
+ * The routes may name a group's address in place of its master. That address is no broker.
+ *
  * A broker is remembered after it has left the routes. It is forgotten when it is silent and another
  * has taken its id, when its controllers have removed it, or after `FORGET_MS` without a sign of it.
  */
@@ -22,6 +24,8 @@ export class TopologyReader {
   readonly #nameServers: ReadonlyMap<string, Probe<ClusterInfo>>;
   /** By address. */
   readonly #brokers = new Map<string, WatchedBroker>();
+  /** By the name of the group: what answers at its group address. */
+  readonly #groupAddresses = new Map<string, WatchedBroker>();
   readonly #controllers: WatchedControllers;
   readonly #events = new ReplicaEvents();
 
@@ -56,7 +60,8 @@ export class TopologyReader {
 
   #explore(ask: Ask): void {
     for (const probe of this.#nameServers.values()) ask(probe);
-    this.#noteRoutes();
+    this.#noteGroupAddresses();
+    this.#noteRoutes(ask);
     const groups = this.#groups();
     const clusters = this.#clustersOfGroups(groups);
     const settings = [...this.#brokers.values()].map((broker) => broker.settings.last);
@@ -72,14 +77,40 @@ export class TopologyReader {
     for (const broker of this.#brokers.values()) broker.explore(ask);
   }
 
+  #noteGroupAddresses(): void {
+    for (const { brokerName, settings } of this.#brokers.values()) {
+      const address = settings.last?.groupAddress;
+      if (address === undefined || this.#groupAddresses.get(brokerName)?.address === address)
+        continue;
+      const known = this.#brokers.get(address);
+      this.#groupAddresses.set(brokerName, known ?? new WatchedBroker(this.#connection, address));
+      this.#brokers.delete(address);
+    }
+  }
+
+  /** The address of the master. If no known broker is the master, the group address says who is. */
+  #findBehind(brokerName: string, { settings }: WatchedBroker, ask: Ask): string | undefined {
+    const brokers = [...this.#brokers.values()].filter((one) => one.brokerName === brokerName);
+    const master =
+      this.#controllers.findMembers(brokerName)?.masterAddress ??
+      brokers.find(({ replication }) => replication.value?.isMaster === true)?.address;
+    if (master) return master;
+    ask(settings);
+    return settings.value?.ownAddress;
+  }
+
   /** If no name server answers, the last routes stay. If they disagree, the first one is right. */
-  #noteRoutes(): void {
+  #noteRoutes(ask: Ask): void {
     const answers = [...this.#nameServers.values()].flatMap(({ value }) => value ?? []);
     if (answers.length === 0) return;
     for (const broker of this.#brokers.values()) broker.isInRoutes = false;
     const routes = answers.toReversed().flatMap(({ brokers }) => [...brokers.values()]);
     for (const { addresses, brokerName, cluster } of routes) {
-      for (const [routeId, address] of addresses) {
+      const front = this.#groupAddresses.get(brokerName);
+      for (const [routeId, routed] of addresses) {
+        const address =
+          routed === front?.address ? this.#findBehind(brokerName, front, ask) : routed;
+        if (address === undefined) continue;
         const broker = this.#note(cluster, brokerName, address);
         broker.routeId = routeId;
         broker.isInRoutes = true;
@@ -141,6 +172,8 @@ export class TopologyReader {
       const isGone = isRemoved(broker, brokers, members) || nowMs - broker.seenMs >= FORGET_MS;
       if (isGone && !broker.isInRoutes) this.#brokers.delete(broker.address);
     }
+    if (!brokers.some(({ address }) => this.#brokers.has(address)))
+      this.#groupAddresses.delete(name);
   }
 
   #groups(): Map<string, WatchedBroker[]> {

@@ -4,7 +4,7 @@
  */
 import type { ReplicasByGroup, Replication } from '../../client/mod.ts';
 import { PERMISSION } from '../../protocol/mod.ts';
-import type { Clock } from '../../runtime/mod.ts';
+import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { Connection } from '../connection.ts';
 import { type Ask, Probe } from './probe.ts';
 
@@ -22,6 +22,9 @@ const REFUSAL_VALID_MS = 600_000;
 export interface GroupSettings {
   readonly mode: 'configured' | 'controller' | 'dledger';
   readonly controllers: readonly string[];
+  /** The address of this broker, and the one that leads to the master of its group, if it has one. */
+  readonly ownAddress: string;
+  readonly groupAddress: string | undefined;
   /** The id of this broker in its DLedger group, and the election address of each id there. */
   readonly dledgerId: number | undefined;
   readonly dledgerPeers: ReadonlyMap<number, string>;
@@ -134,6 +137,8 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   }[mode];
   return {
     mode,
+    ownAddress: formatAddress({ host: all.get('brokerIP1') ?? '', port: count('listenPort') }),
+    groupAddress: all.get('groupAddress') || undefined,
     controllers: mode === 'controller' ? list('controllerAddr') : [],
     dledgerId: mode === 'dledger' && ownNumber !== undefined ? Number(ownNumber) + 1 : undefined,
     dledgerPeers,

@@ -3,7 +3,13 @@ import type { Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import cookies from '@fastify/cookie';
 import { type FastifyInstance, type FastifyReply, type FastifyRequest, fastify } from 'fastify';
-import { type Address, AssertionError, formatAddress, NetworkError, type Runtime } from '../../runtime/mod.ts';
+import {
+  type Address,
+  AssertionError,
+  formatAddress,
+  NetworkError,
+  type Runtime,
+} from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf, messageOf, STATUS_OF_CODE } from '../api/api-error.ts';
 import { openApiOf } from '../api/open-api.ts';
 import type { DashboardMeter } from '../metrics.ts';
@@ -60,7 +66,9 @@ export async function createServer(parts: ServerParts): Promise<FastifyInstance>
     requestTimeout: 30_000,
     forceCloseConnections: true,
     exposeHeadRoutes: false,
-    schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
+    schemaController: {
+      compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas },
+    },
     routerOptions: { maxParamLength: 1200 },
     // A proxy in front may have removed the prefix already.
     rewriteUrl: ({ url = '/' }) => (url.startsWith(`${prefix}/`) ? url.slice(prefix.length) : url),

@@ -9,7 +9,7 @@ import { Badge, Card, Figures, Link, PageHeader, Time } from '../parts/layout.ts
 import { Empty, Loading } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { useStore } from '../store.ts';
-import { showCount, showDuration } from '../texts/format.ts';
+import { showCount, showDuration, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { EventTable, TimeLine } from './elections.tsx';
 import { ReplicaTable, ratesOf, Safety, ServerAddress } from './replicas.tsx';
@@ -92,7 +92,7 @@ function Servers({ data: { controllers, nameServers } }: { readonly data: Overvi
             rows={controllers}
             columns={[
               ...columns,
-              { title: t('Term'), cell: ({ term }) => showCount(term), kind: 'number' },
+              { title: t('Term'), cell: ({ term }) => term ?? UNKNOWN, kind: 'number' },
             ]}
             keyOf={({ address }) => address}
           />
@@ -131,7 +131,10 @@ function GroupContents({ data, group }: { readonly data: Overview; readonly grou
   const leader = data.controllers.find(({ isLeader }) => isLeader);
   const rates = ratesOf([group]);
   const leadership = leader
-    ? t('Controller {id} leads in term {term}', { id: leader.id, term: showCount(leader.term) })
+    ? t('Controller {id} leads in term {term}', {
+        id: leader.id,
+        term: String(leader.term ?? UNKNOWN),
+      })
     : t('No controller leads');
   return (
     <>

@@ -9,8 +9,8 @@ import { type Facts, type Finding, findingOf } from './finding.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
 
 const NAMED_MAX = 5;
-/** As in the alert GantryConsumerLag. */
-const LAG_MS_MAX = 10 * 60_000;
+/** A finding wakes nobody, so it comes earlier than the alert GantryConsumerLag. */
+const LAG_MS_MAX = 60_000;
 /** A message is about to expire after this share of its retention. */
 const EXPIRING_RATIO = 0.9;
 

@@ -92,7 +92,23 @@ function electionsOf({ events }: Topology) {
   return events.filter(({ kind }) => !kind.endsWith('Sync'));
 }
 
+/** Its routes name the address of the group, as those of the operator's clusters do. */
+class ClusterWithGroupAddress extends RegisteredCluster {
+  protected override modeOf(host: Host): readonly string[] {
+    return [...super.modeOf(host), 'groupListenPort=10913', `groupAddress=${FRONT}:10913`];
+  }
+}
+
 describe('a group with controllers', () => {
+  test('does not count the address of the group as a broker', async () => {
+    const { surveyed } = await surveyedGroup(new ClusterWithGroupAddress(1));
+    surveyed.beginAgain();
+    const { topology, kinds } = await surveyed.survey();
+    expect(replicasOf(topology).map(({ id }) => id)).toEqual([1, 2, 3]);
+    expect(replicasOf(topology).every(({ isInRoutes }) => isInRoutes)).toBe(true);
+    expect(kinds).toEqual([]);
+  });
+
   test('shows a killed master at once, then its successor and why it was elected', async () => {
     const { group, surveyed } = await surveyedGroup();
     const healthy = await surveyed.survey();

@@ -7,6 +7,8 @@ import type { ClusterState } from '../state/collector.ts';
 import { visibleTopic } from './visible-rows.ts';
 
 const TOP_ROWS = 8;
+/** A group whose oldest waiting message is younger is not behind. */
+const CURRENT_MS = 5000;
 /** If no broker has changed its state, figures are sent this often. */
 const FIGURES_MS = 2000;
 
@@ -32,7 +34,7 @@ export function overviewOf(
     topicCount: ownTopics.length,
     groupCount: ownGroups.length,
     groupsBehind: ownGroups
-      .filter(({ lag }) => (lag ?? 0) > 0)
+      .filter(({ lag, lagMs }) => (lag ?? 0) > 0 && (lagMs ?? Infinity) >= CURRENT_MS)
       .slice(0, TOP_ROWS)
       .map((row) => snapshot.withTrend(row)),
     busiestTopics: ownTopics.slice(0, TOP_ROWS).map((row) => visibleTopic(person, row)),

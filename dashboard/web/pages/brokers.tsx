@@ -155,7 +155,7 @@ function GroupContents({ data, group }: { readonly data: Overview; readonly grou
       <Figures
         pairs={[
           [t('Produced today'), showCount(rates.inToday)],
-          [t('Consumed today'), showCount(rates.outToday)],
+          [t('Delivered today'), showCount(rates.outToday)],
           [t('Keeps messages for'), showDuration(master?.retentionMs)],
           [t('Oldest message'), <Time key="oldest" timestamp={master?.oldestTimestamp ?? null} />],
         ]}

@@ -38,7 +38,7 @@ export function groupColumns() {
     },
     trend: { title: t('Trend'), cell: (row) => <Trend row={row} /> },
     rate: {
-      title: t('Consumed'),
+      title: t('Delivered'),
       sort: 'outPerSecond',
       kind: 'number',
       cell: (row) => showRate(row.outPerSecond),

@@ -43,13 +43,12 @@ function Contents({ data }: { readonly data: Overview }) {
       <Figures
         pairs={[
           [t('Produced'), showRate(rates.inPerSecond)],
-          [t('Consumed'), showRate(rates.outPerSecond)],
+          [t('Delivered'), showRate(rates.outPerSecond)],
           [t('Brokers that answer'), `${answering} / ${replicas.length}`],
           [t('Topics'), counted(data.topicCount)],
           [t('Consumer groups'), counted(data.groupCount)],
         ]}
       />
-      <Charts hasLag />
       <Card
         title={t('Groups that are behind')}
         tools={<a href={linkTo(['groups'])}>{t('All groups')}</a>}
@@ -59,10 +58,11 @@ function Contents({ data }: { readonly data: Overview }) {
           columns={[name, members, lag, lagMs, trend]}
           rows={groupsBehind}
           keyOf={({ group }) => group}
-          empty={[answering === 0 ? t('Not known') : t('No group has waiting messages')]}
+          empty={[answering === 0 ? t('Not known') : t('No group is behind')]}
         />
       </Card>
-      <div class="columns">
+      <Charts hasLag />
+      <div class="columns top-aligned">
         <Card
           title={t('Broker groups')}
           tools={<a href={linkTo(['brokers'])}>{t('All brokers')}</a>}
@@ -94,7 +94,7 @@ function Contents({ data }: { readonly data: Overview }) {
             columns={[
               { title: t('Name'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
               { title: t('Produced'), cell: (row) => showRate(row.inPerSecond), kind: 'number' },
-              { title: t('Consumed'), cell: (row) => showRate(row.outPerSecond), kind: 'number' },
+              { title: t('Delivered'), cell: (row) => showRate(row.outPerSecond), kind: 'number' },
             ]}
           />
         </Card>

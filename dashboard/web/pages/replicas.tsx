@@ -121,7 +121,7 @@ export function ReplicaTable({ group }: { readonly group: BrokerGroup }) {
           cell: (one) => showRate(one.isMaster ? one.inPerSecond : null),
           kind: 'number',
         },
-        { title: t('Consumed'), cell: (one) => showRate(one.outPerSecond), kind: 'number' },
+        { title: t('Delivered'), cell: (one) => showRate(one.outPerSecond), kind: 'number' },
         { title: t('Disk'), cell: (one) => showRatio(one.diskUsedRatio), kind: 'number' },
         {
           title: t('Version'),

@@ -68,7 +68,7 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
       <Figures
         pairs={[
           [t('Produced'), showRate(row?.inPerSecond)],
-          [t('Consumed'), showRate(row?.outPerSecond)],
+          [t('Delivered'), showRate(row?.outPerSecond)],
           [t('Stored messages'), showCount(queues.length === 0 ? null : stored)],
           [t('Queues'), showCount(queues.length || null)],
           [t('Consumer groups'), showCount(row && groups.length)],

@@ -88,7 +88,7 @@ function topicColumns(): Column<TopicRow>[] {
       cell: (row) => showRate(row.inPerSecond),
     },
     {
-      title: t('Consumed'),
+      title: t('Delivered'),
       sort: 'outPerSecond',
       kind: 'number',
       cell: (row) => showRate(row.outPerSecond),

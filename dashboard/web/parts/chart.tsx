@@ -39,7 +39,7 @@ export function Charts({
   const tools = <Segments field="span" label={t('Period')} options={spans} />;
   const rates = [
     ['inPerSecond', t('Produced')],
-    ['outPerSecond', t('Consumed')],
+    ['outPerSecond', t('Delivered')],
   ] as const;
   return (
     <div class="columns">

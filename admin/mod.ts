@@ -13,7 +13,7 @@ export {
   type NewMaster,
   previewHandOver,
 } from './brokers/hand-over.ts';
-export { lookUpMasters, type Masters } from './brokers/masters.ts';
+export { lookUpMasters, type Masters, withMasters } from './brokers/masters.ts';
 export {
   type BrokerProcess,
   type BrokerSelection,
@@ -36,6 +36,7 @@ export {
   listBrokers,
 } from './brokers/status.ts';
 export { type Connection, type ConnectOptions, connect } from './connection.ts';
+export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
 export {
   countDeadLetters,
   type DeadLetter,
@@ -60,6 +61,7 @@ export {
   listDelayed,
 } from './delayed/delayed-messages.ts';
 export { applyRecall, previewRecall, type RecallPreview } from './delayed/recall.ts';
+export { type Facts, type Finding, type FindingRow, findingOf } from './findings/finding.ts';
 export { type ProblemKind, problemTexts } from './findings/problem-texts.ts';
 export { findProblems, type Survey } from './findings/problems.ts';
 export {
@@ -111,6 +113,7 @@ export type { Delivery } from './messages/delivery.ts';
 export { type LifeQuery, type MessageLife, readMessageLife } from './messages/life.ts';
 export type { LifeStep } from './messages/life-steps.ts';
 export { listMessages, type MessageList, type MessageRange } from './messages/list.ts';
+export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';
 export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
 export { type SendRequest, sendMessages } from './messages/sending.ts';
 export {
@@ -120,7 +123,6 @@ export {
   traceMessage,
   traceSteps,
 } from './messages/trace.ts';
-export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export { type MessageTrack, trackMessage } from './messages/tracking.ts';
 export {
   listProducers,
@@ -129,6 +131,9 @@ export {
   type ProducerSummary,
   type RecentSender,
 } from './producers/list.ts';
+export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
+export type { Gap, GroupRow, Tables, TopicRow } from './survey/tables.ts';
+export type { Topology } from './survey/topology.ts';
 export {
   applyTopicDeletion,
   createTopic,
@@ -170,9 +175,6 @@ export {
   type RuleRow,
   type UserRow,
 } from './users/users.ts';
-export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
-export { withMasters } from './brokers/masters.ts';
-export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';
 export {
   type DiagnosedMember,
   type DiagnosedQueue,
@@ -182,6 +184,3 @@ export {
 } from './verdicts/diagnosis.ts';
 export { type VerdictKind, verdictTexts } from './verdicts/texts.ts';
 export type { Verdict } from './verdicts/verdict.ts';
-export { type Facts, type Finding, type FindingRow, findingOf } from './findings/finding.ts';
-export type { Gap, GroupRow, Tables, TopicRow } from './survey/tables.ts';
-export type { Topology } from './survey/topology.ts';

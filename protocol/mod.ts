@@ -31,6 +31,9 @@ export {
   responseCodeName,
   responseCodes,
 } from './failures/response-codes.ts';
+export { type Evaluate, readExpression } from './filters/expression.ts';
+export { FAILED } from './filters/values.ts';
+export { FilterSyntaxError } from './filters/words.ts';
 export { binaryField, Piece, putDecimal, putHex16 } from './frames/answer-writer.ts';
 export {
   ANSWER_FLAG,
@@ -134,6 +137,3 @@ export * from './requests/mod.ts';
 export { HeaderScan, HeaderScans } from './scanning/header-scan.ts';
 export { NamedFields } from './scanning/named-fields.ts';
 export { ScannedSignature, SigningKey } from './scanning/scanned-signature.ts';
-export { type Evaluate, readExpression } from './filters/expression.ts';
-export { FAILED } from './filters/values.ts';
-export { FilterSyntaxError } from './filters/words.ts';

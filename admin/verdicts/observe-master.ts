@@ -128,8 +128,11 @@ function lagMsOf(
   if (lag === 0) return 0;
   if (pop !== null) return pop.lagMs;
   if (times === undefined) return null;
-  if (consumerOffset >= (offsetMin ?? 0)) return Math.max(0, times.lagMs);
-  return times.firstTimestamp > 0 ? Math.max(0, nowMs - times.firstTimestamp) : null;
+  if (times.firstTimestamp <= 0) return null;
+  const firstAgeMs = Math.max(0, nowMs - times.firstTimestamp);
+  if (consumerOffset <= (offsetMin ?? 0)) return firstAgeMs;
+  // If a Java broker does not find the message, it counts from 1970.
+  return times.lagMs > nowMs / 2 ? null : Math.max(0, times.lagMs);
 }
 
 /** Counts the copies of the last minute in the queues of retries and dead letters. */

@@ -83,14 +83,13 @@ async function askMember(
   attempt: Attempt,
   withStacks: boolean,
 ): Promise<Pick<ObservedMember, 'state' | 'refusal'>> {
-  const ask = (stacks: boolean) =>
-    attempt(inspector.memberState(master.address, { group, clientId }, { withStacks: stacks }));
-  const [{ value, error }, detailed] = await Promise.all([ask(false), withStacks && ask(true)]);
+  const ask = (options: { withStacks: boolean; isGrpc?: boolean }) =>
+    attempt(inspector.memberState(master.address, { group, clientId }, options));
+  const { value: state, error } = await ask({ withStacks: false });
   if (error === undefined) {
-    return {
-      state: { ...value, stacks: detailed ? detailed.value?.stacks : undefined },
-      refusal: null,
-    };
+    if (!withStacks) return { state, refusal: null };
+    const { value: detailed } = await ask({ withStacks, isGrpc: state.protocol === 'grpc' });
+    return { state: { ...state, stacks: detailed?.stacks }, refusal: null };
   }
   const isRefused =
     error instanceof RemoteRefusal && error.code !== responseCodes.CONSUME_MSG_TIMEOUT;

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { PropertyList } from '../../protocol/mod.ts';
-import { readExpression } from '../../protocol/mod.ts';
+import { PropertyList, readExpression } from '../../protocol/mod.ts';
 import { recordFilter } from './record-filter.ts';
 
 function passes(expression: string, properties: string | undefined): boolean {

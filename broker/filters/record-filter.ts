@@ -1,6 +1,7 @@
 /** Evaluates a filter expression on messages in the log. */
-import type { PropertyReader } from '../../store/mod.ts';
+
 import type { Evaluate } from '../../protocol/mod.ts';
+import type { PropertyReader } from '../../store/mod.ts';
 
 export type RecordFilter = (logOffset: number, size: number) => boolean;
 

@@ -3,6 +3,7 @@
  * checked again when it wakes, because group, topic and subscription may have changed.
  */
 import type { SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
+import type { Evaluate } from '../../protocol/mod.ts';
 import { Failure, type Int64, PERMISSION } from '../../protocol/mod.ts';
 import { type Address, formatAddress } from '../../runtime/mod.ts';
 import type { Consumers } from '../clients/consumers.ts';
@@ -15,7 +16,6 @@ import {
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { SubscriptionRefresh } from '../clients/subscription-refresh.ts';
 import type { BrokerConfig } from '../config.ts';
-import type { Evaluate } from '../../protocol/mod.ts';
 import { requireExpression } from '../filters/required-expression.ts';
 import type { BrokerRole } from '../role.ts';
 import type { Topic } from '../topics/topic.ts';

@@ -25,6 +25,7 @@ import {
   type Replication,
   replicationOf,
 } from './inspector-answers.ts';
+import { MemberQuestions } from './member-questions.ts';
 import { nothingFound, uniqueQuery } from './message-search.ts';
 
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, SYSTEM_ERROR } = responseCodes;
@@ -46,6 +47,7 @@ export class BrokerInspector implements AsyncDisposable {
   /** Questions about single groups and their clients, over the same connections. */
   readonly groups: GroupInspector;
   readonly #calls: DirectCalls;
+  readonly #questions = new MemberQuestions<MemberState>();
 
   private constructor(runtime: Runtime, options: DirectAdminOptions) {
     this.#calls = new DirectCalls(runtime, options);
@@ -132,19 +134,25 @@ export class BrokerInspector implements AsyncDisposable {
     return groupList.decode(body).groupList;
   }
 
-  /** The state that a group member reports about itself. Rejects if it does not answer. */
-  async memberState(
+  /**
+   * The state that a group member reports about itself. Rejects if it does not answer. Questions to
+   * one client wait for each other, unless `isGrpc` says that its proxy answers them.
+   */
+  memberState(
     broker: string,
     { group, clientId }: { readonly group: string; readonly clientId: string },
-    { withStacks }: { readonly withStacks: boolean },
+    { withStacks, isGrpc = false }: { readonly withStacks: boolean; readonly isGrpc?: boolean },
   ): Promise<MemberState> {
-    const { body } = await this.#calls.ask(broker, brokerRequests.GET_CONSUMER_RUNNING_INFO, {
-      header: { consumerGroup: group, clientId, jstackEnable: withStacks },
-      what: `ask member ${clientId} of group "${group}" for its state`,
-      timeoutMs: MEMBER_TIMEOUT_MS,
-    });
-    const info: ConsumerRunningInfo = consumerRunningInfo.decode(body);
-    return memberState(info);
+    const call = async (): Promise<MemberState> => {
+      const { body } = await this.#calls.ask(broker, brokerRequests.GET_CONSUMER_RUNNING_INFO, {
+        header: { consumerGroup: group, clientId, jstackEnable: withStacks },
+        what: `ask member ${clientId} of group "${group}" for its state`,
+        timeoutMs: MEMBER_TIMEOUT_MS,
+      });
+      const info: ConsumerRunningInfo = consumerRunningInfo.decode(body);
+      return memberState(info);
+    };
+    return isGrpc ? call() : this.#questions.ask(clientId, `${group} ${withStacks}`, call);
   }
 
   /** The rates of a statistic such as TOPIC_PUT_NUMS; undefined if the broker has not counted it. */

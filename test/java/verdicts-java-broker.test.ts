@@ -16,6 +16,8 @@ test('each fault of a group gets its verdict on a Java broker', async () => {
   await using _names = await startNameServer(place.nameServer, `${place.folder}/names`);
   await using _broker = await startJavaBroker({ ...place, address: '127.0.88.2:10911', options });
   await using connection = admin.connect(nodeRuntime(), { nameServers: [place.nameServer] });
+  const countBrokers = async () => (await connection.admin.clusterInfo()).brokers.size;
+  await expect.poll(countBrokers, { timeout: 60_000 }).toBe(1);
   await using planted = await plantGroups(place);
   await expectVerdicts(connection, planted);
   await expectJavaEvidence(connection);

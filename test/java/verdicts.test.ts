@@ -6,7 +6,12 @@ import { Producer } from '../../client/mod.ts';
 import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { gantry, startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
-import { expectJavaEvidence, expectVerdicts, kindsInLife } from './verdicts/checks.ts';
+import {
+  expectJavaEvidence,
+  expectVerdicts,
+  kindsInLife,
+  requireByKey,
+} from './verdicts/checks.ts';
 import { type Place, plantGroups, startJavaMembers } from './verdicts/plant.ts';
 import { topicOf } from './verdicts/situations.ts';
 
@@ -49,8 +54,7 @@ test('each fault of a group gets its verdict on Gantry', async () => {
   expect(await kindsInLife(connection, 'tracking', 'order-0-0')).toMatch(
     /^born stored received failed retried failed retried /,
   );
-  await using command = gantry(['admin', 'group', 'describe', 'customs', '-n', nameServer]);
-  expect(await command.done()).toMatch(/CRITICAL: Member \S+ has finished no message for/);
+  await expectCommands(connection, nameServer);
 
   const silent = await timed(admin.diagnoseGroup(connection, 'frozen'));
   expect(silent.verdicts.map(({ kind }) => kind)).toEqual(['memberSilent']);
@@ -61,6 +65,20 @@ test('each fault of a group gets its verdict on Gantry', async () => {
   expect(partial.gaps).toMatchObject([{ brokerName: 'broker-b' }]);
   expect(partial.verdicts.map(({ kind }) => kind)).toEqual(['memberHangs']);
 });
+
+async function expectCommands(connection: admin.Connection, nameServer: string): Promise<void> {
+  const run = (line: string, code = 0) =>
+    gantry(['admin', ...line.split(' '), '-n', nameServer]).done(code);
+  const { offsetMessageId } = await requireByKey(connection, 'accounts', 'traced');
+  const [described, consumed, failed] = await Promise.all([
+    run('group describe customs'),
+    run(`message redeliver ${offsetMessageId} -g accounts`),
+    run(`message redeliver ${offsetMessageId} -g loyalty`, 1),
+  ]);
+  expect(described).toMatch(/CRITICAL: Member \S+ has finished no message for/);
+  expect(consumed).toMatch(/consumed the message in \d+ ms/);
+  expect(failed).toMatch(/CR_THROW_EXCEPTION, .*the database refuses the order/);
+}
 
 /** A group whose only member is stopped by a signal before its message arrives. */
 async function freezeMember(connection: admin.Connection, place: Place): Promise<AsyncDisposable> {

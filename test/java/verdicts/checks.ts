@@ -19,20 +19,14 @@ export async function expectVerdicts(
       const { verdicts } = await admin.diagnoseGroup(connection, group);
       const allowed = kinds.length === 0 ? [] : [...kinds, ...VAGUE, situations[group]?.before];
       for (const { kind, summary, advice } of verdicts) {
-        if (!allowed.includes(kind) || /\{\w+\}/.test(summary + advice))
-          wrong.add(`${group}: ${summary}`);
-        if (process.env['SHOW']) shown.set(group + kind, `${group}: ${summary}`);
+        const isRight = allowed.includes(kind) && !/\{\w+\}/.test(summary + advice);
+        if (!isRight) wrong.add(`${group}: ${summary}`);
       }
       return [group, verdicts.map(({ kind }) => kind)] as const;
     });
     return new Map(await Promise.all(all));
   };
-  const shown = new Map();
-  try {
-    await expect.poll(readKinds, { timeout: RIPE_MS_MAX, interval: 3000 }).toEqual(expected);
-  } finally {
-    console.log([...shown.values()].join('\n'));
-  }
+  await expect.poll(readKinds, { timeout: RIPE_MS_MAX, interval: 3000 }).toEqual(expected);
   expect([...wrong]).toEqual([]);
 }
 
@@ -76,7 +70,7 @@ export async function kindsInLife(connection: admin.Connection, group: string, k
   return life.steps.map(({ kind }) => kind).join(' ');
 }
 
-async function requireByKey(connection: admin.Connection, group: string, key: string) {
+export async function requireByKey(connection: admin.Connection, group: string, key: string) {
   const [message] = await admin.findMessagesByKey(connection, { topic: topicOf(group), key });
   if (message === undefined) throw new Error(`No message of ${group} has the key ${key}`);
   return message;

@@ -10,6 +10,20 @@ import type { Members } from './watched-controllers.ts';
 /** The ends of two logs can be compared only if they were read at almost the same time. */
 const SAME_TIME_MS = 250;
 
+const UNLISTED = {
+  error: 'No name server lists it',
+  isMaster: false,
+  isInRoutes: false,
+  implementation: null,
+  state: 'no answer',
+  isInSync: null,
+  behindBytes: null,
+  ...figuresOf(undefined),
+  startTimestamp: null,
+  retentionMs: null,
+  timersWaiting: null,
+} as const;
+
 interface Roles {
   readonly mode: BrokerGroup['mode'];
   readonly master: WatchedBroker | undefined;
@@ -19,21 +33,19 @@ interface Roles {
 
 /** `brokers` has at least one item. */
 export function describeGroup(
+  brokerName: string,
   brokers: readonly WatchedBroker[],
   members: Members | undefined,
 ): BrokerGroup {
-  const master =
-    members === undefined
-      ? findMaster(brokers)
-      : brokers.find(({ address }) => address === members.masterAddress);
+  const master = findMaster(brokers, members);
   const ordered = master === undefined ? brokers : [master, ...brokers];
   const settings = ordered.find((broker) => broker.settings.last)?.settings.last;
   const mode = modeOf(brokers, settings, members);
   const inSync = findInSync(brokers, { mode, master }, members);
   const replicas = brokers.map((broker) => replicaOf(broker, { mode, master, inSync }));
-  const { cluster = '', brokerName = '' } = brokers[0] ?? {};
+  replicas.push(...missingPeers(brokers));
   return {
-    cluster,
+    cluster: brokers[0]?.cluster ?? '',
     brokerName,
     mode,
     implementation: ordered.find((broker) => broker.implementation)?.implementation ?? null,
@@ -44,9 +56,17 @@ export function describeGroup(
   };
 }
 
-/** The master according to the routes. One that has left them stays the master until another comes. */
-export function findMaster(brokers: readonly WatchedBroker[]): WatchedBroker | undefined {
-  const named = brokers.filter(({ routeId }) => routeId === 0);
+/** Without `members`, a master that has left the routes stays the master until another one comes. */
+export function findMaster(
+  brokers: readonly WatchedBroker[],
+  members?: Members,
+): WatchedBroker | undefined {
+  if (members !== undefined) {
+    return brokers.find(({ address }) => address === members.masterAddress);
+  }
+  const named = brokers
+    .filter(({ routeId }) => routeId === 0)
+    .toSorted((left, right) => right.seenMs - left.seenMs);
   return (
     named.find(({ isInRoutes, error }) => isInRoutes && error === null) ??
     brokers.find(({ replication }) => replication.value?.isMaster === true) ??
@@ -93,8 +113,8 @@ function findInSync(
 
 function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
   const { address, error, isInRoutes } = broker;
-  const info = error === null ? broker.info.last : undefined;
-  const timers = Number(info?.get('timerCongestNum'));
+  const info = broker.figures;
+  const figures = figuresOf(info);
   return {
     address,
     error,
@@ -105,11 +125,34 @@ function replicaOf(broker: WatchedBroker, { master, inSync }: Roles): Replica {
     state: stateOf(broker, broker === master),
     isInSync: inSync?.has(broker) ?? null,
     behindBytes: error === null ? behindBytes(broker, master) : null,
-    ...figuresOf(info),
-    startTimestamp: error === null ? broker.startTimestamp : null,
+    ...figures,
+    // RocketMQ reports -1 for an empty store.
+    oldestTimestamp: figures.oldestTimestamp === -1 ? null : figures.oldestTimestamp,
+    startTimestamp: broker.startTimestamp,
     retentionMs: broker.settings.last?.retentionMs ?? null,
-    timersWaiting: Number.isNaN(timers) ? null : timers,
+    timersWaiting: timersWaiting(info),
   };
+}
+
+/**
+ * The brokers of a DLedger group that nobody lists: RocketMQ's do not tell of each other. Only their
+ * election addresses are known, so they cannot be asked.
+ */
+function missingPeers(brokers: readonly WatchedBroker[]): Replica[] {
+  const ids = brokers.map(({ settings }) => settings.last?.dledgerId);
+  if (ids.includes(undefined)) return [];
+  const peers = [...(brokers[0]?.settings.last?.dledgerPeers ?? [])];
+  return peers
+    .filter(([id]) => !ids.includes(id))
+    .map(([id, address]) => ({ id, address, ...UNLISTED }));
+}
+
+/** Without the timer messages in which the broker notes what POP consumers hold. */
+function timersWaiting(info: ReadonlyMap<string, string> | undefined): number | null {
+  const part = (key: string): number => Number(info?.get(key) ?? 0);
+  const onWheel = Number(info?.get('timerCongestNum'));
+  const count = onWheel + part('timerOffsetBehind') - part('popTimerNotes');
+  return Number.isNaN(count) ? null : Math.max(0, count);
 }
 
 function stateOf(broker: WatchedBroker, isMaster: boolean): BrokerState {
@@ -138,7 +181,7 @@ function lossesTolerated(
   const answering = replicas.filter(({ error }) => error === null);
   if (settings.mode === 'dledger') {
     // Every acknowledged message is on a majority, and the silent brokers may be among them.
-    const missing = Math.max(0, settings.dledgerSize - answering.length);
+    const missing = Math.max(0, settings.dledgerPeers.size - answering.length);
     const inSync = answering.filter(({ isInSync }) => isInSync === true).length;
     return Math.max(0, Math.max(settings.copies - missing, Math.min(settings.copies, inSync)) - 1);
   }

@@ -3,10 +3,10 @@ import { listRules, listUsers, lookUpMasters } from '../../admin/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
 import { type Call, type Route, route } from '../api/route.ts';
-import { described, name, oneOf, optional, type Shape, strict } from '../api/shapes.ts';
+import { described, name, oneOf, optional, strict } from '../api/shapes.ts';
+import { searchNames } from './name-search.ts';
 import { overviewEvents, overviewOf } from './overview.ts';
 
-const HITS_MAX = 6;
 /** Java brokers tell these settings in plain text. */
 const SECRET_SETTING = /password|secret|credential|token|accesskey|initAuthenticationUser/i;
 
@@ -62,7 +62,7 @@ export const clusterRoutes: readonly Route[] = [
     role: 'viewer',
     input: strict({ text: name }),
     answer: answers.searchHits,
-    run: (call, { text }) => ({ hits: search(call, text.trim()) }),
+    run: async (call, { text }) => ({ hits: await searchNames(call, text.trim()) }),
   }),
   route({
     method: 'GET',
@@ -100,35 +100,6 @@ export const clusterRoutes: readonly Route[] = [
 
 export function masked(key: string, value: string): string {
   return value !== '' && SECRET_SETTING.test(key) ? '******' : value;
-}
-
-function search({ collector, person }: Call, text: string): Shape<typeof answers.searchHits>['hits'] {
-  const { snapshot, topology } = collector;
-  const part = text.toLowerCase();
-  const mayView = (subject: string): boolean => person.may('viewer', subject);
-  const groups = snapshot.groups.search(text, ({ group }) => mayView(group), HITS_MAX);
-  const topics = snapshot.topics.search(
-    text,
-    ({ kind, topic }) => mayView(topic) && (kind === 'normal' || topic.toLowerCase().startsWith(part)),
-    HITS_MAX,
-  );
-  const brokers = topology.brokerGroups.flatMap(({ brokerName, replicas }) => {
-    const address = replicas.find((one) => one.address.includes(part))?.address ?? null;
-    const isHit = address !== null || brokerName.toLowerCase().includes(part);
-    return isHit ? [{ type: 'brokerGroup' as const, name: brokerName, detail: address }] : [];
-  });
-  const members = snapshot.groups.rows.flatMap(({ group, clientIds }) =>
-    clientIds
-      .filter((id) => id.toLowerCase().includes(part) && mayView(group))
-      .map((id) => ({ type: 'member' as const, name: group, detail: id })),
-  );
-  const hits = [
-    ...groups.map(({ group }) => ({ type: 'group' as const, name: group, detail: null })),
-    ...topics.map(({ topic }) => ({ type: 'topic' as const, name: topic, detail: null })),
-    ...brokers.slice(0, HITS_MAX),
-    ...members.slice(0, HITS_MAX),
-  ];
-  return hits.toSorted((left, right) => Number(right.name === text) - Number(left.name === text));
 }
 
 /** The address must be one that the cluster has named: the dashboard calls no other. */

@@ -5,7 +5,7 @@
 STAMP := node_modules/.current
 
 .DEFAULT_GOAL := help
-.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java compare chaos test-kubernetes campaign check bench bench-smoke image
+.PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare chaos test-kubernetes campaign check bench bench-smoke image
 
 help: ## this text
 	@sed -n 's/^\([a-z-]*\):.*## /  make \1 — /p' $(MAKEFILE_LIST)
@@ -59,6 +59,11 @@ test-packages: $(STAMP) ## the README from its first line, and the package where
 
 test-java: $(STAMP) install-clients ## against the real Java RocketMQ, and clients in Java, Go, Python and Node
 	@npm run test:java
+
+test-browser: $(STAMP) ## the dashboard in Chromium, on real clusters with real clients
+	@test/java/install
+	@test/browser/install
+	@npm run test:browser
 
 compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (half an hour; SEED=n)
 	@test/java/install

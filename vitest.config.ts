@@ -28,7 +28,7 @@ const leftOut = byForm({
     'simulation/life/versions.test.ts',
     'simulation/scenarios/{cluster-and-crash,failover}.test.ts',
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',
-    'test/integration/s3-backups.test.ts',
+    'test/integration/{dashboard-*,s3-backups}.test.ts',
     'test/java/moving/*.test.ts',
     'test/integration/{compose,container,topologies}.test.ts',
   ],
@@ -131,6 +131,18 @@ export default defineConfig({
           // These tests mostly wait for timers. The long forms measure outages, so they run alone.
           maxConcurrency: 100,
           maxWorkers: byForm({ quick: 4, gate: 4, long: 1 }),
+          testTimeout: 300_000,
+          hookTimeout: 300_000,
+        },
+      },
+      {
+        // Chromium, Java clients and a replicated cluster need the whole machine.
+        test: {
+          ...withProcesses,
+          name: 'browser',
+          env,
+          include: ['test/browser/**/*.test.ts'],
+          fileParallelism: false,
           testTimeout: 300_000,
           hookTimeout: 300_000,
         },

@@ -10,7 +10,8 @@ const changedMs = (path: string): number =>
 export function setup(): void {
   const builtMs = changedMs('dist/main.js');
   const isStale = readTree().some(
-    ({ path }) => /^(?!test\/).*(?<!\.test)\.ts$/.test(path) && changedMs(path) > builtMs,
+    ({ path }) =>
+      /^(?!test\/).*(?<!\.test)\.(?:tsx?|css|html)$/.test(path) && changedMs(path) > builtMs,
   );
   if (isStale) execFileSync(process.execPath, [join(root, 'tools/build.ts')], { stdio: 'inherit' });
 }

@@ -21,7 +21,11 @@ import { root } from './tree.ts';
 const accidental = ['supports-color'];
 
 /** Fastify loads these for schemas and for its own tests. The dashboard uses neither. */
-const unused = ['@fastify/ajv-compiler', '@fastify/fast-json-stringify-compiler', 'light-my-request'];
+const unused = [
+  '@fastify/ajv-compiler',
+  '@fastify/fast-json-stringify-compiler',
+  'light-my-request',
+];
 
 const olderNode = join(root, 'tools/older-node.ts');
 

@@ -14,6 +14,8 @@ export interface DelayedQuery {
   readonly count: number;
   /** Only messages for this topic. */
   readonly topic?: string | undefined;
+  /** Only messages for the topics that it accepts. */
+  readonly accepts?: ((topic: string) => boolean) | undefined;
 }
 
 /** Both are null for timer messages. */
@@ -88,7 +90,8 @@ async function readLevel(
 ): Promise<DelayQueue> {
   const { offsetMax, offsetMin: from } = queue;
   const first: DelayedMessage[] = [];
-  const to = Math.min(offsetMax, from + (query.topic === undefined ? query.count : MESSAGES_MAX));
+  const isFiltered = query.topic !== undefined || query.accepts !== undefined;
+  const to = Math.min(offsetMax, from + (isFiltered ? MESSAGES_MAX : query.count));
   for await (const stored of connection.inspector.messages(master.address, queue, { from, to })) {
     const message = delayedMessage(stored, level, stored.storeTimestamp + delayMs(level.delay));
     if (!matches(message, query)) continue;
@@ -152,6 +155,6 @@ function delayedMessage(
   };
 }
 
-function matches(message: DelayedMessage, { topic }: DelayedQuery): boolean {
-  return topic === undefined || message.topic === topic;
+function matches(message: DelayedMessage, { accepts, topic }: DelayedQuery): boolean {
+  return (topic === undefined || message.topic === topic) && (accepts?.(message.topic) ?? true);
 }

@@ -1,5 +1,6 @@
 /** The routes for messages that are not in their topic yet: delayed ones and open transactions. */
 import { listDelayed, listTransactions } from '../../admin/mod.ts';
+import { isRetryTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { type Route, route } from '../api/route.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
@@ -12,18 +13,19 @@ export const waitingRoutes: readonly Route[] = [
   route({
     method: 'GET',
     path: '/delayed',
-    doc: 'The delayed messages that are due first',
+    doc: 'The delayed messages, or the retries, that are due first',
     role: 'viewer',
-    input: strict({ topic: optional(name) }),
+    input: strict({ topic: optional(name), kind: optional(oneOf('messages', 'retries')) }),
     answer: answers.delayedList,
-    run: async ({ connection, person, reads }, { topic }) => {
-      const { messages } = await reads.read(['delayed', topic], KEEP_MS, () =>
-        listDelayed(connection, { topic, count: ROWS_MAX + 1 }),
+    run: async ({ connection, person, reads }, { topic, kind }) => {
+      const accepts = (one: string): boolean =>
+        (topic !== undefined || isRetryTopic(one) === (kind === 'retries')) &&
+        person.may('viewer', one);
+      const key = ['delayed', topic, kind, person.hasEverywhere('viewer') || person.grants];
+      const { messages } = await reads.read(key, KEEP_MS, () =>
+        listDelayed(connection, { topic, accepts, count: ROWS_MAX + 1 }),
       );
-      return {
-        messages: messages.slice(0, ROWS_MAX).filter((one) => person.may('viewer', one.topic)),
-        hasMore: messages.length > ROWS_MAX,
-      };
+      return { messages: messages.slice(0, ROWS_MAX), hasMore: messages.length > ROWS_MAX };
     },
   }),
   route({

@@ -5,7 +5,7 @@
 import type { Clock } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 
-const RUNNING_MAX = 8;
+const RUNNING_MAX = 16;
 const WAITING_MAX = 200;
 const KEPT_MAX = 200;
 

@@ -108,7 +108,7 @@ function Findings({ findings }: { readonly findings: readonly Finding[] }) {
   if (findings.length === 0) return null;
   return (
     <section class="card findings" aria-label={t('Findings')}>
-      {(isWhole ? findings : findings.slice(0, FINDINGS_AT_FIRST)).map((finding) => {
+      {(isWhole ? findings : findings.slice(0, FINDINGS_AT_FIRST)).map((finding, at) => {
         const { summary, advice } = sentencesOf(finding, 'problems');
         const [label, link] = destinationOf(finding);
         const { kind, severity, subject, facts } = finding;
@@ -125,7 +125,7 @@ function Findings({ findings }: { readonly findings: readonly Finding[] }) {
             title={summary}
             end={end}
           >
-            <p>{advice}</p>
+            {kind !== findings[at - 1]?.kind && <p>{advice}</p>}
           </Notice>
         );
       })}

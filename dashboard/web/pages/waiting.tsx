@@ -67,7 +67,14 @@ function More({ isShown }: { readonly isShown: boolean }) {
 }
 
 function Delayed({ topic }: Selection) {
-  const reading = useApi<DelayedList>(addressOf(['delayed'], { topic }), REFRESH_MS);
+  const reading = useApi<DelayedList>(
+    addressOf(['delayed'], { topic, kind: useView().query['kind'] }),
+    REFRESH_MS,
+  );
+  const kinds = [
+    ['messages', t('Messages')],
+    ['retries', t('Retries')],
+  ] as const;
   const recall = formOf('recall-message', t('Recall a message'), {}, [
     {
       name: 'handle',
@@ -80,7 +87,12 @@ function Delayed({ topic }: Selection) {
   return (
     <Card
       title={t('Delayed messages')}
-      tools={mayChange('operator', topic ?? '') && <ActionButton form={recall} kind="small" />}
+      tools={
+        <>
+          {mayChange('operator', topic ?? '') && <ActionButton form={recall} kind="small" />}
+          {topic === undefined && <Segments field="kind" label={t('Type')} options={kinds} />}
+        </>
+      }
     >
       <Loaded reading={reading}>
         {({ messages, hasMore }) => (

@@ -115,7 +115,7 @@ export function Pager({ offset, total }: { readonly offset: number; readonly tot
       <span class="muted" role="status">
         {t('{first}–{last} of {total}', counts)}
       </span>
-      <div class="row">
+      <div class="row" hidden={offset === 0 && last === total}>
         <button
           type="button"
           disabled={offset === 0}

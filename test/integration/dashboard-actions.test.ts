@@ -1,0 +1,264 @@
+/** Each action of the dashboard does what its preview says, and shows a command that exists. */
+import { execFileSync } from 'node:child_process';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { program } from '../../cli/program.ts';
+import { Consumer, Producer, TransactionProducer } from '../../client/mod.ts';
+import { Api, type Json, startDashboard, writeSetting } from '../processes/dashboard.ts';
+import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
+import { Scratch } from '../processes/scratch.ts';
+
+const [NAMES, BROKER] = ['127.0.142.1:9876', '127.0.142.2:10911'];
+const [DASHBOARD, MANAGED] = ['127.0.142.3:8082', '127.0.142.4:8082'];
+const HOSTILE = `=cmd|' /C calc'!A0 "<b>$(reboot)</b>";@SUM(1)`;
+
+const api = new Api(DASHBOARD);
+const scratch = new Scratch();
+const stack = new AsyncDisposableStack();
+const folder = scratch.path;
+const nameServers = NAMES;
+
+beforeAll(async () => {
+  stack.use(await startNameServer(NAMES, `${folder}/names`));
+  const options = { recallMessageEnable: true };
+  stack.use(
+    await startBroker({ address: BROKER, folder: `${folder}/broker`, nameServer: NAMES, options }),
+  );
+  stack.use(await startDashboard({ address: DASHBOARD, folder, nameServer: NAMES }));
+});
+
+afterAll(async () => {
+  await stack.disposeAsync();
+  scratch[Symbol.dispose]();
+});
+
+/** The words that a shell makes of a command, after `gantry`. */
+function wordsOf(line: string): string[] {
+  return execFileSync('sh', ['-c', `printf '%s\\0' ${line}`], { encoding: 'utf8' })
+    .split('\0')
+    .slice(1, -1);
+}
+
+/** Also checks that the command line knows the command and all its options. */
+async function act(action: string, input: object) {
+  const result = await api.act(action, input);
+  for (const line of result.preview.command.split('\n')) {
+    const words = wordsOf(line);
+    let command = program();
+    while (command.commands.length > 0) {
+      const name = words.shift();
+      command = command.commands.find((one) => one.name() === name) ?? expect.unreachable(line);
+    }
+    expect(command.parseOptions(words).unknown, line).toEqual([]);
+  }
+  return result;
+}
+
+async function createTopic(topic: string, queues = 1): Promise<void> {
+  await act('create-topic', { topic, readQueues: queues, writeQueues: queues });
+  await expect.poll(() => api.call('/actions/send-message', { topic, body: 'b' })).toBeDefined();
+}
+
+async function send(topic: string, bodies: readonly string[]): Promise<void> {
+  await using producer = Producer.start({ nameServers });
+  for (const body of bodies) await producer.send({ topic, body, keys: body.replaceAll(' ', '_') });
+}
+
+test('a topic is created, changed and deleted, and the list shows it at once', async () => {
+  await act('create-topic', { topic: 'fifo', messageType: 'FIFO', readQueues: 4, writeQueues: 4 });
+  expect((await api.call('/topics?search=FIF')).rows).toMatchObject([
+    { topic: 'fifo', messageType: 'FIFO' },
+  ]);
+  const { preview } = await act('update-topic', {
+    topic: 'fifo',
+    readQueues: 2,
+    writeQueues: 2,
+    perm: 'r',
+  });
+  expect(preview.notes).toMatchObject([{ kind: 'queuesHidden' }]);
+  expect((await api.call('/topics/fifo')).settings).toMatchObject([{ readQueues: 2, perm: 4 }]);
+  await act('delete-topic', { topic: 'fifo' });
+  await expect(api.call('/topics/fifo')).rejects.toThrow('NotFound');
+});
+
+test('a preview changes nothing, and a second confirmation does not repeat the action', async () => {
+  await createTopic('once');
+  const { id } = await api.call('/actions/send-message', { topic: 'once', body: 'b' });
+  expect((await api.call('/topics/once/messages')).messages).toEqual([]);
+  await Promise.all([api.call(`/jobs/${id}`, {}), api.call(`/jobs/${id}`, {})]);
+  await api.call(`/jobs/${id}`, {});
+  expect((await api.call('/topics/once/messages')).messages).toHaveLength(1);
+});
+
+test('offsets are moved as the preview says, and the undo leads back', async () => {
+  await createTopic('replayed', 2);
+  await send('replayed', ['a', 'b', 'c', 'd']);
+  await act('create-group', { group: 'replaying', retries: 3 });
+  const move = { group: 'replaying', topic: 'replayed' };
+  const lag = async () => (await api.call('/groups/replaying')).lag;
+  await act('reset-offsets', { ...move, to: 0 });
+  expect(await lag()).toBe(4);
+  const { preview, job } = await act('reset-offsets', { ...move, to: 'last' });
+  expect(preview.notes).toMatchObject([{ kind: 'offsetsSkip', facts: { count: 4 } }]);
+  expect(await lag()).toBe(0);
+  const undone = await act('restore-offsets', job.undo);
+  expect(undone.preview.notes).toMatchObject([{ kind: 'offsetsRepeat', facts: { count: 4 } }]);
+  expect(await lag()).toBe(4);
+  await act('update-group', { group: 'replaying', consume: false });
+  expect((await api.call('/groups/replaying')).settings).toMatchObject([
+    { consume: false, retries: 3 },
+  ]);
+  await act('delete-group', { group: 'replaying', clean: true });
+  await expect(api.call('/groups/replaying')).rejects.toThrow('NotFound');
+});
+
+test('hostile text stays text in the command and in exports', async () => {
+  await createTopic('texts');
+  const { preview } = await act('send-message', {
+    topic: 'texts',
+    body: HOSTILE,
+    tag: '+1',
+    keys: ['-2'],
+  });
+  await using command = gantry([...wordsOf(preview.command), '-n', NAMES]);
+  await command.done();
+  const exported = async (format: string) =>
+    (await api.send(`/topics/texts/export?format=${format}`)).text();
+  const lines = (await exported('jsonl')).trim().split('\n');
+  const record = { body: HOSTILE, tag: '+1', keys: '-2' };
+  expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([record, record]);
+  const csv = await exported('csv');
+  expect(csv).toContain(`"'+1","'-2"`);
+  expect(csv).not.toMatch(/[,;]"?[=+\-@]/);
+});
+
+test('an export has every message, and a list has each once on its pages', async () => {
+  await createTopic('paged', 3);
+  const bodies = Array.from({ length: 70 }, (_, index) => `body-${index}`);
+  await send('paged', bodies);
+  const exported = await (await api.send('/topics/paged/export?format=jsonl')).text();
+  expect(exported.match(/(?<="body":")[^"]+/g)?.toSorted()).toEqual(bodies.toSorted());
+  const listed: string[] = [];
+  for (let page: Json = { hasMore: true, cursor: '' }; page.hasMore; ) {
+    page = await api.call(
+      `/topics/paged/messages?limit=9&cursor=${encodeURIComponent(page.cursor)}`,
+    );
+    listed.push(...page.messages.map((one: Json) => one.preview.text));
+  }
+  expect(listed.toSorted()).toEqual(bodies.toSorted());
+});
+
+test('dead letters are resent once each', async () => {
+  await createTopic('failing');
+  await send('failing', ['a', 'b', 'c']);
+  const failing = Consumer.start({
+    nameServers,
+    group: 'failers',
+    subscriptions: { failing: '*' },
+    startFrom: 'first',
+    retriesMax: 0,
+    onMessage: () => Promise.reject(new Error('cannot')),
+    onError: () => undefined,
+  });
+  const letters = async () => (await api.call('/groups/failers/dead-letters')).messages;
+  {
+    await using _consumer = await failing;
+    await expect.poll(letters).toHaveLength(3);
+  }
+  await act('resend-dead-letters', {
+    group: 'failers',
+    ids: [(await letters())[0].offsetMessageId],
+  });
+  expect((await letters()).map((one: Json) => one.isResent)).toEqual([true, false, false]);
+  const { job } = await act('resend-dead-letters', { group: 'failers' });
+  expect(job.notes).toMatchObject([{ facts: { sent: 2, skipped: 1 } }]);
+  expect((await api.call('/topics/failing/messages')).messages).toHaveLength(6);
+});
+
+test('a timer message is listed and recalled, and an open transaction is checked', async () => {
+  await createTopic('later');
+  const { job } = await act('send-message', {
+    topic: 'later',
+    body: 'b',
+    deliverAt: Date.now() + 3_600_000,
+  });
+  expect((await api.call('/delayed')).messages).toMatchObject([{ topic: 'later' }]);
+  await act('recall-message', { handle: job.notes[1].facts.handle });
+  expect((await api.call('/delayed')).messages).toEqual([]);
+  await using producer = await TransactionProducer.start({
+    nameServers,
+    group: 'payers',
+    topics: ['later'],
+    check: () => 'unknown',
+  });
+  await producer.send({ topic: 'later', body: 'half' }, () => 'unknown');
+  const { messages } = await api.call('/transactions?topic=later');
+  const { preview } = await act('check-transactions', {
+    state: 'open',
+    ids: [messages[0].offsetMessageId],
+  });
+  expect(preview.notes).toMatchObject([{ facts: { count: 1 } }]);
+});
+
+test('settings, users and rules are changed', async () => {
+  await act('change-setting', { broker: 'broker-a', key: 'fileReservedTime', value: '96' });
+  expect((await api.call(`/settings?server=${BROKER}`)).settings).toContainEqual({
+    key: 'fileReservedTime',
+    value: '96',
+  });
+  await act('create-user', { user: 'shop', password: 'p' });
+  await act('update-user', { user: 'shop', status: 'disable' });
+  await act('put-rule', {
+    user: 'shop',
+    decision: 'Allow',
+    actions: ['Pub', 'Sub'],
+    resource: 'Topic:a',
+  });
+  expect(await api.call('/users')).toMatchObject({
+    users: [{ user: 'shop', status: 'disable' }],
+    rules: [{ resource: 'Topic:a', actions: ['Pub', 'Sub'] }],
+  });
+  await act('delete-rule', { user: 'shop', resource: 'Topic:a' });
+  expect((await api.call('/users')).rules).toEqual([]);
+  await act('delete-user', { user: 'shop' });
+  expect((await api.call('/users')).users).toEqual([]);
+});
+
+test('what the operator manages gets no preview to confirm, but the manifest to write', async () => {
+  await createTopic('owned');
+  const objects = {
+    cluster: 'shop/main',
+    topics: { owned: 'team/owned-topic' },
+    groups: {},
+    users: {},
+  };
+  const options = { managedPath: writeSetting(folder, 'managed.json', objects) };
+  await using _dashboard = await startDashboard({
+    address: MANAGED,
+    folder: `${folder}/m`,
+    nameServer: NAMES,
+    options,
+  });
+  const preview = (action: string, input: object) =>
+    new Api(MANAGED).call(`/actions/${action}`, input);
+  expect(await preview('update-topic', { topic: 'owned', readQueues: 4 })).toMatchObject({
+    id: null,
+    command: 'kubectl -n team edit topic.gantrymq.io/owned-topic',
+    manifest: 'spec:\n  queues:\n    read: 4\n',
+  });
+  expect(await preview('delete-topic', { topic: 'owned' })).toMatchObject({ id: null });
+  expect(
+    await preview('change-setting', { broker: 'broker-a', key: 'fileReservedTime', value: '1' }),
+  ).toMatchObject({ id: null });
+  expect((await preview('send-message', { topic: 'owned', body: 'b' })).id).toBeTypeOf('string');
+});
+
+test.each([
+  ['/topics?limit=0', 'limit must be >= 1'],
+  ['/topics?sort=colour', 'sort must be one of name, queues'],
+  ['/topics?colour=red', 'unknown field colour'],
+  ['/topics/a%20b', 'BadRequest'],
+  ['/topics/a/messages?sql=a%20%3D', 'Cannot read the SQL92 filter'],
+  ['/topics/a/messages?cursor=nonsense', 'cursor must come from'],
+])('%s is refused with its reason', async (path, reason) => {
+  await expect(api.call(path)).rejects.toThrow(reason);
+});

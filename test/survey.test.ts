@@ -1,10 +1,11 @@
 /** The survey of a cluster with a proxy, and of one with TLS and users. */
 import { expect, test } from 'vitest';
 import { connect, findProblems, Surveyor } from '../admin/mod.ts';
-import { CLIENT_TYPE } from '../proxy/api/messages.ts';
 import type { Runtime } from '../runtime/mod.ts';
 import * as grpc from '../simulation/clusters/proxied-cluster.ts';
 import { ADMIN, ClosedCluster, ENFORCED_TLS, NAME_SERVER } from './fakes/closed-cluster.ts';
+
+const SIMPLE_CONSUMER = 3;
 
 async function survey(runtime: Runtime) {
   await using connection = connect(runtime, { nameServers: [NAME_SERVER] });
@@ -16,7 +17,7 @@ async function survey(runtime: Runtime) {
 test('gRPC consumers are members, and a message is lag until it is acknowledged', () =>
   grpc.ProxiedCluster.run({ brokers: 2 }, async (cluster, client) => {
     const subscription = { group: grpc.GROUP, subscriptions: [{ topic: grpc.TOPIC }] };
-    const settings = { clientType: CLIENT_TYPE.SIMPLE_CONSUMER, subscription };
+    const settings = { clientType: SIMPLE_CONSUMER, subscription };
     for (const member of [client, await cluster.connect('other')]) {
       member.open('Telemetry', { settings });
     }

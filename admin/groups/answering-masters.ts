@@ -2,12 +2,7 @@
 import { RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
-
-/** A broker group about which an answer says nothing. */
-export interface Gap {
-  readonly brokerName: string;
-  readonly error: string;
-}
+import type { Gap } from '../survey/tables.ts';
 
 /** Gives the outcome of a call, or why it has none. It rejects only because of a bug. */
 export type Attempt = <T>(call: Promise<T>) => Promise<Outcome<T>>;

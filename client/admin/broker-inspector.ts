@@ -25,6 +25,7 @@ import {
   type Replication,
   replicationOf,
 } from './inspector-answers.ts';
+import { MemberQuestions } from './member-questions.ts';
 import { nothingFound, uniqueQuery } from './message-search.ts';
 
 const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, SYSTEM_ERROR } = responseCodes;
@@ -46,6 +47,7 @@ export class BrokerInspector implements AsyncDisposable {
   /** Questions about single groups and their clients, over the same connections. */
   readonly groups: GroupInspector;
   readonly #calls: DirectCalls;
+  readonly #questions = new MemberQuestions<MemberState>();
 
   private constructor(runtime: Runtime, options: DirectAdminOptions) {
     this.#calls = new DirectCalls(runtime, options);
@@ -108,6 +110,22 @@ export class BrokerInspector implements AsyncDisposable {
     return found.filter((message) => message.messageId === messageId && message.topic === topic);
   }
 
+  /** The newest messages with this key that a topic has on the broker. */
+  async findByKey(
+    broker: { readonly address: string; readonly brokerName: string },
+    topic: string,
+    key: string,
+  ): Promise<ReceivedMessage[]> {
+    const { _UNIQUE_KEY_QUERY: _unique, ...limits } = uniqueQuery;
+    const asked = this.#calls.ask(broker.address, brokerRequests.QUERY_MESSAGE, {
+      header: { ...limits, topic, key },
+      what: `search "${topic}"`,
+    });
+    const body = await asked.then((reply) => reply.body, nothingFound);
+    const found = decodeMessages(body, broker.brokerName);
+    return found.filter((message) => message.keys.includes(key) && message.topic === topic);
+  }
+
   /** Where the broker's queue says that the message at `offset` is in the log. */
   async findLogOffset(
     broker: string,
@@ -132,19 +150,25 @@ export class BrokerInspector implements AsyncDisposable {
     return groupList.decode(body).groupList;
   }
 
-  /** The state that a group member reports about itself. Rejects if it does not answer. */
-  async memberState(
+  /**
+   * The state that a group member reports about itself. Rejects if it does not answer. Questions to
+   * one client wait for each other, unless `isGrpc` says that its proxy answers them.
+   */
+  memberState(
     broker: string,
     { group, clientId }: { readonly group: string; readonly clientId: string },
-    { withStacks }: { readonly withStacks: boolean },
+    { withStacks, isGrpc = false }: { readonly withStacks: boolean; readonly isGrpc?: boolean },
   ): Promise<MemberState> {
-    const { body } = await this.#calls.ask(broker, brokerRequests.GET_CONSUMER_RUNNING_INFO, {
-      header: { consumerGroup: group, clientId, jstackEnable: withStacks },
-      what: `ask member ${clientId} of group "${group}" for its state`,
-      timeoutMs: MEMBER_TIMEOUT_MS,
-    });
-    const info: ConsumerRunningInfo = consumerRunningInfo.decode(body);
-    return memberState(info);
+    const call = async (): Promise<MemberState> => {
+      const { body } = await this.#calls.ask(broker, brokerRequests.GET_CONSUMER_RUNNING_INFO, {
+        header: { consumerGroup: group, clientId, jstackEnable: withStacks },
+        what: `ask member ${clientId} of group "${group}" for its state`,
+        timeoutMs: MEMBER_TIMEOUT_MS,
+      });
+      const info: ConsumerRunningInfo = consumerRunningInfo.decode(body);
+      return memberState(info);
+    };
+    return isGrpc ? call() : this.#questions.ask(clientId, `${group} ${withStacks}`, call);
   }
 
   /** The rates of a statistic such as TOPIC_PUT_NUMS; undefined if the broker has not counted it. */

@@ -7,12 +7,17 @@ import type { ClusterState } from '../state/collector.ts';
 import { visibleTopic } from './visible-rows.ts';
 
 const TOP_ROWS = 8;
+/** A group whose oldest waiting message is younger is not behind. */
+const CURRENT_MS = 5000;
 /** If no broker has changed its state, figures are sent this often. */
 const FIGURES_MS = 2000;
 
 type Overview = Shape<typeof answers.overview>;
 
-export function overviewOf({ topology, snapshot, findings }: ClusterState, person: Person): Overview {
+export function overviewOf(
+  { topology, snapshot, findings }: ClusterState,
+  person: Person,
+): Overview {
   const { groups, topics, tables } = snapshot;
   const ownTopics = topics
     .sorted('inPerSecond', true)
@@ -29,7 +34,7 @@ export function overviewOf({ topology, snapshot, findings }: ClusterState, perso
     topicCount: ownTopics.length,
     groupCount: ownGroups.length,
     groupsBehind: ownGroups
-      .filter(({ lag }) => (lag ?? 0) > 0)
+      .filter(({ lag, lagMs }) => (lag ?? 0) > 0 && (lagMs ?? Infinity) >= CURRENT_MS)
       .slice(0, TOP_ROWS)
       .map((row) => snapshot.withTrend(row)),
     busiestTopics: ownTopics.slice(0, TOP_ROWS).map((row) => visibleTopic(person, row)),
@@ -72,6 +77,8 @@ function outlineOf({ topology, snapshot }: ClusterState): string {
     events[0],
     nameServers.map(({ error }) => error === null),
     controllers.map(({ error, isLeader }) => [error === null, isLeader]),
-    brokerGroups.map(({ replicas }) => replicas.map((one) => [one.state, one.isMaster, one.isInSync])),
+    brokerGroups.map(({ replicas }) =>
+      replicas.map((one) => [one.state, one.isMaster, one.isInSync]),
+    ),
   ]);
 }

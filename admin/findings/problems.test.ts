@@ -38,7 +38,7 @@ function replica(id: number, changes: Partial<Replica> = {}): Replica {
 }
 
 function group(changes: Partial<GroupRow>): GroupRow {
-  const figures = { lag: 7, lagMs: 600_000, inPerSecond: 1, outPerSecond: 1, deadLetters: 0 };
+  const figures = { lag: 7, lagMs: 60_000, inPerSecond: 1, outPerSecond: 1, deadLetters: 0 };
   return { group: 'billing', topics: [], members: 1, isEnabled: true, ...figures, ...changes };
 }
 

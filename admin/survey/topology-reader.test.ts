@@ -95,7 +95,7 @@ function electionsOf({ events }: Topology) {
 /** Its routes name the address of the group, as those of the operator's clusters do. */
 class ClusterWithGroupAddress extends RegisteredCluster {
   protected override modeOf(host: Host): readonly string[] {
-    return [...super.modeOf(host), 'groupListenPort=10913', `groupAddress=${FRONT}:10913`];
+    return [...super.modeOf(host), 'groupListenPort=10913', 'groupAddress=b:10913'];
   }
 }
 

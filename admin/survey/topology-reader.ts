@@ -80,8 +80,9 @@ export class TopologyReader {
   #noteGroupAddresses(): void {
     for (const { brokerName, settings } of this.#brokers.values()) {
       const address = settings.last?.groupAddress;
-      if (address === undefined || this.#groupAddresses.get(brokerName)?.address === address)
+      if (address === undefined || this.#groupAddresses.get(brokerName)?.address === address) {
         continue;
+      }
       const known = this.#brokers.get(address);
       this.#groupAddresses.set(brokerName, known ?? new WatchedBroker(this.#connection, address));
       this.#brokers.delete(address);
@@ -172,8 +173,9 @@ export class TopologyReader {
       const isGone = isRemoved(broker, brokers, members) || nowMs - broker.seenMs >= FORGET_MS;
       if (isGone && !broker.isInRoutes) this.#brokers.delete(broker.address);
     }
-    if (!brokers.some(({ address }) => this.#brokers.has(address)))
+    if (!brokers.some(({ address }) => this.#brokers.has(address))) {
       this.#groupAddresses.delete(name);
+    }
   }
 
   #groups(): Map<string, WatchedBroker[]> {

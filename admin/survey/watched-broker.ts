@@ -137,8 +137,7 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
   }[mode];
   return {
     mode,
-    ownAddress: formatAddress({ host: all.get('brokerIP1') ?? '', port: count('listenPort') }),
-    groupAddress: all.get('groupAddress') || undefined,
+    ...addressesOf(all),
     controllers: mode === 'controller' ? list('controllerAddr') : [],
     dledgerId: mode === 'dledger' && ownNumber !== undefined ? Number(ownNumber) + 1 : undefined,
     dledgerPeers,
@@ -148,6 +147,11 @@ function settingsOf(all: ReadonlyMap<string, string>): GroupSettings {
     mayWrite: (Number(all.get('brokerPermission') ?? PERMISSION.write) & PERMISSION.write) !== 0,
     retentionMs: Number.isNaN(hours) ? null : hours * 3_600_000,
   };
+}
+
+function addressesOf(all: ReadonlyMap<string, string>) {
+  const own = { host: all.get('brokerIP1') ?? '', port: Number(all.get('listenPort')) };
+  return { ownAddress: formatAddress(own), groupAddress: all.get('groupAddress') || undefined };
 }
 
 /** `n0-host:port` has the id 1. */

@@ -36,7 +36,7 @@ export {
   listBrokers,
 } from './brokers/status.ts';
 export { type Connection, type ConnectOptions, connect } from './connection.ts';
-export { failuresOf, isResent, originOf } from './dead-letters/dead-letter.ts';
+export { isResent } from './dead-letters/dead-letter.ts';
 export {
   countDeadLetters,
   type DeadLetter,
@@ -113,6 +113,7 @@ export type { Delivery } from './messages/delivery.ts';
 export { type LifeQuery, type MessageLife, readMessageLife } from './messages/life.ts';
 export type { LifeStep } from './messages/life-steps.ts';
 export { listMessages, type MessageList, type MessageRange } from './messages/list.ts';
+export { failuresOf, originOf } from './messages/origin.ts';
 export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';
 export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
 export { type SendRequest, sendMessages } from './messages/sending.ts';

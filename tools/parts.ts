@@ -404,7 +404,9 @@ export const inside: Readonly<Record<string, Layering>> = {
       users: ['connection.ts', 'admin-error.ts', 'brokers'],
       groups: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'delayed'],
       transactions: ['connection.ts', 'admin-error.ts', 'brokers', 'topics'],
-      messages: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'groups'],
+      messages: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'groups', 'transactions'],
+      producers: ['connection.ts', 'brokers', 'topics'],
+      verdicts: ['connection.ts', 'brokers', 'groups', 'findings'],
       survey: ['connection.ts', 'brokers', 'topics'],
       findings: ['survey'],
       'dead-letters': [
@@ -417,9 +419,9 @@ export const inside: Readonly<Record<string, Layering>> = {
       ],
     },
     layers: [
-      ['dead-letters'],
+      ['dead-letters', 'verdicts'],
       ['messages', 'findings'],
-      ['groups', 'transactions', 'survey'],
+      ['groups', 'transactions', 'survey', 'producers'],
       ['topics', 'delayed', 'users'],
       ['brokers'],
       ['connection.ts', 'admin-error.ts'],

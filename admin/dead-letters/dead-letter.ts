@@ -3,20 +3,13 @@
  * dead-letter topic, on the broker that had the message, and stays there until it expires.
  */
 import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
-import {
-  deadLetterTopic,
-  PROPERTY,
-  popRetryTopic,
-  popRetryTopicV1,
-  requireGroupName,
-} from '../../protocol/mod.ts';
+import { deadLetterTopic, requireGroupName } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Masters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { requireGroup } from '../groups/configs.ts';
+import { originOf, resendIdOf } from '../messages/origin.ts';
 import { requireMessages } from '../messages/search.ts';
-
-type DeadLetterFields = Pick<ReceivedMessage, 'topic' | 'properties' | 'reconsumeTimes'>;
 
 /** The queues that hold dead letters of the group. Throws if there are none and no such group. */
 export async function readDeadLetterQueues(
@@ -61,39 +54,10 @@ export async function requireByIds(
   return [...letters.values()];
 }
 
-/** The topic to which the message was first sent. */
-export function originOf(letter: DeadLetterFields): string {
-  const { properties, topic } = letter;
-  const named = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_TOPIC) ?? findPopOrigin(letter);
-  return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
-}
-
-/** With POP, `reconsumeTimes` also counts the last delivery, which the proxy did not pass on. */
-export function failuresOf(letter: DeadLetterFields): number {
-  return letter.reconsumeTimes - (findPopOrigin(letter) === undefined ? 0 : 1);
-}
-
 /** Whether the index of any master has the resent copy of a dead letter. */
 export async function isResent(masters: Masters, letter: ReceivedMessage): Promise<boolean> {
   const found = await masters.askAll((master) =>
     masters.inspector.findCopies(master, originOf(letter), resendIdOf(letter)),
   );
   return found.some((copies) => copies.length > 0);
-}
-
-/**
- * The message id of the resent copy. The offset id of the dead letter is unique and never changes,
- * so a search for it shows whether the letter was resent.
- */
-export function resendIdOf({ offsetMessageId }: ReceivedMessage): string {
-  return offsetMessageId;
-}
-
-/** A dead letter of a POP group names its retry topic, whose name ends with the original topic. */
-function findPopOrigin({ properties, topic }: DeadLetterFields): string | undefined {
-  const group = topic.slice(deadLetterTopic('').length);
-  const from = properties.get(PROPERTY.RETRY_TOPIC) ?? '';
-  const prefixes = [popRetryTopicV1(group, ''), popRetryTopic(group, '')];
-  const prefix = prefixes.find((one) => from.startsWith(one));
-  return prefix === undefined ? undefined : from.slice(prefix.length);
 }

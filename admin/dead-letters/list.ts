@@ -5,11 +5,10 @@ import { lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { readGroup } from '../groups/configs.ts';
 import { byStoreTime } from '../messages/list.ts';
+import { failuresOf, originOf } from '../messages/origin.ts';
 import { countMessages } from '../topics/queues.ts';
 import {
-  failuresOf,
   isResent,
-  originOf,
   readDeadLetterQueues,
   requireByIds,
   requireDeadLetterQueues,

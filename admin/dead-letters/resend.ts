@@ -20,14 +20,9 @@ import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { originOf, resendIdOf } from '../messages/origin.ts';
 import { offsetAt } from '../topics/queues.ts';
-import {
-  isResent,
-  originOf,
-  requireByIds,
-  requireDeadLetterQueues,
-  resendIdOf,
-} from './dead-letter.ts';
+import { isResent, requireByIds, requireDeadLetterQueues } from './dead-letter.ts';
 
 /** Message ids or offset ids, or a filter. An empty filter selects all dead letters of the group. */
 export type DeadLetterSelection = { readonly ids: readonly string[] } | DeadLetterFilter;

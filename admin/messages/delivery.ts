@@ -16,8 +16,8 @@ import {
 } from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { failuresOf } from '../dead-letters/dead-letter.ts';
 import { byStoreTime } from './list.ts';
+import { failuresOf } from './origin.ts';
 
 /** The state of a message in one group, with its evidence. */
 export type Delivery =

@@ -1,8 +1,8 @@
 /** Turns the stored copies of a message and its trace into the steps of its life. Pure. */
 import type { ReceivedMessage, TraceRecord } from '../../client/mod.ts';
 import { HALF_TOPIC, PROPERTY } from '../../protocol/mod.ts';
-import { failuresOf } from '../dead-letters/dead-letter.ts';
 import type { Delivery, FailureCopies } from './delivery.ts';
+import { failuresOf } from './origin.ts';
 
 /** In the order in which they can happen within one attempt. */
 const KINDS = [

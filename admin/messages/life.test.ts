@@ -5,9 +5,7 @@ import {
   type ReceivedMessage,
   TransactionProducer,
 } from '../../client/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { assert, sleep } from '../../runtime/mod.ts';
-import { PopClient } from '../../simulation/mod.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import * as admin from '../mod.ts';
@@ -47,7 +45,10 @@ test('a message, its retry and its dead letter have the same life', () =>
   withTopic(async ({ it, connection, first, story }) => {
     await it.send('my_T', ['a']);
     const consumer = await Consumer.start(it.runtime, {
-      ...{ nameServers: NAME_SERVER, group: 'g', subscriptions: { my_T: '*' }, startFrom: 'first' },
+      nameServers: NAME_SERVER,
+      group: 'g',
+      subscriptions: { my_T: '*' },
+      startFrom: 'first',
       onMessage: () => Promise.reject(new Error('no')),
     });
     await sleep(it.runtime.clock, 2000);
@@ -56,8 +57,9 @@ test('a message, its retry and its dead letter have the same life', () =>
     await sleep(it.runtime.clock, 10_000);
     await it.giveUp('g', await first('%RETRY%g'));
     const preview = await admin.previewResend(connection, 'g', {});
-    for await (const { topic } of admin.applyResend(connection, preview))
+    for await (const { topic } of admin.applyResend(connection, preview)) {
       expect(topic).toBe('my_T');
+    }
     for (const topic of ['my_T', '%RETRY%g', '%DLQ%g']) {
       expect(await story(await first(topic))).toBe(
         'born stored failed1 retried2 failed2 deadLetter resent',
@@ -67,9 +69,7 @@ test('a message, its retry and its dead letter have the same life', () =>
 
 test('a popped message is not passed until it or its retry is acknowledged', () =>
   withTopic(async ({ it, first, story }) => {
-    await using remoting = new RemotingClient(it.runtime, { callTimeoutMs: 5000 });
-    const usual = { consumerGroup: 'my_g', topic: 'my_T' };
-    const popClient = new PopClient((request) => remoting.call(BROKER, request), usual);
+    const popClient = it.popClient({ consumerGroup: 'my_g', topic: 'my_T' });
     await it.send('my_T', ['a']);
     await popClient.pop();
     await sleep(it.runtime.clock, 7000);

@@ -19,7 +19,6 @@ import { NetworkError } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { type BrokerProcess, requireMasters } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { originOf, resendIdOf } from '../dead-letters/dead-letter.ts';
 import { readOpen } from '../transactions/half-messages.ts';
 import { type Delivery, findCopiesIfAllowed, readDelivery, readWaitingCopies } from './delivery.ts';
 import {
@@ -30,6 +29,7 @@ import {
   stepsInGroup,
   type TracedRecord,
 } from './life-steps.ts';
+import { originOf, resendIdOf } from './origin.ts';
 import { readTraceRecords } from './trace.ts';
 import { askGroups, groupsOfTopic } from './tracking.ts';
 

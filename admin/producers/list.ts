@@ -7,10 +7,9 @@
  */
 import type { ConnectedProducer } from '../../client/mod.ts';
 import { PROPERTY } from '../../protocol/mod.ts';
+import { askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
 import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { askMasters, deadlineAfter } from '../groups/answering-masters.ts';
-import type { Gap } from '../survey/tables.ts';
 import { requireRoute } from '../topics/description.ts';
 
 const ANSWER_MS_MAX = 2500;

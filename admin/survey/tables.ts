@@ -2,6 +2,7 @@
  * One row for each topic and each consumer group, summed over the masters. Null means that a figure
  * is not known. It never means zero.
  */
+import type { Gap } from '../brokers/answering-masters.ts';
 import type { TopicSummary } from '../topics/list.ts';
 
 export interface Tables {
@@ -15,10 +16,7 @@ export interface Tables {
   readonly gaps: readonly Gap[];
 }
 
-export interface Gap {
-  readonly brokerName: string;
-  readonly error: string;
-}
+export type { Gap };
 
 export interface TopicRow extends TopicSummary {
   /** The attribute `message.type`, such as `FIFO`. */

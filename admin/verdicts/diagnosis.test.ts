@@ -11,7 +11,10 @@ test("a message that Gantry's own consumer never finishes is named with its memb
     await it.createTopic('T');
     await it.send('T', ['a', 'poison', 'c', 'd', 'e', 'f']);
     await using _consumer = await Consumer.start(it.runtime, {
-      ...{ nameServers: NAME_SERVER, group: 'g', subscriptions: { T: '*' }, startFrom: 'first' },
+      nameServers: NAME_SERVER,
+      group: 'g',
+      subscriptions: { T: '*' },
+      startFrom: 'first',
       onMessage: async ({ body }, signal) => {
         if (body.toString() === 'poison') await sleep(it.runtime.clock, 3_600_000, signal);
       },

@@ -6,11 +6,11 @@ import {
   showQueue,
 } from '../../client/mod.ts';
 import { isRetryTopic } from '../../protocol/mod.ts';
+import type { Gap } from '../brokers/answering-masters.ts';
 import type { Connection } from '../connection.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import { sumLag } from '../groups/lag.ts';
 import type { MemberReport, MembersQuery } from '../groups/members.ts';
-import type { Gap } from '../survey/tables.ts';
 import { flowOf } from './flow-rules.ts';
 import { judgeGroup } from './judge.ts';
 import {

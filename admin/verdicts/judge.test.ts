@@ -59,7 +59,12 @@ function member(
   });
   const usual = { startTimestamp: NOW - HOUR_MS, work: [], stacks: undefined, isOrdered: false };
   return {
-    ...{ clientId, address: '', language: 'JAVA', version: 0, refusal: null, isDuplicate: false },
+    clientId,
+    address: '',
+    language: 'JAVA',
+    version: 0,
+    refusal: null,
+    isDuplicate: false,
     state: {
       ...usual,
       ...filter('*'),
@@ -86,7 +91,11 @@ function observe(scene: Scene): Observations {
   const broker = { brokerName: 'a', settings, forbiddenTopics: [], topics: [topic], recentPops: 0 };
   const limits = { isReadable: true, retentionMs: 72 * HOUR_MS };
   return {
-    ...{ group: 'g', timestamp: NOW, messageModel: 'CLUSTERING', members, gaps: [] },
+    group: 'g',
+    timestamp: NOW,
+    messageModel: 'CLUSTERING',
+    members,
+    gaps: [],
     brokers: [{ ...broker, ...limits, recentFailures: 0, failureSamples: [], ...scene.broker }],
     queues: [0, 1, 2, 3].map((queueId) => {
       const offsets = { offsetMin: 0, brokerOffset: 100, consumerOffset: 100, pullOffset: 100 };
@@ -104,8 +113,14 @@ function observe(scene: Scene): Observations {
 }
 
 const settings = {
-  ...{ group: 'g', cluster: 'c', brokerName: 'a', consume: true, broadcast: true },
-  ...{ order: false, retries: 16, retryQueues: 1 },
+  group: 'g',
+  cluster: 'c',
+  brokerName: 'a',
+  consume: true,
+  broadcast: true,
+  order: false,
+  retries: 16,
+  retryQueues: 1,
 };
 const stale = { unfinished: 10, lastConsumeTimestamp: NOW - LONG_MS };
 const busy = { unfinished: 50 };

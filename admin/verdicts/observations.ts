@@ -9,9 +9,9 @@ import {
   showQueue,
 } from '../../client/mod.ts';
 import { splitTagExpression } from '../../protocol/mod.ts';
+import type { Gap } from '../brokers/answering-masters.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
-import type { Gap } from '../survey/tables.ts';
 
 /**
  * A group is behind in a queue whose oldest message has waited this long. Healthy consumers need up

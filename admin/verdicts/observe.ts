@@ -4,10 +4,10 @@
  */
 import { type GroupMember, type GroupMembers, RemoteRefusal } from '../../client/mod.ts';
 import { requireGroupName, responseCodes } from '../../protocol/mod.ts';
+import { type Attempt, askMasters, deadlineAfter } from '../brokers/answering-masters.ts';
 import { withMasters } from '../brokers/masters.ts';
 import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { type Attempt, askMasters, deadlineAfter } from '../groups/answering-masters.ts';
 import { groupNotFound } from '../groups/configs.ts';
 import type { MembersQuery } from '../groups/members.ts';
 import {

@@ -4,8 +4,8 @@
  */
 import { showQueue } from '../../client/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
+import { type Attempt, deadlineAfter } from '../brokers/answering-masters.ts';
 import type { Masters } from '../brokers/masters.ts';
-import { type Attempt, deadlineAfter } from '../groups/answering-masters.ts';
 import {
   filterOf,
   findSubscription,

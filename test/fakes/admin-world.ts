@@ -5,6 +5,7 @@ import { Admin, BrokerInspector, Producer, type ReceivedMessage } from '../../cl
 import { brokerRequests, formatProperties, PROPERTY, SYS_FLAG } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
+import { PopClient, type PopFields } from '../../simulation/mod.ts';
 import { sendHeader } from './broker-world.ts';
 import { FakeInvocation } from './invocation.ts';
 import { NAME_SERVER, withCluster } from './real-cluster.ts';
@@ -55,6 +56,11 @@ export class AdminWorld {
     await using inspector = BrokerInspector.start(this.runtime, LIMITS);
     const queue = { topic, brokerName: 'broker-a', queueId: 0 };
     return await inspector.readMessages(FIRST_BROKER, queue, { from: 0, to: 1000 });
+  }
+
+  /** A POP consumer at the first broker. */
+  popClient(usual: PopFields): PopClient {
+    return new PopClient((request) => this.#remoting.call(FIRST_BROKER, request), usual);
   }
 
   /** Hands a message of the first broker back, as a consumer that wants it never again. */

@@ -10,7 +10,9 @@ test('a producer is listed once, and for a topic only if it has sent to it', () 
     const { clock } = it.runtime;
     for (const topic of ['T', 'U']) await it.createTopic(topic);
     await using producer = await TransactionProducer.start(it.runtime, {
-      ...{ nameServers: NAME_SERVER, group: 'payers', topics: ['T', 'U'] },
+      nameServers: NAME_SERVER,
+      group: 'payers',
+      topics: ['T', 'U'],
       checker: () => 'unknown',
     });
     await producer.send({ topic: 'T', body: 'a' }, () => 'commit');

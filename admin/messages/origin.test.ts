@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { failuresOf, originOf } from './dead-letter.ts';
+import { failuresOf, originOf } from './origin.ts';
 
 test.each([
   ['a_b', 3],

@@ -1,8 +1,13 @@
 /** Asks all masters within a time limit, so that one silent master gives a partial answer. */
 import { RemoteRefusal } from '../../client/mod.ts';
 import { type Clock, NetworkError } from '../../runtime/mod.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
-import type { Gap } from '../survey/tables.ts';
+import type { BrokerProcess } from './selection.ts';
+
+/** A broker group about which an answer says nothing. */
+export interface Gap {
+  readonly brokerName: string;
+  readonly error: string;
+}
 
 /** Gives the outcome of a call, or why it has none. It rejects only because of a bug. */
 export type Attempt = <T>(call: Promise<T>) => Promise<Outcome<T>>;

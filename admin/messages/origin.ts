@@ -1,0 +1,34 @@
+/** What a dead letter says about the message that it was. Pure. */
+import type { ReceivedMessage } from '../../client/mod.ts';
+import { deadLetterTopic, PROPERTY, popRetryTopic, popRetryTopicV1 } from '../../protocol/mod.ts';
+
+type DeadLetterFields = Pick<ReceivedMessage, 'topic' | 'properties' | 'reconsumeTimes'>;
+
+/** The topic to which the message was first sent. */
+export function originOf(letter: DeadLetterFields): string {
+  const { properties, topic } = letter;
+  const named = properties.get(PROPERTY.DEAD_LETTER_ORIGIN_TOPIC) ?? findPopOrigin(letter);
+  return named ?? properties.get(PROPERTY.RETRY_TOPIC) ?? topic;
+}
+
+/** With POP, `reconsumeTimes` also counts the last delivery, which the proxy did not pass on. */
+export function failuresOf(letter: DeadLetterFields): number {
+  return letter.reconsumeTimes - (findPopOrigin(letter) === undefined ? 0 : 1);
+}
+
+/**
+ * The message id of the resent copy. The offset id of the dead letter is unique and never changes,
+ * so a search for it shows whether the letter was resent.
+ */
+export function resendIdOf({ offsetMessageId }: ReceivedMessage): string {
+  return offsetMessageId;
+}
+
+/** A dead letter of a POP group names its retry topic, whose name ends with the original topic. */
+function findPopOrigin({ properties, topic }: DeadLetterFields): string | undefined {
+  const group = topic.slice(deadLetterTopic('').length);
+  const from = properties.get(PROPERTY.RETRY_TOPIC) ?? '';
+  const prefixes = [popRetryTopicV1(group, ''), popRetryTopic(group, '')];
+  const prefix = prefixes.find((one) => from.startsWith(one));
+  return prefix === undefined ? undefined : from.slice(prefix.length);
+}

@@ -14,6 +14,8 @@ const JAVA_OPTIONS = '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
 /** Members rebalance as soon as a broker tells them of a new one. */
 const REBALANCE_MS = 2000;
 const SENDS_AT_ONCE = 100;
+/** All backlogs are sent at once, while the clients still start. */
+const SEND_MS_MAX = 30_000;
 
 export interface Place {
   readonly nameServer: string;
@@ -49,7 +51,7 @@ export async function plantGroups(place: Place): Promise<Planted> {
   for (const { group } of all) {
     while ((await connection.admin.findRoute(topicOf(group))) === undefined) await sleep(100);
   }
-  const producer = stack.use(Producer.start({ nameServers }));
+  const producer = stack.use(Producer.start({ nameServers, sendTimeoutMs: SEND_MS_MAX }));
   const unreadable = all.filter(({ setting }) => setting === 'unreadable');
   await Promise.all(unreadable.map((one) => putTopic(connection, one, PERMISSION.write)));
   const processes = startMembers(place, all).map((process) => stack.use(process));

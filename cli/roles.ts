@@ -44,7 +44,11 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
     await runRole(
       {
         schema: dashboardSchema,
-        start: (runtime, config) => startDashboard(runtime, config, files),
+        start: (runtime, config) => {
+          limitYoungHeap(runtime.clock);
+          collectEarlier();
+          return startDashboard(runtime, config, files);
+        },
       },
       { ...options, mayMoveManagement: true },
     );
@@ -116,4 +120,9 @@ function tuned<Rest extends unknown[], Role>(start: (runtime: Runtime, ...rest: 
 function inlineMore(): void {
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--max-inlined-bytecode-size-cumulative=2500');
+}
+
+/** Each reading of a cluster replaces the one before. By default V8 would keep room for four. */
+function collectEarlier(): void {
+  process.getBuiltinModule('node:v8').setFlagsFromString('--heap-growing-percent=40');
 }

@@ -16,6 +16,8 @@ export interface DelayedQuery {
   readonly topic?: string | undefined;
   /** Only messages for the topics that it accepts. */
   readonly accepts?: ((topic: string) => boolean) | undefined;
+  /** Reads only so many of the newest records of each timer topic. All if absent. */
+  readonly timerReadsMax?: number | undefined;
 }
 
 /** Both are null for timer messages. */
@@ -79,7 +81,7 @@ export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
   ]);
   const rank = ({ level }: DelayQueue): number => level ?? Number.MAX_SAFE_INTEGER;
   return queues
-    .filter(({ messages }) => messages > 0)
+    .filter(({ messages, isCut }) => messages > 0 || isCut)
     .toSorted((left, right) => rank(left) - rank(right));
 }
 
@@ -115,7 +117,8 @@ async function readTimer(
   const { address, brokerName } = master;
   const deliveredMs = nowMs - Number(info.get('timerReadBehind') ?? 0) * 1000;
   const unreadFrom = queue.offsetMax - Number(info.get('timerOffsetBehind') ?? 0);
-  const range = { from: queue.offsetMin, to: queue.offsetMax };
+  const from = Math.max(queue.offsetMin, queue.offsetMax - (query.timerReadsMax ?? Infinity));
+  const range = { from, to: queue.offsetMax };
   const waiting = new Map<string, DelayedMessage>();
   let isCut = false;
   for await (const stored of connection.inspector.messages(address, queue, range)) {
@@ -133,7 +136,13 @@ async function readTimer(
     (left, right) => left.dueTimestamp - right.dueTimestamp,
   );
   const first = all.filter((message) => matches(message, query)).slice(0, query.count);
-  return { brokerName, ...TIMER, messages: all.length, isCut, first };
+  return {
+    brokerName,
+    ...TIMER,
+    messages: all.length,
+    isCut: isCut || from > queue.offsetMin,
+    first,
+  };
 }
 
 function delayedMessage(

@@ -18,6 +18,8 @@ export interface DelayedList {
   readonly messages: readonly DelayedMessage[];
   /** The delayed messages of all topics, even if the query names one. */
   readonly total: number;
+  /** Whether reading stopped at a limit, so that there may be others. */
+  readonly isCut: boolean;
 }
 
 export async function countDelayed(connection: Connection): Promise<DelayedCount[]> {
@@ -38,7 +40,8 @@ export async function listDelayed(
     .flatMap(({ first }) => first)
     .toSorted((left, right) => left.dueTimestamp - right.dueTimestamp)
     .slice(0, query.count);
-  return { messages, total: queues.reduce((sum, queue) => sum + queue.messages, 0) };
+  const total = queues.reduce((sum, queue) => sum + queue.messages, 0);
+  return { messages, total, isCut: queues.some(({ isCut }) => isCut) };
 }
 
 async function readAll(connection: Connection, query: DelayedQuery): Promise<DelayQueue[]> {

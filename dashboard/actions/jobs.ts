@@ -19,7 +19,7 @@ import { note } from './notes.ts';
 const PLAN_MS = 600_000;
 const PLANS_MAX = 50;
 const JOBS_MAX = 100;
-/** A confirmation waits this long for its job, so that a short one needs no second request. */
+/** A confirmation waits this long for its job, and a job for the lists to show its change. */
 const WAIT_MS = 2000;
 
 type JobView = Shape<typeof answers.job>;
@@ -80,10 +80,7 @@ export class Jobs {
       this.#running.delete(ended),
     );
     this.#running.add(ended);
-    const waited = Promise.withResolvers<void>();
-    const timer = this.#runtime.clock.after(WAIT_MS, waited.resolve);
-    await Promise.race([ended, waited.promise]);
-    timer.cancel();
+    await this.#waitShortly(ended);
     return job.view;
   }
 
@@ -125,8 +122,15 @@ export class Jobs {
       details: { id, input, outcome, undo: end.undo ?? undefined },
     });
     call.reads.forget();
-    await call.collector.refresh();
+    await this.#waitShortly(call.collector.refresh());
     job.view = { ...job.view, ...end };
+  }
+
+  async #waitShortly(work: Promise<void>): Promise<void> {
+    const waited = Promise.withResolvers<void>();
+    const timer = this.#runtime.clock.after(WAIT_MS, waited.resolve);
+    await Promise.race([work, waited.promise]);
+    timer.cancel();
   }
 
   #require({ person }: Call, id: string): Job {

@@ -1,12 +1,13 @@
 /** The routes for messages that are not in their topic yet: delayed ones and open transactions. */
 import { listDelayed, listTransactions } from '../../admin/mod.ts';
-import { isRetryTopic } from '../../protocol/mod.ts';
+import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { type Route, route } from '../api/route.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
 
 const ROWS_MAX = 200;
-/** Each read goes through a whole system topic. */
+/** A timer topic also holds all delivered timer messages, which may be many millions. */
+const TIMER_READS_MAX = 100_000;
 const KEEP_MS = 5000;
 
 export const waitingRoutes: readonly Route[] = [
@@ -20,12 +21,19 @@ export const waitingRoutes: readonly Route[] = [
     run: async ({ connection, person, reads }, { topic, kind }) => {
       const accepts = (one: string): boolean =>
         (topic !== undefined || isRetryTopic(one) === (kind === 'retries')) &&
+        // Brokers note there what POP consumers hold.
+        !one.startsWith(reviveTopic('')) &&
         person.may('viewer', one);
       const key = ['delayed', topic, kind, person.hasEverywhere('viewer') || person.grants];
-      const { messages } = await reads.read(key, KEEP_MS, () =>
-        listDelayed(connection, { topic, accepts, count: ROWS_MAX + 1 }),
+      const { messages, isCut } = await reads.read(key, KEEP_MS, () =>
+        listDelayed(connection, {
+          topic,
+          accepts,
+          count: ROWS_MAX + 1,
+          timerReadsMax: TIMER_READS_MAX,
+        }),
       );
-      return { messages: messages.slice(0, ROWS_MAX), hasMore: messages.length > ROWS_MAX };
+      return { messages: messages.slice(0, ROWS_MAX), hasMore: messages.length > ROWS_MAX, isCut };
     },
   }),
   route({

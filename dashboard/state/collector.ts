@@ -10,6 +10,9 @@ import { Snapshot } from './snapshot.ts';
 
 const TOPOLOGY_MS = 500;
 const TABLES_MS = 5000;
+/** Each so many topics and groups add `TABLES_MS` to the period, so the brokers' work stays small. */
+const ROWS_A_PERIOD = 12_000;
+const PERIODS_MAX = 12;
 /** Charts are kept for so many of the busiest topics, and of the groups that are furthest behind. */
 const CHARTED_MAX = 60;
 /** And for so many topics and groups that somebody has looked at. */
@@ -31,6 +34,7 @@ export class Collector {
   readonly #watched = new Set<string>();
   #topology: Topology;
   #snapshot: Snapshot;
+  #formerTimestamp = Infinity;
   #state: ClusterState | undefined;
   #topologyTimer: Timer | undefined;
   #tablesTimer: Timer | undefined;
@@ -127,6 +131,7 @@ export class Collector {
     this.#tablesTimer?.cancel();
     const tables = await this.#source.readTables(this.#topology);
     if (this.#isStopped) return;
+    this.#formerTimestamp = this.#snapshot.tables.timestamp;
     this.#snapshot = new Snapshot(tables, this.#snapshot);
     this.#chartTables();
     this.#publish();
@@ -135,8 +140,13 @@ export class Collector {
 
   /** At the start of the next step of the charts, so that each step gets a value. */
   #planTables(): void {
-    const pauseMs = TABLES_MS - (this.#clock.wallMs() % TABLES_MS) + TOPOLOGY_MS;
+    const pauseMs = this.#periods * TABLES_MS - (this.#clock.wallMs() % TABLES_MS) + TOPOLOGY_MS;
     this.#tablesTimer = this.#clock.after(pauseMs, () => void this.refresh());
+  }
+
+  get #periods(): number {
+    const { groups, topics } = this.#snapshot.tables;
+    return Math.min(PERIODS_MAX, Math.ceil((groups.length + topics.length + 1) / ROWS_A_PERIOD));
   }
 
   #publish(): void {
@@ -162,7 +172,7 @@ export class Collector {
   }
 
   #chartTables(): void {
-    const { groups, topics, tables } = this.#snapshot;
+    const { groups, topics } = this.#snapshot;
     const busiest = topics.sorted('inPerSecond', true).slice(0, CHARTED_MAX);
     const behind = groups.sorted('lag', true).slice(0, CHARTED_MAX);
     const subjects = new Set([
@@ -172,16 +182,26 @@ export class Collector {
     ]);
     for (const subject of subjects) this.#chart(subject);
     const lag = sumOf(groups.rows.map((row) => row.lag));
-    this.history.add('cluster/', tables.timestamp, { lag });
+    this.#addReading('cluster/', { lag });
   }
 
   #chart(subject: string): void {
-    const { groups, topics, tables } = this.#snapshot;
+    const { groups, topics } = this.#snapshot;
     const name = subject.slice(subject.indexOf('/') + 1);
     const row = subject.startsWith('topic/') ? topics.find(name) : groups.find(name);
     if (row === undefined) return;
     const rates: Figures = { inPerSecond: row.inPerSecond, outPerSecond: row.outPerSecond };
-    this.history.add(subject, tables.timestamp, 'lag' in row ? { ...rates, lag: row.lag } : rates);
+    this.#addReading(subject, 'lag' in row ? { ...rates, lag: row.lag } : rates);
+  }
+
+  /** A reading stands for all steps since the one before, unless that is longer ago than planned. */
+  #addReading(subject: string, figures: Figures): void {
+    const { timestamp } = this.#snapshot.tables;
+    const first = Math.max(this.#formerTimestamp, timestamp - 2 * this.#periods * TABLES_MS);
+    for (let at = first + TABLES_MS; at < timestamp; at += TABLES_MS) {
+      this.history.add(subject, at, figures);
+    }
+    this.history.add(subject, timestamp, figures);
   }
 }
 

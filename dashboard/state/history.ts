@@ -12,6 +12,8 @@ export const SPANS = {
   '1d': { stepMs: 60_000, steps: 1440 },
 } as const;
 const SUBJECTS_MAX = 500;
+/** An earlier time means that the clock was set back. */
+const LATE_MS_MAX = 180_000;
 
 export type Span = keyof typeof SPANS;
 export type Figures = Readonly<Record<string, number | null>>;
@@ -65,6 +67,8 @@ class Ring {
   add(timestamp: number, value: number): void {
     const step = Math.floor(timestamp / this.#stepMs);
     const { length } = this.#means;
+    // A late value is dropped.
+    if (step < this.#step && (this.#step - step) * this.#stepMs < LATE_MS_MAX) return;
     if (step !== this.#step) {
       // If the clock was set back, nothing is at its right place any more.
       const skipped = step < this.#step ? length : Math.min(step - this.#step, length);

@@ -2,7 +2,7 @@
 import type { GroupRow, Tables, TopicRow } from '../../admin/mod.ts';
 import { Catalog } from './catalog.ts';
 
-/** A trend needs readings that are at least this far apart, and uses none older than a minute. */
+/** A trend needs readings that are at least this far apart, and looks back about a minute. */
 const TREND_MS_MIN = 4000;
 const TREND_MS_MAX = 60_000;
 
@@ -49,7 +49,9 @@ export class Snapshot {
     const earlier = before === undefined ? [] : before.#lags;
     // The lag jumps when a broker stops answering or answers again.
     const isComparable = gapsOf(tables) === (before && gapsOf(before.tables));
-    const recent = earlier.filter(({ timestamp }) => tables.timestamp - timestamp <= TREND_MS_MAX);
+    const recent = earlier.filter(
+      (one) => tables.timestamp - one.timestamp <= TREND_MS_MAX || one === earlier.at(-1),
+    );
     this.#lags = [...(isComparable ? recent : []), lagsOf(tables, earlier.at(-1))];
   }
 

@@ -204,7 +204,8 @@ test('tags, keys, properties, bodies and addresses with HTML and escapes stay te
 
 test('of a binary body of 4 MiB the page gets only the start, and the download is exact', () =>
   viewing('/', async (viewer) => {
-    const body = randomBytes(4 * 2 ** 20);
+    // The producer compresses it, which makes random bytes a little longer.
+    const body = randomBytes(4 * 2 ** 20).fill(0, -65_536 + 4 * 2 ** 20);
     await using producer = Producer.start({ nameServers: cluster.nameServer });
     await producer.send({ topic: 'odd', body });
     await viewer.open('/topics/odd');

@@ -95,6 +95,8 @@ const waitingFields = {
 
 export const delayedList = object({
   messages: list(object({ ...waitingFields, dueTimestamp: number, level: figure })),
+  /** Not all timer messages were read. */
+  isCut: flag,
   hasMore: flag,
 });
 

@@ -3,7 +3,7 @@ import type { BrokerGroup, ReplicaEvent } from '../answers.ts';
 import { Badge, Link, Time } from '../parts/layout.tsx';
 import { Table } from '../parts/table.tsx';
 import { showCount, showTime } from '../texts/format.ts';
-import { t } from '../texts/language.ts';
+import { t, translateReason } from '../texts/language.ts';
 
 const EVENTS = {
   elected: ['info', 'Broker {id} was elected master'],
@@ -51,7 +51,10 @@ export function EventTable({
           title: t('Event'),
           cell: (event) => <span class={`dot ${EVENTS[event.kind][0]}`}>{sentenceOf(event)}</span>,
         },
-        { title: t('Reason'), cell: ({ reason }) => <span class="muted">{reason}</span> },
+        {
+          title: t('Reason'),
+          cell: ({ reason }) => <span class="muted">{translateReason(reason ?? '')}</span>,
+        },
         { title: t('Epoch'), cell: ({ epoch }) => showCount(epoch), kind: 'number' },
         {
           title: t('Source'),

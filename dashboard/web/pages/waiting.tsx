@@ -6,7 +6,7 @@ import type { DelayedList, TransactionList } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
 import { Segments } from '../parts/filters.tsx';
 import { Card, Link, PageHeader, Time } from '../parts/layout.tsx';
-import { Loaded } from '../parts/states.tsx';
+import { Loaded, Notice } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { showCount, showDuration } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
@@ -95,8 +95,23 @@ function Delayed({ topic }: Selection) {
       }
     >
       <Loaded reading={reading}>
-        {({ messages, hasMore }) => (
+        {({ messages, hasMore, isCut }) => (
           <>
+            {isCut && (
+              <Notice
+                tone="warning"
+                kind="cut"
+                title={t(
+                  'There are too many timer messages to read them all here, so some may be missing.',
+                )}
+              >
+                <p>
+                  {t(
+                    'A search by id or key finds any of them, and gantry admin delayed list reads all.',
+                  )}
+                </p>
+              </Notice>
+            )}
             <Table
               label={t('Delayed messages')}
               rows={messages}

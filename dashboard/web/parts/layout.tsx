@@ -140,7 +140,12 @@ export function Code({ text, label }: { readonly text: string; readonly label: s
   return (
     <div class="code">
       <pre tabIndex={0} role="group" aria-label={label}>
-        {text}
+        {/* The browser lays out only the blocks that are in view. */}
+        {text.match(/(?:[^\n]*\n){1,100}|[^\n]+/g)?.map((block, at) => (
+          <span key={at} class={at > 1 ? 'later' : undefined}>
+            {block}
+          </span>
+        ))}
       </pre>
       {isSecureContext && (
         <button type="button" class="quiet" onClick={copy} aria-label={t('Copy')} title={t('Copy')}>

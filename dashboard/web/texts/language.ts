@@ -1,6 +1,7 @@
 /** Translates texts. The English text is the key, so the type checker finds a missing translation. */
 import { preference } from '../store.ts';
 import { CHINESE } from './chinese.ts';
+import { CHINESE_REASONS } from './chinese-reasons.ts';
 
 export type Text = keyof typeof CHINESE;
 
@@ -17,4 +18,9 @@ export function t(text: Text, values: Readonly<Record<string, string>> = {}): st
 /** Replaces each `{name}`. */
 export function fill(template: string, valueOf: (name: string) => string | undefined): string {
   return template.replaceAll(/\{(\w+)\}/g, (whole, name: string) => valueOf(name) ?? whole);
+}
+
+/** A reason of a newer controller stays English. */
+export function translateReason(reason: string): string {
+  return language.value === 'en' ? reason : (CHINESE_REASONS[reason] ?? reason);
 }

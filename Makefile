@@ -37,6 +37,7 @@ test-long: $(STAMP) install-s3 install-clients install-gitops ## all long forms,
 	@test/grpc-clients/install rust
 	@GANTRY_FORM=long tools/promtool >/dev/null
 	@tools/prometheus >/dev/null
+	@test/browser/install
 	@SEED=$(SEED) test/long
 
 install-s3:

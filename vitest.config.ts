@@ -86,7 +86,8 @@ export default defineConfig({
     coverage: {
       provider: 'v8',
       include: [`{${components}}/**/*.ts`],
-      exclude: ['**/*.test.ts', '**/fixtures/**'],
+      // The page runs in a browser.
+      exclude: ['**/*.test.ts', '**/fixtures/**', 'dashboard/web/**'],
       reporter: ['json-summary', 'lcovonly'],
     },
     projects: [

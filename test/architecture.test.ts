@@ -9,7 +9,7 @@ import { readTree } from '../tools/tree.ts';
 const tree = readTree();
 
 test('every import points down the layers, through a door, at a known package', () => {
-  const sources = tree.filter(({ path }) => path.endsWith('.ts'));
+  const sources = tree.filter(({ path }) => /\.tsx?$/.test(path));
   expect(sources.length).toBeGreaterThan(100);
   expect(sources.flatMap(violations)).toEqual([]);
 });

@@ -19,7 +19,8 @@ export async function buildPage(folder: string): Promise<RolldownOutput['output'
   const { output } = await bundle.write({ dir: folder, format: 'esm', minify: true });
   const styles = STYLES.map((name) => readFileSync(join(SOURCES, `styles/${name}.css`), 'utf8'));
   writeFileSync(join(folder, 'page.css'), styles.join('\n'));
-  for (const name of ['index.html', 'logo.svg'])
+  for (const name of ['index.html', 'logo.svg']) {
     copyFileSync(join(SOURCES, name), join(folder, name));
+  }
   return output;
 }

@@ -394,6 +394,29 @@ export const inside: Readonly<Record<string, Layering>> = {
       ['core', 'seeds.ts'],
     ],
   },
+  dashboard: {
+    mayImport: {
+      api: [],
+      bodies: [],
+      'loopback.ts': [],
+      'metrics.ts': [],
+      'watched-file.ts': [],
+      'config.ts': ['loopback.ts'],
+      state: ['api', 'watched-file.ts'],
+      web: ['api'],
+      login: ['api', 'config.ts', 'watched-file.ts'],
+      routes: ['api', 'bodies', 'config.ts', 'state', 'login'],
+      actions: ['api', 'state', 'routes'],
+      http: ['api', 'loopback.ts', 'metrics.ts', 'watched-file.ts', 'config.ts', 'login', 'routes'],
+    },
+    layers: [
+      ['actions', 'http'],
+      ['routes'],
+      ['login'],
+      ['config.ts', 'state', 'web'],
+      ['api', 'bodies', 'loopback.ts', 'metrics.ts', 'watched-file.ts'],
+    ],
+  },
   admin: {
     mayImport: {
       'connection.ts': [],

@@ -6,8 +6,8 @@ import type { TObject } from 'typebox';
 import type { Finding } from '../../admin/mod.ts';
 import type { change, job } from '../api/answers/messages.ts';
 import type { Role } from '../api/roles.ts';
-import type { Call } from '../api/route.ts';
 import type { Shape } from '../api/shapes.ts';
+import type { Call } from '../routes/route.ts';
 import type { ManagedObject } from '../state/managed.ts';
 
 export type Change = Shape<typeof change>;
@@ -30,7 +30,7 @@ export interface Plan {
   readonly command: string;
   /** The operator would undo the action, so it is not applied. `spec` says what to write instead. */
   readonly managed?: { readonly object: ManagedObject | undefined; readonly spec?: object };
-  readonly apply: (progress: Progress) => Promise<Outcome | undefined>;
+  readonly apply: (progress: Progress) => Promise<Outcome | undefined> | Promise<void>;
 }
 
 interface ActionRow<Input extends TObject> {

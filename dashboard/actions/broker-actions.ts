@@ -79,10 +79,11 @@ export const brokerActions = {
           const changed = admin.changeBrokerSettings(connection, { [key]: value }, { broker });
           for await (const { address, changes } of changed) {
             const kept = changes.find(({ isAsRequested }) => !isAsRequested);
-            if (kept)
+            if (kept) {
               notes.push(
                 note('settingIgnored', { address, key, value: masked(key, kept.value ?? '') }),
               );
+            }
           }
           return { notes };
         },

@@ -3,8 +3,8 @@ import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { requireGroupName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Call } from '../api/route.ts';
 import { flag, list, name, oneOf, optional, strict, whole } from '../api/shapes.ts';
+import type { Call } from '../routes/route.ts';
 import { action, changesOf, type Plan } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
@@ -71,7 +71,7 @@ export const groupActions = {
         ],
         command: commandLine('group delete', [group], { cluster, clean: clean || undefined }),
         managed: { object: managed.find('groups', group) },
-        apply: async () => void (await admin.applyGroupDeletion(connection, preview)),
+        apply: () => admin.applyGroupDeletion(connection, preview),
       };
     },
   }),

@@ -9,8 +9,8 @@ import { stringify } from 'yaml';
 import type { Runtime } from '../../runtime/mod.ts';
 import type * as answers from '../api/answers/messages.ts';
 import { ApiError, apiErrorOf } from '../api/api-error.ts';
-import type { Call } from '../api/route.ts';
 import type { Shape } from '../api/shapes.ts';
+import type { Call } from '../routes/route.ts';
 import { type ManagedObject, nameOfObject } from '../state/managed.ts';
 import type { Plan } from './action.ts';
 import { quoted } from './command-line.ts';
@@ -50,8 +50,9 @@ export class Jobs {
 
   preview({ person }: Call, intent: Intent, plan: Plan): Shape<typeof answers.preview> {
     const { notes = [], changes = [], command, managed } = plan;
-    if (managed?.object !== undefined)
+    if (managed?.object !== undefined) {
       return { changes, ...refusalOf(managed.object, managed.spec) };
+    }
     const id = this.#runtime.random.bytes(16).toString('hex');
     if (this.#plans.size >= PLANS_MAX) this.#plans.delete(this.#plans.keys().next().value ?? '');
     this.#plans.set(id, { ...intent, plan, owner: person.name });

@@ -3,9 +3,9 @@ import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { showQueue } from '../../client/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Call } from '../api/route.ts';
 import { dictionary, list, name, oneOf, optional, strict, text, whole } from '../api/shapes.ts';
 import { placeFields, requireMessage } from '../routes/message-place.ts';
+import type { Call } from '../routes/route.ts';
 import { action, type Progress } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
@@ -124,7 +124,7 @@ export const messageActions = {
       return {
         notes: [note('recalls', { messageId: preview.messageId, topic: preview.topic })],
         command: commandLine('delayed recall', [handle]),
-        apply: async () => void (await admin.applyRecall(call.connection, preview)),
+        apply: () => admin.applyRecall(call.connection, preview),
       };
     },
   }),
@@ -143,7 +143,7 @@ export const messageActions = {
         command: commandLine('transaction ask', check.ids, {
           'given-up': check.state !== 'open' || undefined,
         }),
-        apply: async () => void (await admin.applyTransactionCheck(call.connection, preview)),
+        apply: () => admin.applyTransactionCheck(call.connection, preview),
       };
     },
   }),
@@ -165,8 +165,9 @@ async function resend({ connection }: Call, preview: admin.ResendPreview, progre
 /** For topics that the input does not name. Undefined stands for any topic. */
 function requireTopics({ person }: Call, topics: readonly (string | undefined)[]): void {
   for (const topic of topics) {
-    if (topic === undefined ? person.hasEverywhere('operator') : person.may('operator', topic))
+    if (topic === undefined ? person.hasEverywhere('operator') : person.may('operator', topic)) {
       continue;
+    }
     const reason = topic === undefined ? 'name the topic' : `you are no operator of "${topic}"`;
     throw new ApiError('Forbidden', `Cannot write to topics of others: ${reason}`);
   }

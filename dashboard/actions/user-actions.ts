@@ -2,8 +2,8 @@
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Call } from '../api/route.ts';
 import { flag, list, name, oneOf, optional, strict } from '../api/shapes.ts';
+import type { Call } from '../routes/route.ts';
 import { action, changeOf, changesOf, type Plan } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';

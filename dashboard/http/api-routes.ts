@@ -3,11 +3,11 @@ import { Readable } from 'node:stream';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Clock } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { authorize } from '../api/authorize.ts';
-import type { Call, Download, Route } from '../api/route.ts';
 import { findMisfit } from '../api/shapes.ts';
 import type { Audit } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
+import { authorize } from '../routes/authorize.ts';
+import type { Call, Download, Route } from '../routes/route.ts';
 import type { Gate } from './gate.ts';
 
 /** A stream of events ends after this time, so that its browser must show its login again. */

@@ -3,7 +3,6 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Log } from '../../runtime/mod.ts';
 import type { session } from '../api/answers/cluster.ts';
 import { ApiError, messageOf } from '../api/api-error.ts';
-import { loginInput } from '../api/open-api.ts';
 import { findMisfit, type Shape } from '../api/shapes.ts';
 import { type DashboardConfig, hasLogin } from '../config.ts';
 import type { Accounts } from '../login/accounts.ts';
@@ -11,6 +10,7 @@ import type { Audit } from '../login/audit.ts';
 import { CALLBACK_PATH, type LoginAttempt, type Oidc } from '../login/oidc.ts';
 import type { Person } from '../login/person.ts';
 import type { Sessions } from '../login/sessions.ts';
+import { loginInput } from '../routes/open-api.ts';
 import type { Gate } from './gate.ts';
 
 const ATTEMPT_COOKIE = 'gantry-login';

@@ -11,8 +11,8 @@ import {
   type Runtime,
 } from '../../runtime/mod.ts';
 import { ApiError, apiErrorOf, messageOf, STATUS_OF_CODE } from '../api/api-error.ts';
-import { openApiOf } from '../api/open-api.ts';
 import type { DashboardMeter } from '../metrics.ts';
+import { openApiOf } from '../routes/open-api.ts';
 import { type ApiParts, addApiRoutes, findSender } from './api-routes.ts';
 import type { HttpsCertificate } from './https-certificate.ts';
 import { addLoginRoutes, type LoginParts } from './login-routes.ts';

@@ -11,7 +11,7 @@ const host = { name: 'host', address: '127.0.0.1', homeFolder: '/home', environm
 
 async function open(runtime: Runtime, text: string): Promise<Accounts> {
   makeDurableFolder(runtime.disk, '/etc');
-  await replaceFile(runtime.disk, PATH, Buffer.from(text));
+  replaceFile(runtime.disk, PATH, Buffer.from(text));
   const assignments = ['namesrvAddr=names:9876', `accountsPath=${PATH}`];
   return new Accounts(runtime, loadConfig(dashboardSchema, { host, assignments }).config);
 }
@@ -22,7 +22,7 @@ test('a file from Windows, with a password that looks like a number, stays in fo
       runtime,
       '\uFEFFaccounts:\r\n  - { name: ann, password: 007, role: reader }\r\n',
     );
-    await replaceFile(runtime.disk, PATH, Buffer.from('accounts: ['));
+    replaceFile(runtime.disk, PATH, Buffer.from('accounts: ['));
     await sleep(runtime.clock, 5000);
     expect(accounts.grantsOfAccount('ann', digestOf('007'))).toMatchObject([{ role: 'reader' }]);
     expect(accounts.grantsOfAccount('ann', digestOf('7'))).toEqual([]);

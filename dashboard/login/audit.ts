@@ -43,8 +43,9 @@ export class Audit {
     this.#unwritten = new SampledWarning(runtime, 'Cannot write the audit file');
     this.#flood = new SampledWarning(runtime, 'Too many refusals of strangers to audit them all');
     const reason = this.#append('');
-    if (reason !== undefined)
+    if (reason !== undefined) {
       throw new ConfigError('dashboard', [{ place: path, message: reason }]);
+    }
   }
 
   /** The newest comes first. */

@@ -2,10 +2,10 @@
 import { listRules, listUsers, lookUpMasters } from '../../admin/mod.ts';
 import * as answers from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
-import { type Call, type Route, route } from '../api/route.ts';
 import { described, name, oneOf, optional, strict } from '../api/shapes.ts';
 import { searchNames } from './name-search.ts';
 import { overviewEvents, overviewOf } from './overview.ts';
+import { type Call, type Route, route } from './route.ts';
 
 /** Java brokers tell these settings in plain text. */
 const SECRET_SETTING = /password|secret|credential|token|accesskey|initAuthenticationUser/i;

@@ -2,11 +2,11 @@
 import { describeMembers, diagnoseGroup, type GroupRow, versionName } from '../../admin/mod.ts';
 import * as answers from '../api/answers/clients.ts';
 import { groupRow, pageOf } from '../api/answers/cluster.ts';
-import { type Route, route } from '../api/route.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
 import { nameOfObject } from '../state/managed.ts';
 import { GROUP_COLUMNS } from '../state/snapshot.ts';
 import { pageFields, pageQueryOf } from './paging.ts';
+import { type Route, route } from './route.ts';
 import { visibleGroups } from './visible-rows.ts';
 
 const SELECTIONS = {

@@ -6,10 +6,10 @@ import type { ReceivedMessage } from '../../client/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import type { messageSummary } from '../api/answers/messages.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Call } from '../api/route.ts';
 import { described, name, object, oneOf, optional, type Shape, whole } from '../api/shapes.ts';
 import { previewOf } from '../bodies/body-views.ts';
 import { gather, liveMasters } from '../state/masters.ts';
+import type { Call } from './route.ts';
 
 const MESSAGES = 50;
 const filterText = Type.String({ maxLength: 1000 });

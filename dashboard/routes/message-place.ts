@@ -1,9 +1,9 @@
 /** The place of a stored message, which is its address in the API and in the page. */
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import type { Call } from '../api/route.ts';
 import { name, object, type Shape, whole } from '../api/shapes.ts';
 import { liveMasters } from '../state/masters.ts';
+import type { Call } from './route.ts';
 
 export const placeFields = {
   topic: name,

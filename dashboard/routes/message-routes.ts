@@ -4,7 +4,6 @@ import type { ReceivedMessage } from '../../client/mod.ts';
 import { deadLetterTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { ApiError } from '../api/api-error.ts';
-import { type Call, type Route, route } from '../api/route.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
 import { viewOf } from '../bodies/body-views.ts';
 import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
@@ -19,6 +18,7 @@ import {
 } from './message-lists.ts';
 import { placeFields, requireMessage } from './message-place.ts';
 import { searchMessages } from './message-search.ts';
+import { type Call, type Route, route } from './route.ts';
 
 const PLACE = '/messages/:topic/:brokerName/:queueId/:queueOffset';
 /** Bodies are large, so an export holds only a few at a time. */
@@ -175,8 +175,9 @@ export const messageRoutes: readonly Route[] = [
 /** Whether the person gets the starts of the bodies, which is recorded. */
 function auditedBodies(call: Call, topic: string, input: ListInput): boolean {
   const hasBodies = mayReadBodies(call, topic, input);
-  if (hasBodies)
+  if (hasBodies) {
     call.audit({ action: 'view-previews', result: 'done', details: { topics: [topic] } });
+  }
   return hasBodies;
 }
 

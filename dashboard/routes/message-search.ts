@@ -6,10 +6,10 @@ import { isTopicMissing, type TopicRow } from '../../admin/mod.ts';
 import { NetworkError, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
-import type { Call } from '../api/route.ts';
 import type { Shape } from '../api/shapes.ts';
 import { type LiveMasters, liveMasters } from '../state/masters.ts';
 import { type MessageSummary, summaryOf } from './message-lists.ts';
+import type { Call } from './route.ts';
 
 const OFFSET_ID = /^(?:[\da-f]{32}|[\da-f]{56})$/i;
 const WAITING_TOPICS = [TIMER_TOPIC, SCHEDULE_TOPIC, HALF_TOPIC];

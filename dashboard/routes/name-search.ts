@@ -1,8 +1,8 @@
 /** Finds topics, groups, brokers and group members by a part of their names. */
 import type { searchHits } from '../api/answers/cluster.ts';
-import type { Call } from '../api/route.ts';
 import type { Shape } from '../api/shapes.ts';
 import { gather, liveMasters } from '../state/masters.ts';
+import type { Call } from './route.ts';
 
 const HITS_MAX = 6;
 /** Client ids have an `@`, and often begin with an IP address. */

@@ -1,9 +1,9 @@
 /** The first page, and the stream that keeps it current. Both come from the collector's memory. */
 import type * as answers from '../api/answers/cluster.ts';
-import type { Call } from '../api/route.ts';
 import type { Shape } from '../api/shapes.ts';
 import type { Person } from '../login/person.ts';
 import type { ClusterState } from '../state/collector.ts';
+import type { Call } from './route.ts';
 import { visibleTopic } from './visible-rows.ts';
 
 const TOP_ROWS = 8;

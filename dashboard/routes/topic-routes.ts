@@ -4,12 +4,12 @@ import { requireTopicName } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/clients.ts';
 import { pageOf, topicRow } from '../api/answers/cluster.ts';
 import { ApiError } from '../api/api-error.ts';
-import { type Call, type Route, route } from '../api/route.ts';
 import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
 import { nameOfObject } from '../state/managed.ts';
 import { gather, liveMasters } from '../state/masters.ts';
 import { TOPIC_COLUMNS } from '../state/snapshot.ts';
 import { pageFields, pageQueryOf } from './paging.ts';
+import { type Call, type Route, route } from './route.ts';
 import { visibleGroups, visibleTopic } from './visible-rows.ts';
 
 const ROWS_MAX = 500;
@@ -104,8 +104,9 @@ async function readTopic({ collector, connection }: Call, topic: string) {
     const sorted = queues.toSorted((left, right) => left.queueId - right.queueId);
     return [{ settings: { ...config, brokerName, attributes }, queues: sorted }];
   });
-  if (rows.length + gaps.length === 0)
+  if (rows.length + gaps.length === 0) {
     throw new ApiError('NotFound', `There is no topic "${topic}"`);
+  }
   return {
     settings: rows.map(({ settings }) => settings),
     queues: rows.flatMap(({ queues }) => queues),

@@ -2,8 +2,8 @@
 import { listDelayed, listTransactions } from '../../admin/mod.ts';
 import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
-import { type Route, route } from '../api/route.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
+import { type Route, route } from './route.ts';
 
 const ROWS_MAX = 200;
 /** A timer topic also holds all delivered timer messages, which may be many millions. */

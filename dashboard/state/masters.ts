@@ -20,9 +20,9 @@ export function liveMasters(connection: Connection, { brokerGroups }: Topology):
   for (const { cluster, brokerName, replicas } of brokerGroups) {
     const masters = replicas.filter(({ isMaster }) => isMaster);
     const master = masters.find(({ error }) => error === null);
-    if (master !== undefined)
+    if (master !== undefined) {
       all.push({ cluster, brokerName, brokerId: 0, address: master.address });
-    else gaps.push({ brokerName, error: masters[0]?.error ?? 'it has no master' });
+    } else gaps.push({ brokerName, error: masters[0]?.error ?? 'it has no master' });
   }
   return { ...withMasters(connection, all), gaps };
 }

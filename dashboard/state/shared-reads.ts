@@ -44,9 +44,9 @@ export class SharedReads {
 
   async #run<T>(read: () => Promise<T>): Promise<T> {
     if (this.#running < RUNNING_MAX) this.#running++;
-    else if (this.#waiting.length < WAITING_MAX)
+    else if (this.#waiting.length < WAITING_MAX) {
       await new Promise<void>((go) => this.#waiting.push(go));
-    else throw new ApiError('Busy', 'Too many requests wait for the brokers: try again later');
+    } else throw new ApiError('Busy', 'Too many requests wait for the brokers: try again later');
     try {
       return await read();
     } finally {

@@ -173,7 +173,7 @@ function Account({ session: { login, person } }: { readonly session: Session }) 
   if (!login.isNeeded || person === null) return null;
   const logOut = (): void =>
     void call<Session>('/logout', {}).then(
-      (next) => sessionStore.set(next),
+      (ended) => sessionStore.set(ended),
       () => isOffline.set(true),
     );
   return (

@@ -31,10 +31,6 @@ async function viewing(view: string, body: (viewer: Viewer) => Promise<void>): P
   expect(viewer.faults).toEqual([]);
 }
 
-function shown(viewer: Viewer, selector?: string) {
-  return expect.poll(() => viewer.text(selector));
-}
-
 test('each planted fault is named in the page, and by the command line in the same way', () =>
   viewing('/', async (viewer) => {
     const kinds = async () => {
@@ -59,7 +55,7 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     'Is all well?',
     0,
     async (viewer) => {
-      await shown(viewer, '.findings').toContain('is disabled');
+      await expect.poll(() => viewer.text('.findings')).toContain('is disabled');
       expect(await viewer.notice('well').count()).toBe(0);
     },
   ],
@@ -67,9 +63,9 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     'Which groups are behind, and is it getting worse?',
     0,
     async (viewer) => {
-      await shown(viewer, '[aria-label="Groups that are behind"]').toMatch(
-        /\d+ (?:s|min)\s+(?:Unchanged|Grows|Catches)/,
-      );
+      await expect
+        .poll(() => viewer.text('[aria-label="Groups that are behind"]'))
+        .toMatch(/\d+ (?:s|min)\s+(?:Unchanged|Grows|Catches)/);
     },
   ],
   [
@@ -77,7 +73,7 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     1,
     async (viewer) => {
       await viewer.click(viewer.link('Why?'));
-      await shown(viewer, '[data-kind]').toContain('consuming is switched off');
+      await expect.poll(() => viewer.text('[data-kind]')).toContain('consuming is switched off');
     },
   ],
   [
@@ -85,7 +81,7 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     0,
     async (viewer) => {
       await viewer.search('traced');
-      await shown(viewer).toMatch(/accounts-events.*traced/s);
+      await expect.poll(() => viewer.text()).toMatch(/accounts-events.*traced/s);
     },
   ],
   [
@@ -94,9 +90,9 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     async (viewer) => {
       await viewer.search('traced');
       await viewer.click(viewer.page.locator('[aria-label="Messages"] tbody a'));
-      await shown(viewer).toMatch(
-        /Sent by the producer.*Stored.*accounts.*Received.*Consumed successfully/s,
-      );
+      await expect
+        .poll(() => viewer.text())
+        .toMatch(/Sent by the producer.*Stored.*accounts.*Received.*Consumed successfully/s);
     },
   ],
   [
@@ -107,11 +103,11 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
       await viewer.click(viewer.page.locator('a[href*="printers?tab"]'));
       await viewer.click(viewer.page.locator('tbody input:enabled'));
       await viewer.click(viewer.button('Resend 1 selected'));
-      await shown(viewer, 'dialog').toMatch(
-        /All groups of the topic get them.*gantry admin dead-letter send printers/s,
-      );
+      await expect
+        .poll(() => viewer.text('dialog'))
+        .toMatch(/All groups of the topic get them.*gantry admin dead-letter send printers/s);
       await viewer.click(viewer.button('Resend dead letters'));
-      await shown(viewer, 'dialog').toContain('Resent: 1.');
+      await expect.poll(() => viewer.text('dialog')).toContain('Resent: 1.');
     },
   ],
   [
@@ -122,7 +118,7 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
       await viewer.click(viewer.button('Live tail'));
       const newest = await viewer.text('[aria-label="Messages"] tbody tr');
       expect(newest).toContain('{"order":');
-      await shown(viewer, '[aria-label="Messages"] tbody tr').not.toBe(newest);
+      await expect.poll(() => viewer.text('[aria-label="Messages"] tbody tr')).not.toBe(newest);
     },
   ],
   [
@@ -133,9 +129,9 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
       await viewer.click(viewer.button('Replay or skip'));
       await viewer.page.getByLabel('Move the group to').selectOption('last');
       await viewer.click(viewer.button('Preview'));
-      await shown(viewer, 'dialog').toMatch(
-        /will skip: 40.*10 skipped.*gantry admin group reset archive/s,
-      );
+      await expect
+        .poll(() => viewer.text('dialog'))
+        .toMatch(/will skip: 40.*10 skipped.*gantry admin group reset archive/s);
       await viewer.click(viewer.page.locator('dialog [type=submit]'));
       await viewer.button('Undo').click();
       await viewer.button('Restore offsets').click();
@@ -148,7 +144,9 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     1,
     async (viewer) => {
       await viewer.click(viewer.link('shop-main-0'));
-      await shown(viewer).toMatch(/can lose 2 of its brokers.*was elected master/s);
+      await expect
+        .poll(() => viewer.text())
+        .toMatch(/can lose 2 of its brokers.*was elected master/s);
     },
   ],
   [
@@ -156,7 +154,7 @@ const QUESTIONS: readonly (readonly [string, number, (viewer: Viewer) => Promise
     1,
     async (viewer) => {
       await viewer.click(viewer.link('Not delivered yet'));
-      await shown(viewer).toMatch(/reminder-1.*\d+ min.*transfer-1/s);
+      await expect.poll(() => viewer.text()).toMatch(/reminder-1.*\d+ min.*transfer-1/s);
     },
   ],
 ];
@@ -175,10 +173,10 @@ test('a gRPC member is found by its client id, and a Java member shows what it w
   viewing('/', async (viewer) => {
     const [{ clientId }] = (await cluster.api.call('/groups/taxes')).members;
     await viewer.search(clientId);
-    await shown(viewer).toMatch(new RegExp(`taxes.*${clientId}\\s+gRPC`, 's'));
+    await expect.poll(() => viewer.text()).toMatch(new RegExp(`taxes.*${clientId}\\s+gRPC`, 's'));
     await viewer.open('/groups/customs');
     await viewer.click(viewer.link('Members and their threads'));
-    await shown(viewer).toContain('waitForDatabase');
+    await expect.poll(() => viewer.text()).toContain('waitForDatabase');
   }));
 
 test('tags, keys, properties, bodies and addresses with HTML and escapes stay text', () =>
@@ -210,7 +208,7 @@ test('of a binary body of 4 MiB the page gets only the start, and the download i
     await producer.send({ topic: 'odd', body });
     await viewer.open('/topics/odd');
     await viewer.click(viewer.page.locator('tbody a'));
-    await shown(viewer).toMatch(/Body · 4 MiB.*Only the first 64 KiB/s);
+    await expect.poll(() => viewer.text()).toMatch(/Body · 4 MiB.*Only the first 64 KiB/s);
     const largest = await viewer.page.evaluate<number>(
       'Math.max(...performance.getEntriesByType("resource").map((one) => one.decodedBodySize))',
     );
@@ -284,11 +282,11 @@ test('a silent broker gives partial pages that name it', () =>
     try {
       for (const view of ['/topics', '/groups', '/groups/customs', '/topics/accounts-events']) {
         await viewer.open(view);
-        await shown(viewer, '[data-kind="partial"]').toContain('shop-short-0');
-        await shown(viewer, 'tbody').toMatch(/accounts|customs|order|mail/);
+        await expect.poll(() => viewer.text('[data-kind="partial"]')).toContain('shop-short-0');
+        await expect.poll(() => viewer.text('tbody')).toMatch(/accounts|customs|order|mail/);
       }
       await viewer.open('/');
-      await shown(viewer, '.findings').toContain('shop-short-0');
+      await expect.poll(() => viewer.text('.findings')).toContain('shop-short-0');
     } finally {
       process.kill(pid, 'SIGCONT');
     }
@@ -299,15 +297,17 @@ test('a hand-over and a killed master appear without a reload', () =>
     const master = 'tbody tr:has(.badge:text-is("Master")) a';
     await viewer.click(viewer.button('Hand over'));
     await viewer.click(viewer.button('Preview'));
-    await shown(viewer, 'dialog').toContain('gantry admin broker hand-over --broker shop-main-0');
+    await expect
+      .poll(() => viewer.text('dialog'))
+      .toContain('gantry admin broker hand-over --broker shop-main-0');
     await viewer.click(viewer.page.locator('dialog [type=submit]'));
     await viewer.click(viewer.button('Close'));
-    await shown(viewer).toMatch(/can lose 2 of.*took over from broker/s);
+    await expect.poll(() => viewer.text()).toMatch(/can lose 2 of.*took over from broker/s);
     const address = await viewer.text(master);
     process.kill(
       (await cluster.pods()).find((pod) => pod.address === address)?.pid as number,
       'SIGKILL',
     );
-    await shown(viewer, master).not.toBe(address);
-    await shown(viewer).toMatch(/was elected master.*took over from broker/s);
+    await expect.poll(() => viewer.text(master)).not.toBe(address);
+    await expect.poll(() => viewer.text()).toMatch(/was elected master.*took over from broker/s);
   }));

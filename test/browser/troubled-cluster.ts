@@ -89,8 +89,9 @@ async function sendByGrpc(): Promise<AsyncDisposable> {
   });
   await producer.startup();
   const body = Buffer.from('{"total":129.5}');
-  for (const key of ['receipt-1', 'receipt-2', 'receipt-3'])
+  for (const key of ['receipt-1', 'receipt-2', 'receipt-3']) {
     await producer.send({ topic: 'receipts', keys: [key], body });
+  }
   await producer.send({ topic: 'reminders', keys: ['reminder-1'], body, delay: 3_600_000 });
   await producer.send(
     { topic: 'transfers', keys: ['transfer-1'], body },

@@ -8,7 +8,7 @@ import {
   type Json,
   PASSWORD,
   ROUTES,
-  startDashboard,
+  serveDashboard,
   writeSetting,
 } from '../processes/dashboard.ts';
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
@@ -85,7 +85,7 @@ beforeAll(async () => {
   };
   for (const [address, options] of Object.entries(all)) {
     stack.use(
-      await startDashboard({ address, folder: `${folder}/${address}`, nameServer: NAMES, options }),
+      await serveDashboard({ address, folder: `${folder}/${address}`, nameServer: NAMES, options }),
     );
   }
 });

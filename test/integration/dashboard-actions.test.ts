@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { program } from '../../cli/program.ts';
 import { Consumer, Producer, TransactionProducer } from '../../client/mod.ts';
-import { Api, type Json, startDashboard, writeSetting } from '../processes/dashboard.ts';
+import { Api, type Json, serveDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 
@@ -23,7 +23,7 @@ beforeAll(async () => {
   stack.use(
     await startBroker({ address: BROKER, folder: `${folder}/broker`, nameServer: NAMES, options }),
   );
-  stack.use(await startDashboard({ address: DASHBOARD, folder, nameServer: NAMES }));
+  stack.use(await serveDashboard({ address: DASHBOARD, folder, nameServer: NAMES }));
 });
 
 afterAll(async () => {
@@ -46,7 +46,9 @@ async function act(action: string, input: object) {
     let command = program();
     while (command.commands.length > 0) {
       const name = words.shift();
-      command = command.commands.find((one) => one.name() === name) ?? expect.unreachable(line);
+      const found = command.commands.find((one) => one.name() === name);
+      if (found === undefined) throw new Error(`There is no command for: ${line}`);
+      command = found;
     }
     expect(command.parseOptions(words).unknown, line).toEqual([]);
   }
@@ -188,7 +190,7 @@ test('a timer message is listed and recalled, and an open transaction is checked
     nameServers,
     group: 'payers',
     topics: ['later'],
-    check: () => 'unknown',
+    checker: () => 'unknown',
   });
   await producer.send({ topic: 'later', body: 'half' }, () => 'unknown');
   const { messages } = await api.call('/transactions?topic=later');
@@ -197,6 +199,36 @@ test('a timer message is listed and recalled, and an open transaction is checked
     ids: [messages[0].offsetMessageId],
   });
   expect(preview.notes).toMatchObject([{ facts: { count: 1 } }]);
+});
+
+test('a group is found by its member, and the life of its message is told', async () => {
+  await createTopic('lived');
+  await send('lived', ['a']);
+  const options = { group: 'livers', subscriptions: { lived: '*' }, startFrom: 'first' } as const;
+  await using _consumer = await Consumer.start({
+    nameServers,
+    ...options,
+    onMessage: () => undefined,
+  });
+  await expect
+    .poll(async () => (await api.call('/groups?search=livers')).rows)
+    .toMatchObject([{ members: 1, lag: 0 }]);
+  const [{ clientId }] = (await api.call('/groups/livers')).members;
+  expect((await api.call(`/search?text=${clientId}`)).hits).toMatchObject([{ name: 'livers' }]);
+  expect((await api.call('/groups/livers/stacks')).members).toMatchObject([{ clientId }]);
+  const [{ offsetMessageId }] = (await api.call('/topics/lived/messages')).messages;
+  expect((await api.call(`/messages?text=${offsetMessageId}`)).messages).toMatchObject([
+    { topic: 'lived' },
+  ]);
+  const { groups } = await api.call('/messages/lived/broker-a/0/0/life');
+  expect(groups).toMatchObject([{ group: 'livers', state: 'consumed' }]);
+  expect((await api.call('/history?span=10m&group=livers')).series.lag).toContain(0);
+});
+
+test('the page is served with a policy that allows nothing from other hosts', async () => {
+  const page = await fetch(`http://${DASHBOARD}/`);
+  expect(page.headers.get('content-security-policy')).toContain("default-src 'none'");
+  expect(await page.text()).toContain('page.js');
 });
 
 test('settings, users and rules are changed', async () => {
@@ -232,7 +264,7 @@ test('what the operator manages gets no preview to confirm, but the manifest to 
     users: {},
   };
   const options = { managedPath: writeSetting(folder, 'managed.json', objects) };
-  await using _dashboard = await startDashboard({
+  await using _dashboard = await serveDashboard({
     address: MANAGED,
     folder: `${folder}/m`,
     nameServer: NAMES,

@@ -2,11 +2,14 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Value from 'typebox/value';
-import { allRoutes } from '../../dashboard/mod.ts';
+import { loadConfig } from '../../config/mod.ts';
+import * as role from '../../dashboard/mod.ts';
+import { consoleLog, nodeRuntime } from '../../runtime/node/mod.ts';
+import { root } from '../../tools/tree.ts';
 import { gantry, optionFile } from './gantry.ts';
 import type { Running } from './running.ts';
 
-export const ROUTES = allRoutes(() => {
+export const ROUTES = role.allRoutes(() => {
   throw new Error('The routes are only described here');
 });
 
@@ -20,17 +23,25 @@ export interface DashboardPlace {
   readonly options?: Readonly<Record<string, string | number | boolean>>;
 }
 
-export async function startDashboard({
-  address,
-  folder,
-  nameServer,
-  options,
-}: DashboardPlace): Promise<Running> {
-  const [bindAddress = '', listenPort = ''] = address.split(':');
-  const all = { namesrvAddr: nameServer, bindAddress, listenPort, managementPort: 0, ...options };
-  const dashboard = gantry(['dashboard', '-c', optionFile(join(folder, 'dashboard.conf'), all)]);
+export async function startDashboard(place: DashboardPlace): Promise<Running> {
+  const file = optionFile(join(place.folder, 'dashboard.conf'), optionsOf(place));
+  const dashboard = gantry(['dashboard', '-c', file]);
   await dashboard.seen(/"msg":"Ready"/);
   return dashboard;
+}
+
+/** In the process of the test, where its coverage is measured. */
+export function serveDashboard(place: DashboardPlace): Promise<AsyncDisposable> {
+  const assignments = Object.entries(optionsOf(place)).map((pair) => pair.join('='));
+  const host = { name: 'host', address: '127.0.0.1', homeFolder: place.folder, environment: {} };
+  const { config } = loadConfig(role.dashboardSchema, { host, assignments });
+  const files = { version: '0.0.0', pageFolder: join(root, 'dist/dashboard') };
+  return role.startDashboard(nodeRuntime({ log: consoleLog() }), config, files);
+}
+
+function optionsOf({ address, nameServer, options }: DashboardPlace) {
+  const [bindAddress = '', listenPort = ''] = address.split(':');
+  return { namesrvAddr: nameServer, bindAddress, listenPort, managementPort: 0, ...options };
 }
 
 /** Writes a file for the dashboard, and returns its path. */

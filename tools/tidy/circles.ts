@@ -3,7 +3,7 @@ import { importsOf } from '../imports.ts';
 import { isTest, type Rule } from './rule.ts';
 
 export const circles: Rule = (files) => {
-  const sources = files.filter(({ path }) => path.endsWith('.ts') && !isTest(path));
+  const sources = files.filter(({ path }) => /\.tsx?$/.test(path) && !isTest(path));
   const imports = new Map(
     sources.map(({ path, text }) => [
       path,

@@ -17,7 +17,7 @@ export const shortFiles: Rule = eachFile('.ts', ({ path, text }) => {
 /** A repository of long files grows one file at a time, so the median is limited too. */
 export const shortOnTheWhole: Rule = (files) => {
   const lengths = files
-    .filter(({ path }) => path.endsWith('.ts') && !isTest(path))
+    .filter(({ path }) => /\.tsx?$/.test(path) && !isTest(path))
     .map(({ text }) => linesOf(text))
     .toSorted((left, right) => left - right);
   const median = lengths[Math.floor(lengths.length / 2)] ?? 0;
@@ -27,7 +27,7 @@ export const shortOnTheWhole: Rule = (files) => {
 
 /** A folder with many sources hides the design. Tests are not counted. */
 export const smallFolders: Rule = (files) => {
-  const sources = files.filter(({ path }) => path.endsWith('.ts') && !isTest(path));
+  const sources = files.filter(({ path }) => /\.tsx?$/.test(path) && !isTest(path));
   return [...Map.groupBy(sources, ({ path }) => posix.dirname(path))]
     .filter(([, { length }]) => length > FOLDER_SOURCES_MAX)
     .map(([folder, { length }]) => {

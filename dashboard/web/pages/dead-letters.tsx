@@ -21,7 +21,6 @@ export function DeadLetters({ group }: { readonly group: string }) {
     .filter((one) => !one.isResent && chosen.includes(one.offsetMessageId))
     .map((one) => one.offsetMessageId);
   const mayResend = mayChange('operator', group) && letters.length > 0;
-  const { time, keys, body } = messageColumns();
   const choice: Column<Letter> = {
     title: t('Select'),
     kind: 'narrow',
@@ -37,24 +36,7 @@ export function DeadLetters({ group }: { readonly group: string }) {
       />
     ),
   };
-  const columns: Column<Letter>[] = [
-    ...(mayResend ? [choice] : []),
-    time,
-    {
-      title: t('Original topic'),
-      kind: 'narrow',
-      cell: ({ originTopic }) => <Link to="topics" name={originTopic} />,
-    },
-    keys,
-    body,
-    { title: t('Failures'), kind: 'number', cell: ({ failures }) => showCount(failures) },
-    {
-      title: t('Resent'),
-      kind: 'narrow',
-      cell: ({ isResent }) =>
-        isResent ? <Badge tone="ok">{t('Yes')}</Badge> : isResent === null ? UNKNOWN : t('No'),
-    },
-  ];
+  const columns: Column<Letter>[] = [...(mayResend ? [choice] : []), ...letterColumns()];
   const label = t('Resend {count} selected', { count: showCount(ids.length) });
   return (
     <Card>
@@ -90,4 +72,25 @@ export function DeadLetters({ group }: { readonly group: string }) {
       {letters.length > 0 && <ScanFooter scan={scan} topic={`%DLQ%${group}`} query={{}} />}
     </Card>
   );
+}
+
+function letterColumns(): Column<Letter>[] {
+  const { time, keys, body } = messageColumns();
+  return [
+    time,
+    {
+      title: t('Original topic'),
+      kind: 'narrow',
+      cell: ({ originTopic }) => <Link to="topics" name={originTopic} />,
+    },
+    keys,
+    body,
+    { title: t('Failures'), kind: 'number', cell: ({ failures }) => showCount(failures) },
+    {
+      title: t('Resent'),
+      kind: 'narrow',
+      cell: ({ isResent }) =>
+        isResent ? <Badge tone="ok">{t('Yes')}</Badge> : isResent === null ? UNKNOWN : t('No'),
+    },
+  ];
 }

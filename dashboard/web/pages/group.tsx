@@ -105,10 +105,11 @@ function Verdicts({ name, group }: { readonly name: string; readonly group: Grou
       />
     );
   }
-  if (members.length === 0)
+  if (members.length === 0) {
     return (
       <Notice tone="info" kind="idle" title={t('No member is connected, and no message waits.')} />
     );
+  }
   return <Notice tone="ok" kind="well" title={t('The group keeps up.')} />;
 }
 

@@ -67,12 +67,14 @@ function Members({ row: { isEnabled, lag, members } }: { readonly row: GroupRow 
 }
 
 export function Trend({ row: { lag, lagMs, lagPerSecond } }: { readonly row: GroupRow }) {
-  if (lag === 0 || (lagMs !== null && lagMs < CURRENT_MS))
+  if (lag === 0 || (lagMs !== null && lagMs < CURRENT_MS)) {
     return <Badge tone="ok">{t('Up to date')}</Badge>;
+  }
   if (lag === null || lagPerSecond === null) return <>{UNKNOWN}</>;
   if (Math.abs(lagPerSecond) < 0.1) return <Badge>{t('Unchanged')}</Badge>;
-  if (lagPerSecond > 0)
+  if (lagPerSecond > 0) {
     return <Badge tone="critical">{t('Grows by {rate}', { rate: showRate(lagPerSecond) })}</Badge>;
+  }
   return (
     <Badge tone="info">
       {t('Catches up in {time}', { time: showDuration((1000 * lag) / -lagPerSecond) })}

@@ -14,9 +14,9 @@ export function LoginPage({ session: { login } }: { readonly session: Session })
     event.preventDefault();
     const entered = new FormData(event.currentTarget as HTMLFormElement);
     call<Session>('/login', { name: entered.get('name'), password: entered.get('password') }).then(
-      (next) => {
+      (begun) => {
         changeQuery({ login: undefined });
-        sessionStore.set(next);
+        sessionStore.set(begun);
       },
       setProblem,
     );

@@ -53,8 +53,9 @@ export function messageColumns() {
 }
 
 function BodyStart({ message: { preview, bodyBytes } }: { readonly message: MessageSummary }) {
-  if (preview !== null && !preview.isBinary)
+  if (preview !== null && !preview.isBinary) {
     return <span class="clipped mono">{preview.text}</span>;
+  }
   return <span class="clipped mono muted">{`${showBytes(bodyBytes)} ${preview?.text ?? ''}`}</span>;
 }
 

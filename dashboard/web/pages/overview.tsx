@@ -26,15 +26,19 @@ export function OverviewPage() {
 }
 
 function Contents({ data }: { readonly data: Overview }) {
-  const { brokerGroups, findings, groupsBehind, busiestTopics } = data;
+  const { brokerGroups, findings, groupsBehind } = data;
   const replicas = brokerGroups.flatMap((group) => group.replicas);
   const answering = replicas.filter(({ error }) => error === null).length;
   const { name, members, lag, lagMs, trend } = groupColumns();
+  // A server that was just found has no finding yet, and no answer either.
+  const isWell =
+    findings.every(({ severity }) => severity === 'info') &&
+    [...replicas, ...data.nameServers, ...data.controllers].every(({ error }) => error === null);
   const rates = ratesOf(brokerGroups);
   const counted = (count: number) => showCount(answering === 0 ? null : count);
   return (
     <>
-      {findings.every(({ severity }) => severity === 'info') && (
+      {isWell && (
         <Notice tone="ok" kind="well" title={t('All is well')}>
           <p>{t('Every server answers, and no consumer group is far behind.')}</p>
         </Notice>
@@ -62,44 +66,44 @@ function Contents({ data }: { readonly data: Overview }) {
         />
       </Card>
       <Charts hasLag />
-      <div class="columns top-aligned">
-        <Card
-          title={t('Broker groups')}
-          tools={<a href={linkTo(['brokers'])}>{t('All brokers')}</a>}
-        >
-          <Table
-            label={t('Broker groups')}
-            rows={brokerGroups}
-            rowsAtFirst={8}
-            keyOf={({ brokerName }) => brokerName}
-            empty={[t('No broker is known')]}
-            columns={[
-              {
-                title: t('Name'),
-                cell: ({ brokerName }) => <Link to="brokers" name={brokerName} />,
-              },
-              { title: t('Replicas'), cell: (group) => <ReplicaBadges group={group} /> },
-            ]}
-          />
-        </Card>
-        <Card
-          title={t('Busiest topics')}
-          tools={<a href={linkTo(['topics'])}>{t('All topics')}</a>}
-        >
-          <Table
-            label={t('Busiest topics')}
-            rows={busiestTopics}
-            keyOf={({ topic }) => topic}
-            empty={[t('No topics')]}
-            columns={[
-              { title: t('Name'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
-              { title: t('Produced'), cell: (row) => showRate(row.inPerSecond), kind: 'number' },
-              { title: t('Delivered'), cell: (row) => showRate(row.outPerSecond), kind: 'number' },
-            ]}
-          />
-        </Card>
-      </div>
+      <BrokersAndTopics data={data} />
     </>
+  );
+}
+
+function BrokersAndTopics({ data: { brokerGroups, busiestTopics } }: { readonly data: Overview }) {
+  return (
+    <div class="columns top-aligned">
+      <Card title={t('Broker groups')} tools={<a href={linkTo(['brokers'])}>{t('All brokers')}</a>}>
+        <Table
+          label={t('Broker groups')}
+          rows={brokerGroups}
+          rowsAtFirst={8}
+          keyOf={({ brokerName }) => brokerName}
+          empty={[t('No broker is known')]}
+          columns={[
+            {
+              title: t('Name'),
+              cell: ({ brokerName }) => <Link to="brokers" name={brokerName} />,
+            },
+            { title: t('Replicas'), cell: (group) => <ReplicaBadges group={group} /> },
+          ]}
+        />
+      </Card>
+      <Card title={t('Busiest topics')} tools={<a href={linkTo(['topics'])}>{t('All topics')}</a>}>
+        <Table
+          label={t('Busiest topics')}
+          rows={busiestTopics}
+          keyOf={({ topic }) => topic}
+          empty={[t('No topics')]}
+          columns={[
+            { title: t('Name'), cell: ({ topic }) => <Link to="topics" name={topic} /> },
+            { title: t('Produced'), cell: (row) => showRate(row.inPerSecond), kind: 'number' },
+            { title: t('Delivered'), cell: (row) => showRate(row.outPerSecond), kind: 'number' },
+          ]}
+        />
+      </Card>
+    </div>
   );
 }
 

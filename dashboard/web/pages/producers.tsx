@@ -32,22 +32,7 @@ export function ProducerTables({ topic }: { readonly topic?: string }) {
   return (
     <>
       {topic === undefined && <Partial gaps={gaps} />}
-      {senders.length > 0 && (
-        <Card title={t('Senders of the newest messages')}>
-          <Table
-            label={t('Senders of the newest messages')}
-            rows={senders}
-            keyOf={({ host }) => host}
-            columns={[
-              { title: t('Address'), cell: ({ host }) => host },
-              {
-                title: t('Newest message'),
-                cell: (one) => <Time timestamp={one.lastStoreTimestamp} />,
-              },
-            ]}
-          />
-        </Card>
-      )}
+      {senders.length > 0 && <Senders senders={senders} />}
       <Card>
         <div class="toolbar">
           <TextFilter label={t('Filter by name')} />
@@ -92,5 +77,24 @@ export function ProducerTables({ topic }: { readonly topic?: string }) {
         </Loaded>
       </Card>
     </>
+  );
+}
+
+function Senders({ senders }: Pick<Producers, 'senders'>) {
+  return (
+    <Card title={t('Senders of the newest messages')}>
+      <Table
+        label={t('Senders of the newest messages')}
+        rows={senders}
+        keyOf={({ host }) => host}
+        columns={[
+          { title: t('Address'), cell: ({ host }) => host },
+          {
+            title: t('Newest message'),
+            cell: (one) => <Time timestamp={one.lastStoreTimestamp} />,
+          },
+        ]}
+      />
+    </Card>
   );
 }

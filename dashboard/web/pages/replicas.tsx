@@ -10,8 +10,9 @@ import { type Text, t } from '../texts/language.ts';
 
 export function roleOf({ error, isMaster, isInSync, state }: Replica): readonly [Tone, Text] {
   if (error !== null) return ['critical', 'No answer'];
-  if (isMaster)
+  if (isMaster) {
     return state === 'read only' ? ['warning', 'Master, read only'] : ['info', 'Master'];
+  }
   if (isInSync === null) return ['plain', 'Replica'];
   return isInSync ? ['ok', 'In sync'] : ['warning', 'Not in sync'];
 }
@@ -64,7 +65,7 @@ export function Safety({
       />
     );
   }
-  if (count === null)
+  if (count === null) {
     return (
       <Notice
         tone="info"
@@ -72,6 +73,7 @@ export function Safety({
         title={t('It is not known how many brokers the group can lose.')}
       />
     );
+  }
   if (count === 0) {
     return (
       <Notice

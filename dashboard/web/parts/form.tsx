@@ -98,13 +98,15 @@ function Control(props: {
       </select>
     );
   }
-  if (type === 'lines')
+  if (type === 'lines') {
     return (
       <textarea {...common} rows={isNeeded ? 5 : 2} placeholder={placeholder} spellcheck={false} />
     );
+  }
   if (type === 'time') return <input {...common} type="datetime-local" step={1} />;
-  if (type === 'number')
+  if (type === 'number') {
     return <input {...common} type="number" min={0} placeholder={placeholder} />;
+  }
   if (type === 'password') return <input {...common} type="password" />;
   return <input {...common} type="text" placeholder={placeholder} spellcheck={false} />;
 }

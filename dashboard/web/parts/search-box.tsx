@@ -116,8 +116,9 @@ function choicesOf(text: string, hits: readonly Hit[]): Choice[] {
 
 function focusOnSlash(findInput: () => HTMLInputElement | null): () => void {
   const listener = (event: KeyboardEvent): void => {
-    if (event.key !== '/' || (event.target as Element).closest('input, textarea, select, dialog'))
+    if (event.key !== '/' || (event.target as Element).closest('input, textarea, select, dialog')) {
       return;
+    }
     event.preventDefault();
     findInput()?.focus();
   };

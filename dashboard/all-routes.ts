@@ -1,22 +1,22 @@
 /** The table of all routes that need a role. Each action has a route that returns its preview. */
-import type { Action } from '../actions/action.ts';
-import { brokerActions } from '../actions/broker-actions.ts';
-import { groupActions } from '../actions/group-actions.ts';
-import type { Jobs } from '../actions/jobs.ts';
-import { messageActions } from '../actions/message-actions.ts';
-import { topicActions } from '../actions/topic-actions.ts';
-import { userActions } from '../actions/user-actions.ts';
-import { auditRecords } from '../api/answers/cluster.ts';
-import { job, preview } from '../api/answers/messages.ts';
-import { authorize } from '../api/authorize.ts';
-import { type Route, route } from '../api/route.ts';
-import { name, strict } from '../api/shapes.ts';
-import type { Audit } from '../login/audit.ts';
-import { clusterRoutes } from './cluster-routes.ts';
-import { groupRoutes } from './group-routes.ts';
-import { messageRoutes } from './message-routes.ts';
-import { topicRoutes } from './topic-routes.ts';
-import { waitingRoutes } from './waiting-routes.ts';
+import type { Action } from './actions/action.ts';
+import { brokerActions } from './actions/broker-actions.ts';
+import { groupActions } from './actions/group-actions.ts';
+import type { Jobs } from './actions/jobs.ts';
+import { messageActions } from './actions/message-actions.ts';
+import { topicActions } from './actions/topic-actions.ts';
+import { userActions } from './actions/user-actions.ts';
+import { auditRecords } from './api/answers/cluster.ts';
+import { job, preview } from './api/answers/messages.ts';
+import { name, strict } from './api/shapes.ts';
+import type { Audit } from './login/audit.ts';
+import { authorize } from './routes/authorize.ts';
+import { clusterRoutes } from './routes/cluster-routes.ts';
+import { groupRoutes } from './routes/group-routes.ts';
+import { messageRoutes } from './routes/message-routes.ts';
+import { type Route, route } from './routes/route.ts';
+import { topicRoutes } from './routes/topic-routes.ts';
+import { waitingRoutes } from './routes/waiting-routes.ts';
 
 const actions: Readonly<Record<string, Action>> = {
   ...topicActions,

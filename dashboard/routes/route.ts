@@ -4,14 +4,14 @@
  */
 import type { TObject, TSchema } from 'typebox';
 import type { Connection } from '../../admin/mod.ts';
+import type { Role } from '../api/roles.ts';
+import type { Shape } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
 import type { AuditEvent } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
 import type { Collector } from '../state/collector.ts';
 import type { Managed } from '../state/managed.ts';
 import type { SharedReads } from '../state/shared-reads.ts';
-import type { Role } from './roles.ts';
-import type { Shape } from './shapes.ts';
 
 /** One request of a person who has passed the checks of the route. */
 export interface Call {

@@ -1,9 +1,9 @@
 /** The OpenAPI description of the HTTP API, derived from the table of routes. */
 import type { TSchema } from 'typebox';
-import { session } from './answers/cluster.ts';
-import { STATUS_OF_CODE } from './api-error.ts';
+import { session } from '../api/answers/cluster.ts';
+import { STATUS_OF_CODE } from '../api/api-error.ts';
+import { name, object, oneOf, strict, text } from '../api/shapes.ts';
 import { pathFieldsOf, type Route } from './route.ts';
-import { name, object, oneOf, strict, text } from './shapes.ts';
 
 export const loginInput = strict({ name, password: name });
 

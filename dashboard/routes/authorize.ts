@@ -1,6 +1,7 @@
 /** Checks that a person has the role of a route, also for the topic and group that a request names. */
+
+import { ApiError } from '../api/api-error.ts';
 import type { Person } from '../login/person.ts';
-import { ApiError } from './api-error.ts';
 import type { Route } from './route.ts';
 
 export function authorize(

@@ -220,8 +220,8 @@ test('a group is found by its member, and the life of its message is told', asyn
   expect((await api.call(`/messages?text=${offsetMessageId}`)).messages).toMatchObject([
     { topic: 'lived' },
   ]);
-  const { groups } = await api.call('/messages/lived/broker-a/0/0/life');
-  expect(groups).toMatchObject([{ group: 'livers', state: 'consumed' }]);
+  const life = () => api.call('/messages/lived/broker-a/0/0/life');
+  await expect.poll(async () => (await life()).groups).toMatchObject([{ group: 'livers', state: 'consumed' }]);
   expect((await api.call('/history?span=10m&group=livers')).series.lag).toContain(0);
 });
 

@@ -10,16 +10,19 @@ import type { Source } from './architecture.ts';
 
 export const root = fileURLToPath(new URL('..', import.meta.url));
 
-const binary = new Set(['.zst', '.bin', '.png', '.gz', '.jar', '.class', '.so', '.snap']);
+const binary = new Set(['.zst', '.bin', '.gz', '.jar', '.class', '.so', '.snap']);
 
-/** Every text file, by path. */
+/** Every text file, by path. Pictures are listed without text, because documents link to them. */
 export function readTree(): Source[] {
   const ignored = readFileSync(join(root, '.gitignore'), 'utf8')
     .split('\n')
     .filter((line) => line !== '');
   return withoutStrays([...walk('', ignored)], committedPaths())
     .sort()
-    .map((path) => ({ path, text: readFileSync(join(root, path), 'utf8') }));
+    .map((path) => ({
+      path,
+      text: path.endsWith('.png') ? '' : readFileSync(join(root, path), 'utf8'),
+    }));
 }
 
 /** Removes files and folders at the top that git does not know: experiments of a user. */

@@ -31,7 +31,9 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
   const retentionMs = shortestRetentionMs(topology);
   const growing = tables.topics.filter((it) => it.inPerSecond && isDeadLetterTopic(it.topic));
   const growingNames = new Set(growing.map(({ topic }) => topic));
-  const behind = tables.groups.filter(({ lag }) => lag).toSorted(byLag);
+  const behind = tables.groups
+    .filter(({ isEnabled, lag, members }) => lag || (!isEnabled && members))
+    .toSorted(byLag);
   const failing = tables.groups
     .filter(({ deadLetters }) => deadLetters)
     .toSorted((left, right) => (right.deadLetters ?? 0) - (left.deadLetters ?? 0));
@@ -69,7 +71,7 @@ function byLag(left: GroupRow, right: GroupRow): number {
   return (right.lagMs ?? 0) - (left.lagMs ?? 0) || (right.lag ?? 0) - (left.lag ?? 0);
 }
 
-/** For a group that has lag. */
+/** For a group that has lag, or is disabled while it has members. */
 function findLagKind(row: GroupRow, retentionMs: number | null): Kind | undefined {
   const { isEnabled, members } = row;
   const lagMs = row.lagMs ?? 0;

@@ -111,7 +111,7 @@ export const problemTexts = {
   },
   groupDisabled: {
     severity: 'warning',
-    summary: 'Group {group} is disabled, and its lag is {lag}.',
+    summary: 'Group {group} is disabled, so it gets no messages.',
     advice: 'Enable the group, or delete it if nobody needs it.',
   },
   groupWithoutMembers: {

@@ -106,6 +106,7 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ topology: { events: events(3, 'elected') } }, 'frequentElections'],
   [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],
   [{ tables: { gaps: [{ brokerName: 'a', error: 'busy' }] } }, 'figuresMissing'],
+  [groups({ lag: null, lagMs: null, isEnabled: false }), 'groupDisabled'],
   [groups({ lagMs: HOUR_MS }), 'groupBehind'],
   [groups({ lagMs: HOUR_MS, members: 0 }), 'groupWithoutMembers'],
   [groups({ lagMs: 9.5 * HOUR_MS }), 'messagesExpiring'],

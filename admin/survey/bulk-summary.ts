@@ -116,13 +116,15 @@ async function readGroups(
   const ages = await askSome(pairs, ({ topic, group }) => survey.lagMs(address, topic, group));
   return groups.map((its) => {
     const { behind, consumeEnable, group, lag, readings } = its;
-    const hasAges = isKnown && behind.every((pair) => ages.has(pair));
+    // Members that have never committed an offset may be far behind.
+    const hasLag = isKnown && (readings.length > 0 || !members.get(its));
+    const hasAges = hasLag && behind.every((pair) => ages.has(pair));
     return [
       group,
       readings.map(({ topic }) => topic),
       members.get(its) ?? null,
       consumeEnable ? 1 : 0,
-      isKnown ? lag : null,
+      hasLag ? lag : null,
       hasAges ? Math.max(0, ...behind.map((pair) => ages.get(pair) ?? 0)) : null,
       isKnown ? total(readings, ({ outPerSecond }) => outPerSecond) : null,
     ];

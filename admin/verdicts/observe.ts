@@ -3,7 +3,7 @@
  * `FIRST_LOOK_MS` is reported as silent.
  */
 import { type GroupMember, type GroupMembers, RemoteRefusal } from '../../client/mod.ts';
-import { requireGroupName, responseCodes } from '../../protocol/mod.ts';
+import { isRetryTopic, requireGroupName, responseCodes } from '../../protocol/mod.ts';
 import { type Attempt, askMasters, deadlineAfter } from '../brokers/answering-masters.ts';
 import { withMasters } from '../brokers/masters.ts';
 import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
@@ -106,6 +106,7 @@ function queuesOf(
     .flatMap(({ queues, unstarted }) => (isStarting ? queues : [...queues, ...unstarted]))
     .toSorted(
       (left, right) =>
+        Number(isRetryTopic(left.topic)) - Number(isRetryTopic(right.topic)) ||
         left.topic.localeCompare(right.topic) ||
         left.brokerName.localeCompare(right.brokerName) ||
         left.queueId - right.queueId,

@@ -8,8 +8,8 @@ import { startBroker, startNameServer, writeServerCertificate } from '../process
 import { Scratch } from '../processes/scratch.ts';
 import { launchChromium, Viewer } from './viewer.ts';
 
-const [NAMES, BROKER, DASHBOARD] = ['127.0.144.1:9876', '127.0.144.2:10911', '127.0.144.3:8082'];
-const PROVIDER = { host: '127.0.144.4', port: 8080 };
+const [NAMES, BROKER, DASHBOARD] = ['127.0.154.1:9876', '127.0.154.2:10911', '127.0.154.3:8082'];
+const PROVIDER = { host: '127.0.154.4', port: 8080 };
 const ISSUER = `http://${PROVIDER.host}:${PROVIDER.port}`;
 const GROUPS: Readonly<Record<string, readonly string[]>> = { ann: ['support'], bob: ['sales'] };
 

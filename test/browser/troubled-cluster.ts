@@ -12,7 +12,7 @@ import type { PodStatus } from '../processes/local-cluster.ts';
 import { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const HOST = '127.0.143.1';
+const HOST = '127.0.153.1';
 const PLACE = { nameServer: `${HOST}:9876`, proxy: `${HOST}:8081` };
 const DASHBOARD = `${HOST}:18082`;
 const GRPC_MEMBERS = fileURLToPath(new URL('../java/verdicts/grpc-members.ts', import.meta.url));

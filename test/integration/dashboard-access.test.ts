@@ -14,8 +14,8 @@ import {
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const [NAMES, BROKER] = ['127.0.141.1:9876', '127.0.141.2:10911'];
-const [CLOSED, READ_ONLY, OPEN] = ['127.0.141.3:8082', '127.0.141.4:8082', '127.0.141.5:8082'];
+const [NAMES, BROKER] = ['127.0.151.1:9876', '127.0.151.2:10911'];
+const [CLOSED, READ_ONLY, OPEN] = ['127.0.151.3:8082', '127.0.151.4:8082', '127.0.151.5:8082'];
 const ROLES = ['viewer', 'reader', 'operator', 'admin'] as const;
 const ACCOUNTS = [
   ...ROLES.map((role) => ({ name: role, role, password: PASSWORD })),

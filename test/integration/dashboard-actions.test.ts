@@ -7,8 +7,8 @@ import { Api, type Json, serveDashboard, writeSetting } from '../processes/dashb
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 
-const [NAMES, BROKER] = ['127.0.142.1:9876', '127.0.142.2:10911'];
-const [DASHBOARD, MANAGED] = ['127.0.142.3:8082', '127.0.142.4:8082'];
+const [NAMES, BROKER] = ['127.0.152.1:9876', '127.0.152.2:10911'];
+const [DASHBOARD, MANAGED] = ['127.0.152.3:8082', '127.0.152.4:8082'];
 const HOSTILE = `=cmd|' /C calc'!A0 "<b>$(reboot)</b>";@SUM(1)`;
 
 const api = new Api(DASHBOARD);

@@ -77,7 +77,7 @@ export const CHINESE_PROBLEMS = {
     '堆积量和速率不完整。请检查 Broker 的负载和用户权限。',
   ],
   groupDisabled: [
-    '消费者组 {group} 已被禁用，堆积 {lag} 条。',
+    '消费者组 {group} 已被禁用，无法获取消息。',
     '请启用该组；如已不再使用，请删除。',
   ],
   groupWithoutMembers: [

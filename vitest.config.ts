@@ -30,7 +30,7 @@ const leftOut = byForm({
     'test/integration/{grpc-example,local-cluster,operating,proxy,replicated-group,rolling-upgrade}.test.ts',
     'test/integration/s3-backups.test.ts',
     'test/java/moving/*.test.ts',
-    'test/integration/{compose,container,topologies}.test.ts',
+    'test/integration/{compose,container,local-dashboard,topologies}.test.ts',
   ],
   gate: [
     'test/java/moving/*.test.ts',

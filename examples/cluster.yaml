@@ -18,3 +18,4 @@ spec:
       durability: Quorum # A sender is answered when all brokers in sync have its message.
   proxy: # For gRPC clients, which can use either of them.
     replicas: 2
+  dashboard: {} # A web page that shows the cluster.

@@ -1,4 +1,5 @@
-# A small cluster: one name server, one broker and one proxy. Good for a first message and for tests.
+# A small cluster: one name server, one broker, one proxy and the dashboard. Good for a first message
+# and for tests.
 #
 #   bin/gantry up -f examples/quickstart.yaml
 apiVersion: gantrymq.io/v1alpha1
@@ -15,3 +16,4 @@ spec:
       durability: Async
   proxy: # For gRPC clients.
     replicas: 1
+  dashboard: {} # A web page that shows the cluster.

@@ -68,6 +68,17 @@ export {
   controllerObjects,
   POD_INDEX_LABEL,
 } from './objects/controller.ts';
+export {
+  DASHBOARD_PORT,
+  type Dashboard,
+  dashboardIngress,
+  dashboardMetadata,
+  dashboardNames,
+  dashboardObjects,
+  type ManagedTables,
+  managedMap,
+  NOTHING_MANAGED,
+} from './objects/dashboard.ts';
 export { dnsNamesOf } from './objects/dns-names.ts';
 export {
   type OuterTarget,
@@ -124,6 +135,7 @@ export {
   writeAccessOf,
 } from './role-files/broker-conf.ts';
 export { controllerProperties, peerId } from './role-files/controller-conf.ts';
+export { MANAGED_FILE, publicUrlOf } from './role-files/dashboard-conf.ts';
 export { type KeyTable, keyTable, type Properties } from './role-files/key-table.ts';
 export { nameServerProperties } from './role-files/namesrv-conf.ts';
 export { proxyProperties } from './role-files/proxy-json.ts';

@@ -33,3 +33,6 @@ brokerSets:
 #   listeners:
 #     grpc:
 #       service: { type: LoadBalancer }
+
+# The web dashboard. `kubectl gantry status` shows its address and how to get its password.
+# dashboard: {}

@@ -22,6 +22,9 @@ export function nextSteps(
   const stopped = pods.find(({ state }) => state === 'stopped')?.name;
   const proxies = pods.filter(({ role }) => role === 'proxy').map(({ address }) => address);
   const steps: (readonly [string, string])[] = [
+    ...pods
+      .filter(({ role }) => role === 'dashboard')
+      .map(({ address }) => ['dashboard', `http://${address}/`] as const),
     ['send', hint(`admin send -n ${nameServer} --topic Hello --body hi`)],
     ['consume', hint(`admin consume -n ${nameServer} --topic Hello`)],
     ...(proxies.length === 0 ? [] : [['gRPC endpoints', proxies.join(' or ')] as const]),

@@ -2,6 +2,7 @@
  * Formats the status of a cluster for people: first whether it serves, then what they have to do.
  * Pure.
  */
+import { DASHBOARD_PORT } from '../../manifest/mod.ts';
 import { table } from '../output.ts';
 import type { ClusterView } from './cluster-view.ts';
 import { livenessText } from './operator-liveness.ts';
@@ -26,6 +27,7 @@ export function clusterText(view: ClusterView, nowMs: number): string {
     componentTable(view),
     groupTable(view),
     endpointTable(view),
+    section('Dashboard', dashboardText(view)),
   ]
     .filter((part) => part !== '')
     .join('\n\n');
@@ -91,4 +93,18 @@ function groupTable({ brokerGroups }: ClusterView): string {
 function endpointTable({ proxyEndpoints }: ClusterView): string {
   const rows = proxyEndpoints.map(({ name, address }) => [name, address]);
   return rows.length === 0 ? '' : table(['ENDPOINT', 'ADDRESS'], rows);
+}
+
+function dashboardText({ dashboard, namespace }: ClusterView): string {
+  const { message, url, serviceName, adminSecretName } = dashboard ?? {};
+  const kubectl = `kubectl -n ${namespace}`;
+  const lines = [
+    message && `NOT READY: ${message}`,
+    url && `address:           ${url}`,
+    serviceName &&
+      `from this machine: ${kubectl} port-forward service/${serviceName} ${DASHBOARD_PORT}`,
+    adminSecretName &&
+      `password of admin: ${kubectl} get secret ${adminSecretName} -o jsonpath='{.data.password}' | base64 -d`,
+  ];
+  return lines.filter((line) => line !== undefined).join('\n');
 }

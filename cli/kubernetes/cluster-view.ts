@@ -1,6 +1,6 @@
 /** Computes the data that `status` shows about a cluster, also as JSON, from its objects. Pure. */
 import {
-  annotations,
+  annotations, type ClusterStatus,
   type Condition,
   type ConditionType,
   type Gate,
@@ -36,6 +36,7 @@ export interface ClusterView {
   readonly brokerGroups: readonly GroupView[];
   /** Where clients reach its proxies. */
   readonly proxyEndpoints: readonly { readonly name: string; readonly address: string }[];
+  readonly dashboard: NonNullable<ClusterStatus['dashboard']> | null;
 }
 
 interface WorkView {
@@ -100,6 +101,7 @@ export function clusterView(
       (set.status?.groupStatus ?? []).map((group) => groupView(group, set)),
     ),
     proxyEndpoints: proxyEndpointsOf(cluster),
+    dashboard: status.dashboard ?? null,
   };
 }
 

@@ -52,8 +52,9 @@ export function restartProgress(
   labelled: readonly Workload[],
 ): WorkProgress {
   // A Proxy that only refers to the cluster has its label too, but is not restarted with it.
+  // The dashboard is restarted too, but nothing waits for it.
   const ownProxy = components.find(({ kind }) => kind === 'Proxy')?.metadata.name;
-  const workloads = labelled.filter(
+  const workloads = labelled.filter((one) => containerOf(one) !== 'dashboard').filter(
     (one) =>
       containerOf(one) !== 'proxy' || one.metadata.labels?.[labels.instance.name] === ownProxy,
   );

@@ -31,13 +31,14 @@ async function started(text: string, name?: string, nameServer?: Address): Promi
 }
 
 describe('what a manifest asks of this machine', () => {
-  test('the quickstart: three processes, name server and proxy where clients look for them', async () => {
+  test('the quickstart: four processes, name server and proxy where clients look for them', async () => {
     const { desired, folder, notes } = await wanted(QUICKSTART);
     expect(desired.nameServers).toEqual(['127.0.0.1:9876']);
     expect(desired.processes.map(({ pod }) => pod)).toEqual([
       'quickstart-nameserver-0',
       'quickstart-broker-0-0',
       'quickstart-proxy-0',
+      'quickstart-dashboard-0',
     ]);
     expect(desired.processes[2]).toMatchObject({ host: '127.0.0.1', port: 8081 });
     expect(folder.path).toBe(join(root, 'quickstart'));

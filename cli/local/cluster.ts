@@ -18,6 +18,8 @@ import { CommandError } from '../command-error.ts';
 import { DEFAULT_ADDRESS } from '../default-name-server.ts';
 import { hint } from '../hint.ts';
 import { EARLIER_VERSIONS, ownVersion } from '../version.ts';
+import { exposeDashboard } from './dashboard/address.ts';
+import { localDashboards, notesOnDashboards, refusedDashboardOptions } from './dashboard/objects.ts';
 import { type LocalProcess, localProcesses } from './local-process.ts';
 import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
 import { type Pod, podsOf, workloadsOf } from './pods.ts';
@@ -54,11 +56,13 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
   refuseOtherVersions(components, file);
   const folder = new StateFolder(root, name ?? clusterName(components));
   refuseForbiddenChanges(components, folder, { file, name });
+  refuse(file, await refusedDashboardOptions(components));
 
-  const objects = componentObjects(components, ownVersion());
+  const objects = [...componentObjects(components, ownVersion()), ...localDashboards(components, ownVersion())];
   const pods = podsOf(objects);
   const { networks, nameServer, notes } = await chooseAddresses(wanted, folder, pods, objects);
-  const exposed = expose(networks, pods, nameServer);
+  const choice = { folder, nameServer, isFree: wanted.isFree };
+  const exposed = await exposeDashboard(expose(networks, pods, nameServer), pods, choice);
   const secrets = localSecrets(components, exposed, folder.findDesired()?.secrets);
   const processes = localProcesses({
     objects,
@@ -85,6 +89,7 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
       ...notesOnVersions(components),
       ...notesOn(objects, components),
       ...notesOnExternal(components),
+      ...notesOnDashboards(components),
       ...notesOnSecrets(processes),
       ...remarksOn(processes),
     ],

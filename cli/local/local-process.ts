@@ -116,7 +116,7 @@ function localProcess(pod: Pod, { network, mounts, substitute, configMaps }: Pla
   const variables = environmentOf(pod, container, network);
   const expand = (text: string): string => substitute(expandVariables(text, variables));
   const data = mounts.find(({ kind }) => kind === 'claim') ?? scratchData(mounts);
-  const listenPort = portNamed(container, pod.role === 'proxy' ? 'grpc' : 'remoting');
+  const listenPort = portNamed(container, clientPortOf(pod.role));
   const whole = {
     pod: pod.name,
     role: pod.role,
@@ -146,6 +146,12 @@ function localProcess(pod: Pod, { network, mounts, substitute, configMaps }: Pla
   };
   const hash = createHash('sha256').update(JSON.stringify(whole)).digest('hex').slice(0, 16);
   return { ...whole, hash };
+}
+
+const CLIENT_PORTS: Readonly<Record<string, string>> = { proxy: 'grpc', dashboard: 'http' };
+
+function clientPortOf(role: string): string {
+  return CLIENT_PORTS[role] ?? 'remoting';
 }
 
 function onlyContainer(pod: Pod): Container {
@@ -232,7 +238,7 @@ function addressesFor(
   const options = {
     bindAddress: host,
     // A controller listens on the port that its peers have for it.
-    ...(role !== 'controller' && role !== 'proxy' && { listenPort: port('remoting') }),
+    ...(role !== 'controller' && role !== 'proxy' && { listenPort: port(clientPortOf(role)) }),
     // There is no Service in front of the proxies, so each names itself in routes.
     ...(role === 'proxy' && {
       grpcServerPort: port('grpc'),

@@ -11,7 +11,7 @@ import {
 export interface Pod {
   readonly name: string;
   readonly namespace: string;
-  /** `nameserver`, `controller`, `broker` or `proxy`. */
+  /** `nameserver`, `controller`, `broker`, `proxy` or `dashboard`. */
   readonly role: string;
   /** Name of its Service, which is part of its host name. */
   readonly serviceName: string;

@@ -102,14 +102,14 @@ export class Supervisor {
   }
 
   /**
-   * Stops everything. Proxies stop first, because their open calls need brokers. Controllers are
+   * Stops everything. The dashboard and proxies stop first: their open calls need brokers. Controllers are
    * next: they would elect one master after another while brokers stop.
    * Name servers stop last, because brokers sign off there.
    */
   down(): Promise<void> {
     return this.#enqueue(async () => {
       const all = [...this.#pods.values()].map(({ spec }) => spec);
-      for (const role of ['proxy', 'controller', 'broker', 'nameserver']) {
+      for (const role of ['dashboard', 'proxy', 'controller', 'broker', 'nameserver']) {
         await this.#remove(all.filter((spec) => spec.role === role).map(({ pod }) => pod));
       }
     });

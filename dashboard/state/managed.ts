@@ -1,4 +1,8 @@
-/** What the operator manages, from the file that it writes. It would undo a change of these things. */
+/**
+ * What the operator manages, from the file that it writes. It would undo a change of these things.
+ * The file is JSON, or for a long list the gzip of that JSON in base64.
+ */
+import { gunzipSync } from 'node:zlib';
 import type { Runtime } from '../../runtime/mod.ts';
 import { dictionary, findMisfit, object, type Shape, text } from '../api/shapes.ts';
 import { WatchedFile, WrongContents } from '../watched-file.ts';
@@ -12,6 +16,10 @@ const managedFile = object({
   groups: objects,
   users: objects,
 });
+
+/** The first three bytes of every gzip file, in base64. */
+const GZIP_START = 'H4sI';
+const JSON_BYTES_MAX = 64 * 1024 * 1024;
 
 const KINDS = { topics: 'topic', groups: 'consumergroup', users: 'user' } as const;
 
@@ -51,14 +59,18 @@ function objectOf(kind: string, path: string | undefined): ManagedObject | undef
   return name === undefined ? undefined : { kind, namespace, name };
 }
 
-function parse(json: string): Shape<typeof managedFile> {
+function parse(contents: string): Shape<typeof managedFile> {
   let value: unknown;
   try {
-    value = JSON.parse(json);
+    value = JSON.parse(contents.startsWith(GZIP_START) ? unpack(contents) : contents);
   } catch {
     throw new WrongContents('it is not JSON');
   }
   const misfit = findMisfit(managedFile, value);
   if (misfit !== undefined) throw new WrongContents(misfit);
   return value as Shape<typeof managedFile>;
+}
+
+function unpack(base64: string): string {
+  return gunzipSync(Buffer.from(base64, 'base64'), { maxOutputLength: JSON_BYTES_MAX }).toString();
 }

@@ -74,6 +74,10 @@ export const clusterNetworkPolicyBlock = () =>
       description:
         'Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.',
     }),
+    dashboard: opaqueList({
+      description:
+        'Who may reach the dashboard, in that form. When left out: everybody if it has an Ingress, a public address or an outer Service, otherwise the clients.',
+    }),
     monitoring: opaqueList({
       description:
         'Who may reach the port with the metrics, in that form. When left out, everybody.',

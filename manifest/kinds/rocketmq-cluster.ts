@@ -6,6 +6,7 @@
 import Type, { type Static } from 'typebox';
 import { clusterAuthBlock, clusterNetworkPolicyBlock, monitoringBlock } from '../fields/access.ts';
 import { backupBlock, clusterRestoreBlock } from '../fields/backup.ts';
+import { dashboardBlock, dashboardRules } from '../fields/dashboard.ts';
 import { clusterExternalBlock, externalRules } from '../fields/external.ts';
 import { imageFields } from '../fields/image.ts';
 import { manifestOf } from '../fields/metadata.ts';
@@ -51,6 +52,7 @@ const clusterSpec = block({
     proxyBlock,
     'Proxies for gRPC clients and for clients outside of Kubernetes: a Proxy of the name of the cluster. Left out, there are none.',
   ),
+  dashboard: Type.Optional(dashboardBlock()),
   tls: template(
     clusterTlsBlock(),
     'Transport encryption of all components; Disabled when left out.',
@@ -120,6 +122,7 @@ export const clusterRules: readonly Rule<ClusterSpec>[] = [
       'all components share one `auth`: remove it from `nameServer`, `controller`, `brokerSets` and `proxy`',
   },
   ...externalRules,
+  ...dashboardRules,
 ];
 
 export const clusterUnimplemented: readonly UnimplementedField[] = [

@@ -11,7 +11,7 @@ import { labels, MANAGED_BY } from '../vocabulary/labels.ts';
  */
 export const ROLE_LABEL = labels.role.name;
 
-export type Component = 'nameserver' | 'controller' | 'broker' | 'proxy';
+export type Component = 'nameserver' | 'controller' | 'broker' | 'proxy' | 'dashboard';
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -53,6 +53,7 @@ const KINDS: Readonly<Record<Component, string>> = {
   controller: 'Controller',
   broker: 'BrokerSet',
   proxy: 'Proxy',
+  dashboard: 'RocketMQCluster',
 };
 
 /** The owner of the data on a volume, for the annotation `gantrymq.io/owner` of its claim. */

@@ -1,12 +1,13 @@
 /**
  * The NetworkPolicy of a RocketMQCluster. Its own pods and operators reach every port; all others
- * reach only the ports for clients and for metrics. Pure.
+ * reach only the ports for clients, for metrics and of the dashboard. Pure.
  */
 import { PROXY_PORTS } from '../kinds/proxy.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import { GROUP_PORT } from '../role-files/broker-conf.ts';
 import { labels } from '../vocabulary/labels.ts';
 import { BROKER_PORT } from './broker-set.ts';
+import { DASHBOARD_PORT } from './dashboard.ts';
 import type { KubernetesObject } from './kubernetes.ts';
 import { clusterMetadata } from './labels.ts';
 import { NAME_SERVER_PORT } from './name-server.ts';
@@ -47,12 +48,22 @@ export function networkPolicy(
         { from: [{ podSelector }, OPERATORS] },
         ...allow([...clientPorts], clients),
         ...allow([MANAGEMENT_PORT], monitoring),
+        ...allowDashboard(cluster, clients),
         ...(spec.networkPolicy?.clients === undefined
           ? allow([...published, ...outerPorts], undefined)
           : []),
       ],
     },
   };
+}
+
+/** The namespace of an Ingress controller is not known, and the dashboard has a login. */
+function allowDashboard({ spec }: RocketMQCluster, clients: readonly object[]): object[] {
+  if (spec.dashboard === undefined) return [];
+  const { ingress, publicUrl, service } = spec.dashboard;
+  const isPublished = (ingress ?? publicUrl) !== undefined || service.type !== 'ClusterIP';
+  const usual = isPublished ? undefined : clients;
+  return allow([DASHBOARD_PORT], spec.networkPolicy?.dashboard ?? usual);
 }
 
 /** Kubernetes takes an empty list of peers or ports for all of them. */

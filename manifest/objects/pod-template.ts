@@ -44,6 +44,8 @@ export interface PodRole {
   /** Hash of all settings that are read only at the start: pods with another hash are outdated. */
   readonly restartHash: string;
   readonly listenPort: number;
+  /** The name of `listenPort`; `remoting` by default. */
+  readonly portName?: string;
   /** `key=value` arguments for settings that differ between pods with the same file. */
   readonly assignments: readonly string[];
   readonly env: readonly EnvironmentVariable[];
@@ -138,7 +140,7 @@ function container(role: PodRole): Container {
       ...(pod.env as readonly unknown[] as readonly EnvironmentVariable[]),
     ],
     ports: [
-      { name: 'remoting', containerPort: listenPort },
+      { name: role.portName ?? 'remoting', containerPort: listenPort },
       { name: 'management', containerPort: MANAGEMENT_PORT },
       ...morePorts,
     ],
@@ -175,6 +177,7 @@ const REQUESTS: Readonly<Record<Component, Readonly<Record<string, string>>>> = 
   controller: { cpu: '100m', memory: '128Mi' },
   broker: { cpu: '200m', memory: '256Mi' },
   proxy: { cpu: '100m', memory: '128Mi' },
+  dashboard: { cpu: '50m' },
 };
 
 /** Kubernetes takes a limit as the request, so a resource with a limit gets no default. */

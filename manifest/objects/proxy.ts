@@ -12,15 +12,15 @@ import {
   servedListeners,
 } from '../kinds/proxy.ts';
 import { everyKeyRestarts, type Properties } from '../role-files/key-table.ts';
-import { hashText, restartHash } from '../role-files/role-file.ts';
-import { annotations } from '../vocabulary/annotations.ts';
-import type { Container, Deployment, Rendered, Service } from './kubernetes.ts';
+import { restartHash } from '../role-files/role-file.ts';
+import type { Container, Rendered, Service } from './kubernetes.ts';
 import { type Owner, selectorOf } from './labels.ts';
-import { type PodRole, podTemplate } from './pod-template.ts';
+import type { PodRole } from './pod-template.ts';
 import { APART, spreadingOf } from './spread.ts';
 import {
   clientService,
   configMap,
+  deployment,
   disruptionBudget,
   metadataOf,
   serviceAccount,
@@ -83,22 +83,4 @@ function listenerService(proxy: Proxy, owner: Owner, listener: Listener): Servic
     targetPort: listener,
     ...(nodePort !== undefined && { nodePort }),
   });
-}
-
-function deployment(role: PodRole, name: string, replicas: number): Deployment {
-  const template = podTemplate(role);
-  return {
-    apiVersion: 'apps/v1',
-    kind: 'Deployment',
-    metadata: {
-      ...metadataOf(role.owner, name),
-      annotations: { [annotations.templateHash.name]: hashText(JSON.stringify(template)) },
-    },
-    spec: {
-      replicas,
-      strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } },
-      selector: { matchLabels: selectorOf(role.owner) },
-      template,
-    },
-  };
 }

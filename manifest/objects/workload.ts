@@ -2,10 +2,12 @@
 import type { ServiceSpec } from '../fields/service.ts';
 import type { StorageSpec } from '../fields/storage.ts';
 import type { KeyTable, Properties } from '../role-files/key-table.ts';
-import { formatRoleFile } from '../role-files/role-file.ts';
+import { formatRoleFile, hashText } from '../role-files/role-file.ts';
+import { annotations as known } from '../vocabulary/annotations.ts';
 import type {
   ClaimTemplate,
   ConfigMap,
+  Deployment,
   ObjectMeta,
   PodDisruptionBudget,
   Service,
@@ -140,6 +142,25 @@ export function statefulSet(role: Role, shape: SetShape): StatefulSet {
       selector: { matchLabels: selectorOf(role.owner) },
       template: podTemplate(role),
       volumeClaimTemplates: shape.claimTemplates ?? claimTemplates(role),
+    },
+  };
+}
+
+/** A new pod is ready before an old one stops. */
+export function deployment(role: PodRole, name: string, replicas: number): Deployment {
+  const template = podTemplate(role);
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: {
+      ...metadataOf(role.owner, name),
+      annotations: { [known.templateHash.name]: hashText(JSON.stringify(template)) },
+    },
+    spec: {
+      replicas,
+      strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: 0 } },
+      selector: { matchLabels: selectorOf(role.owner) },
+      template,
     },
   };
 }

@@ -70,6 +70,18 @@ export const clusterStatus = block({
       { description: 'Present while the components check requests.' },
     ),
   ),
+  dashboard: Type.Optional(
+    block(
+      {
+        ready: Type.Boolean({ description: 'Whether it runs as the spec says.' }),
+        message: text('Why it does not, for a person.', 1024),
+        url: text('Its public address, or else that of its Service.', 1024),
+        serviceName: text('Its Service.'),
+        adminSecretName: text('The Secret with the `password` of the account `admin`.'),
+      },
+      { description: 'The web dashboard. No condition of the cluster depends on it.' },
+    ),
+  ),
   backup: backupSummary(),
   endpoints: Type.Optional(
     listMap(

@@ -1,5 +1,6 @@
 /** Keeps the Services for outside clients, and passes their addresses on to the components. */
 import {
+  dashboardNames,
   type ExternalSpec,
   GROUP_PORT,
   type OuterTarget,
@@ -37,9 +38,10 @@ export async function expose(
   const { external } = spec;
   const sets = context.caches.of<LiveSet>(resources.brokerSets).ownedBy(object.metadata.uid);
   const services = context.caches.of<LiveService>(resources.services);
+  const { name: ofDashboard } = dashboardNames(metadata);
   if (external === undefined) {
-    await sweep(context, object, resources.services, []);
-    if (services.ownedBy(object.metadata.uid).length === 0) {
+    await sweep(context, object, resources.services, [ofDashboard]);
+    if (services.ownedBy(object.metadata.uid).every((one) => one.metadata.name === ofDashboard)) {
       return { cluster: wanted, podPorts: [] };
     }
     const pending = 'external waits until its Services are gone';
@@ -51,7 +53,7 @@ export async function expose(
   };
   const hasService = (target: OuterTarget): boolean => findService(target) !== undefined;
   const targets = outerTargets({ cluster: metadata, external, sets, hasService });
-  await sweep(context, object, resources.services, targets.open.map(outerServiceName));
+  await sweep(context, object, resources.services, [ofDashboard, ...targets.open.map(outerServiceName)]);
   const problems: (Stalled | undefined)[] = [];
   const addresses = new Map<string, Address>();
   for (const target of targets.open) {

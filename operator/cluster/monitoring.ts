@@ -4,6 +4,7 @@
  * condition of their own, and the next reconcile tries again.
  */
 import {
+  dashboardNames,
   type ReasonOf,
   type RocketMQCluster,
   type StatedCondition,
@@ -71,7 +72,8 @@ export async function applyMonitoring(
       if (await served.has(resource, context)) known.push(resource);
     }
     const plan = planMonitoring(cluster, known);
-    const kept = [securityNames(cluster.metadata).caBundle];
+    const { configMap, managedMap } = dashboardNames(cluster.metadata);
+    const kept = [securityNames(cluster.metadata).caBundle, configMap, managedMap];
     for (const resource of plan.unwanted) await sweep(context, object, resource, kept);
     const failures: Error[] = [];
     const { problems } = await applyAll({ context, object, failures }, plan.wanted);

@@ -7,6 +7,8 @@ import {
   type RocketMQCluster,
   readObject,
 } from '../../manifest/mod.ts';
+import { type KeptDashboard, keepDashboard } from '../dashboard/dashboard.ts';
+import { managedFollows } from '../dashboard/managed.ts';
 import {
   type Context,
   type Outcome,
@@ -27,7 +29,7 @@ import {
   scaleField,
 } from './components.ts';
 import { type Exposure, expose } from './external.ts';
-import { applyMonitoring } from './monitoring.ts';
+import { applyMonitoring, type MonitoringCondition } from './monitoring.ts';
 import { childName, type Observed, planCluster, shownChild, wantedChildren } from './plan.ts';
 import { type Security, secure } from './security.ts';
 import { ServedKinds } from './served-kinds.ts';
@@ -56,7 +58,10 @@ export function clusterReconciler(turns: TurnOptions): Reconciler<LiveCluster> {
       resources.secrets,
       resources.services,
       resources.networkPolicies,
+      resources.deployments,
+      resources.serviceAccounts,
     ],
+    follows: managedFollows,
     reconcile: (object, context) => reconcile(object, { served, turns }, context),
   };
 }
@@ -76,15 +81,15 @@ async function reconcile(
   reportUndoneScaling(object, observed, results, context);
   // The object is gone with its last finalizer.
   if (plan.actions.some(({ kind }) => kind === 'DropFinalizer')) return {};
-  const { manifest, isPaused, isDeleting } = observed;
-  const isMonitored = manifest !== undefined && !isPaused && !isDeleting;
+  const { monitoring, dashboard } = await keepExtras(object, observed, served, context);
   const { metadata } = object;
   const status = clusterStatus({
     observed: { ...observed, children: observed.children.map((one) => afterActions(one, results)) },
     plan,
     wait,
     unusable: problemOf(read, results, [security, exposure]),
-    monitoring: isMonitored ? await applyMonitoring(object, manifest, served, context) : undefined,
+    monitoring,
+    dashboard,
     security,
     exposure,
     before: object.status ?? {},
@@ -94,7 +99,7 @@ async function reconcile(
   });
   await writeStatus(context, resources.rocketMQClusters, object, status);
   reportUpgrade(object, status, context);
-  return nextReconcile(status, wait, security);
+  return nextReconcile(status, wait, [security, dashboard]);
 }
 
 function problemOf(
@@ -109,10 +114,10 @@ function problemOf(
 function nextReconcile(
   status: ClusterStatus,
   wait: Wait | undefined,
-  security: Security | undefined,
+  steps: readonly (Security | KeptDashboard | undefined)[],
 ): Outcome {
   const outcome = wait === undefined ? outcomeOf(status) : { requeueAfterMs: WAITING_REQUEUE_MS };
-  const stepMs = security?.requeueAfterMs ?? Infinity;
+  const stepMs = Math.min(...steps.map((one) => one?.requeueAfterMs ?? Infinity));
   return stepMs < (outcome.requeueAfterMs ?? PERIOD_MS) ? { requeueAfterMs: stepMs } : outcome;
 }
 
@@ -126,6 +131,20 @@ async function keepAccess(
   const exposure = await expose(object, cluster, context);
   const securing = { object, cluster: exposure.cluster, children, context };
   return { exposure, security: await secure({ ...securing, outerPorts: exposure.podPorts }) };
+}
+
+/** What no component waits for. Empty while nothing may be changed. */
+async function keepExtras(
+  object: LiveCluster,
+  { manifest, isPaused, isDeleting, version }: Observed,
+  served: ServedKinds,
+  context: Context,
+): Promise<{ readonly monitoring?: MonitoringCondition; readonly dashboard?: KeptDashboard }> {
+  if (manifest === undefined || isPaused || isDeleting) return {};
+  return {
+    monitoring: await applyMonitoring(object, manifest, served, context),
+    dashboard: await keepDashboard(object, manifest, { ...context, version }),
+  };
 }
 
 /** About how soon an object without work is reconciled again. */

@@ -38,6 +38,8 @@ export interface StatusFacts {
   readonly security?: Pick<Security, 'pending' | 'status'> | undefined;
   /** Undefined when it was not checked. */
   readonly exposure?: Pick<Exposure, 'pending' | 'address'> | undefined;
+  /** Undefined when it was not checked. */
+  readonly dashboard?: { readonly status: ClusterStatus['dashboard'] } | undefined;
   readonly before: ClusterStatus;
   readonly key: { readonly name: string; readonly namespace: string };
   readonly generation: number;
@@ -69,12 +71,18 @@ export function clusterStatus(facts: StatusFacts): ClusterStatus {
     ...(upgrade === undefined ? {} : { upgrade }),
     ...(endpoints.length > 0 && { endpoints }),
     ...securityOf(facts),
+    ...dashboardOf(facts),
     ...clusterBackupStatus(sets),
   };
 }
 
 function securityOf({ security, before: { tls, auth } }: StatusFacts): Security['status'] {
   return security?.status ?? { ...(tls && { tls }), ...(auth && { auth }) };
+}
+
+function dashboardOf({ dashboard, before }: StatusFacts): Pick<ClusterStatus, 'dashboard'> {
+  const status = dashboard === undefined ? before.dashboard : dashboard.status;
+  return status === undefined ? {} : { dashboard: status };
 }
 
 /** Wanted components that do not exist. */

@@ -27,11 +27,11 @@ interface LiveCluster extends KubeObject {
   readonly spec: { readonly allowedNamespaces?: readonly string[] };
 }
 
-function clusterKeyOf({ metadata, spec }: EntityObject): Key {
+export function clusterKeyOf({ metadata, spec }: EntityObject): Key {
   return { namespace: spec.clusterRef.namespace ?? metadata.namespace, name: spec.clusterRef.name };
 }
 
-function nameForClients({ metadata, spec }: EntityObject): string {
+export function nameForClients({ metadata, spec }: EntityObject): string {
   return spec.topicName ?? spec.groupName ?? spec.userName ?? metadata.name;
 }
 
@@ -56,6 +56,23 @@ export function findOlderDuplicate(
     .filter((other) => mayPoint(caches, other) && isOlder(other, object))
     .toSorted((left, right) => (isOlder(left, right) ? -1 : 1))[0];
   return olderDuplicate === undefined ? undefined : keyText(keyOf(olderDuplicate));
+}
+
+/** The objects of a cluster by their names for clients; of duplicates, the one that counts. */
+export function entitiesOf(
+  caches: Caches,
+  resource: Resource,
+  cluster: Key,
+): Map<string, EntityObject> {
+  const byName = new Map<string, EntityObject>();
+  for (const object of caches.of<EntityObject>(resource).all()) {
+    const { namespace, name } = clusterKeyOf(object);
+    if (name !== cluster.name || namespace !== cluster.namespace) continue;
+    const other = byName.get(nameForClients(object));
+    const counts = mayPoint(caches, object) && (other === undefined || isOlder(object, other));
+    if (counts) byName.set(nameForClients(object), object);
+  }
+  return byName;
 }
 
 /** Older first; objects of the same second are ordered by name. */

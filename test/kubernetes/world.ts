@@ -3,8 +3,6 @@
  * that play its pods, a proxy in front of it, and the operator as a process that connects through
  * the proxy.
  */
-import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { gantry } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import type { ApiServer } from './api-server.ts';
@@ -16,11 +14,6 @@ import { OperatorProcess } from './operator-process.ts';
 import { PlayedNode } from './played-node.ts';
 import { borrowApiServer } from './shared-api-server.ts';
 import { until } from './until.ts';
-
-export const QUICKSTART = readFileSync(
-  fileURLToPath(new URL('../../examples/quickstart.yaml', import.meta.url)),
-  'utf8',
-);
 
 /** When the machine stalls, an operator with a lease loses it and then ends. */
 const ALONE = { leaderElection: 'false' };
@@ -36,6 +29,7 @@ const paths = {
   consumergroups: '/apis/gantrymq.io/v1alpha1',
   users: '/apis/gantrymq.io/v1alpha1',
   networkpolicies: '/apis/networking.k8s.io/v1',
+  ingresses: '/apis/networking.k8s.io/v1',
   secrets: '/api/v1',
   statefulsets: '/apis/apps/v1',
   deployments: '/apis/apps/v1',

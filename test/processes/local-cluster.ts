@@ -1,10 +1,9 @@
 /** A cluster made by `gantry up`, with its state in the test's own folder. */
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { gantry } from './gantry.ts';
+import { QUICKSTART_SERVERS } from './quickstart.ts';
 import { Scratch } from './scratch.ts';
-
-const QUICKSTART = fileURLToPath(new URL('../../examples/quickstart.yaml', import.meta.url));
 
 export interface PodStatus {
   readonly name: string;
@@ -35,7 +34,9 @@ export class LocalCluster implements AsyncDisposable {
   static async up(nameServer: string): Promise<LocalCluster> {
     const cluster = new LocalCluster(nameServer, new Scratch());
     try {
-      await cluster.run(['up', '-f', QUICKSTART, '--nameserver', nameServer]);
+      const file = join(cluster.folder, 'quickstart.yaml');
+      writeFileSync(file, QUICKSTART_SERVERS);
+      await cluster.run(['up', '-f', file, '--nameserver', nameServer]);
       return cluster;
     } catch (error) {
       await cluster[Symbol.asyncDispose]();

@@ -26,10 +26,8 @@ export interface Resource {
 export const MANAGED_BY_LABEL = labels.managedBy.name;
 
 const watching: readonly Verb[] = ['get', 'list', 'watch'];
-/** Server-side apply creates with `create` and changes with `patch`. */
-const applying: readonly Verb[] = [...watching, 'create', 'patch'];
-/** Children that may be deleted before their owner. */
-const owning: readonly Verb[] = [...applying, 'delete'];
+/** For children. Server-side apply creates with `create` and changes with `patch`. */
+const owning: readonly Verb[] = [...watching, 'create', 'patch', 'delete'];
 
 const MANAGED = { scope: 'Namespaced', watched: 'managed', subresources: [] } as const;
 
@@ -76,7 +74,7 @@ export const resources = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     plural: 'deployments',
-    verbs: applying,
+    verbs: owning,
   },
   pods: {
     ...MANAGED,
@@ -99,7 +97,7 @@ export const resources = {
     kind: 'Secret',
     plural: 'secrets',
     isOptional: true,
-    verbs: applying,
+    verbs: owning,
   },
   networkPolicies: {
     ...MANAGED,
@@ -121,7 +119,7 @@ export const resources = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
     plural: 'serviceaccounts',
-    verbs: applying,
+    verbs: owning,
   },
   disruptionBudgets: {
     ...MANAGED,
@@ -145,6 +143,8 @@ export const resources = {
     'patch',
     'delete',
   ]),
+  ingresses: unwatched('networking.k8s.io/v1', 'Ingress', 'ingresses', [
+'get','list','create','patch','delete']),
   certificates: unwatched('cert-manager.io/v1', 'Certificate', 'certificates', [
     'get',
     'create',

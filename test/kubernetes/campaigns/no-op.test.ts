@@ -2,7 +2,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLong } from '../../form.ts';
 import { until } from '../until.ts';
-import { QUICKSTART, World } from '../world.ts';
+import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
+import { World } from '../world.ts';
 import { converged } from './operations.ts';
 
 const REST_MS = isLong ? 600_000 : 10_000;
@@ -16,7 +17,7 @@ let world: World;
 
 beforeAll(async () => {
   world = await World.start();
-  await world.server.apply(QUICKSTART);
+  await world.server.apply(QUICKSTART_SERVERS);
   await converged({ world, namespace: 'default' });
 });
 

@@ -93,7 +93,7 @@ const OTHERS = ['Topic', 'ConsumerGroup', 'User'].map((kind) =>
   }),
 );
 
-/** With a controller and a Proxy; an empty group may leave after two seconds, not two minutes. */
+/** With every component; an empty group may leave after two seconds, not two minutes. */
 function hasty(options: ClusterOptions): string {
   const manifest = parse(clusterManifest(options)) as { spec: { brokerSets: object[] } };
   const brokerSets = manifest.spec.brokerSets.map((set) => ({ ...set, drain: { settle: '2s' } }));
@@ -105,6 +105,7 @@ function hasty(options: ClusterOptions): string {
       controller,
       brokerSets,
       proxy: { replicas: 0 },
+      ...(options.groups === 2 && { dashboard: { ingress: { host: 'mq.example.com' } } }),
       auth: { enabled: true },
       networkPolicy: { enabled: options.groups === 2 },
     },

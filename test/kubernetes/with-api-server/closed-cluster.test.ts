@@ -1,5 +1,5 @@
 /**
- * A replicated cluster with a proxy is closed while it is in use. Then its authority and its passwords
+ * A replicated cluster with a proxy and a dashboard is closed while it is in use. Then its authority and its passwords
  * are replaced, and it gets a second group. Its pods are real processes.
  */
 import { once } from 'node:events';
@@ -9,6 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type ClientOptions, Producer, UserAdmin } from '../../../client/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import { converged } from '../campaigns/operations.ts';
+import { DashboardPage } from '../dashboard-page.ts';
 import { until } from '../until.ts';
 import { World } from '../world.ts';
 
@@ -30,6 +31,7 @@ spec:
   controller: { replicas: 1 }
   brokerSets: [${JSON.stringify(SET)}]
   proxy: { replicas: 1, pod: { terminationGracePeriodSeconds: 3 } }
+  dashboard: {}
 ---
 apiVersion: gantrymq.io/v1alpha1
 kind: Topic
@@ -98,6 +100,18 @@ async function send(
     .then(({ queue }) => queue.brokerName, String);
 }
 
+/** The preview needs answers of a name server and a broker. */
+async function dashboardWorks(): Promise<void> {
+  const { password = '' } = await secret('it-dashboard-admin');
+  const preview = async () => {
+    const pods = await world.list('pods');
+    const [pod, old] = pods.filter(({ metadata }) => metadata.name.startsWith('it-dashboard'));
+    const page = new DashboardPage(`${pod?.['status'].podIP}:8082`, password);
+    return old ?? page.previewUpdate('orders');
+  };
+  await expect.poll(preview, { interval: 250 }).toMatchObject({ id: null });
+}
+
 async function podUids(): Promise<string[]> {
   return (await world.list('pods')).map(({ metadata }) => metadata.uid).sort();
 }
@@ -110,6 +124,7 @@ test('two fields close it: its user is served, by brokers and the proxy, and str
     auth: { mode: 'Enforcing' },
   });
   await world.awaitReady('users', 'shop');
+  await dashboardWorks();
   const shop = await ofShop();
   expect(await send(shop)).toBe('it-main-0');
   expect(await send({ credentials: shop.credentials })).toContain('TLS only');
@@ -170,6 +185,7 @@ test('the authority and all passwords are replaced under load: no pod restarts, 
   expect(await send(await ofShop())).toBe('it-main-0');
   expect((await secret('it-server-user'))['password']).not.toBe(servers['password']);
   expect(await ledger.close()).toMatchObject({ refused: 0, lost: [] });
+  await dashboardWorks();
   expect(await podUids()).toEqual(pods);
   expect(world.operator.output).not.toMatch(
     new RegExp(`${password}|PRIVATE KEY|stores something else`),
@@ -186,6 +202,7 @@ test('with client certificates its servers still serve each other and the operat
     await ofShop(),
     await secret('it-server-tls'),
   ];
+  await dashboardWorks();
   expect(await send(shop)).not.toBe('it-main-0');
   expect(await send({ ...shop, tls: { ...shop.tls, certificate, key } })).toBe('it-main-0');
 }, 300_000);

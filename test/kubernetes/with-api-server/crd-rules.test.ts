@@ -109,6 +109,14 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       nameServer: fc.oneof(ofComponent, oneOf({ external: {} })),
       controller: ofComponent,
       proxy: ofComponent,
+      dashboard: some({
+        ingress: oneOf({ host: 'a' }),
+        publicUrl: oneOf('https://a'),
+        accountsSecretName: oneOf('a'),
+        oidc: oneOf({ issuer: 'https://a', clientId: 'a' }),
+        config: oneOf({ traceTopic: 'a' }, { readOnly: 'true' }),
+        overrides: shared.overrides,
+      }),
       tls: some({
         mode: oneOf('Disabled', 'Enforcing'),
         issuer: some({

@@ -1,7 +1,8 @@
 /** The first manifest that users apply, from its creation to its deletion. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { until } from '../until.ts';
-import { QUICKSTART, World } from '../world.ts';
+import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
+import { World } from '../world.ts';
 
 let world: World;
 
@@ -15,7 +16,7 @@ const admin = (...args: string[]): Promise<string> =>
   world.gantry(['admin', ...args, '--nameserver', world.nameServer('quickstart')]);
 
 test('it is applied, ready, and gives back what it takes', async () => {
-  await world.server.apply(QUICKSTART);
+  await world.server.apply(QUICKSTART_SERVERS);
   await world.awaitReady('rocketmqclusters', 'quickstart');
   await admin('send', '--topic', 'greetings', '--body', 'hello');
   const one = ['--from', 'first', '--count', '1', '--timeout', '30'];

@@ -137,6 +137,29 @@ test('kubectl apply of the plain manifests does the same, for all namespaces', a
   await mq.converged('rmq', 'orders');
 });
 
+test('the image serves the dashboard, which leaves alone what the operator manages', async () => {
+  const page = await mq.dashboard('quickstart');
+  await expect.poll(() => page.read('/')).toContain('<script');
+  expect((await page.call('/api/overview')).status).toBe(200);
+  await expect
+    .poll(() => page.previewUpdate('greetings'))
+    .toMatchObject({ id: expect.any(String) });
+  const pods = () => mq.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=dashboard', '-o', 'name');
+  const before = await pods();
+  await mq.apply(`
+apiVersion: gantrymq.io/v1alpha1
+kind: Topic
+metadata: { name: quickstart-greetings }
+spec: { clusterRef: { name: quickstart }, topicName: greetings }
+`);
+  await expect
+    .poll(() => page.previewUpdate('greetings'), { timeout: SLOW_MS, interval: 500 })
+    .toMatchObject({ id: null });
+  expect(await pods()).toBe(before);
+  const { output } = await plugin(nodes, ['status', '-n', 'mq', 'quickstart']);
+  expect(output).toContain('kubectl -n mq get secret quickstart-dashboard-admin');
+});
+
 test('a cluster that is uninstalled leaves its volumes to the next of its name', async () => {
   await mq.helm('uninstall', 'orders');
   await mq.kubectl('wait', '--for=delete', 'rmq/orders', '--timeout=120s');

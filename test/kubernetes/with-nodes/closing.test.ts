@@ -18,7 +18,7 @@ let outside: Application;
 
 beforeAll(async () => {
   shop = await ClosedShop.start(3);
-  await shop.install({});
+  await shop.install({ dashboard: {} });
   const nameServers = shop.nameServer('it');
   inside = await shop.applications.start({ name: 'open', place: 'inside', nameServers });
 });
@@ -27,8 +27,17 @@ afterAll(() => shop[Symbol.asyncDispose]());
 
 async function step(what: string, act: () => Promise<void>) {
   await shop.applications.during(what, act);
+  await dashboardWorks();
   await shop.inspect();
   return shop.applications.refused;
+}
+
+/** The preview needs answers of a name server and a broker. */
+async function dashboardWorks(): Promise<void> {
+  const page = await shop.dashboard('it');
+  await expect
+    .poll(() => page.previewUpdate('ledger'), { timeout: 60_000, interval: 1000 })
+    .toMatchObject({ id: null });
 }
 
 async function change(spec: object): Promise<void> {

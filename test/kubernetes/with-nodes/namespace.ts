@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { definitions } from '../../../manifest/mod.ts';
 import { Scratch } from '../../processes/scratch.ts';
+import { DashboardPage } from '../dashboard-page.ts';
 import { fewestReady } from '../fewest-ready.ts';
 import type { KubeObject } from '../kube-api.ts';
 import { type Ledger, type LedgerReport, untilGroupsAcknowledge } from '../ledger.ts';
@@ -151,6 +152,15 @@ export class Namespace {
 
   nameServer(cluster: string): string {
     return `${cluster}-nameserver.${this.name}.svc.cluster.local:9876`;
+  }
+
+  /** Waits for the dashboard of a cluster, and reaches it through its Service. */
+  async dashboard(cluster: string): Promise<DashboardPage> {
+    await this.until('rmq', cluster, ({ status }) => status?.dashboard?.ready === true);
+    const { serviceName, adminSecretName } = (await this.require('rmq', cluster))['status'].dashboard;
+    const { spec } = await this.require('services', serviceName);
+    const { data } = await this.require('secrets', adminSecretName);
+    return new DashboardPage(await this.nodes.forward(`${spec.clusterIP}:8082`), atob(data.password));
   }
 
   /** Runs `gantry admin` in the cluster's network, with its names. */

@@ -1,0 +1,185 @@
+/**
+ * The Kubernetes objects of `dashboard` in a RocketMQCluster. There is one pod, because sessions are
+ * in its memory. An old pod stays until the new one is ready, so it outlasts a wrong change. Pure.
+ */
+import { gzipSync } from 'node:zlib';
+import type { DashboardSpec } from '../fields/dashboard.ts';
+import type { Metadata } from '../fields/metadata.ts';
+import type { PodOptions } from '../fields/pod.ts';
+import { callerSecurity } from '../kinds/cluster-security.ts';
+import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
+import {
+  DASHBOARD_FOLDERS,
+  dashboardProperties,
+  loginProperties,
+  MANAGED_FILE,
+} from '../role-files/dashboard-conf.ts';
+import { everyKeyRestarts } from '../role-files/key-table.ts';
+import { restartHash } from '../role-files/role-file.ts';
+import type { ConfigMap, KubernetesObject, Rendered } from './kubernetes.ts';
+import type { Owner } from './labels.ts';
+import { MANAGEMENT_PORT, type PodRole } from './pod-template.ts';
+import { clientService, configMap, deployment, metadataOf, serviceAccount } from './workload.ts';
+
+export const DASHBOARD_PORT = 8082;
+
+export interface Dashboard {
+  /** With `tls` and `auth` as its servers have them now. */
+  readonly cluster: RocketMQCluster;
+  readonly spec: DashboardSpec;
+  /** Version of the operator, which applies when the spec names none. */
+  readonly version: string;
+}
+
+/** By the name among clients: `namespace/name` of the object. */
+export type ManagedTables = Readonly<
+  Record<'topics' | 'groups' | 'users', Readonly<Record<string, string>>>
+>;
+
+export const NOTHING_MANAGED: ManagedTables = { topics: {}, groups: {}, users: {} };
+
+/** The ConfigMap `<cluster>-dashboard` is the one for Grafana. */
+export function dashboardNames({ name }: Pick<Metadata, 'name'>) {
+  return {
+    /** Of the Deployment, the Service, the Ingress and the ServiceAccount. */
+    name: `${name}-dashboard`,
+    configMap: `${name}-dashboard-config`,
+    managedMap: `${name}-dashboard-managed`,
+    loginSecret: `${name}-dashboard-admin`,
+  };
+}
+
+export function dashboardMetadata(dashboard: Dashboard, name: string) {
+  return metadataOf(ownerOf(dashboard), name);
+}
+
+/** Without a login, the process must be given a loopback address. */
+export function dashboardObjects(
+  dashboard: Dashboard,
+  { nameServers, hasLogin }: { readonly nameServers: readonly string[]; readonly hasLogin: boolean },
+): Rendered[] {
+  const { cluster } = dashboard;
+  const names = dashboardNames(cluster.metadata);
+  const owner = ownerOf(dashboard);
+  const spec = {
+    ...dashboard.spec,
+    ...imageOf(dashboard),
+    ...callerSecurity(cluster),
+    pod: podOf(dashboard, hasLogin),
+  };
+  const properties = {
+    ...dashboardProperties(spec, nameServers),
+    ...(hasLogin && loginProperties(spec)),
+    managementPort: String(MANAGEMENT_PORT),
+  };
+  const role: PodRole = {
+    owner,
+    spec,
+    file: { name: 'dashboard.conf', configMap: names.configMap },
+    restartHash: restartHash(properties, everyKeyRestarts),
+    listenPort: DASHBOARD_PORT,
+    portName: 'http',
+    assignments: [],
+    env: [],
+    serviceAccount: names.name,
+    spreading: { constraints: [], preferred: [], required: [] },
+  };
+  const port = { name: 'http', port: DASHBOARD_PORT, targetPort: 'http' };
+  return [
+    serviceAccount(metadataOf(owner, names.name)),
+    configMap(role, properties),
+    clientService(owner, names.name, spec.service, port),
+    deployment(role, names.name, 1),
+  ];
+}
+
+/** Smaller lists stay JSON, which people can read. */
+const PLAIN_BYTES_MAX = 64 * 1024;
+
+/** The file that lists what the dashboard must not change: JSON, or its gzip in base64. */
+export function managedMap(dashboard: Dashboard, tables: ManagedTables): ConfigMap {
+  const { metadata } = dashboard.cluster;
+  const json = JSON.stringify({ cluster: `${metadata.namespace}/${metadata.name}`, ...tables });
+  return {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: dashboardMetadata(dashboard, dashboardNames(metadata).managedMap),
+    data: {
+      [MANAGED_FILE]: json.length > PLAIN_BYTES_MAX ? gzipSync(json).toString('base64') : json,
+    },
+  };
+}
+
+/** Undefined if the spec asks for none. */
+export function dashboardIngress(
+  dashboard: Dashboard,
+): (KubernetesObject & { readonly spec: object }) | undefined {
+  if (dashboard.spec.ingress === undefined) return undefined;
+  const { host, path, className, tlsSecretName, annotations } = dashboard.spec.ingress;
+  const { name } = dashboardNames(dashboard.cluster.metadata);
+  const backend = { service: { name, port: { name: 'http' } } };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'Ingress',
+    metadata: { ...dashboardMetadata(dashboard, name), annotations },
+    spec: {
+      ...(className !== undefined && { ingressClassName: className }),
+      ...(tlsSecretName !== undefined && { tls: [{ hosts: [host], secretName: tlsSecretName }] }),
+      rules: [{ host, http: { paths: [{ path, pathType: 'Prefix', backend }] } }],
+    },
+  };
+}
+
+function ownerOf({ cluster: { metadata, spec: inherited }, spec, version }: Dashboard): Owner {
+  return {
+    component: 'dashboard',
+    metadata: { ...metadata, labels: {} },
+    version: spec.version ?? inherited.version ?? version,
+  };
+}
+
+function imageOf({ cluster: { spec: inherited }, spec }: Dashboard) {
+  const image = spec.image ?? inherited.image;
+  return {
+    ...(image !== undefined && { image }),
+    imagePullPolicy: spec.imagePullPolicy ?? inherited.imagePullPolicy ?? 'IfNotPresent',
+    imagePullSecrets: [...(spec.imagePullSecrets ?? inherited.imagePullSecrets ?? [])],
+  };
+}
+
+function podOf({ cluster, spec }: Dashboard, hasLogin: boolean): PodOptions {
+  const { pod, accountsSecretName, oidc } = spec;
+  const names = dashboardNames(cluster.metadata);
+  const secret = (secretName: string | undefined) =>
+    hasLogin && secretName !== undefined ? { secret: { secretName } } : undefined;
+  const sources: Record<keyof typeof DASHBOARD_FOLDERS, object | undefined> = {
+    managed: { configMap: { name: names.managedMap } },
+    login: secret(names.loginSecret),
+    accounts: secret(accountsSecretName),
+    oidc: secret(oidc?.clientSecretName),
+  };
+  const own = Object.entries(DASHBOARD_FOLDERS).flatMap(([name, mountPath]) => {
+    const source = sources[name as keyof typeof sources];
+    return source === undefined ? [] : [{ name, mountPath, source }];
+  });
+  return {
+    ...pod,
+    resources: withMemory(pod.resources),
+    volumes: [...own.map(({ name, source }) => ({ name, ...source })), ...pod.volumes],
+    volumeMounts: [
+      ...own.map(({ name, mountPath }) => ({ name, mountPath, readOnly: true })),
+      ...pod.volumeMounts,
+    ],
+  };
+}
+
+/** Node gives its heap about half of the limit, and 10,000 topics need up to 200 MiB. */
+function withMemory(resources: PodOptions['resources']): PodOptions['resources'] {
+  const { limits, requests } = resources as Readonly<Record<string, object | undefined>>;
+  if ('memory' in { ...limits, ...requests }) return resources;
+  return {
+    ...resources,
+    requests: { ...requests, memory: '192Mi' },
+    limits: { ...limits, memory: '512Mi' },
+  };
+}

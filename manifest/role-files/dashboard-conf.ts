@@ -1,0 +1,64 @@
+/** The `dashboard.conf` of a dashboard, and the files that it names. */
+import type { DashboardSpec } from '../fields/dashboard.ts';
+import type { Properties } from './key-table.ts';
+import {
+  callProperties,
+  callTlsOf,
+  managementProperties,
+  SECRET_FOLDERS,
+  type SecuritySpec,
+} from './security.ts';
+
+/** Where the container has its own files, by the names of their volumes. */
+export const DASHBOARD_FOLDERS = {
+  managed: '/etc/gantry-managed',
+  login: '/etc/gantry-login',
+  accounts: '/etc/gantry-accounts',
+  oidc: '/etc/gantry-oidc',
+} as const;
+
+export const MANAGED_FILE = 'managed';
+
+/** How it reaches the cluster, and what it may change there. */
+export function dashboardProperties(
+  spec: DashboardSpec & SecuritySpec,
+  nameServers: readonly string[],
+): Properties {
+  const calls = callTlsOf(spec);
+  return {
+    ...spec.config,
+    namesrvAddr: nameServers.join(';'),
+    managedPath: `${DASHBOARD_FOLDERS.managed}/${MANAGED_FILE}`,
+    readOnly: String(spec.readOnly),
+    ...(spec.auth.enabled && { userPath: SECRET_FOLDERS['admin-user'] }),
+    ...(calls !== undefined && {
+      ...callProperties(calls, SECRET_FOLDERS.tls),
+      ...managementProperties(spec, calls, SECRET_FOLDERS.tls),
+    }),
+  };
+}
+
+/** Only a dashboard with a login may listen on all addresses. */
+export function loginProperties(spec: DashboardSpec): Properties {
+  const { accountsSecretName, oidc } = spec;
+  const { login, accounts, oidc: ofOidc } = DASHBOARD_FOLDERS;
+  const all = Object.entries({
+    bindAddress: '0.0.0.0',
+    publicUrl: publicUrlOf(spec),
+    adminPasswordPath: `${login}/password`,
+    accountsPath: accountsSecretName && `${accounts}/accounts.yaml`,
+    oidcIssuer: oidc?.issuer,
+    oidcClientId: oidc?.clientId,
+    oidcClientSecretPath: oidc?.clientSecretName && `${ofOidc}/clientSecret`,
+    oidcScopes: oidc?.scopes?.join(' '),
+    oidcRolesClaim: oidc?.rolesClaim,
+  });
+  return Object.fromEntries(all.filter((one): one is [string, string] => one[1] !== undefined));
+}
+
+/** Undefined if browsers reach it only by its Service. */
+export function publicUrlOf({ publicUrl, ingress }: DashboardSpec): string | undefined {
+  if (publicUrl !== undefined || ingress === undefined) return publicUrl;
+  const scheme = ingress.tlsSecretName === undefined ? 'http' : 'https';
+  return `${scheme}://${ingress.host}${ingress.path.replace(/\/?$/, '/')}`;
+}

@@ -1,0 +1,163 @@
+/**
+ * Creates and removes what `spec.dashboard` asks for, owned by the cluster. It is no component:
+ * nothing waits for it, and its failures appear only in `status.dashboard`.
+ */
+import {
+  type ClusterStatus,
+  DASHBOARD_PORT,
+  type Dashboard,
+  dashboardIngress,
+  dashboardMetadata,
+  dashboardNames,
+  dashboardObjects,
+  labels,
+  publicUrlOf,
+  type RocketMQCluster,
+} from '../../manifest/mod.ts';
+import {
+  type Context,
+  isBug,
+  KubeError,
+  type KubeObject,
+  keyOf,
+  resources,
+  sweep,
+} from '../kube/mod.ts';
+import { nextPasswords } from '../secrets/passwords.ts';
+import { updateSecret } from '../secrets/secret.ts';
+import { findNameServers } from '../workload/observe.ts';
+import { applyAll } from '../workload/stages.ts';
+import { keepManagedList } from './managed.ts';
+import { whyNotReady } from './readiness.ts';
+
+export interface KeptDashboard {
+  /** Undefined if there is no dashboard. */
+  readonly status: ClusterStatus['dashboard'];
+  readonly requeueAfterMs: number;
+}
+
+interface Progress {
+  readonly problems: readonly string[];
+  readonly requeueAfterMs: number;
+}
+
+/** Pods are not followed, so the reason why one does not start is read again after this time. */
+const RETRY_MS = 15_000;
+const MESSAGE_MAX = 1024;
+
+const TOO_LARGE =
+  'it is read-only, because the names of all Topic, ConsumerGroup and User objects do not fit into a ConfigMap';
+
+/** In the order of removal. */
+const CACHED_KINDS = [
+  resources.deployments,
+  resources.services,
+  resources.configMaps,
+  resources.secrets,
+  resources.serviceAccounts,
+];
+
+/** `context.version` is the version that the components of this cluster may have now. */
+export async function keepDashboard(
+  object: KubeObject,
+  cluster: RocketMQCluster,
+  context: Context,
+): Promise<KeptDashboard> {
+  const { dashboard: spec } = cluster.spec;
+  const { problems, requeueAfterMs } = await unlessFailed(context, () =>
+    spec === undefined
+      ? remove(object, context)
+      : apply(object, { cluster, spec, version: context.version }, context),
+  );
+  const ready = problems.length === 0;
+  const state = { ready, ...(!ready && { message: problems.join('\n').slice(0, MESSAGE_MAX) }) };
+  const next = ready ? requeueAfterMs : Math.min(requeueAfterMs, RETRY_MS);
+  if (spec === undefined) return { status: ready ? undefined : state, requeueAfterMs: next };
+  const { name, loginSecret } = dashboardNames(cluster.metadata);
+  const ownUrl = `http://${name}.${cluster.metadata.namespace}.svc:${DASHBOARD_PORT}/`;
+  const where = { url: publicUrlOf(spec) ?? ownUrl, serviceName: name };
+  return { status: { ...state, ...where, adminSecretName: loginSecret }, requeueAfterMs: next };
+}
+
+async function apply(
+  object: KubeObject,
+  dashboard: Dashboard,
+  context: Context,
+): Promise<Progress> {
+  const { metadata } = dashboard.cluster;
+  const nameServers = findNameServers({ ref: metadata }, metadata.namespace, context);
+  if (nameServers === undefined) {
+    return { problems: ['it waits for the name servers'], requeueAfterMs: Infinity };
+  }
+  await keepPassword(object, dashboard, context);
+  const { isTooLarge, requeueAfterMs } = await keepManagedList(object, dashboard, context);
+  const spec = { ...dashboard.spec, readOnly: dashboard.spec.readOnly || isTooLarge };
+  const ingress = dashboardIngress(dashboard);
+  const wanted = [
+    ...dashboardObjects({ ...dashboard, spec }, { nameServers, hasLogin: true }),
+    ...(ingress === undefined ? [] : [ingress]),
+  ];
+  const failures: Error[] = [];
+  const applied = await applyAll({ context, object, failures }, wanted);
+  if (ingress === undefined) await removeIngress(object, context);
+  const problems = [
+    ...[...applied.problems, ...failures].map(({ message }) => message),
+    ...(isTooLarge ? [TOO_LARGE] : []),
+    ...(applied.changed.length > 0 ? ['it was just changed'] : await whyNotReady(metadata, context)),
+  ];
+  return { problems, requeueAfterMs };
+}
+
+async function keepPassword(
+  object: KubeObject,
+  dashboard: Dashboard,
+  context: Context,
+): Promise<void> {
+  const { loginSecret } = dashboardNames(dashboard.cluster.metadata);
+  const facts = {
+    username: 'admin',
+    request: undefined,
+    nowMs: context.clock.wallMs(),
+    durations: { Announcing: 0, Retiring: 0 },
+    isHealthy: true,
+  };
+  await updateSecret(context, object, dashboardMetadata(dashboard, loginSecret), (present) =>
+    nextPasswords(present, facts),
+  );
+}
+
+/** Makes no request for a cluster that has no objects of a dashboard. */
+async function remove(object: KubeObject, context: Context): Promise<Progress> {
+  const left = CACHED_KINDS.flatMap((resource) =>
+    context.caches
+      .of(resource)
+      .ownedBy(object.metadata.uid)
+      .filter(({ metadata }) => metadata.labels?.[labels.component.name] === 'dashboard')
+      .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
+      .map((child) => ({ resource, child })),
+  );
+  if (left.length > 0) await removeIngress(object, context);
+  for (const { resource, child } of left) {
+    await context.client.remove(resource, keyOf(child), { uid: child.metadata.uid });
+  }
+  return { problems: [], requeueAfterMs: Infinity };
+}
+
+/** An operator without the rights for an Ingress has made none. */
+async function removeIngress(object: KubeObject, context: Context): Promise<void> {
+  try {
+    await sweep(context, object, resources.ingresses, []);
+  } catch (error) {
+    if (!(error instanceof KubeError && error.status === 403)) throw error;
+  }
+}
+
+async function unlessFailed(context: Context, work: () => Promise<Progress>): Promise<Progress> {
+  try {
+    return await work();
+  } catch (error) {
+    context.signal.throwIfAborted();
+    if (isBug(error) || !(error instanceof Error)) throw error;
+    return { problems: [error.message], requeueAfterMs: Infinity };
+  }
+}

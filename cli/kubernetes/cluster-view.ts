@@ -1,6 +1,7 @@
 /** Computes the data that `status` shows about a cluster, also as JSON, from its objects. Pure. */
 import {
-  annotations, type ClusterStatus,
+  annotations,
+  type ClusterStatus,
   type Condition,
   type ConditionType,
   type Gate,

@@ -54,10 +54,12 @@ export function restartProgress(
   // A Proxy that only refers to the cluster has its label too, but is not restarted with it.
   // The dashboard is restarted too, but nothing waits for it.
   const ownProxy = components.find(({ kind }) => kind === 'Proxy')?.metadata.name;
-  const workloads = labelled.filter((one) => containerOf(one) !== 'dashboard').filter(
-    (one) =>
-      containerOf(one) !== 'proxy' || one.metadata.labels?.[labels.instance.name] === ownProxy,
-  );
+  const workloads = labelled
+    .filter((one) => containerOf(one) !== 'dashboard')
+    .filter(
+      (one) =>
+        containerOf(one) !== 'proxy' || one.metadata.labels?.[labels.instance.name] === ownProxy,
+    );
   const value = cluster.metadata.annotations?.[RESTARTED_AT];
   const wanted = workloads
     .filter(({ kind }) => kind !== 'Pod')

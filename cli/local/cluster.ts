@@ -19,7 +19,11 @@ import { DEFAULT_ADDRESS } from '../default-name-server.ts';
 import { hint } from '../hint.ts';
 import { EARLIER_VERSIONS, ownVersion } from '../version.ts';
 import { exposeDashboard } from './dashboard/address.ts';
-import { localDashboards, notesOnDashboards, refusedDashboardOptions } from './dashboard/objects.ts';
+import {
+  localDashboards,
+  notesOnDashboards,
+  refusedDashboardOptions,
+} from './dashboard/objects.ts';
 import { type LocalProcess, localProcesses } from './local-process.ts';
 import { allocate, expose, firstLocalPort, loopbackPrefix, placesOf } from './networks.ts';
 import { type Pod, podsOf, workloadsOf } from './pods.ts';
@@ -58,7 +62,10 @@ export async function prepare(wanted: Wanted): Promise<Prepared> {
   refuseForbiddenChanges(components, folder, { file, name });
   refuse(file, await refusedDashboardOptions(components));
 
-  const objects = [...componentObjects(components, ownVersion()), ...localDashboards(components, ownVersion())];
+  const objects = [
+    ...componentObjects(components, ownVersion()),
+    ...localDashboards(components, ownVersion()),
+  ];
   const pods = podsOf(objects);
   const { networks, nameServer, notes } = await chooseAddresses(wanted, folder, pods, objects);
   const choice = { folder, nameServer, isFree: wanted.isFree };

@@ -83,5 +83,7 @@ test('the network policy opens it to clients, to all if it is published, or as i
   expect(rendered({}).rule).toHaveProperty('from');
   expect(rendered({ ingress }).rule).toEqual({ ports: [{ protocol: 'TCP', port: 8082 }] });
   const from = [{ ipBlock: { cidr: '192.0.2.0/24' } }];
-  expect(rendered({ ingress }, { networkPolicy: { dashboard: from } }).rule).toMatchObject({ from });
+  expect(rendered({ ingress }, { networkPolicy: { dashboard: from } }).rule).toMatchObject({
+    from,
+  });
 });

@@ -56,7 +56,10 @@ export function dashboardMetadata(dashboard: Dashboard, name: string) {
 /** Without a login, the process must be given a loopback address. */
 export function dashboardObjects(
   dashboard: Dashboard,
-  { nameServers, hasLogin }: { readonly nameServers: readonly string[]; readonly hasLogin: boolean },
+  {
+    nameServers,
+    hasLogin,
+  }: { readonly nameServers: readonly string[]; readonly hasLogin: boolean },
 ): Rendered[] {
   const { cluster } = dashboard;
   const names = dashboardNames(cluster.metadata);

@@ -53,7 +53,10 @@ export async function expose(
   };
   const hasService = (target: OuterTarget): boolean => findService(target) !== undefined;
   const targets = outerTargets({ cluster: metadata, external, sets, hasService });
-  await sweep(context, object, resources.services, [ofDashboard, ...targets.open.map(outerServiceName)]);
+  await sweep(context, object, resources.services, [
+    ofDashboard,
+    ...targets.open.map(outerServiceName),
+  ]);
   const problems: (Stalled | undefined)[] = [];
   const addresses = new Map<string, Address>();
   for (const target of targets.open) {

@@ -103,7 +103,9 @@ async function apply(
   const problems = [
     ...[...applied.problems, ...failures].map(({ message }) => message),
     ...(isTooLarge ? [TOO_LARGE] : []),
-    ...(applied.changed.length > 0 ? ['it was just changed'] : await whyNotReady(metadata, context)),
+    ...(applied.changed.length > 0
+      ? ['it was just changed']
+      : await whyNotReady(metadata, context)),
   ];
   return { problems, requeueAfterMs };
 }

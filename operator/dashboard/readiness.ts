@@ -31,5 +31,7 @@ export async function whyNotReady(cluster: Metadata, context: Context): Promise<
     .map(podFacts)
     .find(({ isReady, isDeleting }) => !isReady && !isDeleting);
   const pod = starting && (await withWarning(context, cluster.namespace, starting));
-  return [pod?.trouble === undefined ? 'its pod is starting' : `${pod.name}: ${pod.trouble.message}`];
+  return [
+    pod?.trouble === undefined ? 'its pod is starting' : `${pod.name}: ${pod.trouble.message}`,
+  ];
 }

@@ -63,30 +63,35 @@ describe.each(tried)('what comes by %s', (form, source) => {
     expect(installed.toSorted()).toEqual(['@node-rs', 'gantry']);
   });
 
-  test.each(['20', '24'])('runs a cluster, its dashboard and a client on Node %s', async (version) => {
-    const nameServer = `127.0.67.${version}:9876`;
-    const env = { PATH: paths.get(version) ?? '' };
-    const gantry = (...command: readonly string[]) =>
-      run(['node_modules/.bin/gantry', ...command], { cwd: folder, env });
+  test.each(['20', '24'])(
+    'runs a cluster, its dashboard and a client on Node %s',
+    async (version) => {
+      const nameServer = `127.0.67.${version}:9876`;
+      const env = { PATH: paths.get(version) ?? '' };
+      const gantry = (...command: readonly string[]) =>
+        run(['node_modules/.bin/gantry', ...command], { cwd: folder, env });
 
-    expect(await gantry('version')).toContain(`(Node v${version}.`);
-    const started = await gantry('up', '--nameserver', nameServer);
-    await gantry('admin', 'send', '-n', nameServer, '--topic', 'Hello', '--body', 'sent');
-    const consume = ['admin', 'consume', '-n', nameServer, '--topic', 'Hello', '--count', '1'];
-    expect(await gantry(...consume)).toMatch(/ sent$/m);
+      expect(await gantry('version')).toContain(`(Node v${version}.`);
+      const started = await gantry('up', '--nameserver', nameServer);
+      await gantry('admin', 'send', '-n', nameServer, '--topic', 'Hello', '--body', 'sent');
+      const consume = ['admin', 'consume', '-n', nameServer, '--topic', 'Hello', '--count', '1'];
+      expect(await gantry(...consume)).toMatch(/ sent$/m);
 
-    const [, url = ''] = /^dashboard +(http:\S+)$/m.exec(started) ?? [];
-    const read = async (path: string) => (await fetch(new URL(path, url))).text();
-    const [, script = ''] = /<script[^>]* src="([^"]+)"/.exec(await read('')) ?? [];
-    expect((await fetch(new URL(script, url))).headers.get('content-type')).toContain('javascript');
-    await expect.poll(() => read('api/topics')).toContain('"Hello"');
+      const [, url = ''] = /^dashboard +(http:\S+)$/m.exec(started) ?? [];
+      const read = async (path: string) => (await fetch(new URL(path, url))).text();
+      const [, script = ''] = /<script[^>]* src="([^"]+)"/.exec(await read('')) ?? [];
+      expect((await fetch(new URL(script, url))).headers.get('content-type')).toContain(
+        'javascript',
+      );
+      await expect.poll(() => read('api/topics')).toContain('"Hello"');
 
-    const program = join(folder, `client-${version}.mjs`);
-    writeFileSync(program, example.replace('127.0.0.1:9876', nameServer));
-    await using client = new Running(['node', program], { cwd: folder, env });
-    await client.seen(/^hi$/m);
-    await gantry('down', '--delete-data', '--yes');
-  });
+      const program = join(folder, `client-${version}.mjs`);
+      writeFileSync(program, example.replace('127.0.0.1:9876', nameServer));
+      await using client = new Running(['node', program], { cwd: folder, env });
+      await client.seen(/^hi$/m);
+      await gantry('down', '--delete-data', '--yes');
+    },
+  );
 
   test.each(['20', '24'])("runs a container by RocketMQ's command on Node %s", async (version) => {
     const env = { PATH: paths.get(version) ?? '' };

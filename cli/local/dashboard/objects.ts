@@ -37,7 +37,9 @@ export function notesOnDashboards({ clusters }: Components): string[] {
     clusters.some(({ spec }) => spec.dashboard?.[field] !== undefined),
   );
   if (ignored.length === 0) return [];
-  return [`A local dashboard listens on loopback without a login; no effect: ${ignored.join(', ')}`];
+  return [
+    `A local dashboard listens on loopback without a login; no effect: ${ignored.join(', ')}`,
+  ];
 }
 
 /** Loads the dashboard only if there are options to check, because that takes time. */

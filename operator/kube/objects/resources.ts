@@ -144,7 +144,12 @@ export const resources = {
     'delete',
   ]),
   ingresses: unwatched('networking.k8s.io/v1', 'Ingress', 'ingresses', [
-'get','list','create','patch','delete']),
+    'get',
+    'list',
+    'create',
+    'patch',
+    'delete',
+  ]),
   certificates: unwatched('cert-manager.io/v1', 'Certificate', 'certificates', [
     'get',
     'create',

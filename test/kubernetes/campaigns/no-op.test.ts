@@ -1,8 +1,8 @@
 /** A converged cluster is left unchanged by the operator that created it and by the next one. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLong } from '../../form.ts';
-import { until } from '../until.ts';
 import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
+import { until } from '../until.ts';
 import { World } from '../world.ts';
 import { converged } from './operations.ts';
 

@@ -1,7 +1,7 @@
 /** The first manifest that users apply, from its creation to its deletion. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { until } from '../until.ts';
 import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
+import { until } from '../until.ts';
 import { World } from '../world.ts';
 
 let world: World;

@@ -144,7 +144,8 @@ test('the image serves the dashboard, which leaves alone what the operator manag
   await expect
     .poll(() => page.previewUpdate('greetings'))
     .toMatchObject({ id: expect.any(String) });
-  const pods = () => mq.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=dashboard', '-o', 'name');
+  const pods = () =>
+    mq.kubectl('get', 'pods', '-l', 'app.kubernetes.io/component=dashboard', '-o', 'name');
   const before = await pods();
   await mq.apply(`
 apiVersion: gantrymq.io/v1alpha1

@@ -157,10 +157,14 @@ export class Namespace {
   /** Waits for the dashboard of a cluster, and reaches it through its Service. */
   async dashboard(cluster: string): Promise<DashboardPage> {
     await this.until('rmq', cluster, ({ status }) => status?.dashboard?.ready === true);
-    const { serviceName, adminSecretName } = (await this.require('rmq', cluster))['status'].dashboard;
+    const { serviceName, adminSecretName } = (await this.require('rmq', cluster))['status']
+      .dashboard;
     const { spec } = await this.require('services', serviceName);
     const { data } = await this.require('secrets', adminSecretName);
-    return new DashboardPage(await this.nodes.forward(`${spec.clusterIP}:8082`), atob(data.password));
+    return new DashboardPage(
+      await this.nodes.forward(`${spec.clusterIP}:8082`),
+      atob(data.password),
+    );
   }
 
   /** Runs `gantry admin` in the cluster's network, with its names. */

@@ -99,6 +99,392 @@ spec:
                     type: string
                     minLength: 1
                   x-kubernetes-list-type: atomic
+                dashboard:
+                  type: object
+                  description: "The web dashboard: one pod, a Service, and a Secret with the password of `admin`. Left out, there is none."
+                  properties:
+                    version:
+                      type: string
+                      description: Version of Gantry to run; the version of the operator when left out.
+                      pattern: ^[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$
+                    image:
+                      type: string
+                      description: Full image reference; overrides `version`.
+                      minLength: 1
+                    imagePullPolicy:
+                      type: string
+                      description: When the node pulls the image.
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                    imagePullSecrets:
+                      type: array
+                      description: Names of Secrets with registry credentials.
+                      items:
+                        type: string
+                        minLength: 1
+                      x-kubernetes-list-type: atomic
+                    readOnly:
+                      type: boolean
+                      description: Refuses every change, whatever the role.
+                      default: false
+                    service:
+                      type: object
+                      description: The Service that clients use.
+                      default: {}
+                      properties:
+                        type:
+                          type: string
+                          description: Type of the Service.
+                          default: ClusterIP
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                        annotations:
+                          type: object
+                          description: Annotations of the Service.
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                    ingress:
+                      type: object
+                      description: An Ingress that leads to the dashboard. Left out, there is none.
+                      properties:
+                        host:
+                          type: string
+                          description: The host name at which browsers reach the dashboard.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        path:
+                          type: string
+                          description: The path prefix. The Ingress controller does not need to remove it.
+                          default: /
+                          pattern: ^/([-a-zA-Z0-9_~][-a-zA-Z0-9_.~]*/?)*$
+                          maxLength: 253
+                        className:
+                          type: string
+                          description: The IngressClass; the default one when left out.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        tlsSecretName:
+                          type: string
+                          description: A Secret with the certificate of `host`.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        annotations:
+                          type: object
+                          description: Annotations of the Ingress.
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                      required:
+                        - host
+                    publicUrl:
+                      type: string
+                      description: The address at which browsers reach it; by default that of `ingress`.
+                      pattern: ^https?://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?(/[-a-zA-Z0-9_./~]*)?$
+                      maxLength: 1024
+                    accountsSecretName:
+                      type: string
+                      description: "A Secret with the key `accounts.yaml`: more accounts, and roles for `oidc`."
+                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                      maxLength: 253
+                    oidc:
+                      type: object
+                      description: Login by an OpenID Connect provider.
+                      properties:
+                        issuer:
+                          type: string
+                          description: The issuer of the provider.
+                          pattern: ^https://[-a-zA-Z0-9_.]+(:[0-9]{1,5})?(/[-a-zA-Z0-9_./~]*)?$
+                          maxLength: 1024
+                        clientId:
+                          type: string
+                          description: The id of the dashboard at the provider.
+                          minLength: 1
+                          maxLength: 1024
+                        clientSecretName:
+                          type: string
+                          description: A Secret with the key `clientSecret`. Left out, it is a public client.
+                          pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                          maxLength: 253
+                        scopes:
+                          type: array
+                          description: The scopes to ask for; openid, profile and email when left out.
+                          minItems: 1
+                          maxItems: 32
+                          items:
+                            type: string
+                            pattern: ^[!-~]+$
+                            maxLength: 253
+                          x-kubernetes-list-type: atomic
+                        rolesClaim:
+                          type: string
+                          description: The claim whose values `accounts.yaml` maps to roles; `groups` when left out.
+                          minLength: 1
+                          maxLength: 1024
+                      required:
+                        - issuer
+                        - clientId
+                    config:
+                      type: object
+                      description: Options of the role's own file, by RocketMQ's names; values are text.
+                      default: {}
+                      maxProperties: 100
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      x-kubernetes-validations:
+                        - rule: self.all(key, size(key) <= 100 && key.matches('^[a-zA-Z][a-zA-Z0-9]*$'))
+                          message: each key must be the name of an option
+                    probes:
+                      type: object
+                      description: Probes of the container.
+                      default: {}
+                      properties:
+                        startup:
+                          type: object
+                          description: The other probes start after it succeeds. Recovery of a large store takes time.
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              description: Wait before the first.
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              description: Time between two.
+                              default: 1
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              description: Longest wait for an answer.
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              description: Failures in a row that count.
+                              default: 600
+                              minimum: 1
+                              maximum: 3600
+                        readiness:
+                          type: object
+                          description: Whether it serves.
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              description: Wait before the first.
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              description: Time between two.
+                              default: 5
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              description: Longest wait for an answer.
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              description: Failures in a row that count.
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                        liveness:
+                          type: object
+                          description: Whether it still runs.
+                          default: {}
+                          properties:
+                            initialDelaySeconds:
+                              type: integer
+                              description: Wait before the first.
+                              default: 0
+                              minimum: 0
+                              maximum: 3600
+                            periodSeconds:
+                              type: integer
+                              description: Time between two.
+                              default: 10
+                              minimum: 1
+                              maximum: 3600
+                            timeoutSeconds:
+                              type: integer
+                              description: Longest wait for an answer.
+                              default: 2
+                              minimum: 1
+                              maximum: 3600
+                            failureThreshold:
+                              type: integer
+                              description: Failures in a row that count.
+                              default: 6
+                              minimum: 1
+                              maximum: 3600
+                    pod:
+                      type: object
+                      description: Options of the pods.
+                      default: {}
+                      properties:
+                        labels:
+                          type: object
+                          description: More labels of the pods.
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        annotations:
+                          type: object
+                          description: More annotations of the pods.
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        resources:
+                          type: object
+                          description: Requests and limits of the container. Without either, CPU and memory get a small request.
+                          default: {}
+                          x-kubernetes-preserve-unknown-fields: true
+                        env:
+                          type: array
+                          description: More environment variables.
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        nodeSelector:
+                          type: object
+                          description: Labels a node must have.
+                          default: {}
+                          maxProperties: 256
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                        priorityClassName:
+                          type: string
+                          description: Priority of the pods.
+                        serviceAccountName:
+                          type: string
+                          description: Account of the pods; one without a token when left out.
+                        terminationGracePeriodSeconds:
+                          type: integer
+                          description: How long a clean stop may take.
+                          default: 30
+                          minimum: 1
+                          maximum: 3600
+                        runtimeClassName:
+                          type: string
+                          description: Container runtime.
+                        schedulerName:
+                          type: string
+                          description: Scheduler of the pods.
+                        affinity:
+                          type: object
+                          description: As in a Pod.
+                          x-kubernetes-preserve-unknown-fields: true
+                        tolerations:
+                          type: array
+                          description: As in a Pod.
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        topologySpreadConstraints:
+                          type: array
+                          description: As in a Pod; replaces what `spread` renders, except for `Exclusive`.
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumes:
+                          type: array
+                          description: More volumes, as in a Pod.
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        volumeMounts:
+                          type: array
+                          description: More mounts, as in a container.
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        sidecars:
+                          type: array
+                          description: More containers, as in a Pod.
+                          default: []
+                          maxItems: 256
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                          x-kubernetes-list-type: atomic
+                        securityContext:
+                          type: object
+                          description: Of the pod; merged over the restricted one.
+                          x-kubernetes-preserve-unknown-fields: true
+                        containerSecurityContext:
+                          type: object
+                          description: Of the container; merged over the restricted one.
+                          x-kubernetes-preserve-unknown-fields: true
+                    overrides:
+                      type: object
+                      description: Patches for everything that has no field.
+                      default: {}
+                      properties:
+                        pod:
+                          type: object
+                          description: JSON merge patch of the pod template, applied last.
+                          x-kubernetes-preserve-unknown-fields: true
+                          properties:
+                            metadata:
+                              type: object
+                              description: Annotations.
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                labels:
+                                  type: object
+                                  description: "Refused: use `pod.labels`."
+                                  x-kubernetes-preserve-unknown-fields: true
+                            spec:
+                              type: object
+                              description: As in a Pod.
+                              x-kubernetes-preserve-unknown-fields: true
+                              properties:
+                                containers:
+                                  type: array
+                                  description: "Refused: use `pod`."
+                                  maxItems: 256
+                                  items:
+                                    type: object
+                                    x-kubernetes-preserve-unknown-fields: true
+                                  x-kubernetes-list-type: atomic
                 tls:
                   type: object
                   description: Transport encryption of all components; Disabled when left out.
@@ -411,6 +797,14 @@ spec:
                     clients:
                       type: array
                       description: Who may reach the ports for clients, as in `from` of a NetworkPolicy. When left out, all pods of its own namespace and of `allowedNamespaces`.
+                      maxItems: 256
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-list-type: atomic
+                    dashboard:
+                      type: array
+                      description: "Who may reach the dashboard, in that form. When left out: everybody if it has an Ingress, a public address or an outer Service, otherwise the clients."
                       maxItems: 256
                       items:
                         type: object
@@ -2871,6 +3265,26 @@ spec:
                   message: "`external` of the cluster sets it: remove one of them"
                   reason: FieldValueForbidden
                   fieldPath: .nameServer.external
+                - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.ingress) || has(self.dashboard.publicUrl)"
+                  message: "the provider sends browsers back to the dashboard: set `ingress` or `publicUrl`"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.oidc
+                - rule: "!has(self.dashboard) || !has(self.dashboard.oidc) || has(self.dashboard.accountsSecretName)"
+                  message: "`oidc` needs a Secret whose `accounts.yaml` gives people their roles"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.accountsSecretName
+                - rule: "!has(self.dashboard) || !['bindAddress','listenPort','managementPort','namesrvAddr','managedPath','userPath','useTLS','readOnly','publicUrl','adminPasswordPath','accountsPath','oidcIssuer','oidcClientId','oidcClientSecretPath','oidcScopes','oidcRolesClaim'].exists(key, key in self.dashboard.config)"
+                  message: "these options are rendered from the spec, so leave them out: bindAddress, listenPort, managementPort, namesrvAddr, managedPath, userPath, useTLS, readOnly, publicUrl, adminPasswordPath, accountsPath, oidcIssuer, oidcClientId, oidcClientSecretPath, oidcScopes, oidcRolesClaim"
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.config
+                - rule: "!has(self.dashboard) || !has(self.dashboard.overrides) || !has(self.dashboard.overrides.pod) || !has(self.dashboard.overrides.pod.spec) || !has(self.dashboard.overrides.pod.spec.containers)"
+                  message: a merge patch replaces the whole list of containers; use `pod` and `pod.sidecars`
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.overrides.pod.spec.containers
+                - rule: "!has(self.dashboard) || !has(self.dashboard.overrides) || !has(self.dashboard.overrides.pod) || !has(self.dashboard.overrides.pod.metadata) || !has(self.dashboard.overrides.pod.metadata.labels)"
+                  message: labels select the pods of a component; add more of them under `pod.labels`
+                  reason: FieldValueForbidden
+                  fieldPath: .dashboard.overrides.pod.metadata.labels
                 - rule: has(oldSelf.restore) || !has(self.restore)
                   message: "it cannot be added to brokers that exist: restore into a new cluster"
                   reason: FieldValueForbidden
@@ -3091,6 +3505,31 @@ spec:
                         - until
                   required:
                     - mode
+                dashboard:
+                  type: object
+                  description: The web dashboard. No condition of the cluster depends on it.
+                  properties:
+                    ready:
+                      type: boolean
+                      description: Whether it runs as the spec says.
+                    message:
+                      type: string
+                      description: Why it does not, for a person.
+                      maxLength: 1024
+                    url:
+                      type: string
+                      description: Its public address, or else that of its Service.
+                      maxLength: 1024
+                    serviceName:
+                      type: string
+                      description: Its Service.
+                      maxLength: 253
+                    adminSecretName:
+                      type: string
+                      description: The Secret with the `password` of the account `admin`.
+                      maxLength: 253
+                  required:
+                    - ready
                 backup:
                   type: object
                   description: Present with `backup`.

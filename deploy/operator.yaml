@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 86033d65dffc85af
-# text 2375312d58dc0c5c
+# chart 0195d718050d2a0a
+# text ca6cedfe2ee7451c
 ---
 apiVersion: v1
 kind: Namespace
@@ -88,6 +88,7 @@ rules:
   - apiGroups:
       - apps
     resources:
+      - deployments
       - statefulsets
     verbs:
       - get
@@ -96,16 +97,6 @@ rules:
       - create
       - patch
       - delete
-  - apiGroups:
-      - apps
-    resources:
-      - deployments
-    verbs:
-      - get
-      - list
-      - watch
-      - create
-      - patch
   - apiGroups:
       - ""
     resources:
@@ -121,6 +112,8 @@ rules:
       - ""
     resources:
       - configmaps
+      - secrets
+      - serviceaccounts
       - services
     verbs:
       - get
@@ -129,17 +122,6 @@ rules:
       - create
       - patch
       - delete
-  - apiGroups:
-      - ""
-    resources:
-      - secrets
-      - serviceaccounts
-    verbs:
-      - get
-      - list
-      - watch
-      - create
-      - patch
   - apiGroups:
       - networking.k8s.io
     resources:
@@ -167,6 +149,16 @@ rules:
     resources:
       - podmonitors
       - prometheusrules
+    verbs:
+      - get
+      - list
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses
     verbs:
       - get
       - list

@@ -1,5 +1,4 @@
-# A small cluster: one name server, one broker, one proxy and the dashboard. Good for a first message
-# and for tests.
+# A small cluster: one name server, broker, proxy and dashboard. Good for a first message and tests.
 #
 #   bin/gantry up -f examples/quickstart.yaml
 apiVersion: gantrymq.io/v1alpha1

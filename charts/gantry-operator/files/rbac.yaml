@@ -63,18 +63,9 @@ watched:
   - apiGroups:
       - apps
     resources:
+      - deployments
       - statefulsets
     verbs: *a1
-  - apiGroups:
-      - apps
-    resources:
-      - deployments
-    verbs: &a2
-      - get
-      - list
-      - watch
-      - create
-      - patch
   - apiGroups:
       - ""
     resources:
@@ -90,14 +81,10 @@ watched:
       - ""
     resources:
       - configmaps
-      - services
-    verbs: *a1
-  - apiGroups:
-      - ""
-    resources:
       - secrets
       - serviceaccounts
-    verbs: *a2
+      - services
+    verbs: *a1
   - apiGroups:
       - networking.k8s.io
     resources:
@@ -113,6 +100,16 @@ watched:
     resources:
       - podmonitors
       - prometheusrules
+    verbs:
+      - get
+      - list
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses
     verbs:
       - get
       - list

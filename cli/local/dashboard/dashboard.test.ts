@@ -46,7 +46,7 @@ test('it signs in at a closed cluster', async () => {
 });
 
 test.each([
-  ['config: { traceTopik: a }', 'spec.dashboard.config.traceTopik: there is no "traceTopik"'],
+  ['config: { traceTopik: a }', 'spec.dashboard.config.traceTopik: "traceTopik" is no option'],
   ['config: { bindAddress: 0.0.0.0 }', 'bindAddress is rendered from the spec'],
   ['ingress: { host: a.example.com, path: mq }', 'a path such as /rocketmq'],
   ['oidc: { issuer: "https://a.example.com", clientId: a }', 'set `ingress` or `publicUrl`'],

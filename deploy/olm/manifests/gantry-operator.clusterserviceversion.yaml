@@ -260,6 +260,7 @@ spec:
             - apiGroups:
                 - apps
               resources:
+                - deployments
                 - statefulsets
               verbs:
                 - get
@@ -268,16 +269,6 @@ spec:
                 - create
                 - patch
                 - delete
-            - apiGroups:
-                - apps
-              resources:
-                - deployments
-              verbs:
-                - get
-                - list
-                - watch
-                - create
-                - patch
             - apiGroups:
                 - ""
               resources:
@@ -293,6 +284,8 @@ spec:
                 - ""
               resources:
                 - configmaps
+                - secrets
+                - serviceaccounts
                 - services
               verbs:
                 - get
@@ -301,17 +294,6 @@ spec:
                 - create
                 - patch
                 - delete
-            - apiGroups:
-                - ""
-              resources:
-                - secrets
-                - serviceaccounts
-              verbs:
-                - get
-                - list
-                - watch
-                - create
-                - patch
             - apiGroups:
                 - networking.k8s.io
               resources:
@@ -339,6 +321,16 @@ spec:
               resources:
                 - podmonitors
                 - prometheusrules
+              verbs:
+                - get
+                - list
+                - create
+                - patch
+                - delete
+            - apiGroups:
+                - networking.k8s.io
+              resources:
+                - ingresses
               verbs:
                 - get
                 - list

@@ -250,7 +250,8 @@ export const inside: Readonly<Record<string, Layering>> = {
       topic: ['admin', 'kube', 'topics-and-groups'],
       consumergroup: ['admin', 'kube', 'topics-and-groups'],
       user: ['admin', 'kube', 'secrets', 'topics-and-groups'],
-      cluster: ['kube', 'monitoring', 'secrets', 'workload', 'backup'],
+      dashboard: ['kube', 'secrets', 'workload', 'topics-and-groups'],
+      cluster: ['kube', 'monitoring', 'secrets', 'workload', 'backup', 'dashboard'],
     },
     layers: [
       [
@@ -263,6 +264,7 @@ export const inside: Readonly<Record<string, Layering>> = {
         'consumergroup',
         'user',
       ],
+      ['dashboard'],
       ['topics-and-groups', 'backup'],
       ['workload'],
       ['secrets'],

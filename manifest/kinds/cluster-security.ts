@@ -3,7 +3,6 @@
  * certificates and passwords; a component gets the names of their Secrets. Pure.
  */
 import type { Metadata } from '../fields/metadata.ts';
-import type { SecuritySpec } from '../role-files/security.ts';
 import type { RocketMQCluster } from './rocketmq-cluster.ts';
 
 /** The objects that a cluster makes, and the name by which its servers know each other. */
@@ -29,17 +28,6 @@ export function securityFields(
   isProxy: boolean,
 ): Readonly<Record<string, unknown>> {
   return { ...tlsFields(cluster, isProxy), ...authFields(cluster, isProxy) };
-}
-
-/** For the dashboard, which calls the servers as their first administrator. */
-export function callerSecurity({ metadata, spec }: RocketMQCluster): SecuritySpec {
-  const { tlsSecret: secretName, serverName, adminSecret } = securityNames(metadata);
-  const { mode = 'Disabled' } = spec.tls ?? {};
-  const { enabled = false, adminSecretName = adminSecret } = spec.auth ?? {};
-  return {
-    tls: { mode, clientAuth: 'None', issuer: { type: 'Secret', secretName }, serverName },
-    auth: { enabled, logOnly: false, adminSecretName },
-  };
 }
 
 function tlsFields({ metadata, spec }: RocketMQCluster, isProxy: boolean): object {

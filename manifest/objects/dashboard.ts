@@ -6,9 +6,9 @@ import { gzipSync } from 'node:zlib';
 import type { DashboardSpec } from '../fields/dashboard.ts';
 import type { Metadata } from '../fields/metadata.ts';
 import type { PodOptions } from '../fields/pod.ts';
-import { callerSecurity } from '../kinds/cluster-security.ts';
 import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import {
+  callerSecurity,
   DASHBOARD_FOLDERS,
   dashboardProperties,
   loginProperties,

@@ -1,5 +1,7 @@
 /** The `dashboard.conf` of a dashboard, and the files that it names. */
 import type { DashboardSpec } from '../fields/dashboard.ts';
+import { securityNames } from '../kinds/cluster-security.ts';
+import type { RocketMQCluster } from '../kinds/rocketmq-cluster.ts';
 import type { Properties } from './key-table.ts';
 import {
   callProperties,
@@ -18,6 +20,17 @@ export const DASHBOARD_FOLDERS = {
 } as const;
 
 export const MANAGED_FILE = 'managed';
+
+/** The dashboard calls the servers as their first administrator. */
+export function callerSecurity({ metadata, spec }: RocketMQCluster): SecuritySpec {
+  const { tlsSecret: secretName, serverName, adminSecret } = securityNames(metadata);
+  const { mode = 'Disabled' } = spec.tls ?? {};
+  const { enabled = false, adminSecretName = adminSecret } = spec.auth ?? {};
+  return {
+    tls: { mode, clientAuth: 'None', issuer: { type: 'Secret', secretName }, serverName },
+    auth: { enabled, logOnly: false, adminSecretName },
+  };
+}
 
 /** How it reaches the cluster, and what it may change there. */
 export function dashboardProperties(

@@ -3273,7 +3273,7 @@ spec:
                   message: "`oidc` needs a Secret whose `accounts.yaml` gives people their roles"
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.accountsSecretName
-                - rule: "!has(self.dashboard) || !['bindAddress','listenPort','managementPort','namesrvAddr','managedPath','userPath','useTLS','readOnly','publicUrl','adminPasswordPath','accountsPath','oidcIssuer','oidcClientId','oidcClientSecretPath','oidcScopes','oidcRolesClaim'].exists(key, key in self.dashboard.config)"
+                - rule: "!has(self.dashboard) || !['bindAddress', 'listenPort', 'managementPort', 'namesrvAddr', 'managedPath', 'userPath', 'useTLS', 'readOnly', 'publicUrl', 'adminPasswordPath', 'accountsPath', 'oidcIssuer', 'oidcClientId', 'oidcClientSecretPath', 'oidcScopes', 'oidcRolesClaim'].exists(key, key in self.dashboard.config)"
                   message: "these options are rendered from the spec, so leave them out: bindAddress, listenPort, managementPort, namesrvAddr, managedPath, userPath, useTLS, readOnly, publicUrl, adminPasswordPath, accountsPath, oidcIssuer, oidcClientId, oidcClientSecretPath, oidcScopes, oidcRolesClaim"
                   reason: FieldValueForbidden
                   fieldPath: .dashboard.config

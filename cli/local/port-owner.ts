@@ -109,8 +109,8 @@ function findOwnPod(words: readonly string[], pid: string): PortOwner | undefine
     if (new StateFolder(state, name).exists()) {
       return { what, remedy: `stop it with \`${hint('down', { name, state })}\`` };
     }
-    if (!words.some((one) => ['broker', 'nameserver', 'proxy', 'dashboard'].includes(one)))
-      continue;
+    const roles = ['broker', 'nameserver', 'proxy', 'dashboard'];
+    if (!words.some((one) => roles.includes(one))) continue;
     const remedy = `it ends in a moment, or with \`kill ${pid}\``;
     return { what: `${what}, which has been deleted,`, remedy };
   }

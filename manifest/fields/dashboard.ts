@@ -142,7 +142,9 @@ const ownRules: readonly Rule<DashboardSpec>[] = [
   },
   {
     path: 'spec.config',
-    cel: `![${Object.keys(RESERVED).map((key) => `'${key}'`)}].exists(key, key in self.config)`,
+    cel: `![${Object.keys(RESERVED)
+      .map((key) => `'${key}'`)
+      .join(', ')}].exists(key, key in self.config)`,
     holds: ({ spec }) => reservedIn(spec).length === 0,
     message: ({ spec }) =>
       reservedIn(spec)

@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 0195d718050d2a0a
-# text ca6cedfe2ee7451c
+# chart 991125098eb09118
+# text c0172b5d15f40098
 ---
 apiVersion: v1
 kind: Namespace
@@ -112,7 +112,6 @@ rules:
       - ""
     resources:
       - configmaps
-      - secrets
       - serviceaccounts
       - services
     verbs:
@@ -122,6 +121,16 @@ rules:
       - create
       - patch
       - delete
+  - apiGroups:
+      - ""
+    resources:
+      - secrets
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
   - apiGroups:
       - networking.k8s.io
     resources:

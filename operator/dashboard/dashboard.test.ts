@@ -42,7 +42,7 @@ const options = () => parseRoleFile(dataOf(resources.configMaps, 'config')['dash
 const managed = () => dataOf(resources.configMaps, 'managed')['managed'] ?? '';
 const writes = () => world.writes.splice(0).filter((write) => write.includes('dashboard'));
 
-test('the objects come and go with the field, and the password stays in between', async () => {
+test('the objects come and go with the field, and the password stays', async () => {
   await putCluster({});
   expect([writes(), statusOf()?.dashboard]).toEqual([[], undefined]);
   await putCluster({ dashboard: { ingress: { host: 'mq.example.com', path: '/mq' } } });
@@ -55,7 +55,7 @@ test('the objects come and go with the field, and the password stays in between'
   expect([writes(), dataOf(resources.secrets, 'admin')]).toEqual([[], secret]);
   await putCluster({});
   const objects = (all: string[]) => all.map((write) => write.replace(/^\S+ /, '')).sort();
-  expect(objects(writes())).toEqual(objects(made));
+  expect(objects(writes())).toEqual(objects(made).filter((one) => !one.startsWith('secrets')));
   expect(statusOf()?.dashboard).toBeUndefined();
 });
 

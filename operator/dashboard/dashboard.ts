@@ -48,12 +48,11 @@ const MESSAGE_MAX = 1024;
 const TOO_LARGE =
   'it is read-only, because the names of all Topic, ConsumerGroup and User objects do not fit into a ConfigMap';
 
-/** In the order of removal. */
+/** In the order of removal. The operator may not delete Secrets: that one goes with the cluster. */
 const CACHED_KINDS = [
   resources.deployments,
   resources.services,
   resources.configMaps,
-  resources.secrets,
   resources.serviceAccounts,
 ];
 

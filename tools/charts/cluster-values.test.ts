@@ -52,6 +52,9 @@ describe('with any one value set,', () => {
     expect(askedFor(schema, parse(read('gantry-cluster/values.yaml')))).toEqual([
       ...bucketOf('backup'),
       '/brokerSets/0/name',
+      '/dashboard/ingress/host',
+      '/dashboard/oidc/clientId',
+      '/dashboard/oidc/issuer',
       '/external/ports/0/name',
       '/external/ports/0/port',
       '/external/type',

@@ -81,10 +81,19 @@ watched:
       - ""
     resources:
       - configmaps
-      - secrets
       - serviceaccounts
       - services
     verbs: *a1
+  - apiGroups:
+      - ""
+    resources:
+      - secrets
+    verbs:
+      - get
+      - list
+      - watch
+      - create
+      - patch
   - apiGroups:
       - networking.k8s.io
     resources:

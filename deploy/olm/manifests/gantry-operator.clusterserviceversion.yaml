@@ -284,7 +284,6 @@ spec:
                 - ""
               resources:
                 - configmaps
-                - secrets
                 - serviceaccounts
                 - services
               verbs:
@@ -294,6 +293,16 @@ spec:
                 - create
                 - patch
                 - delete
+            - apiGroups:
+                - ""
+              resources:
+                - secrets
+              verbs:
+                - get
+                - list
+                - watch
+                - create
+                - patch
             - apiGroups:
                 - networking.k8s.io
               resources:

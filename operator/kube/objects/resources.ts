@@ -26,8 +26,10 @@ export interface Resource {
 export const MANAGED_BY_LABEL = labels.managedBy.name;
 
 const watching: readonly Verb[] = ['get', 'list', 'watch'];
-/** For children. Server-side apply creates with `create` and changes with `patch`. */
-const owning: readonly Verb[] = [...watching, 'create', 'patch', 'delete'];
+/** Server-side apply creates with `create` and changes with `patch`. */
+const applying: readonly Verb[] = [...watching, 'create', 'patch'];
+/** Children that may be deleted before their owner. */
+const owning: readonly Verb[] = [...applying, 'delete'];
 
 const MANAGED = { scope: 'Namespaced', watched: 'managed', subresources: [] } as const;
 
@@ -97,7 +99,7 @@ export const resources = {
     kind: 'Secret',
     plural: 'secrets',
     isOptional: true,
-    verbs: owning,
+    verbs: applying,
   },
   networkPolicies: {
     ...MANAGED,

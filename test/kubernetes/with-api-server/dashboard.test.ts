@@ -42,7 +42,7 @@ test('it comes and goes with its field, beside the dashboard for Grafana', async
   expect(await world.list('ingresses')).toEqual([]);
 
   await apply({});
-  await expect.poll(objects).toBe('');
+  await expect.poll(objects).toBe('secret/it-dashboard-admin\n');
   await expect.poll(statusOf).not.toHaveProperty('dashboard');
   expect(world.operator.output).not.toContain('stores something else');
 });

@@ -167,7 +167,7 @@ export class TopologyReader {
   #forgetRemoved(name: string, brokers: readonly WatchedBroker[]): void {
     const nowMs = this.#connection.runtime.clock.monotonicMs();
     const members = this.#findMembers(name, brokers);
-    const canKnow = this.#nameServers.values().some(({ error }) => error === null);
+    const canKnow = [...this.#nameServers.values()].some(({ error }) => error === null);
     for (const broker of brokers) {
       if (broker.error === null || !canKnow) broker.seenMs = nowMs;
       const isGone = isRemoved(broker, brokers, members) || nowMs - broker.seenMs >= FORGET_MS;

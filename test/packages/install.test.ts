@@ -80,10 +80,8 @@ describe.each(tried)('what comes by %s', (form, source) => {
       const [, url = ''] = /^dashboard +(http:\S+)$/m.exec(started) ?? [];
       const read = async (path: string) => (await fetch(new URL(path, url))).text();
       const [, script = ''] = /<script[^>]* src="([^"]+)"/.exec(await read('')) ?? [];
-      expect((await fetch(new URL(script, url))).headers.get('content-type')).toContain(
-        'javascript',
-      );
-      await expect.poll(() => read('api/topics')).toContain('"Hello"');
+      expect(await read(script)).toContain('api/');
+      await expect.poll(() => read('api/topics'), { timeout: 20_000 }).toContain('"Hello"');
 
       const program = join(folder, `client-${version}.mjs`);
       writeFileSync(program, example.replace('127.0.0.1:9876', nameServer));

@@ -1,7 +1,7 @@
 # The operator for all namespaces: kubectl apply --server-side -f deploy/crds.yaml -f deploy/operator.yaml
 # Made by `npm run generate` from charts/gantry-operator: change that.
-# chart 86033d65dffc85af
-# text 2375312d58dc0c5c
+# chart 991125098eb09118
+# text c0172b5d15f40098
 ---
 apiVersion: v1
 kind: Namespace
@@ -88,6 +88,7 @@ rules:
   - apiGroups:
       - apps
     resources:
+      - deployments
       - statefulsets
     verbs:
       - get
@@ -96,16 +97,6 @@ rules:
       - create
       - patch
       - delete
-  - apiGroups:
-      - apps
-    resources:
-      - deployments
-    verbs:
-      - get
-      - list
-      - watch
-      - create
-      - patch
   - apiGroups:
       - ""
     resources:
@@ -121,6 +112,7 @@ rules:
       - ""
     resources:
       - configmaps
+      - serviceaccounts
       - services
     verbs:
       - get
@@ -133,7 +125,6 @@ rules:
       - ""
     resources:
       - secrets
-      - serviceaccounts
     verbs:
       - get
       - list
@@ -167,6 +158,16 @@ rules:
     resources:
       - podmonitors
       - prometheusrules
+    verbs:
+      - get
+      - list
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - networking.k8s.io
+    resources:
+      - ingresses
     verbs:
       - get
       - list

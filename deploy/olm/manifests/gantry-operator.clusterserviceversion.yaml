@@ -260,6 +260,7 @@ spec:
             - apiGroups:
                 - apps
               resources:
+                - deployments
                 - statefulsets
               verbs:
                 - get
@@ -268,16 +269,6 @@ spec:
                 - create
                 - patch
                 - delete
-            - apiGroups:
-                - apps
-              resources:
-                - deployments
-              verbs:
-                - get
-                - list
-                - watch
-                - create
-                - patch
             - apiGroups:
                 - ""
               resources:
@@ -293,6 +284,7 @@ spec:
                 - ""
               resources:
                 - configmaps
+                - serviceaccounts
                 - services
               verbs:
                 - get
@@ -305,7 +297,6 @@ spec:
                 - ""
               resources:
                 - secrets
-                - serviceaccounts
               verbs:
                 - get
                 - list
@@ -339,6 +330,16 @@ spec:
               resources:
                 - podmonitors
                 - prometheusrules
+              verbs:
+                - get
+                - list
+                - create
+                - patch
+                - delete
+            - apiGroups:
+                - networking.k8s.io
+              resources:
+                - ingresses
               verbs:
                 - get
                 - list

@@ -76,7 +76,7 @@ export const resources = {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     plural: 'deployments',
-    verbs: applying,
+    verbs: owning,
   },
   pods: {
     ...MANAGED,
@@ -121,7 +121,7 @@ export const resources = {
     apiVersion: 'v1',
     kind: 'ServiceAccount',
     plural: 'serviceaccounts',
-    verbs: applying,
+    verbs: owning,
   },
   disruptionBudgets: {
     ...MANAGED,
@@ -139,6 +139,13 @@ export const resources = {
     'delete',
   ]),
   prometheusRules: unwatched('monitoring.coreos.com/v1', 'PrometheusRule', 'prometheusrules', [
+    'get',
+    'list',
+    'create',
+    'patch',
+    'delete',
+  ]),
+  ingresses: unwatched('networking.k8s.io/v1', 'Ingress', 'ingresses', [
     'get',
     'list',
     'create',

@@ -1,8 +1,9 @@
 /** A converged cluster is left unchanged by the operator that created it and by the next one. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isLong } from '../../form.ts';
+import { QUICKSTART_SERVERS } from '../../processes/quickstart.ts';
 import { until } from '../until.ts';
-import { QUICKSTART, World } from '../world.ts';
+import { World } from '../world.ts';
 import { converged } from './operations.ts';
 
 const REST_MS = isLong ? 600_000 : 10_000;
@@ -16,7 +17,7 @@ let world: World;
 
 beforeAll(async () => {
   world = await World.start();
-  await world.server.apply(QUICKSTART);
+  await world.server.apply(QUICKSTART_SERVERS);
   await converged({ world, namespace: 'default' });
 });
 

@@ -10,6 +10,7 @@
 import {
   Admin,
   BrokerInspector,
+  type ClusterInfo,
   DirectAdmin,
   MessageSearch,
   SurveyClient,
@@ -28,6 +29,11 @@ export interface ConnectOptions {
 export interface Connection {
   readonly runtime: Runtime;
   readonly nameServers: readonly string[];
+  /**
+   * Takes the place of the name servers' list of brokers, for a caller that knows more: a broker that
+   * has left the routes is then reported as missing, and not overlooked.
+   */
+  readonly knownBrokers?: () => ClusterInfo;
   /** Finds brokers through the name servers. */
   readonly admin: Admin;
   /** Reads and changes one broker, given its address. */

@@ -114,7 +114,12 @@ export { type LifeQuery, type MessageLife, readMessageLife } from './messages/li
 export type { LifeStep } from './messages/life-steps.ts';
 export { listMessages, type MessageList, type MessageRange } from './messages/list.ts';
 export { failuresOf, originOf } from './messages/origin.ts';
-export { type MessageFilter, type MessageScan, scanMessages } from './messages/scanning.ts';
+export {
+  type MessageFilter,
+  type MessageScan,
+  readAllMessages,
+  scanMessages,
+} from './messages/scanning.ts';
 export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
 export { type SendRequest, sendMessages } from './messages/sending.ts';
 export {

@@ -1,9 +1,10 @@
 /** The table of all routes that need a role. Each action has a route that returns its preview. */
-import type { Action } from './actions/action.ts';
+import type { Action, Plan } from './actions/action.ts';
 import { brokerActions } from './actions/broker-actions.ts';
 import { groupActions } from './actions/group-actions.ts';
 import type { Jobs } from './actions/jobs.ts';
 import { messageActions } from './actions/message-actions.ts';
+import { note } from './actions/notes.ts';
 import { topicActions } from './actions/topic-actions.ts';
 import { userActions } from './actions/user-actions.ts';
 import { auditRecords } from './api/answers/cluster.ts';
@@ -14,7 +15,7 @@ import { authorize } from './routes/authorize.ts';
 import { clusterRoutes } from './routes/cluster-routes.ts';
 import { groupRoutes } from './routes/group-routes.ts';
 import { messageRoutes } from './routes/message-routes.ts';
-import { type Route, route } from './routes/route.ts';
+import { type Call, gapsOf, type Route, route } from './routes/route.ts';
 import { topicRoutes } from './routes/topic-routes.ts';
 import { waitingRoutes } from './routes/waiting-routes.ts';
 
@@ -76,7 +77,7 @@ export function allRoutes(parts: () => Parts): readonly Route[] {
 }
 
 function previewRoute(action: string, row: Action, parts: () => Parts): Route {
-  const { plan, secrets = [], ...rest } = row;
+  const { isLocal, plan, secrets = [], ...rest } = row;
   return route({
     ...rest,
     method: 'POST',
@@ -86,10 +87,21 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
     run: async (call, input) => {
       const shown = Object.entries(input).filter(([field]) => !secrets.includes(field));
       const audited = Object.fromEntries(shown);
+      const replan = async (): Promise<Plan> => {
+        const brokers = isLocal
+          ? ''
+          : gapsOf(call)
+              .map(({ brokerName }) => brokerName)
+              .join(', ');
+        const made = await plan(call, input as never);
+        const missed = brokers === '' ? [] : [note('brokersMissed', { brokers })];
+        return { ...made, notes: [...missed, ...(made.notes ?? [])] };
+      };
+      const check = ({ person }: Call): void => authorize(person, row, audited);
       return parts().jobs.preview(
         call,
-        { action, input: audited, authorize: ({ person }) => authorize(person, row, audited) },
-        await plan(call, input as never),
+        { action, input: audited, authorize: check, replan },
+        await replan(),
       );
     },
   });

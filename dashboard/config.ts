@@ -37,7 +37,7 @@ const cluster = {
   traceTopic: text({ fallback: 'RMQ_SYS_TRACE_TOPIC', doc: 'Where clients write traces.' }),
   managedPath: text({
     ...file,
-    doc: 'A JSON file in which the operator lists what it manages. The dashboard does not change these things, nor the settings of brokers.',
+    doc: 'A file in which the operator lists what it manages: JSON, or its gzip in base64. The dashboard does not change these things, nor the settings of brokers.',
   }),
   useTLS: { ...tlsOptions.useTLS, doc: 'Whether the dashboard calls the cluster by TLS.' },
   'tls.client.authServer': tlsOptions['tls.client.authServer'],

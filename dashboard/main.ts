@@ -20,6 +20,7 @@ import { Sessions } from './login/sessions.ts';
 import { dashboardMetrics } from './metrics.ts';
 import { Collector } from './state/collector.ts';
 import { Managed } from './state/managed.ts';
+import { withKnownBrokers } from './state/masters.ts';
 import { SharedReads } from './state/shared-reads.ts';
 import { watchSecret } from './watched-file.ts';
 
@@ -66,7 +67,7 @@ export async function startDashboard(
   try {
     const server = await createServer({
       ...parts,
-      connection,
+      connection: withKnownBrokers(connection, () => collector.topology),
       collector,
       routes: allRoutes(() => parts),
     });

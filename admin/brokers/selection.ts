@@ -24,10 +24,10 @@ export interface BrokerProcess {
 
 /** Returns at least one process, sorted by name and id. */
 export async function requireBrokers(
-  { admin }: Connection,
+  { admin, knownBrokers }: Connection,
   { broker, cluster }: BrokerSelection,
 ): Promise<BrokerProcess[]> {
-  const { brokers, clusters } = await admin.clusterInfo();
+  const { brokers, clusters } = knownBrokers?.() ?? (await admin.clusterInfo());
   const all = [...brokers.values()].flatMap(({ brokerName, cluster: of, addresses }) =>
     Array.from(addresses, ([brokerId, address]) => ({
       cluster: of,

@@ -168,6 +168,9 @@ async function sendCopy(
   if (isDerivedTopic(topic)) {
     throw new Failure('IllegalMessage', 'it does not say which topic it came from');
   }
+  if (letter.bodyError !== undefined) {
+    throw new Failure('IllegalMessage', `its body cannot be decompressed: ${letter.bodyError}`);
+  }
   // Without this check, the send would create the topic.
   if ((await masters.admin.findRoute(topic)) === undefined) {
     throw new Failure('TopicNotFound', `there is no topic "${topic}" any more`);

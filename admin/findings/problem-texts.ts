@@ -109,6 +109,13 @@ export const problemTexts = {
     advice:
       'Lag and rates are incomplete. Check the load of the broker and the rights of the user.',
   },
+  queuesNotRead: {
+    severity: 'warning',
+    summary:
+      'Topic {topic} has more write queues than read queues. Queues that nobody can read: {queues}.',
+    advice:
+      'Their messages are not consumed, and do not count as lag. Raise the read queues of the topic.',
+  },
   groupDisabled: {
     severity: 'warning',
     summary: 'Group {group} is disabled, so it gets no messages.',

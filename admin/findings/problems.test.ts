@@ -107,6 +107,10 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{ topology: { events: events(10, 'handedOver') } }, 'frequentElections'],
   [{ tables: { gaps: [{ brokerName: 'a', error: 'busy' }] } }, 'figuresMissing'],
   [groups({ lag: null, lagMs: null, isEnabled: false }), 'groupDisabled'],
+  [
+    { tables: { topics: [{ ...filling, topic: 'a', kind: 'normal', unreadQueues: 6 }] } },
+    'queuesNotRead',
+  ],
   [groups({ lagMs: HOUR_MS }), 'groupBehind'],
   [groups({ lagMs: HOUR_MS, members: 0 }), 'groupWithoutMembers'],
   [groups({ lagMs: 9.5 * HOUR_MS }), 'messagesExpiring'],

@@ -10,6 +10,7 @@ import { type ProblemKind, problemTexts } from './problem-texts.ts';
 import { findServerProblems } from './server-problems.ts';
 
 const OF_SERVERS_MAX = 30;
+const OF_TOPICS_MAX = 5;
 const KINDS = Object.keys(problemTexts);
 
 export interface Survey {
@@ -18,7 +19,7 @@ export interface Survey {
   readonly tables?: Tables | null | undefined;
 }
 
-/** The worst comes first. There are fewer than 70, however large the cluster is. */
+/** The worst comes first. There are fewer than 80, however large the cluster is. */
 export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>[] {
   const ofServers = findServerProblems(topology, tables?.gaps ?? []).toSorted(byUrgency);
   const findings = ofServers.slice(0, OF_SERVERS_MAX);
@@ -27,8 +28,17 @@ export function findProblems({ topology, tables }: Survey): Finding<ProblemKind>
     const subject = { type: 'cluster', name: '' } as const;
     findings.push(findingOf(problemTexts, 'moreBrokerProblems', subject, { count }));
   }
-  if (tables) findings.push(...findGroupProblems(topology, tables));
+  if (tables) findings.push(...findTopicProblems(tables), ...findGroupProblems(topology, tables));
   return findings.toSorted(byUrgency);
+}
+
+function findTopicProblems({ topics }: Tables): Finding<ProblemKind>[] {
+  return topics
+    .filter(({ kind, unreadQueues }) => kind === 'normal' && unreadQueues > 0)
+    .slice(0, OF_TOPICS_MAX)
+    .map(({ topic, unreadQueues: queues }) =>
+      findingOf(problemTexts, 'queuesNotRead', { type: 'topic', name: topic }, { topic, queues }),
+    );
 }
 
 function byUrgency(left: Finding, right: Finding): number {

@@ -3,7 +3,7 @@
  * messages that pass a filter. One call has a budget of messages, bytes and time; its result says
  * where the next call goes on. No body is kept unless the caller keeps it.
  */
-import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
+import { type QueueStatus, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
   Failure,
   FilterSyntaxError,
@@ -45,6 +45,8 @@ export interface ScanResult<T> {
   readonly positions: Positions;
   readonly hasMore: boolean;
   readonly scanned: number;
+  /** Why brokers have refused to read some queues, for example because these are only for writing. */
+  readonly refusals: readonly string[];
 }
 
 interface Entry<T> {
@@ -77,11 +79,33 @@ export async function scanMessages<T>(
   return scanner.take();
 }
 
+/**
+ * All selected messages, one queue after the other, so that it holds only a few. Throws at once if
+ * the filter is malformed.
+ */
+export function readAllMessages(
+  masters: Masters,
+  scan: Omit<MessageScan, 'isForwards' | 'positions' | 'count'>,
+): AsyncIterable<ReceivedMessage> {
+  const passes = testOf(scan);
+  const placeOf = (timestamp: number | undefined) => timestamp && new Date(timestamp);
+  async function* read(): AsyncGenerator<ReceivedMessage> {
+    for (const queue of scan.queues) {
+      const from = await offsetAt(masters, queue, placeOf(scan.fromTimestamp) || 'first');
+      const to = await offsetAt(masters, queue, placeOf(scan.toTimestamp) || 'last');
+      const messages = masters.inspector.messages(masters.addressOf(queue), queue, { from, to });
+      for await (const message of messages) if (passes(message)) yield message;
+    }
+  }
+  return read();
+}
+
 class Scanner<T> {
   readonly #masters: Masters;
   readonly #scan: MessageScan;
   readonly #keep: (message: ReceivedMessage) => T | undefined;
   readonly #lanes: Lane<T>[] = [];
+  readonly #refusals: string[] = [];
   #bytes = 0;
 
   constructor(masters: Masters, scan: MessageScan, keep: (one: ReceivedMessage) => T | undefined) {
@@ -98,7 +122,10 @@ class Scanner<T> {
         const position = await this.#startOf(queue);
         const lane = { queue, position, readPosition: position, readCount: 1, entries: [] };
         this.#lanes.push(lane);
-        await this.#fill(lane);
+        await this.#fill(lane).catch((error: unknown) => {
+          if (!(error instanceof RemoteRefusal)) throw error;
+          this.#refusals.push(error.message);
+        });
       }
     };
     await Promise.all(Array.from({ length: QUEUES_AT_ONCE }, work));
@@ -125,7 +152,13 @@ class Scanner<T> {
     }
     const positions = new Map(this.#scan.positions);
     for (const { queue, position } of this.#lanes) positions.set(keyOf(queue), position);
-    return { messages, positions, hasMore: this.#findNext() !== undefined, scanned };
+    return {
+      messages,
+      positions,
+      hasMore: this.#findNext() !== undefined,
+      scanned,
+      refusals: this.#refusals.slice(0, 3),
+    };
   }
 
   async #startOf(queue: QueueStatus): Promise<number> {

@@ -90,6 +90,7 @@ async function readTopics(
     stored.get(topic) ?? null,
     null,
     isKnown ? (rates.get(topic) ?? 0) : null,
+    Math.max(0, writeQueueNums - readQueueNums),
   ]);
 }
 

@@ -8,6 +8,7 @@ import type { BrokerGroup, Replica, ReplicaEvent } from './topology.ts';
 import type { WatchedControllers } from './watched-controllers.ts';
 
 const EVENTS_MAX = 500;
+const HAND_OVER_READINGS_MAX = 3;
 const RECORDED_KINDS: readonly ReplicaEvent['kind'][] = [
   'elected',
   'handedOver',
@@ -22,9 +23,11 @@ type Change = Pick<ReplicaEvent, 'kind' | 'id'> & Partial<ReplicaEvent>;
 
 /** What was last known of a group. A reading that does not know a value leaves it unchanged. */
 interface Known {
-  /** The last master that worked, and whether it still did in the last reading. */
+  /** The last master that worked. */
   master: (Pick<Replica, 'address' | 'id'> & Pick<BrokerGroup, 'epoch'>) | undefined;
-  hasMaster: boolean;
+  /** The readings in a row without a working master. */
+  readingsWithout: number;
+  isLossTold: boolean;
   /** Whether no broker was named as the master, not even a silent one. */
   isVacant: boolean;
   replicas: ReadonlyMap<number, Pick<Replica, 'isInSync' | 'startTimestamp'>>;
@@ -76,7 +79,9 @@ function knownOf(group: BrokerGroup, before: Known | undefined): Known {
     master: master
       ? { address: master.address, id: master.id, epoch: group.epoch }
       : before?.master,
-    hasMaster: master !== undefined,
+    readingsWithout: master === undefined ? (before?.readingsWithout ?? 0) + 1 : 0,
+    isLossTold:
+      master === undefined && (before === undefined || before.isLossTold || isLost(group, before)),
     isVacant: !group.replicas.some(({ isMaster }) => isMaster),
     replicas: new Map(replicas),
   };
@@ -92,10 +97,15 @@ function masterChanges(group: BrokerGroup, before: Known): Change[] {
       : [];
   }
   const former = group.replicas.find(({ id }) => id === formerMasterId);
-  // During a hand-over the former master still answers, as a replica.
-  const isLost = before.hasMaster && former?.state !== 'replica';
   const reason = former?.error ?? null;
-  return isLost ? [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }] : [];
+  if (before.isLossTold || !isLost(group, before)) return [];
+  return [{ kind: 'masterLost', id: formerMasterId, formerMasterId, reason }];
+}
+
+/** For a group without a master. During a hand-over the former one answers, briefly as a replica. */
+function isLost({ replicas }: BrokerGroup, { master, readingsWithout }: Known): boolean {
+  const former = replicas.find(({ id }) => id === master?.id);
+  return former?.state !== 'replica' || readingsWithout >= HAND_OVER_READINGS_MAX;
 }
 
 /** A master may get another address, or be silent for a moment, without an election. */

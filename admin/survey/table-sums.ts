@@ -26,6 +26,7 @@ export type TopicEntry = readonly [
   messages: Figure,
   inPerSecond: Figure,
   outPerSecond: Figure,
+  unreadQueues: number,
 ];
 
 export type GroupEntry = readonly [
@@ -84,7 +85,7 @@ export class TableSums {
   }
 
   #addTopic(brokerName: string, entry: TopicEntry): void {
-    const [topic, queues, messageType, messages, inPerSecond, outPerSecond] = entry;
+    const [topic, queues, messageType, messages, inPerSecond, outPerSecond, unreadQueues] = entry;
     const row = this.#topics.get(topic);
     if (row?.brokerNames.includes(brokerName) === true) return;
     const brokerNames = this.#listWith(row?.brokerNames ?? NONE, brokerName);
@@ -95,6 +96,7 @@ export class TableSums {
         messageType,
         brokerNames,
         queues,
+        unreadQueues,
         messages,
         inPerSecond,
         outPerSecond,
@@ -105,6 +107,7 @@ export class TableSums {
     row.brokerNames = brokerNames;
     row.messageType ??= messageType;
     row.queues += queues;
+    row.unreadQueues += unreadQueues;
     row.messages = sum(row.messages, messages);
     row.inPerSecond = sum(row.inPerSecond, inPerSecond);
     row.outPerSecond = sum(row.outPerSecond, outPerSecond);

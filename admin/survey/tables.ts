@@ -23,6 +23,8 @@ export interface TopicRow extends TopicSummary {
   readonly messageType: string | null;
   readonly brokerNames: readonly string[];
   readonly queues: number;
+  /** Queues that producers write and consumers do not read. */
+  readonly unreadQueues: number;
   /** Stored messages. */
   readonly messages: number | null;
   readonly inPerSecond: number | null;

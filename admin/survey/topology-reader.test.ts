@@ -214,7 +214,7 @@ test('the election of a DLedger group is inferred from its readings', async () =
   expect(electionsOf(topology)[0]).toMatchObject(elected);
 });
 
-test('a configured master stays in view after its death, and is forgotten in the end', async () => {
+test('a configured master stays in view long after its death', async () => {
   const simulation = new Simulation(1);
   const surveyed = new Surveyed(simulation);
   const [master, slave] = [simulation.host('a'), simulation.host('b')];
@@ -236,6 +236,17 @@ test('a configured master stays in view after its death, and is forgotten in the
   expect(kinds).toEqual(['brokerDown', 'replicaDown']);
   expect(tables.topics).toHaveLength(healthy.tables.topics.length);
   expect(tables.topics[0]?.messages).toBeNull();
-  await simulation.run(15 * 60_000);
+  await simulation.run(3_600_000);
+  expect((await surveyed.survey()).kinds).toEqual(['brokerDown', 'replicaDown']);
+});
+
+test('a broker that was closed for writing before it went is soon forgotten', async () => {
+  const simulation = new Simulation(1);
+  const surveyed = new Surveyed(simulation);
+  const broker = simulation.host('a');
+  broker.start(brokerProgram(broker, [...SMALL_FILES, REGISTERED, 'brokerPermission=4']));
+  await surveyed.watch(2000);
+  broker.kill();
+  await surveyed.watch(61_000);
   expect((await surveyed.survey()).kinds).toEqual(['noBroker']);
 });

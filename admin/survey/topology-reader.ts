@@ -16,7 +16,9 @@ import type { Topology } from './topology.ts';
 import { WatchedBroker } from './watched-broker.ts';
 import { type Members, WatchedControllers } from './watched-controllers.ts';
 
-const FORGET_MS = 15 * 60_000;
+const FORGET_MS = 7 * 86_400_000;
+/** A broker that took no more messages before it went was probably removed on purpose. */
+const FORGET_CLOSED_MS = 60_000;
 
 export class TopologyReader {
   readonly #connection: Connection;
@@ -170,7 +172,8 @@ export class TopologyReader {
     const canKnow = [...this.#nameServers.values()].some(({ error }) => error === null);
     for (const broker of brokers) {
       if (broker.error === null || !canKnow) broker.seenMs = nowMs;
-      const isGone = isRemoved(broker, brokers, members) || nowMs - broker.seenMs >= FORGET_MS;
+      const forgetMs = broker.settings.last?.mayWrite === false ? FORGET_CLOSED_MS : FORGET_MS;
+      const isGone = isRemoved(broker, brokers, members) || nowMs - broker.seenMs >= forgetMs;
       if (isGone && !broker.isInRoutes) this.#brokers.delete(broker.address);
     }
     if (!brokers.some(({ address }) => this.#brokers.has(address))) {

@@ -18,7 +18,6 @@ const PAUSE_MS = 1;
 /** A page ends at this size or age, so that it is quick to parse and comes before any timeout. */
 const PAGE_BYTES = 256 * 1024;
 const PAGE_MS = 1000;
-const TOPIC_ITEMS = 6;
 
 type Steps = Iterator<SummaryStep, void>;
 
@@ -87,7 +86,7 @@ class Page {
     for (let count = 0; count < SLICE_STEPS && !this.isLast; count++) {
       const { done = false, value } = this.steps.next();
       this.isLast = done;
-      if (value) found[value.length === TOPIC_ITEMS ? 'topics' : 'groups'].push(value);
+      if (value) found[typeof value[1] === 'number' ? 'topics' : 'groups'].push(value);
       if (this.#clock.monotonicMs() >= endMs) break;
     }
     this.#append(this.#parts.topics, found.topics);

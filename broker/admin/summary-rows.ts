@@ -71,7 +71,9 @@ export class SummaryRows {
     }
     const inPerSecond = messagesIn === 0 ? 0 : this.#rate('TOPIC_PUT_NUMS', name);
     const messageType = config.attributes.get('message.type') ?? null;
-    return [name, queuesMax, messageType, messages, rounded(inPerSecond), rounded(outPerSecond)];
+    const rates = [rounded(inPerSecond), rounded(outPerSecond)] as const;
+    const unreadQueues = Math.max(0, config.writeQueueNums - config.readQueueNums);
+    return [name, queuesMax, messageType, messages, ...rates, unreadQueues];
   }
 
   /** An open queue costs memory, so those that have never had a message stay closed. */

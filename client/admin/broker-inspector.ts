@@ -14,7 +14,7 @@ import {
 import { brokerRequests, Failure, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-encoding.ts';
+import { inspectMessages } from '../messages/message-encoding.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 import { GroupInspector } from './group-inspector.ts';
@@ -106,7 +106,7 @@ export class BrokerInspector implements AsyncDisposable {
       what: `search "${topic}"`,
     });
     const body = await asked.then((reply) => reply.body, nothingFound);
-    const found = decodeMessages(body, broker.brokerName);
+    const found = inspectMessages(body, broker.brokerName);
     return found.filter((message) => message.messageId === messageId && message.topic === topic);
   }
 
@@ -122,7 +122,7 @@ export class BrokerInspector implements AsyncDisposable {
       what: `search "${topic}"`,
     });
     const body = await asked.then((reply) => reply.body, nothingFound);
-    const found = decodeMessages(body, broker.brokerName);
+    const found = inspectMessages(body, broker.brokerName);
     return found.filter((message) => message.keys.includes(key) && message.topic === topic);
   }
 
@@ -243,7 +243,7 @@ export class BrokerInspector implements AsyncDisposable {
       outcomes: [PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED],
       what: `read "${topic}"`,
     });
-    return { messages: decodeMessages(body, brokerName), nextOffset: header.nextBeginOffset };
+    return { messages: inspectMessages(body, brokerName), nextOffset: header.nextBeginOffset };
   }
 }
 

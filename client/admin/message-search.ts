@@ -17,7 +17,7 @@ import {
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-encoding.ts';
+import { inspectMessages } from '../messages/message-encoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { MASTER_ID } from '../session/route.ts';
 import { Session } from '../session/session.ts';
@@ -132,7 +132,7 @@ export class MessageSearch implements AsyncDisposable {
       const body = await remoting
         .request(address, QUERY_MESSAGE, request)
         .then((reply) => reply.body, nothingFound);
-      return decodeMessages(body, brokerName);
+      return inspectMessages(body, brokerName);
     });
     // The index has only a hash of topic and key.
     return (await Promise.all(answers)).flat().filter((message) => message.topic === topic);
@@ -200,7 +200,7 @@ export function nothingFound(error: unknown): Buffer {
 /** If no message begins at the offset, a broker may answer with any bytes. */
 function decodeAny(body: Buffer, brokerName: string): ReceivedMessage[] {
   try {
-    return decodeMessages(body, brokerName);
+    return inspectMessages(body, brokerName);
   } catch (error) {
     if (error instanceof MalformedFrame) return [];
     throw error;

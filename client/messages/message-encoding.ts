@@ -54,6 +54,10 @@ export function encodeMessage(
   const keyText = typeof keys === 'string' ? keys : keys?.join(' ');
   if (keyText !== undefined) properties.set(PROPERTY.KEYS, keyText);
   if (tags !== undefined) properties.set(PROPERTY.TAGS, tags);
+  if (message.messageGroup !== undefined) {
+    requireProperty(topic, 'messageGroup', message.messageGroup);
+    properties.set(PROPERTY.SHARDING_KEY, message.messageGroup);
+  }
   const delay = delayOf(message);
   if (delay !== undefined) properties.set(...delay);
   properties.set(PROPERTY.UNIQUE_KEY, messageId).set(PROPERTY.WAIT, String(waitForStore));
@@ -65,6 +69,18 @@ export function encodeMessage(
 export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
   const messages = [...decodeRecords(body)].flatMap(messagesIn);
   return messages.map((message) => decodeMessage(message, brokerName));
+}
+
+/** Like `decodeMessages`, for tools: a body that cannot be decompressed must not hide any message. */
+export function inspectMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
+  return [...decodeRecords(body)].flatMap(messagesIn).map((record) => {
+    try {
+      return decodeMessage(record, brokerName);
+    } catch (error) {
+      const bodyError = error instanceof Error ? error.message : String(error);
+      return { ...decodeMessage({ ...record, sysFlag: 0 }, brokerName), bodyError };
+    }
+  });
 }
 
 function decodeMessage(record: DecodedRecord, brokerName: string): ReceivedMessage {

@@ -14,6 +14,11 @@ export interface OutgoingMessage {
   readonly tags?: string;
   /** Words by which the message can be found. */
   readonly keys?: string | readonly string[];
+  /**
+   * The message group of a FIFO message, for gRPC consumers. Send all messages of a message group to
+   * the same queue.
+   */
+  readonly messageGroup?: string | undefined;
   /** Properties of the application. Names with a meaning in RocketMQ are refused. */
   readonly properties?: Readonly<Record<string, string>>;
   /** 32 bits for the application's use. */
@@ -39,6 +44,8 @@ export interface OutgoingMessage {
 export interface ReceivedMessage extends MessageQueue {
   /** The original body, decompressed. */
   readonly body: Buffer;
+  /** Only for tools: why the body cannot be decompressed. It is then given as it is stored. */
+  readonly bodyError?: string;
   readonly tags: string | undefined;
   readonly keys: readonly string[];
   /** All properties, including RocketMQ's own. */

@@ -37,6 +37,8 @@ interface ActionRow<Input extends TObject> {
   readonly doc: string;
   readonly role: Role;
   readonly isClusterWide?: true;
+  /** It needs no more than one broker group, so others may be silent. */
+  readonly isLocal?: true;
   readonly input: Input;
   /** Fields that the audit leaves out. */
   readonly secrets?: readonly (keyof Shape<Input>)[];

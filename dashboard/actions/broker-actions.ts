@@ -13,6 +13,7 @@ export const brokerActions = {
   'hand-over': action({
     doc: 'Let a replica that is in sync become the master',
     role: 'admin',
+    isLocal: true,
     isClusterWide: true,
     input: electionInput,
     plan: async ({ connection }, { brokerName: broker, to }) => {
@@ -34,6 +35,7 @@ export const brokerActions = {
   'force-election': action({
     doc: 'Elect a broker that may lack messages, in a group without a master',
     role: 'admin',
+    isLocal: true,
     isClusterWide: true,
     input: electionInput,
     plan: async ({ collector, connection }, { brokerName, to }) => {
@@ -63,6 +65,7 @@ export const brokerActions = {
   'change-setting': action({
     doc: 'Change a setting of the brokers of a group, or of the one at an address',
     role: 'admin',
+    isLocal: true,
     isClusterWide: true,
     input: strict({ broker: name, key: name, value: text }),
     secrets: ['value'],

@@ -24,8 +24,11 @@ export const groupActions = {
     doc: 'Create a consumer group',
     role: 'operator',
     input: groupInput,
-    plan: async ({ connection }, { group, cluster, ...settings }) => {
+    plan: async ({ collector, connection }, { group, cluster, ...settings }) => {
       requireGroupName(group);
+      if (cluster === undefined && collector.snapshot.groups.find(group) !== undefined) {
+        throw new ApiError('Conflict', `Group "${group}" exists already`);
+      }
       const masters = await admin.requireMasters(connection, { cluster });
       const change = { cluster, ...settings };
       return {
@@ -85,9 +88,15 @@ export const groupActions = {
     }),
     plan: async (call, { group, topic, to }) => {
       const place = typeof to === 'number' ? new Date(to) : to;
-      const preview = await admin.previewOffsetReset(call.connection, { group, topic, to: place });
+      const read = () => admin.previewOffsetReset(call.connection, { group, topic, to: place });
       const text = typeof place === 'string' ? place : place.toISOString();
-      return planOfMoves(call, preview, commandLine('group reset', [group], { topic, to: text }));
+      // Like the command, it looks the place up when it runs: the end of a queue moves.
+      return planOfMoves(
+        call,
+        await read(),
+        commandLine('group reset', [group], { topic, to: text }),
+        read,
+      );
     },
   }),
   'restore-offsets': action({
@@ -130,6 +139,7 @@ async function planOfMoves(
   { connection }: Call,
   preview: admin.OffsetResetPreview,
   command: string,
+  readAgain = () => Promise.resolve(preview),
 ): Promise<Plan> {
   const { group, moves } = preview;
   const topic = moves[0]?.topic ?? '';
@@ -160,7 +170,7 @@ async function planOfMoves(
         topic,
         to: 'first',
       });
-      await admin.applyOffsetReset(connection, preview);
+      await admin.applyOffsetReset(connection, await readAgain());
       const offsets = now.map(({ brokerName, queueId, offsetBefore, offsetAfter }) => {
         return { brokerName, queueId, offset: offsetBefore ?? offsetAfter };
       });

@@ -1,6 +1,6 @@
 /**
  * Keeps plans until they are confirmed, and runs confirmed ones as jobs. A plan belongs to the
- * person who asked for it, and runs once. A job goes on when its browser is closed.
+ * person who asked for it, and runs once, unless the cluster has changed too much since. A job goes on when its browser is closed.
  *
  * Bounds: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond them the oldest plan, or the oldest job that
  * has ended, is dropped.
@@ -14,6 +14,7 @@ import type { Call } from '../routes/route.ts';
 import { type ManagedObject, nameOfObject } from '../state/managed.ts';
 import type { Plan } from './action.ts';
 import { quoted } from './command-line.ts';
+import { requireAsPreviewed } from './drift.ts';
 import { note } from './notes.ts';
 
 const PLAN_MS = 600_000;
@@ -30,6 +31,8 @@ export interface Intent {
   readonly input: object;
   /** Throws if the person has lost the role since the preview. */
   readonly authorize: (call: Call) => void;
+  /** The plan for the cluster as it is now. */
+  readonly replan: () => Promise<Plan>;
 }
 
 interface Job {
@@ -100,7 +103,7 @@ export class Jobs {
     await Promise.all(this.#running);
   }
 
-  async #run(call: Call, job: Job, { action, input }: Intent, plan: Plan): Promise<void> {
+  async #run(call: Call, job: Job, { action, input, replan }: Intent, plan: Plan): Promise<void> {
     const { signal } = job.stopper;
     const { id } = job.view;
     call.audit({ action, result: 'started', details: { id, input, changes: plan.changes } });
@@ -109,8 +112,15 @@ export class Jobs {
     };
     let end: Pick<JobView, 'notes' | 'undo' | 'error'> & { state: 'done' | 'failed' | 'stopped' };
     try {
+      requireAsPreviewed(plan, await replan());
       const { notes = [], undo = null } = (await plan.apply({ signal, advance })) ?? {};
-      end = { state: signal.aborted ? 'stopped' : 'done', notes, undo, error: null };
+      const missed = plan.notes?.filter(({ kind }) => kind === 'brokersMissed') ?? [];
+      end = {
+        state: signal.aborted ? 'stopped' : 'done',
+        notes: [...missed, ...notes],
+        undo,
+        error: null,
+      };
     } catch (error) {
       const { code, message } = apiErrorOf(error);
       if (code === 'Bug') this.#runtime.log.error('An action has failed', { action, error });
@@ -142,7 +152,7 @@ export class Jobs {
 
   #makeRoom(): void {
     if (this.#jobs.size < JOBS_MAX) return;
-    const oldest = this.#jobs.values().find(({ view }) => view.state !== 'running');
+    const oldest = [...this.#jobs.values()].find(({ view }) => view.state !== 'running');
     if (oldest === undefined) throw new ApiError('Busy', 'Too many actions are running');
     this.#jobs.delete(oldest.view.id);
   }

@@ -17,14 +17,16 @@ const ids = list(name, { minItems: 1, maxItems: 200 });
 
 export const messageActions = {
   'send-message': action({
-    doc: 'Send a message. With `deliverAt` it is delayed; with a queue it keeps its order there',
+    doc: 'Send a message. With `deliverAt` it is delayed; a FIFO message has a message group and a queue',
     role: 'operator',
+    isLocal: true,
     input: strict({
       topic: name,
       body: Type.String({ minLength: 1 }),
       tag: optional(name),
       keys: optional(list(name, { maxItems: 100 })),
       properties: optional(dictionary(text)),
+      messageGroup: optional(name),
       deliverAt: optional(time),
       brokerName: optional(name),
       queueId: optional(whole(0)),
@@ -32,6 +34,12 @@ export const messageActions = {
     secrets: ['body', 'properties'],
     plan: async ({ connection }, { brokerName, queueId, tag, ...rest }) => {
       const { topic, body, keys, properties = {}, deliverAt } = rest;
+      if (rest.messageGroup !== undefined && queueId === undefined) {
+        throw new ApiError(
+          'BadRequest',
+          'Choose the queue in which the other messages of this message group are',
+        );
+      }
       // Without this check, the send would create the topic.
       await admin.describeRoute(connection, topic);
       const message = { ...rest, ...(tag !== undefined && { tags: tag }) };
@@ -43,6 +51,7 @@ export const messageActions = {
           tag,
           key: keys,
           property: Object.entries(properties).map((pair) => pair.join('=')),
+          'message-group': rest.messageGroup,
           at: isoOf(deliverAt),
           queue: queue && [brokerName ?? [], queueId].flat().join(':'),
           ...(body.length > COMMAND_BODY_MAX ? { file: 'body.txt' } : { body }),
@@ -95,6 +104,7 @@ export const messageActions = {
   'redeliver-message': action({
     doc: 'Hand a message to one member of a group now',
     role: 'operator',
+    isLocal: true,
     input: strict({ ...placeFields, group: name, clientId: optional(name) }),
     plan: async (call, { group, clientId, ...place }) => {
       const message = await requireMessage(call, place);
@@ -117,6 +127,7 @@ export const messageActions = {
   'recall-message': action({
     doc: 'Take a timer message back before it is due',
     role: 'operator',
+    isLocal: true,
     input: strict({ handle: Type.String({ maxLength: 2000 }) }),
     plan: (call, { handle }) => {
       const preview = admin.previewRecall(handle);
@@ -131,6 +142,7 @@ export const messageActions = {
   'check-transactions': action({
     doc: 'Make brokers ask the producers again how transactions ended',
     role: 'operator',
+    isLocal: true,
     input: strict({ ids, state: oneOf('open', 'given up') }),
     plan: async (call, check) => {
       const preview = await admin.previewTransactionCheck(call.connection, check);

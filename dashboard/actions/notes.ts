@@ -9,8 +9,16 @@ const danger = (summary: string, advice = '') =>
 
 export const noteTexts = {
   managed: warning(
-    'The operator manages this in {object}, and would undo the change.',
+    'This is defined by the manifest of {object}, which would undo the change.',
     'Change the manifest instead.',
+  ),
+  brokersMissed: danger(
+    'This does not reach {brokers}, where no master answers. Everything stays as it is there, and is not counted here.',
+    'Repeat the action when the brokers are back.',
+  ),
+  queuesNotRead: danger(
+    'The topic will have {write} write queues but {read} read queues, so consumers miss a part of its messages.',
+    'Give it at least as many read queues as write queues.',
   ),
   onBrokers: info('This applies to {brokers}.'),
   topicDeleted: danger(

@@ -1,6 +1,6 @@
 /** Creates, changes and deletes topics. */
 import * as admin from '../../admin/mod.ts';
-import { requireTopicName } from '../../protocol/mod.ts';
+import { isSystemTopic, requireTopicName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { flag, name, object, oneOf, optional, type Shape, strict, whole } from '../api/shapes.ts';
 import { action, changesOf } from './action.ts';
@@ -9,6 +9,8 @@ import { note } from './notes.ts';
 
 const PERMISSIONS = { r: 4, w: 2, rw: 6 } as const;
 const MANIFEST_PERMISSIONS = { r: 'ReadOnly', w: undefined, rw: 'ReadWrite' } as const;
+
+const NEW_TOPIC = { readQueues: 8, writeQueues: 8 };
 
 const settingFields = {
   readQueues: optional(whole(1, 1024)),
@@ -33,11 +35,18 @@ export const topicActions = {
     plan: async ({ connection }, { topic, cluster, broker, messageType, ...settings }) => {
       requireTopicName(topic);
       const masters = await admin.requireMasters(connection, { cluster, broker });
+      const routed = (await connection.admin.findRoute(topic))?.brokers ?? [];
+      if (routed.some((one) => masters.some(({ brokerName }) => brokerName === one.brokerName))) {
+        throw new ApiError('Conflict', `Topic "${topic}" exists already`);
+      }
       const attributes = messageType && { 'message.type': messageType };
       const attribute = messageType && `message.type=${messageType}`;
       const change = { ...changeOf(settings), cluster, broker, attributes };
       return {
-        notes: [note('onBrokers', { brokers: masters.map((one) => one.brokerName).join(', ') })],
+        notes: [
+          ...unreadQueues([NEW_TOPIC], settings),
+          note('onBrokers', { brokers: masters.map((one) => one.brokerName).join(', ') }),
+        ],
         changes: changesOf([], { ...settings, messageType }),
         command: commandLine('topic create', [topic], {
           cluster,
@@ -64,7 +73,10 @@ export const topicActions = {
       const isShrunk = present.some(({ readQueues }) => readQueues > (read ?? readQueues));
       const change = { ...changeOf(settings), cluster, broker };
       return {
-        notes: isShrunk ? [note('queuesHidden', { first: read ?? 0 })] : [],
+        notes: [
+          ...(isShrunk ? [note('queuesHidden', { first: read ?? 0 })] : []),
+          ...unreadQueues(present, settings),
+        ],
         changes: changesOf<keyof Settings>(present, settings),
         command: commandLine('topic update', [topic], { cluster, broker, ...flagsOf(settings) }),
         managed: {
@@ -83,6 +95,8 @@ export const topicActions = {
     role: 'operator',
     input: strict({ topic: name, cluster: optional(name) }),
     plan: async ({ collector, connection, managed, person }, { topic, cluster }) => {
+      if (isSystemTopic(topic))
+        throw new ApiError('Conflict', `Topic "${topic}" belongs to the brokers`);
       const preview = await admin.previewTopicDeletion(connection, topic, { cluster });
       const { brokerNames } = preview;
       const messages = (await admin.describeQueues(connection, topic))
@@ -106,6 +120,15 @@ export const topicActions = {
 
 function changeOf({ perm, ...rest }: Settings): admin.TopicChange {
   return { ...rest, perm: perm && PERMISSIONS[perm] };
+}
+
+function unreadQueues(present: readonly (typeof NEW_TOPIC)[], wanted: Settings): admin.Finding[] {
+  const sizes = present.map((one) => ({
+    read: wanted.readQueues ?? one.readQueues,
+    write: wanted.writeQueues ?? one.writeQueues,
+  }));
+  const wrong = sizes.find(({ read, write }) => write > read);
+  return wrong === undefined ? [] : [note('queuesNotRead', wrong)];
 }
 
 function flagsOf({ readQueues, writeQueues, perm, order }: Settings) {

@@ -5,7 +5,7 @@ import { ApiError } from '../api/api-error.ts';
 import { described, name, oneOf, optional, strict } from '../api/shapes.ts';
 import { searchNames } from './name-search.ts';
 import { overviewEvents, overviewOf } from './overview.ts';
-import { type Call, type Route, route } from './route.ts';
+import { type Call, gapsOf, type Route, route } from './route.ts';
 
 /** Java brokers tell these settings in plain text. */
 const SECRET_SETTING = /password|secret|credential|token|accesskey|initAuthenticationUser/i;
@@ -86,11 +86,13 @@ export const clusterRoutes: readonly Route[] = [
     isClusterWide: true,
     input: strict({}),
     answer: answers.users,
-    run: ({ connection, managed, reads }) =>
-      reads.read(['users'], 2000, async () => {
+    run: (call) =>
+      call.reads.read(['users'], 2000, async () => {
+        const { connection, managed } = call;
         const masters = await lookUpMasters(connection);
         const [users, rules] = await Promise.all([listUsers(masters), listRules(masters)]);
         return {
+          gaps: gapsOf(call),
           users: users.map((row) => ({ ...row, isManaged: !!managed.find('users', row.user) })),
           rules: rules.map((row) => ({ ...row, sourceIps: row.sourceIps ?? [] })),
         };

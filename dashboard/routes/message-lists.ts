@@ -1,7 +1,7 @@
 /** Reads pages of messages for a person. Who may not read bodies can neither see nor search them. */
 
 import Type from 'typebox';
-import { type Gap, scanMessages } from '../../admin/mod.ts';
+import { type Gap, readAllMessages, scanMessages } from '../../admin/mod.ts';
 import type { ReceivedMessage } from '../../client/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import type { messageSummary } from '../api/answers/messages.ts';
@@ -41,39 +41,64 @@ export interface MessagePage<T> {
   readonly cursor: string;
   readonly hasMore: boolean;
   readonly scanned: number;
+  readonly refusals: readonly string[];
   readonly newestTimestamp: number;
   readonly gaps: readonly Gap[];
 }
 
 export async function readPage<T>(
-  { collector, connection }: Call,
+  call: Call,
   topic: string,
   input: ListInput,
   keep: (message: ReceivedMessage) => T,
 ): Promise<MessagePage<T>> {
+  const { masters, selection, gaps } = await select(call, topic, input);
+  const { order, cursor = '', limit: count = MESSAGES } = input;
+  const scan = {
+    ...selection,
+    isForwards: order === 'oldest',
+    positions: parseCursor(cursor),
+    count,
+  };
+  const { positions, ...found } = await scanMessages(masters, scan, keep);
+  const newestTimestamp = selection.queues.reduce(
+    (max, one) => Math.max(max, one.lastUpdateTimestamp),
+    0,
+  );
+  return { ...found, cursor: printCursor(positions), newestTimestamp, gaps };
+}
+
+/** For a file, which must not lack messages without saying so. */
+export async function readAll(
+  call: Call,
+  topic: string,
+  input: ListInput,
+): Promise<AsyncIterable<ReceivedMessage>> {
+  const { masters, selection, gaps } = await select(call, topic, input);
+  const [gap] = gaps;
+  if (gap !== undefined)
+    throw new ApiError('Unreachable', `Cannot export from ${gap.brokerName}: ${gap.error}`);
+  return readAllMessages(masters, selection);
+}
+
+async function select({ collector, connection }: Call, topic: string, input: ListInput) {
   requireTopicName(topic);
   const masters = liveMasters(connection, collector.topology);
   const { rows, gaps } = await gather(
     masters,
     async ({ address }) => (await connection.direct.findTopicStatus(address, topic, {})) ?? [],
   );
-  const { brokerName, queueId, order, from, to, cursor = '', limit = MESSAGES } = input;
-  const scan = {
-    ...input,
-    queues: rows.filter(
-      (queue) =>
-        queue.brokerName === (brokerName ?? queue.brokerName) &&
-        queue.queueId === (queueId ?? queue.queueId),
-    ),
-    isForwards: order === 'oldest',
-    fromTimestamp: from,
-    toTimestamp: to,
-    positions: parseCursor(cursor),
-    count: limit,
+  const { brokerName, queueId, from: fromTimestamp, to: toTimestamp, tag, text, sql } = input;
+  const isOfBroker = (one: { readonly brokerName: string }): boolean =>
+    one.brokerName === (brokerName ?? one.brokerName);
+  const queues = rows.filter(
+    (queue) => isOfBroker(queue) && queue.queueId === (queueId ?? queue.queueId),
+  );
+  return {
+    masters,
+    selection: { queues, fromTimestamp, toTimestamp, tag, text, sql },
+    gaps: gaps.filter(isOfBroker),
   };
-  const { positions, ...found } = await scanMessages(masters, scan, keep);
-  const newestTimestamp = rows.reduce((max, one) => Math.max(max, one.lastUpdateTimestamp), 0);
-  return { ...found, cursor: printCursor(positions), newestTimestamp, gaps };
 }
 
 /** Throws if the input searches bodies and the person may not read them. */

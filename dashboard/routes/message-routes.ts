@@ -1,9 +1,7 @@
 /** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
 import { failuresOf, isResent, originOf, readMessageLife } from '../../admin/mod.ts';
-import type { ReceivedMessage } from '../../client/mod.ts';
 import { deadLetterTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
-import { ApiError } from '../api/api-error.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
 import { viewOf } from '../bodies/body-views.ts';
 import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
@@ -12,6 +10,7 @@ import {
   type ListInput,
   listFields,
   mayReadBodies,
+  readAll,
   readPage,
   selectionFields,
   summaryOf,
@@ -21,8 +20,6 @@ import { searchMessages } from './message-search.ts';
 import { type Call, type Route, route } from './route.ts';
 
 const PLACE = '/messages/:topic/:brokerName/:queueId/:queueOffset';
-/** Bodies are large, so an export holds only a few at a time. */
-const EXPORT_PAGE = 8;
 
 export const messageRoutes: readonly Route[] = [
   route({
@@ -42,26 +39,19 @@ export const messageRoutes: readonly Route[] = [
   route({
     method: 'GET',
     path: '/topics/:topic/export',
-    doc: 'The selected messages of a topic as a file. For dead letters the topic is %DLQ%group',
+    doc: 'The selected messages of a topic as a file, queue by queue. For dead letters the topic is %DLQ%group',
     role: 'reader',
     input: strict({ topic: name, format: oneOf('csv', 'jsonl'), ...selectionFields }),
     answer: 'download',
     run: async (call, { topic, format, ...selection }) => {
       const { contentType, header, print } = EXPORT_FORMATS[format];
-      // Without an end, the export of a busy topic would go on for ever.
-      const input = { to: call.connection.runtime.clock.wallMs() + 1, ...selection };
-      const read = (cursor: string) =>
-        call.reads.read(['export', topic, format, input, cursor], 0, () =>
-          readWholePage(call, topic, { ...input, cursor, limit: EXPORT_PAGE }),
-        );
-      let page = await read('');
+      const messages = await readAll(call, topic, selection);
       call.audit({ action: 'export', result: 'done', details: { topic, ...selection } });
       async function* body(signal: AbortSignal): AsyncGenerator<string> {
         yield header;
-        for (;;) {
-          yield page.messages.map(print).join('');
-          if (!page.hasMore || signal.aborted) return;
-          page = await read(page.cursor);
+        for await (const message of messages) {
+          if (signal.aborted) return;
+          yield print(message);
         }
       }
       return { contentType, fileName: `${topic}.${format}`, body };
@@ -130,6 +120,7 @@ export const messageRoutes: readonly Route[] = [
         bornHost,
         storeHost,
         reconsumeTimes,
+        bodyError: message.bodyError ?? null,
         properties: Array.from(message.properties, ([key, value]) => ({ key, value })),
         body: hasBody ? viewOf(message.body, format) : null,
       };
@@ -179,12 +170,4 @@ function auditedBodies(call: Call, topic: string, input: ListInput): boolean {
     call.audit({ action: 'view-previews', result: 'done', details: { topics: [topic] } });
   }
   return hasBodies;
-}
-
-/** A file must not lack the messages of a silent broker without saying so. */
-async function readWholePage(call: Call, topic: string, input: ListInput) {
-  const page = await readPage(call, topic, input, (message): ReceivedMessage => message);
-  const gap = page.gaps.find(({ brokerName }) => brokerName === (input.brokerName ?? brokerName));
-  if (gap === undefined) return page;
-  throw new ApiError('Unreachable', `Cannot export from ${gap.brokerName}: ${gap.error}`);
 }

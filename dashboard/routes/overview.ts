@@ -2,7 +2,7 @@
 import type * as answers from '../api/answers/cluster.ts';
 import type { Shape } from '../api/shapes.ts';
 import type { Person } from '../login/person.ts';
-import type { ClusterState } from '../state/collector.ts';
+import { type ClusterState, ratesOf } from '../state/collector.ts';
 import type { Call } from './route.ts';
 import { visibleTopic } from './visible-rows.ts';
 
@@ -25,6 +25,7 @@ export function overviewOf(
   const ownGroups = groups.sorted('lagMs', true).filter(({ group }) => person.may('viewer', group));
   return {
     ...topology,
+    ...(snapshot.rates ?? ratesOf(topology.brokerGroups)),
     tablesTimestamp: tables.timestamp,
     findings: findings.filter(
       ({ subject: { type, name } }) =>

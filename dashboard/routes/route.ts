@@ -3,7 +3,7 @@
  * answer, and a function. The server's checks and the OpenAPI document are derived from these rows.
  */
 import type { TObject, TSchema } from 'typebox';
-import type { Connection } from '../../admin/mod.ts';
+import type { Connection, Gap } from '../../admin/mod.ts';
 import type { Role } from '../api/roles.ts';
 import type { Shape } from '../api/shapes.ts';
 import type { DashboardConfig } from '../config.ts';
@@ -11,6 +11,7 @@ import type { AuditEvent } from '../login/audit.ts';
 import type { Person } from '../login/person.ts';
 import type { Collector } from '../state/collector.ts';
 import type { Managed } from '../state/managed.ts';
+import { liveMasters } from '../state/masters.ts';
 import type { SharedReads } from '../state/shared-reads.ts';
 
 /** One request of a person who has passed the checks of the route. */
@@ -59,6 +60,11 @@ export function route<Input extends TObject, Answer extends TSchema | 'download'
   row: RouteRow<Input, Answer>,
 ): Route {
   return row;
+}
+
+/** The broker groups without a master that answers. Every operation leaves them out. */
+export function gapsOf({ collector, connection }: Call): readonly Gap[] {
+  return liveMasters(connection, collector.topology).gaps;
 }
 
 /** The names of the fields in a path. */

@@ -3,7 +3,7 @@ import { listDelayed, listTransactions } from '../../admin/mod.ts';
 import { isRetryTopic, reviveTopic } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
 import { name, oneOf, optional, strict } from '../api/shapes.ts';
-import { type Route, route } from './route.ts';
+import { gapsOf, type Route, route } from './route.ts';
 
 const ROWS_MAX = 200;
 /** A timer topic also holds all delivered timer messages, which may be many millions. */
@@ -18,13 +18,21 @@ export const waitingRoutes: readonly Route[] = [
     role: 'viewer',
     input: strict({ topic: optional(name), kind: optional(oneOf('messages', 'retries')) }),
     answer: answers.delayedList,
-    run: async ({ connection, person, reads }, { topic, kind }) => {
+    run: async (call, { topic, kind }) => {
+      const { connection, person, reads } = call;
+      const gaps = gapsOf(call);
       const accepts = (one: string): boolean =>
         (topic !== undefined || isRetryTopic(one) === (kind === 'retries')) &&
         // Brokers note there what POP consumers hold.
         !one.startsWith(reviveTopic('')) &&
         person.may('viewer', one);
-      const key = ['delayed', topic, kind, person.hasEverywhere('viewer') || person.grants];
+      const key = [
+        'delayed',
+        topic,
+        kind,
+        person.hasEverywhere('viewer') || person.grants,
+        gaps.length,
+      ];
       const { messages, isCut } = await reads.read(key, KEEP_MS, () =>
         listDelayed(connection, {
           topic,
@@ -33,7 +41,12 @@ export const waitingRoutes: readonly Route[] = [
           timerReadsMax: TIMER_READS_MAX,
         }),
       );
-      return { messages: messages.slice(0, ROWS_MAX), hasMore: messages.length > ROWS_MAX, isCut };
+      return {
+        messages: messages.slice(0, ROWS_MAX),
+        hasMore: messages.length > ROWS_MAX,
+        isCut,
+        gaps,
+      };
     },
   }),
   route({
@@ -43,14 +56,16 @@ export const waitingRoutes: readonly Route[] = [
     role: 'viewer',
     input: strict({ topic: optional(name), state: optional(oneOf('open', 'given up')) }),
     answer: answers.transactionList,
-    run: async ({ connection, person, reads }, { topic, state = 'open' }) => {
-      const all = await reads.read(['transactions', state], KEEP_MS, () =>
+    run: async (call, { topic, state = 'open' }) => {
+      const { connection, person, reads } = call;
+      const gaps = gapsOf(call);
+      const all = await reads.read(['transactions', state, gaps.length], KEEP_MS, () =>
         listTransactions(connection, state),
       );
       const wanted = all.filter(
         (one) => one.topic === (topic ?? one.topic) && person.may('viewer', one.topic),
       );
-      return { messages: wanted.slice(0, ROWS_MAX), hasMore: wanted.length > ROWS_MAX };
+      return { messages: wanted.slice(0, ROWS_MAX), hasMore: wanted.length > ROWS_MAX, gaps };
     },
   }),
 ];

@@ -156,19 +156,10 @@ export class Collector {
 
   #chartBrokers(): void {
     const { brokerGroups, timestamp } = this.#topology;
-    const rates = brokerGroups.map(({ brokerName, replicas }) => {
-      const master = replicas.find(({ isMaster }) => isMaster);
-      const figures = {
-        inPerSecond: master?.inPerSecond ?? null,
-        outPerSecond: sumOf(replicas.map(({ outPerSecond }) => outPerSecond)),
-      };
-      this.history.add(`brokerGroup/${brokerName}`, timestamp, figures);
-      return figures;
-    });
-    this.history.add('cluster/', timestamp, {
-      inPerSecond: sumOf(rates.map(({ inPerSecond }) => inPerSecond)),
-      outPerSecond: sumOf(rates.map(({ outPerSecond }) => outPerSecond)),
-    });
+    for (const group of brokerGroups) {
+      this.history.add(`brokerGroup/${group.brokerName}`, timestamp, ratesOf([group]));
+    }
+    this.history.add('cluster/', timestamp, this.#snapshot.rates ?? ratesOf(brokerGroups));
   }
 
   #chartTables(): void {
@@ -196,7 +187,9 @@ export class Collector {
 
   /** A reading stands for all steps since the one before, unless that is longer ago than planned. */
   #addReading(subject: string, figures: Figures): void {
-    const { timestamp } = this.#snapshot.tables;
+    const { gaps, timestamp } = this.#snapshot.tables;
+    // A part of the lag would look like a fall.
+    if (gaps.length > 0) return;
     const first = Math.max(this.#formerTimestamp, timestamp - 2 * this.#periods * TABLES_MS);
     for (let at = first + TABLES_MS; at < timestamp; at += TABLES_MS) {
       this.history.add(subject, at, figures);
@@ -210,6 +203,15 @@ function mastersOf({ brokerGroups }: Topology): string {
     replicas.filter(({ isMaster, error }) => isMaster && error === null),
   );
   return masters.map(({ address }) => address).join();
+}
+
+/** The rates that brokers tell of themselves. They include the brokers' own topics. */
+export function ratesOf(groups: Topology['brokerGroups']) {
+  const all = groups.flatMap(({ replicas }) => replicas);
+  return {
+    inPerSecond: sumOf(all.map(({ inPerSecond, isMaster }) => (isMaster ? inPerSecond : null))),
+    outPerSecond: sumOf(all.map(({ outPerSecond }) => outPerSecond)),
+  };
 }
 
 /** Null if no value is known. */

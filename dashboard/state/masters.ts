@@ -7,7 +7,7 @@ import {
   type Topology,
   withMasters,
 } from '../../admin/mod.ts';
-import { NetworkError, RemoteRefusal } from '../../client/mod.ts';
+import { type ClusterInfo, NetworkError, RemoteRefusal } from '../../client/mod.ts';
 
 export interface LiveMasters extends Masters {
   /** The broker groups without a master that answers. */
@@ -25,6 +25,27 @@ export function liveMasters(connection: Connection, { brokerGroups }: Topology):
     } else gaps.push({ brokerName, error: masters[0]?.error ?? 'it has no master' });
   }
   return { ...withMasters(connection, all), gaps };
+}
+
+/** A connection whose operations use the brokers of the latest reading, and ask no name server for them. */
+export function withKnownBrokers(connection: Connection, topologyOf: () => Topology): Connection {
+  const knownBrokers = (): ClusterInfo => {
+    const { brokerGroups } = topologyOf();
+    const brokers = brokerGroups.map(({ brokerName, cluster, replicas }) => {
+      // As in the routes, only a working master has the id 0.
+      const addresses = replicas.map(
+        ({ address, error, isMaster }, at) =>
+          [isMaster && error === null ? 0 : at + 1, address] as const,
+      );
+      return [brokerName, { brokerName, cluster, addresses: new Map(addresses) }] as const;
+    });
+    const clusters = Array.from(
+      Map.groupBy(brokerGroups, ({ cluster }) => cluster),
+      ([cluster, groups]) => [cluster, groups.map(({ brokerName }) => brokerName)] as const,
+    );
+    return { brokers: new Map(brokers), clusters: new Map(clusters) };
+  };
+  return { ...connection, knownBrokers };
 }
 
 /** Joins the answers of the masters that give one. */

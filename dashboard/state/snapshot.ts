@@ -39,6 +39,8 @@ export class Snapshot {
   readonly tables: Tables;
   readonly topics: Catalog<TopicRow, keyof typeof TOPIC_COLUMNS>;
   readonly groups: Catalog<GroupRow, keyof typeof GROUP_COLUMNS>;
+  /** Of the topics of applications. Undefined if brokers do not tell them, as Java's. */
+  readonly rates: { readonly inPerSecond: number; readonly outPerSecond: number } | undefined;
   /** The oldest comes first; the last is of this reading. */
   readonly #lags: readonly Lags[];
 
@@ -46,6 +48,7 @@ export class Snapshot {
     this.tables = tables;
     this.topics = new Catalog(tables.topics, TOPIC_COLUMNS);
     this.groups = new Catalog(tables.groups, GROUP_COLUMNS);
+    this.rates = findRates(tables);
     const earlier = before === undefined ? [] : before.#lags;
     // The lag jumps when a broker stops answering or answers again.
     const isComparable = gapsOf(tables) === (before && gapsOf(before.tables));
@@ -64,6 +67,17 @@ export class Snapshot {
     }
     return { ...row, lagPerSecond: null };
   }
+}
+
+function findRates({ gaps, topics }: Tables): Snapshot['rates'] {
+  const rates = { inPerSecond: 0, outPerSecond: 0 };
+  for (const { kind, inPerSecond, outPerSecond } of topics) {
+    if (kind !== 'normal') continue;
+    if (inPerSecond === null || outPerSecond === null) return undefined;
+    rates.inPerSecond += inPerSecond;
+    rates.outPerSecond += outPerSecond;
+  }
+  return gaps.length > 0 || topics.length === 0 ? undefined : rates;
 }
 
 function gapsOf({ gaps }: Tables): string {

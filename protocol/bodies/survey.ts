@@ -3,7 +3,10 @@
 import { type BodyOf, body, listOf, maybe, tableOf, text, whole } from '../codecs/body.ts';
 import { Failure } from '../failures/failures.ts';
 
-/** Rates are those of the last minute. Later versions may append items. */
+/**
+ * Rates are those of the last minute. Unread queues are write queues that are no read queues. Later
+ * versions may append items.
+ */
 export type TopicSummaryEntry = readonly [
   topic: string,
   queues: number,
@@ -11,6 +14,7 @@ export type TopicSummaryEntry = readonly [
   messages: number,
   inPerSecond: number,
   outPerSecond: number,
+  unreadQueues: number,
 ];
 
 /** Null stands for a figure that the broker does not know. Later versions may append items. */
@@ -48,7 +52,7 @@ function isListOf(list: unknown, isItem: (item: unknown) => boolean): boolean {
 }
 
 function isTopicEntry(entry: unknown): boolean {
-  return Array.isArray(entry) && entry.length >= 6 && isText(entry[0]);
+  return Array.isArray(entry) && entry.length >= 7 && isText(entry[0]);
 }
 
 function isGroupEntry(entry: unknown): boolean {

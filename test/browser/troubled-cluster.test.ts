@@ -220,6 +220,24 @@ test('of a binary body of 4 MiB the page gets only the start, and the download i
     expect(readFileSync(await download.path()).equals(body)).toBe(true);
   }));
 
+test('a double click confirms nothing, and a dialog does not follow to another page', () =>
+  viewing('/groups', async (viewer) => {
+    await viewer.click(viewer.link('archive'));
+    await viewer.click(viewer.button('Change'));
+    await viewer.page.getByLabel('May consume').uncheck();
+    // The second click comes as soon as the preview is there.
+    await viewer.page.evaluate(`new Promise((resolve) => {
+      const click = () => document.querySelector('dialog [type=submit]').click();
+      const look = () => (document.querySelector('.outcome') ? resolve(click()) : requestAnimationFrame(look));
+      click();
+      look();
+    })`);
+    await viewer.page.locator('dialog:has(.outcome) [type=submit]:enabled').waitFor();
+    expect(await viewer.text('dialog h2')).toBe('Change group archive');
+    await viewer.page.goBack();
+    await viewer.page.locator('dialog').waitFor({ state: 'detached' });
+  }));
+
 /** Each with what to click there, in any language. */
 const VIEWS = [
   '/',

@@ -5,10 +5,13 @@ import { program } from '../../cli/program.ts';
 import { Consumer, Producer, TransactionProducer } from '../../client/mod.ts';
 import { Api, type Json, serveDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
+import { sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { Wire } from '../processes/wire.ts';
 
 const [NAMES, BROKER] = ['127.0.152.1:9876', '127.0.152.2:10911'];
 const [DASHBOARD, MANAGED] = ['127.0.152.3:8082', '127.0.152.4:8082'];
+const SEND_MESSAGE = 310;
 const HOSTILE = `=cmd|' /C calc'!A0 "<b>$(reboot)</b>";@SUM(1)`;
 
 const api = new Api(DASHBOARD);
@@ -221,7 +224,9 @@ test('a group is found by its member, and the life of its message is told', asyn
     { topic: 'lived' },
   ]);
   const life = () => api.call('/messages/lived/broker-a/0/0/life');
-  await expect.poll(async () => (await life()).groups).toMatchObject([{ group: 'livers', state: 'consumed' }]);
+  await expect
+    .poll(async () => (await life()).groups)
+    .toMatchObject([{ group: 'livers', state: 'consumed' }]);
   expect((await api.call('/history?span=10m&group=livers')).series.lag).toContain(0);
 });
 
@@ -293,4 +298,84 @@ test.each([
   ['/topics/a/messages?cursor=nonsense', 'cursor must come from'],
 ])('%s is refused with its reason', async (path, reason) => {
   await expect(api.call(path)).rejects.toThrow(reason);
+});
+
+test('a preview that is out of date does nothing, and the end of a queue is looked up again', async () => {
+  await createTopic('drifting');
+  await act('create-group', { group: 'drifters' });
+  const skip = { group: 'drifters', topic: 'drifting', to: 'last' };
+  const [deletion, reset] = [
+    await api.call('/actions/delete-topic', { topic: 'drifting' }),
+    await api.call('/actions/reset-offsets', skip),
+  ];
+  await send('drifting', ['a', 'b']);
+  expect(await api.call(`/jobs/${deletion.id}`, {})).toMatchObject({
+    error: expect.stringContaining('out of date'),
+  });
+  await act('reset-offsets', skip);
+  await expect.poll(() => api.call(`/jobs/${reset.id}`, {})).toMatchObject({ state: 'done' });
+  expect(await api.call('/groups/drifters')).toMatchObject({
+    lag: 0,
+    queues: [{ consumerOffset: 2 }],
+  });
+});
+
+test('a body that cannot be decompressed hides no message, and neither does a queue that cannot be read', async () => {
+  const { preview } = await act('create-topic', {
+    topic: 'damaged',
+    readQueues: 1,
+    writeQueues: 2,
+  });
+  expect(preview.notes).toContainEqual(expect.objectContaining({ kind: 'queuesNotRead' }));
+  using wire = await Wire.connect(BROKER);
+  for (const queueId of [0, 1]) {
+    const fields = { ...sendFields('damaged', queueId, 2), f: '1' };
+    await wire.success({ code: SEND_MESSAGE, fields, body: Buffer.from('not zlib') });
+  }
+  expect(await api.call('/topics/damaged/messages')).toMatchObject({
+    messages: [{ preview: { text: 'not zlib' } }],
+    refusals: [expect.any(String)],
+  });
+  expect((await api.call('/messages/damaged/broker-a/0/0')).bodyError).toBeTypeOf('string');
+  expect((await api.call('/overview')).findings).toContainEqual(
+    expect.objectContaining({ kind: 'queuesNotRead' }),
+  );
+});
+
+test('a FIFO message carries its message group', async () => {
+  await createTopic('grouped');
+  await act('send-message', { topic: 'grouped', body: 'b', messageGroup: 'order-7', queueId: 0 });
+  const { properties } = await api.call('/messages/grouped/broker-a/0/0');
+  expect(properties).toContainEqual({ key: '__SHARDINGKEY', value: 'order-7' });
+});
+
+test('after a broker has left the routes, every view and every preview names it', async () => {
+  const place = { address: '127.0.152.5:10911', folder: `${folder}/second`, nameServer: NAMES };
+  await using second = await startBroker({ ...place, options: { brokerName: 'broker-b' } });
+  await expect
+    .poll(async () => (await api.call('/overview')).brokerGroups)
+    .toMatchObject([{}, { replicas: [{ error: null }] }]);
+  await createTopic('spread');
+  await act('create-group', { group: 'spreaders' });
+  await second.process.stop();
+  const gaps = [{ brokerName: 'broker-b' }];
+  const views = [
+    '/groups',
+    '/groups/spreaders',
+    '/groups/spreaders/dead-letters',
+    '/topics/spread',
+    '/topics/spread/messages',
+    '/delayed',
+    '/transactions',
+    '/users',
+    '/producers',
+  ];
+  for (const view of views)
+    await expect.poll(() => api.call(view), { message: view }).toMatchObject({ gaps });
+  const { preview, job } = await act('update-group', { group: 'spreaders', consume: false });
+  const missed = [{ kind: 'brokersMissed', facts: { brokers: 'broker-b' } }];
+  expect([preview.notes, job.notes]).toMatchObject([missed, missed]);
+  await expect(api.call('/topics/spread/export?format=csv')).rejects.toThrow(
+    'Cannot export from broker-b',
+  );
 });

@@ -142,7 +142,7 @@ function packagesImportedBy(path: string, seen: Set<string>): string[] {
 
 test('the dependencies of the workspace are exactly the libraries that shipped code imports', () => {
   const seen = new Set<string>();
-  const imported = ['cli/main.ts', 'client/mod.ts'].flatMap((path) =>
+  const imported = ['cli/main.ts', 'client/mod.ts', 'dashboard/web/main.tsx'].flatMap((path) =>
     packagesImportedBy(path, seen),
   );
   const bundled = Object.keys(manifestIn('libraries').dependencies ?? {});

@@ -28,6 +28,7 @@ export const sendCommand = command({
       assignment,
     ),
     queue: option('--queue <queue>', 'this one, such as broker-a:3', queueArgument),
+    messageGroup: word('--message-group <group>', 'for a FIFO topic; give its queue with --queue'),
     delay: option('--delay <seconds>', 'consumers see it so much later', delayArgument),
     at: {
       ...option('--at <time>', 'consumers see it at this time', timeArgument),
@@ -45,6 +46,7 @@ export const sendCommand = command({
       ...(options.tag !== undefined && { tags: options.tag }),
       ...(options.key !== undefined && { keys: options.key }),
       ...(options.property !== undefined && { properties: options.property }),
+      messageGroup: options.messageGroup,
       delayMs: options.delay,
       deliverAt: options.at,
     };

@@ -123,6 +123,9 @@ export const overview = object({
   brokerGroups: list(brokerGroup),
   events: list(replicaEvent),
   gaps,
+  /** Of the topics of applications, if the brokers tell that; otherwise of all topics. */
+  inPerSecond: figure,
+  outPerSecond: figure,
   topicCount: number,
   groupCount: number,
   groupsBehind: list(groupRow),
@@ -150,6 +153,7 @@ export const searchHits = object({
 export const settings = object({ settings: list(object({ key: text, value: text })) });
 
 export const users = object({
+  gaps,
   users: list(
     object({ user: text, type: text, status: text, brokers: list(text), isManaged: flag }),
   ),

@@ -25,6 +25,8 @@ const scanFields = {
   hasMore: flag,
   /** How many messages were read to find these. */
   scanned: number,
+  /** Why brokers have refused to read some of the queues. */
+  refusals: list(text),
   /** The newest message of the topic was stored then. A tail asks from there on. */
   newestTimestamp: number,
   gaps,
@@ -55,6 +57,8 @@ export const message = object({
   bornHost: text,
   storeHost: text,
   reconsumeTimes: number,
+  /** Why the body cannot be decompressed. It is then shown as it is stored. */
+  bodyError: orNull(text),
   properties: list(object({ key: text, value: text })),
   body: orNull(
     object({
@@ -98,11 +102,13 @@ export const delayedList = object({
   /** Not all timer messages were read. */
   isCut: flag,
   hasMore: flag,
+  gaps,
 });
 
 export const transactionList = object({
   messages: list(object({ ...waitingFields, producerGroup: text, checks: number })),
   hasMore: flag,
+  gaps,
 });
 
 export const change = object({

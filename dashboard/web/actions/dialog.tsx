@@ -23,6 +23,8 @@ export interface ActionForm {
   readonly next?: (input: Input) => string;
 }
 
+const READING_MS = 700;
+
 const opened = new Store<{ readonly form: ActionForm; readonly key: number } | undefined>(
   undefined,
 );
@@ -58,6 +60,10 @@ function Dialog({ form }: { readonly form: ActionForm }) {
   useLayoutEffect(() => {
     element.current?.showModal();
     if (fields.length === 0) ask();
+    // It belongs to the view that it was opened in.
+    const leave = (): void => opened.set(undefined);
+    addEventListener('hashchange', leave);
+    return () => removeEventListener('hashchange', leave);
   }, []);
   useLayoutEffect(
     () => element.current?.querySelector<HTMLElement>('.outcome')?.focus(),
@@ -76,7 +82,9 @@ function Dialog({ form }: { readonly form: ActionForm }) {
   return (
     <dialog ref={element} aria-labelledby="dialog-title" onClose={onClose}>
       <form onSubmit={submit}>
-        <h2 id="dialog-title">{title}</h2>
+        <h2 id="dialog-title">
+          {title} <span class="muted">{subjectOf(form)}</span>
+        </h2>
         <div class="dialog-body">
           {preview === undefined && fields.length > 0 && (
             <div class="fields">
@@ -102,6 +110,12 @@ function Dialog({ form }: { readonly form: ActionForm }) {
       </form>
     </dialog>
   );
+}
+
+/** The name of what the action is about, unless the person enters it. */
+function subjectOf({ inputOf: fixedOf }: ActionForm): string {
+  const { group, topic, user, brokerName } = fixedOf({});
+  return [group, topic, user, brokerName].find((name) => typeof name === 'string') ?? '';
 }
 
 interface Step {
@@ -236,13 +250,23 @@ interface FormButtonsProps {
 }
 
 function FormButtons({ preview, title, isBusy, close, back }: FormButtonsProps) {
+  // The second click of a double click on Preview must not confirm.
+  const [read, setRead] = useState<Preview>();
+  useEffect(() => {
+    const timer = setTimeout(() => setRead(preview), READING_MS);
+    return () => clearTimeout(timer);
+  }, [preview]);
   const isDangerous = preview?.notes.some(({ severity }) => severity === 'critical');
   return (
     <>
       {preview && back && <Button onClick={back}>{t('Back')}</Button>}
       <Button onClick={close}>{t('Cancel')}</Button>
       {preview?.id !== null && (
-        <button type="submit" class={isDangerous ? 'primary danger' : 'primary'} disabled={isBusy}>
+        <button
+          type="submit"
+          class={isDangerous ? 'primary danger' : 'primary'}
+          disabled={isBusy || (preview !== undefined && read !== preview)}
+        >
           {preview ? title : t('Preview')}
         </button>
       )}

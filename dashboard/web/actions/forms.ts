@@ -140,6 +140,7 @@ export function sendMessage(topic: string, { queues }: Topic): ActionForm {
         hint: t('One name=value in each line'),
       },
       { name: 'queue', label: t('Queue'), type: [['', t('Any')], ...places] },
+      { name: 'messageGroup', label: t('Message group (FIFO)'), type: 'text' },
       { name: 'deliverAt', label: t('Deliver at'), type: 'time' },
     ],
     inputOf: ({ queue, properties, ...rest }) => {

@@ -6,7 +6,7 @@ import type { AuditRecords, Users } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
 import { TextFilter } from '../parts/filters.tsx';
 import { Badge, Card, Links, PageHeader, Time } from '../parts/layout.tsx';
-import { Loaded } from '../parts/states.tsx';
+import { Loaded, Partial } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
@@ -32,8 +32,9 @@ export function UsersPage() {
         {reading.data && mayChange('admin') && <ActionButton form={createUser()} kind="primary" />}
       </PageHeader>
       <Loaded reading={reading}>
-        {({ users, rules }) => (
+        {({ users, rules, gaps }) => (
           <>
+            <Partial gaps={gaps} />
             <Card title={t('Users')}>
               <Table
                 label={t('Users')}

@@ -5,7 +5,7 @@ import { formOf, resendAll } from '../actions/forms.ts';
 import type { DeadLetterList } from '../answers.ts';
 import { mayChange } from '../api.ts';
 import { Badge, Card, Link } from '../parts/layout.tsx';
-import { Loaded } from '../parts/states.tsx';
+import { emptyText, Loaded } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { showCount, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
@@ -58,14 +58,14 @@ export function DeadLetters({ group }: { readonly group: string }) {
         </div>
       )}
       <Loaded reading={scan}>
-        {() => (
+        {({ gaps }) => (
           <Table
             label={t('Dead letters')}
             columns={columns}
             rows={letters}
             rowsAtFirst={Infinity}
             keyOf={keyOfMessage}
-            empty={[t('The group has no dead letters')]}
+            empty={emptyText(gaps, t('The group has no dead letters'))}
           />
         )}
       </Loaded>

@@ -49,8 +49,7 @@ function Contents({ name, group }: { readonly name: string; readonly group: Grou
   const { gaps, lag, members, row } = group;
   const counted = (label: string, count: number | null | undefined) =>
     count ? `${label} (${showCount(count)})` : label;
-  const isKnown =
-    group.messageModel !== 'BROADCASTING' && (gaps.length === 0 || group.queues.length > 0);
+  const isKnown = group.messageModel !== 'BROADCASTING' && (gaps.length === 0 || lag > 0);
   return (
     <>
       <Partial gaps={gaps} />

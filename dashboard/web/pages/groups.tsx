@@ -5,6 +5,7 @@ import { createGroup } from '../actions/forms.ts';
 import { addressOf, linkTo, useView } from '../address.ts';
 import type { GroupRow, Page } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
+import { overview } from '../live.ts';
 import { Segments, TextFilter } from '../parts/filters.tsx';
 import { Badge, Card, Link, Links, PageHeader } from '../parts/layout.tsx';
 import { JavaHint, Loaded, Partial } from '../parts/states.tsx';
@@ -67,6 +68,8 @@ function Members({ row: { isEnabled, lag, members } }: { readonly row: GroupRow 
 }
 
 export function Trend({ row: { lag, lagMs, lagPerSecond } }: { readonly row: GroupRow }) {
+  // The rest of its lag may be on a silent broker.
+  if (overview.value?.gaps.length) return <>{UNKNOWN}</>;
   if (lag === 0 || (lagMs !== null && lagMs < CURRENT_MS)) {
     return <Badge tone="ok">{t('Up to date')}</Badge>;
   }

@@ -6,7 +6,7 @@ import type { MessageList, Topic } from '../answers.ts';
 import { call, may, type Problem, type Reading } from '../api.ts';
 import { type Field, Fields, initialValues, inputOf } from '../parts/form.tsx';
 import { Card } from '../parts/layout.tsx';
-import { Loaded } from '../parts/states.tsx';
+import { emptyText, Loaded, Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { t } from '../texts/language.ts';
 import { keyOfMessage, messageColumns, ScanFooter, useScan } from './message-table.tsx';
@@ -168,15 +168,28 @@ function Messages({
 }) {
   return (
     <Loaded reading={reading}>
-      {({ messages }) => (
-        <Table
-          label={t('Messages')}
-          columns={Object.values(messageColumns())}
-          rows={messages}
-          rowsAtFirst={Infinity}
-          keyOf={keyOfMessage}
-          empty={[empty]}
-        />
+      {({ messages, gaps, refusals }) => (
+        <>
+          {refusals.length > 0 && (
+            <Notice
+              tone="warning"
+              kind="refused"
+              title={t(
+                'Some queues cannot be read. Check the read queues and the permission of the topic.',
+              )}
+            >
+              <p>{refusals[0]}</p>
+            </Notice>
+          )}
+          <Table
+            label={t('Messages')}
+            columns={Object.values(messageColumns())}
+            rows={messages}
+            rowsAtFirst={Infinity}
+            keyOf={keyOfMessage}
+            empty={refusals.length > 0 ? [t('Not known')] : emptyText(gaps, empty)}
+          />
+        </>
       )}
     </Loaded>
   );

@@ -31,7 +31,7 @@ const STEPS: Looks = {
 };
 
 const STATES: Looks = {
-  consumed: ['ok', 'Finished'],
+  consumed: ['ok', 'Passed'],
   'not yet': ['warning', 'Waiting'],
   'filtered out': ['plain', 'Filtered out'],
   'to be tried again': ['warning', 'Waits for a retry'],

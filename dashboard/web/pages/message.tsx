@@ -5,7 +5,7 @@ import { addressOf, changeQuery, useView } from '../address.ts';
 import type { Message } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
 import { Badge, Card, Code, Definitions, Link, PageHeader, Time } from '../parts/layout.tsx';
-import { Empty, Loaded } from '../parts/states.tsx';
+import { Empty, Loaded, Notice } from '../parts/states.tsx';
 import { showBytes, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { MessageLife } from './message-life.tsx';
@@ -84,7 +84,7 @@ function Details({ message }: { readonly message: Message }) {
 }
 
 function Body({
-  message: { body, bodyBytes },
+  message: { body, bodyBytes, bodyError },
   download,
 }: {
   readonly message: Message;
@@ -117,6 +117,17 @@ function Body({
   );
   return (
     <Card title={title} tools={tools}>
+      {bodyError !== null && (
+        <Notice
+          tone="critical"
+          kind="undecodable"
+          title={t(
+            'The body is marked as compressed, but cannot be decompressed. It is shown as it is stored.',
+          )}
+        >
+          <p>{bodyError}</p>
+        </Notice>
+      )}
       <div class={`body ${body.format}`}>
         <Code text={body.text} label={t('Body')} />
       </div>

@@ -2,7 +2,7 @@
 import { useState } from 'preact/hooks';
 import { linkTo } from '../address.ts';
 import type { Finding, Overview } from '../answers.ts';
-import { overview } from '../live.ts';
+import { isOffline, overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
 import { Card, Figures, Link, PageHeader } from '../parts/layout.tsx';
 import { Loading, Notice } from '../parts/states.tsx';
@@ -11,7 +11,7 @@ import { useStore } from '../store.ts';
 import { sentencesOf, showCount, showRate } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { groupColumns } from './groups.tsx';
-import { ReplicaBadges, ratesOf } from './replicas.tsx';
+import { ReplicaBadges } from './replicas.tsx';
 
 const FINDINGS_AT_FIRST = 4;
 
@@ -32,22 +32,27 @@ function Contents({ data }: { readonly data: Overview }) {
   const { name, members, lag, lagMs, trend } = groupColumns();
   // A server that was just found has no finding yet, and no answer either.
   const isWell =
+    !useStore(isOffline) &&
     findings.every(({ severity }) => severity === 'info') &&
     [...replicas, ...data.nameServers, ...data.controllers].every(({ error }) => error === null);
-  const rates = ratesOf(brokerGroups);
   const counted = (count: number) => showCount(answering === 0 ? null : count);
   return (
     <>
       {isWell && (
         <Notice tone="ok" kind="well" title={t('All is well')}>
-          <p>{t('Every server answers, and no consumer group is far behind.')}</p>
+          <p>
+            {t(
+              'All brokers that the dashboard knows answer ({count}), and no consumer group is far behind. Proxies are not checked.',
+              { count: showCount(answering) },
+            )}
+          </p>
         </Notice>
       )}
       <Findings findings={findings} />
       <Figures
         pairs={[
-          [t('Produced'), showRate(rates.inPerSecond)],
-          [t('Delivered'), showRate(rates.outPerSecond)],
+          [t('Produced'), showRate(data.inPerSecond)],
+          [t('Delivered'), showRate(data.outPerSecond)],
           [t('Brokers that answer'), `${answering} / ${replicas.length}`],
           [t('Topics'), counted(data.topicCount)],
           [t('Consumer groups'), counted(data.groupCount)],
@@ -62,7 +67,9 @@ function Contents({ data }: { readonly data: Overview }) {
           columns={[name, members, lag, lagMs, trend]}
           rows={groupsBehind}
           keyOf={({ group }) => group}
-          empty={[answering === 0 ? t('Not known') : t('No group is behind')]}
+          empty={[
+            answering === 0 || data.gaps.length > 0 ? t('Not known') : t('No group is behind'),
+          ]}
         />
       </Card>
       <Charts hasLag />

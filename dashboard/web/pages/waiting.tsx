@@ -6,7 +6,7 @@ import type { DelayedList, TransactionList } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
 import { Segments } from '../parts/filters.tsx';
 import { Card, Link, PageHeader, Time } from '../parts/layout.tsx';
-import { Loaded, Notice } from '../parts/states.tsx';
+import { emptyText, Loaded, Notice, Partial } from '../parts/states.tsx';
 import { type Column, Table } from '../parts/table.tsx';
 import { showCount, showDuration } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
@@ -95,8 +95,9 @@ function Delayed({ topic }: Selection) {
       }
     >
       <Loaded reading={reading}>
-        {({ messages, hasMore, isCut }) => (
+        {({ messages, hasMore, isCut, gaps }) => (
           <>
+            <Partial gaps={gaps} />
             {isCut && (
               <Notice
                 tone="warning"
@@ -117,7 +118,7 @@ function Delayed({ topic }: Selection) {
               rows={messages}
               rowsAtFirst={15}
               keyOf={({ offsetMessageId }) => offsetMessageId}
-              empty={[t('No message waits for its time')]}
+              empty={emptyText(gaps, t('No message waits for its time'))}
               columns={[
                 ...commonColumns(),
                 { title: t('Due'), cell: (one) => <Time timestamp={one.dueTimestamp} /> },
@@ -166,14 +167,15 @@ function Transactions({ topic }: Selection) {
       tools={<Segments field="state" label={t('State')} options={states} />}
     >
       <Loaded reading={reading}>
-        {({ messages, hasMore }) => (
+        {({ messages, hasMore, gaps }) => (
           <>
+            <Partial gaps={gaps} />
             <Table
               label={t('Transactions')}
               rows={messages}
               rowsAtFirst={15}
               keyOf={({ offsetMessageId }) => offsetMessageId}
-              empty={[t('No such transaction')]}
+              empty={emptyText(gaps, t('No such transaction'))}
               columns={[
                 ...commonColumns(),
                 { title: t('Producer group'), cell: (one) => one.producerGroup },

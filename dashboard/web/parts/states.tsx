@@ -75,6 +75,11 @@ export function Partial({ gaps }: { readonly gaps: Gaps }) {
   );
 }
 
+/** What a list says when it is empty. With a silent broker, that is not known. */
+export function emptyText(gaps: Gaps, title: string): [string] {
+  return [gaps.length === 0 ? title : t('None on the brokers that answer')];
+}
+
 export function Empty({
   title,
   hint,

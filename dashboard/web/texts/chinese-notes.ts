@@ -1,6 +1,14 @@
 /** The sentences of previews and results in Simplified Chinese: summary and advice by kind. */
 export const CHINESE_NOTES = {
-  managed: ['此项由 Operator 通过 {object} 管理，修改会被还原。', '请改为修改资源清单。'],
+  managed: ['此项由 {object} 的资源清单定义，修改会被还原。', '请改为修改资源清单。'],
+  brokersMissed: [
+    '此操作不会作用于 {brokers}：那里没有主节点响应。其上的一切保持不变，也未计入此处。',
+    '请在 Broker 恢复后再执行一次。',
+  ],
+  queuesNotRead: [
+    '该主题将有 {write} 个写队列，却只有 {read} 个读队列，部分消息将无法被消费。',
+    '请让读队列数不少于写队列数。',
+  ],
   onBrokers: ['将应用到 {brokers}。', ''],
   topicDeleted: ['将从 {brokers} 删除该主题及其 {messages} 条消息。', '此操作无法撤销。'],
   topicInUse: ['以下消费者组订阅了该主题：{groups}。', ''],

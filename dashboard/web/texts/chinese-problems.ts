@@ -76,6 +76,10 @@ export const CHINESE_PROBLEMS = {
     '无法读取 {brokerName} 的主题和消费者组：{error}',
     '堆积量和速率不完整。请检查 Broker 的负载和用户权限。',
   ],
+  queuesNotRead: [
+    '主题 {topic} 的写队列多于读队列，有 {queues} 个队列无法读取。',
+    '其中的消息不会被消费，也不计入堆积。请增加该主题的读队列数。',
+  ],
   groupDisabled: [
     '消费者组 {group} 已被禁用，无法获取消息。',
     '请启用该组；如已不再使用，请删除。',

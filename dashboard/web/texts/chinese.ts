@@ -121,8 +121,14 @@ export const CHINESE = {
   Epoch: 'Epoch',
   'Epoch {epoch}': 'Epoch {epoch}',
   Event: '事件',
-  'Every server answers, and no consumer group is far behind.':
-    '所有服务器均有响应，没有严重堆积的消费者组。',
+  'All brokers that the dashboard knows answer ({count}), and no consumer group is far behind. Proxies are not checked.':
+    '控制台已知的 {count} 个 Broker 均有响应，没有严重堆积的消费者组。未检查 Proxy。',
+  'None on the brokers that answer': '有响应的 Broker 上没有',
+  'Some queues cannot be read. Check the read queues and the permission of the topic.':
+    '部分队列无法读取。请检查该主题的读队列数和权限。',
+  'The body is marked as compressed, but cannot be decompressed. It is shown as it is stored.':
+    '消息体标记为已压缩，但无法解压。以下按存储的原样显示。',
+  'Message group (FIFO)': '消息组（顺序消息）',
   'Export CSV': '导出 CSV',
   'Export JSON': '导出 JSON',
   Failed: '失败',
@@ -134,7 +140,7 @@ export const CHINESE = {
   'Find a message': '消息查询',
   Findings: '诊断结果',
   Fine: '正常',
-  Finished: '已消费',
+  Passed: '已越过',
   'First offset': '最小位点',
   'Fixed master': '固定主从',
   'Force election': '强制选主',

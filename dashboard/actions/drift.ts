@@ -1,0 +1,33 @@
+/**
+ * Compares a preview with the plan at its confirmation. On a busy cluster the counts always differ
+ * a little, so only a new warning or a much larger count stops the action.
+ */
+import type { Finding } from '../../admin/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+import type { Plan } from './action.ts';
+
+/** A count that was not zero may double, and grow by this. */
+const GROWTH_MAX = 100;
+
+export function requireAsPreviewed(previewed: Plan, now: Plan): void {
+  if (now.managed?.object !== undefined) {
+    throw new ApiError('Managed', 'Nothing was changed: the operator manages this by now');
+  }
+  const news = now.notes?.find(
+    (note) => note.severity !== 'info' && !previewed.notes?.some((old) => covers(old, note)),
+  );
+  if (news === undefined) return;
+  const message = `Nothing was changed, because the preview is out of date. Now: ${news.summary}`;
+  throw new ApiError('PreviewExpired', message);
+}
+
+function covers(old: Finding, note: Finding): boolean {
+  return (
+    old.kind === note.kind &&
+    Object.entries(note.facts).every(([name, value]) => {
+      const before = old.facts[name];
+      if (typeof value === 'string' || typeof before !== 'number') return value === before;
+      return value <= (before === 0 ? 0 : 2 * before + GROWTH_MAX);
+    })
+  );
+}

@@ -115,7 +115,7 @@ function findNext({ offsets }: PopParts, queue: GroupQueue): number | undefined 
 }
 
 function findCheckpoint({ checkpoints }: GroupQueue, offset: number): Checkpoint | undefined {
-  return checkpoints.values().find((it) => offsetsIn(it.offsets, ~it.acked).includes(offset));
+  return [...checkpoints.values()].find((it) => offsetsIn(it.offsets, ~it.acked).includes(offset));
 }
 
 /** A copy in a retry topic counts its retries. One that cannot be read had at least one. */

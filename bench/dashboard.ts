@@ -234,9 +234,13 @@ async function measureFailover(browser: Browser): Promise<void> {
     const { pods } = JSON.parse(await run('status', '-o', 'json')) as { pods: PodStatus[] };
     const address = await viewer.page.evaluate<string>(master);
     const shown = timeInPage(viewer, '', `![undefined, "${address}"].includes(${master})`);
-    process.kill(pods.find((pod) => pod.address === address)?.pid as number, 'SIGKILL');
+    const { name, pid } = pods.find((pod) => pod.address === address) as PodStatus;
+    process.kill(pid as number, 'SIGKILL');
     times.push(await shown);
-    await pause(3000 + 170 * kill);
+    // Otherwise each restart would wait twice as long as the one before.
+    await run('stop', name);
+    await run('start', name);
+    await pause(2000 + 170 * kill);
   }
   report('From kill -9 of the master to the new master on the screen', times);
 }

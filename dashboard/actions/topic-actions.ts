@@ -95,8 +95,9 @@ export const topicActions = {
     role: 'operator',
     input: strict({ topic: name, cluster: optional(name) }),
     plan: async ({ collector, connection, managed, person }, { topic, cluster }) => {
-      if (isSystemTopic(topic))
+      if (isSystemTopic(topic)) {
         throw new ApiError('Conflict', `Topic "${topic}" belongs to the brokers`);
+      }
       const preview = await admin.previewTopicDeletion(connection, topic, { cluster });
       const { brokerNames } = preview;
       const messages = (await admin.describeQueues(connection, topic))

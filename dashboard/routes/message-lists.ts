@@ -76,8 +76,9 @@ export async function readAll(
 ): Promise<AsyncIterable<ReceivedMessage>> {
   const { masters, selection, gaps } = await select(call, topic, input);
   const [gap] = gaps;
-  if (gap !== undefined)
+  if (gap !== undefined) {
     throw new ApiError('Unreachable', `Cannot export from ${gap.brokerName}: ${gap.error}`);
+  }
   return readAllMessages(masters, selection);
 }
 

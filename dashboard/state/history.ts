@@ -6,7 +6,7 @@
  * is dropped.
  */
 
-export const SPANS = {
+const SPANS = {
   '10m': { stepMs: 5000, steps: 120 },
   '1h': { stepMs: 60_000, steps: 60 },
   '1d': { stepMs: 60_000, steps: 1440 },

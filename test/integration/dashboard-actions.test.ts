@@ -370,8 +370,9 @@ test('after a broker has left the routes, every view and every preview names it'
     '/users',
     '/producers',
   ];
-  for (const view of views)
+  for (const view of views) {
     await expect.poll(() => api.call(view), { message: view }).toMatchObject({ gaps });
+  }
   const { preview, job } = await act('update-group', { group: 'spreaders', consume: false });
   const missed = [{ kind: 'brokersMissed', facts: { brokers: 'broker-b' } }];
   expect([preview.notes, job.notes]).toMatchObject([missed, missed]);

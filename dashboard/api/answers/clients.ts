@@ -31,7 +31,7 @@ export const topic = object({
   gaps,
 });
 
-export const member = object({
+const member = object({
   clientId: text,
   address: text,
   language: text,

@@ -71,7 +71,7 @@ export const message = object({
   ),
 });
 
-export const lifeStep = object({
+const lifeStep = object({
   kind: text,
   timestamp: figure,
   group: orNull(text),

@@ -50,7 +50,7 @@ function clusterFields(): Field[] {
     : [];
 }
 
-export function permissionOptions(): Options {
+function permissionOptions(): Options {
   return [
     ['rw', t('Read and write')],
     ['r', t('Read only')],

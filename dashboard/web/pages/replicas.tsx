@@ -8,7 +8,7 @@ import { Table } from '../parts/table.tsx';
 import { showBytes, showCount, showRate, showRatio, UNKNOWN } from '../texts/format.ts';
 import { type Text, t } from '../texts/language.ts';
 
-export function roleOf({ error, isMaster, isInSync, state }: Replica): readonly [Tone, Text] {
+function roleOf({ error, isMaster, isInSync, state }: Replica): readonly [Tone, Text] {
   if (error !== null) return ['critical', 'No answer'];
   if (isMaster) {
     return state === 'read only' ? ['warning', 'Master, read only'] : ['info', 'Master'];
@@ -17,13 +17,7 @@ export function roleOf({ error, isMaster, isInSync, state }: Replica): readonly 
   return isInSync ? ['ok', 'In sync'] : ['warning', 'Not in sync'];
 }
 
-export function RoleBadge({
-  replica,
-  hasId,
-}: {
-  readonly replica: Replica;
-  readonly hasId?: boolean;
-}) {
+function RoleBadge({ replica, hasId }: { readonly replica: Replica; readonly hasId?: boolean }) {
   const [tone, role] = roleOf(replica);
   return <Badge tone={tone}>{hasId ? `${replica.id} · ${t(role)}` : t(role)}</Badge>;
 }

@@ -6,7 +6,7 @@ import { showCount } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { Empty } from './states.tsx';
 
-export const PAGE_ROWS = 50;
+const PAGE_ROWS = 50;
 
 export interface Column<Row> {
   readonly title: string;

@@ -20,6 +20,7 @@ export {
   type ClusterSelection,
   requireBrokers,
   requireMasters,
+  requireMastersOfOneCluster,
 } from './brokers/selection.ts';
 export {
   type BrokerSettings,

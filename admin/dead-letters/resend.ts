@@ -38,7 +38,7 @@ export interface DeadLetterFilter {
 export interface ResendPreview {
   /** An upper bound: it includes letters of other topics and letters that were resent before. */
   readonly countMax: number;
-  /** The letters that were selected by id. */
+  /** The letters that were selected by id, without their bodies: a preview may be kept for long. */
   readonly letters: readonly ReceivedMessage[];
   /** The letters that were selected by a filter. They are read during the resend. */
   readonly ranges: readonly QueueRange[];
@@ -87,7 +87,13 @@ export async function previewResend(
   const masters = await lookUpMasters(connection);
   const queues = await requireDeadLetterQueues(masters, group);
   if ('ids' in selection) {
-    const letters = await requireByIds(connection, group, selection.ids);
+    const byId = new Map<string, ReceivedMessage>();
+    for (const id of selection.ids) {
+      for (const letter of await requireByIds(connection, group, [id])) {
+        byId.set(letter.offsetMessageId, { ...letter, body: Buffer.alloc(0) });
+      }
+    }
+    const letters = [...byId.values()];
     return {
       countMax: letters.length,
       letters,
@@ -132,7 +138,10 @@ export async function* applyResend(
 }
 
 async function* readLetters(masters: Masters, { letters, ranges }: ResendPreview) {
-  yield* letters;
+  for (const letter of letters) {
+    const range = { from: letter.queueOffset, to: letter.queueOffset + 1 };
+    yield* masters.inspector.messages(masters.addressOf(letter), letter, range);
+  }
   for (const { queue, ...range } of ranges) {
     yield* masters.inspector.messages(masters.addressOf(queue), queue, range);
   }

@@ -38,6 +38,13 @@ export const problemTexts = {
     summary: 'Broker group {brokerName} refuses messages: {inSync} in sync, {needed} needed.',
     advice: 'Bring back a replica. Do not restart the master meanwhile.',
   },
+  sendsMayStall: {
+    severity: 'critical',
+    summary:
+      'Sends to {brokerName} may fail: replica {address} is silent, and without controllers the master cannot stop waiting for it.',
+    advice:
+      'Bring back the replica, or a majority of the controllers. Do not restart the master meanwhile.',
+  },
   diskFull: {
     severity: 'critical',
     summary: 'The disk of {brokerName} at {address} is {usedRatio} full: too full for sends.',

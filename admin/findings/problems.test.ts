@@ -95,6 +95,16 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   ],
   [{ master: SILENT, tables: { gaps: [{ brokerName: 'a', error: 'refused' }] } }, 'brokerDown'],
   [{ master: { isMaster: false, state: 'replica' } }, 'noMaster'],
+  [
+    {
+      replica: SILENT,
+      brokerGroup: { mode: 'controller' },
+      topology: { controllers: [{ ...server(null), isLeader: false }] },
+    },
+    'noControllerLeader',
+    'sendsMayStall',
+    'replicaDown',
+  ],
   [{ replica: SILENT, brokerGroup: { inSyncMin: 2 } }, 'tooFewInSync', 'replicaDown'],
   [{ replica: { isInSync: false } }, 'replicaOutOfSync'],
   [{ replica: { behindBytes: 65 * 2 ** 20 } }, 'replicaBehind'],

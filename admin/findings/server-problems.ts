@@ -33,6 +33,7 @@ export function findServerProblems(
     return [
       ...masterProblems(group, gaps).filter(([kind]) => hasRoutes || kind !== 'masterNotInRoutes'),
       ...group.replicas.flatMap((replica) => replicaProblems(group, replica)),
+      ...stallProblems(topology, group),
       ...group.replicas.flatMap(diskProblems),
       ...electionProblems(topology, brokerName),
     ].map(([kind, facts]) => findingOf(problemTexts, kind, subject, { brokerName, ...facts }));
@@ -89,6 +90,14 @@ function masterProblems(group: BrokerGroup, gaps: readonly Gap[]): Problem[] {
   const gap = gaps.find((it) => it.brokerName === brokerName);
   if (gap !== undefined) problems.push(['figuresMissing', { error: gap.error }]);
   return problems;
+}
+
+/** A master waits for a replica until the controllers have taken it out of the SyncStateSet. */
+function stallProblems({ controllers }: Topology, group: BrokerGroup): Problem[] {
+  const isLed = controllers.some(({ isLeader }) => isLeader) || isAwaited(controllers);
+  if (group.mode !== 'controller' || isLed || findWorkingMaster(group) === undefined) return [];
+  const [silent] = silentOf(group.replicas);
+  return silent === undefined ? [] : [['sendsMayStall', { address: silent.address }]];
 }
 
 function replicaProblems(group: BrokerGroup, replica: Replica): Problem[] {

@@ -1,8 +1,8 @@
 /** Creates, updates and deletes consumer groups. */
 import { type GroupConfig, newGroupConfig } from '../../client/mod.ts';
-import { deadLetterTopic, retryTopic } from '../../protocol/mod.ts';
+import { deadLetterTopic, popRetryTopic, popRetryTopicV1, retryTopic } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { lookUpMasters } from '../brokers/masters.ts';
+import { lookUpMasters, type Masters } from '../brokers/masters.ts';
 import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import {
@@ -13,7 +13,9 @@ import {
   requireGroup,
   settingsOf,
 } from './configs.ts';
+import { readGroupLag } from './lag.ts';
 import { readConnections } from './members.ts';
+import { groupsOfTopic } from './topic-groups.ts';
 
 /** An absent setting stays unchanged; a new group gets its default. */
 export interface GroupChange extends ClusterSelection {
@@ -25,7 +27,7 @@ export interface GroupChange extends ClusterSelection {
 }
 
 export interface GroupDeletion extends ClusterSelection {
-  /** Also deletes the group's offsets, its retry topic and its dead-letter topic. */
+  /** Also deletes the group's offsets, its retry topics and its dead-letter topic. */
   readonly clean?: boolean | undefined;
 }
 
@@ -76,7 +78,9 @@ export async function previewGroupDeletion(
     cluster,
     masters: masters.all,
     keepsOffsets: !clean,
-    topics: clean ? [retryTopic(group), deadLetterTopic(group)] : [],
+    topics: clean
+      ? [retryTopic(group), deadLetterTopic(group), ...(await popRetryTopics(masters, group))]
+      : [],
     hasMembers: (await readConnections(masters, group)).length > 0,
   };
 }
@@ -93,6 +97,22 @@ export async function applyGroupDeletion(
   for (const topic of topics) {
     if (existing.includes(topic)) await admin.deleteTopic(topic, cluster);
   }
+}
+
+/** In the first format, groups such as `a` and `a_b` may share a retry topic. That one is left out. */
+async function popRetryTopics(masters: Masters, group: string): Promise<string[]> {
+  const { queues } = await readGroupLag(masters, group);
+  const existing = new Set(await masters.admin.topics());
+  const names = queues.flatMap(({ topic }) => [
+    popRetryTopic(group, topic),
+    popRetryTopicV1(group, topic),
+  ]);
+  const own: string[] = [];
+  for (const topic of new Set(names.filter((name) => existing.has(name)))) {
+    const readers = await masters.askAll((master) => groupsOfTopic(masters, master, topic));
+    if (readers.flat().every((reader) => reader === group)) own.push(topic);
+  }
+  return own;
 }
 
 async function putGroup(

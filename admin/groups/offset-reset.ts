@@ -2,7 +2,12 @@
  * Resets the offsets of a group in a topic, to repeat or to skip messages. Connected members
  * continue from the new offsets with their next pull; others do so when they join.
  */
-import type { MessageQueue, QueueStatus, StartFrom } from '../../client/mod.ts';
+import {
+  type MessageQueue,
+  type QueueStatus,
+  type StartFrom,
+  showQueue,
+} from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
@@ -30,7 +35,10 @@ export interface OffsetResetPreview {
 }
 
 export interface OffsetMove extends MessageQueue {
-  /** Null if the group has not consumed the queue yet. */
+  /**
+   * Null if the group has not consumed the queue yet. A reset drops what a POP group has in flight,
+   * so there it is the oldest message that is not acknowledged.
+   */
   readonly offsetBefore: number | null;
   readonly offsetAfter: number;
   readonly lagAfter: number;
@@ -44,9 +52,14 @@ export async function previewOffsetReset(
   const masters = await lookUpMasters(connection, reset);
   const onMasters = await requireGroup(masters, group, 'reset');
   await requireServerSideReset(masters);
+  const unacknowledged = await readUnacknowledged(masters, reset);
   const moves: OffsetMove[] = [];
   for (const queue of await selectQueues(masters, reset)) {
-    moves.push(await planMove(masters, group, queue, to));
+    const move = await planMove(masters, group, queue, to);
+    moves.push({
+      ...move,
+      offsetBefore: unacknowledged.get(showQueue(queue)) ?? move.offsetBefore,
+    });
   }
   return { group, moves, onMasters };
 }
@@ -102,6 +115,22 @@ async function requireServerSideReset(masters: Masters): Promise<void> {
   const names = unable.flat().join(', ');
   if (names === '') return;
   throw new AdminError('ClientSideReset', `Cannot reset on ${names}: clients do it there`);
+}
+
+/** The offset of the oldest message in flight, by queue. Java brokers do not tell it. */
+async function readUnacknowledged(
+  masters: Masters,
+  { group, topic }: OffsetReset,
+): Promise<Map<string, number>> {
+  const found = await masters.askAll(async ({ address, brokerName }) => {
+    const { queues = [] } = (await masters.inspector.groups.findPopState(address, group)) ?? {};
+    return queues.flatMap(({ oldest, ...queue }) =>
+      queue.topic === topic && oldest
+        ? [[showQueue({ ...queue, brokerName }), oldest.queueOffset] as const]
+        : [],
+    );
+  });
+  return new Map(found.flat());
 }
 
 async function selectQueues(

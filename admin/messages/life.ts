@@ -19,6 +19,7 @@ import { NetworkError } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { type BrokerProcess, requireMasters } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { groupsOfTopic } from '../groups/topic-groups.ts';
 import { readOpen } from '../transactions/half-messages.ts';
 import { type Delivery, findCopiesIfAllowed, readDelivery, readWaitingCopies } from './delivery.ts';
 import {
@@ -31,7 +32,7 @@ import {
 } from './life-steps.ts';
 import { originOf, resendIdOf } from './origin.ts';
 import { readTraceRecords } from './trace.ts';
-import { askGroups, groupsOfTopic } from './tracking.ts';
+import { askGroups } from './tracking.ts';
 
 /** A group costs about seven requests. */
 const GROUPS_MAX = 100;

@@ -1,8 +1,8 @@
 /** Tracks a message: its state in each consumer group of its topic. */
-import { isOwnGroup } from '../../client/mod.ts';
+
 import { lookUpMasters } from '../brokers/masters.ts';
-import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { groupsOfTopic } from '../groups/topic-groups.ts';
 import { type Delivery, readDelivery, readWaitingCopies } from './delivery.ts';
 import { type MessageLookup, requireMessages } from './search.ts';
 
@@ -36,20 +36,6 @@ export async function trackMessage(
     tracks.push(...found);
   }
   return tracks;
-}
-
-/** The groups that consume the topic, or have an offset in it; sorted. */
-export async function groupsOfTopic(
-  { direct, inspector }: Connection,
-  { address }: BrokerProcess,
-  topic: string,
-): Promise<string[]> {
-  const listed = await inspector.groupsOf(address, topic);
-  // RocketMQ 5.3 lists the topic itself in place of the groups that have an offset in it.
-  const offsets = listed.includes(topic) ? await direct.consumerOffsets(address, {}) : [];
-  const committed = offsets.filter((offset) => offset.topic === topic).map(({ group }) => group);
-  const others = listed.filter((group) => group !== topic);
-  return [...new Set([...others, ...committed])].filter((group) => !isOwnGroup(group)).toSorted();
 }
 
 /** Asks about a few groups at a time, and keeps their order. */

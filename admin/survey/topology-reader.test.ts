@@ -100,6 +100,14 @@ class ClusterWithGroupAddress extends RegisteredCluster {
 }
 
 describe('a group with controllers', () => {
+  test('is reported as stalled when a replica is lost while no controller leads', async () => {
+    const { group, surveyed } = await surveyedGroup();
+    for (const controller of group.controllers) controller.kill();
+    group.machines[2]?.kill();
+    await surveyed.watch(2000);
+    expect((await surveyed.survey()).kinds).toContain('sendsMayStall');
+  });
+
   test('does not count the address of the group as a broker', async () => {
     const { surveyed } = await surveyedGroup(new ClusterWithGroupAddress(1));
     surveyed.beginAgain();

@@ -116,8 +116,8 @@ export function compareRates(evidence: Evidence): Cause[] {
 
 /** An offset of 0 may stand for a queue that the group has never read, where nothing was lost. */
 export function findExpiry({ brokers, queues }: Evidence): Cause[] {
-  const lostIn = ({ consumerOffset, offsetMin }: ObservedQueue): number =>
-    consumerOffset > 0 ? Math.max(0, (offsetMin ?? 0) - consumerOffset) : 0;
+  const lostIn = ({ consumerOffset, isAtZero, offsetMin }: ObservedQueue): number =>
+    consumerOffset > 0 || isAtZero ? Math.max(0, (offsetMin ?? 0) - consumerOffset) : 0;
   const lost = queues.filter((queue) => lostIn(queue) > 0);
   if (lost[0] !== undefined) {
     const facts = { expired: sumOf(lost, lostIn), queue: showQueue(lost[0]) };

@@ -349,6 +349,11 @@ const cases: Readonly<Record<string, readonly [Scene, ...VerdictKind[]]>> = {
     'noMembers',
     'messagesExpired',
   ],
+  'a committed 0 before the first message': [
+    { members: [], queues: [{ ...behind(50), consumerOffset: 0, isAtZero: true, offsetMin: 120 }] },
+    'noMembers',
+    'messagesExpired',
+  ],
   'a queue that the group has never read': [
     { members: [], queues: [{ ...behind(50), consumerOffset: 0, offsetMin: 120 }] },
     'noMembers',

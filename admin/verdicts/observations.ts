@@ -67,6 +67,8 @@ export interface ObservedMember extends GroupMember {
 
 export interface ObservedQueue extends QueueLag {
   readonly offsetMin: number | null;
+  /** Whether an offset of 0 behind expired messages was committed, and does not stand for none. */
+  readonly isAtZero?: boolean;
   /** The first message that was not delivered. */
   readonly pullOffset: number;
   /** Age of the oldest waiting message. */

@@ -99,16 +99,23 @@ async function observeTopic(
   const statusById = byQueueId(statuses);
   const timesById = byQueueId(times);
   const popById = byQueueId(pop?.queues.filter((queue) => queue.topic === topic) ?? []);
-  const queues = progress.map((one): ObservedQueue => {
+  const observing = progress.map(async (one): Promise<ObservedQueue> => {
+    const offsetMin = statusById.get(one.queueId)?.offsetMin ?? null;
+    const isDoubtful = one.consumerOffset <= 0 && (offsetMin ?? 0) > 0;
+    const place = { group, topic, queueId: one.queueId };
     const queue = {
       ...queueLag(one),
+      // Expired messages do not wait any more.
+      lag: Math.max(0, one.brokerOffset - Math.max(0, one.consumerOffset, offsetMin ?? 0)),
       pullOffset: one.pullOffset,
-      offsetMin: statusById.get(one.queueId)?.offsetMin ?? null,
+      offsetMin,
+      isAtZero: isDoubtful && (await direct.findOffset(address, place, {})) === 0,
       pop: popById.get(one.queueId) ?? null,
       recheck: null,
     };
     return { ...queue, lagMs: lagMsOf(queue, timesById.get(one.queueId), runtime.clock.wallMs()) };
   });
+  const queues = await Promise.all(observing);
   const isReadable = (config.perm & PERMISSION.read) !== 0;
   // A broker has no statistic for what it has never counted.
   const rates = { inPerSecond: put?.perSecond ?? 0, outPerSecond: got?.perSecond ?? 0 };

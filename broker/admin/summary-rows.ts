@@ -131,7 +131,8 @@ export class SummaryRows {
     let lag = 0;
     for (const progress of progressIn(this.#parts, topic, group, 'open')) {
       const { brokerOffset, consumerOffset, oldestOffset, queue } = progress;
-      lag += Math.max(0, brokerOffset - consumerOffset);
+      // Expired messages do not wait any more.
+      lag += Math.max(0, brokerOffset - Math.max(consumerOffset, queue.minOffset));
       const offset = Math.max(oldestOffset, queue.minOffset);
       if (offset < brokerOffset) waiting.push([queue, offset, topic.stored]);
     }

@@ -16,7 +16,12 @@ export const brokerActions = {
     isLocal: true,
     isClusterWide: true,
     input: electionInput,
-    plan: async ({ connection }, { brokerName: broker, to }) => {
+    plan: async ({ collector, connection }, { brokerName: broker, to }) => {
+      const group = collector.topology.brokerGroups.find(({ brokerName }) => brokerName === broker);
+      const ready = group?.replicas.filter((one) => one.isInSync && !one.isMaster && !one.error);
+      if (ready?.some(({ id }) => id === (to ?? id)) === false) {
+        throw new ApiError('Conflict', `Group "${broker}" has no such replica that is in sync`);
+      }
       const preview = await admin.previewHandOver(connection, { broker, to });
       return {
         notes: preview.masters.map(({ brokerName, address }) =>

@@ -1,7 +1,7 @@
 /** Creates, changes and deletes consumer groups, and moves their offsets. */
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
-import { requireGroupName } from '../../protocol/mod.ts';
+import { isRetryTopic, isSystemGroup, requireGroupName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { flag, list, name, oneOf, optional, strict, whole } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
@@ -24,7 +24,7 @@ export const groupActions = {
     doc: 'Create a consumer group',
     role: 'operator',
     input: groupInput,
-    plan: async ({ collector, connection }, { group, cluster, ...settings }) => {
+    plan: async ({ collector, connection, managed }, { group, cluster, ...settings }) => {
       requireGroupName(group);
       if (cluster === undefined && collector.snapshot.groups.find(group) !== undefined) {
         throw new ApiError('Conflict', `Group "${group}" exists already`);
@@ -35,6 +35,7 @@ export const groupActions = {
         notes: [note('onBrokers', { brokers: masters.map((one) => one.brokerName).join(', ') })],
         changes: changesOf([], settings),
         command: commandLine('group create', [group], flagsOf(change)),
+        managed: { object: managed.find('groups', group) },
         apply: async () => void (await admin.createGroup(connection, group, change)),
       };
     },
@@ -47,7 +48,11 @@ export const groupActions = {
       const present = (await admin.describeGroup(connection, group, { cluster })).settings;
       const change = { cluster, ...settings };
       const { consume: enabled, broadcast, order: orderly, retries, retryQueues } = settings;
+      const lacking = (await admin.requireMasters(connection, { cluster }))
+        .map(({ brokerName }) => brokerName)
+        .filter((one) => !present.some(({ brokerName }) => brokerName === one));
       return {
+        notes: lacking.length === 0 ? [] : [note('groupCopied', { brokers: lacking.join(', ') })],
         changes: changesOf<keyof typeof settings>(present, settings),
         command: commandLine('group update', [group], flagsOf(change)),
         managed: {
@@ -66,6 +71,9 @@ export const groupActions = {
     role: 'operator',
     input: strict({ group: name, cluster: optional(name), clean: optional(flag) }),
     plan: async ({ connection, managed }, { group, cluster, clean = false }) => {
+      if (isSystemGroup(group)) {
+        throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
+      }
       const preview = await admin.previewGroupDeletion(connection, group, { cluster, clean });
       return {
         notes: [
@@ -144,6 +152,9 @@ async function planOfMoves(
   const { group, moves } = preview;
   const topic = moves[0]?.topic ?? '';
   const queues = await admin.describeQueues(connection, topic);
+  const retries = (await admin.readGroupLag(connection, group)).queues.filter(
+    (queue) => queue.lag > 0 && queue.topic !== topic && isRetryTopic(queue.topic),
+  );
   // A group without an offset has all stored messages before it.
   const startOf = (move: admin.OffsetMove): number =>
     queues.find((one) => queueOf(one) === queueOf(move))?.offsetMin ?? 0;
@@ -160,7 +171,7 @@ async function planOfMoves(
     ...(sum(-1) > 0 ? [note('offsetsRepeat', { count: sum(-1) })] : []),
   ];
   return {
-    notes: notes.length > 0 ? notes : [note('offsetsStay')],
+    notes: [...(notes.length > 0 ? notes : [note('offsetsStay')]), ...retryNotes(retries)],
     changes,
     command,
     apply: async () => {
@@ -177,6 +188,12 @@ async function planOfMoves(
       return { undo: { group, topic, offsets } };
     },
   };
+}
+
+function retryNotes(queues: readonly admin.QueueLag[]): admin.Finding[] {
+  const topics = [...new Set(queues.map(({ topic }) => topic))].join(', ');
+  const count = queues.reduce((sum, { lag }) => sum + lag, 0);
+  return count === 0 ? [] : [note('retriesStay', { topics, count })];
 }
 
 function queueOf({

@@ -60,7 +60,13 @@ export const messageActions = {
           const notes = [];
           for await (const sent of admin.sendMessages(connection, { message, count: 1, queue })) {
             const { messageId, queueOffset: offset, recallHandle: handle } = sent;
-            notes.push(note('messageSent', { messageId, offset, queue: showQueue(sent.queue) }));
+            notes.push(
+              note(deliverAt === undefined ? 'messageSent' : 'messageHeld', {
+                messageId,
+                offset,
+                queue: showQueue(sent.queue),
+              }),
+            );
             if (handle !== undefined) notes.push(note('recallHandle', { handle }));
           }
           return { notes };
@@ -107,14 +113,18 @@ export const messageActions = {
     isLocal: true,
     input: strict({ ...placeFields, group: name, clientId: optional(name) }),
     plan: async (call, { group, clientId, ...place }) => {
-      const message = await requireMessage(call, place);
+      const { offsetMessageId } = await requireMessage(call, place);
+      const { members } = await admin.diagnoseGroup(call.connection, group);
+      if (members.length === 0) throw new ApiError('Conflict', `Group "${group}" has no members`);
+      const isGrpc = members.some(({ protocol }) => protocol === 'grpc');
       return {
-        notes: [note('redelivers', { group })],
-        command: commandLine('message redeliver', [message.offsetMessageId], {
+        notes: [note('redelivers', { group }), ...(isGrpc ? [note('mayNotRedeliver')] : [])],
+        command: commandLine('message redeliver', [offsetMessageId], {
           group,
           member: clientId,
         }),
         apply: async () => {
+          const message = await requireMessage(call, place);
           const answer = await admin.consumeNow(call.connection, { group, clientId, message });
           const { clientId: member, result, remark, spentMs } = answer;
           return {

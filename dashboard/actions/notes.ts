@@ -38,7 +38,16 @@ export const noteTexts = {
   groupHasMembers: warning('The group has members, which may create it again.'),
   offsetsRepeat: warning('Messages that the group will get again: {count}.'),
   offsetsSkip: danger('Messages that the group will skip: {count}.'),
-  offsetsStay: info('The group is at this place already.'),
+  offsetsStay: info('In this topic, the group is at this place already.'),
+  retriesStay: info(
+    'Failed messages that still wait for their retry in {topics}: {count}.',
+    'This does not move them. To skip them, choose that topic.',
+  ),
+  groupCopied: info('The group is also created on {brokers}.'),
+  messageHeld: info('Message {messageId} waits for its time.'),
+  mayNotRedeliver: warning(
+    'The members use gRPC. Only push consumers answer this; simple consumers do not.',
+  ),
   messageSends: info('One message of {bodyBytes} goes to {topic}. All its groups will get it.'),
   messageSent: info('Message {messageId} is stored at offset {offset} of {queue}.'),
   recallHandle: info('Its recall handle is {handle}'),

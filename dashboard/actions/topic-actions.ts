@@ -1,6 +1,6 @@
 /** Creates, changes and deletes topics. */
 import * as admin from '../../admin/mod.ts';
-import { isSystemTopic, requireTopicName } from '../../protocol/mod.ts';
+import { requireTopicName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { flag, name, object, oneOf, optional, type Shape, strict, whole } from '../api/shapes.ts';
 import { action, changesOf } from './action.ts';
@@ -32,9 +32,9 @@ export const topicActions = {
       ...settingFields,
       messageType: optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION')),
     }),
-    plan: async ({ connection }, { topic, cluster, broker, messageType, ...settings }) => {
+    plan: async ({ connection, managed }, { topic, cluster, broker, messageType, ...settings }) => {
       requireTopicName(topic);
-      const masters = await admin.requireMasters(connection, { cluster, broker });
+      const masters = await admin.requireMastersOfOneCluster(connection, { cluster, broker });
       const routed = (await connection.admin.findRoute(topic))?.brokers ?? [];
       if (routed.some((one) => masters.some(({ brokerName }) => brokerName === one.brokerName))) {
         throw new ApiError('Conflict', `Topic "${topic}" exists already`);
@@ -54,6 +54,7 @@ export const topicActions = {
           ...flagsOf(settings),
           attribute,
         }),
+        managed: { object: managed.find('topics', topic) },
         apply: async () => void (await admin.createTopic(connection, topic, change)),
       };
     },
@@ -63,7 +64,7 @@ export const topicActions = {
     role: 'operator',
     input: strict({ ...target, ...settingFields }),
     plan: async ({ connection, managed }, { topic, cluster, broker, ...settings }) => {
-      const masters = await admin.requireMasters(connection, { cluster, broker });
+      const masters = await admin.requireMastersOfOneCluster(connection, { cluster, broker });
       const found = await Promise.all(
         masters.map(({ address }) => connection.direct.findTopic(address, topic, {})),
       );
@@ -95,11 +96,14 @@ export const topicActions = {
     role: 'operator',
     input: strict({ topic: name, cluster: optional(name) }),
     plan: async ({ collector, connection, managed, person }, { topic, cluster }) => {
-      if (isSystemTopic(topic)) {
+      if (collector.snapshot.topics.find(topic)?.kind === 'system') {
         throw new ApiError('Conflict', `Topic "${topic}" belongs to the brokers`);
       }
       const preview = await admin.previewTopicDeletion(connection, topic, { cluster });
       const { brokerNames } = preview;
+      if (brokerNames.length === 0) {
+        throw new ApiError('NotFound', `Cluster "${cluster}" has no topic "${topic}"`);
+      }
       const messages = (await admin.describeQueues(connection, topic))
         .filter(({ brokerName }) => brokerNames.includes(brokerName))
         .reduce((sum, queue) => sum + queue.messages, 0);

@@ -17,6 +17,8 @@ const LIKELY = 16;
 const TOPICS_AT_ONCE = 8;
 const BUDGET_MS = 700;
 const HITS_MAX = 200;
+/** A broker may have left hits out of an answer of this size. */
+const ANSWER = { messages: 32, bytes: 8 * 2 ** 20 };
 
 type Hits = Shape<typeof messageHits>;
 
@@ -70,6 +72,7 @@ class Search {
   readonly #hits = new Map<string, MessageSummary>();
   readonly #masters: LiveMasters;
   readonly #errors: Set<string>;
+  #isCut = false;
 
   constructor(call: Call, text: string) {
     this.#call = call;
@@ -112,13 +115,17 @@ class Search {
       cursor: left.length === 0 ? null : (last ?? ''),
       topicsLeft: left.length,
       topicCount,
+      isCut: this.#isCut,
       errors: [...this.#errors].slice(0, 3),
     };
   }
 
   async #add(found: Promise<readonly ReceivedMessage[]>): Promise<void> {
     try {
-      for (const message of await found) {
+      const messages = await found;
+      const bytes = messages.reduce((sum, { body }) => sum + body.length, 0);
+      this.#isCut ||= messages.length >= ANSWER.messages || bytes >= ANSWER.bytes;
+      for (const message of messages) {
         const { topic, brokerName, queueId, queueOffset } = message;
         if (!this.mayView(topic)) continue;
         const summary = summaryOf(message, this.#call.person.may('reader', topic));

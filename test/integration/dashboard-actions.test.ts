@@ -11,7 +11,7 @@ import { Wire } from '../processes/wire.ts';
 
 const [NAMES, BROKER] = ['127.0.152.1:9876', '127.0.152.2:10911'];
 const [DASHBOARD, MANAGED] = ['127.0.152.3:8082', '127.0.152.4:8082'];
-const SEND_MESSAGE = 310;
+const [SEND_MESSAGE, POP_MESSAGE] = [310, 200_050];
 const HOSTILE = `=cmd|' /C calc'!A0 "<b>$(reboot)</b>";@SUM(1)`;
 
 const api = new Api(DASHBOARD);
@@ -347,6 +347,49 @@ test('a FIFO message carries its message group', async () => {
   await act('send-message', { topic: 'grouped', body: 'b', messageGroup: 'order-7', queueId: 0 });
   const { properties } = await api.call('/messages/grouped/broker-a/0/0');
   expect(properties).toContainEqual({ key: '__SHARDINGKEY', value: 'order-7' });
+});
+
+test('a reset counts what a POP group has not acknowledged, and the undo brings it back', async () => {
+  await createTopic('popped');
+  await act('create-group', { group: 'poppers' });
+  await send('popped', ['a', 'b', 'c']);
+  using wire = await Wire.connect(BROKER);
+  const pop = (maxMsgNums: number, invisibleTime: number) => {
+    const times = { invisibleTime, pollTime: 0, bornTime: Date.now() };
+    const fields = {
+      consumerGroup: 'poppers',
+      topic: 'popped',
+      queueId: 0,
+      initMode: 0,
+      maxMsgNums,
+      ...times,
+    };
+    return wire.success({ code: POP_MESSAGE, fields });
+  };
+  await pop(2, 600_000);
+  const skip = { group: 'poppers', topic: 'popped', to: 'last' };
+  const { preview, job } = await act('reset-offsets', skip);
+  expect(preview.notes).toMatchObject([{ kind: 'offsetsSkip', facts: { count: 3 } }]);
+  await act('restore-offsets', job.undo);
+  expect((await api.call('/groups/poppers')).lag).toBe(3);
+  await pop(3, 1000);
+  const retries = { kind: 'retriesStay', facts: { topics: '%RETRY%poppers_popped', count: 3 } };
+  await expect
+    .poll(async () => (await api.call('/actions/reset-offsets', skip)).notes)
+    .toMatchObject([{}, retries]);
+  await act('delete-group', { group: 'poppers', clean: true });
+  expect((await api.call('/topics?kind=retry&search=poppers')).rows).toEqual([]);
+});
+
+test('a search says when a broker may have left hits out', async () => {
+  await createTopic('keyed');
+  await send(
+    'keyed',
+    Array.from({ length: 33 }, () => 'same'),
+  );
+  await expect
+    .poll(() => api.call('/messages?text=same&topic=keyed'))
+    .toMatchObject({ isCut: true });
 });
 
 test('after a broker has left the routes, every view and every preview names it', async () => {

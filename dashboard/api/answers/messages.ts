@@ -47,6 +47,8 @@ export const messageHits = object({
   cursor: orNull(text),
   topicsLeft: number,
   topicCount: number,
+  /** A broker may have more hits than it has returned. */
+  isCut: flag,
   /** Why some topics could not be searched. */
   errors: list(text),
 });

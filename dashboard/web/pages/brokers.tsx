@@ -12,6 +12,7 @@ import { useStore } from '../store.ts';
 import { showCount, showDuration, UNKNOWN } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
 import { EventTable, TimeLine } from './elections.tsx';
+import { Findings } from './findings.tsx';
 import { ReplicaTable, ratesOf, Safety, ServerAddress } from './replicas.tsx';
 
 const MODES = {
@@ -129,6 +130,11 @@ function GroupContents({ data, group }: { readonly data: Overview; readonly grou
   const events = data.events.filter((event) => event.brokerName === brokerName);
   const master = replicas.find(({ isMaster }) => isMaster);
   const leader = data.controllers.find(({ isLeader }) => isLeader);
+  const findings = data.findings.filter(
+    ({ kind, subject }) =>
+      (subject.type === 'brokerGroup' && subject.name === brokerName) ||
+      (kind === 'noControllerLeader' && mode === 'controller'),
+  );
   const rates = ratesOf([group]);
   const leadership = leader
     ? t('Controller {id} leads in term {term}', {
@@ -138,7 +144,8 @@ function GroupContents({ data, group }: { readonly data: Overview; readonly grou
     : t('No controller leads');
   return (
     <>
-      <Safety group={group} />
+      <Findings findings={findings} />
+      {!findings.some(({ severity }) => severity === 'critical') && <Safety group={group} />}
       <Card
         title={t('Replicas')}
         tools={epoch !== null && <Badge>{t('Epoch {epoch}', { epoch: showCount(epoch) })}</Badge>}

@@ -19,9 +19,8 @@ type Queue = Verdict['queues'][number];
 export function GroupPage({ name }: { readonly name: string }) {
   const reading = useApi<Group>(addressOf(['groups', name]), 3000);
   const { data } = reading;
-  const topics = [...new Set(data?.queues.map(({ topic }) => topic))].filter(
-    (topic) => !topic.startsWith('%RETRY%'),
-  );
+  const movable = data?.queues.filter(({ lag, topic }) => lag > 0 || !topic.startsWith('%RETRY%'));
+  const topics = [...new Set(movable?.map(({ topic }) => topic))];
   const badges = data && (
     <>
       {data.messageModel === 'BROADCASTING' && <Badge>{t('Broadcast')}</Badge>}

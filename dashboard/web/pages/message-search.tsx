@@ -82,7 +82,7 @@ function Hits({ query }: { readonly query: Query }) {
         const errors = [...new Set([...(data?.errors ?? []), ...page.errors])];
         const isNew = messages.length > (data?.messages.length ?? 0);
         setReading({
-          data: { ...page, messages, errors },
+          data: { ...page, messages, errors, isCut: page.isCut || data?.isCut === true },
           isLoading: page.cursor !== null && !isNew,
         });
       },
@@ -125,6 +125,15 @@ function HitTable({
   );
   return (
     <>
+      {hits.isCut && (
+        <Notice
+          tone="warning"
+          kind="cut"
+          title={t(
+            'There may be more hits: a broker returns only the newest. The text filter of a topic finds all.',
+          )}
+        />
+      )}
       {errors.length > 0 && (
         <Notice tone="warning" kind="partial" title={t('Some brokers could not be searched.')}>
           <p>{errors[0]}</p>
@@ -143,8 +152,6 @@ function HitTable({
             done: showCount(topicCount - topicsLeft),
             total: showCount(topicCount),
           })}
-          {messages.length >= 32 &&
-            ` · ${t('A broker returns only the newest 32 for each topic. The text filter of a topic finds all.')}`}
         </span>
         {cursor !== null && (
           <button type="button" onClick={toggle}>

@@ -1,19 +1,17 @@
 /** The first page: is all well, and which groups are behind? */
-import { useState } from 'preact/hooks';
 import { linkTo } from '../address.ts';
-import type { Finding, Overview } from '../answers.ts';
+import type { Overview } from '../answers.ts';
 import { isOffline, overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
 import { Card, Figures, Link, PageHeader } from '../parts/layout.tsx';
 import { Loading, Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { useStore } from '../store.ts';
-import { sentencesOf, showCount, showRate } from '../texts/format.ts';
+import { showCount, showRate } from '../texts/format.ts';
 import { t } from '../texts/language.ts';
+import { Findings } from './findings.tsx';
 import { groupColumns } from './groups.tsx';
 import { ReplicaBadges } from './replicas.tsx';
-
-const FINDINGS_AT_FIRST = 4;
 
 export function OverviewPage() {
   const data = useStore(overview);
@@ -112,56 +110,4 @@ function BrokersAndTopics({ data: { brokerGroups, busiestTopics } }: { readonly 
       </Card>
     </div>
   );
-}
-
-function Findings({ findings }: { readonly findings: readonly Finding[] }) {
-  const [isWhole, setWhole] = useState(false);
-  if (findings.length === 0) return null;
-  return (
-    <section class="card findings" aria-label={t('Findings')}>
-      {(isWhole ? findings : findings.slice(0, FINDINGS_AT_FIRST)).map((finding, at) => {
-        const { summary, advice } = sentencesOf(finding, 'problems');
-        const [label, link] = destinationOf(finding);
-        const { kind, severity, subject, facts } = finding;
-        const end = (
-          <a class="button small" href={link}>
-            {label}
-          </a>
-        );
-        return (
-          <Notice
-            key={`${kind} ${subject.name} ${facts['address']}`}
-            tone={severity}
-            kind={kind}
-            title={summary}
-            end={end}
-          >
-            {kind !== findings[at - 1]?.kind && <p>{advice}</p>}
-          </Notice>
-        );
-      })}
-      {findings.length > FINDINGS_AT_FIRST && (
-        <div class="card-footer">
-          <button type="button" class="small" onClick={() => setWhole(!isWhole)}>
-            {isWhole
-              ? t('Show fewer')
-              : t('Show all {count}', { count: showCount(findings.length) })}
-          </button>
-        </div>
-      )}
-    </section>
-  );
-}
-
-function destinationOf({ kind, subject: { type, name } }: Finding): readonly [string, string] {
-  if (/deadLetters/i.test(kind)) {
-    return [
-      t('Dead letters'),
-      name ? linkTo(['groups', name], { tab: 'dead-letters' }) : linkTo(['dead-letters']),
-    ];
-  }
-  if (type === 'group') return [t('Why?'), linkTo(['groups', name])];
-  if (type === 'topic') return [t('Details'), linkTo(['topics', name])];
-  if (type === 'brokerGroup') return [t('Details'), linkTo(['brokers', name])];
-  return [t('Details'), linkTo([kind.startsWith('moreGroups') ? 'groups' : 'brokers'])];
 }

@@ -24,6 +24,10 @@ export const CHINESE_PROBLEMS = {
     'Broker 组 {brokerName} 拒绝写入：同步副本 {inSync} 个，需要 {needed} 个。',
     '请恢复一个从节点。期间不要重启主节点。',
   ],
+  sendsMayStall: [
+    '发往 {brokerName} 的消息可能失败：从节点 {address} 无响应，而没有 Controller 时主节点只能继续等待它。',
+    '请恢复该从节点或多数 Controller。期间不要重启主节点。',
+  ],
   diskFull: [
     '{brokerName} 的节点 {address} 磁盘已使用 {usedRatio}，无法写入。',
     '请立即扩容磁盘，或缩短消息保留时间。',

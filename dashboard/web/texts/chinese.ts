@@ -1,8 +1,8 @@
 /** The texts of the page in Simplified Chinese, by their English text. Terms are RocketMQ's own. */
 export const CHINESE = {
   'A broker has refused the request': 'Broker 拒绝了请求',
-  'A broker returns only the newest 32 for each topic. The text filter of a topic finds all.':
-    '每个 Broker 对每个主题只返回最新的 32 条。使用主题页的文本筛选可以找到全部。',
+  'There may be more hits: a broker returns only the newest. The text filter of a topic finds all.':
+    '可能还有更多结果：Broker 只返回最新的部分。使用主题页的文本筛选可以找到全部。',
   'A dash means that the figure is not known.': '“–” 表示该数值未知。',
   'A resent letter goes to its original topic, so every group of that topic gets it.':
     '死信消息会重发到原主题，该主题的所有消费者组都会收到。',

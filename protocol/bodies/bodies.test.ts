@@ -33,6 +33,16 @@ const registration = `{"filterServerList":[],"topicConfigSerializeWrapper":{"dat
 const samples: [string, BodyCodec<never>, string][] = [
   ['dataVersion', bodies.dataVersion, version],
   ['messageQueue', bodies.messageQueue, queue],
+  [
+    'electionHistory',
+    bodies.electionHistory,
+    '{"groups":{"a":{"cluster":"c","events":[{"brokerId":2,"epoch":3,"formerMasterId":1,"kind":"elected","reason":"r","timestamp":4}]}}}',
+  ],
+  [
+    'popGroupState',
+    bodies.popGroupState,
+    '{"queues":[{"inFlight":1,"isLocked":false,"isOrdered":true,"lagMs":5,"oldest":{"attempts":2,"popTimestamp":3,"queueOffset":7,"visibleTimestamp":4},"queueId":0,"topic":"T"}],"recentDeliveries":6,"stage":"inFlight"}',
+  ],
   ['kvTable', bodies.kvTable, '{"table":{"brokerVersion":"479"}}'],
   ['topicList', bodies.topicList, '{"brokerAddr":"10.0.0.1:10911","topicList":["T"]}'],
   ['groupList', bodies.groupList, '{"groupList":["cg"]}'],

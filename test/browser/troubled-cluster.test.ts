@@ -179,6 +179,16 @@ test('a gRPC member is found by its client id, and a Java member shows what it w
     await expect.poll(() => viewer.text()).toContain('waitForDatabase');
   }));
 
+test('a message is handed to a Java member again, from the page and by the command that it shows', () =>
+  viewing('/messages?text=traced', async (viewer) => {
+    await viewer.click(viewer.page.locator('tbody a'));
+    await viewer.click(viewer.button('Deliver again'));
+    const [, ...command] = (await viewer.text('dialog pre')).split(' ');
+    await viewer.click(viewer.page.locator('dialog [type=submit]'));
+    await expect.poll(() => viewer.text('dialog')).toContain('answered CR_SUCCESS');
+    expect(await cluster.run(...command)).toContain('CR_SUCCESS');
+  }));
+
 test('tags, keys, properties, bodies and addresses with HTML and escapes stay text', () =>
   viewing('/', async (viewer) => {
     await using producer = Producer.start({ nameServers: cluster.nameServer });

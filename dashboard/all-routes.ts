@@ -5,6 +5,7 @@ import { groupActions } from './actions/group-actions.ts';
 import type { Jobs } from './actions/jobs.ts';
 import { messageActions } from './actions/message-actions.ts';
 import { note } from './actions/notes.ts';
+import { offsetActions } from './actions/offset-actions.ts';
 import { topicActions } from './actions/topic-actions.ts';
 import { userActions } from './actions/user-actions.ts';
 import { auditRecords } from './api/answers/cluster.ts';
@@ -22,6 +23,7 @@ import { waitingRoutes } from './routes/waiting-routes.ts';
 const actions: Readonly<Record<string, Action>> = {
   ...topicActions,
   ...groupActions,
+  ...offsetActions,
   ...messageActions,
   ...brokerActions,
   ...userActions,

@@ -29,6 +29,7 @@ const runByProcesses: readonly RegExp[] = [
   /^cli\/(?:commands|container)\//,
   /^cli\/admin\/(?:invoke|consent|[a-z-]+\/commands)\.ts$/,
   /^(?:cli\/)?admin\/brokers\/hand-over\.ts$/,
+  /^cli\/admin\/messages\/redeliver\.ts$/,
   /^dashboard\/(?:login\/oidc|http\/https-certificate)\.ts$/,
 ];
 

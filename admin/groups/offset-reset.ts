@@ -4,6 +4,7 @@
  */
 import {
   type MessageQueue,
+  type PopQueueState,
   type QueueStatus,
   type StartFrom,
   showQueue,
@@ -35,13 +36,17 @@ export interface OffsetResetPreview {
 }
 
 export interface OffsetMove extends MessageQueue {
-  /**
-   * Null if the group has not consumed the queue yet. A reset drops what a POP group has in flight,
-   * so there it is the oldest message that is not acknowledged.
-   */
+  /** Null if the group has not consumed the queue yet. */
   readonly offsetBefore: number | null;
   readonly offsetAfter: number;
   readonly lagAfter: number;
+  /** What a POP group has received before `offsetBefore` and not acknowledged. A reset drops it. */
+  readonly inFlight?: InFlight;
+}
+
+interface InFlight {
+  readonly count: number;
+  readonly oldestOffset: number;
 }
 
 export async function previewOffsetReset(
@@ -52,14 +57,11 @@ export async function previewOffsetReset(
   const masters = await lookUpMasters(connection, reset);
   const onMasters = await requireGroup(masters, group, 'reset');
   await requireServerSideReset(masters);
-  const unacknowledged = await readUnacknowledged(masters, reset);
+  const popStates = await readPopStates(masters, group);
   const moves: OffsetMove[] = [];
   for (const queue of await selectQueues(masters, reset)) {
     const move = await planMove(masters, group, queue, to);
-    moves.push({
-      ...move,
-      offsetBefore: unacknowledged.get(showQueue(queue)) ?? move.offsetBefore,
-    });
+    moves.push(withPopState(move, popStates.get(showQueue(queue))));
   }
   return { group, moves, onMasters };
 }
@@ -117,20 +119,22 @@ async function requireServerSideReset(masters: Masters): Promise<void> {
   throw new AdminError('ClientSideReset', `Cannot reset on ${names}: clients do it there`);
 }
 
-/** The offset of the oldest message in flight, by queue. Java brokers do not tell it. */
-async function readUnacknowledged(
-  masters: Masters,
-  { group, topic }: OffsetReset,
-): Promise<Map<string, number>> {
+/** By queue. Java brokers do not tell them. */
+async function readPopStates(masters: Masters, group: string): Promise<Map<string, PopQueueState>> {
   const found = await masters.askAll(async ({ address, brokerName }) => {
     const { queues = [] } = (await masters.inspector.groups.findPopState(address, group)) ?? {};
-    return queues.flatMap(({ oldest, ...queue }) =>
-      queue.topic === topic && oldest
-        ? [[showQueue({ ...queue, brokerName }), oldest.queueOffset] as const]
-        : [],
-    );
+    return queues.map((queue) => [showQueue({ ...queue, brokerName }), queue] as const);
   });
   return new Map(found.flat());
+}
+
+function withPopState(move: OffsetMove, state: PopQueueState | undefined): OffsetMove {
+  if (state === undefined) return move;
+  const offsetBefore = state.nextOffset ?? move.offsetBefore;
+  const oldestOffset = state.oldest?.queueOffset ?? Infinity;
+  // In a queue that is popped in order, the offset stays at the messages in flight.
+  if (oldestOffset >= (offsetBefore ?? 0)) return { ...move, offsetBefore };
+  return { ...move, offsetBefore, inFlight: { count: state.inFlight, oldestOffset } };
 }
 
 async function selectQueues(

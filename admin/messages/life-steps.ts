@@ -12,6 +12,7 @@ const KINDS = [
   'committed',
   'rolledBack',
   'delayed',
+  'recalled',
   'stored',
   'retried',
   'received',
@@ -50,7 +51,7 @@ export interface BeforeGroups {
   /** The copies in which it waited for its transaction or its time, sorted by store time. */
   readonly held: readonly ReceivedMessage[];
   /** The message in its topic, or what is known if it is not there. */
-  readonly outcome: ReceivedMessage | 'waiting' | 'rolledBack' | 'unknown';
+  readonly outcome: ReceivedMessage | 'waiting' | 'rolledBack' | 'recalled' | 'unknown';
 }
 
 export interface InGroup {

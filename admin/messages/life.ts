@@ -82,7 +82,10 @@ export async function readMessageLife(
   const topic = original?.topic ?? targetOf(message);
   const found = [...halves, ...waiting, ...(HOLDING_TOPICS.has(message.topic) ? [message] : [])];
   const held = found.filter((copy) => targetOf(copy) === topic && !isRetryTopic(topic));
-  const outcome = original ?? (await readOutcome(at, halves));
+  const isRecalled = held.some(({ properties }) =>
+    properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY),
+  );
+  const outcome = original ?? (isRecalled ? 'recalled' : await readOutcome(at, halves));
   const names = await selectGroups(at, original);
   const groups = await askGroups(connection, names.slice(0, GROUPS_MAX), (group) =>
     readInGroup({ ...at, message: original ?? message }, group, waiting),

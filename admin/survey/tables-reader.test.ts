@@ -1,6 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { Consumer, newGroupConfig, RemoteRefusal } from '../../client/mod.ts';
-import { type Command, Failure, responseCodes } from '../../protocol/mod.ts';
+import { brokerRequests, type Command, Failure, responseCodes } from '../../protocol/mod.ts';
+import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
@@ -110,4 +111,19 @@ test('many groups come in pages, and never cost a request each', () =>
     expect(groups.map(({ group }) => group)).toEqual(all);
     expect(findMembers.mock.calls.length).toBeLessThanOrEqual(20);
     expect([groups[0]?.members, groups.at(-1)?.members]).toEqual([0, null]);
+  }));
+
+test('a member that never reads has an unknown lag at first, and then all messages', () =>
+  withOrders(async (connection, { runtime }) => {
+    await using remoting = new RemotingClient(runtime);
+    const subscriptionDataSet = [{ topic: 'orders', subString: '*' }];
+    const member = { groupName: 'idle', consumeType: 'CONSUME_POP', messageModel: 'CLUSTERING' };
+    const heartbeat = { clientID: 'a', consumerDataSet: [{ ...member, subscriptionDataSet }] };
+    const request = { header: {}, body: Buffer.from(JSON.stringify(heartbeat)) };
+    await remoting.request('127.0.0.1:10911', brokerRequests.HEART_BEAT, request);
+    const lag = async () =>
+      (await read(connection)).groups.find(({ group }) => group === 'idle')?.lag;
+    expect(await lag()).toBeNull();
+    await sleep(runtime.clock, 21_000);
+    expect(await lag()).toBeGreaterThan(0);
   }));

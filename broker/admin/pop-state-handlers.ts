@@ -77,6 +77,7 @@ function stateOf(parts: PopParts, queue: GroupQueue): PopQueueState[] {
       queueId,
       inFlight: inflight + (lock === undefined ? 0 : unackedOf(lock).length),
       oldest: findOldest(parts, queue, stored),
+      nextOffset: findNext(parts, queue),
       lagMs: Math.max(0, nowMs - (parts.store.storeTimeOf(stored, first) ?? nowMs)),
       isOrdered: lock !== undefined,
       isLocked: lock !== undefined && lockedUntilMs(lock) > nowMs,

@@ -18,6 +18,8 @@ import type { Topics } from '../topics/topics.ts';
 import type { Statistics } from './statistics.ts';
 
 const READS_MAX = 20_000;
+/** A new member may begin at the end of a topic, and needs some time to commit its first offset. */
+const STARTING_MS = 20_000;
 const UNKNOWN = [null, null] as const;
 
 export interface SummaryParts extends ProgressParts {
@@ -40,6 +42,8 @@ export class SummaryRows {
   readonly #parts: SummaryParts;
   /** For each group with lag, the store time of its oldest message and a hash of its offsets. */
   readonly #oldest = new Map<string, { readonly hash: number; readonly storedMs: number }>();
+  /** Since when the members of a group subscribe to a topic with messages, and have no offset in it. */
+  readonly #unstartedMs = new WeakMap<ConsumerGroup, number>();
   /** The topics whose queues with messages are all open. */
   readonly #opened = new WeakSet<StoredTopic>();
 
@@ -96,6 +100,7 @@ export class SummaryRows {
     const connected = consumers.find(group);
     const names: string[] = [];
     const waiting: Waiting[] = [];
+    const unstarted: Topic[] = [];
     let [lag, outPerSecond] = [0, 0];
     for (const name of this.#topicsOf(group, connected)) {
       yield undefined;
@@ -106,12 +111,15 @@ export class SummaryRows {
         outPerSecond += this.#rate('GROUP_GET_NUMS', `${name}@${group}`);
       }
       if (offsets.has(name, group)) lag += this.#lagIn(topic, group, waiting);
+      else unstarted.push(topic);
     }
+    const unstartedLag = connected ? this.#unstartedLag(connected, unstarted, waiting) : 0;
     const lagMs = yield* this.#oldestAgeMs(group, waiting, budget);
     const config = groups.peek(group);
     if (config === undefined) return undefined;
     // Members that consume in broadcast mode keep their offsets to themselves.
-    const lags = connected?.messageModel === 'BROADCASTING' ? UNKNOWN : ([lag, lagMs] as const);
+    const isUnknown = connected?.messageModel === 'BROADCASTING' || unstartedLag === null;
+    const lags = isUnknown ? UNKNOWN : ([lag + unstartedLag, lagMs] as const);
     const isEnabled = config.consumeEnable ? 1 : 0;
     return [group, names, countMembers(connected), isEnabled, ...lags, rounded(outPerSecond)];
   }
@@ -123,6 +131,19 @@ export class SummaryRows {
     const { subscriptions } = connected;
     const kept = withOffsets.filter((topic) => isSubscribed(subscriptions, group, topic));
     return new Set([...subscriptions.keys(), ...kept]);
+  }
+
+  /** Counts from the first message. Null while the members may still be starting. */
+  #unstartedLag(group: ConsumerGroup, topics: readonly Topic[], waiting: Waiting[]): number | null {
+    const lag = topics.reduce((sum, topic) => sum + this.#lagIn(topic, group.name, waiting), 0);
+    if (lag === 0) {
+      this.#unstartedMs.delete(group);
+      return 0;
+    }
+    const nowMs = this.#parts.clock.monotonicMs();
+    const sinceMs = this.#unstartedMs.get(group) ?? nowMs;
+    this.#unstartedMs.set(group, sinceMs);
+    return nowMs - sinceMs < STARTING_MS ? null : lag;
   }
 
   /** Also adds the queues that have lag to `waiting`. */

@@ -1,11 +1,9 @@
-/** Creates, changes and deletes consumer groups, and moves their offsets. */
-import Type from 'typebox';
+/** Creates, changes and deletes consumer groups. */
 import * as admin from '../../admin/mod.ts';
-import { isRetryTopic, isSystemGroup, requireGroupName } from '../../protocol/mod.ts';
+import { isSystemGroup, requireGroupName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
-import { flag, list, name, oneOf, optional, strict, whole } from '../api/shapes.ts';
-import type { Call } from '../routes/route.ts';
-import { action, changesOf, type Plan } from './action.ts';
+import { flag, name, optional, strict, whole } from '../api/shapes.ts';
+import { action, changesOf } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
 
@@ -86,122 +84,7 @@ export const groupActions = {
       };
     },
   }),
-  'reset-offsets': action({
-    doc: 'Move a group to the first message, to the end, or to a time',
-    role: 'operator',
-    input: strict({
-      group: name,
-      topic: name,
-      to: Type.Union([oneOf('first', 'last'), whole(0, 2 ** 47)]),
-    }),
-    plan: async (call, { group, topic, to }) => {
-      const place = typeof to === 'number' ? new Date(to) : to;
-      const read = () => admin.previewOffsetReset(call.connection, { group, topic, to: place });
-      const text = typeof place === 'string' ? place : place.toISOString();
-      // Like the command, it looks the place up when it runs: the end of a queue moves.
-      return planOfMoves(
-        call,
-        await read(),
-        commandLine('group reset', [group], { topic, to: text }),
-        read,
-      );
-    },
-  }),
-  'restore-offsets': action({
-    doc: 'Move a group to given offsets, such as those before a reset',
-    role: 'operator',
-    input: strict({
-      group: name,
-      topic: name,
-      offsets: list(strict({ brokerName: name, queueId: whole(0), offset: whole(0) }), {
-        minItems: 1,
-      }),
-    }),
-    plan: async (call, { group, topic, offsets }) => {
-      const [first, last] = await Promise.all([
-        admin.previewOffsetReset(call.connection, { group, topic, to: 'first' }),
-        admin.describeQueues(call.connection, topic),
-      ]);
-      const moves = offsets.map(({ offset, ...queue }) => {
-        const move = first.moves.find((one) => queueOf(one) === queueOf(queue));
-        const end = last.find((one) => queueOf(one) === queueOf(queue))?.offsetMax ?? -1;
-        if (move === undefined || offset > end) {
-          throw new ApiError('Conflict', `Queue ${queueOf(queue)} has no offset ${offset}`);
-        }
-        const offsetAfter = Math.max(offset, move.offsetAfter);
-        return { ...move, offsetAfter, lagAfter: end - offsetAfter };
-      });
-      const commands = moves.map((move) =>
-        commandLine('group reset', [group], {
-          topic,
-          queue: queueOf(move),
-          offset: move.offsetAfter,
-        }),
-      );
-      return planOfMoves(call, { ...first, moves }, commands.join('\n'));
-    },
-  }),
 };
-
-async function planOfMoves(
-  { connection }: Call,
-  preview: admin.OffsetResetPreview,
-  command: string,
-  readAgain = () => Promise.resolve(preview),
-): Promise<Plan> {
-  const { group, moves } = preview;
-  const topic = moves[0]?.topic ?? '';
-  const queues = await admin.describeQueues(connection, topic);
-  const retries = (await admin.readGroupLag(connection, group)).queues.filter(
-    (queue) => queue.lag > 0 && queue.topic !== topic && isRetryTopic(queue.topic),
-  );
-  // A group without an offset has all stored messages before it.
-  const startOf = (move: admin.OffsetMove): number =>
-    queues.find((one) => queueOf(one) === queueOf(move))?.offsetMin ?? 0;
-  const changes = moves.map((move) => ({
-    name: queueOf(move),
-    before: move.offsetBefore === null ? null : String(move.offsetBefore),
-    after: String(move.offsetAfter),
-    difference: move.offsetAfter - Math.max(move.offsetBefore ?? 0, startOf(move)),
-  }));
-  const sum = (sign: number): number =>
-    changes.reduce((total, { difference }) => total + Math.max(0, sign * difference), 0);
-  const notes = [
-    ...(sum(1) > 0 ? [note('offsetsSkip', { count: sum(1) })] : []),
-    ...(sum(-1) > 0 ? [note('offsetsRepeat', { count: sum(-1) })] : []),
-  ];
-  return {
-    notes: [...(notes.length > 0 ? notes : [note('offsetsStay')]), ...retryNotes(retries)],
-    changes,
-    command,
-    apply: async () => {
-      // The group may have moved on since the preview, and the way back must lead there.
-      const { moves: now } = await admin.previewOffsetReset(connection, {
-        group,
-        topic,
-        to: 'first',
-      });
-      await admin.applyOffsetReset(connection, await readAgain());
-      const offsets = now.map(({ brokerName, queueId, offsetBefore, offsetAfter }) => {
-        return { brokerName, queueId, offset: offsetBefore ?? offsetAfter };
-      });
-      return { undo: { group, topic, offsets } };
-    },
-  };
-}
-
-function retryNotes(queues: readonly admin.QueueLag[]): admin.Finding[] {
-  const topics = [...new Set(queues.map(({ topic }) => topic))].join(', ');
-  const count = queues.reduce((sum, { lag }) => sum + lag, 0);
-  return count === 0 ? [] : [note('retriesStay', { topics, count })];
-}
-
-function queueOf({
-  brokerName,
-  queueId,
-}: Pick<admin.OffsetMove, 'brokerName' | 'queueId'>): string {
-  return `${brokerName}:${queueId}`;
-}
 
 function flagsOf({ retryQueues, ...rest }: admin.GroupChange) {
   return { ...rest, 'retry-queues': retryQueues };

@@ -61,11 +61,16 @@ export const messageActions = {
           for await (const sent of admin.sendMessages(connection, { message, count: 1, queue })) {
             const { messageId, queueOffset: offset, recallHandle: handle } = sent;
             notes.push(
-              note(deliverAt === undefined ? 'messageSent' : 'messageHeld', {
-                messageId,
-                offset,
-                queue: showQueue(sent.queue),
-              }),
+              note(
+                (deliverAt ?? 0) > connection.runtime.clock.wallMs()
+                  ? 'messageHeld'
+                  : 'messageSent',
+                {
+                  messageId,
+                  offset,
+                  queue: showQueue(sent.queue),
+                },
+              ),
             );
             if (handle !== undefined) notes.push(note('recallHandle', { handle }));
           }

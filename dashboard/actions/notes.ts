@@ -43,6 +43,13 @@ export const noteTexts = {
     'Failed messages that still wait for their retry in {topics}: {count}.',
     'This does not move them. To skip them, choose that topic.',
   ),
+  membersHold: warning(
+    'Members go on with the messages that they have fetched, so one that is stuck stays stuck, even if the lag shows 0.',
+    'Stop the members before this, and start them again afterwards.',
+  ),
+  timersStay: info(
+    'Delayed messages and open transactions for it are not deleted. They arrive if the topic is created again.',
+  ),
   groupCopied: info('The group is also created on {brokers}.'),
   messageHeld: info('Message {messageId} waits for its time.'),
   mayNotRedeliver: warning(

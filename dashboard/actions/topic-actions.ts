@@ -114,6 +114,7 @@ export const topicActions = {
         notes: [
           note('topicDeleted', { brokers: brokerNames.join(', '), messages }),
           ...(groups.length > 0 ? [note('topicInUse', { groups: groups.join(', ') })] : []),
+          note('timersStay'),
         ],
         command: commandLine('topic delete', [topic], { cluster }),
         managed: { object: managed.find('topics', topic) },

@@ -79,6 +79,9 @@ export async function readAll(
   if (gap !== undefined) {
     throw new ApiError('Unreachable', `Cannot export from ${gap.brokerName}: ${gap.error}`);
   }
+  const first = { ...selection, isForwards: true, positions: new Map(), count: 0 };
+  const [refusal] = (await scanMessages(masters, first, () => true)).refusals;
+  if (refusal !== undefined) throw new ApiError('Refused', refusal);
   return readAllMessages(masters, selection);
 }
 

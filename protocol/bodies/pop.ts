@@ -116,6 +116,8 @@ const popQueueState = body({
   queueId: int,
   inFlight: whole,
   oldest: maybe(oldestInFlight),
+  /** Where the next pop begins. The committed offset may be behind it. */
+  nextOffset: maybe(whole),
   /** Age of the oldest message that is in flight or not yet popped; 0 if there is none. */
   lagMs: whole,
   /** Whether the messages in flight were popped in order. */

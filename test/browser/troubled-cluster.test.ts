@@ -186,8 +186,14 @@ test('a message is handed to a Java member again, from the page and by the comma
     const [, ...command] = (await viewer.text('dialog pre')).split(' ');
     await viewer.click(viewer.page.locator('dialog [type=submit]'));
     await expect.poll(() => viewer.text('dialog')).toContain('answered CR_SUCCESS');
-    expect(await cluster.run(...command)).toContain('CR_SUCCESS');
+    expect(await cluster.run(...command)).toContain('consumed the message');
   }));
+
+test('the preview of a skip says that a blocked member stays blocked', async () => {
+  const skip = { group: 'invoices', topic: 'invoices-events', to: 'last' };
+  const kinds = async () => (await cluster.api.call('/actions/reset-offsets', skip)).notes;
+  await expect.poll(kinds).toContainEqual(expect.objectContaining({ kind: 'membersHold' }));
+});
 
 test('tags, keys, properties, bodies and addresses with HTML and escapes stay text', () =>
   viewing('/', async (viewer) => {

@@ -188,6 +188,8 @@ test('a timer message is listed and recalled, and an open transaction is checked
   });
   expect((await api.call('/delayed')).messages).toMatchObject([{ topic: 'later' }]);
   await act('recall-message', { handle: job.notes[1].facts.handle });
+  const life = () => api.call('/messages/rmq_sys_wheel_timer/broker-a/0/0/life');
+  await expect.poll(async () => (await life()).steps.at(-1)).toMatchObject({ kind: 'recalled' });
   expect((await api.call('/delayed')).messages).toEqual([]);
   await using producer = await TransactionProducer.start({
     nameServers,
@@ -368,6 +370,8 @@ test('a reset counts what a POP group has not acknowledged, and the undo brings 
   };
   await pop(2, 600_000);
   const skip = { group: 'poppers', topic: 'popped', to: 'last' };
+  const replay = await api.call('/actions/reset-offsets', { ...skip, to: 'first' });
+  expect(replay.notes).toMatchObject([{ kind: 'offsetsRepeat', facts: { count: 2 } }]);
   const { preview, job } = await act('reset-offsets', skip);
   expect(preview.notes).toMatchObject([{ kind: 'offsetsSkip', facts: { count: 3 } }]);
   await act('restore-offsets', job.undo);
@@ -379,6 +383,19 @@ test('a reset counts what a POP group has not acknowledged, and the undo brings 
     .toMatchObject([{}, retries]);
   await act('delete-group', { group: 'poppers', clean: true });
   expect((await api.call('/topics?kind=retry&search=poppers')).rows).toEqual([]);
+});
+
+test('the offsets of a group in broadcast mode are not moved', async () => {
+  await createTopic('aired');
+  const options = { group: 'airers', subscriptions: { aired: '*' }, assignment: 'all' } as const;
+  await using _consumer = await Consumer.start({
+    nameServers,
+    ...options,
+    onMessage: () => undefined,
+  });
+  await expect(
+    api.call('/actions/reset-offsets', { group: 'airers', topic: 'aired', to: 'first' }),
+  ).rejects.toThrow('keeps its own offsets');
 });
 
 test('a search says when a broker may have left hits out', async () => {

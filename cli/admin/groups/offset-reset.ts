@@ -44,6 +44,8 @@ export async function resetGroup(
       to,
     });
     invocation.print(rowsText(invocation.form, preview.moves, columns));
+    const held = preview.moves.reduce((sum, { inFlight }) => sum + (inFlight?.count ?? 0), 0);
+    if (held > 0) invocation.note(`Messages in flight, which the reset drops: ${held}`);
     if (dryRun) return;
     invocation.stopWaiting();
     await consent(`move group ${group} in topic ${topic} as shown`);

@@ -35,7 +35,9 @@ export function GroupPage({ name }: { readonly name: string }) {
           <>
             <ActionButton form={deleteGroup(name)} label={t('Delete')} kind="danger" />
             <ActionButton form={updateGroup(name, data)} label={t('Change')} />
-            <ActionButton form={resetOffsets(name, topics)} kind="primary" />
+            {data.messageModel !== 'BROADCASTING' && (
+              <ActionButton form={resetOffsets(name, topics)} kind="primary" />
+            )}
           </>
         )}
       </PageHeader>

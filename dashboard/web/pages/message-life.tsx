@@ -18,6 +18,7 @@ const STEPS: Looks = {
   committed: ['ok', 'Committed'],
   rolledBack: ['critical', 'Rolled back'],
   delayed: ['plain', 'Held until its time'],
+  recalled: ['critical', 'Recalled: it will not be delivered'],
   stored: ['info', 'Stored in its topic'],
   retried: ['warning', 'Offered again'],
   received: ['info', 'Received'],

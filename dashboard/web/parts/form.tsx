@@ -55,7 +55,11 @@ export function Fields({ fields, values, onChange }: FieldsProps) {
           key={field.name}
           class={`field ${typeof field.type === 'string' ? field.type : 'choice'}-field`}
         >
-          <span>{field.type === 'time' ? `${field.label} (${showZone()})` : field.label}</span>
+          <span>
+            {field.type === 'time'
+              ? `${field.label} (${showZone(Date.parse(String(values[field.name])) || undefined)})`
+              : field.label}
+          </span>
           <Control
             field={field}
             value={values[field.name] ?? ''}

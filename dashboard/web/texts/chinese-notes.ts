@@ -26,6 +26,11 @@ export const CHINESE_NOTES = {
     '{topics} 中还有 {count} 条失败的消息等待重试。',
     '此操作不会移动它们。如需跳过，请选择该主题。',
   ],
+  membersHold: [
+    '消费者会继续处理已拉取的消息，因此卡住的消费者仍会卡住，即使堆积量显示为 0。',
+    '请先停止消费者，重置后再启动。',
+  ],
+  timersStay: ['发往该主题的定时消息和未决事务不会被删除。如果重新创建该主题，它们仍会到达。', ''],
   groupCopied: ['还会在 {brokers} 上创建该消费者组。', ''],
   messageHeld: ['消息 {messageId} 正在等待到期。', ''],
   mayNotRedeliver: ['消费者使用 gRPC。只有 PushConsumer 会响应此操作，SimpleConsumer 不会。', ''],

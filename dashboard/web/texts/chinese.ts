@@ -270,6 +270,7 @@ export const CHINESE = {
   'Read queues': '读队列数',
   Ready: '就绪',
   Reason: '原因',
+  'Recalled: it will not be delivered': '已撤回，不会投递',
   'Recall a message': '撤回消息',
   'Recall handle': '撤回句柄',
   Received: '已接收',

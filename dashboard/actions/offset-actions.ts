@@ -1,0 +1,162 @@
+/** Moves the offsets of a consumer group, and back again. */
+import Type from 'typebox';
+import * as admin from '../../admin/mod.ts';
+import { isRetryTopic } from '../../protocol/mod.ts';
+import { ApiError } from '../api/api-error.ts';
+import { list, name, oneOf, strict, whole } from '../api/shapes.ts';
+import type { Call } from '../routes/route.ts';
+import { action, type Plan } from './action.ts';
+import { commandLine } from './command-line.ts';
+import { note } from './notes.ts';
+
+/** With these verdicts a member is busy with a message that it does not finish. */
+const STUCK: readonly admin.VerdictKind[] = ['memberHangs', 'orderBlocked', 'messageHoldsOffset'];
+/** A Java member that holds more of one queue stops pulling, and a reset reaches it only by a pull. */
+const HELD_MAX = 1000;
+
+export const offsetActions = {
+  'reset-offsets': action({
+    doc: 'Move a group to the first message, to the end, or to a time',
+    role: 'operator',
+    input: strict({
+      group: name,
+      topic: name,
+      to: Type.Union([oneOf('first', 'last'), whole(0, 2 ** 47)]),
+    }),
+    plan: async (call, { group, topic, to }) => {
+      const place = typeof to === 'number' ? new Date(to) : to;
+      const read = () => admin.previewOffsetReset(call.connection, { group, topic, to: place });
+      const text = typeof place === 'string' ? place : place.toISOString();
+      // Like the command, it looks the place up when it runs: the end of a queue moves.
+      return planOfMoves(
+        call,
+        await read(),
+        commandLine('group reset', [group], { topic, to: text }),
+        read,
+      );
+    },
+  }),
+  'restore-offsets': action({
+    doc: 'Move a group to given offsets, such as those before a reset',
+    role: 'operator',
+    input: strict({
+      group: name,
+      topic: name,
+      offsets: list(strict({ brokerName: name, queueId: whole(0), offset: whole(0) }), {
+        minItems: 1,
+      }),
+    }),
+    plan: async (call, { group, topic, offsets }) => {
+      const [first, last] = await Promise.all([
+        admin.previewOffsetReset(call.connection, { group, topic, to: 'first' }),
+        admin.describeQueues(call.connection, topic),
+      ]);
+      const moves = offsets.map(({ offset, ...queue }) => {
+        const move = first.moves.find((one) => queueOf(one) === queueOf(queue));
+        const end = last.find((one) => queueOf(one) === queueOf(queue))?.offsetMax ?? -1;
+        if (move === undefined || offset > end) {
+          throw new ApiError('Conflict', `Queue ${queueOf(queue)} has no offset ${offset}`);
+        }
+        const offsetAfter = Math.max(offset, move.offsetAfter);
+        return { ...move, offsetAfter, lagAfter: end - offsetAfter };
+      });
+      const commands = moves.map((move) =>
+        commandLine('group reset', [group], {
+          topic,
+          queue: queueOf(move),
+          offset: move.offsetAfter,
+        }),
+      );
+      return planOfMoves(call, { ...first, moves }, commands.join('\n'));
+    },
+  }),
+};
+
+async function planOfMoves(
+  { connection }: Call,
+  preview: admin.OffsetResetPreview,
+  command: string,
+  readAgain = () => Promise.resolve(preview),
+): Promise<Plan> {
+  const { group, moves } = preview;
+  const topic = moves[0]?.topic ?? '';
+  const [queues, diagnosis] = await Promise.all([
+    admin.describeQueues(connection, topic),
+    admin.diagnoseGroup(connection, group),
+  ]);
+  if (diagnosis.messageModel === 'BROADCASTING') {
+    throw new ApiError(
+      'Conflict',
+      `Cannot move group "${group}": each member keeps its own offsets`,
+    );
+  }
+  const effects = moves.map((move) =>
+    effectOf(move, queues.find((one) => queueOf(one) === queueOf(move))?.offsetMin ?? 0),
+  );
+  const sum = (kind: 'skipped' | 'repeated'): number =>
+    effects.reduce((total, one) => total + one[kind], 0);
+  const notes = [
+    ...(sum('skipped') > 0 ? [note('offsetsSkip', { count: sum('skipped') })] : []),
+    ...(sum('repeated') > 0 ? [note('offsetsRepeat', { count: sum('repeated') })] : []),
+  ];
+  return {
+    notes: [...(notes.length > 0 ? notes : [note('offsetsStay')]), ...limitsOf(diagnosis, topic)],
+    changes: effects.map(({ change }) => change),
+    command,
+    apply: async () => {
+      // The group may have moved on since the preview, and the way back must lead there.
+      const now = await admin.previewOffsetReset(connection, { group, topic, to: 'first' });
+      await admin.applyOffsetReset(connection, await readAgain());
+      const offsets = now.moves.map(
+        ({ brokerName, queueId, inFlight, offsetBefore, offsetAfter }) => {
+          return {
+            brokerName,
+            queueId,
+            offset: inFlight?.oldestOffset ?? offsetBefore ?? offsetAfter,
+          };
+        },
+      );
+      return { undo: { group, topic, offsets } };
+    },
+  };
+}
+
+/** A group without an offset has all stored messages before it. */
+function effectOf(move: admin.OffsetMove, offsetMin: number) {
+  const { inFlight, offsetAfter, offsetBefore } = move;
+  const distance = offsetAfter - Math.max(offsetBefore ?? 0, offsetMin);
+  const dropped = inFlight
+    ? Math.max(0, Math.min(inFlight.count, offsetAfter - inFlight.oldestOffset))
+    : 0;
+  const [skipped, repeated] = [Math.max(0, distance) + dropped, Math.max(0, -distance)];
+  const before = offsetBefore === null ? null : String(offsetBefore);
+  const difference = repeated > 0 ? -repeated : skipped;
+  return {
+    skipped,
+    repeated,
+    change: { name: queueOf(move), before, after: String(offsetAfter), difference },
+  };
+}
+
+/** What the reset does not reach. */
+function limitsOf({ queues, verdicts }: admin.Diagnosis, topic: string): admin.Finding[] {
+  const retries = queues.filter(
+    (one) => one.lag > 0 && one.topic !== topic && isRetryTopic(one.topic),
+  );
+  const topics = [...new Set(retries.map((one) => one.topic))].join(', ');
+  const count = retries.reduce((sum, { lag }) => sum + lag, 0);
+  const isStuck =
+    verdicts.some(({ kind }) => STUCK.includes(kind)) ||
+    queues.some(({ inFlight, pop }) => pop === null && (inFlight ?? 0) > HELD_MAX);
+  return [
+    ...(isStuck ? [note('membersHold')] : []),
+    ...(count > 0 ? [note('retriesStay', { topics, count })] : []),
+  ];
+}
+
+function queueOf({
+  brokerName,
+  queueId,
+}: Pick<admin.OffsetMove, 'brokerName' | 'queueId'>): string {
+  return `${brokerName}:${queueId}`;
+}

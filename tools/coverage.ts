@@ -30,7 +30,6 @@ const runByProcesses: readonly RegExp[] = [
   /^cli\/admin\/(?:invoke|consent|[a-z-]+\/commands)\.ts$/,
   /^(?:cli\/)?admin\/brokers\/hand-over\.ts$/,
   /^cli\/admin\/messages\/redeliver\.ts$/,
-  /^dashboard\/(?:login\/oidc|http\/https-certificate)\.ts$/,
 ];
 
 function byComponent(coverage: Coverage): Map<string, FileCoverage[]> {

@@ -14,7 +14,13 @@ import {
   RemoteRefusal,
   type SendResult,
 } from '../../client/mod.ts';
-import { Failure, isDerivedTopic, isReservedProperty, PROPERTY } from '../../protocol/mod.ts';
+import {
+  Failure,
+  isDerivedTopic,
+  isReservedProperty,
+  javaHash,
+  PROPERTY,
+} from '../../protocol/mod.ts';
 import { NetworkError, sleep } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
@@ -187,7 +193,10 @@ async function sendCopy(
   const all = await producer.queues(topic);
   const local = all.filter(({ brokerName }) => brokerName === letter.brokerName);
   const queues = local.length > 0 ? local : all;
-  const queue = queues[sent % queues.length];
+  // The letters of one message group keep their order only in one queue.
+  const messageGroup = letter.properties.get(PROPERTY.SHARDING_KEY);
+  const place = messageGroup === undefined ? sent : javaHash(messageGroup) >>> 0;
+  const queue = queues[place % queues.length];
   if (queue === undefined) throw new Failure('NoPermission', `"${topic}" takes no messages now`);
   return producer.send(copyOf(letter, topic), { queue });
 }

@@ -15,7 +15,7 @@ import {
 } from './configs.ts';
 import { readGroupLag } from './lag.ts';
 import { readConnections } from './members.ts';
-import { groupsOfTopic } from './topic-groups.ts';
+import { groupsOfTopic, popOwnersOf } from './topic-groups.ts';
 
 /** An absent setting stays unchanged; a new group gets its default. */
 export interface GroupChange extends ClusterSelection {
@@ -78,9 +78,7 @@ export async function previewGroupDeletion(
     cluster,
     masters: masters.all,
     keepsOffsets: !clean,
-    topics: clean
-      ? [retryTopic(group), deadLetterTopic(group), ...(await popRetryTopics(masters, group))]
-      : [],
+    topics: clean ? [...(await ownRetryTopics(masters, group)), deadLetterTopic(group)] : [],
     hasMembers: (await readConnections(masters, group)).length > 0,
   };
 }
@@ -99,18 +97,24 @@ export async function applyGroupDeletion(
   }
 }
 
-/** In the first format, groups such as `a` and `a_b` may share a retry topic. That one is left out. */
-async function popRetryTopics(masters: Masters, group: string): Promise<string[]> {
+/** Groups such as `a` and `a_b` may share a retry topic. That one is left out. */
+async function ownRetryTopics(masters: Masters, group: string): Promise<string[]> {
   const { queues } = await readGroupLag(masters, group);
   const existing = new Set(await masters.admin.topics());
-  const names = queues.flatMap(({ topic }) => [
-    popRetryTopic(group, topic),
-    popRetryTopicV1(group, topic),
-  ]);
+  const readersOf = async (topic: string): Promise<string[]> =>
+    existing.has(topic)
+      ? (await masters.askAll((master) => groupsOfTopic(masters, master, topic))).flat()
+      : [];
+  const ofPop = queues
+    .flatMap(({ topic }) => [popRetryTopic(group, topic), popRetryTopicV1(group, topic)])
+    .filter((name) => existing.has(name));
   const own: string[] = [];
-  for (const topic of new Set(names.filter((name) => existing.has(name)))) {
-    const readers = await masters.askAll((master) => groupsOfTopic(masters, master, topic));
-    if (readers.flat().every((reader) => reader === group)) own.push(topic);
+  for (const retry of new Set([retryTopic(group), ...ofPop])) {
+    const owners = await readersOf(retry);
+    for (const pair of popOwnersOf(retry)) {
+      if ((await readersOf(pair.topic)).includes(pair.group)) owners.push(pair.group);
+    }
+    if (owners.every((owner) => owner === group)) own.push(retry);
   }
   return own;
 }

@@ -1,5 +1,6 @@
-/** Which groups read a topic. */
+/** Which groups read a topic, and whose retries a retry topic may hold. */
 import { isOwnGroup } from '../../client/mod.ts';
+import { retryTopic } from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 
@@ -15,4 +16,16 @@ export async function groupsOfTopic(
   const committed = offsets.filter((offset) => offset.topic === topic).map(({ group }) => group);
   const others = listed.filter((group) => group !== topic);
   return [...new Set([...others, ...committed])].filter((group) => !isOwnGroup(group)).toSorted();
+}
+
+/**
+ * The pairs of group and topic whose POP retries would be in this retry topic. In the first format
+ * there may be several, and `%RETRY%a_b` also holds the other retries of a group `a_b`.
+ */
+export function popOwnersOf(retry: string): { readonly group: string; readonly topic: string }[] {
+  const name = retry.slice(retryTopic('').length);
+  return Array.from(name.matchAll(/[+_]/g), ({ index }) => ({
+    group: name.slice(0, index),
+    topic: name.slice(index + 1),
+  }));
 }

@@ -1,10 +1,11 @@
 /** Creates, changes and deletes consumer groups. */
 import * as admin from '../../admin/mod.ts';
-import { isSystemGroup, requireGroupName } from '../../protocol/mod.ts';
+import { isSystemGroup, requireGroupName, retryTopic } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { flag, name, optional, strict, whole } from '../api/shapes.ts';
 import { action, changesOf } from './action.ts';
 import { commandLine } from './command-line.ts';
+import { noteDelayedRetries } from './delayed-retries.ts';
 import { note } from './notes.ts';
 
 const groupInput = strict({
@@ -77,6 +78,8 @@ export const groupActions = {
         notes: [
           note(clean ? 'groupCleaned' : 'groupDeleted'),
           ...(preview.hasMembers ? [note('groupHasMembers')] : []),
+          ...(clean && !preview.topics.includes(retryTopic(group)) ? [note('retriesShared')] : []),
+          ...(await noteDelayedRetries(connection, group)),
         ],
         command: commandLine('group delete', [group], { cluster, clean: clean || undefined }),
         managed: { object: managed.find('groups', group) },

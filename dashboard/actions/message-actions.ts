@@ -34,6 +34,9 @@ export const messageActions = {
     secrets: ['body', 'properties'],
     plan: async ({ connection }, { brokerName, queueId, tag, ...rest }) => {
       const { topic, body, keys, properties = {}, deliverAt } = rest;
+      if (brokerName !== undefined && queueId === undefined) {
+        throw new ApiError('BadRequest', 'Cannot use this input: brokerName needs a queueId');
+      }
       if (rest.messageGroup !== undefined && queueId === undefined) {
         throw new ApiError(
           'BadRequest',
@@ -144,9 +147,18 @@ export const messageActions = {
     role: 'operator',
     isLocal: true,
     input: strict({ handle: Type.String({ maxLength: 2000 }) }),
-    plan: (call, { handle }) => {
+    plan: async (call, { handle }) => {
       const preview = admin.previewRecall(handle);
       requireTopics(call, [preview.topic]);
+      const brokers = await admin.readBrokerSettings(call.connection, [], {
+        broker: preview.brokerName,
+      });
+      if (brokers.every(({ config }) => config['recallMessageEnable'] !== 'true')) {
+        throw new ApiError(
+          'Conflict',
+          `${preview.brokerName} allows no recall: set recallMessageEnable=true`,
+        );
+      }
       return {
         notes: [note('recalls', { messageId: preview.messageId, topic: preview.topic })],
         command: commandLine('delayed recall', [handle]),

@@ -50,6 +50,11 @@ export const noteTexts = {
   timersStay: info(
     'Delayed messages and open transactions for it are not deleted. They arrive if the topic is created again.',
   ),
+  retriesDelayed: info(
+    'Some failed messages of the group still wait for the time of their retry.',
+    'This does not reach them: the group gets them when they are due, also if it is created again.',
+  ),
+  retriesShared: info('Its retry topic stays, because another group has retries there too.'),
   groupCopied: info('The group is also created on {brokers}.'),
   messageHeld: info('Message {messageId} waits for its time.'),
   mayNotRedeliver: warning(

@@ -7,6 +7,7 @@ import { list, name, oneOf, strict, whole } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import { action, type Plan } from './action.ts';
 import { commandLine } from './command-line.ts';
+import { noteDelayedRetries } from './delayed-retries.ts';
 import { note } from './notes.ts';
 
 /** With these verdicts a member is busy with a message that it does not finish. */
@@ -80,9 +81,10 @@ async function planOfMoves(
 ): Promise<Plan> {
   const { group, moves } = preview;
   const topic = moves[0]?.topic ?? '';
-  const [queues, diagnosis] = await Promise.all([
+  const [queues, diagnosis, delayed] = await Promise.all([
     admin.describeQueues(connection, topic),
     admin.diagnoseGroup(connection, group),
+    noteDelayedRetries(connection, group),
   ]);
   if (diagnosis.messageModel === 'BROADCASTING') {
     throw new ApiError(
@@ -100,7 +102,11 @@ async function planOfMoves(
     ...(sum('repeated') > 0 ? [note('offsetsRepeat', { count: sum('repeated') })] : []),
   ];
   return {
-    notes: [...(notes.length > 0 ? notes : [note('offsetsStay')]), ...limitsOf(diagnosis, topic)],
+    notes: [
+      ...(notes.length > 0 ? notes : [note('offsetsStay')]),
+      ...limitsOf(diagnosis, topic),
+      ...delayed,
+    ],
     changes: effects.map(({ change }) => change),
     command,
     apply: async () => {

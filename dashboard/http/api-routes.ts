@@ -5,7 +5,7 @@ import type { Clock } from '../../runtime/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { findMisfit } from '../api/shapes.ts';
 import type { Audit } from '../login/audit.ts';
-import type { Person } from '../login/person.ts';
+import { Person } from '../login/person.ts';
 import { authorize } from '../routes/authorize.ts';
 import type { Call, Download, Route } from '../routes/route.ts';
 import type { Gate } from './gate.ts';
@@ -45,7 +45,10 @@ export function addApiRoutes(server: FastifyInstance, parts: ApiParts): void {
         }
       },
       handler: async (request, reply) => {
-        const person = findSender(request) as Person;
+        const { name, grants } = findSender(request) as Person;
+        const person = new Person(name, grants, (retry) =>
+          parts.collector.snapshot.ownersOf(retry),
+        );
         const input = requireInput(route, request);
         authorize(person, route, input);
         const record: Call['audit'] = (event) =>

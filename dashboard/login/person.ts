@@ -2,7 +2,12 @@
  * Who uses the dashboard, and what they may do. A grant gives a role for all topics and groups, or
  * only for those whose names match a pattern. Only a grant without patterns reaches the brokers.
  */
-import { deadLetterTopic, retryTopic } from '../../protocol/mod.ts';
+import {
+  deadLetterTopic,
+  isDeadLetterTopic,
+  isRetryTopic,
+  retryTopic,
+} from '../../protocol/mod.ts';
 import { ROLES, type Role } from '../api/roles.ts';
 
 export interface Grant {
@@ -11,13 +16,16 @@ export interface Grant {
   readonly names?: readonly string[] | undefined;
 }
 
-const DERIVED_PREFIXES = [retryTopic(''), deadLetterTopic('')];
+/** The groups whose retries are in a retry topic, as far as they are known. */
+type FindOwners = (retryTopic: string) => readonly string[];
 
 export class Person {
   readonly name: string;
   readonly grants: readonly Grant[];
+  readonly #findOwners: FindOwners;
 
-  constructor(name: string, grants: readonly Grant[]) {
+  constructor(name: string, grants: readonly Grant[], findOwners: FindOwners = () => []) {
+    this.#findOwners = findOwners;
     this.name = name;
     this.grants = grants;
   }
@@ -34,12 +42,19 @@ export class Person {
 
   /** Whether the person has the role for a topic or group. Its retries and dead letters belong to a group. */
   may(role: Role, name: string): boolean {
-    const prefix = DERIVED_PREFIXES.find((one) => name.startsWith(one)) ?? '';
-    const owner = name.slice(prefix.length);
-    return this.grants.some(
-      (grant) =>
-        covers(grant, role) && (grant.names?.some((pattern) => matches(pattern, owner)) ?? true),
+    if (this.hasEverywhere(role)) return true;
+    return this.#ownersOf(name).every((owner) =>
+      this.grants.some(
+        (grant) => covers(grant, role) && grant.names?.some((pattern) => matches(pattern, owner)),
+      ),
     );
+  }
+
+  #ownersOf(name: string): readonly string[] {
+    if (isDeadLetterTopic(name)) return [name.slice(deadLetterTopic('').length)];
+    if (!isRetryTopic(name)) return [name];
+    const known = this.#findOwners(name);
+    return known.length > 0 ? known : [name.slice(retryTopic('').length)];
   }
 }
 

@@ -1,5 +1,6 @@
 /** One reading of all topics and groups, prepared for the pages. */
-import type { GroupRow, Tables, TopicRow } from '../../admin/mod.ts';
+import { type GroupRow, popOwnersOf, type Tables, type TopicRow } from '../../admin/mod.ts';
+import { retryTopic } from '../../protocol/mod.ts';
 import { Catalog } from './catalog.ts';
 
 /** A trend needs readings that are at least this far apart, and looks back about a minute. */
@@ -56,6 +57,15 @@ export class Snapshot {
       (one) => tables.timestamp - one.timestamp <= TREND_MS_MAX || one === earlier.at(-1),
     );
     this.#lags = [...(isComparable ? recent : []), lagsOf(tables, earlier.at(-1))];
+  }
+
+  /** The groups whose retries may be in this retry topic. */
+  ownersOf(retry: string): string[] {
+    const whole = this.groups.find(retry.slice(retryTopic('').length));
+    const popping = popOwnersOf(retry).filter(({ group, topic }) =>
+      this.groups.find(group)?.topics.includes(topic),
+    );
+    return [...(whole ? [whole] : []), ...popping].map(({ group }) => group);
   }
 
   withTrend(row: GroupRow): GroupWithTrend {

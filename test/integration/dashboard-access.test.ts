@@ -1,6 +1,9 @@
 /** Who may do what in the dashboard: every route with every role, and the guards around them. */
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { request } from 'node:http';
+import { connect } from 'node:tls';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Admin, Producer } from '../../client/mod.ts';
 import {
@@ -11,7 +14,12 @@ import {
   serveDashboard,
   writeSetting,
 } from '../processes/dashboard.ts';
-import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
+import {
+  gantry,
+  startBroker,
+  startNameServer,
+  writeServerCertificate,
+} from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 
 const [NAMES, BROKER] = ['127.0.151.1:9876', '127.0.151.2:10911'];
@@ -247,6 +255,36 @@ test('the audit has changes, refusals and views of bodies, but no secrets', asyn
   ]) {
     expect(records).toContainEqual(expect.objectContaining(wanted));
   }
+});
+
+test('while the OIDC provider is down, a login fails and leads back to the page', async () => {
+  const address = '127.0.151.6:8082';
+  const oidc = { oidcIssuer: 'http://127.0.151.7:8080', oidcClientId: 'gantry' };
+  const options = { ...oidc, accountsPath, publicUrl: `http://${address}/mq` };
+  await using _dashboard = await serveDashboard({ address, folder, nameServer: NAMES, options });
+  for (const path of ['login/start', 'login/callback?code=a&state=b']) {
+    const { headers } = await fetch(`http://${address}/mq/${path}`, { redirect: 'manual' });
+    expect(headers.get('location')).toBe(`http://${address}/mq/#/?login=failed`);
+  }
+  expect(await new Api(address).call('/session')).toMatchObject({
+    login: { hasOidc: true },
+    person: null,
+  });
+});
+
+test('with a certificate it serves TLS, and a wrong key or a missing file stops its start', async () => {
+  const [httpsCertPath = '', httpsKeyPath = ''] = Object.values(writeServerCertificate(folder));
+  const start = (options: Record<string, string>) =>
+    serveDashboard({ address: '127.0.151.8:8082', folder, nameServer: NAMES, options });
+  await expect(start({ httpsCertPath, httpsKeyPath: accountsPath })).rejects.toThrow('Cannot use');
+  await expect(start({ userPath: `${folder}/nobody` })).rejects.toThrow('the file does not exist');
+  await using _dashboard = await start({ httpsCertPath, httpsKeyPath });
+  const socket = connect({ host: '127.0.151.8', port: 8082, rejectUnauthorized: false });
+  await once(socket, 'secureConnect');
+  expect(socket.getPeerX509Certificate()?.toString().trim()).toBe(
+    new X509Certificate(readFileSync(httpsCertPath)).toString().trim(),
+  );
+  socket.destroy();
 });
 
 test('the OpenAPI document describes every route', async () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { program } from '../../cli/program.ts';
 import { Consumer, Producer, TransactionProducer } from '../../client/mod.ts';
-import { Api, type Json, serveDashboard, writeSetting } from '../processes/dashboard.ts';
+import { Api, type Json, PASSWORD, serveDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
 import { sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
@@ -152,9 +152,11 @@ test('an export has every message, and a list has each once on its pages', async
   expect(listed.toSorted()).toEqual(bodies.toSorted());
 });
 
-test('dead letters are resent once each', async () => {
-  await createTopic('failing');
-  await send('failing', ['a', 'b', 'c']);
+test('dead letters are resent once each, and those of a message group to one queue', async () => {
+  await createTopic('failing', 2);
+  for (const body of ['a', 'b', 'c']) {
+    await act('send-message', { topic: 'failing', body, messageGroup: 'one', queueId: 0 });
+  }
   const failing = Consumer.start({
     nameServers,
     group: 'failers',
@@ -176,7 +178,12 @@ test('dead letters are resent once each', async () => {
   expect((await letters()).map((one: Json) => one.isResent)).toEqual([true, false, false]);
   const { job } = await act('resend-dead-letters', { group: 'failers' });
   expect(job.notes).toMatchObject([{ facts: { sent: 2, skipped: 1 } }]);
-  expect((await api.call('/topics/failing/messages')).messages).toHaveLength(6);
+  const { messages } = await api.call('/topics/failing/messages');
+  expect(messages).toHaveLength(6);
+  const copies = messages
+    .toSorted((one: Json, other: Json) => one.offsetMessageId.localeCompare(other.offsetMessageId))
+    .slice(3);
+  expect(new Set(copies.map(({ queueId }: Json) => queueId)).size).toBe(1);
 });
 
 test('a timer message is listed and recalled, and an open transaction is checked', async () => {
@@ -396,6 +403,64 @@ test('the offsets of a group in broadcast mode are not moved', async () => {
   await expect(
     api.call('/actions/reset-offsets', { group: 'airers', topic: 'aired', to: 'first' }),
   ).rejects.toThrow('keeps its own offsets');
+});
+
+test('the retries of a POP group are neither deleted with, nor shown to, a group of a similar name', async () => {
+  await createTopic('stock');
+  for (const group of ['pickers', 'pickers_stock']) await act('create-group', { group });
+  await send('stock', ['a']);
+  using wire = await Wire.connect(BROKER);
+  const times = { invisibleTime: 1000, pollTime: 0, bornTime: Date.now() };
+  await wire.success({
+    code: POP_MESSAGE,
+    fields: {
+      consumerGroup: 'pickers',
+      topic: 'stock',
+      queueId: 0,
+      initMode: 0,
+      maxMsgNums: 1,
+      ...times,
+    },
+  });
+  const retries = '/topics/%25RETRY%25pickers_stock/messages';
+  await expect.poll(async () => (await api.call(retries)).messages).toHaveLength(1);
+  await act('delete-group', { group: 'pickers_stock', clean: true });
+  const accounts = ['pickers', 'pickers_stock'].map((name) => ({
+    name,
+    names: [name],
+    role: 'reader',
+    password: PASSWORD,
+  }));
+  const options = { accountsPath: writeSetting(folder, 'accounts.yaml', { accounts }) };
+  await using _dashboard = await serveDashboard({
+    address: MANAGED,
+    folder,
+    nameServer: NAMES,
+    options,
+  });
+  expect((await new Api(MANAGED, 'pickers').call(retries)).messages).toHaveLength(1);
+  await expect(new Api(MANAGED, 'pickers_stock').call(retries)).rejects.toThrow('Forbidden');
+});
+
+test('previews say that failed messages wait for their retry, and a refused redelivery fails', async () => {
+  await createTopic('retried');
+  await send('retried', ['a']);
+  const options = {
+    group: 'retriers',
+    subscriptions: { retried: '*' },
+    startFrom: 'first',
+  } as const;
+  await using _consumer = await Consumer.start({
+    nameServers,
+    ...options,
+    onMessage: () => Promise.reject(new Error('cannot')),
+  });
+  const notes = async () => (await api.call('/actions/delete-group', { group: 'retriers' })).notes;
+  await expect.poll(notes).toContainEqual(expect.objectContaining({ kind: 'retriesDelayed' }));
+  const place = { topic: 'retried', brokerName: 'broker-a', queueId: 0, queueOffset: 0 };
+  await expect(act('redeliver-message', { ...place, group: 'retriers' })).rejects.toThrow(
+    'has failed',
+  );
 });
 
 test('a search says when a broker may have left hits out', async () => {

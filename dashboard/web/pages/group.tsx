@@ -13,6 +13,7 @@ import { t } from '../texts/language.ts';
 import { DeadLetters } from './dead-letters.tsx';
 import { ManagedBadge, Trend } from './groups.tsx';
 import { Members } from './members.tsx';
+import { Delayed } from './waiting.tsx';
 
 type Queue = Verdict['queues'][number];
 
@@ -77,6 +78,7 @@ function Contents({ name, group }: { readonly name: string; readonly group: Grou
             counted(t('Dead letters'), row?.deadLetters),
             () => <DeadLetters group={name} />,
           ],
+          ['retries', t('Retries'), () => <Delayed topic={`%RETRY%${name}`} />],
           ['settings', t('Settings'), () => <Settings group={group} />],
         ]}
       />
@@ -107,7 +109,13 @@ function Verdicts({ name, group }: { readonly name: string; readonly group: Grou
   }
   if (members.length === 0) {
     return (
-      <Notice tone="info" kind="idle" title={t('No member is connected, and no message waits.')} />
+      <Notice
+        tone="info"
+        kind="idle"
+        title={t(
+          'No member is connected, and no message waits in its queues. Failed messages may still wait under Retries.',
+        )}
+      />
     );
   }
   return <Notice tone="ok" kind="well" title={t('The group keeps up.')} />;

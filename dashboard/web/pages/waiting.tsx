@@ -66,7 +66,7 @@ function More({ isShown }: { readonly isShown: boolean }) {
   ) : null;
 }
 
-function Delayed({ topic }: Selection) {
+export function Delayed({ topic }: Selection) {
   const reading = useApi<DelayedList>(
     addressOf(['delayed'], { topic, kind: useView().query['kind'] }),
     REFRESH_MS,

@@ -31,6 +31,11 @@ export const CHINESE_NOTES = {
     '请先停止消费者，重置后再启动。',
   ],
   timersStay: ['发往该主题的定时消息和未决事务不会被删除。如果重新创建该主题，它们仍会到达。', ''],
+  retriesDelayed: [
+    '该组还有失败的消息在等待重试时间。',
+    '此操作不影响它们：到期后该组仍会收到，即使该组是重新创建的。',
+  ],
+  retriesShared: ['其重试主题会保留，因为另一个消费者组的重试消息也在其中。', ''],
   groupCopied: ['还会在 {brokers} 上创建该消费者组。', ''],
   messageHeld: ['消息 {messageId} 正在等待到期。', ''],
   mayNotRedeliver: ['消费者使用 gRPC。只有 PushConsumer 会响应此操作，SimpleConsumer 不会。', ''],

@@ -219,7 +219,8 @@ export const CHINESE = {
   'No group has dead letters': '所有消费者组都没有死信消息',
   'No match so far': '暂无匹配结果',
   'No member is connected': '没有在线的消费者',
-  'No member is connected, and no message waits.': '没有在线的消费者，也没有堆积的消息。',
+  'No member is connected, and no message waits in its queues. Failed messages may still wait under Retries.':
+    '没有在线的消费者，队列中也没有堆积的消息。失败的消息可能仍在“重试”中等待。',
   'No message found': '未找到消息',
   'No message waits for its time': '没有等待到期的消息',
   'No producer sends heartbeats': '没有生产者发送心跳',

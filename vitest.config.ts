@@ -59,6 +59,7 @@ const inProcess = {
   // They make much short-lived garbage.
   execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
   testTimeout: byForm({ quick: 120_000, gate: 300_000, long: 3_600_000 }),
+  hookTimeout: 120_000,
 };
 
 const withProcesses = {

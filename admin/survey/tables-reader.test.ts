@@ -1,9 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { Consumer, newGroupConfig, RemoteRefusal } from '../../client/mod.ts';
-import { brokerRequests, type Command, Failure, responseCodes } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { type Command, Failure, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { type AdminWorld, joinIdleMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { type Connection, connect } from '../connection.ts';
 import { Surveyor } from './surveyor.ts';
@@ -114,16 +113,12 @@ test('many groups come in pages, and never cost a request each', () =>
   }));
 
 test('a member that never reads has an unknown lag at first, and then all messages', () =>
-  withOrders(async (connection, { runtime }) => {
-    await using remoting = new RemotingClient(runtime);
-    const subscriptionDataSet = [{ topic: 'orders', subString: '*' }];
-    const member = { groupName: 'idle', consumeType: 'CONSUME_POP', messageModel: 'CLUSTERING' };
-    const heartbeat = { clientID: 'a', consumerDataSet: [{ ...member, subscriptionDataSet }] };
-    const request = { header: {}, body: Buffer.from(JSON.stringify(heartbeat)) };
-    await remoting.request('127.0.0.1:10911', brokerRequests.HEART_BEAT, request);
+  withOrders(async (connection, world) => {
+    const idle = { broker: BROKER, group: 'idle', topic: 'orders' };
+    await using _member = await joinIdleMember(world, idle);
     const lag = async () =>
       (await read(connection)).groups.find(({ group }) => group === 'idle')?.lag;
     expect(await lag()).toBeNull();
-    await sleep(runtime.clock, 21_000);
+    await sleep(world.runtime.clock, 21_000);
     expect(await lag()).toBeGreaterThan(0);
   }));

@@ -134,3 +134,17 @@ export function withAdminWorld(
     await body(new AdminWorld(runtime, remoting));
   });
 }
+
+/** A POP member that joins its group and never reads. It leaves when it is disposed. */
+export async function joinIdleMember(
+  { runtime }: AdminWorld,
+  { broker, group, topic }: { broker: string; group: string; topic: string },
+): Promise<AsyncDisposable> {
+  const remoting = new RemotingClient(runtime);
+  const subscriptionDataSet = [{ topic, subString: '*' }];
+  const member = { groupName: group, consumeType: 'CONSUME_POP', messageModel: 'CLUSTERING' };
+  const heartbeat = { clientID: 'a', consumerDataSet: [{ ...member, subscriptionDataSet }] };
+  const request = { header: {}, body: Buffer.from(JSON.stringify(heartbeat)) };
+  await remoting.request(broker, brokerRequests.HEART_BEAT, request);
+  return remoting;
+}

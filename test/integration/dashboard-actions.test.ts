@@ -1,10 +1,9 @@
 /** Each action of the dashboard does what its preview says, and shows a command that exists. */
-import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { program } from '../../cli/program.ts';
 import { Consumer, Producer, TransactionProducer } from '../../client/mod.ts';
 import { Api, type Json, PASSWORD, serveDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
+import { expectKnownCommand, wordsOf } from '../processes/known-command.ts';
 import { sendFields } from '../processes/message-fields.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
@@ -34,27 +33,10 @@ afterAll(async () => {
   scratch[Symbol.dispose]();
 });
 
-/** The words that a shell makes of a command, after `gantry`. */
-function wordsOf(line: string): string[] {
-  return execFileSync('sh', ['-c', `printf '%s\\0' ${line}`], { encoding: 'utf8' })
-    .split('\0')
-    .slice(1, -1);
-}
-
 /** Also checks that the command line knows the command and all its options. */
 async function act(action: string, input: object) {
   const result = await api.act(action, input);
-  for (const line of result.preview.command.split('\n')) {
-    const words = wordsOf(line);
-    let command = program();
-    while (command.commands.length > 0) {
-      const name = words.shift();
-      const found = command.commands.find((one) => one.name() === name);
-      if (found === undefined) throw new Error(`There is no command for: ${line}`);
-      command = found;
-    }
-    expect(command.parseOptions(words).unknown, line).toEqual([]);
-  }
+  for (const line of result.preview.command.split('\n')) expectKnownCommand(line);
   return result;
 }
 

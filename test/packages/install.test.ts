@@ -49,7 +49,16 @@ describe.each(tried)('what comes by %s', (form, source) => {
     const installed = join(folder, 'node_modules/gantry');
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
     expect(files.filter((file) => !file.includes('/')).toSorted()).toEqual(
-      ['LICENSE', 'README.md', 'bin', 'dist', 'docs', 'examples', 'package.json'].toSorted(),
+      [
+        'LICENSE',
+        'README.md',
+        'README.zh-CN.md',
+        'bin',
+        'dist',
+        'docs',
+        'examples',
+        'package.json',
+      ].toSorted(),
     );
     expect(files.filter((file) => /\.test\.|(?<!\.d)\.ts$|\.tar$/.test(file))).toEqual([]);
   });

@@ -3,6 +3,7 @@
 # All programs run through npm, so that they get the Node of node_modules whatever the system has.
 
 STAMP := node_modules/.current
+PAGE := dist/dashboard/index.html
 
 .DEFAULT_GOAL := help
 .PHONY: help install install-s3 install-clients install-kubernetes install-gitops up down test coverage test-long test-packages test-java test-browser compare chaos test-kubernetes campaign check bench bench-smoke image
@@ -17,7 +18,10 @@ $(STAMP): package-lock.json
 	@npm ci
 	@touch $@
 
-up: $(STAMP) ## a local cluster from examples/quickstart.yaml
+$(PAGE): $(STAMP) $(shell find dashboard/web -type f)
+	@npm run -s build
+
+up: $(STAMP) $(PAGE) ## a local cluster from examples/quickstart.yaml
 	@bin/gantry up -f examples/quickstart.yaml
 
 down: $(STAMP) ## stops that cluster; its data stays

@@ -6,6 +6,7 @@ const QUERY_CONSUMER_OFFSET = 14;
 const UPDATE_CONSUMER_OFFSET = 15;
 const UPDATE_AND_CREATE_TOPIC_LIST = 18;
 const GET_MAX_OFFSET = 30;
+const HEART_BEAT = 34;
 const UPDATE_AND_CREATE_SUBSCRIPTIONGROUP = 200;
 const AUTH_CREATE_USER = 3001;
 const AUTH_CREATE_ACL = 3006;
@@ -84,4 +85,16 @@ async function readOffsets(address: string, code: number, more = {}): Promise<nu
     offsets.push(Number(answer.fields['offset']));
   }
   return offsets;
+}
+
+/** Makes the connection a member of each group, subscribed to the topic of the same name. */
+export async function joinGroups(wire: Wire, names: readonly string[]): Promise<void> {
+  const consumerDataSet = names.map((name) => ({
+    groupName: name,
+    consumeType: 'CONSUME_PASSIVELY',
+    messageModel: 'CLUSTERING',
+    subscriptionDataSet: [{ topic: name, subString: '*' }],
+  }));
+  const body = Buffer.from(JSON.stringify({ clientID: 'bench', consumerDataSet }));
+  await wire.success({ code: HEART_BEAT, body });
 }

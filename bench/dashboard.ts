@@ -14,7 +14,7 @@ import type { PodStatus } from '../test/processes/local-cluster.ts';
 import { pullFields, sendFields } from '../test/processes/message-fields.ts';
 import { Scratch } from '../test/processes/scratch.ts';
 import { Wire } from '../test/processes/wire.ts';
-import { makeTopics } from './admin.ts';
+import { joinGroups, makeTopics } from './admin.ts';
 import { cpuSecondsOf } from './machine.ts';
 
 const [BROKER, NAMES, DASHBOARD] = ['127.0.77.1:10911', '127.0.77.2:9876', '127.0.77.3:18082'];
@@ -22,7 +22,7 @@ const URL = `http://${DASHBOARD}/`;
 const COUNT = 10_000;
 /** One whole period of the dashboard's readings at this size. */
 const PERIOD_MS = 16_000;
-const [UPDATE_CONSUMER_OFFSET, HEART_BEAT, SEND_MESSAGE] = [15, 34, 310];
+const [UPDATE_CONSUMER_OFFSET, SEND_MESSAGE] = [15, 310];
 const body = Buffer.from('hello');
 const api = new Api(DASHBOARD);
 
@@ -61,14 +61,7 @@ async function measureLargeCluster(browser: Browser): Promise<void> {
 }
 
 async function use(wire: Wire, names: readonly string[]): Promise<void> {
-  const consumerDataSet = names.map((name) => ({
-    groupName: name,
-    consumeType: 'CONSUME_PASSIVELY',
-    messageModel: 'CLUSTERING',
-    subscriptionDataSet: [{ topic: name, subString: '*' }],
-  }));
-  const heartbeat = Buffer.from(JSON.stringify({ clientID: 'bench', consumerDataSet }));
-  await wire.success({ code: HEART_BEAT, body: heartbeat });
+  await joinGroups(wire, names);
   const useQueue = async (topic: string): Promise<void> => {
     await wire.success({ code: SEND_MESSAGE, fields: sendFields(topic, 0, 8), body });
     const fields = { ...pullFields(topic, 0, 0), consumerGroup: topic };

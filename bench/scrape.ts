@@ -8,7 +8,7 @@ import { startBroker } from '../test/processes/gantry.ts';
 import { pullFields, sendFields } from '../test/processes/message-fields.ts';
 import { Scratch } from '../test/processes/scratch.ts';
 import { Wire } from '../test/processes/wire.ts';
-import { makeTopics } from './admin.ts';
+import { joinGroups, makeTopics } from './admin.ts';
 import { cpuSecondsOf } from './machine.ts';
 
 const HOST = '127.0.0.1';
@@ -17,7 +17,7 @@ const MANAGEMENT_PORT = 20_090;
 const COUNT = 10_000;
 const REPEATS = 11;
 const IDLE = { ms: 5000, cpuSeconds: 0.1, roundsMax: 36 };
-const [PULL_MESSAGE, UPDATE_CONSUMER_OFFSET, HEART_BEAT, SEND_MESSAGE] = [11, 15, 34, 310];
+const [PULL_MESSAGE, UPDATE_CONSUMER_OFFSET, SEND_MESSAGE] = [11, 15, 310];
 
 const names = Array.from({ length: COUNT }, (_, at) => `name-${at}`);
 const body = Buffer.from('hello');
@@ -40,14 +40,7 @@ await makeTopics(ADDRESS, names);
 await measure('without members');
 
 async function use(wire: Wire, some: readonly string[]): Promise<void> {
-  const consumerDataSet = some.map((name) => ({
-    groupName: name,
-    consumeType: 'CONSUME_PASSIVELY',
-    messageModel: 'CLUSTERING',
-    subscriptionDataSet: [{ topic: name, subString: '*' }],
-  }));
-  const heartbeat = Buffer.from(JSON.stringify({ clientID: 'bench', consumerDataSet }));
-  await wire.success({ code: HEART_BEAT, body: heartbeat });
+  await joinGroups(wire, some);
   const useQueue = async (topic: string, queueId: number): Promise<void> => {
     const send = { code: SEND_MESSAGE, fields: sendFields(topic, queueId, 8), body };
     await Promise.all([wire.success(send), wire.success(send)]);

@@ -27,7 +27,7 @@ export const exitCodes = {
   Unhealthy: { code: 15, doc: '`doctor` has found a critical problem.' },
   Unavailable: {
     code: 69,
-    doc: 'Node is missing or too old, the packages are not installed, or kubectl is missing.',
+    doc: 'Node is missing or too old, the packages are not installed or built, or kubectl is missing.',
   },
   Bug: { code: 70, doc: 'A bug in Gantry: the log has its stack.' },
   Interrupted: { code: 130, doc: 'Ctrl-C.' },

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 
 /** The manifest that `gantry up` runs by default. */
 export const QUICKSTART = 'examples/quickstart.yaml';
+export const PAGE_FOLDER = 'dist/dashboard';
 
 /**
  * Path of `file` in this package, whose root is one folder above the sources, two above the build.

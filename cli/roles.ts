@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import type { Runtime } from '../runtime/mod.ts';
 import { configuration, workingFolder } from './configuration.ts';
-import { ownFile } from './own-package.ts';
+import { ownFile, PAGE_FOLDER } from './own-package.ts';
 import { type RoleArguments, runRole } from './role.ts';
 import { ownVersion } from './version.ts';
 import { limitYoungHeap } from './young-heap.ts';
@@ -40,7 +40,7 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   },
   dashboard: async (options) => {
     const { dashboardSchema, startDashboard } = await import('../dashboard/mod.ts');
-    const files = { version: ownVersion(), pageFolder: ownFile('dist/dashboard') };
+    const files = { version: ownVersion(), pageFolder: ownFile(PAGE_FOLDER) };
     await runRole(
       {
         schema: dashboardSchema,

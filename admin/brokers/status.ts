@@ -10,10 +10,13 @@ import { type BrokerProcess, type BrokerSelection, requireBrokers } from './sele
 /** A `read only` master accepts no messages, for example because its disk is full. */
 export type BrokerState = 'ready' | 'read only' | 'replica' | 'no answer';
 
-export interface BrokerSummary extends BrokerProcess {
+export interface BrokerSummary extends BrokerProcess, BrokerFigures {
   readonly state: BrokerState;
   /** Why the broker did not answer. */
   readonly error: string | null;
+}
+
+export interface BrokerFigures {
   readonly version: string | null;
   readonly inPerSecond: number | null;
   readonly outPerSecond: number | null;
@@ -73,9 +76,7 @@ function summaryOf(status: BrokerStatus): BrokerSummary {
 }
 
 /** The figures in a broker's description of itself. */
-export function figuresOf(
-  info: BrokerStatus['runtimeInfo'],
-): Omit<BrokerSummary, keyof BrokerProcess | 'state' | 'error'> {
+export function figuresOf(info: BrokerStatus['runtimeInfo']): BrokerFigures {
   const value = (key: string): number | null => numberOrNull(info?.get(key));
   const today = (direction: 'Put' | 'Get'): number | null => {
     const total = value(`msg${direction}TotalTodayNow`);

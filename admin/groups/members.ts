@@ -20,6 +20,8 @@ import { type QueueLag, readGroupLag, sumLag } from './lag.ts';
 
 /** RocketMQ's limit: a member hangs if it holds messages and has finished none for this long. */
 export const HANG_MS = 60_000;
+/** A Java client cuts the name of the group in the names of its threads. */
+const THREAD_GROUP_LENGTH_MAX = 100;
 
 export interface MembersQuery extends ClusterSelection {
   /** Also asks for the stack traces of threads, which Java clients provide. */
@@ -104,6 +106,15 @@ export function isHanging(
   return unfinished > 0 && nowMs - lastConsumeTimestamp > HANG_MS;
 }
 
+/** A Java client lists all threads of its process, in no order and with an empty line after each. */
+export function withHandlersFirst(stacks: string, group: string): string {
+  const prefix = `ConsumeMessageThread_${group.slice(0, THREAD_GROUP_LENGTH_MAX)}_`;
+  const rankOf = (thread: string): number =>
+    thread.startsWith(prefix) && /^\d+(?:\s|TID)/.test(thread.slice(prefix.length)) ? 0 : 1;
+  const threads = stacks.split(/(?<=\n\r?\n)/);
+  return threads.toSorted((left, right) => rankOf(left) - rankOf(right)).join('');
+}
+
 /** Each member once, with one of the masters to which it is connected. */
 async function connectedMembers(masters: Masters, group: string): Promise<ConnectedMember[]> {
   const byId = new Map<string, ConnectedMember>();
@@ -122,7 +133,9 @@ async function askMember(
 ): Promise<Answer> {
   const who = { group, clientId: member.clientId };
   try {
-    return { member, state: await inspector.memberState(master.address, who, { withStacks }) };
+    const state = await inspector.memberState(master.address, who, { withStacks });
+    const stacks = state.stacks && withHandlersFirst(state.stacks, group);
+    return { member, state: { ...state, stacks } };
   } catch (error) {
     if (error instanceof NetworkError) return { member };
     if (error instanceof RemoteRefusal) return { member, refusal: error.remark || error.message };

@@ -2,7 +2,7 @@
  * The processes of a cluster and their roles at one moment. Null means that a figure is not known,
  * because a process is silent or because Java RocketMQ does not tell it. It never means zero.
  */
-import type { BrokerState } from '../brokers/status.ts';
+import type { BrokerFigures, BrokerState } from '../brokers/status.ts';
 
 export interface Topology {
   readonly timestamp: number;
@@ -43,7 +43,7 @@ export interface BrokerGroup {
   readonly replicas: readonly Replica[];
 }
 
-export interface Replica extends Server {
+export interface Replica extends Server, BrokerFigures {
   /** The id that stays when the master changes, such as the id from the controllers. */
   readonly id: number;
   readonly isMaster: boolean;
@@ -53,15 +53,7 @@ export interface Replica extends Server {
   readonly state: BrokerState;
   readonly isInSync: boolean | null;
   readonly behindBytes: number | null;
-  readonly version: string | null;
   readonly startTimestamp: number | null;
-  readonly inPerSecond: number | null;
-  readonly outPerSecond: number | null;
-  readonly inToday: number | null;
-  readonly outToday: number | null;
-  readonly diskUsedRatio: number | null;
-  /** Store time of the oldest message. */
-  readonly oldestTimestamp: number | null;
   /** How long it keeps messages. */
   readonly retentionMs: number | null;
   /** Timer messages that are not due yet. */

@@ -10,6 +10,8 @@ import { type Ask, Probe } from './probe.ts';
 
 /** For its figures, RocketMQ counts the whole timer wheel, which can take a second. */
 const INFO_VALID_MS = { gantry: 2000, java: 15_000 };
+/** On a busy machine it takes many seconds. To give up and ask again would only add to its load. */
+const INFO_LIMITS = { timeoutMs: 45_000 };
 const INFO_SHOWN_MS = 60_000;
 const SETTINGS_VALID_MS = 15_000;
 /**
@@ -61,7 +63,7 @@ export class WatchedBroker {
     this.#clock = clock;
     this.address = address;
     this.replication = new Probe(clock, () => inspector.replication(address));
-    this.info = new Probe(clock, () => direct.runtimeInfo(address, {}));
+    this.info = new Probe(clock, () => direct.runtimeInfo(address, INFO_LIMITS));
     this.settings = new Probe(clock, async () =>
       settingsOf(await direct.brokerConfig(address, {})),
     );

@@ -85,6 +85,7 @@ async function askMember(
 ): Promise<Pick<ObservedMember, 'state' | 'refusal'>> {
   const ask = (options: { withStacks: boolean; isGrpc?: boolean }) =>
     attempt(inspector.memberState(master.address, { group, clientId }, options));
+  const answers = inspector.countMemberAnswers(clientId);
   const { value: state, error } = await ask({ withStacks: false });
   if (error === undefined) {
     if (!withStacks) return { state, refusal: null };
@@ -93,7 +94,9 @@ async function askMember(
   }
   const isRefused =
     error instanceof RemoteRefusal && error.code !== responseCodes.CONSUME_MSG_TIMEOUT;
-  return { state: null, refusal: isRefused ? error.remark || error.message : null };
+  if (isRefused) return { state: null, refusal: error.remark || error.message };
+  const isBusy = inspector.countMemberAnswers(clientId) > answers;
+  return { state: null, refusal: isBusy ? 'It is answering questions about other groups' : null };
 }
 
 /** A new member may begin at the end of a topic, and needs some time to commit its first offset. */

@@ -8,6 +8,7 @@ import { localSecurity } from '../connect-as.ts';
 import { type ExitName, exitCodes } from '../exit-codes.ts';
 import { hint } from '../hint.ts';
 import type { Prepared } from '../local/cluster.ts';
+import { requirePage } from '../local/dashboard/page.ts';
 import { requireAddresses } from '../local/listen-addresses.ts';
 import { lastLines } from '../local/log-file.ts';
 import type { ClusterStatus } from '../local/messages.ts';
@@ -21,7 +22,7 @@ import {
   type SupervisorClient,
 } from '../local/supervisor-client.ts';
 import { Progress, print } from '../output.ts';
-import { ownFile, QUICKSTART } from '../own-package.ts';
+import { ownFile, PAGE_FOLDER, QUICKSTART } from '../own-package.ts';
 import { nextSteps } from './next-steps.ts';
 import { printStatus, withGroups } from './status.ts';
 
@@ -46,6 +47,7 @@ export async function up(options: UpOptions): Promise<void> {
     progress.wait(`Reading ${file}`);
     const { prepare } = await import('../local/cluster.ts');
     const prepared = await prepare({ file, text, root, name, nameServer, proxy, isFree });
+    requirePage(prepared.desired.processes, ownFile(PAGE_FOLDER));
     for (const note of prepared.notes) progress.line(note);
     const status = await withGroups(
       await bringUp(prepared, text, { progress, timeoutMs }),

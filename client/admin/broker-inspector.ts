@@ -171,6 +171,11 @@ export class BrokerInspector implements AsyncDisposable {
     return isGrpc ? call() : this.#questions.ask(clientId, `${group} ${withStacks}`, call);
   }
 
+  /** If it grows while `memberState` waits, the client is answering the questions before that one. */
+  countMemberAnswers(clientId: string): number {
+    return this.#questions.countAnswers(clientId);
+  }
+
   /** The rates of a statistic such as TOPIC_PUT_NUMS; undefined if the broker has not counted it. */
   async findRates(broker: string, statistic: string, key: string): Promise<Rates | undefined> {
     const asked = this.#calls.ask(broker, brokerRequests.VIEW_BROKER_STATS_DATA, {

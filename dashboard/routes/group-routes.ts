@@ -69,7 +69,11 @@ export const groupRoutes: readonly Route[] = [
       const { members } = await reads.read(['stacks', group], 3000, () =>
         describeMembers(connection, group, { withStacks: true }),
       );
-      return { members: members.map(({ clientId, stacks }) => ({ clientId, stacks })) };
+      return {
+        members: members.map(({ clientId, queues, stacks }) => {
+          return { clientId, hasAnswered: queues !== null, stacks };
+        }),
+      };
     },
   }),
 ];

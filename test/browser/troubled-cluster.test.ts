@@ -176,7 +176,9 @@ test('a gRPC member is found by its client id, and a Java member shows what it w
     await expect.poll(() => viewer.text()).toMatch(new RegExp(`taxes.*${clientId}\\s+gRPC`, 's'));
     await viewer.open('/groups/customs');
     await viewer.click(viewer.link('Members and their threads'));
-    await expect.poll(() => viewer.text()).toContain('waitForDatabase');
+    await expect
+      .poll(() => viewer.text('pre > span'))
+      .toMatch(/^ConsumeMessageThread_customs_.*waitForDatabase/s);
   }));
 
 test('a message is handed to a Java member again, from the page and by the command that it shows', () =>

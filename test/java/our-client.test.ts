@@ -64,20 +64,25 @@ test('the Java broker delivers what is committed or checked, and matches the fil
   await expectSurvey();
 });
 
-/** `billing` has consumed all of the three stored messages; `audit` is put before the first. */
+/**
+ * `billing` has consumed all stored messages; `audit` is put before the first. They are three, unless a
+ * slow broker has checked a transaction again and stored it twice.
+ */
 async function expectSurvey(): Promise<void> {
   const limits = { connectTimeoutMs: 20_000, callTimeoutMs: 20_000, connectionsMax: 1 };
   await using direct = DirectAdmin.start(limits);
   await direct.beginAt(address, { group: 'audit', topic, queueId: 0 }, { offset: 0 });
   const { topology, tables, kinds } = await surveyOf(nameServers);
+  const stored = (await direct.findTopicStatus(address, topic, {}))?.[0]?.offsetMax;
+  expect(stored).toBeGreaterThanOrEqual(3);
   const master = { address, state: 'ready', isInSync: true, retentionMs: 72 * 3_600_000 };
   expect(topology.brokerGroups).toMatchObject([
     { mode: 'single', implementation: 'java', replicas: [master] },
   ]);
   const row = tables.topics.find((one) => one.topic === topic);
-  expect(row).toMatchObject({ kind: 'normal', queues: 1, messages: 3, inPerSecond: null });
+  expect(row).toMatchObject({ kind: 'normal', queues: 1, messages: stored, inPerSecond: null });
   expect(tables.groups).toMatchObject([
-    { group: 'audit', topics: [topic], members: 0, lag: 3, deadLetters: 0 },
+    { group: 'audit', topics: [topic], members: 0, lag: stored, deadLetters: 0 },
     { group: 'billing', members: 1 },
   ]);
   expect(tables.groups[0]?.lagMs).toSatisfy((ms: number) => ms > 0 && ms < 600_000);

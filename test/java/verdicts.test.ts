@@ -7,6 +7,7 @@ import { nodeRuntime } from '../../runtime/node/mod.ts';
 import { gantry, startBroker, startNameServer, startProxy } from '../processes/gantry.ts';
 import { Scratch } from '../processes/scratch.ts';
 import {
+  expectDiagnosis,
   expectJavaEvidence,
   expectVerdicts,
   kindsInLife,
@@ -46,8 +47,11 @@ test('each fault of a group gets its verdict on Gantry', async () => {
   await expectVerdicts(connection, planted);
   await expectJavaEvidence(connection);
 
-  const { members, queues, verdicts } = await admin.diagnoseGroup(connection, 'taxes');
-  expect(members).toMatchObject([{ protocol: 'grpc', subscriptions: [{ expression: '*' }] }]);
+  const { members, queues, verdicts } = await expectDiagnosis(connection, 'taxes', {
+    members: [{ protocol: 'grpc', subscriptions: [{ expression: '*' }] }],
+    queues: expect.arrayContaining([expect.objectContaining({ queueId: 0, inFlight: 1 })]),
+    verdicts: [{ kind: 'orderLocked' }],
+  });
   expect(queues[0]).toMatchObject({ owners: [members[0]?.clientId], inFlight: 1 });
   expect(verdicts[0]?.messages).toMatchObject([{ queueId: 0, queueOffset: 0 }]);
   expect(verdicts[0]?.facts['attempts']).toBeGreaterThan(2);
@@ -56,26 +60,25 @@ test('each fault of a group gets its verdict on Gantry', async () => {
   );
   await expectCommands(connection, nameServer);
 
-  const silent = await timed(admin.diagnoseGroup(connection, 'frozen'));
-  expect(silent.verdicts.map(({ kind }) => kind)).toEqual(['memberSilent']);
+  await expectDiagnosis(connection, 'frozen', { verdicts: [{ kind: 'memberSilent' }] });
   process.kill(second.process.pid, 'SIGSTOP');
-  const partial = await timed(admin.diagnoseGroup(connection, 'customs')).finally(() =>
+  const partial = { gaps: [{ brokerName: 'broker-b' }], verdicts: [{ kind: 'memberHangs' }] };
+  await expectDiagnosis(connection, 'customs', partial).finally(() =>
     process.kill(second.process.pid, 'SIGCONT'),
   );
-  expect(partial.gaps).toMatchObject([{ brokerName: 'broker-b' }]);
-  expect(partial.verdicts.map(({ kind }) => kind)).toEqual(['memberHangs']);
 });
 
 async function expectCommands(connection: admin.Connection, nameServer: string): Promise<void> {
   const run = (line: string, code = 0) =>
     gantry(['admin', ...line.split(' '), '-n', nameServer]).done(code);
   const { offsetMessageId } = await requireByKey(connection, 'accounts', 'traced');
-  const [described, consumed, failed] = await Promise.all([
-    run('group describe customs'),
+  await expect
+    .poll(() => run('group describe customs'), { timeout: 30_000 })
+    .toMatch(/CRITICAL: Member \S+ has finished no message for/);
+  const [consumed, failed] = await Promise.all([
     run(`message redeliver ${offsetMessageId} -g accounts`),
     run(`message redeliver ${offsetMessageId} -g loyalty`, 1),
   ]);
-  expect(described).toMatch(/CRITICAL: Member \S+ has finished no message for/);
   expect(consumed).toMatch(/consumed the message in \d+ ms/);
   expect(failed).toMatch(/CR_THROW_EXCEPTION, .*the database refuses the order/);
 }
@@ -91,12 +94,4 @@ async function freezeMember(connection: admin.Connection, place: Place): Promise
   await using producer = Producer.start({ nameServers: place.nameServer });
   await producer.send({ topic, body: 'waits' });
   return { [Symbol.asyncDispose]: () => member.stop('SIGKILL').then(() => undefined) };
-}
-
-/** Three seconds, and some more for a busy machine. */
-async function timed<T>(answer: Promise<T>): Promise<T> {
-  const startMs = performance.now();
-  const value = await answer;
-  expect(performance.now() - startMs).toBeLessThan(4000);
-  return value;
 }

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { prepare, type Wanted } from '../cluster.ts';
+import { requirePage } from './page.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'gantry-dashboard-'));
 
@@ -30,6 +31,12 @@ test('it takes the usual address if that is free, and otherwise another one', as
 test('it changes no other pod', async () => {
   const { processes } = await prepared('dashboard: {}');
   expect(processes.slice(0, -1)).toEqual((await prepared('')).processes);
+});
+
+test('without a built page, only a cluster without a dashboard starts', async () => {
+  const [withIt, without] = [await prepared('dashboard: {}'), await prepared('')];
+  expect(() => requirePage(withIt.processes, root)).toThrow('run `npm run build`');
+  expect(() => requirePage(without.processes, root)).not.toThrow();
 });
 
 test('it has no login, and says which fields have no effect', async () => {

@@ -90,7 +90,7 @@ export const group = object({
 });
 
 export const stacks = object({
-  members: list(object({ clientId: text, stacks: orNull(text) })),
+  members: list(object({ clientId: text, hasAnswered: flag, stacks: orNull(text) })),
 });
 
 export const producers = object({

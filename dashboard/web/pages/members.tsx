@@ -89,14 +89,14 @@ function ThreadStacks({ name }: { readonly name: string }) {
   return (
     <Loaded reading={reading}>
       {({ members }) =>
-        members.map(({ clientId, stacks }) => (
+        members.map(({ clientId, hasAnswered, stacks }) => (
           <Card key={clientId} title={clientId}>
             {stacks ? (
               <Code text={stacks} label={clientId} />
             ) : (
               <Empty
-                title={t('This member tells no stacks')}
-                hint={t('Only the Java remoting client does.')}
+                title={hasAnswered ? t('This member sends no stacks') : t('No answer')}
+                hint={t('Only the Java remoting client sends thread stacks.')}
               />
             )}
           </Card>

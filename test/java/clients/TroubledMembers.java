@@ -32,6 +32,7 @@ public final class TroubledMembers {
     DefaultMQPushConsumer consumer = new DefaultMQPushConsumer(group, traces, null);
     consumer.setNamesrvAddr(nameServer);
     consumer.setInstanceName(instance);
+    consumer.setMqClientApiTimeout(30_000);
     consumer.setConsumeFromWhere(ConsumeFromWhere.CONSUME_FROM_FIRST_OFFSET);
     consumer.setConsumeThreadMin(habit.equals("slow") ? 1 : 4);
     consumer.setConsumeTimeout(24 * 60);

@@ -10,7 +10,8 @@ import { Running } from '../../processes/running.ts';
 import { type Situation, situations, topicOf } from './situations.ts';
 
 const GRPC_MEMBERS = fileURLToPath(new URL('grpc-members.ts', import.meta.url));
-const JAVA_OPTIONS = '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
+const JAVA_OPTIONS =
+  '-Xmx256m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dcom.rocketmq.remoting.client.connect.timeout=30000';
 /** Members rebalance as soon as a broker tells them of a new one. */
 const REBALANCE_MS = 2000;
 const SENDS_AT_ONCE = 100;

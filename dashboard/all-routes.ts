@@ -79,7 +79,7 @@ export function allRoutes(parts: () => Parts): readonly Route[] {
 }
 
 function previewRoute(action: string, row: Action, parts: () => Parts): Route {
-  const { isLocal, plan, secrets = [], ...rest } = row;
+  const { isLocal = false, plan, secrets = [], ...rest } = row;
   return route({
     ...rest,
     method: 'POST',
@@ -102,7 +102,7 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
       const check = ({ person }: Call): void => authorize(person, row, audited);
       return parts().jobs.preview(
         call,
-        { action, input: audited, authorize: check, replan },
+        { action, input: audited, isLocal, authorize: check, replan },
         await replan(),
       );
     },

@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
+import { Producer } from '../../client/mod.ts';
 import { PROPERTY, TIMER_TOPIC } from '../../protocol/mod.ts';
-import type { Connection } from '../connection.ts';
+import { withAdminWorld } from '../../test/fakes/admin-world.ts';
+import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
+import { type Connection, connect } from '../connection.ts';
 import { readDelayQueues } from './delay-queues.ts';
+import { listDelayed } from './delayed-messages.ts';
 
 const NOW_MS = 1_000_000;
 const master = { cluster: 'c', brokerName: 'a', brokerId: 0, address: 'a:10911' };
@@ -45,3 +49,21 @@ test('a message that is due still waits while the timer is behind', async () => 
   expect(await read(due, { timerReadBehind: '5' })).toMatchObject([{ messages: 2 }]);
   expect(await read(due, { timerOffsetBehind: '1' })).toMatchObject([{ messages: 1 }]);
 });
+
+test('a search of a delay level finds its topic behind others, or says that it has stopped', () =>
+  withAdminWorld(
+    1,
+    async (it) => {
+      await using connection = connect(it.runtime, { nameServers: [NAME_SERVER] });
+      await using producer = Producer.start(it.runtime, { nameServers: NAME_SERVER });
+      for (const topic of ['many', 'one']) await it.createTopic(topic);
+      for (const topic of ['many', 'many', 'one']) {
+        await producer.send({ topic, body: 'b', delayLevel: 16 });
+      }
+      const list = (levelReadsMax?: number) =>
+        listDelayed(connection, { topic: 'one', count: 5, levelReadsMax });
+      expect(await list()).toMatchObject({ messages: [{ topic: 'one' }], isCut: false });
+      expect(await list(2)).toMatchObject({ messages: [], isCut: true });
+    },
+    1,
+  ));

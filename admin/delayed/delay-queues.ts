@@ -16,7 +16,9 @@ export interface DelayedQuery {
   readonly topic?: string | undefined;
   /** Only messages for the topics that it accepts. */
   readonly accepts?: ((topic: string) => boolean) | undefined;
-  /** Reads only so many of the newest records of each timer topic. All if absent. */
+  /** Reads only so many of the messages that are due first in each delay level. All if absent. */
+  readonly levelReadsMax?: number | undefined;
+  /** Reads only so many of the newest records of each timer topic. All if absent; 0 leaves timers out. */
   readonly timerReadsMax?: number | undefined;
 }
 
@@ -55,7 +57,7 @@ interface Scan {
   readonly nowMs: number;
 }
 
-/** Waiting messages that are read from one queue at most. Delivered ones do not count. */
+/** Waiting timer messages that are held in memory at most. Delivered ones do not count. */
 const MESSAGES_MAX = 50_000;
 const TIMER: DelayLevel = { level: null, delay: null };
 
@@ -77,7 +79,7 @@ export async function readDelayQueues(scan: Scan): Promise<DelayQueue[]> {
       const waiting = { ...queue, offsetMin: Math.max(queue.offsetMin, delivered) };
       return readLevel(scan, waiting, { level, delay: delays[level - 1] ?? '' });
     }),
-    ...timers.map((queue) => readTimer(scan, queue, info)),
+    ...(scan.query.timerReadsMax === 0 ? [] : timers).map((queue) => readTimer(scan, queue, info)),
   ]);
   const rank = ({ level }: DelayQueue): number => level ?? Number.MAX_SAFE_INTEGER;
   return queues
@@ -93,7 +95,10 @@ async function readLevel(
   const { offsetMax, offsetMin: from } = queue;
   const first: DelayedMessage[] = [];
   const isFiltered = query.topic !== undefined || query.accepts !== undefined;
-  const to = Math.min(offsetMax, from + (isFiltered ? MESSAGES_MAX : query.count));
+  const to = Math.min(
+    offsetMax,
+    from + (isFiltered ? (query.levelReadsMax ?? Infinity) : query.count),
+  );
   for await (const stored of connection.inspector.messages(master.address, queue, { from, to })) {
     const message = delayedMessage(stored, level, stored.storeTimestamp + delayMs(level.delay));
     if (!matches(message, query)) continue;
@@ -101,7 +106,8 @@ async function readLevel(
     if (first.length === query.count) break;
   }
   const messages = Math.max(0, offsetMax - from);
-  return { brokerName: master.brokerName, ...level, messages, isCut: false, first };
+  const isCut = isFiltered && to < offsetMax && first.length < query.count;
+  return { brokerName: master.brokerName, ...level, messages, isCut, first };
 }
 
 /**

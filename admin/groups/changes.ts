@@ -13,7 +13,6 @@ import {
   requireGroup,
   settingsOf,
 } from './configs.ts';
-import { readGroupLag } from './lag.ts';
 import { readConnections } from './members.ts';
 import { groupsOfTopic, popOwnersOf } from './topic-groups.ts';
 
@@ -87,19 +86,23 @@ export async function applyGroupDeletion(
   { admin, direct }: Connection,
   { group, cluster, masters, keepsOffsets, topics }: GroupDeletionPreview,
 ): Promise<void> {
-  for (const { address } of masters) {
+  const addresses = masters.map(({ address }) => address);
+  for (const address of addresses) {
     await direct.deleteGroup(address, group, { keepOffsets: keepsOffsets });
   }
   if (topics.length === 0) return;
   const existing = await admin.topics();
   for (const topic of topics) {
-    if (existing.includes(topic)) await admin.deleteTopic(topic, cluster);
+    if (existing.includes(topic)) await admin.deleteTopic(topic, cluster, addresses);
   }
 }
 
 /** Groups such as `a` and `a_b` may share a retry topic. That one is left out. */
 async function ownRetryTopics(masters: Masters, group: string): Promise<string[]> {
-  const { queues } = await readGroupLag(masters, group);
+  const progress = await masters.askAll(({ address }) =>
+    masters.inspector.groups.progress(address, group),
+  );
+  const queues = progress.flatMap((one) => one.queues);
   const existing = new Set(await masters.admin.topics());
   const readersOf = async (topic: string): Promise<string[]> =>
     existing.has(topic)

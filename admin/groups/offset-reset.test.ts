@@ -42,3 +42,17 @@ test('a queue id that several brokers have is refused with the choices', () =>
       names: ['broker-a:0', 'broker-b:0'],
     });
   }));
+
+test('queues that consumers may not read are left out', () =>
+  withAdminWorld(1, async (it) => {
+    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+    await admin.createTopic(connection, 'T', { readQueues: 1, writeQueues: 3 });
+    await admin.createGroup(connection, 'g');
+    const preview = await admin.previewOffsetReset(connection, {
+      group: 'g',
+      topic: 'T',
+      to: 'last',
+    });
+    expect(preview.moves.map(({ queueId }) => queueId)).toEqual([0, 0]);
+    await admin.applyOffsetReset(connection, preview);
+  }));

@@ -13,6 +13,7 @@ import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
 import type { ClusterSelection } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { readQueues } from '../topics/description.ts';
 import {
   offsetAt,
   type QueuePosition,
@@ -137,13 +138,18 @@ function withPopState(move: OffsetMove, state: PopQueueState | undefined): Offse
   return { ...move, offsetBefore, inFlight: { count: state.inFlight, oldestOffset } };
 }
 
+/** A broker refuses an offset in a queue that consumers may not read. */
 async function selectQueues(
   masters: Masters,
   { topic, queue }: OffsetReset,
 ): Promise<QueueStatus[]> {
-  const names = new Set(masters.all.map(({ brokerName }) => brokerName));
-  const all = await masters.admin.topicStatus(topic);
-  const selected = all.filter(({ brokerName }) => names.has(brokerName));
+  const all = await readQueues(masters, topic);
+  const found = await masters.askAll(async ({ address, brokerName }) => {
+    const own = all.filter((one) => one.brokerName === brokerName);
+    const config = own.length > 0 ? await masters.direct.findTopic(address, topic, {}) : undefined;
+    return own.filter(({ queueId }) => queueId < (config?.readQueues ?? Infinity));
+  });
+  const selected = found.flat();
   return queue === undefined ? selected : [requireQueue(topic, selected, queue)];
 }
 

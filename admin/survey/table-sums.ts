@@ -45,6 +45,10 @@ export class TableSums {
   readonly #groups = new Map<string, Mutable<GroupRow>>();
   /** The brokers that have told of each group. */
   readonly #brokersOfGroups = new Map<string, readonly string[]>();
+  /** For each topic, the brokers that may have messages of it. */
+  readonly #holders = new Map<string, readonly string[]>();
+  /** For each `topic@group`, the brokers that know that the group reads the topic. */
+  readonly #readAt = new Map<string, readonly string[]>();
   /** Most rows have the same brokers, so they share one list. */
   readonly #lists = new Map<readonly string[], Map<string, readonly string[]>>();
 
@@ -88,6 +92,7 @@ export class TableSums {
     const [topic, queues, messageType, messages, inPerSecond, outPerSecond, unreadQueues] = entry;
     const row = this.#topics.get(topic);
     if (row?.brokerNames.includes(brokerName) === true) return;
+    if (messages !== 0) this.#addName(this.#holders, topic, brokerName);
     const brokerNames = this.#listWith(row?.brokerNames ?? NONE, brokerName);
     if (row === undefined) {
       this.#topics.set(topic, {
@@ -117,7 +122,8 @@ export class TableSums {
     const [group, topics, members, isEnabled, lag, lagMs, outPerSecond] = entry;
     const brokers = this.#brokersOfGroups.get(group) ?? NONE;
     if (isSystemGroup(group) || brokers.includes(brokerName)) return;
-    this.#brokersOfGroups.set(group, this.#listWith(brokers, brokerName));
+    this.#addName(this.#brokersOfGroups, group, brokerName);
+    for (const topic of topics) this.#addName(this.#readAt, `${topic}@${group}`, brokerName);
     const row = this.#groups.get(group);
     if (row === undefined) {
       this.#groups.set(group, {
@@ -154,8 +160,21 @@ export class TableSums {
       if (topic.kind !== 'retry') row.inPerSecond = sum(row.inPerSecond, topic.inPerSecond);
     }
     row.topics = row.topics.filter((name) => !isRetryTopic(name)).toSorted();
+    if (row.lag === 0 && row.topics.some((topic) => this.#hasUncounted(topic, row.group))) {
+      [row.lag, row.lagMs] = [null, null];
+    }
     const deadLetters = this.#topics.get(deadLetterTopic(row.group));
     row.deadLetters = deadLetters === undefined ? 0 : deadLetters.messages;
+  }
+
+  /** A broker that got the topic after the members had left does not count its messages as lag. */
+  #hasUncounted(topic: string, group: string): boolean {
+    const counting = this.#readAt.get(`${topic}@${group}`) ?? NONE;
+    return (this.#holders.get(topic) ?? NONE).some((name) => !counting.includes(name));
+  }
+
+  #addName(lists: Map<string, readonly string[]>, key: string, name: string): void {
+    lists.set(key, this.#listWith(lists.get(key) ?? NONE, name));
   }
 
   #listWith(list: readonly string[], name: string): readonly string[] {

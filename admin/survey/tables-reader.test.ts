@@ -5,6 +5,7 @@ import { sleep } from '../../runtime/mod.ts';
 import { type AdminWorld, joinIdleMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import { type Connection, connect } from '../connection.ts';
+import { diagnoseGroup } from '../mod.ts';
 import { Surveyor } from './surveyor.ts';
 
 const BROKER = '127.0.0.1:10911';
@@ -121,4 +122,19 @@ test('a member that never reads has an unknown lag at first, and then all messag
     expect(await lag()).toBeNull();
     await sleep(world.runtime.clock, 21_000);
     expect(await lag()).toBeGreaterThan(0);
+  }));
+
+test('a group without members is not up to date while a broker that it has never read has messages', () =>
+  withOrders(async (connection) => {
+    const queue = { group: 'audit', topic: 'orders', queueId: 0 };
+    await connection.direct.beginAt('127.0.0.1:11011', queue, { offset: 0 });
+    await connection.direct.beginAt(BROKER, { ...queue, group: 'billing' }, { offset: 5 });
+    expect((await read(connection)).groups).toMatchObject([
+      { group: 'audit', lag: null },
+      { group: 'billing', lag: 0 },
+    ]);
+    expect(await diagnoseGroup(connection, 'audit')).toMatchObject({
+      lag: 5,
+      verdicts: [{ kind: 'noMembers' }],
+    });
   }));

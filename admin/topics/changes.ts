@@ -6,6 +6,7 @@ import {
   type BrokerProcess,
   type BrokerSelection,
   type ClusterSelection,
+  requireMasters,
   requireMastersOfOneCluster,
 } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
@@ -97,11 +98,16 @@ export async function previewTopicDeletion(
 }
 
 /** Sends the deletion to every master of the selected clusters, and returns their addresses. */
-export function applyTopicDeletion(
-  { admin }: Connection,
+export async function applyTopicDeletion(
+  connection: Connection,
   { topic, cluster }: TopicDeletionPreview,
 ): Promise<string[]> {
-  return admin.deleteTopic(topic, cluster);
+  const masters = await requireMasters(connection, { cluster });
+  return connection.admin.deleteTopic(
+    topic,
+    cluster,
+    masters.map(({ address }) => address),
+  );
 }
 
 async function putTopic(

@@ -1,6 +1,8 @@
 /** Which brokers have a topic, and what its queues hold. */
-import { RemoteRefusal, type TopicRoute } from '../../client/mod.ts';
+import { type QueueStatus, RemoteRefusal, type TopicRoute } from '../../client/mod.ts';
 import { Failure, requireTopicName, responseCodes } from '../../protocol/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import { requireMasters } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 
 /** A topic on one broker group. */
@@ -39,15 +41,32 @@ export async function describeRoute(connection: Connection, topic: string): Prom
 }
 
 export async function describeQueues(
-  { admin }: Connection,
+  connection: Connection,
   topic: string,
 ): Promise<QueueSummary[]> {
   requireTopicName(topic);
-  return (await admin.topicStatus(topic)).map((queue) => {
+  return (await readQueues(connection, topic)).map((queue) => {
     const { brokerName, queueId, offsetMin, offsetMax, lastUpdateTimestamp } = queue;
     const messages = offsetMax - offsetMin;
     return { brokerName, queueId, offsetMin, offsetMax, messages, lastUpdateTimestamp };
   });
+}
+
+/** Sorted. With `knownBrokers`, the queues of a silent master are left out although it is in the route. */
+export async function readQueues(connection: Connection, topic: string): Promise<QueueStatus[]> {
+  if (connection.knownBrokers === undefined) return connection.admin.topicStatus(topic);
+  const { brokers } = await requireRoute(connection, topic, 'find topic');
+  const names = brokers.map(({ brokerName }) => brokerName);
+  const masters = (await requireMasters(connection)).filter((it) => names.includes(it.brokerName));
+  if (masters.length === 0) {
+    const message = `Cannot read topic "${topic}": no master of ${names.join(', ')} answers`;
+    throw new AdminError('NoMaster', message);
+  }
+  const answers = masters.map(async ({ address }) => {
+    const queues = await connection.direct.findTopicStatus(address, topic, {});
+    return (queues ?? []).toSorted((left, right) => left.queueId - right.queueId);
+  });
+  return (await Promise.all(answers)).flat();
 }
 
 /** `action` is for the message of the failure, for example `delete topic`. */

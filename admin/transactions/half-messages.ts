@@ -35,7 +35,7 @@ export interface HalfMessage {
   readonly keys: readonly string[];
 }
 
-interface OpenHalfMessages {
+export interface HalfMessages {
   /** The oldest comes first. */
   readonly messages: readonly HalfMessage[];
   /** Whether reading stopped at its limit, so that there may be more. */
@@ -46,7 +46,7 @@ interface OpenHalfMessages {
 export async function readOpen(
   connection: Connection,
   master: BrokerProcess,
-): Promise<OpenHalfMessages> {
+): Promise<HalfMessages> {
   const endedOffsets = new Set<number>();
   const operations = await scan(connection, master, OPERATION_HALF_TOPIC, ({ body }) => {
     for (const offset of body.toString().split(',')) {
@@ -70,16 +70,18 @@ export async function readOpen(
 export async function readGivenUp(
   { direct, inspector }: Connection,
   { address }: BrokerProcess,
-): Promise<HalfMessage[]> {
+): Promise<HalfMessages> {
   const messages: HalfMessage[] = [];
+  let isCut = false;
   for (const queue of (await direct.findTopicStatus(address, TRANSACTION_EXPIRED_TOPIC, {})) ??
     []) {
     const from = Math.max(queue.offsetMin, queue.offsetMax - GIVEN_UP_MAX);
+    isCut ||= from > queue.offsetMin;
     for await (const stored of inspector.messages(address, queue, { from, to: queue.offsetMax })) {
       messages.push(halfMessage(stored));
     }
   }
-  return messages;
+  return { messages: messages.toSorted(byAge), isCut };
 }
 
 export async function countGivenUp(

@@ -6,7 +6,14 @@ import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters, withMasters } from '../brokers/masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
-import { byAge, countGivenUp, type HalfMessage, readGivenUp, readOpen } from './half-messages.ts';
+import {
+  byAge,
+  countGivenUp,
+  type HalfMessage,
+  type HalfMessages,
+  readGivenUp,
+  readOpen,
+} from './half-messages.ts';
 
 export type TransactionState = 'open' | 'given up';
 
@@ -47,11 +54,10 @@ export async function countTransactions(connection: Connection): Promise<Transac
   });
 }
 
-/** The oldest comes first. */
 export async function listTransactions(
   connection: Connection,
   state: TransactionState,
-): Promise<HalfMessage[]> {
+): Promise<HalfMessages> {
   return readAll(await lookUpMasters(connection), state);
 }
 
@@ -61,7 +67,7 @@ export async function previewTransactionCheck(
   { ids, state }: TransactionCheck,
 ): Promise<TransactionCheckPreview> {
   const masters = await lookUpMasters(connection);
-  const all = await readAll(masters, state);
+  const { messages: all } = await readAll(masters, state);
   const selected = ids === 'all' ? all : ids.map((id) => requireTransaction(all, id, state));
   const messages = state === 'open' ? selected : await withoutCommitted(masters, selected);
   return { messages, committed: selected.length - messages.length, masters: masters.all };
@@ -83,11 +89,13 @@ export async function applyTransactionCheck(
   }
 }
 
-async function readAll(masters: Masters, state: TransactionState): Promise<HalfMessage[]> {
-  const found = await masters.askAll(async (master) =>
-    state === 'open' ? (await readOpen(masters, master)).messages : readGivenUp(masters, master),
-  );
-  return found.flat().toSorted(byAge);
+async function readAll(masters: Masters, state: TransactionState): Promise<HalfMessages> {
+  const read = state === 'open' ? readOpen : readGivenUp;
+  const found = await masters.askAll((master) => read(masters, master));
+  return {
+    messages: found.flatMap(({ messages }) => messages).toSorted(byAge),
+    isCut: found.some(({ isCut }) => isCut),
+  };
 }
 
 function requireTransaction(

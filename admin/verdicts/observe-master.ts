@@ -80,6 +80,27 @@ export async function observeMaster(
   };
 }
 
+/**
+ * Adds the queues of those `topics` that the view lacks. A topic may have come to this master after
+ * the members had left, so that only other masters know that the group reads it.
+ */
+export async function withTopics(
+  at: GroupAtMaster,
+  view: MasterView,
+  topics: readonly string[],
+): Promise<MasterView> {
+  const lacking = topics.filter((name) => !view.broker.topics.some(({ topic }) => topic === name));
+  const all = await Promise.all(
+    lacking.map((name) => observeTopic(at, name, undefined, undefined)),
+  );
+  const found = all.filter((topic) => topic !== undefined);
+  return {
+    ...view,
+    broker: { ...view.broker, topics: [...view.broker.topics, ...found.map(({ topic }) => topic)] },
+    unstarted: [...view.unstarted, ...found.flatMap(({ queues }) => queues)],
+  };
+}
+
 /** Undefined if the master does not have the topic. */
 async function observeTopic(
   { connection: { direct, inspector, runtime }, master: { address }, group }: GroupAtMaster,
@@ -87,15 +108,15 @@ async function observeTopic(
   known: readonly QueueProgress[] | undefined,
   pop: PopGroupState | undefined,
 ) {
-  const [config, statuses = [], times, put, got, progress] = await Promise.all([
-    direct.findTopic(address, topic, {}),
+  const config = await direct.findTopic(address, topic, {});
+  if (config === undefined) return undefined;
+  const [statuses = [], times, put, got, progress] = await Promise.all([
     direct.findTopicStatus(address, topic, {}),
     inspector.groups.queueTimes(address, group, topic),
     inspector.findRates(address, 'TOPIC_PUT_NUMS', topic),
     inspector.findRates(address, 'GROUP_GET_NUMS', `${topic}@${group}`),
     known ?? inspector.groups.progress(address, group, topic).then(({ queues }) => queues),
   ]);
-  if (config === undefined) return undefined;
   const statusById = byQueueId(statuses);
   const timesById = byQueueId(times);
   const popById = byQueueId(pop?.queues.filter((queue) => queue.topic === topic) ?? []);

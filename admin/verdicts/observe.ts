@@ -4,7 +4,8 @@
  */
 import { type GroupMember, type GroupMembers, RemoteRefusal } from '../../client/mod.ts';
 import { isRetryTopic, requireGroupName, responseCodes } from '../../protocol/mod.ts';
-import { type Attempt, askMasters, deadlineAfter } from '../brokers/answering-masters.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import { type Attempt, askMasters, deadlineAfter, type Gap } from '../brokers/answering-masters.ts';
 import { withMasters } from '../brokers/masters.ts';
 import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
@@ -17,10 +18,16 @@ import {
   type ObservedMember,
   type ObservedQueue,
 } from './observations.ts';
-import { type GroupAtMaster, type MasterView, observeMaster } from './observe-master.ts';
+import {
+  type GroupAtMaster,
+  type MasterView,
+  observeMaster,
+  withTopics,
+} from './observe-master.ts';
 import { recheckQueues } from './recheck.ts';
 
 const FIRST_LOOK_MS = 2200;
+const JOIN_MS = 2000;
 
 interface AskedMember {
   /** The master that forwards the questions. */
@@ -53,11 +60,14 @@ export async function observeGroup(
       asked.set(clientId, { master: at.master, answer });
     }
   };
-  const { answers: views, gaps } = await askMasters(brokers, deadline.attempt, async (master) => {
+  const { answers, gaps } = await askMasters(brokers, deadline.attempt, async (master) => {
     const at = { connection, master, group };
-    return observeMaster(at, (members) => askMembers(at, members));
+    return { at, view: await observeMaster(at, (members) => askMembers(at, members)) };
   });
   const members = await Promise.all(Array.from(asked.values(), ({ answer }) => answer));
+  // Members tell each master of their topics. Without them, the masters' views must be joined.
+  const views =
+    members.length > 0 ? answers.map(({ view }) => view) : await joinViews(clock, answers, gaps);
   const isMissing = views.every(({ broker }) => broker.settings === null) && members.length === 0;
   if (isMissing && gaps.length === 0) throw await groupNotFound(masters, group, 'diagnose');
   const timestamp = clock.wallMs();
@@ -74,6 +84,23 @@ export async function observeGroup(
   };
   const relays = new Map(Array.from(asked, ([clientId, { master }]) => [clientId, master.address]));
   return { ...first, queues: await recheckQueues(masters, first, { relays, answeredMs }) };
+}
+
+/** A master that stops answering is added to `gaps`. */
+async function joinViews(
+  clock: Clock,
+  answers: readonly { readonly at: GroupAtMaster; readonly view: MasterView }[],
+  gaps: Gap[],
+): Promise<MasterView[]> {
+  const names = answers.flatMap(({ view }) => view.queues.map(({ topic }) => topic));
+  const topics = [...new Set(names)].filter((topic) => !isRetryTopic(topic));
+  using deadline = deadlineAfter(clock, JOIN_MS);
+  const joined = answers.map(async ({ at, view }) => {
+    const { value, error } = await deadline.attempt(withTopics(at, view, topics));
+    if (error !== undefined) gaps.push({ brokerName: at.master.brokerName, error: error.message });
+    return value ?? [];
+  });
+  return (await Promise.all(joined)).flat();
 }
 
 /** The stacks have their own question: a proxy answers at once, unless it must ask its client. */

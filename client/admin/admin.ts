@@ -161,11 +161,16 @@ export class Admin implements AsyncDisposable {
 
   /**
    * Removes a topic and its messages from the brokers of a cluster, or of all clusters if none is
-   * named, and from the name servers. Returns the addresses of the brokers.
+   * named, and from the name servers. With `masters`, only the brokers at these addresses are told.
+   * Returns the addresses of the brokers.
    */
-  async deleteTopic(topic: string, cluster?: string): Promise<string[]> {
+  async deleteTopic(
+    topic: string,
+    cluster?: string,
+    masters?: readonly string[],
+  ): Promise<string[]> {
     requireTopicName(topic);
-    const addresses = await this.#masters(cluster);
+    const addresses = masters ? [...masters] : await this.#masters(cluster);
     for (const address of addresses) {
       const what = `delete topic "${topic}"`;
       const { remoting } = this.#session;

@@ -14,13 +14,14 @@ export type Change = Shape<typeof change>;
 
 export interface Outcome {
   readonly notes?: readonly Finding[];
-  readonly undo?: Shape<typeof job>['undo'];
 }
 
 export interface Progress {
   /** Aborted when the person stops the action. */
   readonly signal: AbortSignal;
   readonly advance: (total: number) => void;
+  /** Call it before the first change, so that an action that fails halfway can be undone too. */
+  readonly offerUndo: (undo: Shape<typeof job>['undo']) => void;
 }
 
 export interface Plan {

@@ -1,6 +1,6 @@
 /**
  * Compares a preview with the plan at its confirmation. On a busy cluster the counts always differ
- * a little, so only a new warning or a much larger count stops the action.
+ * a little, so only a new warning, a much larger count or a broker that is back stops the action.
  */
 import type { Finding } from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
@@ -13,12 +13,21 @@ export function requireAsPreviewed(previewed: Plan, now: Plan): void {
   if (now.managed?.object !== undefined) {
     throw new ApiError('Managed', 'Nothing was changed: the operator manages this by now');
   }
+  const missed = findMissed(previewed);
+  if (missed !== undefined && findMissed(now) === undefined) {
+    const message = `Nothing was changed, because the preview is out of date. Now it would also reach ${missed}.`;
+    throw new ApiError('PreviewExpired', message);
+  }
   const news = now.notes?.find(
     (note) => note.severity !== 'info' && !previewed.notes?.some((old) => covers(old, note)),
   );
   if (news === undefined) return;
   const message = `Nothing was changed, because the preview is out of date. Now: ${news.summary}`;
   throw new ApiError('PreviewExpired', message);
+}
+
+function findMissed({ notes }: Plan): string | undefined {
+  return notes?.find(({ kind }) => kind === 'brokersMissed')?.facts['brokers']?.toString();
 }
 
 function covers(old: Finding, note: Finding): boolean {

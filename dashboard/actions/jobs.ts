@@ -1,6 +1,7 @@
 /**
  * Keeps plans until they are confirmed, and runs confirmed ones as jobs. A plan belongs to the
- * person who asked for it, and runs once, unless the cluster has changed too much since. A job goes on when its browser is closed.
+ * person who asked for it, and runs once, unless the cluster has changed too much since. A job
+ * goes on when its browser is closed.
  *
  * Bounds: `PLANS_MAX` plans and `JOBS_MAX` jobs. Beyond them the oldest plan, or the oldest job that
  * has ended, is dropped.
@@ -12,7 +13,7 @@ import { ApiError, apiErrorOf } from '../api/api-error.ts';
 import type { Shape } from '../api/shapes.ts';
 import type { Call } from '../routes/route.ts';
 import { type ManagedObject, nameOfObject } from '../state/managed.ts';
-import type { Plan } from './action.ts';
+import type { Plan, Progress } from './action.ts';
 import { quoted } from './command-line.ts';
 import { requireAsPreviewed } from './drift.ts';
 import { note } from './notes.ts';
@@ -24,11 +25,14 @@ const JOBS_MAX = 100;
 const WAIT_MS = 2000;
 
 type JobView = Shape<typeof answers.job>;
+type JobEnd = Pick<JobView, 'notes' | 'undo' | 'error'> & { state: 'done' | 'failed' | 'stopped' };
 
 export interface Intent {
   readonly action: string;
   /** The input without its secrets. */
   readonly input: object;
+  /** It changes one broker group only, so a refusal means that nothing was changed. */
+  readonly isLocal: boolean;
   /** Throws if the person has lost the role since the preview. */
   readonly authorize: (call: Call) => void;
   /** The plan for the cluster as it is now. */
@@ -103,38 +107,46 @@ export class Jobs {
     await Promise.all(this.#running);
   }
 
-  async #run(call: Call, job: Job, { action, input, replan }: Intent, plan: Plan): Promise<void> {
-    const { signal } = job.stopper;
+  async #run(call: Call, job: Job, intent: Intent, plan: Plan): Promise<void> {
+    const { action, input } = intent;
     const { id } = job.view;
     call.audit({ action, result: 'started', details: { id, input, changes: plan.changes } });
-    const advance = (total: number): void => {
-      job.view = { ...job.view, done: job.view.done + 1, total };
-    };
-    let end: Pick<JobView, 'notes' | 'undo' | 'error'> & { state: 'done' | 'failed' | 'stopped' };
-    try {
-      requireAsPreviewed(plan, await replan());
-      const { notes = [], undo = null } = (await plan.apply({ signal, advance })) ?? {};
-      const missed = plan.notes?.filter(({ kind }) => kind === 'brokersMissed') ?? [];
-      end = {
-        state: signal.aborted ? 'stopped' : 'done',
-        notes: [...missed, ...notes],
-        undo,
-        error: null,
-      };
-    } catch (error) {
-      const { code, message } = apiErrorOf(error);
-      if (code === 'Bug') this.#runtime.log.error('An action has failed', { action, error });
-      end = { state: 'failed', notes: [], undo: null, error: message };
-    }
+    const end = await this.#apply(job, intent, plan);
     const outcome = end.error ?? end.notes.map(({ summary }) => summary).join(' ');
-    call.audit({
-      action,
-      result: end.state,
-      details: { id, input, outcome, undo: end.undo ?? undefined },
-    });
+    const details = { id, input, outcome, undo: end.undo ?? undefined };
+    call.audit({ action, result: end.state, details });
     call.reads.forget();
     await this.#waitShortly(call.collector.refresh());
     job.view = { ...job.view, ...end };
+  }
+
+  async #apply(job: Job, { action, isLocal, replan }: Intent, plan: Plan): Promise<JobEnd> {
+    const { signal } = job.stopper;
+    let undo: JobView['undo'] = null;
+    const progress: Progress = {
+      signal,
+      advance: (total) => {
+        job.view = { ...job.view, done: job.view.done + 1, total };
+      },
+      offerUndo: (offered) => {
+        undo = offered;
+      },
+    };
+    let hasBegun = false;
+    try {
+      requireAsPreviewed(plan, await replan());
+      hasBegun = true;
+      const { notes = [] } = (await plan.apply(progress)) ?? {};
+      const missed = plan.notes?.filter(({ kind }) => kind === 'brokersMissed') ?? [];
+      const state = signal.aborted ? 'stopped' : 'done';
+      return { state, notes: [...missed, ...notes], undo, error: null };
+    } catch (error) {
+      const { code, message } = apiErrorOf(error);
+      if (code === 'Bug') this.#runtime.log.error('An action has failed', { action, error });
+      const mayHaveChanged = hasBegun && (!isLocal || code === 'Unreachable');
+      const notes = mayHaveChanged ? [note('partlyDone')] : [];
+      return { state: 'failed', notes, undo, error: message };
+    }
   }
 
   async #waitShortly(work: Promise<void>): Promise<void> {

@@ -16,6 +16,10 @@ export const noteTexts = {
     'This does not reach {brokers}, where no master answers. Everything stays as it is there, and is not counted here.',
     'Repeat the action when the brokers are back.',
   ),
+  partlyDone: warning(
+    'Some or all of the changes may have been made before the failure.',
+    'Check the present state before you repeat the action.',
+  ),
   queuesNotRead: danger(
     'The topic will have {write} write queues but {read} read queues, so consumers miss a part of its messages.',
     'Give it at least as many read queues as write queues.',
@@ -53,6 +57,10 @@ export const noteTexts = {
   retriesDelayed: info(
     'Some failed messages of the group still wait for the time of their retry.',
     'This does not reach them: the group gets them when they are due, also if it is created again.',
+  ),
+  retriesMayWait: info(
+    'There are too many delayed messages to check whether retries of the group are among them.',
+    'This does not reach such retries: the group gets them when they are due.',
   ),
   retriesShared: info('Its retry topic stays, because another group has retries there too.'),
   groupCopied: info('The group is also created on {brokers}.'),

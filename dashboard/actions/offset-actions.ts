@@ -109,10 +109,10 @@ async function planOfMoves(
     ],
     changes: effects.map(({ change }) => change),
     command,
-    apply: async () => {
+    apply: async ({ offerUndo }) => {
       // The group may have moved on since the preview, and the way back must lead there.
       const now = await admin.previewOffsetReset(connection, { group, topic, to: 'first' });
-      await admin.applyOffsetReset(connection, await readAgain());
+      const reset = { ...(await readAgain()), onMasters: now.onMasters };
       const offsets = now.moves.map(
         ({ brokerName, queueId, inFlight, offsetBefore, offsetAfter }) => {
           return {
@@ -122,7 +122,8 @@ async function planOfMoves(
           };
         },
       );
-      return { undo: { group, topic, offsets } };
+      offerUndo({ group, topic, offsets });
+      await admin.applyOffsetReset(connection, reset);
     },
   };
 }
@@ -136,7 +137,7 @@ function effectOf(move: admin.OffsetMove, offsetMin: number) {
     : 0;
   const [skipped, repeated] = [Math.max(0, distance) + dropped, Math.max(0, -distance)];
   const before = offsetBefore === null ? null : String(offsetBefore);
-  const difference = repeated > 0 ? -repeated : skipped;
+  const difference = skipped > 0 ? skipped : 0 - repeated;
   return {
     skipped,
     repeated,

@@ -100,9 +100,15 @@ export const topicActions = {
         throw new ApiError('Conflict', `Topic "${topic}" belongs to the brokers`);
       }
       const preview = await admin.previewTopicDeletion(connection, topic, { cluster });
-      const { brokerNames } = preview;
+      const masters = await admin.requireMasters(connection, { cluster });
+      const brokerNames = preview.brokerNames.filter((one) =>
+        masters.some(({ brokerName }) => brokerName === one),
+      );
       if (brokerNames.length === 0) {
-        throw new ApiError('NotFound', `Cluster "${cluster}" has no topic "${topic}"`);
+        throw new ApiError(
+          'NotFound',
+          `None of the selected masters that answer has topic "${topic}"`,
+        );
       }
       const messages = (await admin.describeQueues(connection, topic))
         .filter(({ brokerName }) => brokerNames.includes(brokerName))

@@ -8,6 +8,7 @@ import { gapsOf, type Route, route } from './route.ts';
 const ROWS_MAX = 200;
 /** A timer topic also holds all delivered timer messages, which may be many millions. */
 const TIMER_READS_MAX = 100_000;
+const LEVEL_READS_MAX = 50_000;
 const KEEP_MS = 5000;
 
 export const waitingRoutes: readonly Route[] = [
@@ -38,6 +39,7 @@ export const waitingRoutes: readonly Route[] = [
           topic,
           accepts,
           count: ROWS_MAX + 1,
+          levelReadsMax: LEVEL_READS_MAX,
           timerReadsMax: TIMER_READS_MAX,
         }),
       );
@@ -59,13 +61,20 @@ export const waitingRoutes: readonly Route[] = [
     run: async (call, { topic, state = 'open' }) => {
       const { connection, person, reads } = call;
       const gaps = gapsOf(call);
-      const all = await reads.read(['transactions', state, gaps.length], KEEP_MS, () =>
-        listTransactions(connection, state),
+      const { isCut, messages: all } = await reads.read(
+        ['transactions', state, gaps.length],
+        KEEP_MS,
+        () => listTransactions(connection, state),
       );
       const wanted = all.filter(
         (one) => one.topic === (topic ?? one.topic) && person.may('viewer', one.topic),
       );
-      return { messages: wanted.slice(0, ROWS_MAX), hasMore: wanted.length > ROWS_MAX, gaps };
+      return {
+        messages: wanted.slice(0, ROWS_MAX),
+        hasMore: wanted.length > ROWS_MAX,
+        isCut,
+        gaps,
+      };
     },
   }),
 ];

@@ -1,7 +1,9 @@
 /** The actions of the dashboard on the offsets, retries and dead letters of a group. */
-import { expect, test } from 'vitest';
-import { Consumer } from '../../client/mod.ts';
+import { expect, test, vi } from 'vitest';
+import { AdminError } from '../../admin/mod.ts';
+import { Consumer, DirectAdmin } from '../../client/mod.ts';
 import { Api, type Json, PASSWORD, serveDashboard, writeSetting } from '../processes/dashboard.ts';
+import { startBroker } from '../processes/gantry.ts';
 import { Wire } from '../processes/wire.ts';
 import { useSmallDashboard } from './small-dashboard.ts';
 
@@ -189,4 +191,59 @@ test('previews say that failed messages wait for their retry, and a refused rede
   await expect(act('redeliver-message', { ...place, group: 'retriers' })).rejects.toThrow(
     'has failed',
   );
+});
+
+test('a reset that fails halfway says so, and can be undone', async () => {
+  await act('create-topic', {
+    topic: 'halfway',
+    broker: 'broker-a',
+    readQueues: 2,
+    writeQueues: 2,
+  });
+  await act('create-group', { group: 'halfers' });
+  await send('halfway', ['a', 'b', 'c', 'd']);
+  // oxlint-disable-next-line typescript/unbound-method
+  const { resetOffset } = DirectAdmin.prototype;
+  using _failing = vi
+    .spyOn(DirectAdmin.prototype, 'resetOffset')
+    .mockImplementationOnce(resetOffset)
+    .mockRejectedValueOnce(new AdminError('NoMaster', 'the master has gone'));
+  const { id } = await api.call('/actions/reset-offsets', {
+    group: 'halfers',
+    topic: 'halfway',
+    to: 'last',
+  });
+  const job = () => api.call(`/jobs/${id}`, {});
+  await expect.poll(job).toMatchObject({ state: 'failed', notes: [{ kind: 'partlyDone' }] });
+  expect((await api.call('/groups/halfers')).lag).toBe(2);
+  await act('restore-offsets', (await job()).undo);
+  expect((await api.call('/groups/halfers')).lag).toBe(4);
+});
+
+test('a preview that misses a broker leaves it alone, and is refused once it is back', async () => {
+  const place = { address: '127.0.162.5:10911', folder: `${folder}/second`, nameServer };
+  await using second = await startBroker({ ...place, options: { brokerName: 'broker-b' } });
+  const expectMissed = async (count: number) => {
+    await expect.poll(async () => (await api.call('/users')).gaps).toHaveLength(count);
+  };
+  await expect.poll(async () => (await api.call('/overview')).brokerGroups).toHaveLength(2);
+  await expectMissed(0);
+  for (const topic of ['split', 'halved']) await createTopic(topic);
+  await act('create-group', { group: 'splitters' });
+  process.kill(second.process.pid, 'SIGSTOP');
+  await expectMissed(1);
+  const previews = await Promise.all([
+    api.call('/actions/reset-offsets', { group: 'splitters', topic: 'split', to: 'last' }),
+    api.call('/actions/delete-group', { group: 'splitters', clean: true }),
+    api.call('/actions/update-topic', { topic: 'split', readQueues: 2 }),
+  ]);
+  await act('delete-topic', { topic: 'halved' });
+  process.kill(second.process.pid, 'SIGCONT');
+  await expectMissed(0);
+  for (const { id } of previews) {
+    await expect
+      .poll(() => api.call(`/jobs/${id}`, {}))
+      .toMatchObject({ error: expect.stringContaining('would also reach broker-b'), notes: [] });
+  }
+  expect((await api.call('/topics/halved')).settings).toMatchObject([{ brokerName: 'broker-b' }]);
 });

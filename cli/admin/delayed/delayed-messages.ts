@@ -37,11 +37,12 @@ export async function listDelayed(
   invocation: Invocation,
   { count = DEFAULT_ROWS, topic }: DelayedOptions,
 ): Promise<void> {
-  const { messages, total } = await withConnection(invocation, (it) =>
+  const { isCut, messages, total } = await withConnection(invocation, (it) =>
     admin.listDelayed(it, { count, topic }),
   );
   const of = topic === undefined ? '' : ` of ${topic}`;
-  if (messages.length === 0) invocation.note(`No message${of} waits for its time`);
+  if (isCut) invocation.note('Too many timer messages wait to read them all: some may be missing');
+  else if (messages.length === 0) invocation.note(`No message${of} waits for its time`);
   invocation.print(rowsText(invocation.form, messages, messageColumns));
   if (topic === undefined && total > messages.length) {
     invocation.note(`The first ${messages.length} of ${total}: --count shows more`);

@@ -49,7 +49,10 @@ export async function resetGroup(
     if (dryRun) return;
     invocation.stopWaiting();
     await consent(`move group ${group} in topic ${topic} as shown`);
-    await admin.applyOffsetReset(connection, preview);
+    await admin.applyOffsetReset(connection, preview).catch((error: unknown) => {
+      invocation.note('Some queues may have been moved. --dry-run shows where the group is now');
+      throw error;
+    });
     invocation.note(`${group} goes on from there`);
   });
 }

@@ -46,9 +46,12 @@ export async function listTransactions(
   { count = DEFAULT_ROWS, givenUp = false }: ListOptions,
 ): Promise<void> {
   const state = givenUp ? 'given up' : 'open';
-  const all = await withConnection(invocation, (it) => admin.listTransactions(it, state));
+  const { isCut, messages: all } = await withConnection(invocation, (it) =>
+    admin.listTransactions(it, state),
+  );
   const rows = all.slice(0, count);
-  if (rows.length === 0) invocation.note(`No transaction is ${state}`);
+  if (isCut) invocation.note('Too many transactions to read them all: some may be missing');
+  else if (rows.length === 0) invocation.note(`No transaction is ${state}`);
   invocation.print(rowsText(invocation.form, rows, messageColumns));
   if (all.length > rows.length) {
     invocation.note(`The oldest ${rows.length} of ${all.length}: --count shows more`);

@@ -110,6 +110,7 @@ export const delayedList = object({
 export const transactionList = object({
   messages: list(object({ ...waitingFields, producerGroup: text, checks: number })),
   hasMore: flag,
+  isCut: flag,
   gaps,
 });
 

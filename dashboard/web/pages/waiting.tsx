@@ -103,12 +103,12 @@ export function Delayed({ topic }: Selection) {
                 tone="warning"
                 kind="cut"
                 title={t(
-                  'There are too many timer messages to read them all here, so some may be missing.',
+                  'There are too many delayed messages to read them all here, so some may be missing.',
                 )}
               >
                 <p>
                   {t(
-                    'A search by id or key finds any of them, and gantry admin delayed list reads all.',
+                    'A search by id or key finds any of them, and gantry admin delayed list reads more.',
                   )}
                 </p>
               </Notice>
@@ -118,7 +118,7 @@ export function Delayed({ topic }: Selection) {
               rows={messages}
               rowsAtFirst={15}
               keyOf={({ offsetMessageId }) => offsetMessageId}
-              empty={emptyText(gaps, t('No message waits for its time'))}
+              empty={isCut ? [t('Not known')] : emptyText(gaps, t('No message waits for its time'))}
               columns={[
                 ...commonColumns(),
                 { title: t('Due'), cell: (one) => <Time timestamp={one.dueTimestamp} /> },
@@ -167,15 +167,24 @@ function Transactions({ topic }: Selection) {
       tools={<Segments field="state" label={t('State')} options={states} />}
     >
       <Loaded reading={reading}>
-        {({ messages, hasMore, gaps }) => (
+        {({ messages, hasMore, isCut, gaps }) => (
           <>
             <Partial gaps={gaps} />
+            {isCut && (
+              <Notice
+                tone="warning"
+                kind="cut"
+                title={t(
+                  'There are too many transactions to read them all, so some may be missing.',
+                )}
+              />
+            )}
             <Table
               label={t('Transactions')}
               rows={messages}
               rowsAtFirst={15}
               keyOf={({ offsetMessageId }) => offsetMessageId}
-              empty={emptyText(gaps, t('No such transaction'))}
+              empty={isCut ? [t('Not known')] : emptyText(gaps, t('No such transaction'))}
               columns={[
                 ...commonColumns(),
                 { title: t('Producer group'), cell: (one) => one.producerGroup },

@@ -95,10 +95,12 @@ export const CHINESE = {
   'Deliver again': '重新投递',
   Delivered: '投递',
   'Delivered today': '今日投递',
-  'There are too many timer messages to read them all here, so some may be missing.':
-    '定时消息过多，此处未全部读取，列表可能不完整。',
-  'A search by id or key finds any of them, and gantry admin delayed list reads all.':
-    '按 ID 或 Key 查询可以找到任意一条，gantry admin delayed list 会读取全部。',
+  'There are too many delayed messages to read them all here, so some may be missing.':
+    '延时消息过多，此处未全部读取，列表可能不完整。',
+  'There are too many transactions to read them all, so some may be missing.':
+    '事务过多，未全部读取，列表可能不完整。',
+  'A search by id or key finds any of them, and gantry admin delayed list reads more.':
+    '按 ID 或 Key 查询可以找到任意一条，gantry admin delayed list 会读取更多。',
   'No group is behind': '没有延迟的消费者组',
   'Deliver at': '投递时间',
   Details: '详情',

@@ -16,9 +16,10 @@ import { authorize } from './routes/authorize.ts';
 import { clusterRoutes } from './routes/cluster-routes.ts';
 import { groupRoutes } from './routes/group-routes.ts';
 import { messageRoutes } from './routes/message-routes.ts';
-import { type Call, gapsOf, type Route, route } from './routes/route.ts';
+import { type Call, type Route, route } from './routes/route.ts';
 import { topicRoutes } from './routes/topic-routes.ts';
 import { waitingRoutes } from './routes/waiting-routes.ts';
+import { liveMasters, withKnownBrokers } from './state/masters.ts';
 
 const actions: Readonly<Record<string, Action>> = {
   ...topicActions,
@@ -89,13 +90,16 @@ function previewRoute(action: string, row: Action, parts: () => Parts): Route {
     run: async (call, input) => {
       const shown = Object.entries(input).filter(([field]) => !secrets.includes(field));
       const audited = Object.fromEntries(shown);
+      // A plan and its `apply` see the brokers of one reading, even if one falls silent or is back.
+      let { topology } = call.collector;
+      const connection = withKnownBrokers(call.connection, () => topology);
       const replan = async (): Promise<Plan> => {
-        const brokers = isLocal
-          ? ''
-          : gapsOf(call)
-              .map(({ brokerName }) => brokerName)
-              .join(', ');
-        const made = await plan(call, input as never);
+        if (isLocal) return plan(call, input as never);
+        topology = call.collector.topology;
+        const brokers = liveMasters(connection, topology)
+          .gaps.map(({ brokerName }) => brokerName)
+          .join(', ');
+        const made = await plan({ ...call, connection }, input as never);
         const missed = brokers === '' ? [] : [note('brokersMissed', { brokers })];
         return { ...made, notes: [...missed, ...(made.notes ?? [])] };
       };

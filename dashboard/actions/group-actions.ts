@@ -44,6 +44,7 @@ export const groupActions = {
     role: 'operator',
     input: groupInput,
     plan: async ({ connection, managed }, { group, cluster, ...settings }) => {
+      requireOwnGroup(group);
       const present = (await admin.describeGroup(connection, group, { cluster })).settings;
       const change = { cluster, ...settings };
       const { consume: enabled, broadcast, order: orderly, retries, retryQueues } = settings;
@@ -70,9 +71,7 @@ export const groupActions = {
     role: 'operator',
     input: strict({ group: name, cluster: optional(name), clean: optional(flag) }),
     plan: async ({ connection, managed }, { group, cluster, clean = false }) => {
-      if (isSystemGroup(group)) {
-        throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
-      }
+      requireOwnGroup(group);
       const preview = await admin.previewGroupDeletion(connection, group, { cluster, clean });
       return {
         notes: [
@@ -88,6 +87,11 @@ export const groupActions = {
     },
   }),
 };
+
+function requireOwnGroup(group: string): void {
+  if (isSystemGroup(group))
+    throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
+}
 
 function flagsOf({ retryQueues, ...rest }: admin.GroupChange) {
   return { ...rest, 'retry-queues': retryQueues };

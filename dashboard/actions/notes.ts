@@ -90,7 +90,7 @@ export const noteTexts = {
     'Broker {id} becomes the master of {brokerName}. No loss of messages is known.',
   ),
   electionMayLose: danger(
-    'Broker {id} becomes the master of {brokerName}, although it may lack acknowledged messages. Known to be lost: {lostBytes}.',
+    'Broker {id} becomes the master of {brokerName}, although it may lack acknowledged messages. At least {lostBytes} are lost, and it may be more.',
     'If you can bring back a broker that was in sync, do that instead.',
   ),
   settingIgnored: warning('{address} has {key}={value}, not the requested value.'),

@@ -3,6 +3,7 @@ import * as admin from '../../admin/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { flag, name, object, oneOf, optional, type Shape, strict, whole } from '../api/shapes.ts';
+import type { Call } from '../routes/route.ts';
 import { action, changesOf } from './action.ts';
 import { commandLine } from './command-line.ts';
 import { note } from './notes.ts';
@@ -63,7 +64,8 @@ export const topicActions = {
     doc: 'Change a topic',
     role: 'operator',
     input: strict({ ...target, ...settingFields }),
-    plan: async ({ connection, managed }, { topic, cluster, broker, ...settings }) => {
+    plan: async ({ collector, connection, managed }, { topic, cluster, broker, ...settings }) => {
+      requireOwnTopic(collector, topic);
       const masters = await admin.requireMastersOfOneCluster(connection, { cluster, broker });
       const found = await Promise.all(
         masters.map(({ address }) => connection.direct.findTopic(address, topic, {})),
@@ -96,9 +98,7 @@ export const topicActions = {
     role: 'operator',
     input: strict({ topic: name, cluster: optional(name) }),
     plan: async ({ collector, connection, managed, person }, { topic, cluster }) => {
-      if (collector.snapshot.topics.find(topic)?.kind === 'system') {
-        throw new ApiError('Conflict', `Topic "${topic}" belongs to the brokers`);
-      }
+      requireOwnTopic(collector, topic);
       const preview = await admin.previewTopicDeletion(connection, topic, { cluster });
       const masters = await admin.requireMasters(connection, { cluster });
       const brokerNames = preview.brokerNames.filter((one) =>
@@ -129,6 +129,11 @@ export const topicActions = {
     },
   }),
 };
+
+function requireOwnTopic({ snapshot }: Call['collector'], topic: string): void {
+  if (snapshot.topics.find(topic)?.kind !== 'system') return;
+  throw new ApiError('Conflict', `Topic "${topic}" belongs to the brokers`);
+}
 
 function changeOf({ perm, ...rest }: Settings): admin.TopicChange {
   return { ...rest, perm: perm && PERMISSIONS[perm] };

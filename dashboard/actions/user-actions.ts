@@ -1,4 +1,4 @@
-/** Changes the users of the brokers, and their rules. Each change goes to every master. */
+/** Changes the users of the brokers and their rules, on every master that has the user. */
 import Type from 'typebox';
 import * as admin from '../../admin/mod.ts';
 import { ApiError } from '../api/api-error.ts';
@@ -21,17 +21,26 @@ export const userActions = {
     doc: 'Create a user of the brokers',
     input: strict({ user: name, password, type }),
     secrets: ['password'],
-    plan: ({ connection }, { user, password: secret, type: userType }) => ({
-      changes: [changeOf(user, null, userType ?? 'Normal')],
-      command: commandLine('user create', [user], {
-        type: userType,
-        'password-file': PASSWORD_FILE,
-      }),
-      apply: async () => {
-        const masters = await admin.lookUpMasters(connection);
-        return void (await admin.createUser(masters, user, { password: secret, userType }));
-      },
-    }),
+    plan: async ({ connection }, { user, password: secret, type: userType }) => {
+      const present = await findUser(connection, user);
+      const { all } = await admin.lookUpMasters(connection);
+      const lacking = all
+        .map(({ brokerName }) => brokerName)
+        .filter((one) => !hasUser(present, one));
+      if (lacking.length === 0) throw new ApiError('Conflict', `User "${user}" exists already`);
+      return {
+        notes: [note('onBrokers', { brokers: lacking.join(', ') })],
+        changes: [changeOf(user, null, userType ?? 'Normal')],
+        command: commandLine('user create', [user], {
+          type: userType,
+          'password-file': PASSWORD_FILE,
+        }),
+        apply: async () => {
+          const masters = await admin.lookUpMasters(connection);
+          return void (await admin.createUser(masters, user, { password: secret, userType }));
+        },
+      };
+    },
   }),
   'update-user': action({
     ...common,
@@ -122,15 +131,25 @@ function onAllMasters(
   return {
     managed: { object: managed.find('users', user) },
     apply: async () => {
-      const masters = await admin.lookUpMasters(connection);
-      return void (await masters.askAll(({ address }) => change(masters.users, address)));
+      const present = await findUser(connection, user);
+      const { all } = await admin.lookUpMasters(connection);
+      const having = all.filter(({ brokerName }) => hasUser(present, brokerName));
+      await Promise.all(having.map(({ address }) => change(connection.users, address)));
     },
   };
 }
 
-async function requireUser({ connection }: Call, user: string): Promise<admin.UserRow[]> {
+async function findUser(connection: admin.Connection, user: string): Promise<admin.UserRow[]> {
   const all = await admin.listUsers(await admin.lookUpMasters(connection));
-  const rows = all.filter((row) => row.user === user);
+  return all.filter((row) => row.user === user);
+}
+
+function hasUser(rows: readonly admin.UserRow[], brokerName: string): boolean {
+  return rows.some(({ brokers }) => brokers.includes(brokerName));
+}
+
+async function requireUser({ connection }: Call, user: string): Promise<admin.UserRow[]> {
+  const rows = await findUser(connection, user);
   if (rows.length > 0) return rows;
   throw new ApiError('NotFound', `There is no user "${user}"`);
 }

@@ -143,6 +143,7 @@ test('settings, users and rules are changed', async () => {
     value: '96',
   });
   await act('create-user', { user: 'shop', password: 'p' });
+  await expect(act('create-user', { user: 'shop', password: 'q' })).rejects.toThrow('Conflict');
   await act('update-user', { user: 'shop', status: 'disable' });
   await act('put-rule', {
     user: 'shop',
@@ -158,6 +159,13 @@ test('settings, users and rules are changed', async () => {
   expect((await api.call('/users')).rules).toEqual([]);
   await act('delete-user', { user: 'shop' });
   expect((await api.call('/users')).users).toEqual([]);
+});
+
+test("the brokers' own topics and groups are not changed", async () => {
+  const topic = { topic: 'SCHEDULE_TOPIC_XXXX', readQueues: 1 };
+  await expect(act('update-topic', topic)).rejects.toThrow('belongs to the brokers');
+  const group = { group: 'TOOLS_CONSUMER', consume: false };
+  await expect(act('update-group', group)).rejects.toThrow('belongs to the brokers');
 });
 
 test('what the operator manages gets no preview to confirm, but the manifest to write', async () => {

@@ -247,3 +247,23 @@ test('a preview that misses a broker leaves it alone, and is refused once it is 
   }
   expect((await api.call('/topics/halved')).settings).toMatchObject([{ brokerName: 'broker-b' }]);
 });
+
+test('a broker that pauses during the confirmation is waited for, and not left out', async () => {
+  const place = { address: '127.0.162.5:10911', folder: `${folder}/second`, nameServer };
+  await using second = await startBroker({ ...place, options: { brokerName: 'broker-b' } });
+  const gaps = async () => (await api.call('/users')).gaps;
+  await expect.poll(gaps).toEqual([]);
+  await createTopic('paused');
+  const { id } = await api.call('/actions/update-topic', { topic: 'paused', readQueues: 3 });
+  process.kill(second.process.pid, 'SIGSTOP');
+  const confirmed = api.call(`/jobs/${id}`, {});
+  await expect
+    .poll(async () => (await api.call('/overview')).brokerGroups[1].replicas[0].error)
+    .not.toBeNull();
+  process.kill(second.process.pid, 'SIGCONT');
+  await confirmed;
+  await expect.poll(() => api.call(`/jobs/${id}`, {})).toMatchObject({ state: 'done' });
+  await expect
+    .poll(async () => (await api.call('/topics/paused')).settings)
+    .toMatchObject([{ readQueues: 3 }, { readQueues: 3 }]);
+});

@@ -61,7 +61,7 @@ export const CHINESE_NOTES = {
   handedOver: ['Broker {id} 现在是 {brokerName} 的主节点。', ''],
   electionIsSafe: ['Broker {id} 将成为 {brokerName} 的主节点。未发现消息丢失。', ''],
   electionMayLose: [
-    'Broker {id} 将成为 {brokerName} 的主节点，但它可能缺少已确认的消息。已知丢失 {lostBytes}。',
+    'Broker {id} 将成为 {brokerName} 的主节点，但它可能缺少已确认的消息。至少丢失 {lostBytes}，实际可能更多。',
     '如果能恢复曾保持同步的节点，请优先恢复。',
   ],
   settingIgnored: ['{address} 上 {key}={value}，与请求的值不同。', ''],

@@ -119,7 +119,7 @@ export const problemTexts = {
   queuesNotRead: {
     severity: 'warning',
     summary:
-      'Topic {topic} has more write queues than read queues. Queues that nobody can read: {queues}.',
+      'Topic {topic} has too few read queues. Queues that get or hold messages, and that nobody can read: {queues}.',
     advice:
       'Their messages are not consumed, and do not count as lag. Raise the read queues of the topic.',
   },

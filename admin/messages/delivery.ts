@@ -43,6 +43,8 @@ export type Delivery =
 
 export interface MessageInGroup {
   readonly master: BrokerProcess;
+  /** All masters. An ordered Java consumer sends a dead letter to any of them. */
+  readonly masters: readonly BrokerProcess[];
   readonly message: ReceivedMessage;
   readonly group: string;
   /** From `readWaitingCopies`. */
@@ -126,19 +128,36 @@ async function readPosition(
 
 async function readFailureCopies(
   connection: Connection,
-  { group, master, message, waiting }: MessageInGroup,
+  { group, master, masters, message, waiting }: MessageInGroup,
 ): Promise<FailureCopies> {
   const popped = [popRetryTopicV1, popRetryTopic].map((topicOf) => topicOf(group, message.topic));
   const [dead, ...retried] = await Promise.all([
-    connection.inspector.findCopies(master, deadLetterTopic(group), message.messageId),
+    Promise.all(
+      masters.map((one) =>
+        connection.inspector.findCopies(one, deadLetterTopic(group), message.messageId),
+      ),
+    ),
     connection.inspector.findCopies(master, retryTopic(group), message.messageId),
     ...popped.map((topic) => findCopiesIfAllowed(connection, master, topic, message)),
   ]);
+  const own = (copies: readonly ReceivedMessage[]): ReceivedMessage[] =>
+    copies.filter((copy) => hasSameContent(copy, message)).toSorted(byStoreTime);
   return {
-    delayed: waiting.filter((it) => it.properties.get(PROPERTY.REAL_TOPIC) === retryTopic(group)),
-    retried: retried.flat().toSorted(byStoreTime),
-    dead: dead.toSorted(byStoreTime),
+    delayed: own(
+      waiting.filter((it) => it.properties.get(PROPERTY.REAL_TOPIC) === retryTopic(group)),
+    ),
+    retried: own(retried.flat()),
+    dead: own(dead.flat()),
   };
+}
+
+/** The messages of a batch are stored with one id, so the id alone does not show whose copy it is. */
+export function hasSameContent(left: ReceivedMessage, right: ReceivedMessage): boolean {
+  return (
+    left.tags === right.tags &&
+    left.keys.join() === right.keys.join() &&
+    left.body.equals(right.body)
+  );
 }
 
 async function findDeliveryAfterFailure(

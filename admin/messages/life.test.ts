@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import {
   Consumer,
   newGroupConfig,
+  Producer,
   type ReceivedMessage,
   TransactionProducer,
 } from '../../client/mod.ts';
@@ -128,4 +129,40 @@ test('of very many groups some are left out, but never that of the given dead le
     );
     expect([groups.length, groupsOmitted]).toEqual([100, 5]);
     expect(groups[0]).toMatchObject({ group: 'z', delivery: { state: 'dead letter' } });
+  }));
+
+test('the failure of one message of a batch is not told of the others', () =>
+  withTopic(async ({ it, connection, first, story }) => {
+    await using producer = Producer.start(it.runtime, { nameServers: NAME_SERVER });
+    await producer.sendBatch(['good', 'bad'].map((body) => ({ topic: 'my_T', body })));
+    const [good, bad] = await it.stored('my_T');
+    assert(good !== undefined && bad?.messageId === good.messageId, 'two messages with one id');
+    await connection.direct.beginAt(
+      BROKER,
+      { group: 'g', topic: 'my_T', queueId: 0 },
+      { offset: 2 },
+    );
+    await it.giveUp('g', bad);
+    await sleep(it.runtime.clock, 1000);
+    expect(await story(good)).toBe('born stored passed?');
+    expect(await story(bad)).toMatch(/deadLetter$/);
+    expect(await story(await first('%DLQ%g'))).toBe(await story(bad));
+  }));
+
+test('a dead letter is found on another broker than its message', () =>
+  withAdminWorld(1, async (it) => {
+    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+    await it.createTopic('T');
+    await it.createTopic('%DLQ%g');
+    await it.send('T', ['a']);
+    const [message] = await it.stored('T');
+    assert(message !== undefined, 'a message');
+    await connection.direct.beginAt(BROKER, { group: 'g', topic: 'T', queueId: 0 }, { offset: 1 });
+    const { body, keys, messageId } = message;
+    await using producer = Producer.start(it.runtime, { nameServers: NAME_SERVER });
+    const queue = { topic: '%DLQ%g', brokerName: 'broker-b', queueId: 0 };
+    await producer.send({ topic: queue.topic, body, keys, tags: 'A', messageId }, { queue });
+    await sleep(it.runtime.clock, 1000);
+    const { groups } = await admin.readMessageLife(connection, message);
+    expect(groups).toMatchObject([{ group: 'g', delivery: { state: 'dead letter' } }]);
   }));

@@ -1,6 +1,6 @@
 /**
  * The life of one message, from its producer to each consumer group. It is read from the copies that
- * the message's broker stores, so it needs no traces. Traces add hosts and durations.
+ * the brokers store, so it needs no traces. Traces add hosts and durations.
  */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import {
@@ -21,7 +21,13 @@ import { type BrokerProcess, requireMasters } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { groupsOfTopic } from '../groups/topic-groups.ts';
 import { readOpen } from '../transactions/half-messages.ts';
-import { type Delivery, findCopiesIfAllowed, readDelivery, readWaitingCopies } from './delivery.ts';
+import {
+  type Delivery,
+  findCopiesIfAllowed,
+  hasSameContent,
+  readDelivery,
+  readWaitingCopies,
+} from './delivery.ts';
 import {
   type BeforeGroups,
   type InGroup,
@@ -61,6 +67,7 @@ export interface MessageLife {
 interface MessageAtMaster {
   readonly connection: Connection;
   readonly master: BrokerProcess;
+  readonly masters: readonly BrokerProcess[];
   readonly message: ReceivedMessage;
 }
 
@@ -70,11 +77,11 @@ export async function readMessageLife(
   message: ReceivedMessage,
   { traceTopic = TRACE_TOPIC }: LifeQuery = {},
 ): Promise<MessageLife> {
-  const [master] = await requireMasters(connection, { broker: message.brokerName });
-  if (master === undefined) throw new AdminError('NoMaster', 'No master is there now');
-  const at = { connection, master, message };
-  const [original, waiting, halves, trace] = await Promise.all([
-    findOriginal(at),
+  const masters = await requireMasters(connection);
+  const original = await findOriginal({ connection, masters, message });
+  const master = requireMasterOf(masters, original ?? message);
+  const at = { connection, master, masters, message };
+  const [waiting, halves, trace] = await Promise.all([
     readWaitingCopies(connection, master, message),
     findCopiesIfAllowed(connection, master, HALF_TOPIC, message),
     readTrace(at, traceTopic),
@@ -109,16 +116,33 @@ function targetOf({ properties, topic }: ReceivedMessage): string {
 /** The message in the topic that it was sent to; undefined if it is not there yet, or has expired. */
 async function findOriginal({
   connection,
-  master,
+  masters,
   message,
-}: MessageAtMaster): Promise<ReceivedMessage | undefined> {
+}: Omit<MessageAtMaster, 'master'>): Promise<ReceivedMessage | undefined> {
   const topics = possibleOrigins(message);
   if (topics[0] === message.topic) return message;
+  const places = isDeadLetterTopic(message.topic) ? masters : [requireMasterOf(masters, message)];
   const found = await Promise.all(
-    topics.map((topic) => findCopiesIfAllowed(connection, master, topic, message)),
+    places.flatMap((master) =>
+      topics.map((topic) => findCopiesIfAllowed(connection, master, topic, message)),
+    ),
   );
   const firstId = message.properties.get(PROPERTY.ORIGIN_MESSAGE_ID);
-  return found.flat().find(({ offsetMessageId }) => offsetMessageId === firstId) ?? found.flat()[0];
+  const all = found.flat();
+  return (
+    all.find(({ offsetMessageId }) => offsetMessageId === firstId) ??
+    all.find((copy) => hasSameContent(copy, message)) ??
+    all[0]
+  );
+}
+
+function requireMasterOf(
+  masters: readonly BrokerProcess[],
+  { brokerName }: ReceivedMessage,
+): BrokerProcess {
+  const master = masters.find((one) => one.brokerName === brokerName);
+  if (master !== undefined) return master;
+  throw new AdminError('NoMaster', `Broker ${brokerName} has no master now`);
 }
 
 /** A POP retry names its origin only in its topic, `%RETRY%group_topic`, and names may contain `_`. */
@@ -183,14 +207,22 @@ async function selectGroups(
 }
 
 async function readInGroup(
-  { connection, master, message }: MessageAtMaster,
+  { connection, master, masters, message }: MessageAtMaster,
   group: string,
   waiting: readonly ReceivedMessage[],
 ): Promise<InGroup> {
-  const { delivery, copies } = await readDelivery(connection, { master, message, group, waiting });
+  const { delivery, copies } = await readDelivery(connection, {
+    master,
+    masters,
+    message,
+    group,
+    waiting,
+  });
   const resent = await Promise.all(
     copies.dead.map((letter) =>
-      findCopiesIfAllowed(connection, master, originOf(letter), { messageId: resendIdOf(letter) }),
+      findCopiesIfAllowed(connection, requireMasterOf(masters, letter), originOf(letter), {
+        messageId: resendIdOf(letter),
+      }),
     ),
   );
   return { group, delivery, copies, resent: resent.flat() };

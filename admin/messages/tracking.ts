@@ -30,7 +30,13 @@ export async function trackMessage(
     const waiting = await readWaitingCopies(connection, master, message);
     const groups = await groupsOfTopic(connection, master, topic);
     const found = await askGroups(connection, groups, async (group) => {
-      const { delivery } = await readDelivery(connection, { master, message, group, waiting });
+      const { delivery } = await readDelivery(connection, {
+        master,
+        masters: masters.all,
+        message,
+        group,
+        waiting,
+      });
       return { group, brokerName, queueId, queueOffset, delivery };
     });
     tracks.push(...found);

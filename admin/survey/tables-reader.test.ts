@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { Consumer, newGroupConfig, RemoteRefusal } from '../../client/mod.ts';
+import { Consumer, newGroupConfig, Producer, RemoteRefusal } from '../../client/mod.ts';
 import { type Command, Failure, responseCodes } from '../../protocol/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { type AdminWorld, joinIdleMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
@@ -138,3 +138,36 @@ test('a group without members is not up to date while a broker that it has never
       verdicts: [{ kind: 'noMembers' }],
     });
   }));
+
+test('the lag of a POP group is that of the topics of all its members', () =>
+  withOrders(async (connection, world) => {
+    await world.createTopic('other');
+    const member = { broker: BROKER, group: 'billing' };
+    await using _first = await joinIdleMember(world, { ...member, topic: 'orders' });
+    await using _second = await joinIdleMember(world, { ...member, topic: 'other' });
+    expect((await read(connection)).groups).toMatchObject([
+      { topics: ['orders', 'other'], lag: 3 },
+    ]);
+    expect((await diagnoseGroup(connection, 'billing')).lag).toBe(3);
+  }));
+
+test('a queue that is taken from a topic is reported until its groups have consumed it', () =>
+  withAdminWorld(
+    1,
+    async (world) => {
+      await using connection = connect(world.runtime, { nameServers: [NAME_SERVER] });
+      const resize = (queues: number) =>
+        connection.admin.putTopic({ topic: 'orders', readQueues: queues, writeQueues: queues });
+      await resize(2);
+      await using producer = Producer.start(world.runtime, { nameServers: NAME_SERVER });
+      const queue = { topic: 'orders', brokerName: 'broker-a', queueId: 1 };
+      await producer.send({ topic: 'orders', body: 'a' }, { queue });
+      for (const offset of [0, 1]) {
+        await resize(2);
+        await connection.direct.beginAt(BROKER, { ...queue, group: 'g' }, { offset });
+        await resize(1);
+        expect((await read(connection)).orders?.unreadQueues).toBe(1 - offset);
+      }
+    },
+    1,
+  ));

@@ -9,7 +9,7 @@ import {
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import type { Consumers } from '../clients/consumers.ts';
+import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { BrokerConfig } from '../config.ts';
 import type { LargeBodies } from '../metadata/large-bodies.ts';
@@ -118,7 +118,8 @@ function* progressOf(
   wanted?: readonly string[],
   isListed = false,
 ): Generator<Progress> {
-  const subscriptions = parts.consumers.find(group)?.subscriptions;
+  const connected = parts.consumers.find(group);
+  const subscriptions = connected && topicsOfMembers(connected);
   for (const name of wanted ?? parts.offsets.topicsOf(group)) {
     const topic = parts.topics.find(name);
     const isDropped =

@@ -9,7 +9,7 @@ import type { GroupSummaryEntry, TopicSummaryEntry } from '../../protocol/bodies
 import { isSystemGroup } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore, StoredTopic } from '../../store/mod.ts';
-import type { ConsumerGroup, Consumers } from '../clients/consumers.ts';
+import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import { isSubscribed, type ProgressParts, progressIn } from '../offsets/progress.ts';
@@ -76,8 +76,22 @@ export class SummaryRows {
     const inPerSecond = messagesIn === 0 ? 0 : this.#rate('TOPIC_PUT_NUMS', name);
     const messageType = config.attributes.get('message.type') ?? null;
     const rates = [rounded(inPerSecond), rounded(outPerSecond)] as const;
-    const unreadQueues = Math.max(0, config.writeQueueNums - config.readQueueNums);
+    const cutOff = messages === 0 ? 0 : this.#countCutOff(topic);
+    const unreadQueues = Math.max(0, config.writeQueueNums - config.readQueueNums) + cutOff;
     return [name, queuesMax, messageType, messages, ...rates, unreadQueues];
+  }
+
+  /** The queues that were taken from the topic before all of its groups had consumed them. */
+  #countCutOff({ name, queuesMax, stored }: Topic): number {
+    const { offsets } = this.#parts;
+    let count = 0;
+    for (const { maxOffset, minOffset, queueId } of stored.openQueues()) {
+      if (queueId < queuesMax || maxOffset === minOffset) continue;
+      const isBehind = (group: string) =>
+        (offsets.find(name, group, queueId) ?? maxOffset) < maxOffset;
+      if (offsets.groupsOf(name).some(isBehind)) count++;
+    }
+    return count;
   }
 
   /** An open queue costs memory, so those that have never had a message stay closed. */
@@ -128,7 +142,7 @@ export class SummaryRows {
   #topicsOf(group: string, connected: ConsumerGroup | undefined): Iterable<string> {
     const withOffsets = this.#parts.offsets.topicsOf(group);
     if (connected === undefined || connected.subscriptions.size === 0) return withOffsets;
-    const { subscriptions } = connected;
+    const subscriptions = topicsOfMembers(connected);
     const kept = withOffsets.filter((topic) => isSubscribed(subscriptions, group, topic));
     return new Set([...subscriptions.keys(), ...kept]);
   }

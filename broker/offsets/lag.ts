@@ -10,7 +10,7 @@
 import { isRetryTopic, isSystemGroup, isSystemTopic } from '../../protocol/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import type { ConsumeQueue, MessageStore } from '../../store/mod.ts';
-import type { Consumers } from '../clients/consumers.ts';
+import { type Consumers, topicsOfMembers } from '../clients/consumers.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import type { Topics } from '../topics/topics.ts';
 import { isSubscribed, type ProgressParts, progressIn } from './progress.ts';
@@ -109,7 +109,9 @@ export class Lags {
     const { consumers, offsets } = this.#parts;
     // A group may leave and join again between two steps, and a page must have each series once.
     const measured = new Set<string>();
-    for (const { name, subscriptions } of consumers.all()) {
+    for (const group of consumers.all()) {
+      const { name } = group;
+      const subscriptions = topicsOfMembers(group);
       if (measured.has(name)) continue;
       measured.add(name);
       const topics = offsets.topicsOf(name);

@@ -89,8 +89,8 @@ export const groupActions = {
 };
 
 function requireOwnGroup(group: string): void {
-  if (isSystemGroup(group))
-    throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
+  if (!isSystemGroup(group)) return;
+  throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
 }
 
 function flagsOf({ retryQueues, ...rest }: admin.GroupChange) {

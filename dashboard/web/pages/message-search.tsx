@@ -121,7 +121,7 @@ function HitTable({
     cell: (one: MessageSummary) => <Link to="topics" name={one.topic} />,
   } as const;
   const hint = t(
-    'An id or key must match exactly. Brokers find only messages that they still store, and at most 32 for each key and topic.',
+    'An id or key must match exactly. Brokers find only messages that they still store, and at most 32 for each key and topic. Messages that were sent as a batch are stored with the id of the batch: search for their keys.',
   );
   return (
     <>

@@ -81,7 +81,7 @@ export const CHINESE_PROBLEMS = {
     '堆积量和速率不完整。请检查 Broker 的负载和用户权限。',
   ],
   queuesNotRead: [
-    '主题 {topic} 的写队列多于读队列，有 {queues} 个队列无法读取。',
+    '主题 {topic} 的读队列过少，有 {queues} 个仍在接收或存有消息的队列无法读取。',
     '其中的消息不会被消费，也不计入堆积。请增加该主题的读队列数。',
   ],
   groupDisabled: [

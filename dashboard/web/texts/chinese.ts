@@ -20,8 +20,8 @@ export const CHINESE = {
   'All topics': '全部主题',
   'All types': '全部类型',
   'Also delete its offsets, retries and dead letters': '同时删除其消费位点、重试消息和死信消息',
-  'An id or key must match exactly. Brokers find only messages that they still store, and at most 32 for each key and topic.':
-    'ID 或 Key 必须完全一致。Broker 只能找到尚未过期的消息，每个 Key 在每个主题中最多返回 32 条。',
+  'An id or key must match exactly. Brokers find only messages that they still store, and at most 32 for each key and topic. Messages that were sent as a batch are stored with the id of the batch: search for their keys.':
+    'ID 或 Key 必须完全一致。Broker 只能找到尚未过期的消息，每个 Key 在每个主题中最多返回 32 条。批量发送的消息以整批的 ID 存储，请按 Key 查询。',
   Any: '不限',
   Applications: '业务',
   'Apply to': '应用到',

@@ -1,11 +1,7 @@
 import { expect, test } from 'vitest';
 import { Consumer } from '../../client/mod.ts';
-import { consumerRunningInfo } from '../../protocol/bodies/mod.ts';
-import { ANSWER_FLAG, brokerRequests } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
-import { type AdminWorld, withAdminWorld } from '../../test/fakes/admin-world.ts';
-import { BROKER_AT } from '../../test/fakes/broker-world.ts';
+import { joinSlowMember, withAdminWorld } from '../../test/fakes/admin-world.ts';
 import { NAME_SERVER } from '../../test/fakes/real-cluster.ts';
 import * as admin from '../mod.ts';
 
@@ -42,26 +38,6 @@ test('a diagnosis does not create the group that it is asked about', () =>
     expect(await admin.listGroups(connection)).toEqual([]);
   }));
 
-/** One client that is a member of all groups, and needs `answerMs` for each report. */
-async function joinSlowly(it: AdminWorld, groups: readonly string[], answerMs: number) {
-  const body = consumerRunningInfo.encode(consumerRunningInfo.fallback(), 'strict');
-  const client = new RemotingClient(it.runtime, {
-    onRequest: (command, connection) =>
-      void it.runtime.clock.after(answerMs, () =>
-        connection.send({ ...command, flag: ANSWER_FLAG, code: 0, body }),
-      ),
-  });
-  const consumerDataSet = groups.map((groupName) => ({
-    groupName,
-    consumeType: 'CONSUME_PASSIVELY',
-    messageModel: 'CLUSTERING',
-    subscriptionDataSet: [{ topic: 'T', subString: '*' }],
-  }));
-  const heartbeat = Buffer.from(JSON.stringify({ clientID: 'worker', consumerDataSet }));
-  await client.request(BROKER_AT, brokerRequests.HEART_BEAT, { header: {}, body: heartbeat });
-  return client;
-}
-
 test.each([
   ['never answers is silent', 60_000, 5],
   ['answers about its other groups first is not silent', 900, 0],
@@ -73,7 +49,7 @@ test.each([
     await it.send('T', ['a']);
     await sleep(clock, 35_000);
     const groups = ['a', 'b', 'c', 'd', 'e'];
-    await using _member = await joinSlowly(it, groups, answerMs);
+    await using _member = await joinSlowMember(it, groups, answerMs);
     const startMs = clock.monotonicMs();
     const all = await Promise.all(groups.map((group) => admin.diagnoseGroup(connection, group)));
     expect(clock.monotonicMs() - startMs).toBeLessThan(3000);

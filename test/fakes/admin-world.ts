@@ -2,8 +2,15 @@
 
 import type { OutputForm } from '../../cli/output.ts';
 import { Admin, BrokerInspector, Producer, type ReceivedMessage } from '../../client/mod.ts';
-import { brokerRequests, formatProperties, PROPERTY, SYS_FLAG } from '../../protocol/mod.ts';
-import { RemotingClient } from '../../remoting/mod.ts';
+import { consumerRunningInfo, kvTable } from '../../protocol/bodies/mod.ts';
+import {
+  ANSWER_FLAG,
+  brokerRequests,
+  formatProperties,
+  PROPERTY,
+  SYS_FLAG,
+} from '../../protocol/mod.ts';
+import { dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import { PopClient, type PopFields } from '../../simulation/mod.ts';
 import { sendHeader } from './broker-world.ts';
@@ -147,4 +154,43 @@ export async function joinIdleMember(
   const request = { header: {}, body: Buffer.from(JSON.stringify(heartbeat)) };
   await remoting.request(broker, brokerRequests.HEART_BEAT, request);
   return remoting;
+}
+
+/** One client that is a member of all groups in topic T, and needs `answerMs` for each report. */
+export async function joinSlowMember(
+  it: AdminWorld,
+  groups: readonly string[],
+  answerMs: number,
+): Promise<AsyncDisposable> {
+  const body = consumerRunningInfo.encode(consumerRunningInfo.fallback(), 'strict');
+  const client = new RemotingClient(it.runtime, {
+    onRequest: (command, connection) =>
+      void it.runtime.clock.after(answerMs, () =>
+        connection.send({ ...command, flag: ANSWER_FLAG, code: 0, body }),
+      ),
+  });
+  const consumerDataSet = groups.map((groupName) => ({
+    groupName,
+    consumeType: 'CONSUME_PASSIVELY',
+    messageModel: 'CLUSTERING',
+    subscriptionDataSet: [{ topic: 'T', subString: '*' }],
+  }));
+  const heartbeat = Buffer.from(JSON.stringify({ clientID: 'worker', consumerDataSet }));
+  await client.request(FIRST_BROKER, brokerRequests.HEART_BEAT, { header: {}, body: heartbeat });
+  return client;
+}
+
+/** A server at the first broker's address that tells only its figures, each after `answer` resolves. */
+export function serveFigures(
+  runtime: Runtime,
+  answer: () => Promise<void>,
+): Promise<AsyncDisposable> {
+  const handlers = dispatcher(runtime, brokerRequests, {
+    GET_BROKER_RUNTIME_INFO: async () => {
+      await answer();
+      return { body: kvTable.encode({ table: new Map([['brokerActive', 'true']]) }, 'strict') };
+    },
+  });
+  const address = { host: '127.0.0.1', port: 10_911 };
+  return RemotingServer.listen(runtime, { address }, { dispatcher: handlers });
 }

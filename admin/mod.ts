@@ -81,6 +81,7 @@ export {
   type GroupDescription,
   type GroupSummary,
   listGroups,
+  readGroupSettings,
   type TopicLag,
 } from './groups/description.ts';
 export { type GroupLag, type QueueLag, readGroupLag } from './groups/lag.ts';

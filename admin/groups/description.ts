@@ -52,6 +52,16 @@ export async function listGroups(connection: Connection): Promise<GroupSummary[]
   return groups;
 }
 
+/** On each master that has the group. */
+export async function readGroupSettings(
+  connection: Connection,
+  group: string,
+  selection: ClusterSelection = {},
+): Promise<GroupSettings[]> {
+  const onMasters = await requireGroup(await lookUpMasters(connection, selection), group, 'read');
+  return onMasters.flatMap(({ master, config }) => (config ? settingsOf(master, config) : []));
+}
+
 export async function describeGroup(
   connection: Connection,
   group: string,

@@ -1,21 +1,27 @@
 /**
- * The state of a message in one group, derived from what its broker stores. If the group failed to
- * consume it, the broker has copies among the group's retries or dead letters. Otherwise the group's
- * position shows whether the group has passed the message.
+ * The state of a message in one group, derived from what the brokers store. If the group failed to
+ * consume it, there are copies among the group's retries or dead letters. A Java client may send them
+ * to any broker. Only if a complete search finds none does the group's position count as success.
  */
-import { type GroupMembers, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import type { GroupMembers, ReceivedMessage } from '../../client/mod.ts';
 import {
   deadLetterTopic,
   PROPERTY,
   popRetryTopic,
   popRetryTopicV1,
   retryTopic,
-  SCHEDULE_TOPIC,
   splitTagExpression,
-  TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import {
+  type Copies,
+  hasSameContent,
+  requireMasterOf,
+  type SearchedCluster,
+  searchCopies,
+  searchIfAllowed,
+} from './copies.ts';
 import { byStoreTime } from './list.ts';
 import { failuresOf } from './origin.ts';
 
@@ -38,17 +44,19 @@ export type Delivery =
       readonly failedTimestamp: number | null;
     }
   | { readonly state: 'dead letter'; readonly failures: number; readonly failedTimestamp: number }
-  /** The group consumes in broadcast mode, so only its members know their offsets. */
-  | { readonly state: 'not known' };
+  /**
+   * The group consumes in broadcast mode, so only its members know their offsets. Or it has passed the
+   * message, and the search for failures is incomplete.
+   */
+  | { readonly state: 'not known'; readonly isSearchIncomplete?: true };
 
 export interface MessageInGroup {
   readonly master: BrokerProcess;
-  /** All masters. An ordered Java consumer sends a dead letter to any of them. */
-  readonly masters: readonly BrokerProcess[];
+  readonly cluster: SearchedCluster;
   readonly message: ReceivedMessage;
   readonly group: string;
   /** From `readWaitingCopies`. */
-  readonly waiting: readonly ReceivedMessage[];
+  readonly waiting: Copies;
 }
 
 /** The copies that failures in one group have left, each list sorted by store time. */
@@ -58,34 +66,8 @@ export interface FailureCopies {
   /** Stored when a retry was due. */
   readonly retried: readonly ReceivedMessage[];
   readonly dead: readonly ReceivedMessage[];
-}
-
-/** The copies that have waited for a delay or a timer: before the first delivery, or for a retry. */
-export async function readWaitingCopies(
-  connection: Connection,
-  master: BrokerProcess,
-  message: ReceivedMessage,
-): Promise<ReceivedMessage[]> {
-  const [delayed, timed] = await Promise.all([
-    connection.inspector.findCopies(master, SCHEDULE_TOPIC, message.messageId),
-    findCopiesIfAllowed(connection, master, TIMER_TOPIC, message),
-  ]);
-  return [...delayed, ...timed].toSorted(byStoreTime);
-}
-
-/** For topics that the broker may not have, or that the user may not read. */
-export async function findCopiesIfAllowed(
-  { inspector }: Connection,
-  master: BrokerProcess,
-  topic: string,
-  { messageId }: Pick<ReceivedMessage, 'messageId'>,
-): Promise<ReceivedMessage[]> {
-  try {
-    return (await inspector.findCopies(master, topic, messageId)).toSorted(byStoreTime);
-  } catch (error) {
-    if (error instanceof RemoteRefusal) return [];
-    throw error;
-  }
+  /** False if a broker is silent, or has more copies with the message's id than it returns. */
+  readonly isComplete: boolean;
 }
 
 export async function readDelivery(
@@ -101,7 +83,9 @@ export async function readDelivery(
   if (members?.messageModel === 'BROADCASTING') return { delivery: { state: 'not known' }, copies };
   // An unfinished earlier message holds the offset back, even if this one has already failed.
   const afterFailure = await findDeliveryAfterFailure(connection, tracked, copies);
-  return { delivery: afterFailure ?? deliveryAt(position, members, message), copies };
+  const delivery = afterFailure ?? deliveryAt(position, members, message);
+  if (delivery.state !== 'consumed' || copies.isComplete) return { delivery, copies };
+  return { delivery: { state: 'not known', isSearchIncomplete: true }, copies };
 }
 
 interface Position {
@@ -128,36 +112,26 @@ async function readPosition(
 
 async function readFailureCopies(
   connection: Connection,
-  { group, master, masters, message, waiting }: MessageInGroup,
+  { cluster: { gaps, masters }, group, master, message, waiting }: MessageInGroup,
 ): Promise<FailureCopies> {
   const popped = [popRetryTopicV1, popRetryTopic].map((topicOf) => topicOf(group, message.topic));
-  const [dead, ...retried] = await Promise.all([
-    Promise.all(
-      masters.map((one) =>
-        connection.inspector.findCopies(one, deadLetterTopic(group), message.messageId),
-      ),
-    ),
-    connection.inspector.findCopies(master, retryTopic(group), message.messageId),
-    ...popped.map((topic) => findCopiesIfAllowed(connection, master, topic, message)),
+  const [dead, retried, repopped] = await Promise.all([
+    searchCopies(connection, masters, [deadLetterTopic(group)], message),
+    searchCopies(connection, masters, [retryTopic(group)], message),
+    searchIfAllowed(connection, [master], popped, message),
   ]);
   const own = (copies: readonly ReceivedMessage[]): ReceivedMessage[] =>
     copies.filter((copy) => hasSameContent(copy, message)).toSorted(byStoreTime);
-  return {
-    delayed: own(
-      waiting.filter((it) => it.properties.get(PROPERTY.REAL_TOPIC) === retryTopic(group)),
-    ),
-    retried: own(retried.flat()),
-    dead: own(dead.flat()),
-  };
-}
-
-/** The messages of a batch are stored with one id, so the id alone does not show whose copy it is. */
-export function hasSameContent(left: ReceivedMessage, right: ReceivedMessage): boolean {
-  return (
-    left.tags === right.tags &&
-    left.keys.join() === right.keys.join() &&
-    left.body.equals(right.body)
+  const delayed = waiting.all.filter(
+    (it) => it.properties.get(PROPERTY.REAL_TOPIC) === retryTopic(group),
   );
+  return {
+    delayed: own(delayed),
+    retried: own([...retried.all, ...repopped.all]),
+    dead: own(dead.all),
+    isComplete:
+      gaps.length === 0 && [dead, retried, repopped, waiting].every(({ isCut }) => !isCut),
+  };
 }
 
 async function findDeliveryAfterFailure(
@@ -181,7 +155,8 @@ async function findDeliveryAfterFailure(
     return { state: 'to be tried again', failures, failedTimestamp };
   }
   if (retried === undefined) return undefined;
-  const { stage } = await readPosition(connection, tracked, retried);
+  const master = requireMasterOf(tracked.cluster, retried);
+  const { stage } = await readPosition(connection, { ...tracked, master }, retried);
   if (stage === 'passed') return { state: 'consumed', retry: retries };
   return { state: 'to be tried again', failures: retries, failedTimestamp: null };
 }

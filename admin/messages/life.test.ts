@@ -149,20 +149,63 @@ test('the failure of one message of a batch is not told of the others', () =>
     expect(await story(await first('%DLQ%g'))).toBe(await story(bad));
   }));
 
-test('a dead letter is found on another broker than its message', () =>
-  withAdminWorld(1, async (it) => {
-    await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
-    await it.createTopic('T');
-    await it.createTopic('%DLQ%g');
-    await it.send('T', ['a']);
-    const [message] = await it.stored('T');
-    assert(message !== undefined, 'a message');
-    await connection.direct.beginAt(BROKER, { group: 'g', topic: 'T', queueId: 0 }, { offset: 1 });
-    const { body, keys, messageId } = message;
+test('in a failed batch with more copies than a search returns, no message is called passed', () =>
+  withTopic(async ({ it, connection }) => {
     await using producer = Producer.start(it.runtime, { nameServers: NAME_SERVER });
-    const queue = { topic: '%DLQ%g', brokerName: 'broker-b', queueId: 0 };
-    await producer.send({ topic: queue.topic, body, keys, tags: 'A', messageId }, { queue });
+    await producer.sendBatch(
+      Array.from({ length: 40 }, (_, at) => ({ topic: 'my_T', body: `${at}` })),
+    );
+    await connection.direct.beginAt(
+      BROKER,
+      { group: 'g', topic: 'my_T', queueId: 0 },
+      { offset: 40 },
+    );
+    const all = await it.stored('my_T');
+    for (const message of all) await it.giveUp('g', message);
     await sleep(it.runtime.clock, 1000);
-    const { groups } = await admin.readMessageLife(connection, message);
-    expect(groups).toMatchObject([{ group: 'g', delivery: { state: 'dead letter' } }]);
+    const lives = await Promise.all(all.map((one) => admin.readMessageLife(connection, one)));
+    expect(new Set(lives.map(({ groups }) => groups[0]?.delivery.state))).toEqual(
+      new Set(['dead letter', 'not known']),
+    );
   }));
+
+test.each([
+  ['%DLQ%g', 'dead letter'],
+  ['%RETRY%g', 'to be tried again'],
+])(
+  'a copy in %s of another broker is found, and its silence is not taken for success',
+  (topic, state) =>
+    withAdminWorld(1, async (it) => {
+      await using connection = admin.connect(it.runtime, { nameServers: [NAME_SERVER] });
+      await it.createTopic('T');
+      await it.createTopic(topic);
+      await it.send('T', ['a']);
+      const [message] = await it.stored('T');
+      assert(message !== undefined, 'a message');
+      await connection.direct.beginAt(
+        BROKER,
+        { group: 'g', topic: 'T', queueId: 0 },
+        { offset: 1 },
+      );
+      const { body, keys, messageId } = message;
+      await using producer = Producer.start(it.runtime, { nameServers: NAME_SERVER });
+      const queue = { topic, brokerName: 'broker-b', queueId: 0 };
+      await producer.send({ topic, body, keys, tags: 'A', messageId }, { queue });
+      await sleep(it.runtime.clock, 1000);
+      expect((await admin.readMessageLife(connection, message)).groups).toMatchObject([
+        { group: 'g', delivery: { state } },
+      ]);
+      const info = await connection.admin.clusterInfo();
+      const second = info.brokers.get('broker-b');
+      assert(second !== undefined, 'a second broker');
+      const brokers = new Map(info.brokers).set('broker-b', {
+        ...second,
+        addresses: new Map([[1, '127.0.0.1:1']]),
+      });
+      const knownBrokers = () => ({ ...info, brokers });
+      expect(await admin.readMessageLife({ ...connection, knownBrokers }, message)).toMatchObject({
+        gaps: [{ brokerName: 'broker-b' }],
+        groups: [{ delivery: { state: 'not known' } }],
+      });
+    }),
+);

@@ -7,6 +7,7 @@ import {
   deadLetterTopic,
   HALF_TOPIC,
   isDeadLetterTopic,
+  isDerivedTopic,
   isRetryTopic,
   PROPERTY,
   retryTopic,
@@ -17,17 +18,21 @@ import {
 } from '../../protocol/mod.ts';
 import { NetworkError } from '../../runtime/mod.ts';
 import { AdminError } from '../admin-error.ts';
-import { type BrokerProcess, requireMasters } from '../brokers/selection.ts';
+import type { Gap } from '../brokers/answering-masters.ts';
+import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { groupsOfTopic } from '../groups/topic-groups.ts';
 import { readOpen } from '../transactions/half-messages.ts';
 import {
-  type Delivery,
-  findCopiesIfAllowed,
+  type Copies,
   hasSameContent,
-  readDelivery,
+  lookUpCluster,
   readWaitingCopies,
-} from './delivery.ts';
+  requireMasterOf,
+  type SearchedCluster,
+  searchIfAllowed,
+} from './copies.ts';
+import { type Delivery, readDelivery } from './delivery.ts';
 import {
   type BeforeGroups,
   type InGroup,
@@ -62,12 +67,14 @@ export interface MessageLife {
   /** How many groups of the topic are left out, because there are too many. */
   readonly groupsOmitted: number;
   readonly hasTrace: boolean;
+  /** The broker groups that could not be searched. */
+  readonly gaps: readonly Gap[];
 }
 
 interface MessageAtMaster {
   readonly connection: Connection;
   readonly master: BrokerProcess;
-  readonly masters: readonly BrokerProcess[];
+  readonly cluster: SearchedCluster;
   readonly message: ReceivedMessage;
 }
 
@@ -77,17 +84,21 @@ export async function readMessageLife(
   message: ReceivedMessage,
   { traceTopic = TRACE_TOPIC }: LifeQuery = {},
 ): Promise<MessageLife> {
-  const masters = await requireMasters(connection);
-  const original = await findOriginal({ connection, masters, message });
-  const master = requireMasterOf(masters, original ?? message);
-  const at = { connection, master, masters, message };
-  const [waiting, halves, trace] = await Promise.all([
-    readWaitingCopies(connection, master, message),
-    findCopiesIfAllowed(connection, master, HALF_TOPIC, message),
+  const cluster = await lookUpCluster(connection);
+  const original = await findOriginal({ connection, cluster, message });
+  const master = requireMasterOf(cluster, original ?? message);
+  const at = { connection, master, cluster, message };
+  const [waiting, { all: halves }, trace] = await Promise.all([
+    readWaitingCopies(connection, cluster, message),
+    searchIfAllowed(connection, [master], [HALF_TOPIC], message),
     readTrace(at, traceTopic),
   ]);
   const topic = original?.topic ?? targetOf(message);
-  const found = [...halves, ...waiting, ...(HOLDING_TOPICS.has(message.topic) ? [message] : [])];
+  const found = [
+    ...halves,
+    ...waiting.all,
+    ...(HOLDING_TOPICS.has(message.topic) ? [message] : []),
+  ];
   const held = found.filter((copy) => targetOf(copy) === topic && !isRetryTopic(topic));
   const isRecalled = held.some(({ properties }) =>
     properties.has(PROPERTY.TIMER_DELETE_UNIQUE_KEY),
@@ -105,6 +116,7 @@ export async function readMessageLife(
     groups: groups.map(({ group, delivery }) => ({ group, delivery })),
     groupsOmitted: names.length - groups.length,
     hasTrace: trace.length > 0,
+    gaps: cluster.gaps,
   };
 }
 
@@ -116,33 +128,19 @@ function targetOf({ properties, topic }: ReceivedMessage): string {
 /** The message in the topic that it was sent to; undefined if it is not there yet, or has expired. */
 async function findOriginal({
   connection,
-  masters,
+  cluster,
   message,
 }: Omit<MessageAtMaster, 'master'>): Promise<ReceivedMessage | undefined> {
   const topics = possibleOrigins(message);
   if (topics[0] === message.topic) return message;
-  const places = isDeadLetterTopic(message.topic) ? masters : [requireMasterOf(masters, message)];
-  const found = await Promise.all(
-    places.flatMap((master) =>
-      topics.map((topic) => findCopiesIfAllowed(connection, master, topic, message)),
-    ),
-  );
+  const isFailure = isDerivedTopic(targetOf(message));
+  const masters = isFailure ? cluster.masters : [requireMasterOf(cluster, message)];
+  const { all } = await searchIfAllowed(connection, masters, topics, message);
   const firstId = message.properties.get(PROPERTY.ORIGIN_MESSAGE_ID);
-  const all = found.flat();
   return (
     all.find(({ offsetMessageId }) => offsetMessageId === firstId) ??
-    all.find((copy) => hasSameContent(copy, message)) ??
-    all[0]
+    all.find((copy) => !isFailure || hasSameContent(copy, message))
   );
-}
-
-function requireMasterOf(
-  masters: readonly BrokerProcess[],
-  { brokerName }: ReceivedMessage,
-): BrokerProcess {
-  const master = masters.find((one) => one.brokerName === brokerName);
-  if (master !== undefined) return master;
-  throw new AdminError('NoMaster', `Broker ${brokerName} has no master now`);
 }
 
 /** A POP retry names its origin only in its topic, `%RETRY%group_topic`, and names may contain `_`. */
@@ -183,11 +181,11 @@ async function readOutcome(
   if (topic !== HALF_TOPIC) return 'unknown';
   const [open, givenUp] = await Promise.all([
     readOpen(connection, master),
-    findCopiesIfAllowed(connection, master, TRANSACTION_EXPIRED_TOPIC, message),
+    searchIfAllowed(connection, [master], [TRANSACTION_EXPIRED_TOPIC], message),
   ]);
   if (open.messages.some((half) => half.messageId === messageId)) return 'waiting';
   // If the index lacks the half message, it would lack a committed one too.
-  return open.isCut || givenUp.length > 0 || halves.length === 0 ? 'unknown' : 'rolledBack';
+  return open.isCut || givenUp.all.length > 0 || halves.length === 0 ? 'unknown' : 'rolledBack';
 }
 
 /** The group whose retry or dead letter was given comes first, so that it is never left out. */
@@ -207,23 +205,23 @@ async function selectGroups(
 }
 
 async function readInGroup(
-  { connection, master, masters, message }: MessageAtMaster,
+  { connection, master, cluster, message }: MessageAtMaster,
   group: string,
-  waiting: readonly ReceivedMessage[],
+  waiting: Copies,
 ): Promise<InGroup> {
   const { delivery, copies } = await readDelivery(connection, {
     master,
-    masters,
+    cluster,
     message,
     group,
     waiting,
   });
   const resent = await Promise.all(
     copies.dead.map((letter) =>
-      findCopiesIfAllowed(connection, requireMasterOf(masters, letter), originOf(letter), {
+      searchIfAllowed(connection, cluster.masters, [originOf(letter)], {
         messageId: resendIdOf(letter),
       }),
     ),
   );
-  return { group, delivery, copies, resent: resent.flat() };
+  return { group, delivery, copies, resent: resent.flatMap(({ all }) => all) };
 }

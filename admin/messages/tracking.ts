@@ -1,9 +1,9 @@
 /** Tracks a message: its state in each consumer group of its topic. */
 
-import { lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import { groupsOfTopic } from '../groups/topic-groups.ts';
-import { type Delivery, readDelivery, readWaitingCopies } from './delivery.ts';
+import { lookUpCluster, readWaitingCopies } from './copies.ts';
+import { type Delivery, readDelivery } from './delivery.ts';
 import { type MessageLookup, requireMessages } from './search.ts';
 
 export interface MessageTrack {
@@ -21,18 +21,18 @@ export async function trackMessage(
   connection: Connection,
   lookup: MessageLookup,
 ): Promise<MessageTrack[]> {
-  const masters = await lookUpMasters(connection);
+  const cluster = await lookUpCluster(connection);
   const tracks: MessageTrack[] = [];
   for (const message of await requireMessages(connection, lookup)) {
     const { brokerName, queueId, queueOffset, topic } = message;
-    const master = masters.all.find((one) => one.brokerName === brokerName);
+    const master = cluster.masters.find((one) => one.brokerName === brokerName);
     if (master === undefined) continue;
-    const waiting = await readWaitingCopies(connection, master, message);
+    const waiting = await readWaitingCopies(connection, cluster, message);
     const groups = await groupsOfTopic(connection, master, topic);
     const found = await askGroups(connection, groups, async (group) => {
       const { delivery } = await readDelivery(connection, {
         master,
-        masters: masters.all,
+        cluster,
         message,
         group,
         waiting,

@@ -142,8 +142,10 @@ test('a group without members is not up to date while a broker that it has never
 test('the lag of a POP group is that of the topics of all its members', () =>
   withOrders(async (connection, world) => {
     await world.createTopic('other');
-    const member = { broker: BROKER, group: 'billing' };
+    // A proxy registers its clients with this type.
+    const member = { broker: BROKER, group: 'billing', consumeType: 'CONSUME_ACTIVELY' };
     await using _first = await joinIdleMember(world, { ...member, topic: 'orders' });
+    await world.popClient({ consumerGroup: 'billing', topic: 'orders' }).pop({ maxMsgNums: 1 });
     await using _second = await joinIdleMember(world, { ...member, topic: 'other' });
     expect((await read(connection)).groups).toMatchObject([
       { topics: ['orders', 'other'], lag: 3 },

@@ -119,13 +119,17 @@ function* progressOf(
   isListed = false,
 ): Generator<Progress> {
   const connected = parts.consumers.find(group);
-  const subscriptions = connected && topicsOfMembers(connected);
+  const ofAny = connected && topicsOfMembers(connected);
+  // RocketMQ counts only the topics of the last heartbeat. But POP members may each have their own.
+  const subscribed = {
+    has: (topic: string): boolean =>
+      connected?.subscriptions.has(topic) === true ||
+      (ofAny?.has(topic) === true && parts.pop.hasPopped(topic, group)),
+  };
+  const hasTopics = (connected?.subscriptions.size ?? 0) > 0;
   for (const name of wanted ?? parts.offsets.topicsOf(group)) {
     const topic = parts.topics.find(name);
-    const isDropped =
-      subscriptions !== undefined &&
-      subscriptions.size > 0 &&
-      !isSubscribed(subscriptions, group, name);
+    const isDropped = hasTopics && !isSubscribed(subscribed, group, name);
     if (topic === undefined || (isDropped && !isListed)) continue;
     yield* progressIn(parts, topic, group);
   }

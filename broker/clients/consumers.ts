@@ -34,18 +34,18 @@ export interface ConsumerGroup {
    * must have the same one.
    */
   readonly fingerprints: Map<ServerConnection, number>;
-  /** The topics of each POP member. They may differ, and `subscriptions` has only those of the last. */
-  readonly popTopics: Map<ServerConnection, readonly string[]>;
+  /** The topics of each member. They may differ, and `subscriptions` has only the last heartbeat's. */
+  readonly memberTopics: Map<ServerConnection, readonly string[]>;
 }
 
 /** The topics to which any member subscribes. */
 export function topicsOfMembers({
-  popTopics,
+  memberTopics,
   subscriptions,
 }: ConsumerGroup): ReadonlySet<string> | ReadonlyMap<string, unknown> {
-  if (popTopics.size === 0) return subscriptions;
+  if (memberTopics.size === 0) return subscriptions;
   const topics = new Set(subscriptions.keys());
-  for (const own of popTopics.values()) for (const topic of own) topics.add(topic);
+  for (const own of memberTopics.values()) for (const topic of own) topics.add(topic);
   return topics;
 }
 
@@ -61,8 +61,8 @@ export interface Joining {
 
 /** Number of groups without members to remember; beyond that, the oldest are forgotten. */
 const LEFT_MAX = 1000;
-/** The topics that are remembered of one POP member. */
-const POP_TOPICS_MAX = 32;
+/** The topics that are remembered of one member. */
+const MEMBER_TOPICS_MAX = 32;
 
 export class Consumers {
   readonly #groups = new Map<string, ConsumerGroup>();
@@ -104,9 +104,9 @@ export class Consumers {
     const isNew = known === undefined || known.clientId !== member.clientId;
     group.members.set(member.connection, member);
     if (known === undefined) this.#noteJoined(member.connection, group);
-    if (joining.consumeType === 'CONSUME_POP' && joining.subscriptions !== undefined) {
-      const topics = joining.subscriptions.slice(0, POP_TOPICS_MAX).map(({ topic }) => topic);
-      group.popTopics.set(member.connection, topics);
+    if (joining.subscriptions !== undefined) {
+      const topics = joining.subscriptions.slice(0, MEMBER_TOPICS_MAX).map(({ topic }) => topic);
+      group.memberTopics.set(member.connection, topics);
     }
     const moved =
       joining.subscriptions !== undefined &&
@@ -173,7 +173,7 @@ export class Consumers {
       members: new Map(),
       subscriptions: new Map(),
       fingerprints: new Map(),
-      popTopics: new Map(),
+      memberTopics: new Map(),
     };
     this.#groups.set(group, created);
     this.#left.delete(group);
@@ -188,7 +188,7 @@ export class Consumers {
 
   #drop(group: ConsumerGroup, connection: ServerConnection): void {
     group.fingerprints.delete(connection);
-    group.popTopics.delete(connection);
+    group.memberTopics.delete(connection);
     if (!group.members.delete(connection)) return;
     const joined = this.#joined.get(connection);
     joined?.delete(group);

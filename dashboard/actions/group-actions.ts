@@ -45,7 +45,7 @@ export const groupActions = {
     input: groupInput,
     plan: async ({ connection, managed }, { group, cluster, ...settings }) => {
       requireOwnGroup(group);
-      const present = (await admin.describeGroup(connection, group, { cluster })).settings;
+      const present = await admin.readGroupSettings(connection, group, { cluster });
       const change = { cluster, ...settings };
       const { consume: enabled, broadcast, order: orderly, retries, retryQueues } = settings;
       const lacking = (await admin.requireMasters(connection, { cluster }))

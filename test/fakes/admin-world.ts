@@ -145,11 +145,16 @@ export function withAdminWorld(
 /** A POP member that joins its group and never reads. It leaves when it is disposed. */
 export async function joinIdleMember(
   { runtime }: AdminWorld,
-  { broker, group, topic }: { broker: string; group: string; topic: string },
+  {
+    broker,
+    group,
+    topic,
+    consumeType = 'CONSUME_POP',
+  }: { broker: string; group: string; topic: string; consumeType?: string },
 ): Promise<AsyncDisposable> {
   const remoting = new RemotingClient(runtime);
   const subscriptionDataSet = [{ topic, subString: '*' }];
-  const member = { groupName: group, consumeType: 'CONSUME_POP', messageModel: 'CLUSTERING' };
+  const member = { groupName: group, consumeType, messageModel: 'CLUSTERING' };
   const heartbeat = { clientID: 'a', consumerDataSet: [{ ...member, subscriptionDataSet }] };
   const request = { header: {}, body: Buffer.from(JSON.stringify(heartbeat)) };
   await remoting.request(broker, brokerRequests.HEART_BEAT, request);

@@ -49,6 +49,12 @@ function showDetail(delivery: admin.Delivery): string {
     case 'dead letter':
       return `failed ${showTimes(delivery.failures)}, given up at ${showTime(delivery.failedTimestamp)}`;
     case 'not known':
-      return 'each member consumes all messages and keeps its own offset';
+      return showUnknown(delivery.isSearchIncomplete === true);
   }
+}
+
+function showUnknown(isSearchIncomplete: boolean): string {
+  return isSearchIncomplete
+    ? 'its offset is beyond the message, but the search for failures is incomplete'
+    : 'each member consumes all messages and keeps its own offset';
 }

@@ -88,6 +88,7 @@ export const life = object({
   groups: list(object({ group: text, state: text, facts: dictionary(number) })),
   groupsOmitted: number,
   hasTrace: flag,
+  gaps,
 });
 
 const waitingFields = {

@@ -5,7 +5,7 @@ import { addressOf, pathOfMessage } from '../address.ts';
 import type { Life, Message } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
 import { Badge, Card, Link, Time, type Tone } from '../parts/layout.tsx';
-import { Loaded } from '../parts/states.tsx';
+import { Loaded, Partial } from '../parts/states.tsx';
 import { showCount, showDuration } from '../texts/format.ts';
 import { type Text, t } from '../texts/language.ts';
 
@@ -46,8 +46,9 @@ export function MessageLife({ message }: { readonly message: Message }) {
   return (
     <Card title={t('Life of the message')}>
       <Loaded reading={reading}>
-        {({ steps, groups, groupsOmitted, hasTrace }) => (
+        {({ steps, groups, groupsOmitted, hasTrace, gaps }) => (
           <>
+            <Partial gaps={gaps} />
             <Steps steps={steps.filter(({ group }) => group === null)} />
             {groups.map((row) => (
               <div key={row.group} class="life-group" data-state={row.state}>

@@ -1,0 +1,107 @@
+/** Finds the copies that brokers store of a message: all have its id. */
+import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import { SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import type { Gap } from '../brokers/answering-masters.ts';
+import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { byStoreTime } from './list.ts';
+
+/** A broker returns only so many of the newest copies in one topic. */
+const HITS_MAX = 32;
+
+type Sought = Pick<ReceivedMessage, 'messageId'>;
+
+export interface SearchedCluster {
+  readonly masters: readonly BrokerProcess[];
+  /** The broker groups without a master. */
+  readonly gaps: readonly Gap[];
+}
+
+export interface Copies {
+  /** Sorted by store time. */
+  readonly all: readonly ReceivedMessage[];
+  /** Whether a broker may have more. */
+  readonly isCut: boolean;
+}
+
+export async function lookUpCluster(connection: Connection): Promise<SearchedCluster> {
+  const brokers = await requireBrokers(connection, {});
+  const masters = brokers.filter(({ brokerId }) => brokerId === 0);
+  const names = new Set(brokers.map(({ brokerName }) => brokerName));
+  for (const { brokerName } of masters) names.delete(brokerName);
+  return {
+    masters,
+    gaps: Array.from(names, (brokerName) => ({ brokerName, error: 'it has no master' })),
+  };
+}
+
+export function requireMasterOf(
+  { masters }: SearchedCluster,
+  { brokerName }: ReceivedMessage,
+): BrokerProcess {
+  const master = masters.find((one) => one.brokerName === brokerName);
+  if (master !== undefined) return master;
+  throw new AdminError('NoMaster', `Broker ${brokerName} has no master now`);
+}
+
+export async function searchCopies(
+  { inspector }: Connection,
+  masters: readonly BrokerProcess[],
+  topics: readonly string[],
+  { messageId }: Sought,
+): Promise<Copies> {
+  const found = await Promise.all(
+    masters.flatMap((master) =>
+      topics.map((topic) => inspector.findCopies(master, topic, messageId)),
+    ),
+  );
+  return joined(found.map((all) => ({ all, isCut: all.length >= HITS_MAX })));
+}
+
+/** For topics that a broker may not have, or that the user may not read. */
+export async function searchIfAllowed(
+  connection: Connection,
+  masters: readonly BrokerProcess[],
+  topics: readonly string[],
+  sought: Sought,
+): Promise<Copies> {
+  const search = (master: BrokerProcess, topic: string): Promise<Copies> =>
+    searchCopies(connection, [master], [topic], sought).catch((error: unknown) => {
+      if (error instanceof RemoteRefusal) return { all: [], isCut: false };
+      throw error;
+    });
+  return joined(
+    await Promise.all(masters.flatMap((master) => topics.map((topic) => search(master, topic)))),
+  );
+}
+
+/** The copies that have waited for a delay or a timer: before the first delivery, or for a retry. */
+export async function readWaitingCopies(
+  connection: Connection,
+  { masters }: SearchedCluster,
+  sought: Sought,
+): Promise<Copies> {
+  return joined(
+    await Promise.all([
+      searchCopies(connection, masters, [SCHEDULE_TOPIC], sought),
+      searchIfAllowed(connection, masters, [TIMER_TOPIC], sought),
+    ]),
+  );
+}
+
+/** The messages of a batch are stored with one id, so the id alone does not show whose copy it is. */
+export function hasSameContent(left: ReceivedMessage, right: ReceivedMessage): boolean {
+  return (
+    left.tags === right.tags &&
+    left.keys.join() === right.keys.join() &&
+    left.body.equals(right.body)
+  );
+}
+
+function joined(parts: readonly Copies[]): Copies {
+  return {
+    all: parts.flatMap(({ all }) => all).toSorted(byStoreTime),
+    isCut: parts.some(({ isCut }) => isCut),
+  };
+}

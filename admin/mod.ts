@@ -112,6 +112,7 @@ export {
   type ConsumeResult,
   consumeMessages,
 } from './messages/consuming.ts';
+export { mayBeCut } from './messages/copies.ts';
 export type { Delivery } from './messages/delivery.ts';
 export { type LifeQuery, type MessageLife, readMessageLife } from './messages/life.ts';
 export type { LifeStep } from './messages/life-steps.ts';

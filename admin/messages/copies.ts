@@ -1,14 +1,16 @@
 /** Finds the copies that brokers store of a message: all have its id. */
 import { type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
-import { SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import { formatProperties, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import { type BrokerProcess, requireBrokers } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { byStoreTime } from './list.ts';
 
-/** A broker returns only so many of the newest copies in one topic. */
-const HITS_MAX = 32;
+/** A broker answers a search with the newest hits, and stops before the one that exceeds this. */
+const ANSWER_MAX = { messages: 32, bytes: 8 * 2 ** 20 };
+/** With the default `maxMessageSize`, and what a record has beside its body. */
+const RECORD_BYTES_MAX = 4 * 2 ** 20 + 2 ** 16;
 
 type Sought = Pick<ReceivedMessage, 'messageId'>;
 
@@ -56,7 +58,16 @@ export async function searchCopies(
       topics.map((topic) => inspector.findCopies(master, topic, messageId)),
     ),
   );
-  return joined(found.map((all) => ({ all, isCut: all.length >= HITS_MAX })));
+  return joined(found.map((all) => ({ all, isCut: mayBeCut(all) })));
+}
+
+/** Whether a broker may have left hits out of this answer to a search by id or key. */
+export function mayBeCut(hits: readonly ReceivedMessage[]): boolean {
+  let bytes = RECORD_BYTES_MAX;
+  for (const { body, properties } of hits) {
+    bytes += body.length + Buffer.byteLength(formatProperties(properties));
+  }
+  return hits.length >= ANSWER_MAX.messages || bytes > ANSWER_MAX.bytes;
 }
 
 /** For topics that a broker may not have, or that the user may not read. */

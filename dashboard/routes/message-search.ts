@@ -2,7 +2,7 @@
  * Finds messages by an id or a key. Brokers index these by topic, so without a topic every topic is
  * asked: a part of them in each call, first the busiest and largest, and then all by name.
  */
-import { isTopicMissing, type TopicRow } from '../../admin/mod.ts';
+import { isTopicMissing, mayBeCut, type TopicRow } from '../../admin/mod.ts';
 import { NetworkError, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
 import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
@@ -17,8 +17,6 @@ const LIKELY = 16;
 const TOPICS_AT_ONCE = 8;
 const BUDGET_MS = 700;
 const HITS_MAX = 200;
-/** A broker may have left hits out of an answer of this size. */
-const ANSWER = { messages: 32, bytes: 8 * 2 ** 20 };
 
 type Hits = Shape<typeof messageHits>;
 
@@ -123,8 +121,7 @@ class Search {
   async #add(found: Promise<readonly ReceivedMessage[]>): Promise<void> {
     try {
       const messages = await found;
-      const bytes = messages.reduce((sum, { body }) => sum + body.length, 0);
-      this.#isCut ||= messages.length >= ANSWER.messages || bytes >= ANSWER.bytes;
+      this.#isCut ||= mayBeCut(messages);
       for (const message of messages) {
         const { topic, brokerName, queueId, queueOffset } = message;
         if (!this.mayView(topic)) continue;

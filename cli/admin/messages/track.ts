@@ -19,9 +19,17 @@ export async function trackMessage(
   id: string,
   { topic }: { readonly topic?: string | undefined },
 ): Promise<void> {
-  const tracks = await withConnection(invocation, (it) => admin.trackMessage(it, { id, topic }));
+  const [tracks, masters] = await withConnection(invocation, (it) =>
+    Promise.all([admin.trackMessage(it, { id, topic }), admin.requireMasters(it)]),
+  );
   if (tracks.length === 0) invocation.note('No group has consumed anything of its topic yet');
   invocation.print(rowsText(invocation.form, tracks.map(trackRow), columns));
+  if (tracks.every(({ delivery }) => delivery.state !== 'consumed')) return;
+  // A broker group that is down is not in the routes, so this command does not know of it.
+  const names = masters.map(({ brokerName }) => brokerName).join(', ');
+  invocation.note(
+    `"consumed": the offset is beyond it, and no failure is stored on ${names}. A broker that is down may have one`,
+  );
 }
 
 function trackRow({ delivery, ...track }: admin.MessageTrack) {

@@ -104,14 +104,15 @@ function readAll(
 ): Buffer[] {
   const records: Buffer[] = [];
   let bytes = 0;
-  for (const offset of offsets) {
+  // If they do not fit, the newest are kept.
+  for (const offset of offsets.toReversed()) {
     const record = store.findRecord(offset);
     if (record === undefined || !hasTopic(record, topic)) continue;
     bytes += record.length;
     if (bytes > ANSWER_BYTES_MAX && records.length > 0) break;
     records.push(record);
   }
-  return records;
+  return records.toReversed();
 }
 
 function hasTopic(record: Buffer, topic: string): boolean {

@@ -29,6 +29,10 @@ export const noteTexts = {
     'The topic is deleted from {brokers} with its messages: {messages}.',
     'This cannot be undone.',
   ),
+  unreadDeleted: danger(
+    'Queues that nobody can read, and whose messages count as no lag: {queues}.',
+    'To let the groups consume them first, raise the read queues of the topic.',
+  ),
   topicInUse: warning('Groups that consume it: {groups}.'),
   queuesHidden: danger(
     'Messages in the queues from {first} on can no longer be consumed.',

@@ -110,15 +110,20 @@ export const topicActions = {
           `None of the selected masters that answer has topic "${topic}"`,
         );
       }
-      const messages = (await admin.describeQueues(connection, topic))
+      const row = collector.snapshot.topics.find(topic);
+      const inQueues = (await admin.describeQueues(connection, topic))
         .filter(({ brokerName }) => brokerNames.includes(brokerName))
         .reduce((sum, queue) => sum + queue.messages, 0);
-      const groups = (collector.snapshot.topics.find(topic)?.groups ?? [])
+      // Only the row counts the queues that were taken from the topic. They are deleted too.
+      const isWhole = row?.brokerNames.every((one) => brokerNames.includes(one)) === true;
+      const messages = Math.max(inQueues, (isWhole && row.messages) || 0);
+      const groups = (row?.groups ?? [])
         .map((group) => (person.may('viewer', group) ? group : '…'))
         .slice(0, 20);
       return {
         notes: [
           note('topicDeleted', { brokers: brokerNames.join(', '), messages }),
+          ...(row?.unreadQueues ? [note('unreadDeleted', { queues: row.unreadQueues })] : []),
           ...(groups.length > 0 ? [note('topicInUse', { groups: groups.join(', ') })] : []),
           note('timersStay'),
         ],

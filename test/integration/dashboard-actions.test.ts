@@ -32,6 +32,17 @@ test('a topic is created, changed and deleted, and the list shows it at once', a
   await expect(api.call('/topics/fifo')).rejects.toThrow('NotFound');
 });
 
+test('the preview of a deletion counts the queues that were taken from the topic', async () => {
+  await createTopic('shrunk', 2);
+  await act('create-group', { group: 'shrinkers' });
+  await act('reset-offsets', { group: 'shrinkers', topic: 'shrunk', to: 'first' });
+  await act('send-message', { topic: 'shrunk', body: 'b', queueId: 1 });
+  await act('update-topic', { topic: 'shrunk', readQueues: 1, writeQueues: 1 });
+  await expect
+    .poll(async () => (await api.call('/actions/delete-topic', { topic: 'shrunk' })).notes)
+    .toMatchObject([{ facts: { messages: 1 } }, { kind: 'unreadDeleted' }, {}, {}]);
+});
+
 test('a preview changes nothing, and a second confirmation does not repeat the action', async () => {
   await createTopic('once');
   const { id } = await api.call('/actions/send-message', { topic: 'once', body: 'b' });

@@ -45,6 +45,7 @@ export async function queryMessages(
     throw new CommandError('NotFound', `Topic "${topic}" has no message with key "${key}"`);
   }
   invocation.print(rowsText(invocation.form, found.map(messageForm), messageColumns));
+  if (admin.mayBeCut(found)) invocation.note('There may be more: see --from and --to');
 }
 
 /** Prints the messages, or saves the body of the first one. */

@@ -93,6 +93,7 @@ export const topicRow = object({
   messageType: orNull(text),
   brokerNames: list(text),
   queues: number,
+  unreadQueues: number,
   messages: figure,
   inPerSecond: figure,
   outPerSecond: figure,

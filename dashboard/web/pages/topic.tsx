@@ -7,7 +7,7 @@ import { mayChange, useApi } from '../api.ts';
 import { overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
 import { Badge, Card, Figures, Link, PageHeader, Tabs, Time } from '../parts/layout.tsx';
-import { Loaded, Partial } from '../parts/states.tsx';
+import { Loaded, Notice, Partial } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { showCount, showDuration, showRate } from '../texts/format.ts';
 import { type Text, t } from '../texts/language.ts';
@@ -65,11 +65,23 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
   return (
     <>
       <Partial gaps={gaps} />
+      {row !== null && row.unreadQueues > 0 && (
+        <Notice
+          tone="warning"
+          kind="queuesNotRead"
+          title={t(
+            'Some queues of this topic cannot be read. Raise its read queues to see their messages.',
+          )}
+        />
+      )}
       <Figures
         pairs={[
           [t('Produced'), showRate(row?.inPerSecond)],
           [t('Delivered'), showRate(row?.outPerSecond)],
-          [t('Stored messages'), showCount(queues.length === 0 ? null : stored)],
+          [
+            t('Stored messages'),
+            showCount(queues.length === 0 ? null : Math.max(stored, row?.messages ?? 0)),
+          ],
           [t('Queues'), showCount(queues.length || null)],
           [t('Consumer groups'), showCount(row && groups.length)],
         ]}

@@ -12,6 +12,10 @@ export const CHINESE_NOTES = {
   ],
   onBrokers: ['将应用到 {brokers}。', ''],
   topicDeleted: ['将从 {brokers} 删除该主题及其 {messages} 条消息。', '此操作无法撤销。'],
+  unreadDeleted: [
+    '有 {queues} 个队列无法读取，其中的消息不计入堆积。',
+    '如需先让消费者组消费这些消息，请增加该主题的读队列数。',
+  ],
   topicInUse: ['以下消费者组订阅了该主题：{groups}。', ''],
   queuesHidden: [
     '编号从 {first} 起的队列中的消息将无法再被消费。',

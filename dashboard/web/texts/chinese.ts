@@ -99,6 +99,8 @@ export const CHINESE = {
     '延时消息过多，此处未全部读取，列表可能不完整。',
   'There are too many transactions to read them all, so some may be missing.':
     '事务过多，未全部读取，列表可能不完整。',
+  'Some queues of this topic cannot be read. Raise its read queues to see their messages.':
+    '该主题有队列无法读取。请增加读队列数以查看其中的消息。',
   'A search by id or key finds any of them, and gantry admin delayed list reads more.':
     '按 ID 或 Key 查询可以找到任意一条，gantry admin delayed list 会读取更多。',
   'No group is behind': '没有延迟的消费者组',

@@ -6,7 +6,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { Driver, LANGUAGES } from '../grpc-clients/driver.ts';
-import { peer } from '../processes/java.ts';
+import { runMqadmin } from '../processes/java.ts';
 import { ADMIN, ClosedServers, FOREIGN_TOPIC, PASSWORD } from './closed-servers.ts';
 import { ClientPrograms, type Language } from './programs.ts';
 
@@ -16,7 +16,6 @@ const JAVA_WITH_TLS = [
   '-Xmx256m -Dtls.enable=true -Dtls.test.mode.enable=false -Dtls.client.authServer=true',
   `-Dtls.client.trustCertPath=${enforcing.authorityFile}`,
 ].join(' ');
-const TOO_SLOW = /Remoting(?:Timeout|Connect|TooMuchRequest)Exception/;
 const WRONG_PASSWORD = /check signature failed|signature is wrong/;
 const NO_RULE = new RegExp(`no permission to access Topic:${FOREIGN_TOPIC}`);
 
@@ -86,16 +85,11 @@ function grpc(language: (typeof LANGUAGES)[number]): Client {
   };
 }
 
-async function mqadmin(user: string, password: string, words: string): Promise<string> {
+function mqadmin(user: string, password: string, words: string): Promise<string> {
   const folder = folderOf(enforcing, `${user}-${password}`);
   writeFileSync(`${folder}/client/conf/tools.yml`, `accessKey: ${user}\nsecretKey: ${password}\n`);
-  const command = ['mqadmin', ...words.split(' '), '-n', enforcing.nameServer];
-  for (let attempt = 1; ; attempt++) {
-    await using running = peer(command, { folder, env: { PEER_JAVA: JAVA_WITH_TLS } });
-    await running.exited;
-    // Its limit of three seconds is fixed, and too short for a new JVM with TLS on a busy machine.
-    if (attempt === 5 || !TOO_SLOW.test(running.output)) return running.output;
-  }
+  const command = [...words.split(' '), '-n', enforcing.nameServer];
+  return runMqadmin(command, { folder, env: { PEER_JAVA: JAVA_WITH_TLS } });
 }
 
 const tool: Client = {

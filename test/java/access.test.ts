@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { gantry, startBroker, startNameServer } from '../processes/gantry.ts';
-import { peer } from '../processes/java.ts';
+import { peer, runMqadmin } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 
@@ -37,16 +37,14 @@ async function admin(words: string): Promise<string> {
   return await tool.done();
 }
 
-async function mqadmin(user: string, password: string, words: string): Promise<string> {
+function mqadmin(user: string, password: string, words: string): Promise<string> {
   const folder = `${scratch.path}/${user}`;
   mkdirSync(`${folder}/client/conf`, { recursive: true });
   writeFileSync(
     `${folder}/client/conf/tools.yml`,
     `accessKey: ${user}\nsecretKey: "${password}"\n`,
   );
-  await using tool = peer(['mqadmin', ...words.split(' '), '-n', nameServerAddress], { folder });
-  await tool.exited;
-  return tool.output;
+  return runMqadmin([...words.split(' '), '-n', nameServerAddress], { folder });
 }
 
 test('a user sends only to the topic of its rule', async () => {

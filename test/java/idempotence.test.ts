@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Reader } from '../../client/mod.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../processes/gantry.ts';
-import { peer } from '../processes/java.ts';
+import { peer, runMqadmin } from '../processes/java.ts';
 import { LosingRelay } from '../processes/losing-relay.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
@@ -37,13 +37,8 @@ afterAll(async () => {
   scratch[Symbol.dispose]();
 });
 
-async function mqadmin(...command: string[]): Promise<string> {
-  await using tool = peer(['mqadmin', ...command], {
-    folder: scratch.path,
-    nameServer: NAME_SERVER,
-  });
-  await tool.exited;
-  return tool.output;
+function mqadmin(...command: string[]): Promise<string> {
+  return runMqadmin(command, { folder: scratch.path, nameServer: NAME_SERVER });
 }
 
 /** Sends with the Java client; returns how often each message is in the topic, except one. */

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { gantry, startBroker, writeServerCertificate } from '../processes/gantry.ts';
-import { peer } from '../processes/java.ts';
+import { runMqadmin } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
 
@@ -32,18 +32,9 @@ test.each([
   ['by TLS', '-Dtls.enable=true'],
   ['without it', '-Dtls.enable=false'],
 ])('a topic is made, and a message sent to it, %s', async (_how, setting) => {
-  const once = async (...words: string[]): Promise<string> => {
-    const env = { PEER_JAVA: `-Xmx128m -XX:TieredStopAtLevel=1 ${setting}` };
-    const command = ['mqadmin', ...words, '-n', nameServerAddress];
-    await using tool = peer(command, { folder: scratch.path, env });
-    await tool.exited;
-    return tool.output;
-  };
-  // On a busy machine, the tool's first handshake can take longer than it waits.
-  const mqadmin = async (...words: string[]): Promise<string> => {
-    const output = await once(...words);
-    return output.includes('RemotingTimeoutException') ? once(...words) : output;
-  };
+  const env = { PEER_JAVA: `-Xmx128m -XX:TieredStopAtLevel=1 ${setting}` };
+  const mqadmin = (...words: string[]): Promise<string> =>
+    runMqadmin([...words, '-n', nameServerAddress], { folder: scratch.path, env });
   const made = await mqadmin('updateTopic', '-b', brokerAddress, '-t', 'Secret');
   expect(made).toContain(`create topic to ${brokerAddress} success`);
   expect(await mqadmin('sendMessage', '-t', 'Secret', '-p', 'hello')).toContain('SEND_OK');

@@ -9,6 +9,8 @@ const PEER = fileURLToPath(new URL('../java/peer', import.meta.url));
 const BOOT_MS = 240_000;
 /** A broker that is killed before it has stopped leaves another store than the test expects. */
 const BROKER_STOP_MS = 120_000;
+const TOO_SLOW = /Remoting(?:Timeout|Connect|TooMuchRequest)Exception/;
+const ATTEMPTS_MAX = 5;
 
 interface Surroundings {
   /** The folder for the logs and stores of clients and servers. */
@@ -32,6 +34,21 @@ export function peer(
     ...(command[0] === 'broker' && { stopTimeoutMs: BROKER_STOP_MS }),
     ...(cwd !== undefined && { cwd }),
   });
+}
+
+/**
+ * Runs a command that may be repeated, and returns its output, also if it has failed. The tool's
+ * limit of three seconds is fixed, and can be too short for a new JVM on a busy machine.
+ */
+export async function runMqadmin(
+  words: readonly string[],
+  surroundings: Surroundings,
+): Promise<string> {
+  for (let attempt = 1; ; attempt++) {
+    await using tool = peer(['mqadmin', ...words], surroundings);
+    await tool.exited;
+    if (attempt === ATTEMPTS_MAX || !TOO_SLOW.test(tool.output)) return tool.output;
+  }
 }
 
 export async function startJavaNameServer(address: string, folder: string): Promise<Running> {

@@ -80,6 +80,7 @@ export {
 export { splitList } from './json/json-split.ts';
 export { copyUnescaped } from './json/json-unescape.ts';
 export {
+  BatchCursor,
   type BatchItem,
   countBatch,
   decodeBatch,
@@ -116,6 +117,8 @@ export { parseTagExpression, splitTagExpression } from './messages/tag-expressio
 export * from './messages/topic-names.ts';
 export {
   formatProperties,
+  formatProperty,
+  hasAnyProperty,
   NAME_SEPARATOR,
   PROPERTIES_BYTES_MAX,
   PROPERTY_SEPARATOR,

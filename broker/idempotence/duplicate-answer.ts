@@ -42,7 +42,7 @@ export function answerDuplicate(
   const keys = Buffer.from(key ?? '');
   const fields = isBatch
     ? answer.batchFields({
-        ids: stored.map((record) => answer.messageId(record.logOffset)),
+        logOffsets: stored.map((record) => record.logOffset),
         queueId: place.queueId,
         firstOffset: place.queueOffset,
         key,

@@ -4,10 +4,11 @@
  * whole (`send-whole-batch.ts`).
  */
 import {
-  type BatchItem,
+  BatchCursor,
   decodeBatch,
   Failure,
   formatProperties,
+  hasAnyProperty,
   isOneway,
   isRetryTopic,
   PROPERTIES_BYTES_MAX,
@@ -22,7 +23,7 @@ import { requirePutOk } from '../storing/append-failures.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import { timeRequest } from '../timers/timed-message.ts';
 import type { Topic } from '../topics/topic.ts';
-import { requireNoBatch } from './reserved-properties.ts';
+import { featureProperties, requireNoBatch } from './reserved-properties.ts';
 import {
   fillRequest,
   type SendRequest,
@@ -34,6 +35,7 @@ import { reportedOffset, type SendTarget } from './send-target.ts';
 import { sendWholeBatch } from './send-whole-batch.ts';
 
 const VALUE_END = 2;
+
 export function sendBatch(parts: SlowSendParts, request: SendRequest, target: SendTarget): void {
   const { topic, queueId } = target;
   const { intake, config } = parts;
@@ -46,52 +48,31 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
     );
   }
   const shared = closed(Buffer.from(uncounted(request.header.properties)));
-  requireBatchable(parseProperties(shared));
+  const sharedProperties = parseProperties(shared);
+  requireBatchable(sharedProperties);
   const extra = Buffer.concat([shared, parts.addedProperties.bytes]);
-  const items = decodeBatch(body);
-  if (items.length === 0) {
-    throw new Failure('IllegalMessage', 'Cannot store the batch: it is empty');
-  }
-  // Check all messages before storing the first, so that a batch is stored completely or not at
-  // all.
-  for (const item of items) requireStorable(item, extra);
-  const key = parseProperties(shared).get(PROPERTY.UNIQUE_KEY);
+  const bytes = requireStorable(body, extra, topic);
+  const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
   if (isStoredWhole(topic, key)) {
-    sendWholeBatch(parts, request, target, { items, properties: shared, key });
+    sendWholeBatch(parts, request, target, { items: decodeBatch(body), properties: shared, key });
     return;
   }
+  if (answerIfDuplicate(parts, request, topic)) return;
 
-  if (answerIfDuplicate(parts, request, topic, items)) return;
-
-  const bytes = requireRoom(items, extra, topic);
-  fillRequest(parts, request, { topic, queueId, properties: Buffer.alloc(0) });
+  requireRoom(bytes);
+  fillRequest(parts, request, { topic, queueId, properties: body });
   intake.beginBatch(bytes);
-  const { input, output } = intake;
-  const ids: string[] = [];
-  let firstOffset = queueOffset(0);
-  let firstLogOffset: LogOffset | undefined;
-  for (const item of items) {
-    input.flag = item.flag;
-    input.body = item.body;
-    input.bodyStart = 0;
-    input.bodyEnd = item.body.length;
-    input.properties = item.properties;
-    input.propertiesEnd = item.properties.length;
-    input.extraProperties = extra;
-    input.scansExtraProperties = true;
-    const status = intake.append(topic);
-    if (status !== 'stored' && firstLogOffset !== undefined) intake.rollBack(firstLogOffset);
-    requirePutOk(status, config);
-    takeUniqueKey(parts);
-    if (firstLogOffset === undefined) firstOffset = output.queueOffset;
-    firstLogOffset ??= output.logOffset;
-    ids.push(parts.answer.messageId(output.logOffset));
-  }
+  intake.input.extraProperties = extra;
+  intake.input.scansExtraProperties = shared.length > 0;
+  const logOffsets = appendEach(parts, topic, body);
   if (isOneway(command)) return;
   const fields = parts.answer.batchFields({
-    ids,
+    logOffsets,
     queueId: target.reportedQueueId,
-    firstOffset: reportedOffset(target, firstOffset),
+    firstOffset: reportedOffset(
+      target,
+      queueOffset(intake.output.queueOffset - logOffsets.length + 1),
+    ),
     key,
   });
   intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', {
@@ -100,17 +81,36 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   });
 }
 
+/** Stores all messages of the batch, or throws and stores none. */
+function appendEach(parts: SlowSendParts, topic: Topic, batch: Buffer): LogOffset[] {
+  const { intake, config } = parts;
+  const { input, output } = intake;
+  const logOffsets: LogOffset[] = [];
+  for (const item = new BatchCursor(batch); item.next(); ) {
+    input.flag = item.flag;
+    input.bodyStart = item.bodyStart;
+    input.bodyEnd = item.bodyEnd;
+    input.propertiesStart = item.propertiesStart;
+    input.propertiesEnd = item.propertiesEnd;
+    const status = intake.append(topic);
+    if (status !== 'stored' && logOffsets[0] !== undefined) intake.rollBack(logOffsets[0]);
+    requirePutOk(status, config);
+    takeUniqueKey(parts);
+    logOffsets.push(output.logOffset);
+  }
+  return logOffsets;
+}
+
 /** Whether the batch was stored before. Its sender then gets that answer again. */
 function answerIfDuplicate(
   parts: SlowSendParts,
-  { command, connection, header }: SendRequest,
+  { body: batch, command, connection, header }: SendRequest,
   topic: Topic,
-  items: readonly BatchItem[],
 ): boolean {
   const text = header.properties ?? '';
   if (!topic.isIdempotent && !text.includes(PROPERTY.IDEMPOTENT)) return false;
   const shared = parseProperties(text);
-  const messages = items.map(({ flag, body, properties }) => {
+  const messages = decodeBatch(batch).map(({ flag, body, properties }) => {
     return { flag, body, properties: new Map([...parseProperties(properties), ...shared]) };
   });
   const stored = parts.duplicates.find({ topic, storedIn: topic, messages });
@@ -129,17 +129,35 @@ function requireBatchTopic(topic: Topic): void {
   }
 }
 
-function requireStorable({ body, properties }: BatchItem, extra: Buffer): void {
-  if (body.length === 0) {
-    throw new Failure('IllegalMessage', 'Cannot store the batch: one of its messages has no body');
+/**
+ * Checks all messages before the first is stored. Returns an upper limit of the size of their records.
+ */
+function requireStorable(batch: Buffer, extra: Buffer, topic: Topic): number {
+  if (batch.length === 0) {
+    throw new Failure('IllegalMessage', 'Cannot store the batch: it is empty');
   }
-  if (properties.length + 1 + extra.length > PROPERTIES_BYTES_MAX) {
-    throw new Failure(
-      'IllegalMessage',
-      `Cannot store the batch: properties of a message have ${properties.length + extra.length} bytes, limit is ${PROPERTIES_BYTES_MAX}`,
-    );
+  let bytes = 0;
+  for (const item = new BatchCursor(batch); item.next(); ) {
+    const { bodyStart, bodyEnd, propertiesStart, propertiesEnd } = item;
+    const propertiesBytes = propertiesEnd - propertiesStart + extra.length;
+    if (bodyEnd === bodyStart) {
+      throw new Failure(
+        'IllegalMessage',
+        'Cannot store the batch: one of its messages has no body',
+      );
+    }
+    if (propertiesBytes + 1 > PROPERTIES_BYTES_MAX) {
+      throw new Failure(
+        'IllegalMessage',
+        `Cannot store the batch: properties of a message have ${propertiesBytes} bytes, limit is ${PROPERTIES_BYTES_MAX}`,
+      );
+    }
+    if (hasAnyProperty(item, propertiesStart, propertiesEnd, featureProperties)) {
+      requireBatchable(parseProperties(batch.subarray(propertiesStart, propertiesEnd)));
+    }
+    bytes += RECORD_BYTES_MAX + topic.bytes.length + bodyEnd - bodyStart + propertiesBytes;
   }
-  requireBatchable(parseProperties(properties));
+  return bytes;
 }
 
 function requireBatchable(properties: Properties): void {
@@ -148,19 +166,13 @@ function requireBatchable(properties: Properties): void {
   throw new Failure('IllegalMessage', 'Cannot store the batch: a batch cannot be delayed');
 }
 
-/** Upper limit of the size of all records; throws if they cannot be written together. */
-function requireRoom(items: readonly BatchItem[], extra: Buffer, topic: Topic): number {
-  const bytes = items.reduce((sum, item) => sum + recordBytesMax(item, extra, topic), 0);
-  if (bytes <= STAGED_BYTES_MAX) return bytes;
+/** Throws if the records cannot be written together. */
+function requireRoom(bytes: number): void {
+  if (bytes <= STAGED_BYTES_MAX) return;
   throw new Failure(
     'IllegalMessage',
     `Cannot store the batch: with all properties it has ${bytes} bytes, limit is ${STAGED_BYTES_MAX}`,
   );
-}
-
-/** Upper limit of the size of the item's record. */
-function recordBytesMax({ body, properties }: BatchItem, extra: Buffer, topic: Topic): number {
-  return RECORD_BYTES_MAX + topic.bytes.length + body.length + properties.length + extra.length;
 }
 
 /** RocketMQ stores a batch without a unique key message by message. */

@@ -63,10 +63,10 @@ export function sendWholeBatch(
   intake.countBatch(topic, items.length);
   takeUniqueKey(parts);
   if (isOneway(command)) return;
-  const ids = [answer.messageId(output.logOffset)];
+  const logOffsets = [output.logOffset];
   const firstOffset = reportedOffset(target, output.queueOffset);
   const fields = {
-    ...answer.batchFields({ ids, queueId: reportedQueueId, firstOffset, key }),
+    ...answer.batchFields({ logOffsets, queueId: reportedQueueId, firstOffset, key }),
     ...more,
   };
   intake.acknowledge(connection, command.opaque, command.serialization === 'ROCKETMQ', { fields });

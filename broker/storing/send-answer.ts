@@ -98,10 +98,10 @@ export class SendAnswer {
   }
 
   /** The fields of the answer to a batch: the ids of all its messages, the offset of the first. */
-  batchFields({ ids, queueId, firstOffset, key }: SentBatch): WireFields {
+  batchFields({ logOffsets, queueId, firstOffset, key }: SentBatch): WireFields {
     return {
       ...this.#traced.fields,
-      msgId: ids.join(','),
+      msgId: this.#joinIds(logOffsets),
       queueId: String(queueId),
       queueOffset: String(firstOffset),
       ...(key !== undefined && { transactionId: key }),
@@ -126,6 +126,18 @@ export class SendAnswer {
     view.setInt32(at + 4, end - at - 8);
     if (isBinary) view.setInt8(at + 4, 1);
     return end;
+  }
+
+  #joinIds(logOffsets: readonly number[]): string {
+    const idBytes = this.#host.length + 17;
+    const text = Buffer.allocUnsafe(logOffsets.length * idBytes).fill(`${this.messageId(0)},`);
+    const view = new DataView(text.buffer, text.byteOffset, text.length);
+    let at = this.#host.length;
+    for (const logOffset of logOffsets) {
+      putHex16(view, at, logOffset);
+      at += idBytes;
+    }
+    return text.toString('latin1', 0, text.length - 1);
   }
 
   #encodeJson(output: Buffer, view: DataView, start: number, sent: Sent): number {
@@ -205,7 +217,7 @@ export interface Sent {
 }
 
 export interface SentBatch {
-  readonly ids: readonly string[];
+  readonly logOffsets: readonly number[];
   readonly queueId: number;
   readonly firstOffset: number;
   readonly key: string | undefined;

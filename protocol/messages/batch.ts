@@ -24,20 +24,72 @@ export interface BatchItem {
 export const WHOLE_BATCH = SYS_FLAG.innerBatch | SYS_FLAG.needsUnwrap;
 
 const FIXED_BYTES = 22;
+const UNUSED_AT = 4;
 const FLAG_AT = 12;
 const BODY_LENGTH_AT = 16;
 const BODY_AT = 20;
 
-/** Throws `Failure` IllegalMessage, which names the item, if the bytes are not a valid batch. */
+/** Walks through the messages of a batch. It creates no object for them. */
+export class BatchCursor {
+  readonly buffer: Buffer;
+  flag = 0;
+  bodyStart = 0;
+  bodyEnd = 0;
+  propertiesStart = 0;
+  propertiesEnd = 0;
+  /** The messages that were read so far. */
+  count = 0;
+  readonly view: DataView;
+  #position = 0;
+
+  constructor(batch: Buffer) {
+    this.buffer = batch;
+    this.view = new DataView(batch.buffer, batch.byteOffset, batch.length);
+  }
+
+  /** False at the end. Throws `Failure` IllegalMessage, which names the item, if it is not valid. */
+  next(): boolean {
+    const { view } = this;
+    const start = this.#position;
+    const room = this.buffer.length - start;
+    if (room === 0) return false;
+    const size = room >= FIXED_BYTES ? view.getInt32(start) : room;
+    if (size < FIXED_BYTES || size > room) throw this.#misfit(`its size is ${size}`);
+    const bodyBytes = view.getInt32(start + BODY_LENGTH_AT);
+    if (bodyBytes < 0 || bodyBytes > size - FIXED_BYTES) {
+      throw this.#misfit(`its body has ${bodyBytes} bytes`);
+    }
+    const propertiesBytes = view.getInt16(start + BODY_AT + bodyBytes);
+    if (propertiesBytes < 0 || propertiesBytes > size - FIXED_BYTES - bodyBytes) {
+      throw this.#misfit(`its properties have ${propertiesBytes} bytes`);
+    }
+    this.flag = view.getInt32(start + FLAG_AT);
+    this.bodyStart = start + BODY_AT;
+    this.bodyEnd = this.bodyStart + bodyBytes;
+    this.propertiesStart = this.bodyEnd + 2;
+    this.propertiesEnd = this.propertiesStart + propertiesBytes;
+    this.#position += size;
+    this.count++;
+    return true;
+  }
+
+  #misfit(problem: string): Failure {
+    return new Failure(
+      'IllegalMessage',
+      `Cannot read message ${this.count} of the batch: ${problem}`,
+    );
+  }
+}
+
+/** Throws like `BatchCursor`. */
 export function decodeBatch(batch: Buffer): BatchItem[] {
   const items: BatchItem[] = [];
-  let position = 0;
-  while (position < batch.length) {
-    const room = batch.length - position;
-    const size = room >= FIXED_BYTES ? batch.readInt32BE(position) : room;
-    requireFit(size >= FIXED_BYTES && size <= room, items.length, `its size is ${size}`);
-    items.push(decodeItem(batch.subarray(position, position + size), items.length));
-    position += size;
+  for (const item = new BatchCursor(batch); item.next(); ) {
+    items.push({
+      flag: item.flag,
+      body: batch.subarray(item.bodyStart, item.bodyEnd),
+      properties: batch.subarray(item.propertiesStart, item.propertiesEnd),
+    });
   }
   return items;
 }
@@ -51,27 +103,6 @@ export function countBatch(batch: Buffer): number {
     position += size;
   }
   return count;
-}
-
-function decodeItem(item: Buffer, index: number): BatchItem {
-  const bodyBytes = item.readInt32BE(BODY_LENGTH_AT);
-  const isBodyThere = bodyBytes >= 0 && bodyBytes <= item.length - FIXED_BYTES;
-  requireFit(isBodyThere, index, `its body has ${bodyBytes} bytes`);
-  const bodyEnd = BODY_AT + bodyBytes;
-  const propertiesBytes = item.readInt16BE(bodyEnd);
-  const propertiesEnd = bodyEnd + 2 + propertiesBytes;
-  const arePropertiesThere = propertiesBytes >= 0 && propertiesEnd <= item.length;
-  requireFit(arePropertiesThere, index, `its properties have ${propertiesBytes} bytes`);
-  return {
-    flag: item.readInt32BE(FLAG_AT),
-    body: item.subarray(BODY_AT, bodyEnd),
-    properties: item.subarray(bodyEnd + 2, propertiesEnd),
-  };
-}
-
-function requireFit(fits: boolean, index: number, problem: string): asserts fits {
-  if (fits) return;
-  throw new Failure('IllegalMessage', `Cannot read message ${index} of the batch: ${problem}`);
 }
 
 /**
@@ -89,18 +120,33 @@ export function messagesIn(record: DecodedRecord): DecodedRecord[] {
   }));
 }
 
-export function encodeBatch(items: readonly BatchItem[]): Buffer {
-  return Buffer.concat(items.map(encodeItem));
-}
-
-function encodeItem({ flag, body, properties }: BatchItem): Buffer {
-  assert(properties.length <= PROPERTIES_BYTES_MAX, 'properties below 32 KiB');
-  const item = Buffer.alloc(FIXED_BYTES + body.length + properties.length);
-  item.writeInt32BE(item.length, 0);
-  item.writeInt32BE(flag, FLAG_AT);
-  item.writeInt32BE(body.length, BODY_LENGTH_AT);
-  body.copy(item, BODY_AT);
-  const propertiesAt = item.writeInt16BE(properties.length, BODY_AT + body.length);
-  properties.copy(item, propertiesAt);
-  return item;
+/** Properties that are given as text are written in UTF-8. */
+export function encodeBatch(
+  items: readonly (Omit<BatchItem, 'properties'> & { readonly properties: Buffer | string })[],
+): Buffer {
+  let bytes = 0;
+  for (const { body, properties } of items) {
+    bytes += FIXED_BYTES + body.length + Buffer.byteLength(properties);
+  }
+  const batch = Buffer.allocUnsafe(bytes);
+  const view = new DataView(batch.buffer, batch.byteOffset, bytes);
+  let start = 0;
+  for (const { flag, body, properties } of items) {
+    const bodyEnd = start + BODY_AT + body.length;
+    const propertiesBytes =
+      typeof properties === 'string'
+        ? batch.write(properties, bodyEnd + 2)
+        : properties.copy(batch, bodyEnd + 2);
+    assert(propertiesBytes <= PROPERTIES_BYTES_MAX, 'properties below 32 KiB');
+    assert(flag === (flag | 0), 'a flag of 32 bits');
+    const size = FIXED_BYTES + body.length + propertiesBytes;
+    view.setInt32(start, size);
+    view.setFloat64(start + UNUSED_AT, 0);
+    view.setInt32(start + FLAG_AT, flag);
+    view.setInt32(start + BODY_LENGTH_AT, body.length);
+    batch.set(body, start + BODY_AT);
+    view.setInt16(bodyEnd, propertiesBytes);
+    start += size;
+  }
+  return batch;
 }

@@ -4,6 +4,7 @@
  * Reading is as lenient as in RocketMQ: the last separator may be missing, items without a name or
  * a value are skipped, and of duplicate names the last one is used.
  */
+import type { PropertyNames } from './property-names.ts';
 export const NAME_SEPARATOR = 1;
 export const PROPERTY_SEPARATOR = 2;
 /** Length of an escaped separator in JSON: a backslash, u, 000, 1 or 2. */
@@ -32,8 +33,27 @@ export function parseProperties(source: string | Buffer): Map<string, string> {
 
 export function formatProperties(properties: Properties): string {
   let text = '';
-  for (const [name, value] of properties) text += `${name}\u0001${value}\u0002`;
+  for (const [name, value] of properties) text += formatProperty(name, value);
   return text;
+}
+
+export function formatProperty(name: string, value: string): string {
+  return `${name}\u0001${value}\u0002`;
+}
+
+/** Whether a property in `buffer[start, end)` has one of the `names`. `view` has the same bytes. */
+export function hasAnyProperty(
+  { buffer, view }: { readonly buffer: Buffer; readonly view: DataView },
+  start: number,
+  end: number,
+  names: PropertyNames,
+): boolean {
+  for (let at = start; at < end; ) {
+    const nameEnd = findNameEnd(view, at, end);
+    if (names.has(buffer, at, nameEnd)) return true;
+    at = findValueEnd(view, nameEnd, end) + 1;
+  }
+  return false;
 }
 
 /** Position of the first separator of either kind, or `end`. */

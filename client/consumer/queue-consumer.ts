@@ -235,6 +235,7 @@ interface PullAnswer {
 /** A redelivered message is in the group's retry topic; its original topic is in a property. */
 function withOriginalTopic(message: ReceivedMessage, offsetDelta: number): ReceivedMessage {
   const topic = message.properties.get(PROPERTY.RETRY_TOPIC) ?? message.topic;
+  if (topic === message.topic && offsetDelta === 0) return message;
   return { ...message, topic, queueOffset: message.queueOffset + offsetDelta };
 }
 

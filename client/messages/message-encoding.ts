@@ -7,6 +7,7 @@ import {
   Failure,
   formatIp,
   formatProperties,
+  formatProperty,
   type Host,
   isReservedProperty,
   messagesIn,
@@ -25,6 +26,9 @@ export const BODY_BYTES_MAX = 4_194_304;
 const separators = [NAME_SEPARATOR, PROPERTY_SEPARATOR].map((code) => String.fromCharCode(code));
 
 const MESSAGE_ID_LENGTH_MAX = 255;
+const WAITS = formatProperty(PROPERTY.WAIT, 'true');
+const WAITS_NOT = formatProperty(PROPERTY.WAIT, 'false');
+export const IS_IDEMPOTENT = formatProperty(PROPERTY.IDEMPOTENT, 'true');
 
 export interface EncodedMessage {
   readonly body: Buffer;
@@ -46,23 +50,30 @@ export function encodeMessage(
 ): EncodedMessage {
   const { topic, tags, keys, waitForStore = true } = message;
   requireTopicName(topic);
+  if (message.messageId !== undefined) requireMessageId(topic, message.messageId);
   const messageId = message.messageId ?? uniqueKeys.next();
-  requireMessageId(topic, messageId);
   const body = requireBody(message);
-  const properties = new Map(Object.entries(message.properties ?? {}));
-  for (const [name, value] of properties) requireProperty(topic, name, value);
+  let properties = givenProperties(message);
   const keyText = typeof keys === 'string' ? keys : keys?.join(' ');
-  if (keyText !== undefined) properties.set(PROPERTY.KEYS, keyText);
-  if (tags !== undefined) properties.set(PROPERTY.TAGS, tags);
-  if (message.messageGroup !== undefined) {
-    requireProperty(topic, 'messageGroup', message.messageGroup);
-    properties.set(PROPERTY.SHARDING_KEY, message.messageGroup);
+  if (keyText !== undefined) properties += formatProperty(PROPERTY.KEYS, keyText);
+  if (tags !== undefined) properties += formatProperty(PROPERTY.TAGS, tags);
+  properties += delayProperty(message);
+  properties += formatProperty(PROPERTY.UNIQUE_KEY, messageId);
+  properties += waitForStore ? WAITS : WAITS_NOT;
+  if (isIdempotent) properties += IS_IDEMPOTENT;
+  return { body, properties, messageId };
+}
+
+/** The application's own properties, and its message group. */
+function givenProperties({ topic, messageGroup, properties }: OutgoingMessage): string {
+  if (properties === undefined && messageGroup === undefined) return '';
+  const all = new Map(Object.entries(properties ?? {}));
+  for (const [name, value] of all) requireProperty(topic, name, value);
+  if (messageGroup !== undefined) {
+    requireProperty(topic, 'messageGroup', messageGroup);
+    all.set(PROPERTY.SHARDING_KEY, messageGroup);
   }
-  const delay = delayOf(message);
-  if (delay !== undefined) properties.set(...delay);
-  properties.set(PROPERTY.UNIQUE_KEY, messageId).set(PROPERTY.WAIT, String(waitForStore));
-  if (isIdempotent) properties.set(PROPERTY.IDEMPOTENT, 'true');
-  return { body, properties: formatProperties(properties), messageId };
+  return formatProperties(all);
 }
 
 /** Decodes the messages of a pull answer, also those in batches, and decompresses their bodies. */
@@ -121,8 +132,13 @@ function requireBody({ topic, body: given }: OutgoingMessage): Buffer {
   );
 }
 
-/** The property that asks for a delay; undefined if the message is for now. */
-function delayOf(message: OutgoingMessage): [name: string, value: string] | undefined {
+export function hasDelay({ delayLevel, delayMs, deliverAt }: OutgoingMessage): boolean {
+  return delayLevel !== undefined || delayMs !== undefined || deliverAt !== undefined;
+}
+
+/** The property that asks for a delay; empty if the message is for now. */
+function delayProperty(message: OutgoingMessage): string {
+  if (!hasDelay(message)) return '';
   const { topic, delayLevel, delayMs, deliverAt } = message;
   const wishes: readonly (readonly [name: string, value: number | undefined])[] = [
     [PROPERTY.DELAY, delayLevel],
@@ -137,7 +153,7 @@ function delayOf(message: OutgoingMessage): [name: string, value: string] | unde
       `Cannot send to "${topic}": give one of delayMs, deliverAt and delayLevel, as a time or a number from 0 on`,
     );
   }
-  return first && [first.name, String(Math.round(first.value))];
+  return first ? formatProperty(first.name, String(Math.round(first.value))) : '';
 }
 
 function requireMessageId(topic: string, id: string): void {

@@ -6,6 +6,7 @@ import type { EncodingOptions } from '../messages/message-encoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
+import { AutoBatch } from './auto-batch.ts';
 import { batchPayloadOf, payloadOf } from './send-payload.ts';
 import { Sender, type SenderOptions, type SendOptions } from './sender.ts';
 
@@ -16,22 +17,33 @@ export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
    * A message that is sent again because its answer was lost is stored once, by Gantry's brokers.
    */
   readonly idempotent?: boolean;
+  /**
+   * Whether messages that are sent in the same turn of the event loop share requests; true if
+   * absent. No message waits for others, and each keeps its own result.
+   */
+  readonly autoBatch?: boolean;
 }
 
 export class Producer implements AsyncDisposable {
   readonly #session: Session;
   readonly #sender: Sender;
   readonly #group: string;
-  readonly #isIdempotent: boolean;
+  readonly #encoding: EncodingOptions;
+  readonly #autoBatch: AutoBatch | undefined;
 
   private constructor(runtime: Runtime, options: ProducerOptions) {
-    const { group = 'GANTRY_PRODUCER' } = options;
+    const {
+      autoBatch = true,
+      group = 'GANTRY_PRODUCER',
+      idempotent: isIdempotent = false,
+    } = options;
     requireGroupName(group);
     this.#group = group;
-    this.#isIdempotent = options.idempotent ?? false;
     const membership = { producerDataSet: [{ groupName: group }], consumerDataSet: [] };
     this.#session = new Session(runtime, options, { membership: () => membership });
-    this.#sender = new Sender(this.#session, { ...options, group }, this.#isIdempotent);
+    this.#sender = new Sender(this.#session, { ...options, group }, isIdempotent);
+    this.#encoding = { keys: this.#session.uniqueKeys, isIdempotent };
+    this.#autoBatch = autoBatch ? new AutoBatch(runtime.clock, this.#sender) : undefined;
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -56,7 +68,9 @@ export class Producer implements AsyncDisposable {
    * of the last try; if that says that no broker was left, its `cause` is an earlier error.
    */
   async send(message: OutgoingMessage, options: SendOptions = {}): Promise<SendResult> {
-    return this.#sender.send(payloadOf(message, this.#encoding), options);
+    const payload = payloadOf(message, this.#encoding);
+    return await (this.#autoBatch?.send(message, payload, options) ??
+      this.#sender.send(payload, options));
   }
 
   /** Sends messages of one topic in one request: either all are stored or none. */
@@ -64,13 +78,16 @@ export class Producer implements AsyncDisposable {
     messages: readonly OutgoingMessage[],
     options: SendOptions = {},
   ): Promise<SendResult> {
-    return this.#sender.send(batchPayloadOf(messages, this.#encoding), options);
+    const payload = batchPayloadOf(messages, this.#encoding);
+    this.#autoBatch?.flush(payload.topic);
+    return this.#sender.send(payload, options);
   }
 
   /**
    * Sends without asking for an answer, so the caller never learns whether the message was stored.
    */
   async sendOneway(message: OutgoingMessage, options: SendOptions = {}): Promise<void> {
+    this.#autoBatch?.flush(message.topic);
     await this.#sender.sendOneway(payloadOf(message, this.#encoding), options);
   }
 
@@ -87,6 +104,7 @@ export class Producer implements AsyncDisposable {
   }
 
   async close(): Promise<void> {
+    this.#autoBatch?.flushAll();
     this.#sender.close();
     await this.#session.leave({ producerGroup: this.#group });
     await this.#session.close();
@@ -94,9 +112,5 @@ export class Producer implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  get #encoding(): EncodingOptions {
-    return { keys: this.#session.uniqueKeys, isIdempotent: this.#isIdempotent };
   }
 }

@@ -5,6 +5,8 @@ import {
   BODY_BYTES_MAX,
   type EncodingOptions,
   encodeMessage,
+  hasDelay,
+  IS_IDEMPOTENT,
 } from '../messages/message-encoding.ts';
 
 const COMPRESS_BYTES_MIN = 4096;
@@ -23,11 +25,31 @@ export interface SendPayload {
 
 /** Throws a `Failure` if no broker would accept the message. */
 export function payloadOf(message: OutgoingMessage, options: EncodingOptions): SendPayload {
-  const encoded = encodeMessage(message, options);
+  const { body, messageId, properties } = encodeMessage(message, options);
   const { topic, flag = 0, messageId: givenId } = message;
-  const payload = { ...encoded, topic, flag, isBatch: false, givenId };
-  if (encoded.body.length < COMPRESS_BYTES_MIN) return { ...payload, sysFlag: 0 };
-  return { ...payload, ...compress(encoded.body) };
+  const payload = { topic, messageId, body, properties, sysFlag: 0, flag, isBatch: false, givenId };
+  return body.length < COMPRESS_BYTES_MIN ? payload : { ...payload, ...compress(body) };
+}
+
+/**
+ * Joins plain messages of one topic. The batch has no id of its own, so brokers store each message
+ * with its own id, also in topics that store batches as a whole.
+ */
+export function joinPayloads(
+  topic: string,
+  payloads: readonly SendPayload[],
+  isIdempotent: boolean,
+): SendPayload {
+  return {
+    topic,
+    messageId: '',
+    body: encodeBatch(payloads),
+    properties: isIdempotent ? IS_IDEMPOTENT : '',
+    sysFlag: 0,
+    flag: 0,
+    isBatch: true,
+    givenId: undefined,
+  };
 }
 
 /** Throws a `Failure` if the messages cannot form one batch. */
@@ -39,7 +61,8 @@ export function batchPayloadOf(
   if (first === undefined) throw new Failure('IllegalMessage', 'Cannot send a batch of nothing');
   const items = messages.map((message) => {
     requireSameBatch(first, message);
-    return { flag: message.flag ?? 0, encoded: encodeMessage(message, options) };
+    const { body, messageId, properties } = encodeMessage(message, options);
+    return { flag: message.flag ?? 0, body, messageId, properties };
   });
   const whole = {
     topic: first.topic,
@@ -48,18 +71,14 @@ export function batchPayloadOf(
     messageId: first.messageId,
   };
   const { properties } = encodeMessage(whole, options);
-  const body = encodeBatch(
-    items.map(({ flag, encoded }) => {
-      return { flag, body: encoded.body, properties: Buffer.from(encoded.properties) };
-    }),
-  );
+  const body = encodeBatch(items);
   if (body.length > BODY_BYTES_MAX) {
     const size = `is ${body.length} bytes, the limit is ${BODY_BYTES_MAX}`;
     throw new Failure('IllegalMessage', `Cannot send a batch to "${first.topic}": it ${size}`);
   }
   return {
     topic: first.topic,
-    messageId: items.map(({ encoded }) => encoded.messageId).join(','),
+    messageId: items.map(({ messageId }) => messageId).join(','),
     body,
     properties,
     sysFlag: 0,
@@ -78,9 +97,7 @@ function requireSameBatch(first: OutgoingMessage, message: OutgoingMessage): voi
 function batchProblem(first: OutgoingMessage, message: OutgoingMessage): string | undefined {
   if (message.topic !== first.topic) return `one message is for "${message.topic}"`;
   if (message.waitForStore !== first.waitForStore) return 'waitForStore differs';
-  const { delayLevel, delayMs, deliverAt } = message;
-  const hasDelay = (delayLevel ?? delayMs ?? deliverAt) !== undefined;
-  if (hasDelay) return 'messages with a delay cannot be in a batch';
+  if (hasDelay(message)) return 'messages with a delay cannot be in a batch';
   if (isRetryTopic(message.topic)) return 'retry topics take no batches';
   return undefined;
 }

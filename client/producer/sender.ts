@@ -41,6 +41,7 @@ const statuses: ReadonlyMap<number, SendStatus> = new Map([
   [responseCodes.SLAVE_NOT_AVAILABLE, 'SLAVE_NOT_AVAILABLE'],
   [responseCodes.FLUSH_SLAVE_TIMEOUT, 'FLUSH_SLAVE_TIMEOUT'],
 ]);
+const STORED_CODES = [...statuses.keys()];
 
 export interface SenderOptions {
   readonly group: string;
@@ -73,12 +74,14 @@ interface Attempt {
 
 export class Sender {
   readonly timeoutMs: number;
+  readonly isIdempotent: boolean;
   readonly #session: Session;
   readonly #choice: QueueChoice;
   readonly #faults: BrokerFaults;
   readonly #group: string;
   readonly #triesMax: number;
-  readonly #isIdempotent: boolean;
+  readonly #queuesByRoute = new WeakMap<TopicRoute, readonly MessageQueue[]>();
+  #running = 0;
 
   /** `isIdempotent`: whether a broker group recognizes these messages when they come again. */
   constructor(session: Session, options: SenderOptions, isIdempotent: boolean) {
@@ -88,12 +91,23 @@ export class Sender {
     this.#session = session;
     this.#group = group;
     this.#triesMax = triesMax;
-    this.#isIdempotent = isIdempotent;
+    this.isIdempotent = isIdempotent;
     this.#choice = new QueueChoice(random);
     this.#faults = new BrokerFaults(clock, {
       isWanted: (address) => session.isInUse(address),
       answers: (address) => this.#answers(address),
     });
+  }
+
+  /** The sends that have not ended. */
+  get running(): number {
+    return this.#running;
+  }
+
+  /** By the last known route; 0 if there is none. */
+  countQueues(topic: string): number {
+    const route = this.#session.routes.peek(topic);
+    return route === undefined ? 0 : this.#queuesOf(route).length;
   }
 
   async queues(topic: string): Promise<MessageQueue[]> {
@@ -118,9 +132,18 @@ export class Sender {
   }
 
   async send(payload: SendPayload, options: SendOptions): Promise<SendResult> {
+    this.#running++;
+    try {
+      return await this.#sendWithRetries(payload, options);
+    } finally {
+      this.#running--;
+    }
+  }
+
+  async #sendWithRetries(payload: SendPayload, options: SendOptions): Promise<SendResult> {
     const { clock } = this.#session.runtime;
     const { queue, signal, timeoutMs = this.timeoutMs } = options;
-    const pin = new BrokerPin(this.#isIdempotent, payload.givenId);
+    const pin = new BrokerPin(this.isIdempotent, payload.givenId);
     const triesMax = queue === undefined || pin.isIdempotent ? this.#triesMax : 1;
     const retries = new SendRetries(clock, { triesMax, timeoutMs });
     const tried = new Set<string>();
@@ -175,7 +198,7 @@ export class Sender {
     const call = this.#session.remoting.request(address, row, {
       header: this.#header(payload, queue),
       body: payload.body,
-      outcomes: [...statuses.keys()],
+      outcomes: STORED_CODES,
       what: `send to "${payload.topic}"`,
       ...limits,
     });
@@ -218,11 +241,18 @@ export class Sender {
     return route;
   }
 
+  #queuesOf(route: TopicRoute): readonly MessageQueue[] {
+    const known = this.#queuesByRoute.get(route);
+    if (known !== undefined) return known;
+    const queues = publishQueues(route);
+    this.#queuesByRoute.set(route, queues);
+    return queues;
+  }
+
   /** `pin`: the only broker group that may get the message, if there is such a group. */
   #requireQueue(route: TopicRoute, tried: ReadonlySet<string>, pin?: string): MessageQueue {
-    const queues = publishQueues(route).filter(
-      ({ brokerName }) => pin === undefined || brokerName === pin,
-    );
+    const all = this.#queuesOf(route);
+    const queues = pin === undefined ? all : all.filter(({ brokerName }) => brokerName === pin);
     const chosen = this.#choice.choose(queues, tried, this.#faultyIn(route));
     if (chosen !== undefined) return chosen;
     const { topic } = route;
@@ -234,7 +264,7 @@ export class Sender {
   /** Whether another broker, not tried yet, is likely to take the message. */
   #hasAnother(route: TopicRoute, tried: ReadonlySet<string>): boolean {
     const faulty = this.#faultyIn(route);
-    return publishQueues(route).some(
+    return this.#queuesOf(route).some(
       ({ brokerName }) => !tried.has(brokerName) && !faulty.has(brokerName),
     );
   }

@@ -37,6 +37,11 @@ export class Routes {
     return this.#routes.get(topic) ?? this.refresh(topic);
   }
 
+  /** The last known route. */
+  peek(topic: string): TopicRoute | undefined {
+    return this.#routes.get(topic);
+  }
+
   /** Looks the route up now. Simultaneous calls for one topic share one request. */
   refresh(topic: string): Promise<TopicRoute | undefined> {
     const known = this.#lookups.get(topic);

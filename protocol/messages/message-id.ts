@@ -52,15 +52,23 @@ export function uniqueKeys(
     .toString('hex')
     .toUpperCase();
   let counter = 0;
+  let startMs = Number.NaN;
+  /** All of a key but its counter, for the millisecond `startMs`. */
+  let start = '';
   return {
     next() {
       const now = clock.wallMs();
-      const sinceMonthMs = now - monthStartMs(now);
+      if (now !== startMs) {
+        startMs = now;
+        start = prefix + hex((now - monthStartMs(now)) >>> 0, 8);
+      }
       counter = (counter + 1) & 0xffff;
-      return prefix + hex(sinceMonthMs >>> 0, 8) + hex(counter, 4);
+      return `${start}${HEX_BYTES[counter >>> 8]}${HEX_BYTES[counter & 0xff]}`;
     },
   };
 }
+
+const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => hex(byte, 2));
 
 /** Java uses the start of the month in the producer's time zone. UTC makes runs comparable. */
 function monthStartMs(nowMs: number): number {

@@ -1,6 +1,13 @@
 /** Transactions and SQL92 filters of our client, and the survey of a cluster, against the Java servers. */
 import { expect, test } from 'vitest';
-import { Admin, Consumer, DirectAdmin, TransactionProducer } from '../../client/mod.ts';
+import {
+  Admin,
+  BrokerInspector,
+  Consumer,
+  DirectAdmin,
+  Producer,
+  TransactionProducer,
+} from '../../client/mod.ts';
 import { startJavaBroker, startJavaNameServer } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { surveyOf } from '../processes/survey.ts';
@@ -8,6 +15,7 @@ import { surveyOf } from '../processes/survey.ts';
 const nameServers = '127.0.83.2:9876';
 const address = '127.0.83.1:10911';
 const topic = 'orders';
+const LIMITS = { connectTimeoutMs: 20_000, callTimeoutMs: 20_000, connectionsMax: 1 };
 const POLLING = { timeout: 60_000, interval: 200 };
 
 test('the Java broker delivers what is committed or checked, and matches the filter', async () => {
@@ -20,6 +28,7 @@ test('the Java broker delivers what is committed or checked, and matches the fil
     options: {
       brokerFastFailureEnable: false,
       enablePropertyFilter: true,
+      maxMessageSize: 16_384,
       transactionTimeOut: 3000,
       transactionCheckInterval: 1000,
     },
@@ -62,15 +71,39 @@ test('the Java broker delivers what is committed or checked, and matches the fil
   await using _consumer = await consume('amount > 100');
   await expect.poll(() => [...bodies], POLLING).toEqual(['committed', 'checked']);
   await expectSurvey();
+  await expectBursts(admin);
 });
+
+/** Sends that share a request get their own results, also where the broker refuses their batch. */
+async function expectBursts(admin: Admin): Promise<void> {
+  const burst = 'burst';
+  await admin.putTopic({ topic: burst, broker: address, readQueues: 1, writeQueues: 1 });
+  await expect.poll(() => admin.findRoute(burst), POLLING).toBeDefined();
+  await using producer = Producer.start({ nameServers, sendTimeoutMs: 20_000 });
+  await producer.queues(burst);
+  const sendAll = (bodyBytes: number) =>
+    Promise.all(
+      Array.from({ length: 20 }, async (_, at) => {
+        const keys = [`${bodyBytes}-${at}`];
+        const sent = await producer.send({ topic: burst, keys, body: 'x'.repeat(bodyBytes) });
+        const { messageId, offsetMessageId, queueOffset } = sent;
+        return { keys, messageId, offsetMessageId, queueOffset };
+      }),
+    );
+  const sent = [...(await sendAll(10)), ...(await sendAll(3000))];
+  await using inspector = BrokerInspector.start(LIMITS);
+  const queue = { topic: burst, brokerName: 'broker-a', queueId: 0 };
+  await expect
+    .poll(() => inspector.readMessages(address, queue, { from: 0, to: 100 }), POLLING)
+    .toMatchObject(sent.toSorted((left, right) => left.queueOffset - right.queueOffset));
+}
 
 /**
  * `billing` has consumed all stored messages; `audit` is put before the first. They are three, unless a
  * slow broker has checked a transaction again and stored it twice.
  */
 async function expectSurvey(): Promise<void> {
-  const limits = { connectTimeoutMs: 20_000, callTimeoutMs: 20_000, connectionsMax: 1 };
-  await using direct = DirectAdmin.start(limits);
+  await using direct = DirectAdmin.start(LIMITS);
   await direct.beginAt(address, { group: 'audit', topic, queueId: 0 }, { offset: 0 });
   const { topology, tables, kinds } = await surveyOf(nameServers);
   const stored = (await direct.findTopicStatus(address, topic, {}))?.[0]?.offsetMax;

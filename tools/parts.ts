@@ -434,6 +434,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       verdicts: ['connection.ts', 'brokers', 'groups', 'findings'],
       survey: ['connection.ts', 'brokers', 'topics'],
       findings: ['survey'],
+      bench: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'survey'],
       'dead-letters': [
         'connection.ts',
         'admin-error.ts',
@@ -445,7 +446,7 @@ export const inside: Readonly<Record<string, Layering>> = {
     },
     layers: [
       ['dead-letters', 'verdicts'],
-      ['messages', 'findings'],
+      ['messages', 'findings', 'bench'],
       ['groups', 'transactions', 'survey', 'producers'],
       ['topics', 'delayed', 'users'],
       ['brokers'],

@@ -1,5 +1,6 @@
 /** The table of all commands of `gantry admin`. */
 import type { Command } from 'commander';
+import { benchCommand } from './bench/commands.ts';
 import { brokerCommands, clusterCommands } from './brokers/commands.ts';
 import { addCommands, type CommandTable, command, word } from './command-table.ts';
 import { deadLetterCommands } from './dead-letters/commands.ts';
@@ -24,6 +25,7 @@ const doctor = command({
 
 export const adminCommands: CommandTable = {
   doctor,
+  bench: benchCommand,
   cluster: { doc: 'clusters and their brokers', commands: clusterCommands },
   broker: { doc: 'single brokers', commands: brokerCommands },
   topic: { doc: 'topics, their routes and their queues', commands: topicCommands },
@@ -50,5 +52,5 @@ export const adminCommands: CommandTable = {
 
 export function addAdmin(gantry: Command): void {
   const doc = 'look at a running cluster, change it, send and consume';
-  addCommands(gantry, { admin: { doc, commands: adminCommands }, doctor });
+  addCommands(gantry, { admin: { doc, commands: adminCommands }, doctor, bench: benchCommand });
 }

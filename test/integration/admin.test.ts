@@ -100,6 +100,11 @@ describe('gantry admin', () => {
     await admin('topic', 'status', 'Brief').done(exit.notFound);
   });
 
+  test('bench sends and reads its messages', async () => {
+    const output = await admin('bench', '--yes', '--count', '500').done();
+    expect(output).toMatch(/messages\/s.*acknowledged +500 .*received +500 /s);
+  });
+
   test('settings are shown and changed, and wrong ones refused', async () => {
     const set = ['broker', 'config', 'set', '-b', 'broker-a'];
     const shown = admin('broker', 'config', 'get', 'brokerPermission');

@@ -1,0 +1,152 @@
+/**
+ * Measures a cluster with Gantry's client: it sends to a topic of its own and reads the messages at
+ * the same time. The topic is deleted afterwards, also after a failure or an interruption.
+ */
+import { Producer, Reader } from '../../client/mod.ts';
+import { sleep } from '../../runtime/mod.ts';
+import { AdminError } from '../admin-error.ts';
+import { type BrokerSelection, requireMastersOfOneCluster } from '../brokers/selection.ts';
+import type { Connection } from '../connection.ts';
+import { requireCallError } from '../survey/probe.ts';
+import { createTopic } from '../topics/changes.ts';
+import { Latencies, type Percentiles } from './latencies.ts';
+
+export interface Load extends BrokerSelection {
+  readonly count: number;
+  /** At least `STAMP_BYTES`. */
+  readonly bodyBytes: number;
+  /** Sends that are under way at most. */
+  readonly inFlight: number;
+  /** As many as possible if absent. */
+  readonly perSecond?: number | undefined;
+}
+
+export interface LoadResult {
+  readonly seconds: number;
+  /** Messages with the status `SEND_OK`. */
+  readonly sent: number;
+  readonly failed: number;
+  readonly firstError: string | null;
+  readonly perSecond: number;
+  /** From a send to its answer. */
+  readonly send: Percentiles | null;
+  readonly received: number;
+  /** From a send to the arrival of its message. */
+  readonly delivery: Percentiles | null;
+}
+
+/** A body begins with the time of its send. */
+export const STAMP_BYTES = 8;
+const ROUTE_MS_MAX = 30_000;
+/** Reading ends when no message has come for this long. */
+const SILENCE_MS = 5000;
+const POLL_MS = 50;
+
+interface Run {
+  readonly connection: Connection;
+  readonly load: Load;
+  readonly topic: string;
+  readonly signal: AbortSignal;
+}
+
+export async function runLoad(
+  connection: Connection,
+  load: Load,
+  signal: AbortSignal,
+): Promise<LoadResult> {
+  const topic = `gantry-bench-${connection.runtime.random.bytes(4).toString('hex')}`;
+  const masters = await requireMastersOfOneCluster(connection, load);
+  const run = { connection, load, topic, signal };
+  await using stack = new AsyncDisposableStack();
+  stack.defer(async () => {
+    const addresses = masters.map(({ address }) => address);
+    await connection.admin.deleteTopic(topic, masters[0]?.cluster, addresses);
+  });
+  await createTopic(connection, topic, { cluster: load.cluster, broker: load.broker });
+  await awaitRoute(run, masters.length);
+  return await sendAndRead(run);
+}
+
+async function awaitRoute({ connection, signal, topic }: Run, brokers: number): Promise<void> {
+  const { clock } = connection.runtime;
+  const endMs = clock.monotonicMs() + ROUTE_MS_MAX;
+  while (!signal.aborted && (await connection.admin.findRoute(topic))?.brokers.length !== brokers) {
+    if (clock.monotonicMs() > endMs) {
+      throw new AdminError('NotFound', `The name servers do not list all brokers of ${topic}`);
+    }
+    await sleep(clock, POLL_MS);
+  }
+}
+
+async function sendAndRead(run: Run): Promise<LoadResult> {
+  const { connection, signal, topic } = run;
+  const { nameServers, runtime } = connection;
+  const { clock } = runtime;
+  const deliveries = new Latencies();
+  await using _reader = await Reader.start(runtime, {
+    nameServers,
+    topic,
+    startFrom: 'first',
+    onMessage: ({ body }) => deliveries.add(clock.monotonicMs() - body.readDoubleBE(0)),
+  });
+  connection.onProgress(`Sending to ${topic}`);
+  const sends = await sendAll(run);
+  connection.onProgress('Reading the rest');
+  let [count, sinceMs] = [-1, 0];
+  while (deliveries.count < sends.sent && !signal.aborted) {
+    if (deliveries.count > count) [count, sinceMs] = [deliveries.count, clock.monotonicMs()];
+    if (clock.monotonicMs() - sinceMs >= SILENCE_MS) break;
+    await sleep(clock, POLL_MS);
+  }
+  return { ...sends, received: deliveries.count, delivery: deliveries.percentiles };
+}
+
+/** Ends early once as many sends have failed as may be under way: the rest would only time out too. */
+async function sendAll({
+  connection,
+  load,
+  signal,
+  topic,
+}: Run): Promise<Omit<LoadResult, 'received' | 'delivery'>> {
+  const { nameServers, runtime } = connection;
+  const { clock, random } = runtime;
+  await using producer = Producer.start(runtime, { nameServers });
+  await producer.queues(topic);
+  const latencies = new Latencies();
+  const errors: string[] = [];
+  const startMs = clock.monotonicMs();
+  let started = 0;
+  const send = async (body: Buffer, beginMs: number): Promise<void> => {
+    if (signal.aborted) return;
+    body.writeDoubleBE(beginMs, 0);
+    try {
+      const { status } = await producer.send({ topic, body });
+      if (status === 'SEND_OK') latencies.add(clock.monotonicMs() - beginMs);
+      else errors.push(status);
+    } catch (error) {
+      errors.push(requireCallError(error).message);
+    }
+  };
+  const work = async (): Promise<void> => {
+    // Random bytes, so that compression does not hide their size.
+    const body = random.bytes(load.bodyBytes);
+    while (started < load.count && errors.length < load.inFlight && !signal.aborted) {
+      const dueMs = load.perSecond && startMs + (1000 * started) / load.perSecond;
+      started++;
+      const earlyMs = (dueMs ?? 0) - clock.monotonicMs();
+      if (earlyMs > 0) await sleep(clock, earlyMs, signal).catch(() => undefined);
+      // A send that is late because others were slow counts from the time it was due.
+      await send(body, earlyMs > 0 ? clock.monotonicMs() : (dueMs ?? clock.monotonicMs()));
+    }
+  };
+  await Promise.all(Array.from({ length: Math.min(load.inFlight, load.count) }, work));
+  const seconds = (clock.monotonicMs() - startMs) / 1000;
+  return {
+    seconds,
+    sent: latencies.count,
+    failed: errors.length,
+    firstError: errors[0] ?? null,
+    perSecond: seconds > 0 ? latencies.count / seconds : 0,
+    send: latencies.percentiles,
+  };
+}

@@ -81,7 +81,7 @@ export class SummaryRows {
     return [name, queuesMax, messageType, messages, ...rates, unreadQueues];
   }
 
-  /** The queues that were taken from the topic before all of its groups had consumed them. */
+  /** The queues that were removed from the topic before all of its groups had consumed them. */
   #countCutOff({ name, queuesMax, stored }: Topic): number {
     const { offsets } = this.#parts;
     let count = 0;

@@ -61,7 +61,7 @@ export interface Joining {
 
 /** Number of groups without members to remember; beyond that, the oldest are forgotten. */
 const LEFT_MAX = 1000;
-/** The topics that are remembered of one member. */
+/** Maximum number of topics in `memberTopics` for one member. */
 const MEMBER_TOPICS_MAX = 32;
 
 export class Consumers {

@@ -111,9 +111,9 @@ export class Lags {
     const measured = new Set<string>();
     for (const group of consumers.all()) {
       const { name } = group;
-      const subscriptions = topicsOfMembers(group);
       if (measured.has(name)) continue;
       measured.add(name);
+      const subscriptions = topicsOfMembers(group);
       const topics = offsets.topicsOf(name);
       const wanted =
         subscriptions.size === 0

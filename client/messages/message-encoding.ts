@@ -27,7 +27,7 @@ const separators = [NAME_SEPARATOR, PROPERTY_SEPARATOR].map((code) => String.fro
 
 const MESSAGE_ID_LENGTH_MAX = 255;
 const WAITS = formatProperty(PROPERTY.WAIT, 'true');
-const WAITS_NOT = formatProperty(PROPERTY.WAIT, 'false');
+const DOES_NOT_WAIT = formatProperty(PROPERTY.WAIT, 'false');
 export const IS_IDEMPOTENT = formatProperty(PROPERTY.IDEMPOTENT, 'true');
 
 export interface EncodedMessage {
@@ -59,7 +59,7 @@ export function encodeMessage(
   if (tags !== undefined) properties += formatProperty(PROPERTY.TAGS, tags);
   properties += delayProperty(message);
   properties += formatProperty(PROPERTY.UNIQUE_KEY, messageId);
-  properties += waitForStore ? WAITS : WAITS_NOT;
+  properties += waitForStore ? WAITS : DOES_NOT_WAIT;
   if (isIdempotent) properties += IS_IDEMPOTENT;
   return { body, properties, messageId };
 }

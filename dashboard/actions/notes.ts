@@ -30,7 +30,7 @@ export const noteTexts = {
     'This cannot be undone.',
   ),
   unreadDeleted: danger(
-    'Queues that nobody can read, and whose messages count as no lag: {queues}.',
+    'Queues that nobody can read, and whose messages do not count as lag: {queues}.',
     'To let the groups consume them first, raise the read queues of the topic.',
   ),
   topicInUse: warning('Groups that consume it: {groups}.'),

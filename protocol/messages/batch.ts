@@ -138,11 +138,10 @@ export function encodeBatch(
         ? batch.write(properties, bodyEnd + 2)
         : properties.copy(batch, bodyEnd + 2);
     assert(propertiesBytes <= PROPERTIES_BYTES_MAX, 'properties below 32 KiB');
-    assert(flag === (flag | 0), 'a flag of 32 bits');
     const size = FIXED_BYTES + body.length + propertiesBytes;
     view.setInt32(start, size);
     view.setFloat64(start + UNUSED_AT, 0);
-    view.setInt32(start + FLAG_AT, flag);
+    batch.writeInt32BE(flag, start + FLAG_AT);
     view.setInt32(start + BODY_LENGTH_AT, body.length);
     batch.set(body, start + BODY_AT);
     view.setInt16(bodyEnd, propertiesBytes);

@@ -41,7 +41,7 @@ export async function listDelayed(
     admin.listDelayed(it, { count, topic }),
   );
   const of = topic === undefined ? '' : ` of ${topic}`;
-  if (isCut) invocation.note('Too many timer messages wait to read them all: some may be missing');
+  if (isCut) invocation.note('There are too many timer messages to read: some may be missing');
   else if (messages.length === 0) invocation.note(`No message${of} waits for its time`);
   invocation.print(rowsText(invocation.form, messages, messageColumns));
   if (topic === undefined && total > messages.length) {

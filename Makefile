@@ -89,13 +89,12 @@ campaign: $(STAMP) ## the operator killed at every call, every field changed (on
 	@test/kubernetes/install
 	@npm run campaign
 
-bench: $(STAMP) ## the figures beside the Java broker (about 40 minutes; ARGS='--only send')
-	@test/java/install
+bench: $(STAMP) ## the figures beside RocketMQ, Kafka and NATS (about 30 minutes; ARGS='--only send')
 	@npm run build
 	@npm run bench -- $(ARGS)
 
-bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about two minutes
-	@test/java/install
+bench-smoke: $(STAMP) ## that the benchmark runs and its totals agree, in about a minute
+	@test -f dist/client.js || npm run build
 	@PEER_QUICK_START=yes npm run bench -- --size smoke
 
 image: $(STAMP) ## dist/image.tar, the image of all roles, without registry or container engine

@@ -19,7 +19,7 @@
 #define DRAIN_SECONDS 30 // for late answers of an overloaded broker; ends once all are there
 #define CODES 65536
 
-struct plan plan = {.address = "127.0.0.1", .connections = 1, .depth = 64, .seconds = 5,
+struct plan plan = {.addresses = {"127.0.0.1"}, .connections = 1, .depth = 64, .seconds = 5,
                     .warm_seconds = 1, .answers_max = UINT64_MAX};
 uint64_t accepted, messages;
 
@@ -123,9 +123,11 @@ static void allow_connections(void) {
 }
 
 static void open_connection(struct connection *c) {
+  static int opened;
+  const char *address = plan.addresses[plan.address_count ? opened++ % plan.address_count : 0];
   int one = 1;
   struct sockaddr_in to = {.sin_family = AF_INET, .sin_port = htons(plan.port)};
-  if (inet_pton(AF_INET, plan.address, &to.sin_addr) != 1) refuse("-a wants an IPv4 address");
+  if (inet_pton(AF_INET, address, &to.sin_addr) != 1) refuse("-a wants an IPv4 address");
   c->fd = socket(AF_INET, SOCK_STREAM, 0);
   if (connect(c->fd, (void *)&to, sizeof to)) fail("connect");
   setsockopt(c->fd, IPPROTO_TCP, TCP_NODELAY, &one, sizeof one);
@@ -180,22 +182,16 @@ static int read_in(struct connection *c) {
 // --- figures ---
 
 static double cpu_seconds_of(int pid) {
-  char path[64], text[4096];
-  snprintf(path, sizeof path, "/proc/%d/stat", pid);
-  FILE *f = fopen(path, "r");
-  if (!f) return 0;
-  text[fread(text, 1, sizeof text - 1, f)] = 0;
-  fclose(f);
-  long user = 0, system = 0;
-  char *after_name = strrchr(text, ')');
-  if (after_name)
-    sscanf(after_name + 2, "%*c %*d %*d %*d %*d %*d %*u %*u %*u %*u %*u %ld %ld", &user, &system);
-  return (double)(user + system) / sysconf(_SC_CLK_TCK);
+  clockid_t clock;
+  struct timespec t;
+  if (!pid || clock_getcpuclockid(pid, &clock) || clock_gettime(clock, &t)) return 0;
+  return t.tv_sec + t.tv_nsec / 1e9;
 }
 
 static struct reading take_reading(void) {
-  return (struct reading){now(), answered, messages, cpu_seconds_of(plan.broker_pid),
-                          cpu_seconds_of(plan.proxy_pid)};
+  double brokers = 0;
+  for (int i = 0; i < plan.broker_count; i++) brokers += cpu_seconds_of(plan.broker_pids[i]);
+  return (struct reading){now(), answered, messages, brokers, cpu_seconds_of(plan.proxy_pid)};
 }
 
 void measure(nanos latency) {
@@ -321,17 +317,22 @@ void run_load(struct connection *all) {
   for (nanos last = now() + DRAIN_SECONDS * SECOND; answered < sent && now() < last;) turn(0);
 }
 
+static int next_server(int *count) {
+  if (*count == SERVERS_MAX) refuse("-a or -P is given too often");
+  return (*count)++;
+}
+
 void read_options(int count, char **arguments, const char *letters) {
   char known[64];
   snprintf(known, sizeof known, "a:p:c:d:s:r:P:X:W:n:T%s", letters);
   for (int o; (o = getopt(count, arguments, known)) != -1;) switch (o) {
-      case 'a': plan.address = optarg; break;
+      case 'a': plan.addresses[next_server(&plan.address_count)] = optarg; break;
       case 'p': plan.port = atoi(optarg); break;
       case 'c': plan.connections = atoi(optarg); break;
       case 'd': plan.depth = atoi(optarg); break;
       case 's': plan.seconds = atof(optarg); break;
       case 'r': plan.rate = atof(optarg); break;
-      case 'P': plan.broker_pid = atoi(optarg); break;
+      case 'P': plan.broker_pids[next_server(&plan.broker_count)] = atoi(optarg); break;
       case 'W': plan.warm_seconds = atof(optarg); break;
       case 'n': plan.answers_max = atol(optarg); break;
       case 'X': plan.proxy_pid = atoi(optarg); break;

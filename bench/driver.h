@@ -5,13 +5,14 @@
 // After the measured seconds a generator stops sending and waits for open requests, so that its
 // totals can be compared with what the broker stored. It prints one line of JSON.
 //
-//   -a address -p port   of the server; the default address is 127.0.0.1
+//   -a address -p port   of the server; the default address is 127.0.0.1. With several -a, the
+//                        connections take them in turn
 //   -c n -d n            connections, requests in flight on each (closed loop)
 //   -r rate              open loop
 //   -s sec -W sec        measured seconds, warm-up before them
 //   -n n                 ends earlier, after this many answers
 //   -T                   with TLS; only in a program that is built with WITH_OPENSSL
-//   -P pid -X pid        the broker and the proxy, to measure their CPU time
+//   -P pid -X pid        the broker and the proxy, to measure their CPU time; several -P add up
 #pragma once
 #include <stdint.h>
 #include <stdio.h>
@@ -19,6 +20,7 @@
 #include <string.h>
 
 #define READ_BYTES (1 << 18)
+#define SERVERS_MAX 8
 #define MILLISECOND 1000000ull
 #define SECOND (1000 * MILLISECOND)
 
@@ -53,8 +55,9 @@ int take_input(struct connection *c, nanos arrived);
 // --- what the driver offers ---
 
 extern struct plan {
-  const char *address;
-  int port, connections, depth, broker_pid, proxy_pid, has_tls;
+  const char *addresses[SERVERS_MAX];
+  int address_count, broker_pids[SERVERS_MAX], broker_count;
+  int port, connections, depth, proxy_pid, has_tls;
   double rate, seconds, warm_seconds;
   uint64_t answers_max;
 } plan;

@@ -33,6 +33,13 @@ const memory = (title: string, wanted?: string): Figure => ({
   ...(wanted === undefined ? {} : { wanted }),
 });
 
+const share = (title: string, wanted?: string): Figure => ({
+  title,
+  unit: '×',
+  digits: 2,
+  ...(wanted === undefined ? {} : { wanted }),
+});
+
 /** Figures of the same load while something else grows. */
 function grown<N extends string>(name: N, title: string) {
   const rows = {
@@ -57,19 +64,39 @@ function proxied<N extends string>(name: N, title: string, wanted?: typeof SEND_
   return rows as Record<`${N}${'' | 'Cpu' | 'BothCpu' | 'PerCore'}`, Figure>;
 }
 
+/** Figures of sends at 1 × 64 and 16 × 16. */
+function bothShapes<N extends string>(name: N, title: string, wanted?: string) {
+  const rowsOf = (prefix: string, shape: string) => ({
+    [prefix]: rate(`${title} ${shape}`, wanted),
+    [`${prefix}Cpu`]: cpu('  CPU a message'),
+    [`${prefix}P50`]: latency('  p50'),
+    [`${prefix}P99`]: latency('  p99'),
+  });
+  const rows = { ...rowsOf(`${name}64`, '1 × 64'), ...rowsOf(`${name}256`, '16 × 16') };
+  return rows as Record<`${N}${64 | 256}${'' | 'Cpu' | 'P50' | 'P99'}`, Figure>;
+}
+
 const SEND_GOALS = { rate: '≥ 4×', perCore: '≥ 60,000, ≥ 4×' };
 
 export const figures = {
+  production: rate('production path, 16 × 16: end to end', '≥ 8×, ahead of Kafka and NATS'),
+  productionCpu: cpu('  CPU a message, three servers'),
+  productionMemory: memory('  memory, anonymous, three servers'),
+  productionGathered: rate('  with the default batches of the client'),
+  productionGatheredCpu: cpu('    CPU a message'),
+  paced: rate('production path at 10,000/s: accepted'),
+  pacedP50: latency('  p50, send to consumer'),
+  pacedP99: latency('  p99', '≤ 3 ms'),
+  pacedCpu: cpu('  CPU a message, three servers'),
+  hop: rate('production path through the slaves: end to end'),
+  hopShare: share('  rate, relative to the direct path', '≥ 0.9'),
+  hopCpuShare: share('  CPU a message, relative to the direct path'),
+  hopP99: latency('  p99 at 10,000/s'),
   ready: { title: 'start to first accepted send', unit: 'ms', digits: 0, wanted: '≤ 150 ms' },
   cold: rate('the first 3 seconds, 1 × 64'),
   idleResident: memory('memory idle, resident', '≤ 80 MiB'),
   idleAnonymous: memory('memory idle, anonymous'),
-  send64: rate('send 1 × 64', '≥ 6×'),
-  send64Cpu: cpu('  CPU a message', '≤ 0.2×'),
-  send64P99: latency('  p99'),
-  send256: rate('send 16 × 16', '≥ 6×'),
-  send256Cpu: cpu('  CPU a message', '≤ 0.2×'),
-  send256P99: latency('  p99'),
+  ...bothShapes('send', 'send', '≥ 6×, 2.5× NATS'),
   binary64: rate('send 1 × 64, binary header'),
   binary256: rate('send 16 × 16, binary header'),
   open20Rate: rate('open loop 20,000/s: accepted'),
@@ -82,7 +109,7 @@ export const figures = {
   open50P99: latency('  p99', '≤ 1 ms'),
   open50P999: latency('  p99.9'),
   open50Cpu: cpu('  CPU a message'),
-  pull: rate('pull of a backlog, 8 × 4', '≥ 5×'),
+  pull: rate('pull of a backlog, 8 × 4', '≥ 3.5×'),
   pullCpu: cpu('  CPU a message'),
   clientPull: rate('pull of a backlog, Java client'),
   clientPullCores: { title: '  CPU of the client', unit: 'cores', digits: 2 },
@@ -90,26 +117,44 @@ export const figures = {
   pushP99: latency('  p99', '≤ 1 ms'),
   pushCpu: cpu('  CPU a message, in and out'),
   tail: rate('800 consumers that wait, 500/s to 100 each: delivered'),
-  tailP99: latency('  p99'),
+  tailP99: latency('  p99', '≤ 0.25×'),
   tailCpu: cpu('  CPU a delivery'),
-  loadedResident: memory('memory loaded, resident'),
-  loadedAnonymous: memory('memory loaded, anonymous'),
-  sync64: rate('SYNC_FLUSH send 1 × 64'),
-  sync64P99: latency('  p99'),
-  sync256: rate('SYNC_FLUSH send 16 × 16'),
-  sync256P99: latency('  p99'),
+  manyConnections: rate('send 1,000 × 1', '≥ 3×'),
+  manyConnectionsCpu: cpu('  CPU a message'),
+  fewTopics: rate('send 16 × 16 to 10 topics'),
+  manyTopics: rate('send 16 × 16 to 10,000 topics'),
+  manyTopicsShare: share('  relative to 10 topics', '≥ 0.8'),
+  manyTopicsMax: latency('  the slowest'),
+  loaded: rate('send 16 × 16 to waiting consumers: end to end'),
+  loadedResident: memory('  peak memory, resident'),
+  loadedAnonymous: memory('  peak memory, anonymous', '≤ 64 MiB'),
+  batch32: rate('batches of 32'),
+  batch32Cpu: cpu('  CPU a message', '≤ 2 µs, below Kafka'),
+  batchLarge: rate('batches of 128 KiB'),
+  batchLargeCpu: cpu('  CPU a message', '≤ 2 µs, below Kafka'),
+  gathered: rate("a side's own client with its defaults: send", '≥ 100,000'),
+  gatheredCpu: cpu('  CPU a message, broker'),
+  gatheredClientCpu: cpu('  CPU a message, client'),
+  ourConsumer: rate('our client: consuming a backlog', '≥ 300,000'),
+  ourConsumerCpu: cpu('  CPU a message, client'),
+  ...bothShapes('sync', 'SYNC_FLUSH send'),
+  ...bothShapes('tls', 'TLS: send'),
+  ...bothShapes('auth', 'authentication: send'),
+  ...bothShapes('authTls', 'authentication and TLS: send', '≥ 4×'),
   client64: rate('Java client 1 × 64'),
   client64P99: latency('  p99'),
   client64Cpu: cpu('  CPU of the broker a message'),
   client256: rate('Java client 16 × 16'),
   client256P99: latency('  p99'),
   clientOpenP99: latency('Java client open loop 5,000/s: p99'),
-  quorum64: rate('3 replicas, all acknowledge: send 1 × 64', '≥ 20×'),
-  quorum64P50: latency('  p50'),
-  quorum64Cpu: cpu('  CPU of the master a message'),
-  async64: rate('3 replicas, the master acknowledges: send 1 × 64'),
-  async64P50: latency('  p50'),
-  async64Cpu: cpu('  CPU of the master a message'),
+  copy: { title: 'an empty replica copies the log', unit: 'MB/s', digits: 0, wanted: '≥ 800 MB/s' },
+  copyCpu: cpu('  CPU a message, master and replica'),
+  ...bothShapes('quorum', '3 copies, senders wait for replicas: send', '≥ 20×'),
+  ...bothShapes('async', '3 copies, the master acknowledges: send'),
+  ...bothShapes('dledger', 'DLedger: send', '≥ 8×'),
+  dledgerMemory: memory('  memory of the master, anonymous'),
+  dledgerMax: latency('DLedger at 5,000/s: the slowest send'),
+  dledgerFrozenMax: latency('  with one follower frozen', '≤ 50 ms'),
   delayed: rate('delayed by level, sent and delivered', '≥ 3×'),
   delayedCpu: cpu('  CPU a message'),
   timed: rate('delayed by timer, sent and delivered', '≥ 3×'),

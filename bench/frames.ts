@@ -8,6 +8,7 @@ const VERSION = 479;
 const ONEWAY = 2;
 
 export const BENCH_TOPIC = 'BenchTopic';
+export const BENCH_GROUP = 'bench';
 export const BENCH_QUEUES = 8;
 /** The name of one of many topics; the generator writes other numbers in its place. */
 export const manyTopic = (number: number): string => `Topic${String(number).padStart(5, '0')}`;
@@ -20,9 +21,9 @@ export interface User {
   readonly password: string;
 }
 
-/** The users of a closed broker: one that may do everything, and one with a rule for the topic. */
+/** The users of a closed broker: one that may do everything, and one with rules for the load. */
 export const ADMIN: User = { username: 'admin', password: 'admin-password' };
-export const PRODUCER: User = { username: 'producer', password: 'producer-password' };
+export const APPLICATION: User = { username: 'application', password: 'application-password' };
 
 export const LONG_DELAY_MS = 35_000;
 
@@ -45,7 +46,10 @@ const SAME_KEY = '7F0000010BD418B4AAC2128F3C5A0000';
 export const eachKey = (run: number): string =>
   `7F0000010BD418B4${String(run).padStart(5, '0')}K${'0'.repeat(10)}`;
 
-/** SEND_MESSAGE_V2 with the properties of a typical message: keys, unique key and tag. */
+/**
+ * SEND_MESSAGE_V2 with the properties of a typical message: keys, unique key and tag. With `batch`,
+ * SEND_BATCH_MESSAGE with so many of these messages.
+ */
 export function sendFrame(
   header: Header,
   bodyBytes: number,
@@ -54,6 +58,7 @@ export function sendFrame(
     kind = 'plain' as Kind,
     uniqueKey = SAME_KEY,
     user = undefined as User | undefined,
+    batch = undefined as number | undefined,
   } = {},
 ): Buffer {
   const { properties, sysFlag } = kinds[kind];
@@ -66,15 +71,35 @@ export function sendFrame(
     f: sysFlag,
     g: '1700000000000',
     h: '0',
-    i: `KEYS\u0001order-20250919-000123\u0002UNIQ_KEY\u0001${uniqueKey}\u0002WAIT\u0001true\u0002TAGS\u0001TagA\u0002${properties}`,
+    i: batch === undefined ? `${propertiesOf(uniqueKey)}${properties}` : 'WAIT\u0001true\u0002',
     j: '0',
     k: 'false',
-    m: 'false',
+    m: String(batch !== undefined),
     n: 'broker-a',
   };
-  const body = Buffer.alloc(bodyBytes, 'a');
+  const one = Buffer.alloc(bodyBytes, 'a');
+  const body = batch === undefined ? one : batchOf(one, batch);
+  const code = batch === undefined ? 310 : 320;
   const sent = user === undefined ? fields : signedFields(user, fields, body);
-  return header === 'json' ? jsonFrame(310, sent, body) : binaryFrame(310, sent, body);
+  return header === 'json' ? jsonFrame(code, sent, body) : binaryFrame(code, sent, body);
+}
+
+const propertiesOf = (uniqueKey: string): string =>
+  `KEYS\u0001order-20250919-000123\u0002UNIQ_KEY\u0001${uniqueKey}\u0002WAIT\u0001true\u0002TAGS\u0001TagA\u0002`;
+
+/** Each message: its size, three numbers that stay 0, and body and properties with their lengths. */
+function batchOf(body: Buffer, count: number): Buffer {
+  const messages = Array.from({ length: count }, (_, index) => {
+    const properties = propertiesOf(`${SAME_KEY.slice(0, -4)}${String(index).padStart(4, '0')}`);
+    const message = Buffer.alloc(22 + body.length + properties.length);
+    message.writeInt32BE(message.length, 0);
+    message.writeInt32BE(body.length, 16);
+    body.copy(message, 20);
+    message.writeInt16BE(properties.length, 20 + body.length);
+    message.write(properties, 22 + body.length);
+    return message;
+  });
+  return Buffer.concat(messages);
 }
 
 /** The fields with the signature of `user`, sorted by their keys. */
@@ -106,13 +131,18 @@ const EXPRESSION = "TAGS = 'TagA' AND KEYS IS NOT NULL";
 
 /**
  * PULL_MESSAGE from an offset that the generator sets. With `waits`, it waits for messages; with
- * `filters`, the broker filters them by their properties.
+ * `filters`, the broker filters them by their properties; with `commits`, it also commits an offset.
  */
-export function pullFrame({ waits = false, filters = false } = {}): Buffer {
+export function pullFrame({
+  waits = false,
+  filters = false,
+  commits = false,
+  user = undefined as User | undefined,
+} = {}): Buffer {
   const fields = {
     bname: 'broker-a',
-    commitOffset: '0',
-    consumerGroup: 'bench',
+    commitOffset: '000000000000',
+    consumerGroup: BENCH_GROUP,
     expressionType: filters ? 'SQL92' : 'TAG',
     maxMsgNums: String(PULL_MESSAGES),
     queueId: '0',
@@ -120,10 +150,10 @@ export function pullFrame({ waits = false, filters = false } = {}): Buffer {
     subVersion: '1700000000000',
     subscription: filters ? EXPRESSION : '*',
     suspendTimeoutMillis: '15000',
-    sysFlag: waits ? '6' : '4',
+    sysFlag: String(4 + (waits ? 2 : 0) + (commits ? 1 : 0)),
     topic: BENCH_TOPIC,
   };
-  return jsonFrame(11, fields, Buffer.alloc(0));
+  return jsonFrame(11, user === undefined ? fields : signedFields(user, fields), Buffer.alloc(0));
 }
 
 type Fields = Readonly<Record<string, string>>;

@@ -26,9 +26,7 @@ export interface Load {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly p999Ms: number;
-  readonly p9999Ms: number;
   readonly maxMs: number;
-  readonly brokerCores: number;
   readonly brokerCpuUs: number;
   /** 0 without a proxy. */
   readonly proxyCpuUs: number;
@@ -42,6 +40,11 @@ export interface Load {
 export interface Target {
   readonly address: string;
   readonly pid: number;
+  /** Servers whose CPU time counts too. */
+  readonly otherPids?: readonly number[];
+  /** Signs every request. Like `hasTls`, it needs the headers of OpenSSL. */
+  readonly user?: User | undefined;
+  readonly hasTls?: boolean;
 }
 
 export interface Shape {
@@ -55,6 +58,10 @@ export interface Shape {
   readonly kind?: Kind;
   /** Sends to this many topics in turn, with the names of `manyTopic`. */
   readonly topics?: number;
+  /** The connections go to these hosts in turn, instead of the host of the target. */
+  readonly hosts?: readonly string[];
+  /** Messages in a request; `default`: as many as the client gathers by itself. */
+  readonly batch?: number | 'default';
   readonly seconds: number;
   readonly warmSeconds: number;
   /** Ends the run earlier, after this many answers. */
@@ -63,7 +70,7 @@ export interface Shape {
 
 const run = promisify(execFile);
 const SOURCES = fileURLToPath(new URL('.', import.meta.url));
-const BUILT = fileURLToPath(new URL('../node_modules/.cache/gantry-bench', import.meta.url));
+const BUILT = fileURLToPath(new URL('./out/programs', import.meta.url));
 /** The programs, and their sources in addition to driver.c. */
 const generators = {
   'remoting-load': { pattern: 'load.c', flags: [] },
@@ -89,8 +96,20 @@ export function buildLoad(names: readonly Generator[] = ['remoting-load', 'grpc-
   }
 }
 
-export function sendLoad(target: Target, shape: Shape, folder: string): Promise<Load> {
-  return generate(target, shape, sendOptions(shape, folder));
+/** All counts, rates and CPU times refer to messages, also if they travel in batches. */
+export async function sendLoad(target: Target, shape: Shape, folder: string): Promise<Load> {
+  const count = typeof shape.batch === 'number' ? shape.batch : 1;
+  const bound = shape.answersMax && { answersMax: Math.ceil(shape.answersMax / count) };
+  const load = await generate(target, { ...shape, ...bound }, sendOptions(target, shape, folder));
+  return {
+    ...load,
+    perSecond: load.perSecond * count,
+    messagesPerSecond: load.perSecond * count,
+    brokerCpuUs: load.brokerCpuUs / count,
+    sent: load.sent * count,
+    answered: load.answered * count,
+    accepted: load.accepted * count,
+  };
 }
 
 /** Like `sendLoad`, to one topic, with another unique key for each message. */
@@ -104,37 +123,16 @@ export function uniqueLoad(
   return generate(target, shape, frameFile(folder, 'send-unique', frame));
 }
 
-/** Like `sendLoad`, signed by `user` or with TLS. It needs the headers of OpenSSL. */
-export function closedLoad(
-  target: Target,
-  {
-    user,
-    hasTls,
-    ...shape
-  }: Shape & { readonly user?: User | undefined; readonly hasTls: boolean },
-  folder: string,
-): Promise<Load> {
-  buildLoad(['closed-load']);
-  const frame = sendFrame('json', shape.bodyBytes ?? 1024, { uniqueKey: eachKey(0), user });
-  const closing = [...(user ? ['-K', user.password] : []), ...(hasTls ? ['-T'] : [])];
-  const options = ['-P', target.pid, '-q', BENCH_QUEUES, ...closing];
-  return runGenerator('closed-load', target.address, shape, [
-    ...options,
-    ...frameFile(folder, 'send-closed', frame),
-  ]);
-}
-
-function sendOptions(shape: Shape, folder: string): string[] {
-  const { header = 'json', bodyBytes = 1024, kind = 'plain', topics } = shape;
-  if (topics === undefined) {
-    const frame = sendFrame(header, bodyBytes, { kind, uniqueKey: eachKey(0) });
-    const send = frameFile(folder, `send-${header}-${kind}`, frame);
-    if (kind !== 'half') return send;
-    const [, commit = ''] = frameFile(folder, 'commit', commitFrame());
-    return [...send, '-x', commit];
-  }
-  const frame = sendFrame(header, bodyBytes, { topic: manyTopic(0), uniqueKey: eachKey(0) });
-  return [...frameFile(folder, 'send-many', frame), '-t', String(topics)];
+function sendOptions({ user }: Target, shape: Shape, folder: string): string[] {
+  const { header = 'json', bodyBytes = 1024, kind = 'plain', topics, batch } = shape;
+  if (batch === 'default') throw new Error('The C load has no default size of a batch');
+  const topic = topics === undefined ? BENCH_TOPIC : manyTopic(0);
+  const frame = sendFrame(header, bodyBytes, { topic, kind, batch, user, uniqueKey: eachKey(0) });
+  const send = frameFile(folder, 'send', frame);
+  if (topics !== undefined) return [...send, '-t', String(topics)];
+  if (kind !== 'half') return send;
+  const [, commit = ''] = frameFile(folder, 'commit', commitFrame());
+  return [...send, '-x', commit];
 }
 
 export interface Consumers {
@@ -146,28 +144,35 @@ export interface Consumers {
    * of the simultaneous sends.
    */
   readonly from: 'newest' | 'oldest';
+  /** Whether each pull also commits the offset of the group, as a push consumer's does. */
+  readonly commits?: boolean;
 }
 
 /** Sends and consumes at once. `messagesPerSecond` and `brokerCpuUs` refer to consumed messages. */
 export function consumeLoad(
   target: Target,
   shape: Shape,
-  { perQueue, from }: Consumers,
+  { perQueue, from, commits = false }: Consumers,
   folder: string,
 ): Promise<Load> {
-  const [, path = ''] = frameFile(folder, 'wait', pullFrame({ waits: true }));
+  const [, path = ''] = frameFile(
+    folder,
+    'wait',
+    pullFrame({ waits: true, commits, user: target.user }),
+  );
   const consumers = ['-e', path, '-g', String(perQueue), ...(from === 'oldest' ? ['-b'] : [])];
+  if (commits) consumers.push('-o');
   const delay = shape.kind === 'late' ? ['-l', String(LONG_DELAY_MS)] : [];
-  return generate(target, shape, [...sendOptions(shape, folder), ...consumers, ...delay]);
+  return generate(target, shape, [...sendOptions(target, shape, folder), ...consumers, ...delay]);
 }
 
-/** Repeatedly pulls the offsets below `end` of every queue, 32 messages per request. */
+/** Repeatedly pulls the offsets from `first` to below `end` of every queue, 32 messages per request. */
 export function pullLoad(
   target: Target,
-  shape: Shape & { end: number; filters?: boolean },
+  shape: Shape & { first: number; end: number; filters?: boolean },
   folder: string,
 ): Promise<Load> {
-  const offsets = ['-k', String(PULL_MESSAGES), '-z', String(shape.end)];
+  const offsets = ['-k', String(PULL_MESSAGES), '-y', String(shape.first), '-z', String(shape.end)];
   return generate(target, shape, [...frameFile(folder, 'pull', pullFrame(shape)), ...offsets]);
 }
 
@@ -178,8 +183,12 @@ function frameFile(folder: string, name: string, frame: Buffer): string[] {
 }
 
 function generate(target: Target, shape: Shape, rest: readonly string[]): Promise<Load> {
-  const broker = ['-P', target.pid, '-q', BENCH_QUEUES];
-  return runGenerator('remoting-load', target.address, shape, [...broker, ...rest]);
+  const { pid, otherPids = [], user, hasTls } = target;
+  const closing = [...(user ? ['-K', user.password] : []), ...(hasTls ? ['-T'] : [])];
+  if (closing.length > 0) buildLoad(['closed-load']);
+  const servers = [pid, ...otherPids].flatMap((one) => ['-P', one]);
+  const options = [...servers, '-q', BENCH_QUEUES, ...closing, ...rest];
+  return runGenerator(closing.length > 0 ? 'closed-load' : 'remoting-load', target, shape, options);
 }
 
 /**
@@ -193,12 +202,12 @@ export function grpcLoad(
 ): Promise<Load> {
   const group = shape.group === undefined ? [] : ['-g', shape.group];
   const options = ['-X', proxy.pid, '-P', broker.pid, '-t', BENCH_TOPIC, ...group];
-  return runGenerator('grpc-load', proxy.address, shape, options);
+  return runGenerator('grpc-load', proxy, shape, options);
 }
 
 async function runGenerator(
   name: Generator,
-  address: string,
+  { address }: Target,
   shape: Shape,
   rest: readonly (string | number)[],
 ): Promise<Load> {
@@ -207,7 +216,8 @@ async function runGenerator(
     shape.ratePerSecond === undefined ? ['-d', shape.depth ?? 1] : ['-r', shape.ratePerSecond];
   const time = ['-c', shape.connections, '-s', shape.seconds, '-W', shape.warmSeconds];
   const bound = shape.answersMax === undefined ? [] : ['-n', shape.answersMax];
-  const options = ['-a', host, '-p', port, ...time, ...pace, ...bound, ...rest].map(String);
+  const to = (shape.hosts ?? [host]).flatMap((one) => ['-a', one]);
+  const options = [...to, '-p', port, ...time, ...pace, ...bound, ...rest].map(String);
   const { stdout } = await run(join(BUILT, name), options);
   return JSON.parse(stdout) as Load;
 }

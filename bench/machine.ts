@@ -48,6 +48,25 @@ export function memoryOf(pid: number): Memory {
   return { residentMiB: mib('VmRSS'), anonymousMiB: mib('RssAnon') };
 }
 
+/** Waits for `work`, and returns with its result the highest sums of memory meanwhile. */
+export async function peakMemoryDuring<T>(
+  pids: readonly number[],
+  work: Promise<T>,
+): Promise<[T, Memory]> {
+  const peak = { residentMiB: 0, anonymousMiB: 0 };
+  const sample = (): void => {
+    const all = pids.map(memoryOf);
+    for (const key of ['residentMiB', 'anonymousMiB'] as const) {
+      const sum = all.reduce((total, memory) => total + memory[key], 0);
+      peak[key] = Math.max(peak[key], sum);
+    }
+  };
+  const timer = setInterval(sample, 100);
+  const result = await work.finally(() => clearInterval(timer));
+  sample();
+  return [result, peak];
+}
+
 /** How many files the process may have open. */
 export function openFilesMax(pid: number): number {
   const limit = /^Max open files\s+(\d+)/m.exec(readOrEmpty(`/proc/${pid}/limits`))?.[1];

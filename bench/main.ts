@@ -1,45 +1,53 @@
 /**
- * Compares Gantry with the Java broker under the same load, in alternating runs, and prints a table
+ * Compares Gantry with other brokers under the same load, in alternating runs, and prints a table
  * of ratios with their spread. `npm run bench -- --help` lists the options.
  */
 import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
-import { Scratch } from '../test/processes/scratch.ts';
-import type { Figures } from './figures.ts';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Saved } from './chart/chart.ts';
 import { buildLoad } from './load.ts';
 import { HELP, type Options, parseOptions } from './options.ts';
-import { type PartName, parts } from './parts.ts';
+import { planSessions } from './plan.ts';
 import { report } from './report.ts';
-import { type Size, sessions } from './run.ts';
-import { runSession } from './session.ts';
-import { onlySends, type SideName } from './sides.ts';
+import { type Outcome, runSession } from './session.ts';
+import { sides } from './sides/sides.ts';
 
-type Session = keyof typeof sessions;
+const INSTALL = fileURLToPath(new URL('./install', import.meta.url));
 
 async function main(): Promise<void> {
   const options = optionsOrExit();
   if (options === 'help') return console.log(HELP);
-  const { size, sides, chosen } = options;
-  const { repeats } = size;
-
+  // Frozen processes do not see the signal. They are killed when this process exits.
+  for (const signal of ['SIGINT', 'SIGHUP']) process.once(signal, () => process.exit(130));
+  const plans = planSessions(options);
+  const families = new Set(plans.flatMap((plan) => plan.sides.map((side) => sides[side].family)));
+  if (plans.some(({ session }) => ['production', 'tls', 'users'].includes(session))) {
+    execFileSync(INSTALL, ['openssl'], { stdio: 'inherit' });
+  }
+  execFileSync(INSTALL, [...families], { stdio: 'inherit' });
   buildLoad();
-  console.log(machine());
-  const results = new Map<SideName, Figures[]>(sides.map((side) => [side, []]));
-  const disagreements: string[] = [];
-  for (let repeat = 1; repeat <= repeats; repeat++) {
-    for (const side of sides) {
-      console.log(`run ${repeat} of ${repeats}: ${side}`);
-      const result = await measure(side, chosen, size);
-      results.get(side)?.push(result.figures);
-      disagreements.push(...result.disagreements);
-    }
+  const machine = describeMachine();
+  console.log(machine);
+
+  const results = new Map(options.sides.map((side) => [side, []]));
+  const outcome: Outcome = { results, problems: [], doubts: [] };
+  for (const plan of plans) {
+    console.log(`session ${plan.session}: ${plan.sides.join(', ')}`);
+    const startedMs = performance.now();
+    await runSession(plan, outcome);
+    console.log(`  ${Math.round((performance.now() - startedMs) / 1000)} s in all`);
+    if (options.savePath !== undefined) save(options.savePath, machine, outcome);
   }
 
   console.log(`\n${report(results)}\n`);
   console.log('median (min–max) of the runs; ratios run by run; nothing is pinned to a core');
-  for (const text of disagreements) console.error(`bench: ${text}`);
-  if (disagreements.length === 0) console.log('totals agree: sent = answered, accepted = stored');
-  process.exitCode = disagreements.length === 0 ? 0 : 1;
+  for (const text of outcome.doubts) console.log(`doubtful: ${text}`);
+  for (const text of outcome.problems) console.error(`bench: ${text}`);
+  if (outcome.problems.length > 0) process.exitCode = 1;
+  else console.log('totals agree: sent = answered, accepted = stored');
 }
 
 function optionsOrExit(): Options | 'help' {
@@ -51,30 +59,13 @@ function optionsOrExit(): Options | 'help' {
   }
 }
 
-/** Makes one run of a side: its sessions one after another. */
-async function measure(side: SideName, chosen: readonly PartName[], size: Size) {
-  using scratch = new Scratch();
-  const figures: Figures = {};
-  const disagreements: string[] = [];
-  for (const session of Object.keys(sessions) as Session[]) {
-    const here = chosen.filter((part) => runsIn(part, session, side));
-    if (here.length === 0) continue;
-    const plan = { session, side, parts: here, size, folder: scratch.path };
-    // If a session fails, the figures measured before are still shown.
-    const result = await runSession(plan).catch((error: unknown) => ({
-      figures: {},
-      disagreements: [`${side}, ${session}: ${String(error)}`],
-    }));
-    Object.assign(figures, result.figures);
-    disagreements.push(...result.disagreements);
-  }
-  return { figures, disagreements };
+function save(path: string, machine: string, { results, problems, doubts }: Outcome): void {
+  const saved: Saved = { machine, problems, doubts, runs: Object.fromEntries(results) };
+  mkdirSync(dirname(path), { recursive: true });
+  writeFileSync(path, `${JSON.stringify(saved, undefined, 2)}\n`);
 }
 
-const runsIn = (part: PartName, session: Session, side: SideName): boolean =>
-  parts[part].session === session && !(onlySends(side) && parts[part].whole);
-
-function machine(): string {
+function describeMachine(): string {
   const [{ model } = { model: 'unknown' }] = cpus();
   const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD']).toString().trim();
   const memoryGiB = Math.round(totalmem() / 2 ** 30);

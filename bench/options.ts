@@ -1,21 +1,26 @@
 /** The command line of the benchmark. */
 import { parseArgs } from 'node:util';
-import { type PartName, partNames, parts } from './parts.ts';
-import { type Part, type Size, sizes } from './run.ts';
-import { type SideName, sideNames } from './sides.ts';
+import { type PartName, partNames, parts } from './parts/parts.ts';
+import { ALL_BROKERS, type Part, ROCKETMQ, type Size, sizes } from './run.ts';
+import { type SideName, sideNames } from './sides/sides.ts';
 
-const longNames = partNames.filter((name) => isLong(parts[name]));
+const namesOf = (tier: Part['tier']): PartName[] =>
+  partNames.filter((name) => parts[name].tier === tier);
 
 export const HELP: string = `usage: npm run bench -- [options]
 
   --size full|smoke    full by default; smoke shows that everything runs and totals agree
-  --only a,b           parts: ${partNames.join(', ')}
-                       those that take minutes run only when they are named: ${longNames.join(', ')}
+  --only a,b           parts; by default: ${namesOf('main').join(', ')}
+  --all                also: ${namesOf('more').join(', ')}
+                       only when they are named: ${namesOf('long').join(', ')}
+  --seconds n          of each load, ${sizes.full.seconds} by default
+  --warm n             ends each warm-up after n seconds, even if the rate is not flat
+  --save path          writes all figures as JSON, from which bench/chart/main.ts draws a chart
   --minutes n          of the long run, ${sizes.full.minutes} by default
   --backlog n          GiB that the part backlog reads from disk, at least ${sizes.smoke.backlogGiB}; ${sizes.full.backlogGiB} by default
   --pause n            seconds before each part, ${sizes.full.pauseSeconds} by default; with 0 free memory is not touched
   --sides a,b          the first is compared with each other: ${sideNames.join(', ')}
-                       gantry,java by default; gantry alone needs no Java
+                       gantry,java,kafka,nats by default; each is installed when it is first needed
   --repeats n          runs of each side, in alternation, ${sizes.full.repeats} by default
 
 The defaults are those of the full size.
@@ -30,6 +35,9 @@ export interface Options {
   readonly size: Size;
   readonly sides: readonly SideName[];
   readonly chosen: readonly PartName[];
+  /** A smoke run without named parts. */
+  readonly isQuick: boolean;
+  readonly savePath: string | undefined;
 }
 
 /** Throws an error that says which option is wrong. */
@@ -45,22 +53,37 @@ export function parseOptions(args: readonly string[]): Options | 'help' {
       minutes: text,
       backlog: text,
       pause: text,
+      seconds: text,
+      warm: text,
+      save: text,
+      all: { type: 'boolean' },
       help: { type: 'boolean' },
     },
   });
   if (values.help === true) return 'help';
   const [name = 'full'] = listOf(values.size, ['full', 'smoke'] as const) ?? [];
   const size = sizes[name];
+  const unnamed = [...namesOf('main'), ...(values.all || size.brief ? namesOf('more') : [])];
   return {
-    size: {
-      ...size,
-      repeats: countOf('repeats', values.repeats, 1) ?? size.repeats,
-      minutes: countOf('minutes', values.minutes, 0) ?? size.minutes,
-      pauseSeconds: secondsOf(values.pause) ?? size.pauseSeconds,
-      backlogGiB: countOf('backlog', values.backlog, sizes.smoke.backlogGiB) ?? size.backlogGiB,
-    },
-    sides: listOf(values.sides, sideNames) ?? ['gantry', 'java'],
-    chosen: listOf(values.only, partNames) ?? partNames.filter((part) => !longNames.includes(part)),
+    size: sizeOf(size, values),
+    sides: listOf(values.sides, sideNames) ?? (size.brief ? ROCKETMQ : ALL_BROKERS),
+    chosen: listOf(values.only, partNames) ?? unnamed,
+    isQuick: size.brief && values.only === undefined,
+    savePath: values.save,
+  };
+}
+
+type SizeOption = 'repeats' | 'minutes' | 'backlog' | 'pause' | 'seconds' | 'warm';
+
+function sizeOf(size: Size, values: Partial<Record<SizeOption, string>>): Size {
+  return {
+    ...size,
+    repeats: countOf('repeats', values.repeats, 1) ?? size.repeats,
+    minutes: countOf('minutes', values.minutes, 0) ?? size.minutes,
+    backlogGiB: countOf('backlog', values.backlog, sizes.smoke.backlogGiB) ?? size.backlogGiB,
+    pauseSeconds: secondsOf('pause', values.pause) ?? size.pauseSeconds,
+    seconds: secondsOf('seconds', values.seconds) ?? size.seconds,
+    warmSecondsMax: secondsOf('warm', values.warm) ?? size.warmSecondsMax,
   };
 }
 
@@ -79,12 +102,8 @@ function countOf(option: string, text: string | undefined, least: number): numbe
   throw new Error(`--${option} must be a whole number from ${least} up, not "${text}"`);
 }
 
-function secondsOf(text: string | undefined): number | undefined {
+function secondsOf(option: string, text: string | undefined): number | undefined {
   if (text === undefined) return undefined;
   if (/^\d*\.?\d+$/.test(text)) return Number(text);
-  throw new Error(`--pause must be a number of seconds, not "${text}"`);
-}
-
-function isLong(part: Part): boolean {
-  return part.isLong === true;
+  throw new Error(`--${option} must be a number of seconds, not "${text}"`);
 }

@@ -1,6 +1,6 @@
 /** Prints the final table, which compares the first side with each other one, a row per figure. */
 import { type Figure, type FigureName, type Figures, figures } from './figures.ts';
-import type { SideName } from './sides.ts';
+import type { SideName } from './sides/sides.ts';
 import { ratiosOf, type Spread, spreadOf } from './statistics.ts';
 
 /** The figures of each side's runs, in the order of the runs. */
@@ -26,7 +26,7 @@ function rowOf(
 ): string[] {
   const figure: Figure = figures[name];
   const runs = (side: SideName): number[] =>
-    (results.get(side) ?? []).flatMap((run) => run[name] ?? []);
+    Array.from(results.get(side) ?? [], (run: Figures | undefined) => run?.[name] ?? NaN);
   const measured = (side: SideName): string =>
     show(spreadOf(runs(side)), figure.digits, ` ${figure.unit}`);
   return [

@@ -1,39 +1,61 @@
-/**
- * The code that the parts of the benchmark share: their sizes, and loads whose totals are checked.
- */
-
-import { storedByQueue } from './admin.ts';
+/** What the parts of the benchmark share: sessions, sizes, and loads whose totals are checked. */
 import type { Figures } from './figures.ts';
-import { PULL_MESSAGES } from './frames.ts';
-import { type Load, type Shape, sendLoad } from './load.ts';
-import type { Bench, SideOptions } from './sides.ts';
+import type { Load, Shape } from './load.ts';
+import type { Bench, Family, Setup, System } from './sides/system.ts';
+import type { Totals } from './totals.ts';
+
+export interface Session extends Setup {
+  /**
+   * By default all sides start and warm up once, and take turns.
+   * `apart`: one side after the other, because they cannot be frozen.
+   * `fresh`: each run has new servers, because the part measures a start or changes them for good.
+   */
+  readonly schedule?: 'apart' | 'fresh';
+  /** Loads last this many times as long as usual. */
+  readonly timeFactor?: number;
+}
 
 const EVERY_HOUR = Array.from({ length: 24 }, (_, hour) => hour).join(';');
+const GROWING = { schedule: 'fresh', timeFactor: 2.5 } as const;
+const FILTERING = { options: { enablePropertyFilter: 'true' } };
 
-/** The options of brokers. Parts with the same session share a broker. */
+/** Parts with the same session share the servers. */
 export const sessions = {
-  plain: {},
+  production: { copies: 3, security: 'production' },
+  plain: FILTERING,
+  // Like `plain`. Together they would write too much for one disk.
+  features: FILTERING,
+  // Long enough for a checkpoint of all queues.
+  'many-topics': { timeFactor: 2 },
+  copy: { hasController: true },
+  start: { schedule: 'fresh' },
   sync: { options: { flushDiskType: 'SYNC_FLUSH' } },
-  quorum: { replicas: 3, options: { allAckInSyncStateSet: 'true' } },
-  async: { replicas: 3, options: { allAckInSyncStateSet: 'false' } },
-  features: { options: { enablePropertyFilter: 'true' } },
-  proxy: { hasProxy: true },
-  pending: {},
-  topics: {},
-  create: {},
-  connections: {},
-  stored: {},
-  huge: {},
+  tls: { security: 'tls' },
+  users: { security: 'users' },
+  quorum: { copies: 3, options: { allAckInSyncStateSet: 'true' } },
+  async: { copies: 3, options: { allAckInSyncStateSet: 'false' } },
+  dledger: { copies: 3, isDledger: true, schedule: 'apart' },
+  pending: GROWING,
+  topics: GROWING,
+  create: GROWING,
+  connections: GROWING,
+  stored: GROWING,
+  huge: GROWING,
   // Messages count as on disk if more than a twentieth of memory follows them, for both brokers.
-  backlog: { options: { accessMessageInMemoryMaxRatio: 5 } },
+  backlog: { ...GROWING, options: { accessMessageInMemoryMaxRatio: 5 } },
   // An hour writes 90 GB, so full files are removed at once.
-  long: { options: { fileReservedTime: 0, deleteWhen: EVERY_HOUR } },
-} as const satisfies Readonly<Record<string, SideOptions>>;
+  long: { ...GROWING, options: { fileReservedTime: 0, deleteWhen: EVERY_HOUR } },
+} as const satisfies Readonly<Record<string, Session>>;
+
+export type SessionName = keyof typeof sessions;
 
 export interface Size {
-  /** Duration of each measured run. */
+  /** Duration of each measured load. */
   readonly seconds: number;
-  readonly warmSeconds: number;
+  /** Each load runs this long before it is measured. */
+  readonly leadSeconds: number;
+  /** No warm-up takes longer, whether the rate is flat or not. */
+  readonly warmSecondsMax: number;
   /** Time between a start and the measurement of idle memory. */
   readonly idleSeconds: number;
   readonly repeats: number;
@@ -49,8 +71,9 @@ export interface Size {
 
 export const sizes = {
   smoke: {
-    seconds: 0.5,
-    warmSeconds: 0.5,
+    seconds: 0.25,
+    leadSeconds: 0,
+    warmSecondsMax: 0,
     idleSeconds: 0,
     repeats: 1,
     brief: true,
@@ -59,81 +82,100 @@ export const sizes = {
     pauseSeconds: 0,
   },
   full: {
-    seconds: 5,
-    warmSeconds: 10,
+    seconds: 2,
+    leadSeconds: 0.3,
+    warmSecondsMax: 240,
     idleSeconds: 5,
     repeats: 5,
     brief: false,
     minutes: 5,
     backlogGiB: 8,
-    pauseSeconds: 10,
+    pauseSeconds: 1,
   },
 } as const satisfies Readonly<Record<string, Size>>;
 
 export interface Run {
+  readonly family: Family;
+  readonly system: System;
+  /** The same, with what only RocketMQ's protocol offers. Throws for other sides. */
   readonly bench: Bench;
   readonly size: Size;
   readonly folder: string;
+  /** What earlier parts have measured in the run with the same number. */
+  readonly earlier: Figures;
   /** Called after every load, so that its totals are checked. */
   ran(load: Totals): void;
 }
 
-/** Totals of one load: requests sent, answers received, messages that the broker accepted. */
-export interface Totals {
-  readonly sent: number;
-  readonly answered: number;
-  readonly accepted: number;
-  /** Number of refusals by response code. */
-  readonly refused?: Readonly<Record<string, number>>;
-  /** Number of refused messages that may be stored nevertheless. */
-  readonly uncertain?: number;
+/** Something that a side does once in a session, before the first part that needs it. */
+export interface Preparation {
+  readonly title: string;
+  before?(run: Run): Promise<void>;
+  /** One window of a warm-up. It returns the rate that must become flat. */
+  window?(run: Run): Promise<number>;
+  /** Whether this is the first load of a process. A JVM then needs a minute or more. */
+  readonly isFirstLoad?: true;
 }
 
 export interface Part {
-  readonly session: keyof typeof sessions;
-  /** Needs more of a broker than the send path, so prototypes skip this part. */
-  readonly whole: boolean;
-  /** Takes minutes, so it runs only if it is named. */
-  readonly isLong?: true;
-  /** Runs before the warm-up. */
-  readonly isCold?: true;
+  readonly session: SessionName;
+  readonly families: readonly Family[];
+  /** `main` runs by default, `more` also with `--all` and in the smoke run, `long` only by name. */
+  readonly tier: 'main' | 'more' | 'long';
+  readonly needs: readonly Preparation[];
+  /** A second run would not measure the same. */
+  readonly runsOnce?: true;
   run(run: Run): Promise<Figures>;
 }
+
+export const ROCKETMQ = ['gantry', 'java'] as const;
+export const ALL_BROKERS = [...ROCKETMQ, 'kafka', 'nats'] as const;
 
 export const closed = ({ size }: Run, connections: number, depth: number): Shape => ({
   connections,
   depth,
   seconds: size.seconds,
-  warmSeconds: Math.min(1, size.warmSeconds),
+  warmSeconds: size.leadSeconds,
 });
 export const open = ({ size }: Run, connections: number, ratePerSecond: number): Shape => ({
   connections,
   ratePerSecond,
-  seconds: size.seconds * 2,
-  warmSeconds: Math.min(2, size.warmSeconds),
+  seconds: size.seconds * 1.5,
+  warmSeconds: size.leadSeconds,
 });
 
 export async function send(run: Run, shape: Shape): Promise<Load> {
-  const load = await sendLoad(run.bench, shape, run.folder);
+  const load = await run.system.send(shape);
   run.ran(load);
   return load;
 }
 
-/** The offset up to which loads pull each queue. */
-export async function backlogEnd({ bench }: Run): Promise<number> {
-  const stored = Math.min(...(await storedByQueue(bench.address)));
-  return Math.min(40_000, stored - (stored % PULL_MESSAGES));
+export async function deliver(run: Run, shape: Shape): Promise<Load> {
+  const load = await run.system.deliver(shape);
+  run.ran(load);
+  return load;
 }
 
-/** Limit of the warm-up run. More would only fill memory that a virtual machine gets on demand. */
-const WARM_ANSWERS_MAX = 1_000_000;
+/** Refusals are answers too, but do not count. */
+export const acceptedPerSecond = ({ accepted, answered, perSecond }: Load): number =>
+  answered > 0 ? (perSecond * accepted) / answered : 0;
 
-/** A run before the measured ones, the same for every side: a JVM compiles, a page cache fills. */
-export async function warmUp(run: Run): Promise<void> {
-  await send(run, {
-    ...closed(run, 16, 16),
-    seconds: run.size.warmSeconds,
-    warmSeconds: 0,
-    answersMax: WARM_ANSWERS_MAX,
-  });
-}
+/** For a load at a fixed rate, where only the CPU time shows whether a side is warm. */
+export const perCpuSecond = ({ brokerCpuUs }: Load): number =>
+  brokerCpuUs > 0 ? 1e6 / brokerCpuUs : 0;
+
+export const SENDS: Preparation = {
+  title: 'sends',
+  isFirstLoad: true,
+  window: async (run) => acceptedPerSecond(await send(run, closed(run, 16, 16))),
+};
+
+/** Sends until there are so many messages to read. */
+export const backlogOf = (full: number, brief: number): Preparation => ({
+  title: 'a backlog',
+  async before(run) {
+    const missing = (run.size.brief ? brief : full) - (await run.system.storedCount());
+    if (missing <= 0) return;
+    await send(run, { ...closed(run, 16, 16), seconds: 600, answersMax: missing });
+  },
+});

@@ -1,137 +1,121 @@
 /**
- * Runs the chosen parts against one broker process from start to stop. The totals of every load are
- * checked: every sent request was answered, and every accepted message is in the store.
+ * Runs the parts of one session. Each side starts once. For each part all sides warm up, and then
+ * take turns, so that a change in the speed of the machine hits them alike. A side that fails
+ * leaves the session; what was measured until then is still shown.
  */
-import { rmSync } from 'node:fs';
-import { join } from 'node:path';
-import { storedCount } from './admin.ts';
+import { Scratch } from '../test/processes/scratch.ts';
+import { Contestant } from './contestant.ts';
 import type { Figures } from './figures.ts';
-import { othersCpuSeconds, settleDisk, settleMemory } from './machine.ts';
-import { type PartName, parts } from './parts.ts';
-import { warmUpProxy } from './proxy.ts';
-import { type Run, type Size, sessions, type Totals, warmUp } from './run.ts';
-import { type Bench, onlySends, type SideName, startSide } from './sides.ts';
-
-/** The message is stored, but the disk did not confirm it in time. */
-const FLUSH_DISK_TIMEOUT = '10';
+import { settleMemory } from './machine.ts';
+import { type PartName, parts } from './parts/parts.ts';
+import { type Part, type Session, type SessionName, type Size, sessions } from './run.ts';
+import { type SideName, sides } from './sides/sides.ts';
 
 export interface SessionPlan {
-  readonly session: keyof typeof sessions;
-  readonly side: SideName;
+  readonly session: SessionName;
+  readonly sides: readonly SideName[];
   readonly parts: readonly PartName[];
   readonly size: Size;
-  readonly folder: string;
 }
 
-export interface SessionResult {
-  readonly figures: Figures;
-  /** One sentence for each mismatch of totals; empty if there is none. */
-  readonly disagreements: readonly string[];
+/** What all sessions add to. */
+export interface Outcome {
+  /** The figures of each side, by the number of the run. */
+  readonly results: ReadonlyMap<SideName, Figures[]>;
+  /** Failures and mismatches of totals. */
+  readonly problems: string[];
+  /** Warm-ups that never became flat, and disturbed runs. */
+  readonly doubts: string[];
 }
 
-export async function runSession(plan: SessionPlan): Promise<SessionResult> {
-  const folder = join(plan.folder, 'run');
-  const disagreements: string[] = [];
-  const figures: Figures = {};
-  try {
-    await using bench = await startSide(plan.side, sessions[plan.session], folder);
-    const loads: Totals[] = [];
-    const run: Run = {
-      bench,
-      size: plan.size,
-      folder: plan.folder,
-      ran: (load) => loads.push(load),
-    };
-    const stored = async (): Promise<number> =>
-      onlySends(plan.side) ? NaN : await storedCount(bench.address);
-    let isWarm = false;
-    for (const part of plan.parts) {
-      const warmsUp = !isWarm && !('isCold' in parts[part]);
-      if (warmsUp) isWarm = true;
-      await (bench.proxy ? prepareProxy : prepareBroker)(run, warmsUp);
-      loads.length = 0;
-      const before = await settled(stored);
-      const others = await otherCoresDuring(bench, async () => {
-        const measured = await parts[part].run(run).catch((error: unknown) => {
-          throw new Error(`${String(error)}\n${bench.stateAndOutput}`, { cause: error });
-        });
-        Object.assign(figures, measured);
-      });
-      const accepted = loads.reduce((sum, load) => sum + load.accepted, 0);
-      const late = loads.reduce(
-        (sum, { refused, uncertain = 0 }) => sum + uncertain + (refused?.[FLUSH_DISK_TIMEOUT] ?? 0),
-        0,
-      );
-      disagreements.push(
-        ...loads
-          .filter((load) => load.sent !== load.answered)
-          .map((load) => `${label(plan, part)}: sent ${load.sent}, answered ${load.answered}`),
-        ...(await findMissingMessages(stored, before + accepted, late)).map(
-          (text) => `${label(plan, part)}: ${text}`,
-        ),
-      );
-      console.log(
-        `  ${label(plan, part)}: ${accepted} sends accepted; other processes used ${Math.round(others * 100)} % of a core`,
-      );
+/** With more, the figures of a part are doubtful. */
+const OTHER_CORES_MAX = 0.2;
+
+export async function runSession(plan: SessionPlan, outcome: Outcome): Promise<void> {
+  const { schedule }: Session = sessions[plan.session];
+  const runs = Array.from({ length: plan.size.repeats }, (_, index) => index);
+  if (schedule === undefined) return new Contest(plan, outcome).run(runs);
+  for (const some of schedule === 'fresh' ? runs.map((run) => [run]) : [runs]) {
+    for (const side of plan.sides) await new Contest({ ...plan, sides: [side] }, outcome).run(some);
+  }
+}
+
+export const takesPart = (side: SideName, part: Part): boolean =>
+  part.families.includes(sides[side].family);
+
+/** Sides that are up at the same time. */
+class Contest {
+  readonly #plan: SessionPlan;
+  readonly #outcome: Outcome;
+  readonly #running = new Set<Contestant>();
+
+  constructor(plan: SessionPlan, outcome: Outcome) {
+    this.#plan = plan;
+    this.#outcome = outcome;
+  }
+
+  async run(runs: readonly number[]): Promise<void> {
+    const { session, size } = this.#plan;
+    using scratch = new Scratch();
+    await using stack = new AsyncDisposableStack();
+    for (const side of this.#plan.sides) {
+      this.#running.add(stack.use(new Contestant(side, sessions[session], size, scratch.path)));
     }
-  } finally {
-    rmSync(folder, { recursive: true, force: true });
+    const start = (one: Contestant) => this.#attempt(one, session, () => one.start());
+    await Promise.all([...this.#running].map(start));
+    for (const name of this.#plan.parts) {
+      const part: Part = parts[name];
+      await this.#runPart(name, part, part.runsOnce ? runs.slice(0, 1) : runs);
+    }
   }
-  return { figures, disagreements };
-}
 
-async function prepareBroker(run: Run, warmsUp: boolean): Promise<void> {
-  if (warmsUp) await warmUp(run);
-  settleDisk();
-  if (run.size.pauseSeconds > 0) await settleMemory(run.size.pauseSeconds);
-}
-
-/** These parts write little, so memory is touched once and the long warm-up serves as the pause. */
-async function prepareProxy(run: Run, warmsUp: boolean): Promise<void> {
-  if (warmsUp && run.size.pauseSeconds > 0) await settleMemory(0);
-  if (warmsUp) await warmUpProxy(run);
-  settleDisk();
-}
-
-const label = (plan: SessionPlan, part: PartName): string => `${plan.side} ${part}`;
-
-/** Number of cores that other processes used while `body` ran, to recognize disturbed runs. */
-async function otherCoresDuring({ pid, proxy }: Bench, body: () => Promise<void>): Promise<number> {
-  // Loads are children of this process, and their CPU time counts as its own once they have ended.
-  const ours = new Set([pid, proxy?.pid ?? pid, process.pid]);
-  const startedMs = performance.now();
-  const before = othersCpuSeconds(ours);
-  await body();
-  const seconds = (performance.now() - startedMs) / 1000;
-  return Math.max(0, othersCpuSeconds(ours) - before) / seconds;
-}
-
-/** The count once it no longer grows: what the warm-up sent may still be on its way to the queues. */
-async function settled(stored: () => Promise<number>): Promise<number> {
-  for (let last = await stored(); ; ) {
-    await new Promise((resolve) => setTimeout(resolve, 250));
-    const count = await stored();
-    if (Object.is(count, last)) return count;
-    last = count;
+  async #runPart(name: PartName, part: Part, runs: readonly number[]): Promise<void> {
+    const { results, problems, doubts } = this.#outcome;
+    const { brief, pauseSeconds } = this.#plan.size;
+    const startedMs = performance.now();
+    await this.#inTurn(name, async (one) => {
+      for (const preparation of part.needs) {
+        const warmUp = await one.prepare(preparation);
+        if (warmUp?.isFlat !== false) continue;
+        doubts.push(`${one.side}, ${name}: the rate of ${preparation.title} never became flat`);
+      }
+    });
+    if (pauseSeconds > 0) await settleMemory(pauseSeconds);
+    let others = 0;
+    for (const run of runs) {
+      await this.#inTurn(name, async (one) => {
+        const ofSide = results.get(one.side) ?? [];
+        const { figures, otherCores } = await one.measure(part, ofSide[run] ?? {});
+        ofSide[run] = { ...ofSide[run], ...figures };
+        others = Math.max(others, otherCores);
+      });
+    }
+    await this.#inTurn(name, async (one) => {
+      problems.push(...(await one.checkTotals()).map((text) => `${one.side}, ${name}: ${text}`));
+    });
+    const disturbance = `other processes used up to ${Math.round(others * 100)} % of a core`;
+    if (others > OTHER_CORES_MAX && !brief) doubts.push(`${name}: ${disturbance}`);
+    const seconds = Math.round((performance.now() - startedMs) / 1000);
+    console.log(`  ${name}: ${seconds} s; ${disturbance}`);
   }
-}
 
-/**
- * Consume queues are written a moment after the log. Waits for them, then reports missing messages.
- * There may be up to `late` messages more than expected.
- */
-async function findMissingMessages(
-  stored: () => Promise<number>,
-  expected: number,
-  late: number,
-): Promise<string[]> {
-  if (Number.isNaN(expected)) return [];
-  const deadline = performance.now() + 20_000;
-  for (;;) {
-    const count = await stored();
-    if (count >= expected && count <= expected + late) return [];
-    const isFinal = count > expected || performance.now() > deadline;
-    if (isFinal) return [`accepted ${expected} in all, stored ${count}`];
-    await new Promise((resolve) => setTimeout(resolve, 50));
+  /** The smoke run measures nothing, so its sides need not wait for each other. */
+  async #inTurn(name: PartName, body: (one: Contestant) => Promise<void>): Promise<void> {
+    const here = [...this.#running].filter(({ side }) => takesPart(side, parts[name]));
+    const turn = (one: Contestant) => this.#attempt(one, name, () => body(one));
+    if (this.#plan.size.brief) await Promise.all(here.map(turn));
+    else for (const one of here) await turn(one);
+  }
+
+  async #attempt(one: Contestant, what: string, body: () => Promise<void>): Promise<void> {
+    try {
+      await body();
+    } catch (error) {
+      const problem = `${one.side}, ${what}: ${String(error)}`;
+      console.error(`  ${problem}\n${one.stateAndOutput}`);
+      this.#outcome.problems.push(problem);
+      this.#running.delete(one);
+      await one[Symbol.asyncDispose]();
+    }
   }
 }

@@ -6,8 +6,9 @@ export interface Spread {
   readonly max: number;
 }
 
+/** A run without a figure is NaN, and is left out. */
 export function spreadOf(values: readonly number[]): Spread | undefined {
-  const sorted = values.toSorted((a, b) => a - b);
+  const sorted = values.filter(Number.isFinite).toSorted((a, b) => a - b);
   const min = sorted[0];
   const max = sorted.at(-1);
   if (min === undefined || max === undefined) return undefined;

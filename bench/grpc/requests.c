@@ -51,7 +51,7 @@ static const struct metadata {
 struct metadata *new_metadata(int client) {
   struct metadata *m = malloc(sizeof *m);
   *m = initial;
-  sprintf(m->authority.value, "%s:%d", plan.address, plan.port);
+  sprintf(m->authority.value, "%s:%d", plan.addresses[0], plan.port);
   sprintf(m->headers[CLIENT_ID].value, HOST "@%d@%d@%lx", getpid(), client, now());
   return m;
 }
@@ -118,7 +118,7 @@ static void put_endpoints(int field) {
   int endpoints = begin_nested(&out, field);
   put_number(&out, 1, IPV4);
   int address = begin_nested(&out, 2);
-  put_text(&out, 1, plan.address);
+  put_text(&out, 1, plan.addresses[0]);
   put_number(&out, 2, plan.port);
   end_nested(&out, address);
   end_nested(&out, endpoints);

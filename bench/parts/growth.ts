@@ -1,17 +1,27 @@
 /**
  * Parts that show how the broker behaves as topics, connections, stored messages or running time
- * grow: the same load is repeated with more and more of them. Each part has its own broker.
+ * grow: the same load is repeated with more and more of them. Most runs have their own broker.
  */
 import { execFileSync } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { makeTopics, storedCount } from './admin.ts';
-import type { Figures } from './figures.ts';
-import { BENCH_QUEUES, manyTopic } from './frames.ts';
-import { consumeLoad, type Load, type Shape, sendLoad } from './load.ts';
-import { memoryOf, settleDisk } from './machine.ts';
-import { closed, open, type Part, type Run, send } from './run.ts';
+import { makeTopics, storedCount } from '../admin.ts';
+import type { Figures } from '../figures.ts';
+import { BENCH_QUEUES, manyTopic } from '../frames.ts';
+import { consumeLoad, type Load, type Shape, sendLoad } from '../load.ts';
+import { memoryOf, settleDisk } from '../machine.ts';
+import {
+  acceptedPerSecond,
+  closed,
+  open,
+  type Part,
+  type Preparation,
+  ROCKETMQ,
+  type Run,
+  SENDS,
+  send,
+} from '../run.ts';
 
 const GROWN_TO = [10, 1000, 10_000] as const;
 const RATE = 20_000;
@@ -26,6 +36,8 @@ const TOPICS_BESIDE = 60_000;
 const SAVED_MS = 3000;
 /** The size of a message with a body of 1 KiB in the log, roughly. */
 const RECORD_BYTES = 1270;
+
+const LONG = { tier: 'long', families: ROCKETMQ, needs: [SENDS] } as const;
 
 /** The figures of every part in this file. */
 function grown<N extends string>(name: N, load: Load, run: Run) {
@@ -42,11 +54,11 @@ async function fill(run: Run, messages: number, bodyBytes = 1024): Promise<void>
   await send(run, { ...FILLING, bodyBytes, answersMax: messages });
 }
 
-/** Sends at the fixed rate, then at full speed. Loads to many topics are not in the checked totals. */
+/** Sends at the fixed rate, then at full speed. */
 async function measure(run: Run, name: string, shape: Partial<Shape> = {}): Promise<Figures> {
   const { connections = 16, topics } = shape;
   const load = (pace: Shape): Promise<Load> =>
-    topics === undefined ? send(run, pace) : sendLoad(run.bench, { ...pace, topics }, run.folder);
+    topics === undefined ? send(run, pace) : sendToTopics(run, topics, pace);
   const figures = grown(name, await load(open(run, connections, RATE)), run);
   const full = await load(closed(run, connections, shape.depth ?? 16));
   return { ...figures, [`${name}Rate`]: full.perSecond };
@@ -62,8 +74,7 @@ async function restart(run: Run, name: string): Promise<Figures> {
 function storedPart(session: 'stored' | 'huge', steps: readonly number[], bodyBytes: number): Part {
   return {
     session,
-    whole: true,
-    isLong: true,
+    ...LONG,
     async run(run) {
       const figures: Figures = {};
       for (const millions of steps) {
@@ -77,11 +88,55 @@ function storedPart(session: 'stored' | 'huge', steps: readonly number[], bodyBy
   };
 }
 
+/** Sends to `topics` topics in turn. Such messages are not among those that a side counts. */
+async function sendToTopics(run: Run, topics: number, shape: Shape): Promise<Load> {
+  const load = await sendLoad(run.bench, { ...shape, topics }, run.folder);
+  run.ran({ sent: load.sent, answered: load.answered, accepted: 0 });
+  return load;
+}
+
+/** The first messages of each queue create its files, which is not measured. */
+async function makeUsedTopics(run: Run, from: number, topics: number): Promise<void> {
+  const names = Array.from({ length: topics - from }, (_, index) => manyTopic(from + index));
+  await makeTopics(run.bench.address, names);
+  const answersMax = topics * BENCH_QUEUES * FIRST_MESSAGES;
+  await sendToTopics(run, topics, { ...FILLING, answersMax });
+}
+
+const manyOf = ({ size }: Run): number => (size.brief ? 20 : 10_000);
+
+const usedTopics = (title: string, countOf: (run: Run) => number): Preparation => ({
+  title,
+  before: (run) => makeUsedTopics(run, 0, countOf(run)),
+  window: async (run) => (await sendToTopics(run, countOf(run), closed(run, 16, 16))).perSecond,
+});
+
 export const growthParts = {
+  // A broker is busy with many queues long after their load, so these two parts do not alternate.
+  'few-topics': {
+    session: 'many-topics',
+    tier: 'main',
+    families: ['gantry'],
+    needs: [usedTopics('few topics', () => 10)],
+    run: async (run) => ({
+      fewTopics: acceptedPerSecond(await sendToTopics(run, 10, closed(run, 16, 16))),
+    }),
+  },
+  'many-topics': {
+    session: 'many-topics',
+    tier: 'main',
+    families: ['gantry'],
+    needs: [usedTopics('many topics', manyOf)],
+    async run(run) {
+      const load = await sendToTopics(run, manyOf(run), closed(run, 16, 16));
+      const manyTopics = acceptedPerSecond(load);
+      const manyTopicsShare = manyTopics / (run.earlier.fewTopics ?? NaN);
+      return { manyTopics, manyTopicsShare, manyTopicsMax: load.maxMs };
+    },
+  },
   topics: {
     session: 'topics',
-    whole: true,
-    isLong: true,
+    ...LONG,
     async run(run) {
       const figures: Figures = {};
       let made = 0;
@@ -90,12 +145,8 @@ export const growthParts = {
           console.log(`  ${topics} topics are left out: this broker needs a higher \`ulimit -n\``);
           break;
         }
-        const names = Array.from({ length: topics - made }, (_, index) => manyTopic(made + index));
-        await makeTopics(run.bench.address, names);
+        await makeUsedTopics(run, made, topics);
         made = topics;
-        // The first messages of each queue create its files, which is not measured here.
-        const answersMax = topics * BENCH_QUEUES * FIRST_MESSAGES;
-        await sendLoad(run.bench, { ...FILLING, topics, answersMax }, run.folder);
         const name = `topics${topics}`;
         Object.assign(figures, await measure(run, name, { topics }), await restart(run, name));
       }
@@ -104,8 +155,7 @@ export const growthParts = {
   },
   create: {
     session: 'create',
-    whole: true,
-    isLong: true,
+    ...LONG,
     async run(run) {
       const names = Array.from({ length: TOPICS_BESIDE }, (_, index) => manyTopic(index));
       await makeTopics(run.bench.address, names);
@@ -129,8 +179,7 @@ export const growthParts = {
   },
   connections: {
     session: 'connections',
-    whole: true,
-    isLong: true,
+    ...LONG,
     async run(run) {
       const figures: Figures = {};
       for (const connections of GROWN_TO) {
@@ -145,8 +194,7 @@ export const growthParts = {
   huge: storedPart('huge', [100], 16),
   backlog: {
     session: 'backlog',
-    whole: true,
-    isLong: true,
+    ...LONG,
     async run(run) {
       const { bench, folder } = run;
       await fill(run, Math.ceil((run.size.backlogGiB * 2 ** 30) / RECORD_BYTES));
@@ -171,8 +219,7 @@ export const growthParts = {
   },
   long: {
     session: 'long',
-    whole: true,
-    isLong: true,
+    ...LONG,
     async run(run) {
       const figures: Figures = {};
       const shape = { ...open(run, 16, RATE), seconds: 60 };
@@ -210,8 +257,18 @@ function readLog(storeFolder: string, options: readonly string[]): number {
   const startedMs = performance.now();
   for (const path of paths) dd(path, ['of=/dev/null', 'bs=2M', ...options]);
   const seconds = (performance.now() - startedMs) / 1000;
-  const recordBytes = dd(first, ['bs=4', 'count=1']).readInt32BE(0);
-  return (paths.length * statSync(first).size) / recordBytes / seconds;
+  return (paths.length * statSync(first).size) / recordBytesOf(storeFolder) / seconds;
+}
+
+/** The size of the first message of the topic in the log. A log may begin with other records. */
+export function recordBytesOf(storeFolder: string): number {
+  const start = dd(logFiles(storeFolder)[0] ?? '', ['bs=512K', 'count=1']);
+  for (let at = 0; ; ) {
+    const bytes = start.readInt32BE(at);
+    if (bytes <= 0) throw new Error('The log does not begin with messages of the benchmark');
+    if (start.subarray(at, at + bytes).includes('order-20250919')) return bytes;
+    at += bytes;
+  }
 }
 
 function dd(path: string, options: readonly string[]): Buffer {

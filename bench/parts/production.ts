@@ -1,0 +1,97 @@
+/** The path that users run: three copies, TLS and authentication, producers and consumers at once. */
+import type { Load, Shape } from '../load.ts';
+import { peakMemoryDuring } from '../machine.ts';
+import {
+  ALL_BROKERS,
+  acceptedPerSecond,
+  closed,
+  deliver,
+  open,
+  type Part,
+  type Preparation,
+  perCpuSecond,
+  type Run,
+} from '../run.ts';
+
+const full = (run: Run): Shape => closed(run, 16, 16);
+const paced = (run: Run): Shape => open(run, 4, run.size.brief ? 500 : 10_000);
+const gathered = (run: Run): Shape => ({ ...closed(run, 1, 8192), batch: 'default' });
+
+const DELIVERIES: Preparation = {
+  title: 'deliveries',
+  isFirstLoad: true,
+  window: async (run) => (await deliver(run, full(run))).messagesPerSecond,
+};
+const GATHERED: Preparation = {
+  title: 'deliveries in batches',
+  window: async (run) => (await deliver(run, gathered(run))).messagesPerSecond,
+};
+const RELAYS: Preparation = {
+  title: 'deliveries through slaves',
+  window: async (run) => perCpuSecond(await deliverThroughSlaves(run, full(run))),
+};
+
+const common = { session: 'production', tier: 'main' } as const;
+
+export const productionParts = {
+  production: {
+    ...common,
+    families: ALL_BROKERS,
+    needs: [DELIVERIES],
+    async run(run) {
+      const [load, peak] = await peakMemoryDuring(run.system.pids, deliver(run, full(run)));
+      return {
+        production: load.messagesPerSecond,
+        productionCpu: load.brokerCpuUs,
+        productionMemory: peak.anonymousMiB,
+      };
+    },
+  },
+  'production-latency': {
+    ...common,
+    families: ALL_BROKERS,
+    needs: [DELIVERIES],
+    async run(run) {
+      const load = await deliver(run, paced(run));
+      return {
+        paced: acceptedPerSecond(load),
+        pacedP50: load.p50Ms,
+        pacedP99: load.p99Ms,
+        pacedCpu: load.brokerCpuUs,
+      };
+    },
+  },
+  'production-batches': {
+    ...common,
+    families: ['kafka'],
+    needs: [DELIVERIES, GATHERED],
+    async run(run) {
+      const load = await deliver(run, gathered(run));
+      return {
+        productionGathered: load.messagesPerSecond,
+        productionGatheredCpu: load.brokerCpuUs,
+      };
+    },
+  },
+  hop: {
+    ...common,
+    families: ['gantry'],
+    needs: [DELIVERIES, RELAYS],
+    async run(run) {
+      const direct = await deliver(run, full(run));
+      const relayed = await deliverThroughSlaves(run, full(run));
+      return {
+        hop: relayed.messagesPerSecond,
+        hopShare: relayed.messagesPerSecond / direct.messagesPerSecond,
+        hopCpuShare: relayed.brokerCpuUs / direct.brokerCpuUs,
+        hopP99: (await deliverThroughSlaves(run, paced(run))).p99Ms,
+      };
+    },
+  },
+} as const satisfies Readonly<Record<string, Part>>;
+
+/** The connections go to the group ports of both slaves, which pass them on to the master. */
+function deliverThroughSlaves(run: Run, shape: Shape): Promise<Load> {
+  const hosts = run.bench.slaves.map(({ address }) => address.replace(/:\d+$/, ''));
+  return deliver(run, { ...shape, hosts });
+}

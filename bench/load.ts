@@ -219,7 +219,10 @@ async function runGenerator(
   const to = (shape.hosts ?? [host]).flatMap((one) => ['-a', one]);
   const options = [...to, '-p', port, ...time, ...pace, ...bound, ...rest].map(String);
   const { stdout } = await run(join(BUILT, name), options);
-  return JSON.parse(stdout) as Load;
+  const load = JSON.parse(stdout) as Load;
+  // The first calls of a cold proxy may all time out, so its parts check this themselves.
+  if (load.accepted > 0 || name === 'grpc-load') return load;
+  throw new Error(`No request of the load was accepted: ${stdout}`);
 }
 
 export interface ClientLoad {

@@ -96,7 +96,7 @@ class Contest {
     const disturbance = `other processes used up to ${Math.round(others * 100)} % of a core`;
     if (others > OTHER_CORES_MAX && !brief) doubts.push(`${name}: ${disturbance}`);
     const seconds = Math.round((performance.now() - startedMs) / 1000);
-    console.log(`  ${name}: ${seconds} s; ${disturbance}`);
+    console.log(`  ${name}: ${seconds} s${brief ? '' : `; ${disturbance}`}`);
   }
 
   /** The smoke run measures nothing, so its sides need not wait for each other. */

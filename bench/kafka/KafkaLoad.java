@@ -47,6 +47,9 @@ public final class KafkaLoad {
   private static final List<TopicPartition> PARTITIONS =
       IntStream.range(0, 8).mapToObj(index -> new TopicPartition(NAME, index)).toList();
   private static final Properties client = new Properties();
+  /** By the size of their batches. They stay open, as those of an application do. */
+  private static final Map<String, List<KafkaProducer<byte[], byte[]>>> pools = new HashMap<>();
+
   private static Admin admin;
 
   private final Map<String, String> words = new HashMap<>();
@@ -154,7 +157,7 @@ public final class KafkaLoad {
     return !words.get("batch").equals("0");
   }
 
-  private KafkaProducer<byte[], byte[]> openProducer() throws Exception {
+  private KafkaProducer<byte[], byte[]> openProducer() {
     Properties options = (Properties) client.clone();
     options.putAll(Map.of("acks", "all", "send.buffer.bytes", -1, "enable.metrics.push", false));
     if (!hasBatches()) {
@@ -164,11 +167,7 @@ public final class KafkaLoad {
     } else if (!words.get("batch").equals("default")) {
       options.put("batch.size", (int) number("batch") * BATCHED_BYTES);
     }
-    var producer = new KafkaProducer<>(options, new ByteArraySerializer(), new ByteArraySerializer());
-    // Opens the connections to all leaders before the clock runs.
-    for (TopicPartition partition : PARTITIONS)
-      sendOne(producer, partition.partition(), System.nanoTime(), null);
-    return producer;
+    return new KafkaProducer<>(options, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
   private void sendOne(
@@ -207,8 +206,13 @@ public final class KafkaLoad {
   }
 
   private String send(AtomicLong counter) throws Exception {
-    List<KafkaProducer<byte[], byte[]>> producers = new ArrayList<>();
-    while (producers.size() < number("connections")) producers.add(openProducer());
+    var pool = pools.computeIfAbsent(words.get("batch"), key -> new ArrayList<>());
+    while (pool.size() < number("connections")) pool.add(openProducer());
+    var producers = pool.subList(0, (int) number("connections"));
+    // Opens the connections to all leaders before the clock runs.
+    for (var producer : producers)
+      for (TopicPartition partition : PARTITIONS)
+        sendOne(producer, partition.partition(), System.nanoTime(), null);
     producers.forEach(KafkaProducer::flush);
     List<Thread> threads = new ArrayList<>();
     if (number("rate") > 0) threads.add(new Thread(() -> sendAtRate(producers)));
@@ -217,7 +221,7 @@ public final class KafkaLoad {
     String measured = measure(counter);
     isSending = false;
     for (Thread thread : threads) thread.join();
-    producers.forEach(KafkaProducer::close);
+    producers.forEach(KafkaProducer::flush);
     return measured;
   }
 

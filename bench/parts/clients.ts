@@ -101,7 +101,7 @@ async function consumeByOurClient(run: Run) {
 
 const withJavaWarmUp = ({ size }: Run, shape: Shape): Shape => ({
   ...shape,
-  warmSeconds: Math.min(JAVA_WARM_SECONDS, size.warmSecondsMax),
+  warmSeconds: size.brief ? 0.5 : JAVA_WARM_SECONDS,
 });
 
 async function sendByJavaClient(

@@ -17,7 +17,7 @@ const UNCONFIRMED_CODES = ['10', '11', '12'];
 const STORED_MS_MAX = 20_000;
 
 export class Ledger {
-  #loads: Totals[] = [];
+  readonly #loads: Totals[] = [];
   #stored: number;
 
   /** `stored` is NaN for a side that cannot count its messages. */

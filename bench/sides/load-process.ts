@@ -92,10 +92,20 @@ export class LoadProcess {
     const eachUs = (total: number): number => (count > 0 ? (total * 1e6) / count : NaN);
     const perSecond = count / answer.seconds;
     return {
-      ...{ perSecond, messagesPerSecond: perSecond, p50Ms, p99Ms, p999Ms: NaN, maxMs: NaN },
-      ...{ brokerCpuUs: eachUs(cpu.servers), clientCpuUs: eachUs(cpu.client), proxyCpuUs: 0 },
+      perSecond,
+      messagesPerSecond: perSecond,
+      p50Ms,
+      p99Ms,
+      p999Ms: NaN,
+      maxMs: NaN,
+      brokerCpuUs: eachUs(cpu.servers),
+      clientCpuUs: eachUs(cpu.client),
+      proxyCpuUs: 0,
       // These generators end at the first refusal.
-      ...{ sent, answered: accepted, accepted, refused: {} },
+      sent,
+      answered: accepted,
+      accepted,
+      refused: {},
     };
   }
 

@@ -9,7 +9,7 @@ test('a figure shows its median, its spread and the spread of the ratios run by 
     ] as const),
   );
   expect(table.split('\n').at(-1)).toBe(
-    '| send 1 × 64 | 300 msg/s (200–400) | 100 msg/s (50–100) | 3.00× (2.00–8.00) | ≥ 6×   |',
+    '| send 1 × 64 | 300 msg/s (200–400) | 100 msg/s (50–100) | 3.00× (2.00–8.00) | ≥ 6×, 2.5× NATS |',
   );
 });
 

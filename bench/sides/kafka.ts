@@ -5,8 +5,8 @@ import { Running } from '../../test/processes/running.ts';
 import { Wire } from '../../test/processes/wire.ts';
 import { ADMIN, APPLICATION, BENCH_QUEUES, type User } from '../frames.ts';
 import { writeCertificate } from './certificate.ts';
-import { CACHE, LoadProcess, systemOf } from './load-process.ts';
-import { FROZEN_MS_MAX, NET, type Place, type Setup, type System } from './system.ts';
+import { CACHE, LoadProcess } from './load-process.ts';
+import { FROZEN_MS_MAX, NET, type Place, type Setup, type System, systemOf } from './system.ts';
 
 const JAVA = [
   'java',

@@ -12,7 +12,6 @@ import { endLater } from '../../test/processes/leftovers.ts';
 import type { Exit } from '../../test/processes/running.ts';
 import type { Load, Shape } from '../load.ts';
 import { cpuSecondsOf } from '../machine.ts';
-import { backlogRange, type System } from './system.ts';
 
 /** Where `bench/install` puts programs. */
 export const CACHE = process.env['GANTRY_BENCH_CACHE'] ?? `${homedir()}/.cache/gantry-bench`;
@@ -124,18 +123,4 @@ export class LoadProcess {
       clearTimeout(timer);
     }
   }
-}
-
-/** A side whose loads all come from one such process. Its topic has `queues` queues. */
-export function systemOf(load: LoadProcess, pids: readonly number[], queues: number): System {
-  return {
-    pids,
-    send: (shape) => load.run({ do: 'send' }, shape, pids),
-    deliver: (shape) => load.run({ do: 'deliver' }, shape, pids),
-    async read(shape) {
-      const range = backlogRange(Math.floor((await load.count()) / queues), queues);
-      return load.run({ do: 'read', ...range }, shape, pids);
-    },
-    storedCount: () => load.count(),
-  };
 }

@@ -3,8 +3,8 @@ import { writeFileSync } from 'node:fs';
 import { Running } from '../../test/processes/running.ts';
 import { ADMIN, APPLICATION, type User } from '../frames.ts';
 import { writeCertificate } from './certificate.ts';
-import { CACHE, LoadProcess, systemOf } from './load-process.ts';
-import { NET, type Place, type Setup, type System } from './system.ts';
+import { CACHE, LoadProcess } from './load-process.ts';
+import { NET, type Place, type Setup, type System, systemOf } from './system.ts';
 
 export async function startNats(setup: Setup, { folder, processes }: Place): Promise<System> {
   const { copies = 1, security } = setup;

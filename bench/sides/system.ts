@@ -84,3 +84,17 @@ export function backlogRange(stored: number, queues: number): { first: number; e
   const recent = Math.min(stored, 400_000 / queues);
   return { first: stored - recent, end: stored - Math.ceil(recent / 5) };
 }
+
+/** A side whose loads all come from one such process. Its topic has `queues` queues. */
+export function systemOf(load: LoadProcess, pids: readonly number[], queues: number): System {
+  return {
+    pids,
+    send: (shape) => load.run({ do: 'send' }, shape, pids),
+    deliver: (shape) => load.run({ do: 'deliver' }, shape, pids),
+    async read(shape) {
+      const range = backlogRange(Math.floor((await load.count()) / queues), queues);
+      return load.run({ do: 'read', ...range }, shape, pids);
+    },
+    storedCount: () => load.count(),
+  };
+}

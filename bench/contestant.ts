@@ -12,8 +12,8 @@ import { describeWarmUp, type WarmLimits, type WarmUp, warmUp } from './warm-up.
 
 const WARM_LIMITS = {
   /** Three JVMs share the cores with their compilers. */
-  newJvms: { windowSeconds: 4, secondsMin: 90, secondsMax: 240 },
-  newJvm: { windowSeconds: 3, secondsMin: 60, secondsMax: 150 },
+  newJvms: { windowSeconds: 4, secondsMin: 120, secondsMax: 300 },
+  newJvm: { windowSeconds: 3, secondsMin: 60, secondsMax: 180 },
   /** Another kind of request for a JVM that is warm. */
   jvm: { windowSeconds: 1.5, secondsMin: 10, secondsMax: 60 },
   newOther: { windowSeconds: 1.5, secondsMin: 10, secondsMax: 40 },

@@ -84,7 +84,7 @@ export const sizes = {
   full: {
     seconds: 2,
     leadSeconds: 0.3,
-    warmSecondsMax: 240,
+    warmSecondsMax: Number.POSITIVE_INFINITY,
     idleSeconds: 5,
     repeats: 5,
     brief: false,

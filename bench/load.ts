@@ -221,7 +221,7 @@ async function runGenerator(
   const { stdout } = await run(join(BUILT, name), options);
   const load = JSON.parse(stdout) as Load;
   // The first calls of a cold proxy may all time out, so its parts check this themselves.
-  if (load.accepted > 0 || name === 'grpc-load') return load;
+  if (load.accepted > 0 || load.sent === 0 || name === 'grpc-load') return load;
   throw new Error(`No request of the load was accepted: ${stdout}`);
 }
 

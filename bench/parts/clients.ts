@@ -112,6 +112,7 @@ async function sendByJavaClient(
   const load = await clientLoad(run.bench.nameServer, withJavaWarmUp(run, shape), run.folder);
   const brokerCpuUs = ((cpuSecondsOf(run.bench.pid) - before) * 1e6) / load.answered;
   const { sent, failed, answered } = load;
-  run.ran({ sent, answered: answered + failed, accepted: answered });
+  // A send that timed out in the client may still be stored.
+  run.ran({ sent, answered: answered + failed, accepted: answered, uncertain: failed });
   return { ...load, brokerCpuUs };
 }

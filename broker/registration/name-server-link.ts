@@ -18,6 +18,11 @@ import {
 
 const RETRY_MS_MIN = 200;
 const RETRY_MS_MAX = 10_000;
+/**
+ * For a name server that cannot be reached. Once it is back it serves routes, and they lack this
+ * broker until the next attempt.
+ */
+const RECONNECT_MS_MAX = 1000;
 
 /**
  * What to register: the topics with these names, all topics, or, as a heartbeat, the next part of
@@ -114,7 +119,8 @@ export class NameServerLink {
     this.#pending = 'all';
     this.#failures++;
     if (this.#isStopped) return;
-    const boundMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN * 2 ** Math.min(this.#failures, 10));
+    const longestMs = error instanceof NetworkError ? RECONNECT_MS_MAX : RETRY_MS_MAX;
+    const boundMs = Math.min(longestMs, RETRY_MS_MIN * 2 ** Math.min(this.#failures, 10));
     // Random delay, so that brokers that lost the name server at the same time do not all return at
     // once.
     const delayMs = boundMs / 2 + random.below(boundMs / 2);

@@ -199,6 +199,22 @@ test('a restarted name server gets everything again within seconds', async () =>
   });
 });
 
+test('a name server that was away for long knows the broker a second after its return', async () => {
+  await world(async ({ one, start, pass }) => {
+    const broker = await start();
+    for (const awayMs of [7_000, 20_000, 61_000]) {
+      await pass(1_000);
+      one.kill();
+      await pass(awayMs);
+      one.restart();
+      const before = one.registered.length;
+      await pass(1_200);
+      expect(one.registered.length).toBeGreaterThan(before);
+    }
+    await broker.close();
+  });
+});
+
 test('a large table is registered in parts with separate versions, and then one part every period', async () => {
   await world(async ({ one, runtime, start, pass }) => {
     const broker = await start();

@@ -252,6 +252,8 @@ export class Registration {
   ): Promise<void> {
     const { address, config } = this.#parts;
     await this.#leaveFormerAddress(nameServer);
+    // Attempts to reach an absent name server are frequent, so they encode no topics.
+    await this.#client.connect(nameServer);
     const announced = this.#announced(topics, version);
     const body = await this.#bodies.join(registration.encodeInParts(announced));
     const reply = await this.#client.request(nameServer, nameServerRequests.REGISTER_BROKER, {

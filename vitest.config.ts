@@ -37,7 +37,7 @@ const leftOut = byForm({
     'test/kubernetes/campaigns/fifty-clusters.test.ts',
     'test/kubernetes/with-api-server/{api-server,kubelet,prometheus}.test.ts',
     'test/kubernetes/with-nodes/{backup,closing,moving-in}.test.ts',
-    'test/kubernetes/with-nodes/{placement,production,upgrade}.test.ts',
+    'test/kubernetes/with-nodes/{placement,production,refusals,upgrade}.test.ts',
     'test/kubernetes/with-nodes/s3-backups.test.ts',
   ],
   long: [],

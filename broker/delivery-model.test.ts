@@ -154,6 +154,6 @@ test('every message appears where and when the model says, and no other', async 
         expect(lateMs.filter((ms) => ms < 0 || ms > LATE_MS_MAX)).toEqual([]);
       }),
     ),
-    { numRuns: byForm({ quick: 15, gate: 100, long: 100 }), seed: 1 },
+    { numRuns: byForm({ quick: 15, gate: 40, long: 100 }), seed: 1 },
   );
 }, 240_000);

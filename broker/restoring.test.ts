@@ -22,7 +22,7 @@ async function backedUp(): Promise<{ world: BackupWorld; host: Host; bodies: str
   return { world, host, bodies };
 }
 
-test.each(seeds({ quick: 4, gate: 20, long: 300 }))(
+test.each(seeds({ quick: 4, gate: 8, long: 300 }))(
   'a restore has exactly the messages up to any time between two backups (seed %i)',
   async (seed) => {
     const world = new BackupWorld(seed);

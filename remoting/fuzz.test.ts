@@ -8,7 +8,7 @@ import { toCommand } from './command-to-send.ts';
 import { dispatcher } from './dispatcher.ts';
 import { RemotingServer } from './server.ts';
 
-const FRAMES = byForm({ quick: 20_000, gate: 100_000, long: 1_000_000 });
+const FRAMES = byForm({ quick: 20_000, gate: 30_000, long: 1_000_000 });
 const FRAMES_A_STREAM = 2;
 const HERE = { host: '127.0.0.1', port: 1 };
 

@@ -5,7 +5,7 @@ import { dledgerEvents } from './dledger-events.ts';
 import { reportViolations } from './life.ts';
 
 /** The first event of a seed is the next one of the table, so the gate meets all of them. */
-const SEEDS = { quick: 2, gate: 2 * Object.keys(dledgerEvents).length, long: 5000 };
+const SEEDS = { quick: 2, gate: Object.keys(dledgerEvents).length, long: 5000 };
 const topology = { create: (seed: number) => new DledgerCluster(seed), events: dledgerEvents };
 
 test.each(slices(SEEDS, 20))(

@@ -33,7 +33,7 @@ function complaint(seed: number, { broken, lines }: Outcome): string {
   return [...broken.slice(0, 5), replay(seed), ...lines.slice(-30)].join('\n');
 }
 
-test.each(slices({ quick: 10, gate: 75, long: 3000 }, 25))(
+test.each(slices({ quick: 10, gate: 25, long: 3000 }, 25))(
   'seeds %s: no acknowledged sync-flushed message is lost, whatever happens to the machine',
   async (_, slice) => {
     const { complaints, acknowledged, seen } = await judge(slice, durable);

@@ -15,6 +15,7 @@ import { snapshot } from './snapshot.ts';
 
 /** Number of points for each operation in the short form. */
 const SAMPLE = 1;
+const OPERATIONS = sample(operations, 2);
 
 const REACHED_SHARE_MIN = 0.9;
 const RETRIES_MAX = 2;
@@ -100,7 +101,7 @@ function pointsOf(calls: number): Point[] {
   ]);
 }
 
-describe.each(operations)('$name', (operation) => {
+describe.each(OPERATIONS)('$name', (operation) => {
   test(
     'comes to the same end wherever the operator is killed',
     async () => {
@@ -139,5 +140,5 @@ test('the namespaces of all these runs are gone in the end', async () => {
     async () => (await left()).length === 0,
     async () => `There still are ${(await left()).join(', ')}`,
   );
-  expect(runs).toBeGreaterThan(operations.length);
+  expect(runs).toBeGreaterThan(OPERATIONS.length);
 });

@@ -92,6 +92,7 @@ export { compress, decompress } from './messages/compression.ts';
 export { findIp, formatIp, type Host, hostBytes, parseIp } from './messages/host.ts';
 export {
   offsetMessageId,
+  offsetMessageIds,
   parseOffsetMessageId,
   type StoredAt,
   type UniqueKeys,
@@ -104,6 +105,7 @@ export {
   decodeRecord,
   decodeRecords,
   encodeRecord,
+  hasRoomForRecord,
   MAGIC_BLANK,
   MAGIC_V1,
   MAGIC_V2,

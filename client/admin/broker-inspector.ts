@@ -14,7 +14,7 @@ import {
 import { brokerRequests, Failure, PULL_FLAG, responseCodes } from '../../protocol/mod.ts';
 import type { Runtime } from '../../runtime/mod.ts';
 import type { MessageQueue, ReceivedMessage } from '../messages/message.ts';
-import { inspectMessages } from '../messages/message-encoding.ts';
+import { inspectMessages } from '../messages/message-decoding.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
 import { GroupInspector } from './group-inspector.ts';

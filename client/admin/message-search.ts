@@ -17,7 +17,7 @@ import {
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import { formatAddress, type Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
-import { inspectMessages } from '../messages/message-encoding.ts';
+import { inspectMessages } from '../messages/message-decoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { MASTER_ID } from '../session/route.ts';
 import { Session } from '../session/session.ts';

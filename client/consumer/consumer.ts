@@ -18,11 +18,11 @@ import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/m
 import { type MessageQueue, type ReceivedMessage } from '../messages/message.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { findMaster } from '../session/route.ts';
-import { Semaphore } from '../session/semaphore.ts';
 import { type Membership, Session } from '../session/session.ts';
 import { type StartArguments, withRuntime } from '../session/start-arguments.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
-import { QueueConsumer, type StartFrom } from './queue-consumer.ts';
+import { HandlerPool } from './handler-pool.ts';
+import { type Delivery, QueueConsumer, type StartFrom } from './queue-consumer.ts';
 import { Rebalancer } from './rebalance.ts';
 import { runningInfo } from './running-info.ts';
 import { requireUsableFilter } from './sql-filter.ts';
@@ -70,7 +70,7 @@ export class Consumer implements AsyncDisposable {
   readonly #session: Session;
   readonly #options: ConsumerOptions;
   readonly #subscriptions: readonly Subscription[];
-  readonly #handlerSlots: Semaphore;
+  readonly #handlers: HandlerPool<ReceivedMessage>;
   readonly #startTimestamp: number;
   readonly #rebalancer: Rebalancer;
   /** Offsets by queue, for queues that are assigned again. Bound: the number of queues. */
@@ -90,7 +90,7 @@ export class Consumer implements AsyncDisposable {
     this.#subscriptions = [...topics, ...retries].map(([topic, expression]) =>
       subscriptionOf(topic, expression, version),
     );
-    this.#handlerSlots = new Semaphore(options.concurrency ?? 20);
+    this.#handlers = new HandlerPool(options.concurrency ?? 20);
     this.#session = new Session(runtime, options, {
       membership: () => this.#membership(),
       onRequest: (command) => this.#onRequest(command),
@@ -207,39 +207,53 @@ export class Consumer implements AsyncDisposable {
       startFrom,
       batchMessages,
       ownOffsets: this.#ownOffsets,
-      deliver: (message, signal) =>
-        this.#handlerSlots.run(() => this.#deliver(message, queue, signal)),
+      deliver: (messages, delivery) =>
+        this.#handlers.run(messages, (message) => this.#deliver(message, delivery)),
       onError,
     });
   }
 
-  /** Returns whether the message is done: consumed or handed back. */
-  async #deliver(
-    received: ReceivedMessage,
-    queue: MessageQueue,
-    signal: AbortSignal,
-  ): Promise<boolean> {
-    let message = received;
-    while (!signal.aborted) {
-      if (await this.#callHandler(message, signal)) return true;
-      if (await this.#handBack(message, queue)) return true;
-      await sleep(this.#session.runtime.clock, REDELIVER_MS, signal).catch(() => undefined);
-      message = { ...message, reconsumeTimes: message.reconsumeTimes + 1 };
+  /** Returns no promise if the handler has succeeded without one. */
+  #deliver(message: ReceivedMessage, delivery: Delivery): Promise<void> | undefined {
+    if (delivery.signal.aborted) return undefined;
+    let result: void | Promise<void>;
+    try {
+      result = this.#options.onMessage(message, delivery.signal);
+    } catch (error) {
+      return this.#redeliver(message, delivery, error);
     }
-    return false;
+    if (result === undefined) {
+      delivery.onDone(message);
+      return undefined;
+    }
+    return Promise.resolve(result).then(
+      () => delivery.onDone(message),
+      (error: unknown) => this.#redeliver(message, delivery, error),
+    );
   }
 
-  async #callHandler(message: ReceivedMessage, signal: AbortSignal): Promise<boolean> {
-    try {
-      await this.#options.onMessage(message, signal);
-      return true;
-    } catch (error) {
-      if (error instanceof AssertionError) throw error;
-      const { topic, messageId } = message;
-      const { log } = this.#session.runtime;
-      log.warn('A message could not be consumed', { topic, messageId, error });
-      return false;
+  /** Hands a failed message back. While that is not possible, the handler gets it again. */
+  async #redeliver(failed: ReceivedMessage, delivery: Delivery, error: unknown): Promise<void> {
+    const { queue, signal } = delivery;
+    this.#noteFailure(failed, error);
+    let message = failed;
+    while (!(await this.#handBack(message, queue))) {
+      await sleep(this.#session.runtime.clock, REDELIVER_MS, signal).catch(() => undefined);
+      if (signal.aborted) return;
+      message = { ...message, reconsumeTimes: message.reconsumeTimes + 1 };
+      try {
+        await this.#options.onMessage(message, signal);
+        break;
+      } catch (nextError) {
+        this.#noteFailure(message, nextError);
+      }
     }
+    delivery.onDone(message);
+  }
+
+  #noteFailure({ topic, messageId }: ReceivedMessage, error: unknown): void {
+    if (error instanceof AssertionError) throw error;
+    this.#session.runtime.log.warn('A message could not be consumed', { topic, messageId, error });
   }
 
   /**

@@ -15,7 +15,7 @@ import {
 import { RemoteRefusal, type Reply } from '../../remoting/mod.ts';
 import { AssertionError, sleep } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-encoding.ts';
+import { decodeMessages } from '../messages/message-decoding.ts';
 import { findMaster, findReplica, MASTER_ID } from '../session/route.ts';
 import type { Session } from '../session/session.ts';
 import { unlessRefused } from '../session/unless-refused.ts';
@@ -35,6 +35,13 @@ const { PULL_NOT_FOUND, PULL_RETRY_IMMEDIATELY, PULL_OFFSET_MOVED, QUERY_NOT_FOU
 /** Where a group begins in a queue that it has never consumed. */
 export type StartFrom = 'last' | 'first' | Date;
 
+export interface Delivery {
+  readonly queue: MessageQueue;
+  readonly signal: AbortSignal;
+  /** The message is consumed or handed back. */
+  readonly onDone: (message: ReceivedMessage) => void;
+}
+
 export interface QueueConsumerParts {
   readonly session: Session;
   readonly group: string;
@@ -44,8 +51,8 @@ export interface QueueConsumerParts {
   readonly batchMessages: number;
   /** Offsets by queue. On the broker, the members would overwrite each other's offsets. */
   readonly ownOffsets: Map<string, number> | undefined;
-  /** Returns whether the message is done; false if the signal was aborted first. */
-  readonly deliver: (message: ReceivedMessage, signal: AbortSignal) => Promise<boolean>;
+  /** Resolves when each message is done, or is left because the signal was aborted. */
+  readonly deliver: (messages: readonly ReceivedMessage[], delivery: Delivery) => Promise<void>;
   readonly onError: ((error: Error) => void) | undefined;
 }
 
@@ -127,21 +134,18 @@ export class QueueConsumer {
     const { clock } = session.runtime;
     // The time that the first message takes to be consumed counts from here.
     this.#lastConsumeTimestamp = clock.wallMs();
+    const pulledFrom = progress.offset;
     const messages = decodeMessages(body, queue.brokerName)
-      .filter(({ tags }) => wants(subscription, tags))
       .map((message) => withOriginalTopic(message, header.offsetDelta ?? 0))
       // A batch is returned as a whole, even if the offset is in the middle of it.
-      .filter(({ queueOffset }) => queueOffset >= progress.offset);
+      .filter(({ queueOffset, tags }) => queueOffset >= pulledFrom && wants(subscription, tags));
     const offsets = messages.map(({ queueOffset }) => queueOffset);
     progress.begin(offsets, header.nextBeginOffset);
-    const { signal } = this.#end;
-    await Promise.all(
-      messages.map(async (message) => {
-        if (!(await deliver(message, signal))) return;
-        progress.done(message.queueOffset);
-        this.#lastConsumeTimestamp = clock.wallMs();
-      }),
-    );
+    const onDone = ({ queueOffset }: ReceivedMessage): void => {
+      progress.done(queueOffset);
+      this.#lastConsumeTimestamp = clock.wallMs();
+    };
+    await deliver(messages, { queue, signal: this.#end.signal, onDone });
   }
 
   async #pull(offset: number): Promise<Reply<PullAnswer>> {

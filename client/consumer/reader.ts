@@ -14,7 +14,7 @@ import {
 } from '../../protocol/mod.ts';
 import { AssertionError, type Runtime, sleep, type Timer } from '../../runtime/mod.ts';
 import { type MessageQueue, type ReceivedMessage, showQueue } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-encoding.ts';
+import { decodeMessages } from '../messages/message-decoding.ts';
 import type { ClientOptions } from '../session/options.ts';
 import { findReplica, MASTER_ID, subscribeQueues } from '../session/route.ts';
 import { Session } from '../session/session.ts';

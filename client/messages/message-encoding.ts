@@ -1,26 +1,16 @@
-/** Encodes an application's message for a send request, and decodes stored records. */
+/** Encodes an application's message for a send request. */
 import {
-  clampLong,
-  type DecodedRecord,
-  decodeRecords,
-  decompress,
   Failure,
-  formatIp,
   formatProperties,
   formatProperty,
-  type Host,
   isReservedProperty,
-  messagesIn,
   NAME_SEPARATOR,
-  offsetMessageId,
   PROPERTY,
   PROPERTY_SEPARATOR,
-  parseProperties,
   requireTopicName,
   type UniqueKeys,
 } from '../../protocol/mod.ts';
-import { formatAddress } from '../../runtime/mod.ts';
-import type { OutgoingMessage, ReceivedMessage } from './message.ts';
+import type { OutgoingMessage } from './message.ts';
 
 export const BODY_BYTES_MAX = 4_194_304;
 const separators = [NAME_SEPARATOR, PROPERTY_SEPARATOR].map((code) => String.fromCharCode(code));
@@ -74,53 +64,6 @@ function givenProperties({ topic, messageGroup, properties }: OutgoingMessage): 
     all.set(PROPERTY.SHARDING_KEY, messageGroup);
   }
   return formatProperties(all);
-}
-
-/** Decodes the messages of a pull answer, also those in batches, and decompresses their bodies. */
-export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
-  const messages = [...decodeRecords(body)].flatMap(messagesIn);
-  return messages.map((message) => decodeMessage(message, brokerName));
-}
-
-/** Like `decodeMessages`, for tools: a body that cannot be decompressed must not hide any message. */
-export function inspectMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
-  return [...decodeRecords(body)].flatMap(messagesIn).map((record) => {
-    try {
-      return decodeMessage(record, brokerName);
-    } catch (error) {
-      const bodyError = error instanceof Error ? error.message : String(error);
-      return { ...decodeMessage({ ...record, sysFlag: 0 }, brokerName), bodyError };
-    }
-  });
-}
-
-function decodeMessage(record: DecodedRecord, brokerName: string): ReceivedMessage {
-  const { topic, queueId, flag, queueOffset, logOffset, reconsumeTimes } = record;
-  const properties = parseProperties(record.properties);
-  const offsetId = offsetMessageId(record.storeHost, logOffset);
-  return {
-    topic,
-    brokerName,
-    queueId,
-    flag,
-    queueOffset,
-    logOffset,
-    reconsumeTimes,
-    properties,
-    body: decompress(record.body, record.sysFlag),
-    tags: properties.get(PROPERTY.TAGS),
-    keys: (properties.get(PROPERTY.KEYS) ?? '').split(' ').filter((key) => key !== ''),
-    messageId: properties.get(PROPERTY.UNIQUE_KEY) ?? offsetId,
-    offsetMessageId: offsetId,
-    bornTimestamp: clampLong(record.bornTimestamp),
-    bornHost: showHost(record.bornHost),
-    storeTimestamp: record.storeTimestamp,
-    storeHost: showHost(record.storeHost),
-  };
-}
-
-function showHost({ address, port }: Host): string {
-  return formatAddress({ host: formatIp(address), port });
 }
 
 function requireBody({ topic, body: given }: OutgoingMessage): Buffer {

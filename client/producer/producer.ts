@@ -11,6 +11,7 @@ import { batchPayloadOf, payloadOf } from './send-payload.ts';
 import { Sender, type SenderOptions, type SendOptions } from './sender.ts';
 
 const { RECALL_MESSAGE } = brokerRequests;
+const NO_OPTIONS: SendOptions = {};
 
 export interface ProducerOptions extends ClientOptions, Partial<SenderOptions> {
   /**
@@ -67,10 +68,16 @@ export class Producer implements AsyncDisposable {
    * could not confirm in time that the message is on disk or on a replica. Rejects with the error
    * of the last try; if that says that no broker was left, its `cause` is an earlier error.
    */
-  async send(message: OutgoingMessage, options: SendOptions = {}): Promise<SendResult> {
-    const payload = payloadOf(message, this.#encoding);
-    return await (this.#autoBatch?.send(message, payload, options) ??
-      this.#sender.send(payload, options));
+  send(message: OutgoingMessage, options: SendOptions = NO_OPTIONS): Promise<SendResult> {
+    // Not `async`, which would cost a second promise for each message.
+    try {
+      const payload = payloadOf(message, this.#encoding);
+      return (
+        this.#autoBatch?.send(message, payload, options) ?? this.#sender.send(payload, options)
+      );
+    } catch (error) {
+      return Promise.reject(error as Error);
+    }
   }
 
   /** Sends messages of one topic in one request: either all are stored or none. */

@@ -8,7 +8,7 @@ import { brokerRequests, type Command, clientRequests, PROPERTY } from '../../pr
 import type { ClientConnection } from '../../remoting/mod.ts';
 import { AssertionError, type Runtime } from '../../runtime/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
-import { decodeMessages } from '../messages/message-encoding.ts';
+import { decodeMessages } from '../messages/message-decoding.ts';
 import { Semaphore } from '../session/semaphore.ts';
 import { type Decision, endingCodes, requireDecision } from './decision.ts';
 

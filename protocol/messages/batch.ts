@@ -73,6 +73,11 @@ export class BatchCursor {
     return true;
   }
 
+  /** Goes back to before the first message. */
+  rewind(): void {
+    this.#position = this.count = 0;
+  }
+
   #misfit(problem: string): Failure {
     return new Failure(
       'IllegalMessage',
@@ -126,7 +131,9 @@ export function encodeBatch(
 ): Buffer {
   let bytes = 0;
   for (const { body, properties } of items) {
-    bytes += FIXED_BYTES + body.length + Buffer.byteLength(properties);
+    // An upper limit, which is cheaper than the exact length in UTF-8.
+    bytes +=
+      FIXED_BYTES + body.length + properties.length * (typeof properties === 'string' ? 3 : 1);
   }
   const batch = Buffer.allocUnsafe(bytes);
   const view = new DataView(batch.buffer, batch.byteOffset, bytes);
@@ -147,5 +154,5 @@ export function encodeBatch(
     view.setInt16(bodyEnd, propertiesBytes);
     start += size;
   }
-  return batch;
+  return batch.subarray(0, start);
 }

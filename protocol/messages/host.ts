@@ -1,4 +1,5 @@
 /** An address and port as records and message ids hold them: 4 or 16 bytes, then an i32. */
+import { readInt } from '../bytes/int64.ts';
 import { Failure } from '../failures/failures.ts';
 
 export interface Host {
@@ -16,6 +17,15 @@ export function readHost(buffer: Buffer, position: number, bytes: 8 | 20): Host 
   const address = Buffer.alloc(bytes - 4);
   for (let at = 0; at < address.length; at++) address[at] = buffer[position + at] as number;
   return { address, port: buffer.readInt32BE(position + address.length) };
+}
+
+export function isHostAt(buffer: Buffer, position: number, bytes: 8 | 20, host: Host): boolean {
+  const { address, port } = host;
+  if (address.length !== bytes - 4) return false;
+  for (let at = 0; at < address.length; at++) {
+    if (address[at] !== buffer[position + at]) return false;
+  }
+  return port === readInt(buffer, position + address.length);
 }
 
 /** Returns the position after it. */

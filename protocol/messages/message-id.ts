@@ -17,6 +17,21 @@ export function offsetMessageId(storeHost: Host, logOffset: number): string {
   return id.toString('hex').toUpperCase();
 }
 
+/** Like `offsetMessageId`, and faster for many ids of one host. */
+export function offsetMessageIds(storeHost: Host): (logOffset: number) => string {
+  let knownHigh = Number.NaN;
+  /** All of an id but its last 32 bits. */
+  let start = '';
+  return (logOffset) => {
+    const high = Math.floor(logOffset / 2 ** 32);
+    if (high !== knownHigh) {
+      knownHigh = high;
+      start = offsetMessageId(storeHost, logOffset).slice(0, -8);
+    }
+    return start + (hex16(logOffset >>> 16) + hex16(logOffset & 0xffff));
+  };
+}
+
 export interface StoredAt {
   readonly storeHost: Host;
   readonly logOffset: number;
@@ -63,12 +78,24 @@ export function uniqueKeys(
         start = prefix + hex((now - monthStartMs(now)) >>> 0, 8);
       }
       counter = (counter + 1) & 0xffff;
-      return `${start}${HEX_BYTES[counter >>> 8]}${HEX_BYTES[counter & 0xff]}`;
+      return start + hex16(counter);
     },
   };
 }
 
-const HEX_BYTES = Array.from({ length: 256 }, (_, byte) => hex(byte, 2));
+/** Four digits. */
+function hex16(value: number): string {
+  return String.fromCharCode(
+    digit(value >> 12),
+    digit(value >> 8),
+    digit(value >> 4),
+    digit(value),
+  );
+}
+
+function digit(value: number): number {
+  return '0123456789ABCDEF'.charCodeAt(value & 0xf);
+}
 
 /** Java uses the start of the month in the producer's time zone. UTC makes runs comparable. */
 function monthStartMs(nowMs: number): number {

@@ -17,7 +17,7 @@ import { type Int64, readInt, readInt64, readLong, writeLong } from '../bytes/in
 import { MalformedFrame } from '../frames/command-header.ts';
 import { PROPERTIES_BYTES_MAX } from '../properties/properties.ts';
 import { isAt } from '../scanning/scanned-fields.ts';
-import { type Host, hostBytes, readHost, writeHost } from './host.ts';
+import { type Host, hostBytes, isHostAt, readHost, writeHost } from './host.ts';
 import { SYS_FLAG } from './sys-flag.ts';
 
 /** Positions in a record. Those from `storeTimestamp` on are valid if both hosts are IPv4. */
@@ -88,7 +88,7 @@ export interface DecodedRecord extends StoredMessage {
 
 /** Reads the record at `position`. Throws `MalformedFrame` if there is no complete record. */
 export function decodeRecord(buffer: Buffer, position = 0): DecodedRecord {
-  const record = new RecordView().read(position === 0 ? buffer : buffer.subarray(position));
+  const record = new RecordView().read(buffer, position);
   return {
     size: record.size,
     bodyCrc: record.bodyCrc,
@@ -119,26 +119,29 @@ export class RecordView implements DecodedRecord {
   propertiesStart = 0;
   propertiesEnd = 0;
   #bytes: Buffer = NOTHING;
+  #start = 0;
   #bornHostBytes: 8 | 20 = 8;
   #storeHostBytes: 8 | 20 = 8;
   #hostsEnd = 0;
   #bodyEnd = 0;
   #topicStart = 0;
 
-  /** Shows the record that `bytes` begin with. Throws `MalformedFrame` if there is none. */
-  read(bytes: Buffer): this {
-    if (bytes.length < RECORD_BYTES_MIN) refuse('a record is cut');
-    const size = readInt(bytes, RECORD.size);
-    const magic = readInt(bytes, RECORD.magic);
+  /** Shows the record at `start`. Throws `MalformedFrame` if there is none. */
+  read(bytes: Buffer, start = 0): this {
+    const room = bytes.length - start;
+    if (room < RECORD_BYTES_MIN) refuse('a record is cut');
+    const size = readInt(bytes, start + RECORD.size);
+    const magic = readInt(bytes, start + RECORD.magic);
     if (magic !== MAGIC_V1 && magic !== MAGIC_V2) refuse(`the magic is ${magic >>> 0}`);
-    if (size < RECORD_BYTES_MIN || size > bytes.length) refuse(`its size is ${size}`);
+    if (size < RECORD_BYTES_MIN || size > room) refuse(`its size is ${size}`);
     this.#bytes = bytes;
+    this.#start = start;
     this.size = size;
-    this.sysFlag = readInt(bytes, RECORD.sysFlag);
+    this.sysFlag = readInt(bytes, start + RECORD.sysFlag);
     this.#bornHostBytes = hostBytes((this.sysFlag & SYS_FLAG.bornHostIpv6) !== 0);
     this.#storeHostBytes = hostBytes((this.sysFlag & SYS_FLAG.storeHostIpv6) !== 0);
-    this.#hostsEnd = RECORD.bornHost + this.#bornHostBytes + 8 + this.#storeHostBytes;
-    if (this.#hostsEnd + 19 > size) refuse('its hosts do not fit');
+    this.#hostsEnd = start + RECORD.bornHost + this.#bornHostBytes + 8 + this.#storeHostBytes;
+    if (this.#hostsEnd + 19 > start + size) refuse('its hosts do not fit');
     const topicWidth = magic === MAGIC_V1 ? 1 : 2;
     this.#bodyEnd = this.#endOfSpan(this.#hostsEnd + 12, 4);
     this.#topicStart = this.#bodyEnd + topicWidth;
@@ -149,39 +152,49 @@ export class RecordView implements DecodedRecord {
   }
 
   get bodyCrc(): number {
-    return readInt(this.#bytes, RECORD.bodyCrc);
+    return readInt(this.#bytes, this.#start + RECORD.bodyCrc);
   }
 
   get queueId(): number {
-    return readInt(this.#bytes, RECORD.queueId);
+    return readInt(this.#bytes, this.#start + RECORD.queueId);
   }
 
   get flag(): number {
-    return readInt(this.#bytes, RECORD.flag);
+    return readInt(this.#bytes, this.#start + RECORD.flag);
   }
 
   get queueOffset(): number {
-    return readLong(this.#bytes, RECORD.queueOffset);
+    return readLong(this.#bytes, this.#start + RECORD.queueOffset);
   }
 
   get logOffset(): number {
-    return readLong(this.#bytes, RECORD.logOffset);
+    return readLong(this.#bytes, this.#start + RECORD.logOffset);
   }
 
   get bornTimestamp(): Int64 {
-    return readInt64(this.#bytes, RECORD.bornTimestamp);
+    return readInt64(this.#bytes, this.#start + RECORD.bornTimestamp);
   }
 
   get bornHost(): Host {
-    return readHost(this.#bytes, RECORD.bornHost, this.#bornHostBytes);
+    return readHost(this.#bytes, this.#start + RECORD.bornHost, this.#bornHostBytes);
   }
 
   get storeTimestamp(): number {
-    return readLong(this.#bytes, RECORD.bornHost + this.#bornHostBytes);
+    return readLong(this.#bytes, this.#start + RECORD.bornHost + this.#bornHostBytes);
   }
 
   get storeHost(): Host {
     return readHost(this.#bytes, this.#hostsEnd - this.#storeHostBytes, this.#storeHostBytes);
+  }
+
+  /** Faster than a comparison with `bornHost`. */
+  hasBornHost(host: Host): boolean {
+    return isHostAt(this.#bytes, this.#start + RECORD.bornHost, this.#bornHostBytes, host);
+  }
+
+  hasStoreHost(host: Host): boolean {
+    const bytes = this.#storeHostBytes;
+    return isHostAt(this.#bytes, this.#hostsEnd - bytes, bytes, host);
   }
 
   get reconsumeTimes(): number {
@@ -215,9 +228,10 @@ export class RecordView implements DecodedRecord {
   /** Reads a length of `width` bytes; returns the position after that many further bytes. */
   #endOfSpan(position: number, width: 1 | 2 | 4): number {
     const start = position + width;
-    if (start > this.size) refuse('its parts do not fit');
+    const end = this.#start + this.size;
+    if (start > end) refuse('its parts do not fit');
     const length = this.#bytes.readIntBE(position, width);
-    if (length < 0 || start + length > this.size) refuse(`the length of a part is ${length}`);
+    if (length < 0 || start + length > end) refuse(`the length of a part is ${length}`);
     return start + length;
   }
 }
@@ -225,12 +239,17 @@ export class RecordView implements DecodedRecord {
 /** Reads consecutive records. An incomplete record at the end is skipped. */
 export function* decodeRecords(buffer: Buffer): Generator<DecodedRecord> {
   let position = 0;
-  while (position + RECORD_BYTES_MIN <= buffer.length) {
-    if (buffer.readInt32BE(position) > buffer.length - position) return;
+  while (hasRoomForRecord(buffer, position)) {
     const record = decodeRecord(buffer, position);
     yield record;
     position += record.size;
   }
+}
+
+/** False at the end of consecutive records, and at an incomplete one. */
+export function hasRoomForRecord(buffer: Buffer, position: number): boolean {
+  const room = buffer.length - position;
+  return room >= RECORD_BYTES_MIN && readInt(buffer, position) <= room;
 }
 
 function refuse(problem: string): never {

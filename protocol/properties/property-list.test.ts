@@ -56,6 +56,7 @@ test('a reused list is the map of parseProperties, whatever is set and deleted',
             else one.set(name, value);
           }
         }
+        expect(list.toMap()).toEqual(model);
         expect(NAMES.map((one) => [list.has(one), list.get(one)])).toEqual(
           NAMES.map((one) => [model.has(one), model.get(one)]),
         );

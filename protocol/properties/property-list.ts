@@ -62,6 +62,7 @@ export class PropertyList implements PropertyLookup {
   #keyBits = 0;
   readonly #views = new ViewCache();
   readonly #values = new TextCache();
+  #names: TextCache | undefined;
 
   static of(properties: Properties): PropertyList {
     return new PropertyList().read(Buffer.from(formatProperties(properties)));
@@ -100,6 +101,19 @@ export class PropertyList implements PropertyLookup {
     const item = this.#items[index] as Item;
     item.value ??= this.#values.read(index, this.#memory, this.#view, item.nameEnd + 1, item.end);
     return item.value;
+  }
+
+  /** A new map. It shares the strings that the last message had too, so they are hashed once. */
+  toMap(): Map<string, string> {
+    const names = (this.#names ??= new TextCache());
+    const properties = new Map<string, string>();
+    for (let index = 0; index < this.#count; index++) {
+      const item = this.#items[index] as Item;
+      item.name ??= names.read(index, this.#memory, this.#view, item.start, item.nameEnd);
+      item.value ??= this.#values.read(index, this.#memory, this.#view, item.nameEnd + 1, item.end);
+      properties.set(item.name, item.value);
+    }
+    return properties;
   }
 
   set(name: string, value: string): this {

@@ -1,0 +1,128 @@
+/**
+ * Decodes stored records as messages for applications. The records of one answer are similar, so
+ * their topic, hosts and property names are decoded once.
+ */
+import {
+  clampLong,
+  type DecodedRecord,
+  decodeRecord,
+  decompress,
+  formatIp,
+  type Host,
+  hasRoomForRecord,
+  messagesIn,
+  offsetMessageIds,
+  PROPERTY,
+  type Properties,
+  PropertyList,
+  RecordView,
+  WHOLE_BATCH,
+} from '../../protocol/mod.ts';
+import { formatAddress } from '../../runtime/mod.ts';
+import type { ReceivedMessage } from './message.ts';
+
+/** Decodes the messages of a pull answer, also those in batches, and decompresses their bodies. */
+export function decodeMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
+  return new AnswerDecoder(brokerName, false).decode(body);
+}
+
+/** Like `decodeMessages`, for tools: a body that cannot be decompressed must not hide any message. */
+export function inspectMessages(body: Buffer, brokerName: string): ReceivedMessage[] {
+  return new AnswerDecoder(brokerName, true).decode(body);
+}
+
+/** What differs between the messages of a batch. */
+type Content = Pick<DecodedRecord, 'body' | 'flag' | 'queueOffset' | 'sysFlag'>;
+
+interface ShownHost {
+  readonly host: Host;
+  readonly text: string;
+  readonly idAt: (logOffset: number) => string;
+}
+
+/** Shared by all answers: each is decoded in one step. */
+const storedProperties = new PropertyList();
+
+class AnswerDecoder {
+  readonly #brokerName: string;
+  readonly #keepsBadBodies: boolean;
+  readonly #record = new RecordView();
+  /** Of the previous record. */
+  #topic = '';
+  #born: ShownHost | undefined;
+  #store: ShownHost | undefined;
+
+  constructor(brokerName: string, keepsBadBodies: boolean) {
+    this.#brokerName = brokerName;
+    this.#keepsBadBodies = keepsBadBodies;
+  }
+
+  decode(answer: Buffer): ReceivedMessage[] {
+    const messages: ReceivedMessage[] = [];
+    const record = this.#record;
+    for (let at = 0; hasRoomForRecord(answer, at); at += record.size) {
+      const { sysFlag, propertiesStart, propertiesEnd } = record.read(answer, at);
+      if ((sysFlag & WHOLE_BATCH) !== WHOLE_BATCH) {
+        const properties = storedProperties.read(answer, propertiesStart, propertiesEnd).toMap();
+        messages.push(this.#decompressed(record, properties));
+        continue;
+      }
+      for (const content of messagesIn(decodeRecord(answer, at))) {
+        messages.push(
+          this.#decompressed(content, storedProperties.read(content.properties).toMap()),
+        );
+      }
+    }
+    return messages;
+  }
+
+  #decompressed(content: Content, properties: Properties): ReceivedMessage {
+    try {
+      return this.#message(content, decompress(content.body, content.sysFlag), properties);
+    } catch (error) {
+      if (!this.#keepsBadBodies) throw error;
+      const bodyError = error instanceof Error ? error.message : String(error);
+      return { ...this.#message(content, content.body, properties), bodyError };
+    }
+  }
+
+  #message({ flag, queueOffset }: Content, body: Buffer, properties: Properties): ReceivedMessage {
+    const record = this.#record;
+    if (!record.hasTopic(this.#topic)) this.#topic = record.topic;
+    if (!(this.#born && record.hasBornHost(this.#born.host))) this.#born = shown(record.bornHost);
+    if (!(this.#store && record.hasStoreHost(this.#store.host))) {
+      this.#store = shown(record.storeHost);
+    }
+    const { logOffset } = record;
+    const offsetMessageId = this.#store.idAt(logOffset);
+    return {
+      topic: this.#topic,
+      brokerName: this.#brokerName,
+      queueId: record.queueId,
+      flag,
+      queueOffset,
+      logOffset,
+      reconsumeTimes: record.reconsumeTimes,
+      properties,
+      body,
+      tags: properties.get(PROPERTY.TAGS),
+      keys: splitKeys(properties.get(PROPERTY.KEYS)),
+      messageId: properties.get(PROPERTY.UNIQUE_KEY) ?? offsetMessageId,
+      offsetMessageId,
+      bornTimestamp: clampLong(record.bornTimestamp),
+      bornHost: this.#born.text,
+      storeTimestamp: record.storeTimestamp,
+      storeHost: this.#store.text,
+    };
+  }
+}
+
+function shown(host: Host): ShownHost {
+  const text = formatAddress({ host: formatIp(host.address), port: host.port });
+  return { host, text, idAt: offsetMessageIds(host) };
+}
+
+function splitKeys(text: string | undefined): string[] {
+  if (text === undefined) return [];
+  return text.includes(' ') ? text.split(' ').filter((key) => key !== '') : [text];
+}

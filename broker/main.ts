@@ -43,6 +43,7 @@ import { timeOthers } from './request-times.ts';
 import { type BrokerHandlers, handlersOf, takeOverSettings } from './requests.ts';
 import { restoreAtStart } from './restoring.ts';
 import type { BrokerRole } from './role.ts';
+import { fastBatch } from './sending/fast-batch.ts';
 import { fastSend } from './sending/fast-send.ts';
 import { servicesOf } from './services.ts';
 import { withStoredNames } from './stored-names.ts';
@@ -237,6 +238,7 @@ async function listen(
   const { bindAddress: host, listenPort: port } = config;
   const fast = new Map<number, FastHandler>([
     [brokerRequests.SEND_MESSAGE_V2.code, fastSend(sending)],
+    [brokerRequests.SEND_BATCH_MESSAGE.code, fastBatch(sending)],
     [
       brokerRequests.END_TRANSACTION.code,
       fastEnd({ clock, config, store, role, transactions, metrics }),

@@ -48,7 +48,6 @@ export function answerDuplicate(
         key,
       })
     : answer.fields({
-        opaque: command.opaque,
         ...place,
         logOffset: first.logOffset,
         keys,

@@ -3,10 +3,12 @@ import { expect, test } from 'vitest';
 import {
   brokerRequests,
   decodeRecords,
+  encodeBatch,
   formatProperties,
   HALF_TOPIC,
   type Int64,
   int64Of,
+  PROPERTY,
   SCHEDULE_TOPIC,
   type Serialization,
   TIMER_TOPIC,
@@ -20,7 +22,7 @@ import {
   withBroker,
 } from '../../test/fakes/broker-world.ts';
 
-const { SEND_MESSAGE_V2, PULL_MESSAGE } = brokerRequests;
+const { SEND_BATCH_MESSAGE, SEND_MESSAGE_V2, PULL_MESSAGE } = brokerRequests;
 
 const CLIENT_KEY = '7F0000010BD418B4AAC2128F3C5A0000';
 const QUEUES = [
@@ -41,6 +43,7 @@ interface Frame {
   readonly isOneway: boolean;
   readonly properties: string;
   readonly body: Buffer;
+  readonly batch?: boolean;
 }
 
 /** Names with and without a meaning for the broker; values with characters that JSON escapes. */
@@ -96,6 +99,30 @@ const frames: fc.Arbitrary<Frame> = fc.record({
   body: fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes)),
 });
 
+const items = fc.array(
+  fc.record({
+    flag: fc.integer(),
+    body: fc.string({ minLength: 1 }).map((text) => Buffer.from(text)),
+    properties: fc.oneof({ arbitrary: usualProperties(), weight: 12 }, properties),
+  }),
+  { maxLength: 5 },
+);
+const batches: fc.Arbitrary<Frame> = fc
+  .tuple(frames, fc.oneof({ arbitrary: usualProperties(), weight: 3 }, properties), items)
+  .map(([frame, shared, all]) => ({
+    ...frame,
+    batch: true,
+    properties: shared,
+    body: frame.flag % 10 === 0 ? frame.body : encodeBatch(all),
+  }));
+
+function usualProperties(): fc.Arbitrary<string> {
+  const name = fc.constantFrom('UNIQ_KEY', 'KEYS', 'WAIT', PROPERTY.IDEMPOTENT);
+  return fc
+    .array(fc.tuple(name, propertyValue), { maxLength: 3 })
+    .map((all) => formatProperties(new Map(all)));
+}
+
 /**
  * Sends `frame` unchanged, or with an extra field that only makes the fast path leave it to the
  * slow one. Returns the answer without the values that always differ.
@@ -104,7 +131,7 @@ async function send(client: RemotingClient, frame: Frame, isSlow: boolean) {
   const { serialization, isOneway, body, ...fields } = frame;
   const header = sendHeader({ ...fields, ...(isSlow && { maxReconsumeTimes: 16 }) });
   const request = {
-    code: SEND_MESSAGE_V2.code,
+    code: (frame.batch ? SEND_BATCH_MESSAGE : SEND_MESSAGE_V2).code,
     fields: SEND_MESSAGE_V2.request.encode({ ...header, bname: 'broker-a' }),
     body,
     serialization,
@@ -190,20 +217,23 @@ function slowSends({ broker }: BrokerWorld): number {
 
 test('the fast path stores and answers exactly like the slow one', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(frames, { minLength: 1, maxLength: 12 }), async (sends) => {
-      const fast = await outcome(sends, false);
-      const slow = await outcome(sends, true);
-      expect(fast.answers).toEqual(slow.answers);
-      expect(fast.stored).toEqual(slow.stored);
-      expect(slow.slow).toBe(sends.length);
-      const times = new Set(sends.map(({ bornTimestamp }) => bornTimestamp));
-      expect(slow.stored.filter(({ bornTimestamp }) => !times.has(bornTimestamp))).toEqual([]);
-    }),
+    fc.asyncProperty(
+      fc.array(fc.oneof(frames, batches), { minLength: 1, maxLength: 16 }),
+      async (sends) => {
+        const fast = await outcome(sends, false);
+        const slow = await outcome(sends, true);
+        expect(fast.answers).toEqual(slow.answers);
+        expect(fast.stored).toEqual(slow.stored);
+        expect(slow.slow).toBe(sends.length);
+        const times = new Set(sends.map(({ bornTimestamp }) => bornTimestamp));
+        expect(slow.stored.filter(({ bornTimestamp }) => !times.has(bornTimestamp))).toEqual([]);
+      },
+    ),
     { numRuns: 40 },
   );
 });
 
-test('plain, delayed and transactional messages take the fast path', async () => {
+test('plain, delayed and transactional messages and batches take the fast path', async () => {
   const plain: Frame = {
     serialization: 'JSON',
     queueId: 1,
@@ -221,6 +251,21 @@ test('plain, delayed and transactional messages take the fast path', async () =>
   );
   expect(slow).toBe(0);
   expect(records.map(({ queueOffset }) => queueOffset)).toEqual([0, 1]);
+
+  const batch = { ...plain, batch: true, body: encodeBatch([plain, plain]) };
+  const idempotent = {
+    ...batch,
+    properties: formatProperties(
+      new Map([
+        ['UNIQ_KEY', CLIENT_KEY],
+        [PROPERTY.IDEMPOTENT, 'true'],
+      ]),
+    ),
+  };
+  const twice = await outcome([batch, idempotent, idempotent], false);
+  expect(twice.slow, 'only the repeated batch').toBe(1);
+  expect(twice.stored).toHaveLength(4);
+  expect(twice.answers[2]).toEqual(twice.answers[1]);
 
   const sends = waiting.map((item) => ({
     ...plain,

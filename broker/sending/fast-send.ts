@@ -77,18 +77,13 @@ export interface SendParts extends DestinationParts {
 
 /** Returns the fast handler of SEND_MESSAGE_V2. */
 export function fastSend(parts: SendParts): FastHandler {
-  const { intake, quotas, uniqueKeys } = parts;
+  const { intake, quotas } = parts;
   const { input, output } = intake;
   const properties = new PropertyList();
   return (scan, buffer, connection) => {
-    intake.makeRoom();
-    const topic = findPlainTopic(parts, scan, buffer);
-    if (topic === undefined || !quotas.hasCredit(topic, connection.userName)) return false;
-    if (!fillNumbers(input, scan, buffer, topic.queuesMax)) return false;
-    input.topic = topic.stored;
-    fillBytes(input, scan, buffer);
-    parts.bornHosts.fill(input, connection);
-    offerUniqueKey(input, uniqueKeys);
+    if (isCalledBatch(scan, buffer)) return false;
+    const topic = readPlainSend(parts, scan, buffer, connection);
+    if (topic === undefined) return false;
     input.extraProperties = parts.addedProperties.bytes;
     input.scansExtraProperties = false;
     input.reserved = featureProperties;
@@ -110,15 +105,33 @@ export function fastSend(parts: SendParts): FastHandler {
   };
 }
 
-/** Undefined unless the broker, the request and its topic allow the fast path. */
-function findPlainTopic(parts: SendParts, scan: HeaderScan, buffer: Buffer): Topic | undefined {
+/**
+ * Fills the intake's input from the frame, and returns its topic. Undefined unless the broker, the
+ * request and its topic allow the fast path.
+ */
+export function readPlainSend(
+  parts: SendParts,
+  scan: HeaderScan,
+  buffer: Buffer,
+  connection: ServerConnection,
+): Topic | undefined {
+  const { intake } = parts;
+  const { input } = intake;
+  intake.makeRoom();
   if (!parts.admission.isOpen || !isPlainRequest(scan, buffer)) return undefined;
   const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
-  return topic?.isPlain === true ? topic : undefined;
+  if (topic?.isPlain !== true || !parts.quotas.hasCredit(topic, connection.userName))
+    return undefined;
+  if (!fillNumbers(input, scan, buffer, topic.queuesMax)) return undefined;
+  input.topic = topic.stored;
+  fillBytes(input, scan, buffer);
+  parts.bornHosts.fill(input, connection);
+  offerUniqueKey(input, parts.uniqueKeys);
+  return topic;
 }
 
 /** Undoes the append and returns false if the message may have been stored before. */
-function keepIfNew({ intake, duplicates }: SendParts, topic: Topic): boolean {
+export function keepIfNew({ intake, duplicates }: SendParts, topic: Topic): boolean {
   const { output } = intake;
   const isIdempotent = topic.isIdempotent || output.isIdempotent;
   if (!isIdempotent || !duplicates.mayHave(topic, output)) return true;
@@ -194,11 +207,14 @@ function findDestination(
 function isPlainRequest(scan: HeaderScan, buffer: Buffer): boolean {
   if (scan.field(PRODUCER_GROUP) < 0 || scan.field(DEFAULT_TOPIC) < 0) return false;
   if (scan.field(RECONSUME_TIMES_MAX) >= 0 || scan.bodyStart === scan.bodyEnd) return false;
-  if (!isInt32(valueOf(scan, buffer, DEFAULT_QUEUES))) return false;
+  return isInt32(valueOf(scan, buffer, DEFAULT_QUEUES));
+}
+
+function isCalledBatch(scan: HeaderScan, buffer: Buffer): boolean {
   const batch = scan.start(BATCH);
-  if (batch < 0 || batch === scan.end(BATCH)) return true;
+  if (batch < 0 || batch === scan.end(BATCH)) return false;
   const first = buffer[batch];
-  return first === F || first === UPPER_F;
+  return first !== F && first !== UPPER_F;
 }
 
 function fillNumbers(input: Append, scan: HeaderScan, buffer: Buffer, queuesMax: number): boolean {

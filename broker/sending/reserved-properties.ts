@@ -10,7 +10,7 @@ import { Failure, PROPERTY, type PropertyLookup, PropertyNames } from '../../pro
  */
 export const STRIPPED = PROPERTY.POP_CHECK_POINT;
 
-export const featureProperties: PropertyNames = new PropertyNames([
+export const FEATURE_NAMES: readonly string[] = [
   PROPERTY.INNER_NUM,
   PROPERTY.DELAY,
   PROPERTY.TIMER_DELAY_SECONDS,
@@ -18,7 +18,9 @@ export const featureProperties: PropertyNames = new PropertyNames([
   PROPERTY.TIMER_DELIVER_MS,
   PROPERTY.TRANSACTION,
   STRIPPED,
-]);
+];
+
+export const featureProperties: PropertyNames = new PropertyNames(FEATURE_NAMES);
 
 /**
  * Throws if a message says that it is a batch but has no system flag of one: consumers would take it

@@ -16,13 +16,19 @@ import {
   type Properties,
   parseProperties,
 } from '../../protocol/mod.ts';
-import { type LogOffset, queueOffset, STAGED_BYTES_MAX } from '../../store/mod.ts';
+import {
+  type AppendStatus,
+  type LogOffset,
+  queueOffset,
+  STAGED_BYTES_MAX,
+} from '../../store/mod.ts';
 import { delayLevelOf } from '../delays/delay-levels.ts';
 import { answerDuplicate } from '../idempotence/duplicate-answer.ts';
 import { requirePutOk } from '../storing/append-failures.ts';
 import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import { timeRequest } from '../timers/timed-message.ts';
 import type { Topic } from '../topics/topic.ts';
+import type { SendParts } from './fast-send.ts';
 import { featureProperties, requireNoBatch } from './reserved-properties.ts';
 import {
   fillRequest,
@@ -51,7 +57,7 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   const sharedProperties = parseProperties(shared);
   requireBatchable(sharedProperties);
   const extra = Buffer.concat([shared, parts.addedProperties.bytes]);
-  const bytes = requireStorable(body, extra, topic);
+  const bytes = requireStorable(new BatchCursor(body), extra, topic);
   const key = sharedProperties.get(PROPERTY.UNIQUE_KEY);
   if (isStoredWhole(topic, key)) {
     sendWholeBatch(parts, request, target, { items: decodeBatch(body), properties: shared, key });
@@ -64,7 +70,8 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   intake.beginBatch(bytes);
   intake.input.extraProperties = extra;
   intake.input.scansExtraProperties = shared.length > 0;
-  const logOffsets = appendEach(parts, topic, body);
+  const logOffsets: LogOffset[] = [];
+  requirePutOk(appendRest(parts, topic, new BatchCursor(body), logOffsets), config);
   if (isOneway(command)) return;
   const fields = parts.answer.batchFields({
     logOffsets,
@@ -81,24 +88,38 @@ export function sendBatch(parts: SlowSendParts, request: SendRequest, target: Se
   });
 }
 
-/** Stores all messages of the batch, or throws and stores none. */
-function appendEach(parts: SlowSendParts, topic: Topic, batch: Buffer): LogOffset[] {
-  const { intake, config } = parts;
-  const { input, output } = intake;
-  const logOffsets: LogOffset[] = [];
-  for (const item = new BatchCursor(batch); item.next(); ) {
-    input.flag = item.flag;
-    input.bodyStart = item.bodyStart;
-    input.bodyEnd = item.bodyEnd;
-    input.propertiesStart = item.propertiesStart;
-    input.propertiesEnd = item.propertiesEnd;
-    const status = intake.append(topic);
-    if (status !== 'stored' && logOffsets[0] !== undefined) intake.rollBack(logOffsets[0]);
-    requirePutOk(status, config);
+/** Appends the message that `item` is at. The intake's input has what all messages share. */
+export function appendItem(parts: SendParts, topic: Topic, item: BatchCursor): AppendStatus {
+  const { input } = parts.intake;
+  input.flag = item.flag;
+  input.bodyStart = item.bodyStart;
+  input.bodyEnd = item.bodyEnd;
+  input.propertiesStart = item.propertiesStart;
+  input.propertiesEnd = item.propertiesEnd;
+  return parts.intake.append(topic);
+}
+
+/**
+ * Appends the messages after `item`, and adds them to `logOffsets`. If one cannot be stored, the
+ * whole batch is removed.
+ */
+export function appendRest(
+  parts: SendParts,
+  topic: Topic,
+  item: BatchCursor,
+  logOffsets: LogOffset[],
+): AppendStatus {
+  const { intake } = parts;
+  while (item.next()) {
+    const status = appendItem(parts, topic, item);
+    if (status !== 'stored') {
+      if (logOffsets[0] !== undefined) intake.rollBack(logOffsets[0]);
+      return status;
+    }
     takeUniqueKey(parts);
-    logOffsets.push(output.logOffset);
+    logOffsets.push(intake.output.logOffset);
   }
-  return logOffsets;
+  return 'stored';
 }
 
 /** Whether the batch was stored before. Its sender then gets that answer again. */
@@ -132,12 +153,9 @@ function requireBatchTopic(topic: Topic): void {
 /**
  * Checks all messages before the first is stored. Returns an upper limit of the size of their records.
  */
-function requireStorable(batch: Buffer, extra: Buffer, topic: Topic): number {
-  if (batch.length === 0) {
-    throw new Failure('IllegalMessage', 'Cannot store the batch: it is empty');
-  }
+export function requireStorable(item: BatchCursor, extra: Buffer, topic: Topic): number {
   let bytes = 0;
-  for (const item = new BatchCursor(batch); item.next(); ) {
+  while (item.next()) {
     const { bodyStart, bodyEnd, propertiesStart, propertiesEnd } = item;
     const propertiesBytes = propertiesEnd - propertiesStart + extra.length;
     if (bodyEnd === bodyStart) {
@@ -153,10 +171,11 @@ function requireStorable(batch: Buffer, extra: Buffer, topic: Topic): number {
       );
     }
     if (hasAnyProperty(item, propertiesStart, propertiesEnd, featureProperties)) {
-      requireBatchable(parseProperties(batch.subarray(propertiesStart, propertiesEnd)));
+      requireBatchable(parseProperties(item.buffer.subarray(propertiesStart, propertiesEnd)));
     }
     bytes += RECORD_BYTES_MAX + topic.bytes.length + bodyEnd - bodyStart + propertiesBytes;
   }
+  if (item.count === 0) throw new Failure('IllegalMessage', 'Cannot store the batch: it is empty');
   return bytes;
 }
 

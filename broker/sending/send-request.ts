@@ -53,6 +53,6 @@ export function fillRequest(
   offerUniqueKey(input, parts.uniqueKeys);
 }
 
-export function takeUniqueKey({ intake: { output }, uniqueKeys }: SlowSendParts): void {
+export function takeUniqueKey({ intake: { output }, uniqueKeys }: SendParts): void {
   uniqueKeys.takeIfUsed(output.uniqueKey, output.uniqueKeyStart, output.uniqueKeyEnd);
 }

@@ -7,7 +7,7 @@ import {
   type Stored,
   type StoreResult,
 } from './acknowledgements.ts';
-import { ANSWER_BYTES_MAX, KEY_BYTES_MAX, SendAnswer } from './send-answer.ts';
+import { KEY_BYTES_MAX, SendAnswer } from './send-answer.ts';
 import { SendTimes } from './send-times.ts';
 
 const parts = {
@@ -153,6 +153,28 @@ test('a message that is not on disk in time is answered as stored, with its own 
   ]);
 });
 
+test('a batch is counted as one, and names all its messages, in time or not', () => {
+  const counted: unknown[] = [];
+  const onAnswered = (code: number, isBatch: boolean) => void counted.push([code, isBatch]);
+  const ring = new Acknowledgements({ ...parts, onAnswered }, 8);
+  const client = new Client();
+  for (const n of [0, 1]) ring.push(stored(client, n, { batch: [1, 2], keyBytes: 0 }), n);
+  ring.push(stored(client, 2), 1);
+  ring.expire(1, 10);
+  ring.release(1000, 0);
+  const ids = (...offsets: number[]) => offsets.map((at) => parts.answer.messageId(at)).join(',');
+  expect(client.answers.map(({ fields }) => [fields['msgId'], fields['transactionId']])).toEqual([
+    [ids(1, 2), undefined],
+    [ids(1, 2), undefined],
+    [ids(2 * RECORD_BYTES), 'key 2'],
+  ]);
+  expect(counted).toEqual([
+    [10, true],
+    [0, true],
+    [0, false],
+  ]);
+});
+
 test('callbacks get the result of each message in log order', () => {
   const ring = new Acknowledgements(parts, 8);
   const heard: string[] = [];
@@ -174,6 +196,10 @@ test('answers from prepared pieces have the same bytes as those of the general e
     queueId: fc.nat(),
     queueOffset: fc.maxSafeNat(),
     logOffset: fc.maxSafeNat(),
+    batch: fc.option(fc.array(fc.maxSafeNat(), { minLength: 1, maxLength: 99, size: 'max' }), {
+      nil: undefined,
+      freq: 2,
+    }),
     key: fc.stringMatching(/^[\w -]{0,64}$/),
     recallHandle: fc.oneof(
       fc.constant(''),
@@ -189,7 +215,7 @@ test('answers from prepared pieces have the same bytes as those of the general e
       const keys = Buffer.from(key);
       expect(keys.length).toBeLessThanOrEqual(KEY_BYTES_MAX);
       const full = { ...sent, keys, keyStart: 0, keyBytes: keys.length };
-      const bytesMax = ANSWER_BYTES_MAX + sent.recallHandle.length;
+      const bytesMax = answer.bytesMax(full);
       const output = Buffer.alloc(bytesMax + 10);
       const end = answer.encode(output, 10, full, isBinary);
       const frame = output.subarray(10, end);

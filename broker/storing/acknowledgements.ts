@@ -21,7 +21,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { ServerConnection } from '../../remoting/mod.ts';
 import { assert, type Clock } from '../../runtime/mod.ts';
-import { ANSWER_BYTES_MAX, KEY_BYTES_MAX, type SendAnswer, type Sent } from './send-answer.ts';
+import { KEY_BYTES_MAX, type SendAnswer, type Sent } from './send-answer.ts';
 import type { SendTimes } from './send-times.ts';
 
 /** The part of a connection that answers need. */
@@ -30,10 +30,7 @@ export type Answered = Pick<
   'closed' | 'reserve' | 'output' | 'outputEnd' | 'send'
 >;
 
-/**
- * An answer that cannot be built from the prepared pieces: for a batch, or for a long or unusual
- * key.
- */
+/** An answer that is not built from the prepared pieces, for example for a long or unusual key. */
 export interface SpecialAnswer {
   readonly fields: Readonly<Record<string, string>>;
   readonly isBatch?: boolean;
@@ -73,12 +70,15 @@ export interface Stored extends Sent {
   special: SpecialAnswer | OnStoreResult | undefined;
 }
 
+/** What an entry may have beside its numbers. An array is `Sent.batch`. */
+type Extra = SpecialAnswer | OnStoreResult | readonly number[] | undefined;
+
 export class Acknowledgements {
   readonly #parts: AcknowledgementParts;
   readonly #answer: SendAnswer;
   readonly #mask: number;
   readonly #connections: (Answered | undefined)[];
-  readonly #specials: (SpecialAnswer | OnStoreResult | undefined)[];
+  readonly #extras: Extra[];
   readonly #recallHandles: string[];
   /** Four numbers per entry: log offset, log end, queue offset, time of entry. */
   readonly #numbers: Float64Array;
@@ -90,7 +90,7 @@ export class Acknowledgements {
   readonly #sent: Sent;
   #head = 0;
   #tail = 0;
-  /** Number of special answers since the last call of `#noteTimes`. */
+  /** Number of special answers and batches since the last call of `#noteTimes`. */
   #special = 0;
 
   /** `capacity` must be a power of two. */
@@ -100,7 +100,7 @@ export class Acknowledgements {
     this.#answer = parts.answer;
     this.#mask = capacity - 1;
     this.#connections = Array<Answered | undefined>(capacity).fill(undefined);
-    this.#specials = Array<SpecialAnswer | OnStoreResult | undefined>(capacity).fill(undefined);
+    this.#extras = Array<Extra>(capacity).fill(undefined);
     this.#recallHandles = Array<string>(capacity).fill('');
     this.#numbers = new Float64Array(4 * capacity);
     this.#ints = new Int32Array(4 * capacity);
@@ -111,6 +111,7 @@ export class Acknowledgements {
       queueId: 0,
       queueOffset: 0,
       logOffset: 0,
+      batch: undefined,
       keys: this.#keys,
       keyStart: 0,
       keyBytes: 0,
@@ -144,7 +145,7 @@ export class Acknowledgements {
     const numbers = 4 * slot;
     const keyTo = KEY_BYTES_MAX * slot;
     this.#connections[slot] = stored.connection;
-    this.#specials[slot] = stored.special;
+    this.#extras[slot] = stored.special ?? stored.batch;
     this.#recallHandles[slot] = stored.recallHandle;
     this.#numbers[numbers] = stored.logOffset;
     this.#numbers[numbers + 1] = stored.logEnd;
@@ -220,39 +221,47 @@ export class Acknowledgements {
       if ((this.#numbers[4 * slot + 3] ?? 0) >= sinceMs) return;
       this.#head++;
       this.#load(slot);
-      const special = this.#specials[slot];
-      const fields = typeof special === 'object' ? special.fields : this.#answer.fields(this.#sent);
+      const extra = this.#extras[slot];
+      const fields = isSpecial(extra) ? extra.fields : this.#answer.fields(this.#sent);
       this.#send(slot, { code, fields, ...(remark !== undefined && { remark }) });
     }
   }
 
   #accept(slot: number): void {
-    const special = this.#specials[slot];
-    if (special !== undefined) {
+    const extra = this.#extras[slot];
+    if (extra !== undefined) {
       this.#special++;
-      const fields = typeof special === 'object' ? special.fields : NO_FIELDS;
-      this.#send(slot, { code: responseCodes.SUCCESS, fields });
-      return;
+      if (!isBatch(extra)) {
+        const fields = isSpecial(extra) ? extra.fields : NO_FIELDS;
+        this.#send(slot, { code: responseCodes.SUCCESS, fields });
+        return;
+      }
+      this.#report(slot, responseCodes.SUCCESS);
     }
+    this.#load(slot);
     const connection = this.#leave(slot);
     if (connection.closed) return;
-    this.#load(slot);
-    const at = connection.reserve(ANSWER_BYTES_MAX + this.#sent.recallHandle.length);
+    const at = connection.reserve(this.#answer.bytesMax(this.#sent));
     const isBinary = this.#ints[4 * slot + 2] === 1;
     connection.outputEnd = this.#answer.encode(connection.output, at, this.#sent, isBinary);
   }
 
+  #report(slot: number, code: number): void {
+    const { clock, onAnswered } = this.#parts;
+    const extra = this.#extras[slot];
+    const wasBatch = isSpecial(extra) ? extra.isBatch === true : isBatch(extra);
+    onAnswered(code, wasBatch, clock.monotonicMs() - this.#cameMs(slot), 1);
+  }
+
   /** Sends the rare answers: with the general encoder, or to a callback. */
   #send(slot: number, outcome: Pick<Command, 'code' | 'remark' | 'fields'>): void {
-    const special = this.#specials[slot];
-    if (typeof special === 'function') {
-      this.#specials[slot] = undefined;
-      special(results.get(outcome.code) ?? 'late');
+    const extra = this.#extras[slot];
+    if (typeof extra === 'function') {
+      this.#extras[slot] = undefined;
+      extra(results.get(outcome.code) ?? 'late');
       return;
     }
-    const { clock, onAnswered } = this.#parts;
-    const durationMs = clock.monotonicMs() - this.#cameMs(slot);
-    onAnswered(outcome.code, special?.isBatch === true, durationMs, 1);
+    this.#report(slot, outcome.code);
     const connection = this.#leave(slot);
     connection.send({
       ...outcome,
@@ -269,13 +278,15 @@ export class Acknowledgements {
     const connection = this.#connections[slot];
     assert(connection !== undefined, 'an entry to have a connection and to leave once');
     this.#connections[slot] = undefined;
-    this.#specials[slot] = undefined;
+    this.#extras[slot] = undefined;
     return connection;
   }
 
   #load(slot: number): void {
     const sent = this.#sent;
     const at = 4 * slot;
+    const extra = this.#extras[slot];
+    sent.batch = isBatch(extra) ? extra : undefined;
     sent.logOffset = this.#numbers[at] ?? 0;
     sent.queueOffset = this.#numbers[at + 2] ?? 0;
     sent.opaque = this.#ints[at] ?? 0;
@@ -284,6 +295,14 @@ export class Acknowledgements {
     sent.keyBytes = this.#ints[at + 3] ?? 0;
     sent.recallHandle = this.#recallHandles[slot] ?? '';
   }
+}
+
+function isBatch(extra: Extra): extra is readonly number[] {
+  return Array.isArray(extra);
+}
+
+function isSpecial(extra: Extra): extra is SpecialAnswer {
+  return typeof extra === 'object' && !isBatch(extra);
 }
 
 /** The result for callbacks, by response code. All other codes are those of timeouts. */

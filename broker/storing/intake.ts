@@ -101,6 +101,7 @@ export class Intake {
       queueOffset: 0,
       logOffset: 0,
       logEnd: 0,
+      batch: undefined,
       keys: Buffer.alloc(0),
       keyStart: 0,
       keyBytes: 0,
@@ -199,9 +200,31 @@ export class Intake {
     isBinary: boolean,
     special?: SpecialAnswer | string,
   ): void {
+    const stored = this.#describeLast(connection, opaque, isBinary);
+    stored.recallHandle = typeof special === 'string' ? special : '';
+    stored.special = typeof special === 'string' ? undefined : special;
+    this.#push(stored);
+  }
+
+  /** Like `acknowledge`, after the last message of a batch. */
+  acknowledgeBatch(
+    connection: ServerConnection,
+    { opaque, serialization }: Pick<Command, 'opaque' | 'serialization'>,
+    logOffsets: readonly number[],
+    hasKey: boolean,
+  ): void {
+    const stored = this.#describeLast(connection, opaque, serialization === 'ROCKETMQ');
+    stored.batch = logOffsets;
+    stored.queueOffset -= logOffsets.length - 1;
+    stored.recallHandle = '';
+    stored.special = undefined;
+    if (!hasKey) stored.keyBytes = 0;
+    this.#push(stored);
+  }
+
+  #describeLast(connection: ServerConnection, opaque: number, isBinary: boolean): Stored {
     const stored = this.#stored;
     const { output } = this;
-    const keyBytes = output.uniqueKeyEnd - output.uniqueKeyStart;
     stored.connection = connection;
     stored.opaque = opaque;
     stored.isBinary = isBinary;
@@ -209,16 +232,20 @@ export class Intake {
     stored.queueOffset = output.queueOffset;
     stored.logOffset = output.logOffset;
     stored.logEnd = output.logEnd;
+    stored.batch = undefined;
     stored.keys = output.uniqueKey;
     stored.keyStart = output.uniqueKeyStart;
-    stored.keyBytes = keyBytes;
-    stored.recallHandle = typeof special === 'string' ? special : '';
-    stored.special = typeof special === 'string' ? undefined : special;
-    if (stored.special === undefined && !this.#isKeyPlain(isBinary)) {
-      stored.special = { fields: this.#parts.answer.fields(stored) };
+    stored.keyBytes = output.uniqueKeyEnd - output.uniqueKeyStart;
+    return stored;
+  }
+
+  #push(stored: Stored): void {
+    if (stored.special === undefined && !this.#isKeyPlain(stored)) {
+      const isBatch = stored.batch !== undefined;
+      stored.special = { fields: this.#parts.answer.fields(stored), isBatch };
     }
     if (stored.special !== undefined) stored.keyBytes = 0;
-    const ring = output.waits ? this.#safe : this.#written;
+    const ring = this.output.waits ? this.#safe : this.#written;
     ring.push(stored, this.#turnMs);
   }
 
@@ -284,13 +311,12 @@ export class Intake {
   }
 
   /** Whether the prepared pieces can contain the key without escapes. */
-  #isKeyPlain(isBinary: boolean): boolean {
-    const { uniqueKey, uniqueKeyStart, uniqueKeyEnd } = this.output;
-    if (uniqueKeyEnd - uniqueKeyStart > KEY_BYTES_MAX) return false;
+  #isKeyPlain({ isBinary, keys, keyStart, keyBytes }: Stored): boolean {
+    if (keyBytes > KEY_BYTES_MAX) return false;
     if (isBinary) return true;
-    const plainEnd = skipPlainWords(this.#keyViews.of(uniqueKey), uniqueKeyStart, uniqueKeyEnd);
-    for (let at = plainEnd; at < uniqueKeyEnd; at++) {
-      if (isSpecial[uniqueKey[at] as number] === 1) return false;
+    const keyEnd = keyStart + keyBytes;
+    for (let at = skipPlainWords(this.#keyViews.of(keys), keyStart, keyEnd); at < keyEnd; at++) {
+      if (isSpecial[keys[at] as number] === 1) return false;
     }
     return true;
   }

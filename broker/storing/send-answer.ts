@@ -19,10 +19,10 @@ import {
 /** Longest unique key in an answer encoded here; others use the general encoder. */
 export const KEY_BYTES_MAX = 64;
 /**
- * Upper limit of an answer's size without its recall handle, including the bytes that the last
- * `Piece` may write after it.
+ * Upper limit of an answer's size with one id and without its recall handle, including the bytes
+ * that the last `Piece` may write after it.
  */
-export const ANSWER_BYTES_MAX = 640;
+const ANSWER_BYTES_MAX = 640;
 
 /** The settings that every answer names. */
 export interface Tracing {
@@ -51,6 +51,8 @@ export class SendAnswer {
     Buffer.from(`,"serializeTypeCurrentRPC":"JSON","version":${VERSION}}`),
   );
   readonly #binaryStart: Piece;
+  /** Between the log offsets of two ids. */
+  readonly #nextId: Piece;
   readonly #binaryQueue = new Piece(binaryField('queueId', ''));
   readonly #binaryOffset = new Piece(binaryField('queueOffset', ''));
   readonly #binaryKey = new Piece(binaryField('transactionId', ''));
@@ -68,9 +70,8 @@ export class SendAnswer {
     fixed[2] = JAVA;
     fixed.writeInt16BE(VERSION, 3);
     fixed.writeInt32BE(ANSWER_FLAG, 9);
-    const id = binaryField('msgId', host);
-    id.writeInt32BE(host.length + 16, 2 + 'msgId'.length);
-    this.#binaryStart = new Piece(Buffer.concat([fixed, id]));
+    this.#binaryStart = new Piece(Buffer.concat([fixed, binaryField('msgId', host)]));
+    this.#nextId = new Piece(Buffer.from(`,${host}`));
   }
 
   setTracing(tracing: Tracing): void {
@@ -78,21 +79,15 @@ export class SendAnswer {
   }
 
   /** The fields of the answer, for the general encoder. */
-  fields({
-    logOffset,
-    queueId,
-    queueOffset,
-    keys,
-    keyStart,
-    keyBytes,
-    recallHandle,
-  }: Sent): WireFields {
+  fields(sent: Omit<Sent, 'opaque'>): WireFields {
+    const { logOffset, batch, queueId, queueOffset, keys, keyStart, keyBytes, recallHandle } = sent;
+    const transactionId = keys.toString('utf8', keyStart, keyStart + keyBytes);
     return {
       ...this.#traced.fields,
-      msgId: this.messageId(logOffset),
+      msgId: batch === undefined ? this.messageId(logOffset) : this.#joinIds(batch),
       queueId: String(queueId),
       queueOffset: String(queueOffset),
-      transactionId: keys.toString('utf8', keyStart, keyStart + keyBytes),
+      ...(namesKey(sent) && { transactionId }),
       ...(recallHandle !== '' && { recallHandle }),
     };
   }
@@ -108,15 +103,18 @@ export class SendAnswer {
     };
   }
 
+  /** The room that `encode` needs. */
+  bytesMax({ batch, recallHandle }: Sent): number {
+    const ids = batch === undefined ? 0 : batch.length * (this.#host.length + 17);
+    return ANSWER_BYTES_MAX + recallHandle.length + ids;
+  }
+
   /** The message id for clients: the broker's address and the log offset. */
   messageId(logOffset: number): string {
     return `${this.#host}${logOffset.toString(16).toUpperCase().padStart(16, '0')}`;
   }
 
-  /**
-   * Encodes a complete frame at `at`, where `ANSWER_BYTES_MAX` bytes and room for the recall handle
-   * must be free; returns its end.
-   */
+  /** Encodes a complete frame at `at`, where `bytesMax` must be free; returns its end. */
   encode(output: Buffer, at: number, sent: Sent, isBinary: boolean): number {
     const view = this.#outputs.of(output);
     const end = isBinary
@@ -142,7 +140,7 @@ export class SendAnswer {
 
   #encodeJson(output: Buffer, view: DataView, start: number, sent: Sent): number {
     let at = this.#traced.jsonStart.put(view, start);
-    at = putHex16(view, at, sent.logOffset);
+    at = this.#putIds(view, at, sent);
     at = this.#jsonQueue.put(view, at);
     at = putDecimal(view, at, sent.queueId);
     at = this.#jsonOffset.put(view, at);
@@ -151,8 +149,7 @@ export class SendAnswer {
       at = this.#jsonHandle.put(view, at);
       at += output.write(sent.recallHandle, at, 'latin1');
     }
-    at = this.#jsonKey.put(view, at);
-    at = this.#putKey(view, at, sent);
+    if (namesKey(sent)) at = this.#putKey(view, this.#jsonKey.put(view, at), sent);
     at = this.#jsonOpaque.put(view, at);
     at = putDecimal(view, at, sent.opaque);
     return this.#jsonEnd.put(view, at);
@@ -162,16 +159,20 @@ export class SendAnswer {
     const frame = start - 8;
     let at = this.#binaryStart.put(view, start);
     view.setInt32(frame + OPAQUE_AT, sent.opaque);
-    at = putHex16(view, at, sent.logOffset);
-    let from = this.#binaryQueue.put(view, at);
+    let from = at - this.#host.length;
+    at = this.#putIds(view, at, sent);
+    view.setInt32(from - 4, at - from);
+    from = this.#binaryQueue.put(view, at);
     at = putDecimal(view, from, sent.queueId);
     view.setInt32(from - 4, at - from);
     from = this.#binaryOffset.put(view, at);
     at = putDecimal(view, from, sent.queueOffset);
     view.setInt32(from - 4, at - from);
-    from = this.#binaryKey.put(view, at);
-    at = this.#putKey(view, from, sent);
-    view.setInt32(from - 4, at - from);
+    if (namesKey(sent)) {
+      from = this.#binaryKey.put(view, at);
+      at = this.#putKey(view, from, sent);
+      view.setInt32(from - 4, at - from);
+    }
     if (sent.recallHandle !== '') {
       from = this.#binaryHandle.put(view, at);
       at = from + output.write(sent.recallHandle, from, 'latin1');
@@ -182,9 +183,24 @@ export class SendAnswer {
     return at;
   }
 
+  /** The host of the first id is written already. */
+  #putIds(view: DataView, start: number, { logOffset, batch }: Sent): number {
+    if (batch === undefined) return putHex16(view, start, logOffset);
+    let at = start;
+    for (const offset of batch) {
+      at = putHex16(view, at === start ? at : this.#nextId.put(view, at), offset);
+    }
+    return at;
+  }
+
   #putKey(view: DataView, at: number, { keys, keyStart, keyBytes }: Sent): number {
     return copyShort(this.#keys.of(keys), keyStart, keyBytes, view, at);
   }
+}
+
+/** Only a batch can be without a key. */
+function namesKey({ batch, keyBytes }: Pick<Sent, 'batch' | 'keyBytes'>): boolean {
+  return batch === undefined || keyBytes > 0;
 }
 
 interface TracedPieces {
@@ -207,8 +223,11 @@ function tracedPieces(host: string, { region, traceOn }: Tracing): TracedPieces 
 export interface Sent {
   opaque: number;
   queueId: number;
+  /** For a batch, that of its first message. */
   queueOffset: number;
   logOffset: number;
+  /** The log offsets of all messages of a batch; undefined for a single message. */
+  batch?: readonly number[] | undefined;
   keys: Buffer;
   keyStart: number;
   keyBytes: number;

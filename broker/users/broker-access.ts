@@ -31,7 +31,12 @@ export interface AccessParts extends AuditParts {
 /** No rule covers this topic. */
 const FORBIDDEN = METADATA_JOURNAL_TOPIC;
 
-const FAST_REQUESTS = ['SEND_MESSAGE_V2', 'PULL_MESSAGE', 'LITE_PULL_MESSAGE'] as const;
+const FAST_REQUESTS = [
+  'SEND_MESSAGE_V2',
+  'SEND_BATCH_MESSAGE',
+  'PULL_MESSAGE',
+  'LITE_PULL_MESSAGE',
+] as const;
 
 /** Empty if authentication is off. */
 export function brokerAccess(parts: AccessParts): Pick<ServerParts, 'access' | 'fastAccess'> {

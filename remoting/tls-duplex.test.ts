@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { type Clock, type Connection, type ConnectionEvents, tlsModule } from '../runtime/mod.ts';
 import { serverCertificate, serverKey } from '../test/fakes/certificates.ts';
 import { readBorrowed, TlsDuplex, WRITES_IN_A_ROW } from './tls-duplex.ts';
@@ -45,6 +45,37 @@ test('many writes of TLS finish in one turn, but not all', async () => {
   await nextTurn();
 
   expect([finished, ends.length]).toEqual([WRITES_IN_A_ROW - 1, 1]);
+  server.destroy();
+  client.destroy();
+});
+
+test('encrypted output is freed once it is sent, and not while it is lent', async () => {
+  const { below, server, client } = await connected();
+  await new Promise((resolve) => server.write('first', resolve));
+  below.reportTo(server);
+  const [sent, lent, abandoned] = [1, 2, 3].map(() => Buffer.alloc(8192)) as [
+    Buffer,
+    Buffer,
+    Buffer,
+  ];
+  const nothing = (): void => undefined;
+  const written = vi.spyOn(below, 'write');
+
+  server.write(sent);
+  await expect.poll(() => written.mock.calls.map(([bytes]) => bytes.length)).toContain(0);
+  expect(sent).toHaveLength(8192);
+
+  const connection = { write: () => false, close: nothing, destroy: nothing };
+  const stalled = new TlsDuplex(connection as unknown as Connection, { endOfTurn: nothing });
+  stalled.reportTo({ _handle: { _parentWrap: { finishWrite: nothing, _handle: {} } } } as never);
+  stalled.write(lent, nothing);
+  await nextTurn();
+  expect(lent).toHaveLength(8192);
+  stalled.events.onDrain();
+  stalled.write(abandoned, nothing);
+  stalled.destroy();
+  await nextTurn();
+  expect([lent.length, abandoned.length]).toEqual([0, 8192]);
   server.destroy();
   client.destroy();
 });

@@ -5,7 +5,7 @@
  */
 import type { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { type Clock, type Connection, ConnectionDuplex } from '../runtime/mod.ts';
+import { type Clock, type Connection, ConnectionDuplex, freeBuffer } from '../runtime/mod.ts';
 
 /** After this many writes one waits for the next turn, so that a fast reader delays nobody. */
 export const WRITES_IN_A_ROW = 64;
@@ -38,6 +38,8 @@ export class TlsDuplex extends ConnectionDuplex {
     if (finish === undefined) return super.write(bytes, done);
     this.#unsentBuffers++;
     return super.write(bytes, (error) => {
+      // Node made this copy for us. After `destroy`, the connection may still be sending it.
+      if (!error && !this.destroyed) freeBuffer(bytes);
       if (error) done(error);
       else if (--this.#unsentBuffers > 0) return;
       else if (this.destroyed || ++this.#writes % WRITES_IN_A_ROW === 0) {

@@ -14,6 +14,7 @@ export {
 export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
+export { freeBuffer } from './free-buffer.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
 export { Holders } from './limits/holders.ts';

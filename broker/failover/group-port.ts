@@ -14,6 +14,7 @@ import {
   type ConnectionEvents,
   ConnectionLimit,
   formatAddress,
+  freeBuffer,
   type Listener,
   type Network,
   NetworkError,
@@ -205,7 +206,9 @@ class Relay {
 /** Pauses `from` while `to` has unsent bytes. */
 function pass(bytes: Buffer, from: Connection | undefined, to: Connection): void {
   // A copy, because `bytes` is valid only during this call and the write may finish later.
-  if (!to.write(Buffer.from(bytes))) from?.pause();
+  const copy = Buffer.from(bytes);
+  if (to.write(copy)) freeBuffer(copy);
+  else from?.pause();
 }
 
 function proxyHeader({ local, remote }: Connection): Buffer {

@@ -1,0 +1,20 @@
+import { expect, test } from 'vitest';
+import { freeBuffer } from './free-buffer.ts';
+
+test('a large buffer is freed, but not through a view of a part of it', () => {
+  const whole = Buffer.alloc(100_000, 1);
+  freeBuffer(whole.subarray(1));
+  expect(whole.at(-1)).toBe(1);
+  freeBuffer(whole);
+  expect(whole).toHaveLength(0);
+});
+
+test('the memory that small buffers share stays', () => {
+  const sizes = [1, 2048, Buffer.poolSize / 2 - 1];
+  const neighbours = sizes.map((bytes) => {
+    const neighbour = Buffer.from('kept');
+    freeBuffer(Buffer.allocUnsafe(bytes));
+    return neighbour;
+  });
+  expect(neighbours.map(String)).toEqual(['kept', 'kept', 'kept']);
+});

@@ -1,0 +1,16 @@
+/**
+ * Frees large, short-lived buffers at once. Left to the garbage collector, their memory makes it
+ * mark the whole heap several times a second.
+ */
+
+/** Smaller buffers cost the garbage collector less than this call does. */
+const BYTES_MIN = 2048;
+
+/**
+ * Nothing may use the buffer afterwards, and no write of it may be under way. A view of a part of
+ * its memory is left alone, and so is every buffer on Node 20.
+ */
+export function freeBuffer({ buffer, length }: Buffer): void {
+  const isWhole = length >= BYTES_MIN && length === buffer.byteLength;
+  if (isWhole && 'transfer' in buffer) buffer.transfer(0);
+}

@@ -68,6 +68,7 @@ export class Contestant implements AsyncDisposable {
   async measure(part: Part, earlier: Figures): Promise<{ figures: Figures; otherCores: number }> {
     if (!this.#size.brief) settleDisk();
     using _turn = this.#processes.thaw();
+    if (!this.#size.brief) await this.#processes.waitUntilQuiet();
     // Loads are children of this process, and their CPU time counts as its own once they have ended.
     const others = () => othersCpuSeconds(new Set([process.pid, ...this.#processes.pids]));
     const [startedMs, before] = [performance.now(), others()];

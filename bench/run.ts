@@ -167,7 +167,12 @@ export const perCpuSecond = ({ brokerCpuUs }: Load): number =>
 export const SENDS: Preparation = {
   title: 'sends',
   isFirstLoad: true,
-  window: async (run) => acceptedPerSecond(await send(run, closed(run, 16, 16))),
+  async window(run) {
+    const seconds = run.size.seconds / 2;
+    const one = await send(run, { ...closed(run, 1, 64), seconds });
+    const many = await send(run, { ...closed(run, 16, 16), seconds });
+    return (acceptedPerSecond(one) + acceptedPerSecond(many)) / 2;
+  },
 };
 
 /** Sends until there are so many messages to read. */

@@ -12,10 +12,12 @@ const JAVA_WARM_SECONDS = 10;
 
 const OUR_SENDS: Preparation = {
   title: "our client's sends",
+  isFirstLoad: true,
   window: async (run) => (await sendByOurClient(run)).perSecond,
 };
 const OUR_READS: Preparation = {
   title: "our client's consumer",
+  isFirstLoad: true,
   window: async (run) => (await consumeByOurClient(run)).perSecond,
 };
 

@@ -1,5 +1,9 @@
 /** The processes of one side: they are frozen, thawed and ended together. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Running } from '../../test/processes/running.ts';
+import { cpuSecondsOf } from '../machine.ts';
+
+const QUIET = { cores: 0.2, sampleMs: 150, samplesMax: 40 };
 
 export type Member = Pick<Running, 'pid' | 'exit' | 'tail' | 'stop'>;
 
@@ -31,6 +35,17 @@ export class Processes {
   thaw(): Disposable {
     this.#signal('SIGCONT');
     return { [Symbol.dispose]: () => this.freeze() };
+  }
+
+  /** A thawed JVM first runs the periodic tasks that it has missed, which must not be measured. */
+  async waitUntilQuiet(): Promise<void> {
+    const pids = this.#members.filter(({ freezes }) => freezes).map(({ member }) => member.pid);
+    const secondsMax = (QUIET.cores * QUIET.sampleMs) / 1000;
+    for (let sample = 0; pids.length > 0 && sample < QUIET.samplesMax; sample++) {
+      const before = pids.map(cpuSecondsOf);
+      await sleep(QUIET.sampleMs);
+      if (pids.every((pid, at) => cpuSecondsOf(pid) - (before[at] ?? 0) <= secondsMax)) return;
+    }
   }
 
   /** The data is deleted afterwards, so a clean stop would only cost time. */

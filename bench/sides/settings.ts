@@ -49,6 +49,8 @@ const FROZEN = {
   haHousekeepingInterval: FROZEN_MS_MAX,
   haMaxTimeSlaveNotCatchup: FROZEN_MS_MAX,
   clientChannelMaxIdleTimeSeconds: FROZEN_MS_MAX / 1000,
+  // The controller would take a closed connection for the end of the broker.
+  clientCloseSocketIfTimeout: false,
 };
 
 /** The warm-up of a JVM beside it must not cause an election. The heartbeats stay as frequent. */

@@ -161,9 +161,9 @@ public final class KafkaLoad {
     Properties options = (Properties) client.clone();
     options.putAll(Map.of("acks", "all", "send.buffer.bytes", -1, "enable.metrics.push", false));
     if (!hasBatches()) {
-      // Idempotence would allow only five requests in flight.
       options.putAll(Map.of("batch.size", 0, "linger.ms", 0, "enable.idempotence", false));
-      options.put("max.in.flight.requests.per.connection", 64);
+      // The fastest of 1, 2, 5 and 64: while it waits, a request collects a message for each partition.
+      options.put("max.in.flight.requests.per.connection", 2);
     } else if (!words.get("batch").equals("default")) {
       options.put("batch.size", (int) number("batch") * BATCHED_BYTES);
     }

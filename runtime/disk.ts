@@ -9,6 +9,8 @@
  * survives a crash of the machine only after `syncFolder` of its folder.
  */
 
+import type { BackgroundDisk } from './background-disk.ts';
+
 export type ReadDone = (error?: DiskError, bytes?: number) => void;
 
 export interface OpenFile {
@@ -70,6 +72,8 @@ export interface Disk {
    * one is. The owner and the group themselves are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
+  /** For work on many files, most of which are on the disk of `folder`. Call it before they change. */
+  openBackground(folder: string): BackgroundDisk;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;
   exists(path: string): boolean;

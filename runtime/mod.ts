@@ -1,4 +1,12 @@
 export { AssertionError, assert } from './assert.ts';
+export type {
+  BackgroundDisk,
+  FileRange,
+  FileWrite,
+  RunningWrites,
+  SyncDone,
+  Unsynced,
+} from './background-disk.ts';
 export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
 export { ConnectionDuplex } from './connection-duplex.ts';
 export {

@@ -9,6 +9,7 @@ import type { Prng } from './core/prng.ts';
 import { Process } from './core/process.ts';
 import type { Scheduler } from './core/scheduler.ts';
 import { SimulatedDisk } from './disk/disk.ts';
+import type { PageCache } from './disk/page-cache.ts';
 import { type DiskFaults, StoredDisk } from './disk/stored-disk.ts';
 import type { StoredFolder } from './disk/stored-folder.ts';
 import { ROOT, type VolumeSizes } from './disk/volumes.ts';
@@ -68,6 +69,10 @@ export class Host {
     this.wallClock = { offsetMs: 0, driftPpm: 0, ...options.wallClock };
     const sizes = { [ROOT]: options.diskBytes ?? DISK_BYTES, ...options.mounts };
     this.#disk = new StoredDisk(this.#prng.stream('disk'), sizes, options.disk ?? {}, name);
+  }
+
+  get pageCache(): PageCache {
+    return this.#disk.cache;
   }
 
   /** What is wrong with its disk; may be changed while the host runs. */

@@ -417,6 +417,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
         error: requireDiskError(error),
       });
     }
+    this.parts.background.close();
     files.closeAll();
     checkpoint.close();
     for (const remover of removers) await remover.settled();

@@ -3,6 +3,7 @@
  * creates the parts. Messages can be appended only after that.
  */
 import {
+  type BackgroundDisk,
   type Disk,
   type DiskError,
   type FolderLock,
@@ -16,6 +17,7 @@ import { Checkpoint, isCheckpointOurs } from './checkpoint/checkpoint.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
 import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
+import { ColdFiles } from './files/cold-files.ts';
 import { type DledgerFolder, leaveDledger, openDledgerFolder } from './files/dledger-folder.ts';
 import { FileRemover } from './files/file-remover.ts';
 import {
@@ -48,6 +50,7 @@ import { Observers } from './observers.ts';
 import { Extents } from './queues/extents.ts';
 import { QueueMemory } from './queues/queue-memory.ts';
 import { QueueTable } from './queues/queue-table.ts';
+import { QueueWriter } from './queues/queue-writer.ts';
 import { type DamageListener, Queues } from './queues/queues.ts';
 import { QueueSweep } from './recovery/queue-sweep.ts';
 import { type Recovered, recover, type StartMode } from './recovery/recovery.ts';
@@ -65,6 +68,8 @@ export interface StoreParts {
   readonly options: StoreOptions;
   readonly lock: FolderLock;
   readonly files: OpenFiles;
+  readonly background: BackgroundDisk;
+  readonly cold: ColdFiles;
   readonly removers: readonly FileRemover[];
   readonly truncationArchive: TruncationArchive;
   readonly unsyncedFolders: Set<string>;
@@ -103,6 +108,7 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   const { folder } = options;
   makeDurableFolder(runtime.disk, folder);
   const lock = await lockStore(runtime.disk, options);
+  let background: BackgroundDisk | undefined;
   try {
     requireSupported(runtime, folder);
     const missing = findMissingLog(runtime.disk, options);
@@ -120,22 +126,30 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
     const isOurs = isCheckpointOurs(runtime.disk, `${folder}/checkpoint`);
     const committed =
       options.dledgerId === undefined ? await leaveDledger(runtime.disk, options, isOurs) : 0;
-    return assemble(runtime, options, lock, committed);
+    const { queues } = storeFolders(options);
+    background = runtime.disk.openBackground(runtime.disk.exists(queues) ? queues : folder);
+    return assemble(runtime, options, { lock, background }, committed);
   } catch (error) {
+    background?.close();
     lock.release();
     throw error;
   }
 }
 
 /** `committed`: how far RocketMQ had committed the DLedger log that this log has just been. */
-function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock, committed = 0) {
+function assemble(
+  runtime: StoreRuntime,
+  options: StoreOptions,
+  { lock, background }: Pick<StoreParts, 'lock' | 'background'>,
+  committed = 0,
+) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
   const startedMs = clock.monotonicMs();
-  const found = openFiles(runtime, options, committed);
+  const found = openFiles(runtime, options, background, committed);
   const { wasCrash, segments, checkpoint, extents } = found;
   const derived = openDerived(runtime, options, found);
-  const { dispatch, requests, queues } = derived;
+  const { dispatch, queues } = derived;
 
   const damaged: Parameters<DamageListener>[] = [];
   queues.onDamage = (...damage) => damaged.push(damage);
@@ -153,7 +167,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
   // Reports wrong settings at the start, not at the first message.
   queues.openFirst();
   const writer = new RecordWriter(options.storeHost, options.bodyBytesMax);
-  const appender = new Appender({ clock, log, dispatch, requests, writer }, lastTimestamp);
+  const appender = new Appender({ ...derived, clock, log, writer }, lastTimestamp);
   if (queues.removeMisplaced() && checkpoint.point !== undefined) {
     checkpoint.setPoint({ ...checkpoint.point, topics: queues.countFolders() });
   }
@@ -186,7 +200,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, lock: FolderLock
     ...found,
     ...derived,
     repair,
-    sweep: new QueueSweep(runtime, queues),
+    sweep: new QueueSweep(runtime, queues, derived.cold),
     indexBuild,
     log,
     writer,
@@ -218,7 +232,12 @@ function createRepairs(
   return new Repairs({ ...parts, clock, logger, dispatchEnd, cachedBytes: readLimits.memoryBytes });
 }
 
-function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: number) {
+function openFiles(
+  runtime: StoreRuntime,
+  options: StoreOptions,
+  background: BackgroundDisk,
+  committed: number,
+) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
   const dledger = openDledgerFolder(disk, options);
@@ -254,6 +273,7 @@ function openFiles(runtime: StoreRuntime, options: StoreOptions, committed: numb
   }
   return {
     files,
+    background,
     filesEnd: openFilesEnd(runtime, folder, segments, checkpoint),
     guard,
     segments,
@@ -325,11 +345,13 @@ function confirmedEndOf(
 function openDerived(
   runtime: StoreRuntime,
   options: StoreOptions,
-  { deps, extents, folders, guard }: ReturnType<typeof openFiles>,
+  { background, deps, extents, folders, guard }: ReturnType<typeof openFiles>,
 ) {
   const onFailure = (error: DiskError): void => guard.onFailure(error);
-  const memory = new QueueMemory(options.queueMemoryBytes, onFailure);
-  const index = openIndex(options, folders.index, { ...deps, ...runtime, onFailure });
+  const cold = new ColdFiles(runtime.clock, background);
+  const writer = new QueueWriter({ clock: runtime.clock, background, onFailure });
+  const memory = new QueueMemory(options.queueMemoryBytes, { cold, writer, onFailure });
+  const index = openIndex(options, folders.index, { ...deps, ...runtime, background, onFailure });
   const observers = new Observers();
   const dispatch = new Dispatch(options.pendingMax, index, extents, (queue) =>
     observers.arrival(queue),
@@ -350,7 +372,7 @@ function openDerived(
       return options.delayLevelsMs;
     },
   });
-  return { memory, index, observers, dispatch, queues, requests };
+  return { cold, memory, index, observers, dispatch, queues, requests };
 }
 
 function openIndex(

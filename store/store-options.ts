@@ -100,7 +100,7 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
     filterBytes: 16_000,
   },
   readsAhead: true,
-  tailBytes: 32 * 1024 * 1024,
+  tailBytes: 4 * 1024 * 1024,
   queueMemoryBytes: 16 * 1024 * 1024,
   pendingMax: 1 << 20,
   openFilesMax: 256,
@@ -115,8 +115,8 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
   ],
 };
 
-/** The tail must hold all that is appended in one turn and the part that consumers are reading. */
-const TAIL_BYTES_MIN = 16 * 1024 * 1024;
+/** The tail should hold what replicas and waiting consumers read next. */
+const TAIL_BYTES_MIN = 2 * 1024 * 1024;
 /** The smallest log file that can hold a useful record. */
 const COMMIT_LOG_FILE_BYTES_MIN = 4096;
 

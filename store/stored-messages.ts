@@ -10,11 +10,10 @@ import type { ZeroCopyBytes } from './log/zero-copy.ts';
 import type { StoreParts } from './opening.ts';
 import type { ConsumeQueue } from './queues/consume-queue.ts';
 import type { StoredTopic } from './queues/stored-topic.ts';
+import { ColdReader } from './reading/cold-reader.ts';
 import { KeySearch } from './reading/key-search.ts';
 import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
-import { ReadAhead } from './reading/read-ahead.ts';
-import { SharedScan } from './reading/shared-scan.ts';
 import { SpanReader } from './reading/span-reader.ts';
 import { type Boundary, offsetByTime } from './reading/time-search.ts';
 
@@ -22,23 +21,22 @@ export class StoredMessages {
   /** Properties of stored messages, for filters. */
   readonly properties: PropertyReader;
   readonly keys: KeySearch;
+  /** Loads what `read` needs in the background. */
+  readonly coldReader: ColdReader;
   protected readonly parts: StoreParts;
   protected readonly records: RecordReader;
   readonly #reader: QueueReader;
   readonly #spans: SpanReader;
-  readonly #readAhead: ReadAhead;
-  readonly #scan: SharedScan;
 
   protected constructor(parts: StoreParts) {
-    const { files, log, options } = parts;
+    const { log, options } = parts;
     this.parts = parts;
     this.properties = new PropertyReader(log);
     this.keys = new KeySearch(parts);
     this.records = new RecordReader(log);
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log, parts.repair.log);
-    this.#readAhead = new ReadAhead(log.segments, files, () => options.readsAhead);
-    this.#scan = new SharedScan(parts.runtime.clock, log.prefetcher);
+    this.coldReader = new ColdReader(parts);
   }
 
   // Topics and queues
@@ -104,14 +102,7 @@ export class StoredMessages {
    * in the background, or other consumers must catch up first; `done` is called afterwards.
    */
   readAhead(read: QueueRead, done: () => void): boolean {
-    const { prefetcher, tailStart } = this.parts.log;
-    const start = read.starts[0] as number;
-    const end = (read.starts[read.spans - 1] as number) + (read.lengths[read.spans - 1] as number);
-    if (start >= tailStart) return false;
-    if (read.isFarBehind) prefetcher.noteColdRead(start);
-    if (this.#scan.delays(start, end, done)) return true;
-    const isOnDisk = read.isFarBehind && !prefetcher.hasPassed(start, end);
-    return isOnDisk && this.#readAhead.begin(read, done);
+    return this.coldReader.loadsMessages(read, done);
   }
 
   /**
@@ -181,7 +172,7 @@ export class StoredMessages {
   protected stopReading(): void {
     this.parts.repair.stop();
     this.parts.indexBuild?.stop();
-    this.#readAhead.stop();
-    this.#scan.stop();
+    this.parts.cold.stop();
+    this.coldReader.stop();
   }
 }

@@ -88,6 +88,7 @@ export const httpFiles = ['bucket/http.ts'];
 /** Packages of others and where each may be used: this table shows what a layer depends on. */
 export const packages: Readonly<Record<string, readonly string[]>> = {
   '@node-rs/crc32': ['protocol/bytes/crc32.ts'],
+  koffi: ['runtime/node/file-system-sync.ts'],
   pino: ['runtime/node/'],
   'prom-client': ['metrics/exposition.ts', 'metrics/event-loop-delay.ts'],
   '@kubernetes/client-node': ['operator/kube/'],

@@ -62,7 +62,13 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
   const fail = (): never => {
     throw broken;
   };
-  const queue = { queueId: 0, minOffset: 0, maxOffset: 1, waiters: undefined };
+  const queue = {
+    queueId: 0,
+    minOffset: 0,
+    maxOffset: 1,
+    waiters: undefined,
+    isInMemory: () => true,
+  };
   const permit: PullPermit = {
     group: subscriptionGroupConfig.fallback(),
     topic: new Topic(newTopic('orders', 1), {
@@ -86,6 +92,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
       role: { leavesToMaster: () => false },
       store: {
         read,
+        coldReader: {} as never,
         readAhead: () => false,
         properties: { find: fail } as never,
         copy: fail,

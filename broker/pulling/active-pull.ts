@@ -7,7 +7,13 @@
 import { Failure, responseCodes } from '../../protocol/mod.ts';
 import { answer, refusalOf, type ServerConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
-import { type MessageStore, QueueQuery, QueueRead, queueOffset } from '../../store/mod.ts';
+import {
+  type ConsumeQueue,
+  type MessageStore,
+  QueueQuery,
+  QueueRead,
+  queueOffset,
+} from '../../store/mod.ts';
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { HeldMemory, Share } from '../clients/held-memory.ts';
 import { filterOf } from '../clients/subscription.ts';
@@ -35,6 +41,7 @@ import type { PullTerms } from './pull-terms.ts';
 /** Shared by all pulls, because each is read and answered before the next one. */
 const query = new QueueQuery();
 const read = new QueueRead();
+const ENTRIES_MAX = query.entriesMax;
 
 /** If more than this is waiting to be sent to a client, each of its pulls gets only one message. */
 const UNSENT_BYTES_MAX = 4_194_304;
@@ -63,7 +70,7 @@ export interface PullParts {
   readonly role: Pick<BrokerRole, 'leavesToMaster'>;
   readonly store: Pick<
     MessageStore,
-    'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
+    'coldReader' | 'copy' | 'lend' | 'read' | 'properties' | 'readAhead' | 'repair'
   >;
   readonly offsets: ConsumerOffsets;
   readonly lostOffsets: LostOffsets;
@@ -89,6 +96,7 @@ export interface PullParameters extends Asked {
 }
 
 export class ActivePull extends HeldPull {
+  declare readonly queue: ConsumeQueue;
   readonly #parts: PullParts;
   readonly #terms: PullTerms;
   readonly #parameters: PullParameters;
@@ -105,6 +113,8 @@ export class ActivePull extends HeldPull {
   #isLoaded = false;
   /** Whether its group has read so much old data that it had to wait for the next period. */
   #hasWaited = false;
+  /** A filter examines only the messages that were loaded for it. */
+  #entriesMax = ENTRIES_MAX;
   #wasHeld = false;
   #share: Share | undefined;
 
@@ -142,10 +152,7 @@ export class ActivePull extends HeldPull {
       lostOffsets.checkPull({ topic, group, queueId }, offset, connection);
     }
     quotas.requireCredit(this.#permit.topic, this.#userName);
-    this.#select();
-    const isNothing = codeOf(this.#status, this.#offset) === responseCodes.PULL_NOT_FOUND;
-    this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#parts.polling.hold(this);
-    if (!this.#wasHeld) this.#answer();
+    if (!this.#waitsForEntries() && !this.#waitsForExamined()) this.#answerOrHold();
   }
 
   override attempt(): boolean {
@@ -195,6 +202,39 @@ export class ActivePull extends HeldPull {
     if (--terms.heldPulls > 0 || terms.share === undefined) return;
     heldMemory.giveBack(terms.share, terms.bytes);
     terms.share = undefined;
+  }
+
+  #answerOrHold(): void {
+    this.#select();
+    const isNothing = codeOf(this.#status, this.#offset) === responseCodes.PULL_NOT_FOUND;
+    this.#wasHeld = isNothing && this.deadlineMs > 0 && this.#parts.polling.hold(this);
+    if (!this.#wasHeld) this.#answer();
+  }
+
+  /** Returns true if the queue must first be read from disk; the pull then continues by itself. */
+  #waitsForEntries(): boolean {
+    if (this.queue.isInMemory(this.#offset)) return false;
+    this.#fillQuery();
+    return this.#parts.store.coldReader.loadsEntries(query, () => this.#resume(false));
+  }
+
+  /** The same for the messages that a filter by properties examines. */
+  #waitsForExamined(): boolean {
+    if (this.#accepts === undefined) return false;
+    this.#fillQuery();
+    const isWaiting = this.#parts.store.coldReader.loadsExamined(query, () => this.#resume(true));
+    this.#entriesMax = query.entriesMax;
+    return isWaiting;
+  }
+
+  #resume(hasExamined: boolean): void {
+    if (this.isAbandoned) return;
+    try {
+      this.#renewPermit();
+      if (hasExamined || !this.#waitsForExamined()) this.#answerOrHold();
+    } catch (error) {
+      this.#refuse(error);
+    }
   }
 
   /** Returns true if the data must first be read from disk; the pull then continues by itself. */
@@ -253,7 +293,7 @@ export class ActivePull extends HeldPull {
 
   #select(): void {
     const { offsets, store } = this.#parts;
-    const { queueId, connection, messagesMax, bytesMax } = this.#parameters;
+    const { queueId } = this.#parameters;
     const queue = this.#permit.topic.stored.queue(queueId);
     const reset = offsets.takeReset(this.#terms.topic, this.#terms.group, queueId);
     if (reset !== undefined) {
@@ -264,20 +304,26 @@ export class ActivePull extends HeldPull {
       read.maxOffset = queue.maxOffset;
       return;
     }
-    const isClogged =
-      connection.waitingBytes > UNSENT_BYTES_MAX ||
-      (this.#hasWaited && this.#parts.coldReads.isOver(this.#terms.group));
-    query.queue = queue;
-    query.offset = this.#offset;
-    query.messagesMax = isClogged ? 1 : messagesMax;
-    query.bytesMax = Math.min(bytesMax, connection.answerBytesMax);
-    query.matches = this.#matches;
-    query.accepts = this.#accepts;
+    this.#fillQuery();
     store.read(query, read);
     this.#status = read.status;
     if (!this.#parts.role.leavesToMaster(queue, this.#offset)) return;
     this.#status = 'OFFSET_FOUND_NULL';
     read.nextOffset = queueOffset(this.#offset);
+  }
+
+  #fillQuery(): void {
+    const { queueId, connection, messagesMax, bytesMax } = this.#parameters;
+    const isClogged =
+      connection.waitingBytes > UNSENT_BYTES_MAX ||
+      (this.#hasWaited && this.#parts.coldReads.isOver(this.#terms.group));
+    query.queue = this.#permit.topic.stored.queue(queueId);
+    query.offset = this.#offset;
+    query.messagesMax = isClogged ? 1 : messagesMax;
+    query.bytesMax = Math.min(bytesMax, connection.answerBytesMax);
+    query.entriesMax = this.#entriesMax;
+    query.matches = this.#matches;
+    query.accepts = this.#accepts;
   }
 
   #answer(): void {

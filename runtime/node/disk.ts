@@ -17,6 +17,7 @@ import { rm } from 'node:fs/promises';
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import type { Disk, DiskSpace, FolderEntry } from '../disk.ts';
+import { NodeBackgroundDisk } from './background-disk.ts';
 import { diskError, translated } from './disk-errors.ts';
 import { lockFolder } from './folder-lock.ts';
 import { measureHeap } from './heap.ts';
@@ -32,6 +33,7 @@ export const nodeDisk: Disk = {
   openFilesMax: Number(/^Max open files +(\d+)/m.exec(readKernelFile(LIMITS))?.[1] ?? Infinity),
   bootId: readKernelFile(BOOT_ID),
   open: openFile,
+  openBackground: (folder) => new NodeBackgroundDisk(folder),
   allocate,
   exists,
   list,

@@ -1,5 +1,6 @@
 /** The disk as a process on a simulated host uses it; what is on it is in `stored-disk.ts`. */
 import {
+  type BackgroundDisk,
   type Disk,
   DiskError,
   type DiskSpace,
@@ -7,6 +8,7 @@ import {
   type FolderLock,
 } from '../../runtime/mod.ts';
 import type { Process } from '../core/process.ts';
+import { SimulatedBackground } from './background.ts';
 import { SimulatedFile } from './open-file.ts';
 import { notFound, type StoredDisk } from './stored-disk.ts';
 import { StoredFile } from './stored-file.ts';
@@ -39,8 +41,10 @@ export class SimulatedDisk implements Disk {
     this.#process.assertAlive();
     const action = `open ${path}`;
     const { folder, name } = this.#stored.requireParent(path, action);
+    this.#stored.cache.lookUp(path);
     let node = folder.find(name);
     if (node === undefined && mode === 'create') {
+      this.#stored.cache.wait('create', path);
       node = new StoredFile();
       folder.put(name, node);
     }
@@ -51,11 +55,17 @@ export class SimulatedDisk implements Disk {
     return new SimulatedFile({ path, file: node, disk: this.#stored, process: this.#process });
   }
 
+  openBackground(): BackgroundDisk {
+    return new SimulatedBackground(this, this.#stored, this.#process);
+  }
+
   exists(path: string): boolean {
+    this.#stored.cache.lookUp(path);
     return this.#stored.find(path) !== undefined;
   }
 
   list(folder: string): FolderEntry[] {
+    this.#stored.cache.lookUp(folder);
     const node = this.#stored.find(folder);
     if (!(node instanceof StoredFolder)) return [];
     return node
@@ -65,6 +75,7 @@ export class SimulatedDisk implements Disk {
 
   makeFolder(folder: string): void {
     this.#process.assertAlive();
+    if (!this.exists(folder)) this.#stored.cache.wait('create', folder);
     this.#stored.makeFolder(folder);
   }
 
@@ -97,6 +108,7 @@ export class SimulatedDisk implements Disk {
     this.#process.assertAlive();
     const node = this.#stored.find(folder);
     if (!(node instanceof StoredFolder)) throw notFound(`sync ${folder}`);
+    this.#stored.cache.wait('sync', folder);
     if (!this.#stored.faults.syncsNothing) node.sync();
   }
 
@@ -104,12 +116,13 @@ export class SimulatedDisk implements Disk {
    * Names that exist at the start are durable by the end. Names added meanwhile may be durable too.
    */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void {
-    const { faults, prng } = this.#stored;
+    const { cache, faults, prng } = this.#stored;
+    const sync = (): void => cache.inBackground(() => this.syncFolder(folder));
     if (!this.exists(folder)) throw notFound(`sync ${folder}`);
     const isEarly = prng.between(0, 1) === 0;
-    if (isEarly) this.syncFolder(folder);
+    if (isEarly) sync();
     this.#process.after(prng.between(faults.syncUsMin, faults.syncUsMax), () => {
-      if (!isEarly && this.exists(folder)) this.syncFolder(folder);
+      if (!isEarly && this.exists(folder)) sync();
       done();
     });
   }

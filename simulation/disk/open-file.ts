@@ -29,6 +29,7 @@ export class SimulatedFile implements OpenFile {
 
   write(bytes: Buffer, position: number): void {
     this.#assertUsable();
+    this.#disk.cache.write(this.#file, { path: this.path, position, bytes: bytes.length });
     this.#file.write(bytes, position, this.#mayGrow);
   }
 
@@ -36,13 +37,14 @@ export class SimulatedFile implements OpenFile {
     this.#assertUsable();
     let start = position;
     for (const bytes of buffers) {
-      this.#file.write(bytes, start, this.#mayGrow);
+      this.write(bytes, start);
       start += bytes.length;
     }
   }
 
   read(into: Buffer, position: number): number {
     this.#assertUsable();
+    this.#disk.cache.read(this.#file, { path: this.path, position, bytes: into.length });
     return this.#file.read(into, position);
   }
 
@@ -54,6 +56,9 @@ export class SimulatedFile implements OpenFile {
     this.#assertUsable();
     const { prng, faults } = this.#disk;
     this.#process.after(prng.between(faults.readUsMin, faults.readUsMax), () => {
+      const { cache } = this.#disk;
+      const range = { path: this.path, position, bytes: into.length };
+      cache.inBackground(() => cache.read(this.#file, range));
       done(undefined, this.#file.read(into, position));
     });
   }
@@ -78,6 +83,7 @@ export class SimulatedFile implements OpenFile {
 
   syncNow(): void {
     this.#assertUsable();
+    this.#disk.cache.wait('sync', this.path);
     const { syncFails, syncsNothing } = this.#disk.faults;
     if (!syncsNothing) {
       const snapshot = this.#file.beginSync();

@@ -5,6 +5,7 @@
 import { DiskError, type DiskSpace } from '../../runtime/mod.ts';
 import type { Prng } from '../core/prng.ts';
 import type { Process } from '../core/process.ts';
+import { PageCache } from './page-cache.ts';
 import { PAGE_BYTES, type Survival } from './stored-file.ts';
 import { StoredFolder, type StoredNode } from './stored-folder.ts';
 import { ROOT, type Volume, type VolumeSizes, Volumes } from './volumes.ts';
@@ -31,6 +32,7 @@ export interface DiskFaults {
 export class StoredDisk {
   readonly faults: DiskFaults;
   readonly prng: Prng;
+  readonly cache = new PageCache();
   readonly locks = new Map<StoredNode, Process>();
   #root = new StoredFolder();
   readonly #volumes: Volumes;

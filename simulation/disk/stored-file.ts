@@ -50,6 +50,11 @@ export class StoredFile {
     return this.#cached.size;
   }
 
+  /** Whether the page was ever written. Other pages read as zeros, without the disk. */
+  hasPage(index: number): boolean {
+    return this.#cached.has(index);
+  }
+
   /** A durable copy of what processes see. */
   copy(): StoredFile {
     const copy = new StoredFile();

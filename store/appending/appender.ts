@@ -27,6 +27,7 @@ export interface AppenderParts {
   readonly dispatch: Dispatch;
   readonly requests: DispatchRequests;
   readonly writer: RecordWriter;
+  readonly memory: { readonly isBusy: boolean };
 }
 
 export class Appender {
@@ -35,6 +36,7 @@ export class Appender {
   readonly #dispatch: Dispatch;
   readonly #requests: DispatchRequests;
   readonly #writer: RecordWriter;
+  readonly #memory: AppenderParts['memory'];
   readonly #position = new RecordPosition();
   readonly #properties: RecordProperties;
   /** Store time of this turn's messages; 0 before the first one. */
@@ -44,7 +46,11 @@ export class Appender {
   /** Only in a DLedger log. */
   #headers: EntryHeaders | undefined;
 
-  constructor({ clock, log, dispatch, requests, writer }: AppenderParts, lastTimestamp: number) {
+  constructor(
+    { clock, log, dispatch, requests, writer, memory }: AppenderParts,
+    lastTimestamp: number,
+  ) {
+    this.#memory = memory;
     this.#clock = clock;
     this.#log = log;
     this.#dispatch = dispatch;
@@ -91,7 +97,8 @@ export class Appender {
       return;
     }
     const { pending } = this.#dispatch;
-    if (pending.roomForMessages <= 0 && (pending.isFull || topic.name !== METADATA_JOURNAL_TOPIC)) {
+    const isBusy = pending.roomForMessages <= 0 || this.#memory.isBusy;
+    if (isBusy && (pending.isFull || topic.name !== METADATA_JOURNAL_TOPIC)) {
       output.status = 'busy';
       return;
     }

@@ -35,7 +35,8 @@ export function takeSnapshot({
   index,
   log,
 }: SnapshotParts): CheckpointSnapshot {
-  index?.writeEntries();
+  // First, because it may add a file.
+  const mark = index?.mark();
   extents.take({
     start: log.minOffset,
     lastRecord: dispatch.lastRecord,
@@ -46,7 +47,7 @@ export function takeSnapshot({
     logOffset: dispatch.end,
     confirmOffset: dispatch.confirmedEnd,
     timeMs: Math.max(dispatch.lastTimestamp, checkpoint.newestMs),
-    index: index?.mark(),
+    index: mark,
   };
 }
 

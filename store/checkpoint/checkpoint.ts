@@ -14,7 +14,7 @@
  * Invariant: the file never claims more than what is durable.
  */
 import { crc32, readLong, writeLong } from '../../protocol/mod.ts';
-import type { Disk, OpenFile } from '../../runtime/mod.ts';
+import type { Disk, FileRange, OpenFile } from '../../runtime/mod.ts';
 import { orEnd } from '../files/fatal-sync.ts';
 import type { IndexMark } from '../index/message-index.ts';
 
@@ -76,6 +76,11 @@ export class Checkpoint {
   /** Allocates the file's space before the disk can fill up. */
   reserve(): void {
     if (this.#file.size() < FILE_BYTES) this.#file.write(this.#bytes, 0);
+  }
+
+  /** What `set` writes to. */
+  get range(): FileRange {
+    return { path: this.#file.path, position: 0, bytes: OURS_END };
   }
 
   /** Messages stored up to this time are durable everywhere but in the index. */

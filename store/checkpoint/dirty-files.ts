@@ -6,7 +6,7 @@
  * A sync covers everything recorded at its start: first the files, then the folders that contain
  * their names.
  */
-import type { OpenFile } from '../../runtime/mod.ts';
+import type { BackgroundDisk } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { MessageIndex } from '../index/message-index.ts';
@@ -14,6 +14,7 @@ import type { QueueMemory } from '../queues/queue-memory.ts';
 
 export interface DirtyFilesParts {
   readonly files: OpenFiles;
+  readonly background: Pick<BackgroundDisk, 'sync'>;
   readonly memory: QueueMemory;
   readonly index: MessageIndex | undefined;
   readonly unsyncedFolders: Set<string>;
@@ -68,16 +69,17 @@ export class DirtyFiles {
   /** Syncs in the background, because a busy disk can take a tenth of a second. */
   syncLater(ended: Ended): void {
     this.#take();
-    this.#syncNext(0, {
-      ...ended,
-      done: () => {
-        this.#syncing = [];
-        this.#takeFolders();
-        this.#syncNextFolder(0, () => {
-          this.#syncingFolders = [];
-          ended.done();
-        });
-      },
+    this.#takeFolders();
+    const onSynced = orEnd(() => {
+      this.#syncing = [];
+      this.#syncingFolders = [];
+      ended.done();
+    });
+    const unsynced = { files: this.#syncing, folders: this.#syncingFolders };
+    this.#parts.background.sync(unsynced, (error, mayRetry) => {
+      if (this.#isStopped) return;
+      if (mayRetry === true) ended.failed(error);
+      else onSynced(error);
     });
   }
 
@@ -89,54 +91,6 @@ export class DirtyFiles {
 
   #takeFolders(): void {
     this.#syncingFolders = takeAll(this.#parts.unsyncedFolders, this.#syncingFolders);
-  }
-
-  /** Syncs the files one after another and keeps each open during its sync. */
-  #syncNext(from: number, ended: Ended): void {
-    if (this.#isStopped) return;
-    const { files } = this.#parts;
-    const index = this.#skipRemoved(this.#syncing, from);
-    const path = this.#syncing[index];
-    if (path === undefined) {
-      ended.done();
-      return;
-    }
-    let file: OpenFile;
-    try {
-      file = files.pin(path);
-    } catch (error) {
-      ended.failed(error);
-      return;
-    }
-    file.sync(
-      orEnd(() => {
-        files.unpin(path);
-        this.#syncNext(index + 1, ended);
-      }),
-    );
-  }
-
-  /** Retention or an administrator may have removed any number of them. */
-  #skipRemoved(paths: readonly string[], from: number): number {
-    let index = from;
-    while (index < paths.length && !this.#parts.files.disk.exists(paths[index] as string)) index++;
-    return index;
-  }
-
-  #syncNextFolder(from: number, done: () => void): void {
-    if (this.#isStopped) return;
-    const { disk } = this.#parts.files;
-    const index = this.#skipRemoved(this.#syncingFolders, from);
-    const folder = this.#syncingFolders[index];
-    if (folder === undefined) done();
-    else {
-      syncOrEnd(() => {
-        disk.syncFolderLater(
-          folder,
-          orEnd(() => this.#syncNextFolder(index + 1, done)),
-        );
-      });
-    }
   }
 }
 

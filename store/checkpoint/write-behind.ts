@@ -2,19 +2,29 @@
  * Writes the in-memory entries of queues and index, a little at a time. From time to time it makes
  * everything durable and updates the checkpoint.
  *
- * A pass writes the queues that had new entries when it began. A round makes a checkpoint. It takes
+ * A pass hands the queues that had new entries when it began to the `QueueWriter`, and waits for it.
+ * A round makes a checkpoint. It takes
  * a snapshot of dispatch (`checkpoint-snapshot.ts`), makes a pass, writes the index, waits until
  * the log is flushed up to the snapshot, and syncs every changed file and folder
  * (`dirty-files.ts`). Only then does it save the snapshot in the checkpoint.
+ *
+ * The small writes of a round block, so the pages that they change are loaded first.
  *
  * Passes and rounds ignore changes made after their start; otherwise they would never end under
  * load.
  */
 
-import { type Clock, DiskError, type Timer } from '../../runtime/mod.ts';
+import {
+  type BackgroundDisk,
+  type Clock,
+  DiskError,
+  type FileRange,
+  type Timer,
+} from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import { BATCH_QUEUES } from '../queues/queue-writer.ts';
 import {
   type CheckpointSnapshot,
   type SnapshotParts,
@@ -32,9 +42,14 @@ const WRITE_DELAY_MS = 200;
 const PAUSE_MS_PER_QUEUE = 2;
 /** Delay between two slices of the same task. */
 const SLICE_DELAY_MS = 1;
+/** Delay between two looks at the writer. */
+const POLL_DELAY_MS = 10;
 const RETRY_DELAY_MS = 1000;
 /** Size of a slice: small enough not to delay messages noticeably. */
-const SLICE_QUEUES = 4;
+const SLICE_QUEUES = 128;
+const SLICE_MS = 1;
+/** A pass pauses while the writer has this many queues, because those with full rings are urgent. */
+const BACKLOG_MAX = 2 * BATCH_QUEUES;
 const SLICE_EXTENTS = 256;
 const SLICE_INDEX_BYTES = 128 * 1024;
 /** After this much new log a round starts, even if the interval has not passed. */
@@ -53,7 +68,9 @@ const RECOVERED_BYTES_MAX = 1024 * 1024 * 1024;
 
 export interface WriteBehindParts extends SnapshotParts, DirtyFilesParts {
   readonly clock: Clock;
+  readonly background: BackgroundDisk;
   readonly log: CommitLog;
+  readonly guard: { readonly hasRoom: boolean };
   readonly onFailure: (error: DiskError) => void;
 }
 
@@ -66,12 +83,17 @@ export class WriteBehind {
   #roundEndMs: number;
   /** The queues that the current pass still has to write. */
   #pass: ConsumeQueue[] = [];
+  /** The pass has ended when the writer has finished this many requests. */
+  #passCount = 0;
   #nextPassMs = 0;
+  /** The round whose pages are loaded. */
+  #loaded: CheckpointSnapshot | undefined;
   /** Log offset in the checkpoint. */
   #durable: number;
   /** Rounds follow each other without a pause until a synced checkpoint has this log offset. */
   #wantedEnd = 0;
   #syncedEnd: number;
+  /** Whether a round waits for the disk, which then calls back. */
   #isSyncing = false;
   #isStopped = false;
 
@@ -79,6 +101,8 @@ export class WriteBehind {
     this.#parts = parts;
     this.#intervalMs = intervalMs;
     this.#dirtyFiles = new DirtyFiles(parts);
+    parts.memory.writer.start();
+    if (parts.index !== undefined) parts.index.mayWait = true;
     this.#roundEndMs = parts.clock.monotonicMs();
     this.#durable = parts.checkpoint.point?.logOffset ?? -1;
     this.#syncedEnd = this.#durable;
@@ -118,6 +142,8 @@ export class WriteBehind {
   stop(): void {
     this.#isStopped = true;
     this.#dirtyFiles.stop();
+    this.#parts.memory.writer.stop();
+    if (this.#parts.index !== undefined) this.#parts.index.mayWait = false;
     this.#timer?.cancel();
     this.#timer = undefined;
   }
@@ -127,8 +153,9 @@ export class WriteBehind {
    * minutes, whereas the next start recovers them from the log in a second.
    */
   get shouldFinish(): boolean {
-    const { dispatch } = this.#parts;
-    const files = this.#dirtyFiles.count + this.#pass.length + dispatch.dirty.length;
+    const { dispatch, memory } = this.#parts;
+    const queues = this.#pass.length + memory.writer.backlog + dispatch.dirty.length;
+    const files = this.#dirtyFiles.count + queues;
     const hasCheckpoint = this.#durable >= 0;
     const isShort = dispatch.end - this.#durable <= RECOVERED_BYTES_MAX;
     return files <= LAST_FILES_MAX || !hasCheckpoint || !isShort;
@@ -136,9 +163,10 @@ export class WriteBehind {
 
   /** Writes and syncs everything at once and updates the checkpoint. */
   finishNow(): void {
-    const { checkpoint, dispatch, index, log } = this.#parts;
+    const { checkpoint, dispatch, index, log, memory } = this.#parts;
     this.#beginPass();
-    while (this.#pass.length > 0) this.#writeSlice();
+    while (this.#pass.length > 0) this.#handOver();
+    memory.writer.finishNow();
     while (index?.writeSome(Number.POSITIVE_INFINITY) === false);
     const mark = takeSnapshot(this.#parts);
     if (mark.index !== undefined) index?.writeHeader(mark.index);
@@ -181,19 +209,24 @@ export class WriteBehind {
   }
 
   #step(): void {
-    const { clock, dispatch, index } = this.#parts;
-    const isFree = this.#pass.length === 0 && this.#round === undefined;
-    const beginsRound = isFree && this.#isRoundDue;
-    if (beginsRound || (isFree && clock.monotonicMs() >= this.#nextPassMs)) this.#beginPass();
-    this.#writeSlice();
-    if (beginsRound) this.#round = takeSnapshot(this.#parts);
-    if (beginsRound || this.#pass.length > 0) {
-      this.#arm(SLICE_DELAY_MS);
+    const { clock, dispatch, index, guard } = this.#parts;
+    if (index?.catchUp() === false) {
+      this.#arm(guard.hasRoom ? SLICE_DELAY_MS : RETRY_DELAY_MS);
       return;
     }
-    index?.writeEntries();
-    if (this.#round !== undefined) this.#continueRound(this.#round);
+    const isFree = !this.#isInPass && this.#round === undefined;
+    const beginsRound = isFree && this.#isRoundDue;
+    if (beginsRound || (isFree && clock.monotonicMs() >= this.#nextPassMs)) this.#beginPass();
+    if (beginsRound) this.#round = takeSnapshot(this.#parts);
+    this.#writeSlice();
+    if (beginsRound || this.#pass.length > 0) this.#arm(SLICE_DELAY_MS);
+    else if (this.#isInPass) this.#arm(POLL_DELAY_MS);
+    else if (this.#round !== undefined) this.#continueRound(this.#round);
     else if (dispatch.end !== this.#durable) this.#arm(WRITE_DELAY_MS);
+  }
+
+  get #isInPass(): boolean {
+    return this.#pass.length > 0 || this.#parts.memory.writer.finishedCount < this.#passCount;
   }
 
   get #isRoundDue(): boolean {
@@ -212,21 +245,47 @@ export class WriteBehind {
   }
 
   #writeSlice(): void {
-    for (let count = 0; count < SLICE_QUEUES; count++) {
-      const queue = this.#pass.at(-1);
-      if (queue === undefined) return;
-      if (!queue.isRemoved) queue.writeOut();
-      queue.isDirty = false;
-      this.#pass.pop();
+    const { clock, memory } = this.#parts;
+    const endMs = clock.monotonicMs() + SLICE_MS;
+    for (let count = 0; count < SLICE_QUEUES && this.#pass.length > 0; count++) {
+      if (memory.writer.backlog >= BACKLOG_MAX || clock.monotonicMs() > endMs) return;
+      this.#handOver();
     }
+  }
+
+  #handOver(): void {
+    const queue = this.#pass.at(-1) as ConsumeQueue;
+    if (!queue.isRemoved) queue.writeSoon();
+    queue.isDirty = false;
+    this.#pass.pop();
+    this.#passCount = this.#parts.memory.writer.requestedCount;
+  }
+
+  #load(ranges: readonly FileRange[], done: () => void): void {
+    this.#isSyncing = true;
+    this.#parts.background.load(ranges, () => {
+      if (!this.#isStopped) done();
+    });
   }
 
   #continueRound(mark: CheckpointSnapshot): void {
     const { extents, index, log } = this.#parts;
-    const isRecorded = extents.recordSome(SLICE_EXTENTS);
+    if (!extents.recordSome(SLICE_EXTENTS)) {
+      this.#arm(SLICE_DELAY_MS);
+      return;
+    }
+    if (this.#loaded !== mark) {
+      this.#loaded = mark;
+      this.#load([...extents.listRanges(), ...(index?.listRanges() ?? [])], () => {
+        this.#isSyncing = false;
+        this.#tick();
+      });
+      return;
+    }
+    index?.writeEntries();
     if (index?.isMarkWritten === false) index.writeSome(SLICE_INDEX_BYTES);
     const isWritten = index?.isMarkWritten !== false && log.flushedEnd >= mark.logOffset;
-    if (isRecorded && isWritten) this.#syncRound(mark);
+    if (isWritten) this.#syncRound(mark);
     else this.#arm(SLICE_DELAY_MS);
   }
 
@@ -236,17 +295,19 @@ export class WriteBehind {
     if (mark.index !== undefined) index?.writeHeader(mark.index);
     this.#writeExtents();
     this.#dirtyFiles.syncLater({
-      done: () => {
-        if (this.#round === mark) {
-          this.#save(mark);
-          this.#syncCheckpoint(mark);
-        } else {
-          this.#isSyncing = false;
-          this.onDispatched();
-        }
-      },
+      done: () => this.#load([this.#parts.checkpoint.range], () => this.#endRound(mark)),
       failed: (error) => this.#retry(error),
     });
+  }
+
+  #endRound(mark: CheckpointSnapshot): void {
+    if (this.#round === mark) {
+      this.#save(mark);
+      this.#syncCheckpoint(mark);
+    } else {
+      this.#isSyncing = false;
+      this.onDispatched();
+    }
   }
 
   /**

@@ -28,6 +28,10 @@ export class OpenFiles {
     return this.#entry(path, mode).file;
   }
 
+  isOpen(path: string): boolean {
+    return this.#entries.has(path);
+  }
+
   /** Like `open`, but the file stays open until `unpin` was called as often as `pin`. */
   pin(path: string): OpenFile {
     const entry = this.#entry(path, 'existing');

@@ -5,7 +5,7 @@
  * Invariant: there are no gaps between files, and each file has its full size from its creation on
  * (it is sparse). Like RocketMQ, we refuse a folder with other files in it.
  */
-import { assert, type OpenFile } from '../../runtime/mod.ts';
+import { assert, type FileRange, type OpenFile } from '../../runtime/mod.ts';
 import type { FileRemover } from './file-remover.ts';
 import type { LogFolders } from './log-folders.ts';
 import type { OpenFiles } from './open-files.ts';
@@ -108,9 +108,19 @@ export class Segments {
     return restored;
   }
 
+  /** Like `restore`, but takes for granted that the files are there. */
+  assume(start: number, end: number): void {
+    const length = Math.ceil((end - start) / this.fileBytes);
+    this.#starts = Array.from({ length }, (_, index) => start + index * this.fileBytes);
+  }
+
   /** Handles the removal of files. */
   get remover(): FileRemover {
     return this.#deps.remover;
+  }
+
+  get isSpread(): boolean {
+    return this.#deps.spread !== undefined;
   }
 
   get isEmpty(): boolean {
@@ -157,6 +167,13 @@ export class Segments {
     return this.#path;
   }
 
+  /** Where `bytes` at `position` are, up to the end of their file. */
+  rangeAt(position: number, bytes: number): FileRange {
+    const inFile = position % this.fileBytes;
+    const path = this.pathOf(position - inFile);
+    return { path, position: inFile, bytes: Math.min(bytes, this.fileBytes - inFile) };
+  }
+
   /** The file that contains `position`; it must exist. Valid until the next file is opened. */
   fileAt(position: number): OpenFile {
     return this.#deps.files.open(this.pathOf(this.startFor(position)));
@@ -174,6 +191,19 @@ export class Segments {
     // of queues.
     this.#starts = this.#starts.concat(start);
     this.#deps.unsyncedFolders.add(this.folderOf(start));
+  }
+
+  /** Like `add`, after a write in the background has created the file at `start` and its folders. */
+  noteAdded(start: number): void {
+    const { onFolder, root, unsyncedFolders } = this.#deps;
+    let { folder } = this;
+    unsyncedFolders.add(folder);
+    if (this.isEmpty) onFolder?.(folder);
+    while (this.isEmpty && folder.length > root.length) {
+      folder = folder.slice(0, folder.lastIndexOf('/'));
+      unsyncedFolders.add(folder);
+    }
+    this.#starts = this.#starts.concat(start);
   }
 
   /**

@@ -19,7 +19,7 @@ import {
   writeLong,
   writeViewLong,
 } from '../../protocol/mod.ts';
-import type { OpenFile } from '../../runtime/mod.ts';
+import type { FileRange, OpenFile } from '../../runtime/mod.ts';
 import { syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import { IndexSlots, SLOT_BYTES } from './index-slots.ts';
@@ -108,6 +108,11 @@ export class IndexFile {
     return this.#next <= 1;
   }
 
+  /** How many more entries it takes. */
+  get room(): number {
+    return this.#size.entries - this.#next;
+  }
+
   get isFull(): boolean {
     return this.#next >= this.#size.entries;
   }
@@ -142,6 +147,11 @@ export class IndexFile {
     // Sync the size: after a crash, a file of another size would look like one written with other
     // settings.
     syncOrEnd(() => file.syncNow());
+    this.begin(endTime, endOffset);
+  }
+
+  /** Like `create`, if the empty file is already durable. */
+  begin(endTime: number, endOffset: number): void {
     this.#isNew = true;
     this.#beginTime = this.#endTime = endTime;
     this.#beginOffset = this.#endOffset = endOffset;
@@ -183,15 +193,21 @@ export class IndexFile {
   prefetch(hashes: Int32Array, count: number): number {
     let mixed = 0;
     for (let index = 0; index < count; index++) {
-      mixed ^= this.#slots.at((hashes[index] as number) % this.#size.slots);
+      mixed ^= this.slots.at((hashes[index] as number) % this.#size.slots);
     }
     return mixed;
+  }
+
+  /** The pages that writes change only in part: header, end of the slots, end of the entries. */
+  listRanges(): FileRange[] {
+    const positions = [0, this.#entryAt(0), this.#entryAt(this.#stagedFirst)];
+    return positions.map((position) => ({ path: this.path, position, bytes: 1 }));
   }
 
   put(hash: number, logOffset: number, timestamp: number): void {
     const number = this.#next;
     const slot = hash % this.#size.slots;
-    const newest = this.#slots.at(slot);
+    const newest = this.slots.at(slot);
     const previous = newest > 0 && newest < number ? newest : 0;
     const view = this.#stagedFor(number);
     const at = (number - this.#stagedFirst) * ENTRY_BYTES;
@@ -199,7 +215,7 @@ export class IndexFile {
     writeViewLong(view, at + ENTRY.logOffset, logOffset);
     view.setInt32(at + ENTRY.seconds, secondsSince(this.#beginTime, timestamp));
     view.setInt32(at + ENTRY.previous, previous);
-    this.#slots.set(slot, number);
+    this.slots.set(slot, number);
     if (number <= 1) {
       this.#beginTime = timestamp;
       this.#beginOffset = logOffset;
@@ -330,7 +346,7 @@ export class IndexFile {
           this.#makeSlots();
           return;
         }
-        this.#slots.set(slot, trusted);
+        this.slots.set(slot, trusted);
       }
     }
   }
@@ -359,14 +375,14 @@ export class IndexFile {
 
   /** Rebuilds all slots from the entries: each slot refers to the newest entry of its chain. */
   #makeSlots(): void {
-    this.#slots.clear();
+    this.slots.clear();
     const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     for (let number = 1; number < this.#next; ) {
       const count = Math.min(this.#next - number, BLOCK_BYTES / ENTRY_BYTES);
       this.#file.read(block.subarray(0, count * ENTRY_BYTES), this.#entryAt(number));
       for (let index = 0; index < count; index++, number++) {
         const hash = block.readInt32BE(index * ENTRY_BYTES);
-        this.#slots.set(hash % this.#size.slots, number);
+        this.slots.set(hash % this.#size.slots, number);
       }
     }
   }
@@ -419,7 +435,7 @@ export class IndexFile {
     return view;
   }
 
-  get #slots(): IndexSlots {
+  get slots(): IndexSlots {
     return this.#loadedSlots ?? this.#loadSlots();
   }
 

@@ -1,20 +1,36 @@
 /** The files of the message index on disk: their names, creation and removal. */
-import { type Clock, makeDurableFolder } from '../../runtime/mod.ts';
-import { syncOrEnd } from '../files/fatal-sync.ts';
+import {
+  type BackgroundDisk,
+  type Clock,
+  makeDurableFolder,
+  type RunningWrites,
+} from '../../runtime/mod.ts';
+import { folderRange } from '../files/cold-files.ts';
+import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { SegmentsDeps } from '../files/segments.ts';
-import { StoreError } from '../files/store-error.ts';
+import { requireDiskError, StoreError } from '../files/store-error.ts';
 import { IndexFile, type IndexSize, indexFileBytes } from './index-file.ts';
 
 const NAME = /^\d{17}$/;
 
 export interface IndexFolderDeps extends SegmentsDeps {
   readonly clock: Pick<Clock, 'wallMs'>;
+  readonly background: BackgroundDisk;
+}
+
+/** A file that is being created in the background. */
+interface NextFile {
+  /** Undefined until it is chosen. */
+  name?: bigint;
+  creation?: RunningWrites | undefined;
+  state: 'running' | 'durable' | 'failed';
 }
 
 export class IndexFolder {
   readonly #deps: IndexFolderDeps;
   readonly #folder: string;
   readonly #size: IndexSize;
+  #next: NextFile | undefined;
   /** Files with bytes that a power failure would lose. */
   readonly unsynced = new Set<string>();
 
@@ -27,6 +43,7 @@ export class IndexFolder {
   /** The existing files, oldest first. Removes those that were cut. */
   list(mode: 'afterStop' | 'afterCrash'): IndexFile[] {
     const { files } = this.#deps;
+    this.#takeNext();
     const bytesRight = indexFileBytes(this.#size);
     const found: IndexFile[] = [];
     const names = files.disk
@@ -55,27 +72,93 @@ export class IndexFolder {
     return found;
   }
 
-  /**
-   * Creates the file that follows the one named `before`. RocketMQ names the files by local time.
-   * Names must ascend even if the clock goes back.
-   */
+  /** Does the work of `createAfter` in the background; returns true when it has ended. */
+  prepareAfter(before: string | undefined): boolean {
+    if (this.#next !== undefined) return this.#next.state !== 'running';
+    const next: NextFile = { state: 'running' };
+    this.#next = next;
+    this.#deps.background.load([folderRange(this.#folder)], () => {
+      if (next === this.#next) this.#createLater(next, before);
+    });
+    return false;
+  }
+
+  /** Creates the file that follows the one named `before`. */
   createAfter(before: string | undefined, endTime: number, endOffset: number): IndexFile {
-    const byClock = BigInt(nameFor(this.#deps.clock.wallMs()));
-    const byOrder = before === undefined ? 0n : BigInt(before) + 1n;
-    return this.create(byClock > byOrder ? byClock : byOrder, endTime, endOffset);
+    const next = this.#takeNext();
+    if (next?.name === undefined) return this.create(this.#nameAfter(before), endTime, endOffset);
+    const file = new IndexFile(this.#deps.files, this.#pathOf(next.name), this.#size);
+    // After an error, the next attempt must use the same file.
+    this.#next = { name: next.name, state: 'failed' };
+    if (next.state === 'durable') file.begin(endTime, endOffset);
+    else this.#createNow(file, endTime, endOffset);
+    this.#next = undefined;
+    return file;
   }
 
   /** The new file continues where another one ended. */
   create(wanted: bigint, endTime: number, endOffset: number): IndexFile {
-    const { files } = this.#deps;
+    const file = new IndexFile(this.#deps.files, this.#pathOf(this.#freeName(wanted)), this.#size);
+    this.#createNow(file, endTime, endOffset);
+    return file;
+  }
+
+  #createNow(file: IndexFile, endTime: number, endOffset: number): void {
+    const { files, unsyncedFolders } = this.#deps;
     makeDurableFolder(files.disk, this.#folder);
-    let name = wanted;
-    // Skip names of files that are still being removed.
-    while (files.disk.exists(this.#pathOf(name))) name++;
-    const file = new IndexFile(files, this.#pathOf(name), this.#size);
+    // The folder may have been made in the background.
+    unsyncedFolders.add(this.#deps.root);
     file.create(endTime, endOffset);
     syncOrEnd(() => files.disk.syncFolder(this.#folder));
-    return file;
+  }
+
+  #createLater(next: NextFile, before: string | undefined): void {
+    const { background, root } = this.#deps;
+    try {
+      next.name = this.#freeName(this.#nameAfter(before));
+    } catch (error) {
+      requireDiskError(error);
+      next.state = 'failed';
+      return;
+    }
+    const path = this.#pathOf(next.name);
+    const fileBytes = indexFileBytes(this.#size);
+    const write = { path, fileBytes, position: 0, bytes: Buffer.alloc(0) };
+    const onDurable = orEnd(() => {
+      next.state = 'durable';
+    });
+    next.creation = background.write([write], (count) => {
+      next.creation = undefined;
+      if (count === 0) next.state = 'failed';
+      else {
+        background.sync({ files: [path], folders: [this.#folder, root] }, (error, mayRetry) => {
+          if (mayRetry === true) next.state = 'failed';
+          else onDurable(error);
+        });
+      }
+    });
+  }
+
+  /** Ends the work in the background. The file may exist then. */
+  #takeNext(): NextFile | undefined {
+    const next = this.#next;
+    this.#next = undefined;
+    next?.creation?.stop();
+    return next;
+  }
+
+  /** RocketMQ names the files by local time. Names must ascend even if the clock goes back. */
+  #nameAfter(before: string | undefined): bigint {
+    const byClock = BigInt(nameFor(this.#deps.clock.wallMs()));
+    const byOrder = before === undefined ? 0n : BigInt(before) + 1n;
+    return byClock > byOrder ? byClock : byOrder;
+  }
+
+  /** Skips the names of files that are still being removed. */
+  #freeName(wanted: bigint): bigint {
+    let name = wanted;
+    while (this.#deps.files.disk.exists(this.#pathOf(name))) name++;
+    return name;
   }
 
   #pathOf(name: bigint): string {

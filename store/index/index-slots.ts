@@ -1,16 +1,19 @@
 /**
  * The slots of an index file: for each one, the number of its newest entry. They are read page by
- * page when they are first needed, changed in memory, and written later.
+ * page when they are first needed, changed in memory, and written later. The pages are those of the file,
+ * because the system must first read a page that is written only in part.
  *
  * The next file takes over this memory, page by page. Otherwise the 20 MB of each full file would
  * stay until the next full garbage collection, which may be hours away.
  */
 import { viewOf } from '../../protocol/mod.ts';
-import type { OpenFile } from '../../runtime/mod.ts';
+import type { FileRange, OpenFile } from '../../runtime/mod.ts';
 
 export const SLOT_BYTES = 4;
 const PAGE_BITS = 12;
 const PAGE_BYTES = 1 << PAGE_BITS;
+/** Slots are loaded in the background in blocks of this many pages. */
+const BLOCK_PAGES = 64;
 /** The states of a page. */
 const UNREAD = 0;
 const AS_ON_DISK = 1;
@@ -41,6 +44,8 @@ export class IndexSlots {
   readonly #bytes: Buffer;
   readonly #view: DataView;
   readonly #pages: Uint8Array;
+  /** Position of the first slot in its page. */
+  readonly #shift: number;
   #changedPages = 0;
   /**
    * `writeSome` cycles through the pages. These are the next page and the number of pages left to
@@ -58,7 +63,8 @@ export class IndexSlots {
     this.#place = place;
     this.#bytes = former === undefined ? allocateZeros(place.count * SLOT_BYTES) : former.#bytes;
     this.#view = viewOf(this.#bytes);
-    this.#pages = new Uint8Array(Math.ceil(this.#bytes.length / PAGE_BYTES));
+    this.#shift = place.start % PAGE_BYTES;
+    this.#pages = new Uint8Array(Math.ceil((this.#shift + this.#bytes.length) / PAGE_BYTES));
     this.#former = former;
     if (former !== undefined) former.#handOver();
     else if (place.isEmpty) this.#pages.fill(AS_ON_DISK);
@@ -79,9 +85,29 @@ export class IndexSlots {
 
   /** Like `at`, but undefined if the file has the slot's value and the memory does not. */
   peek(slot: number): number | undefined {
-    const state = this.#pages[(slot * SLOT_BYTES) >>> PAGE_BITS];
+    const state = this.#pages[this.#pageOf(slot)];
     if (this.#isHandedOver) return state === CHANGED ? this.at(slot) : undefined;
     return state === UNREAD && this.#place.isEmpty ? 0 : this.at(slot);
+  }
+
+  /** Whether all slots can be used without a read of the file. */
+  get isLoaded(): boolean {
+    return this.#place.isEmpty || !this.#pages.includes(UNREAD);
+  }
+
+  /** The part of the file that `loadBlock` reads; undefined if this slot needs no read. */
+  findUnread(slot: number): Omit<FileRange, 'path'> | undefined {
+    const page = this.#pageOf(slot);
+    if (this.#pages[page] !== UNREAD) return undefined;
+    const position = this.#place.start + this.#byteOf(page - (page % BLOCK_PAGES));
+    return { position, bytes: BLOCK_PAGES * PAGE_BYTES - (position % PAGE_BYTES) };
+  }
+
+  loadBlock(slot: number): void {
+    const first = this.#pageOf(slot) - (this.#pageOf(slot) % BLOCK_PAGES);
+    for (let page = first; page < first + BLOCK_PAGES; page++) {
+      if (this.#pages[page] === UNREAD) this.#read(page);
+    }
   }
 
   at(slot: number): number {
@@ -125,7 +151,7 @@ export class IndexSlots {
 
   /** Reads the page of a slot if necessary; returns its number. */
   #load(slot: number): number {
-    const page = (slot * SLOT_BYTES) >>> PAGE_BITS;
+    const page = this.#pageOf(slot);
     if (this.#pages[page] === UNREAD) this.#read(page);
     return page;
   }
@@ -136,18 +162,27 @@ export class IndexSlots {
     if (former !== undefined && former.#pages[page] === CHANGED) former.#write(page, page + 1);
     const bytes = this.#bytesOf(page, page + 1);
     if (isEmpty) bytes.fill(0);
-    else file().read(bytes, start + page * PAGE_BYTES);
+    else file().read(bytes, start + this.#byteOf(page));
     this.#pages[page] = AS_ON_DISK;
   }
 
   #write(first: number, end: number): void {
     const { file, start } = this.#place;
-    file().write(this.#bytesOf(first, end), start + first * PAGE_BYTES);
+    file().write(this.#bytesOf(first, end), start + this.#byteOf(first));
     this.#pages.fill(AS_ON_DISK, first, end);
     this.#changedPages -= end - first;
   }
 
   #bytesOf(firstPage: number, endPage: number): Buffer {
-    return this.#bytes.subarray(firstPage * PAGE_BYTES, endPage * PAGE_BYTES);
+    return this.#bytes.subarray(this.#byteOf(firstPage), this.#byteOf(endPage));
+  }
+
+  #pageOf(slot: number): number {
+    return (this.#shift + slot * SLOT_BYTES) >>> PAGE_BITS;
+  }
+
+  /** Where a page begins in `#bytes`. */
+  #byteOf(page: number): number {
+    return Math.max(0, page * PAGE_BYTES - this.#shift);
   }
 }

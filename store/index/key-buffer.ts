@@ -1,10 +1,12 @@
 /** Keys waiting for the index, collected so that many are added at once. */
 
 /**
- * Number of keys to collect. It is exceeded only while writes to the disk fail, and then appends
- * stop too.
+ * Number of keys to collect. It is exceeded while the index waits for the disk, and while writes
+ * fail; then appends stop too.
  */
 export const BUFFERED_KEYS_MAX = 512;
+/** A buffer that has grown beyond this size shrinks when it is empty. */
+const KEPT_KEYS_MAX = 8 * BUFFERED_KEYS_MAX;
 
 export class KeyBuffer {
   count = 0;
@@ -14,7 +16,7 @@ export class KeyBuffer {
   times: Float64Array = new Float64Array(BUFFERED_KEYS_MAX);
 
   add(hash: number, offset: number, time: number): void {
-    if (this.count === this.hashes.length) this.#grow();
+    if (this.count === this.hashes.length) this.#resize(this.count * 2);
     const place = this.count++;
     this.hashes[place] = hash;
     this.offsets[place] = offset;
@@ -27,16 +29,16 @@ export class KeyBuffer {
     this.offsets.copyWithin(0, count, this.count);
     this.times.copyWithin(0, count, this.count);
     this.count -= count;
+    if (this.count === 0 && this.hashes.length > KEPT_KEYS_MAX) this.#resize(BUFFERED_KEYS_MAX);
   }
 
-  #grow(): void {
-    const length = this.count * 2;
+  #resize(length: number): void {
     const { hashes, offsets, times } = this;
     this.hashes = new Int32Array(length);
     this.offsets = new Float64Array(length);
     this.times = new Float64Array(length);
-    this.hashes.set(hashes);
-    this.offsets.set(offsets);
-    this.times.set(times);
+    this.hashes.set(hashes.subarray(0, this.count));
+    this.offsets.set(offsets.subarray(0, this.count));
+    this.times.set(times.subarray(0, this.count));
   }
 }

@@ -4,13 +4,18 @@
  * Like queues, it is derived from the log: if it is deleted, it is rebuilt, which only takes time.
  */
 import { javaHash, readLong } from '../../protocol/mod.ts';
-import { assert, DiskError, type Log } from '../../runtime/mod.ts';
+import { assert, DiskError, type FileRange, type Log } from '../../runtime/mod.ts';
+import { requireDiskError } from '../files/store-error.ts';
 import type { IndexFile, IndexQuery, IndexSize } from './index-file.ts';
 import { IndexFolder, type IndexFolderDeps } from './index-folder.ts';
 import { BUFFERED_KEYS_MAX, KeyBuffer } from './key-buffer.ts';
 
 /** A query reads at most this many entries: a popular key could have millions. */
 const READS_MAX = 20_000;
+/** While the disk works in the background, keys wait in memory. Beyond this many, `add` blocks. */
+const WAITING_KEYS_MAX = 1 << 19;
+/** Waiting keys are added in slices of this size, twice as fast as new ones come. */
+const SLICE_KEYS = 2 * BUFFERED_KEYS_MAX;
 /** Files of `addBefore` are numbered from this far below the name of the file that follows them. */
 const FILES_BEFORE = 1_000_000n;
 
@@ -53,9 +58,14 @@ export class MessageIndex {
   #endOffset = -1;
   readonly #buffered = new KeyBuffer();
   readonly #loggedDamage = new Set<string>();
+  readonly #slots: number;
+  #isLoading = false;
+  /** False during recovery, which does not return to the event loop. */
+  mayWait = false;
 
   constructor(deps: MessageIndexDeps, folder: string, size: IndexSize) {
     this.#deps = deps;
+    this.#slots = size.slots;
     this.#folder = new IndexFolder(deps, folder, size);
   }
 
@@ -189,8 +199,34 @@ export class MessageIndex {
    * parallel.
    */
   add(hash: number, logOffset: number, timestamp: number): void {
-    if (this.#buffered.count >= BUFFERED_KEYS_MAX) this.#flushKeys();
     this.#buffered.add(hash, logOffset, timestamp);
+    const { count } = this.#buffered;
+    if (count % BUFFERED_KEYS_MAX !== 0) return;
+    if (this.mayWait && count < WAITING_KEYS_MAX) this.catchUp();
+    else this.#flushKeys();
+  }
+
+  /**
+   * Adds some buffered keys to the files, as far as that needs no wait for the disk, and starts in
+   * the background what the next ones need. Returns true if none is left. All other methods block
+   * to add them.
+   */
+  catchUp(): boolean {
+    const { count } = this.#buffered;
+    if (count === 0) return true;
+    const file = this.#files.at(-1);
+    if (file === undefined || file.isFull) {
+      if (this.#folder.prepareAfter(file?.name)) this.#flushKeys(1);
+    } else {
+      const slice = Math.min(count, SLICE_KEYS, file.room);
+      if (!this.#loadsSlots(file, slice)) this.#flushKeys(slice);
+    }
+    return this.#buffered.count === 0;
+  }
+
+  /** The pages that the next writes change only in part. */
+  listRanges(): FileRange[] {
+    return [...this.#unwritten, ...this.#files.slice(-1)].flatMap((file) => file.listRanges());
   }
 
   /**
@@ -308,12 +344,36 @@ export class MessageIndex {
     }
   }
 
+  /** Returns true if a slot of the first `count` keys must be loaded first. */
+  #loadsSlots(file: IndexFile, count: number): boolean {
+    if (this.#isLoading || file.slots.isLoaded) return this.#isLoading;
+    for (const hash of this.#buffered.hashes.subarray(0, count)) {
+      const slot = hash % this.#slots;
+      const range = file.slots.findUnread(slot);
+      if (range === undefined) continue;
+      this.#isLoading = true;
+      this.#deps.background.load([{ path: file.path, ...range }], () => this.#onLoaded(file, slot));
+      return true;
+    }
+    return false;
+  }
+
+  #onLoaded(file: IndexFile, slot: number): void {
+    this.#isLoading = false;
+    if (file !== this.#files.at(-1) || !this.mayWait) return;
+    try {
+      file.slots.loadBlock(slot);
+      this.catchUp();
+    } catch (error) {
+      this.#deps.onFailure(requireDiskError(error));
+    }
+  }
+
   /**
    * Adds the buffered keys to the files. Keys that could not be added because of a disk error are
    * kept.
    */
-  #flushKeys(): void {
-    const { count } = this.#buffered;
+  #flushKeys(count: number = this.#buffered.count): void {
     let done = 0;
     try {
       this.#files.at(-1)?.prefetch(this.#buffered.hashes, count);

@@ -9,7 +9,7 @@
  * old data may follow, each write ends with zeros.
  */
 
-import { assert, DiskError } from '../../runtime/mod.ts';
+import { assert, type BackgroundDisk, DiskError, type FileRange } from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
@@ -36,6 +36,7 @@ export interface LogFiles {
   readonly segments: Segments;
   readonly files: OpenFiles;
   readonly filesEnd: FilesEnd;
+  readonly background: BackgroundDisk;
 }
 
 export class CommitLog {
@@ -64,7 +65,7 @@ export class CommitLog {
 
   /** `end` is where recovery found the end of the log. */
   constructor(
-    { segments, files, filesEnd }: LogFiles,
+    { segments, files, filesEnd, background }: LogFiles,
     end: number,
     { readLimits, tailBytes }: { readLimits: MemoryLimit; tailBytes: number },
   ) {
@@ -74,7 +75,7 @@ export class CommitLog {
     this.#blocks = new BlockCache(segments, (offset) => this.prefetcher.offer(offset));
     const limit = (): number => Math.min(this.tailStart, this.#writtenEnd);
     this.prefetcher = new LogPrefetcher({ segments, disk: files.disk, limit, readLimits });
-    this.#nextFile = new Preallocation(segments, files.disk);
+    this.#nextFile = new Preallocation(segments, files.disk, background);
     this.#tail = new LogTail(tailBytes, end, segments.fileBytes);
     this.#tail.unwrittenFrom = end;
     this.#appendedEnd = end;
@@ -199,6 +200,7 @@ export class CommitLog {
   truncate(offset: number): void {
     assert(this.stagedBytes === 0, 'nothing staged when the log is cut');
     assert(offset <= this.#writtenEnd, `${offset} to be within the log`);
+    this.#finishCreation();
     this.#filesEnd.note(offset);
     this.#blocks.clear();
     this.prefetcher.clear();
@@ -245,6 +247,7 @@ export class CommitLog {
   beginAt(offset: number): void {
     this.#blocks.clear();
     this.prefetcher.clear();
+    this.#finishCreation();
     this.#filesEnd.note(0);
     this.segments.removeFrom(0);
     this.#unsynced.clear();
@@ -275,6 +278,7 @@ export class CommitLog {
   stop(): void {
     this.#isStopped = true;
     this.prefetcher.clear();
+    this.#nextFile.stopCreation();
     this.#nextFile.forget();
   }
 
@@ -347,6 +351,11 @@ export class CommitLog {
   findInMemory(offset: number, bytes: number): LogMemory | undefined {
     const memory = this.#tail.find(offset) ?? this.#findLoaded(offset);
     return memory !== undefined && offset + bytes <= memory.end ? memory : undefined;
+  }
+
+  /** The pages that the next write changes only in part. */
+  listRanges(): FileRange[] {
+    return [this.segments.rangeAt(this.#writtenEnd, 1), this.#filesEnd.range];
   }
 
   /** Frees memory that readers have not used since the last call. */
@@ -451,6 +460,11 @@ export class CommitLog {
     this.#nextFileFrom = this.segments.end - aheadBytes;
   }
 
+  /** A file that `segments` does not know would be left behind by a removal. */
+  #finishCreation(): void {
+    if (this.#nextFile.stopCreation()) this.segments.add(this.segments.end);
+  }
+
   #beginFile({ start, used, view }: Chunk): void {
     if (used === 0 || this.segments.expect(start, headerBytesAt(view, 0) > 0)) return;
     this.#nextFile.forget();
@@ -459,6 +473,7 @@ export class CommitLog {
 
   /** Makes a new file's name and size durable before anything is written to it. */
   #addFile(position: number): void {
+    this.#nextFile.stopCreation();
     this.segments.add(position);
     syncOrEnd(() => {
       this.segments.fileAt(position).syncNow();

@@ -5,7 +5,7 @@
  * Invariant: it is never beyond the files that the store has left. So it grows after a write, and
  * shrinks before a cut.
  */
-import type { Disk } from '../../runtime/mod.ts';
+import type { Disk, FileRange } from '../../runtime/mod.ts';
 import type { Segments } from '../files/segments.ts';
 import { requireDiskError } from '../files/store-error.ts';
 import { readText, writeText } from '../files/store-files.ts';
@@ -27,6 +27,11 @@ export class FilesEnd {
     this.#end = /^\d{20}$/.test(text) ? Number(text) : 0;
     if (!wasOurs) this.note(0);
     this.lacksFiles = this.#end > segments.end;
+  }
+
+  /** What `note` writes to. */
+  get range(): FileRange {
+    return { path: this.#path, position: 0, bytes: 1 };
   }
 
   /** The log is written up to `offset`, or will be cut there. */

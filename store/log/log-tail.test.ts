@@ -88,7 +88,7 @@ test('chunks that no reader has borrowed are reused', () => {
   const tail = new LogTail(TAIL_BYTES, 0);
   const buffers = new Set<ArrayBufferLike>();
   for (let count = 0; count < 200; count++) buffers.add(append(tail, 1_000_000).buffer.buffer);
-  expect(buffers.size).toBeLessThan(12);
+  expect(buffers.size).toBeLessThan(TAIL_BYTES / 1_000_000 + 3);
 });
 
 test('after a cut, bytes that a reader has borrowed are not overwritten', () => {

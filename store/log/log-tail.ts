@@ -14,7 +14,7 @@ import { viewOf } from '../../protocol/mod.ts';
 
 /** Chunks grow from the first size to the second, so that an idle broker needs little memory. */
 const CHUNK_BYTES_MIN = 256 * 1024;
-const CHUNK_BYTES = 4 * 1024 * 1024;
+const CHUNK_BYTES = 1024 * 1024;
 /** Room for a blank record and for an end mark. */
 const SPARE_BYTES = 16;
 
@@ -45,7 +45,6 @@ export class LogTail {
   readonly #bytesMax: number;
   readonly #chunkBytesMax: number;
   #bytes = 0;
-  #spare: Chunk | undefined;
   current: Chunk;
   /** Bytes from this log offset on are not yet written to the files. */
   unwrittenFrom = Number.POSITIVE_INFINITY;
@@ -120,11 +119,9 @@ export class LogTail {
       this.#bytes === 0 ? CHUNK_BYTES_MIN : this.#bytes * 2,
     );
     const bytes = Math.max(grown, recordBytes + SPARE_BYTES);
-    this.#bytes += bytes;
-    this.#dropOldest();
-    const reused = this.#spare?.buffer.length === bytes ? this.#spare : undefined;
-    this.#spare = undefined;
-    const chunk = reused ?? new Chunk(bytes, start);
+    const spare = this.#dropOldest(bytes);
+    const chunk = spare ?? new Chunk(bytes, start);
+    this.#bytes += chunk.buffer.length;
     chunk.start = start;
     chunk.used = 0;
     this.#chunks.push(chunk);
@@ -132,14 +129,16 @@ export class LogTail {
     return chunk;
   }
 
-  /** Drops the oldest written chunks until the memory limit is met. */
-  #dropOldest(): void {
-    while (this.#bytes > this.#bytesMax) {
+  /** Drops the oldest written chunks until `bytes` more fit. Returns one that can hold them. */
+  #dropOldest(bytes: number): Chunk | undefined {
+    let spare: Chunk | undefined;
+    while (this.#bytes + bytes > this.#bytesMax) {
       const [oldest] = this.#chunks;
-      if (oldest === undefined || oldest.end > this.unwrittenFrom) return;
+      if (oldest === undefined || oldest.end > this.unwrittenFrom) break;
       this.#chunks.shift();
       this.#bytes -= oldest.buffer.length;
-      if (oldest.buffer.length === this.#chunkBytesMax && oldest.lent === 0) this.#spare = oldest;
+      if (oldest.buffer.length >= bytes && oldest.lent === 0) spare = oldest;
     }
+    return spare;
   }
 }

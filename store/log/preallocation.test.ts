@@ -22,15 +22,14 @@ test('the next file exists and is durable before a message needs it', async () =
   const driven = await filledUpTo(6);
   expect(logFiles(driven)).toHaveLength(1);
   driven.put(message);
-  expect(logFiles(driven)).toHaveLength(2);
   await driven.pass(100);
+  expect(logFiles(driven)).toHaveLength(2);
   driven.crash();
   expect(logFiles(driven)).toHaveLength(2);
 });
 
 test('a message that needs the file earlier waits until it is durable, and is kept', async () => {
   const driven = await filledUpTo(9);
-  expect(logFiles(driven)).toHaveLength(2);
   driven.put(message, message);
   await driven.pass(100);
   driven.crash();
@@ -49,8 +48,9 @@ test('a log that ends before the file continues in it, also after restarts', asy
   expect(driven.servedOf('orders', 0)).toHaveLength(27);
 });
 
-test('a file that cannot be opened again is made durable by the write that needs it', () => {
-  const { disk, log } = new DrivenStore().runtime;
+test('a file that cannot be opened again is made durable by the write that needs it', async () => {
+  const driven = new DrivenStore();
+  const { disk, log } = driven.runtime;
   disk.makeFolder('/log');
   const files = new OpenFiles(disk, 4);
   const deps = {
@@ -67,8 +67,9 @@ test('a file that cannot be opened again is made durable by the write that needs
     syncFolder: (folder: string) => disk.syncFolder(folder),
     syncFolderLater: () => expect.unreachable('no background sync'),
   };
-  const next = new Preallocation(segments, refusing);
+  const next = new Preallocation(segments, refusing, disk.openBackground('/log'));
   next.make();
+  await driven.pass(100);
   expect(next.start).toBe(0);
   next.finishNow();
   expect(next.start).toBe(Number.POSITIVE_INFINITY);
@@ -80,5 +81,6 @@ test('a log that was cut creates the file again', async () => {
   await driven.open();
   expect(logFiles(driven)).toHaveLength(1);
   driven.put(message);
+  await driven.pass(100);
   expect(logFiles(driven)).toHaveLength(2);
 });

@@ -3,7 +3,13 @@
  * anything is written to it. On a busy disk that takes up to a tenth of a second, and no message
  * should wait for it.
  */
-import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
+import {
+  type BackgroundDisk,
+  type Disk,
+  DiskError,
+  type OpenFile,
+  type RunningWrites,
+} from '../../runtime/mod.ts';
 import { orEnd, syncOrEnd } from '../files/fatal-sync.ts';
 import type { Segments } from '../files/segments.ts';
 
@@ -16,8 +22,16 @@ export class Preallocation {
   start = Number.POSITIVE_INFINITY;
   /** Number of files created. Used to ignore the callbacks of earlier files. */
   #made = 0;
+  readonly #background: Pick<BackgroundDisk, 'write'>;
+  /** Creates the file after the last one of `#segments`. */
+  #creation: RunningWrites | undefined;
 
-  constructor(segments: Segments, disk: PreallocationDisk) {
+  constructor(
+    segments: Segments,
+    disk: PreallocationDisk,
+    background: Pick<BackgroundDisk, 'write'>,
+  ) {
+    this.#background = background;
     this.#segments = segments;
     this.#disk = disk;
   }
@@ -27,6 +41,30 @@ export class Preallocation {
    * creates it.
    */
   make(): void {
+    const segments = this.#segments;
+    // With several folders, only `add` knows where the file belongs.
+    if (segments.isSpread) {
+      this.#add();
+      return;
+    }
+    if (this.#creation !== undefined) return;
+    const { end, fileBytes } = segments;
+    const write = { path: segments.pathOf(end), fileBytes, position: 0, bytes: Buffer.alloc(0) };
+    this.#creation = this.#background.write([write], () => {
+      this.#creation = undefined;
+      this.#add();
+    });
+  }
+
+  /** Call it before files are added or removed. Returns whether a new file may exist. */
+  stopCreation(): boolean {
+    const creation = this.#creation;
+    this.#creation = undefined;
+    creation?.stop();
+    return creation !== undefined;
+  }
+
+  #add(): void {
     const { end } = this.#segments;
     let file: OpenFile;
     try {

@@ -78,6 +78,19 @@ export abstract class ConsumeQueue {
   /** Writes the entries that are only in memory. */
   abstract writeOut(): void;
 
+  /** Like `writeOut`, but may leave the work to the `QueueWriter`. */
+  writeSoon(): void {
+    this.writeOut();
+  }
+
+  /** Whether a read from `offset` on needs no file. */
+  isInMemory(offset: number): boolean {
+    return offset >= this.maxOffset;
+  }
+
+  /** Looks at the files now, if the queue was opened without them. */
+  checkFiles(): void {}
+
   /**
    * Sets the queue's first and last offset from its files, or from `extent` if given. `logMin` is
    * the first offset of the log.

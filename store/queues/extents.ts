@@ -16,6 +16,7 @@
  * Invariant: on disk it is never ahead of the log.
  */
 import { crc32, hasBytesAt, readLong, viewOf, writeLong } from '../../protocol/mod.ts';
+import type { FileRange } from '../../runtime/mod.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { ConsumeQueue } from './consume-queue.ts';
 import type { QueueExtent } from './queue-files.ts';
@@ -212,6 +213,12 @@ export class Extents {
     writeLong(header, log.end, 32);
     header.writeInt32BE(crc32(header, 8, HEADER_BYTES), 4);
     this.#change(0, HEADER_BYTES);
+  }
+
+  /** The pages that `write` changes only in part. */
+  listRanges(): FileRange[] {
+    const ends = [this.#changedFrom, Math.max(0, this.#changedEnd - 1)];
+    return ends.map((position) => ({ path: this.#path, position, bytes: 1 }));
   }
 
   /** Writes the changes; returns the path of the file to sync. */

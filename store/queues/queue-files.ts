@@ -3,9 +3,15 @@
  * at byte 20 q. The rest after the last entry reads as zeros.
  */
 
+import type { FileRange, FileWrite } from '../../runtime/mod.ts';
+import { folderRange } from '../files/cold-files.ts';
 import type { LoadMode, Segments } from '../files/segments.ts';
+import { PAGE_ENTRIES } from './entry-cache.ts';
 import { ENTRY_BYTES, FILLER_SIZE, type QueueEntries, SIZE_AT } from './queue-entries.ts';
 import type { QueueMemory } from './queue-memory.ts';
+
+/** Entries are loaded from the disk in blocks of this many. */
+const BLOCK_ENTRIES = 16 * PAGE_ENTRIES;
 
 /** The range of a queue's entries, as recorded outside of its files. */
 export interface QueueExtent {
@@ -57,6 +63,46 @@ export class QueueFiles {
     if (restored === 0) return 'whole';
     this.#noteAllWritten();
     return restored === this.count ? 'missing' : 'incomplete';
+  }
+
+  /** Like `restore`, but does not look at the disk. */
+  assume({ first, end }: QueueExtent): void {
+    this.#segments.assume(this.#segments.startFor(first * ENTRY_BYTES), end * ENTRY_BYTES);
+  }
+
+  /** What `restore` looks at. */
+  listRanges(): FileRange[] {
+    const segments = this.#segments;
+    // Not at position 0, where it would stand for the first block.
+    const files = segments.starts.map((start) => segments.rangeAt(start + 1, 1));
+    return [folderRange(segments.folder), ...files];
+  }
+
+  /** The block with the entry at `offset`, as far as it is before `end`. */
+  blockOf(offset: number, end: number): FileRange {
+    const first = offset - ((offset % this.entriesPerFile) % BLOCK_ENTRIES);
+    const entries = Math.min(BLOCK_ENTRIES, end - first);
+    return this.#segments.rangeAt(first * ENTRY_BYTES, entries * ENTRY_BYTES);
+  }
+
+  /** Whether a file exists for the entry at `offset`. */
+  has(offset: number): boolean {
+    return this.#segments.has(offset * ENTRY_BYTES);
+  }
+
+  /** Like `write`, for the background. Call `noteWrites` afterwards. */
+  planWrite(entries: Buffer, offset: number): FileWrite {
+    const { path, position } = this.#segments.rangeAt(offset * ENTRY_BYTES, entries.length);
+    return { path, fileBytes: this.#segments.fileBytes, position, bytes: entries };
+  }
+
+  /** The entries from `offset` to `end` were written in the background. */
+  noteWrites(offset: number, end: number): void {
+    const segments = this.#segments;
+    for (let next = offset; next < end; next += this.fitting(next, end - next)) {
+      if (!this.has(next)) segments.noteAdded(segments.startFor(next * ENTRY_BYTES));
+      this.#noteWritten(next);
+    }
   }
 
   /** Creates files up to `end`; missing entries read as zeros. */

@@ -5,8 +5,10 @@
 
 import { allocateWithView, viewOf } from '../../protocol/mod.ts';
 import type { DiskError } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
 import { EntryCache } from './entry-cache.ts';
 import { ENTRY_BYTES, QueueEntries } from './queue-entries.ts';
+import type { QueueWriter } from './queue-writer.ts';
 
 /**
  * Room for 32 entries. With thousands of queues each write opens a file, which takes as long as
@@ -16,6 +18,18 @@ const RING_BYTES_MIN = 32 * ENTRY_BYTES;
 const SMALL_RINGS_A_BUFFER = 256;
 /** The limit for a busy queue. */
 const RING_BYTES_MAX = 4096 * ENTRY_BYTES;
+/**
+ * Limits for the rings that hold entries while the disk is behind. Above the first, messages are
+ * refused as busy. Above the second, which only copied messages reach, queues block to write.
+ */
+const EXTRA_BYTES_BUSY = 32 * 1024 * 1024;
+const EXTRA_BYTES_MAX = 2 * EXTRA_BYTES_BUSY;
+
+export interface QueueMemoryParts {
+  readonly writer: QueueWriter;
+  readonly cold: ColdFiles;
+  readonly onFailure: (error: DiskError) => void;
+}
 
 /** The memory for a queue's newest entries: a part of a buffer. */
 export interface Ring {
@@ -24,10 +38,12 @@ export interface Ring {
   /** Position of the first byte in `buffer`. */
   readonly start: number;
   readonly bytes: number;
+  /** Only in an extra ring: the queue's own, to which it returns when its entries are written. */
+  readonly own: Ring | undefined;
 }
 
 /** The ring of a queue that has had no message since it was opened. */
-export const NO_RING: Ring = { ...allocateWithView(0), start: 0, bytes: 0 };
+export const NO_RING: Ring = { ...allocateWithView(0), start: 0, bytes: 0, own: undefined };
 
 export class QueueMemory {
   /** Buffer for reading single entries. */
@@ -37,15 +53,29 @@ export class QueueMemory {
   readonly pages = new EntryCache();
   /** Paths of files with bytes that a power failure would lose. */
   readonly unsynced = new Set<string>();
+  readonly writer: QueueWriter;
+  readonly cold: ColdFiles;
   readonly #bytesMax: number;
   readonly #onFailure: (error: DiskError) => void;
   readonly #smallRings: Ring[] = [];
   #bytes = 0;
+  #extraBytes = 0;
   #queues = 0;
 
-  constructor(bytesMax: number, onFailure: (error: DiskError) => void) {
+  constructor(bytesMax: number, { cold, onFailure, writer }: QueueMemoryParts) {
+    this.writer = writer;
+    this.cold = cold;
     this.#bytesMax = bytesMax;
     this.#onFailure = onFailure;
+  }
+
+  /** Whether so many entries wait for the disk that no more messages should be accepted. */
+  get isBusy(): boolean {
+    return this.#extraBytes > EXTRA_BYTES_BUSY;
+  }
+
+  get isFull(): boolean {
+    return this.#extraBytes > EXTRA_BYTES_MAX;
   }
 
   /** Returns a new number for each queue that uses this memory. */
@@ -60,34 +90,29 @@ export class QueueMemory {
   }
 
   giveBack(ring: Ring): void {
-    if (ring.bytes === RING_BYTES_MIN) this.#smallRings.push(ring);
+    if (ring.own !== undefined) this.#extraBytes -= ring.bytes;
+    else if (ring.bytes === RING_BYTES_MIN) this.#smallRings.push(ring);
     else this.#bytes -= ring.bytes;
   }
 
   /** Returns a ring of twice the size; undefined if the queue must keep its current one. */
-  grow({ bytes }: Ring): Ring | undefined {
-    if (bytes * 2 > RING_BYTES_MAX || this.#bytes + bytes > this.#bytesMax) return undefined;
-    return this.#make(bytes * 2);
+  grow({ bytes, own }: Ring): Ring | undefined {
+    const isAllowed = bytes * 2 <= RING_BYTES_MAX && this.#bytes + bytes <= this.#bytesMax;
+    if (!isAllowed || own !== undefined) return undefined;
+    this.#bytes += bytes * 2;
+    return makeRing(bytes * 2, undefined);
   }
 
-  /**
-   * Like `grow`, but ignores the limits. Used when entries cannot be written to the disk; appends
-   * stop then too, so the memory stays bounded.
-   */
-  growAnyway({ bytes }: Ring): Ring {
-    return this.#make(bytes * 2);
-  }
-
-  #make(bytes: number): Ring {
-    this.#bytes += bytes;
-    const { buffer, view } = allocateWithView(bytes);
-    return { buffer, view, start: 0, bytes };
+  /** Returns an extra ring of twice the size, for a queue whose entries are not written in time. */
+  extend(ring: Ring): Ring {
+    this.#extraBytes += ring.bytes * 2;
+    return makeRing(ring.bytes * 2, ring.own ?? ring);
   }
 
   #makeSmallRings(): void {
     const { buffer, view } = allocateWithView(SMALL_RINGS_A_BUFFER * RING_BYTES_MIN);
     for (let start = 0; start < buffer.length; start += RING_BYTES_MIN) {
-      this.#smallRings.push({ buffer, view, start, bytes: RING_BYTES_MIN });
+      this.#smallRings.push({ buffer, view, start, bytes: RING_BYTES_MIN, own: undefined });
     }
   }
 
@@ -99,4 +124,16 @@ export class QueueMemory {
   fail(error: DiskError): void {
     this.#onFailure(error);
   }
+}
+
+function makeRing(bytes: number, own: Ring | undefined): Ring {
+  const { buffer, view } = allocateWithView(bytes);
+  return { buffer, view, start: 0, bytes, own };
+}
+
+/** Fills `into` with the entries from the queue offset `offset` on. */
+export function copyFromRing({ buffer, bytes, start }: Ring, offset: number, into: Buffer): void {
+  const at = (offset * ENTRY_BYTES) % bytes;
+  const copied = buffer.copy(into, 0, start + at, start + bytes);
+  if (copied < into.length) buffer.copy(into, copied, start, start + at);
 }

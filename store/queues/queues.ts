@@ -1,8 +1,10 @@
 /**
  * Topics and their queues, on disk and as objects. A queue is opened when it is first looked up, so
- * that a store with thousands of queues opens quickly.
+ * that a store with thousands of queues opens quickly. If the extents know it, or its topic is new,
+ * that needs no disk.
  */
-import type { Log } from '../../runtime/mod.ts';
+import type { FileRange, Log } from '../../runtime/mod.ts';
+import { folderRange } from '../files/cold-files.ts';
 import type { FileRemover } from '../files/file-remover.ts';
 import { Segments, type SegmentsDeps } from '../files/segments.ts';
 import { foldersIn } from '../files/store-files.ts';
@@ -10,11 +12,11 @@ import { BatchFiles, UnitPage } from './batch-files.ts';
 import { BatchQueue } from './batch-queue.ts';
 import type { ConsumeQueue, QueueIdentity } from './consume-queue.ts';
 import type { Extents } from './extents.ts';
-import { QueueFiles } from './queue-files.ts';
+import { type FilesState, QueueFiles } from './queue-files.ts';
 import { findBatchTopics, isLightQueue } from './queue-kinds.ts';
 import type { QueueMemory } from './queue-memory.ts';
 import type { QueueTable } from './queue-table.ts';
-import { SimpleQueue } from './simple-queue.ts';
+import { SimpleQueue, type Unchecked } from './simple-queue.ts';
 import { StoredTopic } from './stored-topic.ts';
 
 const QUEUE_NAME = /^\d{1,10}$/;
@@ -39,7 +41,7 @@ export interface QueuesDeps extends SegmentsDeps {
   readonly batchRemover: FileRemover;
 }
 
-export class Queues {
+export class Queues implements Unchecked {
   readonly #deps: QueuesDeps;
   readonly #options: QueuesOptions;
   readonly #memory: QueueMemory;
@@ -50,6 +52,8 @@ export class Queues {
   readonly #batchTopics: Set<string>;
   /** Paths. Kept in memory, because each checkpoint needs their number. */
   readonly #topicFolders = new Set<string>();
+  /** Those that existed at the start. In the others, all queues are open. */
+  readonly #oldFolders: Set<string>;
   readonly #unitPage = new UnitPage();
   /** Called with missing entries of a queue, which must be rebuilt from the log. */
   onDamage: DamageListener = () => undefined;
@@ -75,6 +79,7 @@ export class Queues {
         this.#topicFolders.add(`${parent}/${name}`);
       }
     }
+    this.#oldFolders = new Set(this.#topicFolders);
     // If a topic's folder is missing, its queues are rebuilt from the log.
     const names = [...this.#folders(), ...deps.extents.topics()];
     this.#names = new Set(names.filter((name) => !isLightQueue(name)));
@@ -134,7 +139,7 @@ export class Queues {
   /** The topic's queues, both those on disk and those looked up so far, by queue id. */
   queuesOf(name: string): ConsumeQueue[] {
     const topic = this.topic(name);
-    for (const queueId of this.storedIds(name)) topic.queue(queueId);
+    for (const queueId of this.storedIds(name)) topic.queue(queueId).checkFiles();
     return topic.openQueues().sort((a, b) => a.queueId - b.queueId);
   }
 
@@ -153,12 +158,24 @@ export class Queues {
 
   /** Like `all`, but does not open the queues. */
   *places(): Generator<QueuePlace> {
+    for (const name of this.#names) yield* this.#placesOf(name);
+  }
+
+  /** Like `places`. Before the queues of a topic it yields what should be loaded for them. */
+  *placesWithRanges(): Generator<QueuePlace | FileRange[]> {
     for (const name of this.#names) {
-      const ids = this.storedIds(name);
-      const topic = this.topic(name);
-      for (const { queueId } of topic.openQueues()) ids.add(queueId);
-      for (const queueId of ids) yield { topic, queueId };
+      yield this.#rangesOf(name);
+      if (this.#names.has(name)) yield* this.#placesOf(name);
     }
+  }
+
+  onChecked(queue: ConsumeQueue, state: FilesState): void {
+    if (state === 'whole') return;
+    const facts = { topic: queue.topic.name, queueId: queue.queueId };
+    const text = 'A consume queue has missing files: their entries are rebuilt from the log';
+    this.#deps.log.warn(text, facts);
+    // If only some files are missing, the repair starts when their entries are read.
+    if (state === 'missing') this.onDamage(queue, queue.firstEntry, queue.maxOffset);
   }
 
   /** The queues that were looked up since the store was opened. */
@@ -221,6 +238,27 @@ export class Queues {
     return misplaced.length > 0;
   }
 
+  *#placesOf(name: string): Generator<QueuePlace> {
+    const ids = this.storedIds(name);
+    const topic = this.topic(name);
+    for (const { queueId } of topic.openQueues()) ids.add(queueId);
+    for (const queueId of ids) yield { topic, queueId };
+  }
+
+  /** The topic's folder and, for each queue that is not open, its folder and both its ends. */
+  #rangesOf(name: string): FileRange[] {
+    const { extents } = this.#deps;
+    const ranges = [folderRange(this.#folderOf(name))];
+    for (const queueId of this.hasBatches(name) ? [] : extents.queuesOf(name)) {
+      const extent = extents.find(name, queueId);
+      if (extent === undefined || this.#topics.get(name)?.isOpen(queueId)) continue;
+      const files = this.#filesOf(name, queueId);
+      files.assume(extent);
+      ranges.push(...files.listRanges(), files.blockOf(extent.end - 1, extent.end + 2));
+    }
+    return ranges;
+  }
+
   /** The folders of all topics. */
   #folders(): string[] {
     return Array.from(this.#topicFolders, (path) => path.slice(path.lastIndexOf('/') + 1));
@@ -243,6 +281,7 @@ export class Queues {
       if (path === folder || path.startsWith(`${folder}/`)) unsyncedFolders.delete(path);
     }
     remover.discard(folder);
+    this.#oldFolders.delete(folder);
     unsyncedFolders.add(parent);
   }
 
@@ -250,15 +289,19 @@ export class Queues {
     return this.#table.add((reference) => {
       const identity = { topic, queueId, reference };
       const queue = topic.hasBatches ? this.#makeBatch(identity) : this.#makeSimple(identity);
-      this.#load(queue);
+      if (!this.#opensWithoutDisk(queue)) this.#load(queue);
       return queue;
     });
   };
 
   #makeSimple(identity: QueueIdentity): ConsumeQueue {
-    const folder = `${this.#options.folder}/${identity.topic.name}/${identity.queueId}`;
-    const segments = new Segments(this.#deps, folder, this.#options.fileBytes);
-    return new SimpleQueue(identity, new QueueFiles(segments, this.#memory), this.#memory);
+    const files = this.#filesOf(identity.topic.name, identity.queueId);
+    return new SimpleQueue(identity, files, this.#memory);
+  }
+
+  #filesOf(topic: string, queueId: number): QueueFiles {
+    const folder = `${this.#options.folder}/${topic}/${queueId}`;
+    return new QueueFiles(new Segments(this.#deps, folder, this.#options.fileBytes), this.#memory);
   }
 
   #makeBatch(identity: QueueIdentity): ConsumeQueue {
@@ -268,10 +311,19 @@ export class Queues {
     return new BatchQueue(identity, new BatchFiles(segments, this.#memory, this.#unitPage));
   }
 
+  #opensWithoutDisk(queue: ConsumeQueue): boolean {
+    if (!this.isRecovered || !(queue instanceof SimpleQueue)) return false;
+    const { name } = queue.topic;
+    const extent = this.#deps.extents.find(name, queue.queueId);
+    if (extent === undefined) return !this.#oldFolders.has(this.#folderOf(name));
+    if (this.trustedEnd !== undefined) return false;
+    queue.assume(extent, this);
+    return true;
+  }
+
   #load(queue: ConsumeQueue): void {
-    const { extents, log } = this.#deps;
-    const { topic, queueId } = queue;
-    const extent = extents.find(topic.name, queueId);
+    const { extents } = this.#deps;
+    const extent = extents.find(queue.topic.name, queue.queueId);
     const state =
       this.trustedEnd === undefined
         ? queue.load(this.logMin, extent)
@@ -280,10 +332,6 @@ export class Queues {
       this.leaveHole(queue, extent.end);
     }
     extents.note(queue);
-    if (state === 'whole') return;
-    const facts = { topic: topic.name, queueId };
-    log.warn('A consume queue has missing files: their entries are rebuilt from the log', facts);
-    // If only some files are missing, the repair starts when their entries are read.
-    if (state === 'missing') this.onDamage(queue, queue.firstEntry, queue.maxOffset);
+    this.onChecked(queue, state);
   }
 }

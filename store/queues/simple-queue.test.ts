@@ -2,12 +2,14 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { DiskError } from '../../runtime/mod.ts';
 import { DrivenStore } from '../../test/stores/driven-store.ts';
+import { ColdFiles } from '../files/cold-files.ts';
 import { FileRemover } from '../files/file-remover.ts';
 import { OpenFiles } from '../files/open-files.ts';
 import { Segments } from '../files/segments.ts';
 import { QueueEntries } from './queue-entries.ts';
 import { QueueFiles } from './queue-files.ts';
 import { QueueMemory } from './queue-memory.ts';
+import { QueueWriter } from './queue-writer.ts';
 import { SimpleQueue } from './simple-queue.ts';
 import { StoredTopic } from './stored-topic.ts';
 
@@ -18,7 +20,12 @@ class Bench {
   readonly memory: QueueMemory;
 
   constructor(memoryBytes = 1_000_000) {
-    this.memory = new QueueMemory(memoryBytes, (error) => this.failures.push(error));
+    const { clock, disk } = this.driven.runtime;
+    const background = disk.openBackground('/');
+    const onFailure = (error: DiskError): void => void this.failures.push(error);
+    const writer = new QueueWriter({ clock, background, onFailure });
+    const cold = new ColdFiles(clock, background);
+    this.memory = new QueueMemory(memoryBytes, { cold, writer, onFailure });
   }
 
   /** Opens the queue as after a stop, or, with `trustedEnd`, as after a crash. */
@@ -98,7 +105,7 @@ test('recovery keeps the entries of messages below the trusted end and continues
   );
 });
 
-test('queues that get messages in turn are written at different moments, 32 entries at once', () => {
+test('queues that get messages in turn are written at different moments, 28 entries at once', () => {
   const bench = new Bench();
   const queues = Array.from({ length: 240 }, (_, reference) => bench.open(undefined, reference));
   const writes = vi.spyOn(SimpleQueue.prototype, 'writeOut');
@@ -109,7 +116,7 @@ test('queues that get messages in turn are written at different moments, 32 entr
   });
   writes.mockRestore();
   expect(Math.max(...writesPerRound)).toBe(10);
-  expect(writesPerRound.slice(-32).reduce((sum, count) => sum + count)).toBe(queues.length);
+  expect(writesPerRound.slice(-28).reduce((sum, count) => sum + count)).toBe(queues.length);
 });
 
 test('a busy queue gets more memory, however many quiet queues there are', () => {

@@ -10,12 +10,13 @@
  */
 
 import { writeViewLong } from '../../protocol/mod.ts';
-import { DiskError } from '../../runtime/mod.ts';
+import { DiskError, type FileWrite } from '../../runtime/mod.ts';
 import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { ConsumeQueue, type QueueIdentity } from './consume-queue.ts';
 import { ENTRY_BYTES, FILLER_SIZE, QueueEntries, SIZE_AT, TAGS_AT } from './queue-entries.ts';
 import type { FilesState, QueueExtent, QueueFiles } from './queue-files.ts';
-import { NO_RING, type QueueMemory, type Ring } from './queue-memory.ts';
+import { copyFromRing, NO_RING, type QueueMemory, type Ring } from './queue-memory.ts';
+import type { WrittenQueue } from './queue-writer.ts';
 
 /** A gap with more missing entries than this counts as damage: the queue then restarts after it. */
 const FILLERS_MAX = 1_000_000;
@@ -26,8 +27,17 @@ const BUSY_MS = 1000;
  * get messages in turn would all be written at the same moment.
  */
 const STAGGER_ENTRIES = 24;
+/** A write is requested when this share of the ring is unwritten. The rest fills meanwhile. */
+const WRITE_SHARE = 7 / 8;
 
-export class SimpleQueue extends ConsumeQueue {
+/** The owner of a queue that was opened without a look at its files. */
+export interface Unchecked {
+  readonly logMin: number;
+  onChecked(queue: SimpleQueue, state: FilesState): void;
+}
+
+export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
+  isRequested = false;
   readonly #files: QueueFiles;
   readonly #memory: QueueMemory;
   #ring: Ring = NO_RING;
@@ -37,6 +47,10 @@ export class SimpleQueue extends ConsumeQueue {
   #roomEnd = 0;
   #roomMs = Number.NEGATIVE_INFINITY;
   #written = 0;
+  /** The end of the entries that are being written in the background; -1 if there are none. */
+  #writing = -1;
+  /** Only until the files are checked. */
+  #unchecked: Unchecked | undefined;
   #max = 0;
   #min = 0;
 
@@ -47,6 +61,7 @@ export class SimpleQueue extends ConsumeQueue {
   }
 
   get minOffset(): QueueOffset {
+    this.checkFiles();
     return queueOffset(this.#min);
   }
 
@@ -76,12 +91,51 @@ export class SimpleQueue extends ConsumeQueue {
       run.count = Math.min(wanted, (bytes - at) / ENTRY_BYTES);
       return;
     }
+    this.checkFiles();
+    const { cold } = this.#memory;
+    if (cold.isTrying) cold.require([this.#files.blockOf(offset, this.#written)]);
     if (wanted === 1) this.#files.readOne(offset, run);
     else this.#memory.pages.read(this.#files, offset, this.#ringFirst, run);
     run.count = Math.min(run.count, wanted);
   }
 
+  override isInMemory(offset: number): boolean {
+    return this.#unchecked === undefined && offset >= this.#ringFirst;
+  }
+
+  override writeSoon(): void {
+    if (this.#written === this.#max) return;
+    const needsFillers = !this.hasFiles && this.#written % this.#files.entriesPerFile > 0;
+    if (needsFillers || this.#memory.isFull) this.writeOut();
+    else this.#memory.writer.request(this);
+  }
+
+  get staysInFile(): boolean {
+    return this.#writing < 0 && this.#files.has(this.#max - 1);
+  }
+
+  planWrites(writes: FileWrite[]): void {
+    for (let offset = this.#written; offset < this.#max; ) {
+      const count = this.#files.fitting(offset, this.#max - offset);
+      const entries = Buffer.allocUnsafe(count * ENTRY_BYTES);
+      copyFromRing(this.#ring, offset, entries);
+      writes.push(this.#files.planWrite(entries, offset));
+      offset += count;
+    }
+    if (this.#written < this.#max) this.#writing = this.#max;
+  }
+
+  endWrites(isWritten: boolean): void {
+    const end = this.#writing;
+    this.#writing = -1;
+    if (!isWritten || end < 0) return;
+    this.#files.noteWrites(this.#written, end);
+    this.#written = end;
+    this.#onWritten();
+  }
+
   writeOut(): void {
+    this.#interruptWrites();
     const { buffer, start, bytes } = this.#ring;
     while (this.#written < this.#max) {
       const at = (this.#written * ENTRY_BYTES) % bytes;
@@ -90,6 +144,31 @@ export class SimpleQueue extends ConsumeQueue {
       const from = start + at;
       this.#files.write(buffer.subarray(from, from + count * ENTRY_BYTES), this.#written);
       this.#written += count;
+    }
+    this.#onWritten();
+  }
+
+  /** Like `load`, but the files are checked only when they are first read or changed here. */
+  assume(extent: QueueExtent, owner: Unchecked): void {
+    this.#files.assume(extent);
+    this.#setEnd(extent.end);
+    this.#unchecked = owner;
+  }
+
+  override checkFiles(): void {
+    const owner = this.#unchecked;
+    if (owner === undefined) return;
+    const { cold } = this.#memory;
+    if (cold.isTrying) cold.require(this.#files.listRanges());
+    if (this.#writing >= 0 && !this.#files.has(this.#writing - 1)) this.#interruptWrites();
+    const state = this.#files.restore({ first: this.#files.first, end: this.#written });
+    this.#unchecked = undefined;
+    owner.onChecked(this, state);
+    try {
+      this.correctMin(owner.logMin);
+    } catch (error) {
+      this.#unchecked = owner;
+      throw error;
     }
   }
 
@@ -132,6 +211,7 @@ export class SimpleQueue extends ConsumeQueue {
 
   /** Until they are repaired, the missing entries read as zeros. */
   leaveHole(end: number): void {
+    this.checkFiles();
     this.writeOut();
     this.#files.reach(end);
     this.#setEnd(end);
@@ -139,6 +219,7 @@ export class SimpleQueue extends ConsumeQueue {
 
   cutTo(end: number): void {
     if (end >= this.#max) return;
+    this.checkFiles();
     if (end < this.firstEntry) {
       this.clear(end);
       return;
@@ -152,6 +233,7 @@ export class SimpleQueue extends ConsumeQueue {
 
   /** Replaces damaged entries. */
   repair(entries: Buffer, offset: number): void {
+    this.#interruptWrites();
     this.#memory.pages.forget(this.#files);
     for (let at = 0; at < entries.length; ) {
       const place = offset + at / ENTRY_BYTES;
@@ -162,14 +244,19 @@ export class SimpleQueue extends ConsumeQueue {
   }
 
   remove(): void {
+    this.#interruptWrites();
     this.isRemoved = true;
+    this.#unchecked = undefined;
     this.#memory.giveBack(this.#ring);
+    if (this.#ring.own !== undefined) this.#memory.giveBack(this.#ring.own);
     this.#ring = NO_RING;
     this.#setEnd(this.#max);
     this.#min = this.#max;
   }
 
   clear(next: number): void {
+    this.#interruptWrites();
+    this.checkFiles();
     this.#files.removeAll();
     this.#setEnd(next);
     this.#min = next;
@@ -179,6 +266,7 @@ export class SimpleQueue extends ConsumeQueue {
   }
 
   correctMin(logMin: number): void {
+    this.checkFiles();
     let low = Math.max(this.#min, this.firstEntry);
     // Usually there is nothing to move.
     let high = low < this.#max && this.#isGone(low, logMin) ? this.#max : low;
@@ -191,6 +279,7 @@ export class SimpleQueue extends ConsumeQueue {
   }
 
   removeExpired(logMin: number): void {
+    this.checkFiles();
     const run = new QueueEntries();
     while (this.#files.count > 1) {
       const last = this.firstEntry + this.#files.entriesPerFile - 1;
@@ -217,43 +306,69 @@ export class SimpleQueue extends ConsumeQueue {
     this.#max = end;
     this.#written = end;
     this.#ringStart = end;
-    this.#roomEnd = end + this.#ringEntries;
     this.nextOffset = end;
     if (this.#files.isEmpty) this.#min = end;
+    this.#onWritten();
   }
 
-  /** Enlarges the ring of a busy queue while memory lasts; otherwise writes its entries. */
+  #interruptWrites(): void {
+    if (this.#writing >= 0) this.#memory.writer.interrupt();
+  }
+
+  /** Enlarges the ring of a busy queue while memory lasts; otherwise has its entries written. */
   #makeRoom(storeMs: number): void {
     const memory = this.#memory;
     if (this.#ring === NO_RING) {
       this.#ring = memory.take();
-      this.#roomEnd = this.#max + this.#ringEntries - (this.reference % STAGGER_ENTRIES);
+      this.#roomEnd = this.#writeEnd - (this.reference % STAGGER_ENTRIES);
       return;
     }
-    const larger = storeMs - this.#roomMs < BUSY_MS ? memory.grow(this.#ring) : undefined;
-    this.#roomMs = storeMs;
-    if (larger !== undefined) this.#moveTo(larger);
-    else if (this.#max - this.#written > this.#ringEntries / 4) this.#tryWriteOut();
-    const isFull = this.#max - this.#written === this.#ringEntries;
-    if (isFull) this.#moveTo(memory.growAnyway(this.#ring));
-    this.#roomEnd = this.#written + this.#ringEntries;
-  }
-
-  #moveTo(larger: Ring): void {
-    this.#ringStart = this.#ringFirst;
-    const { buffer, start, bytes } = this.#ring;
-    for (let offset = this.#ringStart; offset < this.#max; offset++) {
-      const from = start + ((offset * ENTRY_BYTES) % bytes);
-      const to = larger.start + ((offset * ENTRY_BYTES) % larger.bytes);
-      buffer.copy(larger.buffer, to, from, from + ENTRY_BYTES);
+    // While the queue waits for a write, this is called for each entry.
+    if (!this.isRequested && this.#writing < 0) {
+      const larger = storeMs - this.#roomMs < BUSY_MS ? memory.grow(this.#ring) : undefined;
+      this.#roomMs = storeMs;
+      if (larger !== undefined) this.#moveTo(larger);
+      else if (this.#max - this.#written > this.#ringEntries / 8) this.#tryWriteSoon();
     }
-    this.#memory.giveBack(this.#ring);
-    this.#ring = larger;
+    if (this.#isRingFull && memory.isFull) this.#tryWriteSoon();
+    if (this.#isRingFull) this.#moveTo(memory.extend(this.#ring));
+    this.#roomEnd = Math.max(this.#writeEnd, this.#max + 1);
   }
 
-  #tryWriteOut(): void {
+  get #isRingFull(): boolean {
+    return this.#max - this.#written === this.#ringEntries;
+  }
+
+  /** The queue offset at which the next write is due. */
+  get #writeEnd(): number {
+    return this.#written + this.#ringEntries * WRITE_SHARE;
+  }
+
+  /** Leaves an extra ring if it can, and sets the next call of `#makeRoom`. */
+  #onWritten(): void {
+    const { own } = this.#ring;
+    const fits = own !== undefined && (this.#max - this.#written) * ENTRY_BYTES < own.bytes;
+    if (fits) this.#moveTo(own);
+    this.#roomEnd = Math.max(this.#writeEnd, this.#max);
+  }
+
+  #moveTo(next: Ring): void {
+    const ring = this.#ring;
+    const first = Math.max(this.#ringFirst, this.#max - next.bytes / ENTRY_BYTES);
+    for (let offset = first; offset < this.#max; ) {
+      const at = (offset * ENTRY_BYTES) % next.bytes;
+      const bytes = Math.min((this.#max - offset) * ENTRY_BYTES, next.bytes - at);
+      copyFromRing(ring, offset, next.buffer.subarray(next.start + at, next.start + at + bytes));
+      offset += bytes / ENTRY_BYTES;
+    }
+    if (ring !== next.own) this.#memory.giveBack(ring);
+    this.#ringStart = first;
+    this.#ring = next;
+  }
+
+  #tryWriteSoon(): void {
     try {
-      this.writeOut();
+      this.writeSoon();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
       this.#memory.fail(error);

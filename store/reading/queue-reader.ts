@@ -40,6 +40,8 @@ export class QueueQuery {
   offset = 0;
   messagesMax = 32;
   bytesMax = 128 * 1024 * 1024;
+  /** The read examines at most this many entries, even if the store's limit is higher. */
+  entriesMax = 0x3fff_ffff;
   /** Filter by the lower 32 bits of the tags code; undefined if all messages match. */
   matches: ((tagsHash: number) => boolean) | undefined = undefined;
   /** Filter that reads the messages themselves; undefined if none is needed. */
@@ -163,7 +165,7 @@ export class QueueReader {
     const examinedMax = Math.ceil(
       Math.max(filterBytes, query.messagesMax * entryBytes) / entryBytes,
     );
-    const end = Math.min(queue.maxOffset, query.offset + examinedMax);
+    const end = Math.min(queue.maxOffset, query.offset + Math.min(examinedMax, query.entriesMax));
     const run = this.#run;
     result.queueId = queue.queueId;
     result.firstOffset = queue.firstOfRecord(query.offset);

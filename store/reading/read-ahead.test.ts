@@ -1,5 +1,4 @@
 import { expect, test } from 'vitest';
-import { DiskError } from '../../runtime/mod.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
 import { QueueRead } from './queue-reader.ts';
@@ -18,20 +17,20 @@ class Disk {
     const segments = {
       fileBytes: parts * PART_BYTES,
       has: (position: number) => position < parts * PART_BYTES,
-      startFor: () => 0,
-      pathOf: () => 'log',
+      rangeAt: (position: number, bytes: number) => ({ path: 'log', position, bytes }),
     };
     const readLater = (_: Buffer, position: number, done: () => void): void => {
       this.asked.push(position / PART_BYTES);
       this.#running.push(done);
     };
-    const pin = () => {
-      if (this.isBroken) throw new DiskError('Other', 'Cannot open log: input/output error');
-      return { readLater };
-    };
-    const files = { pin, unpin: () => undefined } as unknown as OpenFiles;
+    const files = {
+      isOpen: () => !this.isBroken,
+      open: () => ({ readLater }),
+    } as unknown as OpenFiles;
     const isAhead = (): boolean => this.isAhead;
-    this.readAhead = new ReadAhead(segments as unknown as Segments, files, isAhead);
+    this.readAhead = new ReadAhead(segments as unknown as Segments, files, isAhead, {
+      loads: () => false,
+    });
   }
 
   /** Ends the oldest read; returns its part. */
@@ -102,7 +101,7 @@ test('parts that a reader waits for are read before those read ahead', () => {
   expect(disk.asked).toContain(100);
 });
 
-test('no reader waits after the end of the log or when the disk fails', () => {
+test('no reader waits after the end of the log or when its file cannot be loaded', () => {
   const disk = new Disk(3);
   const never = (): never => {
     throw new Error('nobody waits');

@@ -6,7 +6,7 @@
  * parts after that are read ahead. Bounds: `RUNNING_MAX` reads at a time, because syncs need
  * threads too, and `KNOWN_MAX` remembered parts.
  */
-import { DiskError } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
 import type { OpenFiles } from '../files/open-files.ts';
 import type { Segments } from '../files/segments.ts';
 import type { QueueRead } from './queue-reader.ts';
@@ -33,6 +33,7 @@ interface Part {
 export class ReadAhead {
   readonly #segments: Segments;
   readonly #files: OpenFiles;
+  readonly #cold: Pick<ColdFiles, 'loads'>;
   /** Whether to read more than what consumers ask for. */
   readonly #isAhead: () => boolean;
   /** The known parts by number, least recently requested first. */
@@ -44,7 +45,13 @@ export class ReadAhead {
   #running = 0;
   #isStopped = false;
 
-  constructor(segments: Segments, files: OpenFiles, isAhead: () => boolean) {
+  constructor(
+    segments: Segments,
+    files: OpenFiles,
+    isAhead: () => boolean,
+    cold: Pick<ColdFiles, 'loads'>,
+  ) {
+    this.#cold = cold;
     this.#segments = segments;
     this.#files = files;
     this.#isAhead = isAhead;
@@ -107,27 +114,23 @@ export class ReadAhead {
     }
   }
 
-  /**
-   * Returns false if there is nothing to read or the file cannot be opened. The consumer's own read
-   * then reports the error.
-   */
+  /** Returns false if the read has not begun. The consumer's own read reports any error. */
   #read(part: Part): boolean {
     const position = part.number * PART_BYTES;
     if (!this.#segments.has(position)) return false;
-    const path = this.#segments.pathOf(this.#segments.startFor(position));
-    if (this.#into.length === 0) this.#into = Buffer.allocUnsafeSlow(PART_BYTES);
-    try {
-      const file = this.#files.pin(path);
-      file.readLater(this.#into, position % this.#segments.fileBytes, () => {
-        if (this.#isStopped) return;
-        this.#running--;
-        this.#files.unpin(path);
-        this.#end(part);
-        this.#readOn();
-      });
-    } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
-      return false;
+    const range = this.#segments.rangeAt(position, PART_BYTES);
+    const ended = (): void => {
+      if (this.#isStopped) return;
+      this.#running--;
+      this.#end(part);
+      this.#readOn();
+    };
+    // Opening a file may wait for the disk too.
+    const isOpen = this.#files.isOpen(range.path);
+    if (!isOpen && !this.#cold.loads([range], ended)) return false;
+    if (isOpen) {
+      if (this.#into.length === 0) this.#into = Buffer.allocUnsafeSlow(PART_BYTES);
+      this.#files.open(range.path).readLater(this.#into, range.position, ended);
     }
     this.#running++;
     return true;

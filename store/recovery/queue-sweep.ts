@@ -3,7 +3,8 @@
  * removed when a queue is opened. This opens the queues that nobody has asked for, a few at a time,
  * because such entries could later be taken for valid ones.
  */
-import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
+import { type Clock, DiskError, type FileRange, type Log, type Timer } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { QueuePlace, Queues } from '../queues/queues.ts';
 
@@ -16,16 +17,18 @@ const LAST_QUEUES = 512;
 export class QueueSweep {
   readonly #clock: Clock;
   readonly #log: Log;
-  readonly #places: Generator<QueuePlace>;
+  readonly #cold: ColdFiles;
+  readonly #places: Generator<QueuePlace | FileRange[]>;
   #timer: Timer | undefined;
   /** Until all queues are checked, a start must treat the store as after a crash. */
   #isDone: boolean;
   #hasFailed = false;
 
-  constructor({ clock, log }: { clock: Clock; log: Log }, queues: Queues) {
+  constructor({ clock, log }: { clock: Clock; log: Log }, queues: Queues, cold: ColdFiles) {
+    this.#cold = cold;
     this.#clock = clock;
     this.#log = log;
-    this.#places = queues.places();
+    this.#places = queues.placesWithRanges();
     this.#isDone = queues.trustedEnd === undefined;
     if (!this.#isDone) this.#arm();
   }
@@ -36,28 +39,39 @@ export class QueueSweep {
    */
   finish(): boolean {
     this.#timer?.cancel();
-    this.#openSome(LAST_QUEUES);
+    for (let left = LAST_QUEUES; left > 0 && !this.#isDone; ) {
+      if (this.#openNext() === undefined) left--;
+    }
     return this.#isDone && !this.#hasFailed;
   }
 
   #arm(): void {
-    this.#timer = this.#clock.after(SLICE_DELAY_MS, () => {
-      this.#openSome(SLICE_QUEUES);
-      if (!this.#isDone) this.#arm();
-    });
+    this.#timer = this.#clock.after(SLICE_DELAY_MS, () => this.#openSome(SLICE_QUEUES));
   }
 
   #openSome(queuesMax: number): void {
-    for (let count = 0; count < queuesMax && !this.#isDone; count++) {
-      try {
-        const { done, value } = this.#places.next();
-        this.#isDone = done === true;
-        if (done !== true && !value.topic.isRemoved) value.topic.queue(value.queueId);
-      } catch (error) {
-        if (!(error instanceof DiskError || error instanceof StoreError)) throw error;
-        this.#hasFailed = true;
-        this.#log.error('Cannot open a consume queue: its messages are not served', { error });
-      }
+    for (let left = queuesMax; left > 0 && !this.#isDone; ) {
+      const ranges = this.#openNext();
+      const rest = left;
+      if (ranges === undefined) left--;
+      else if (this.#cold.loads(ranges, () => this.#openSome(rest))) return;
     }
+    if (!this.#isDone) this.#arm();
+  }
+
+  /** Opens a queue, or returns what should be loaded for the next ones. */
+  #openNext(): FileRange[] | undefined {
+    try {
+      const { done, value } = this.#places.next();
+      this.#isDone = done === true;
+      if (done === true) return undefined;
+      if (Array.isArray(value)) return value;
+      if (!value.topic.isRemoved) value.topic.queue(value.queueId);
+    } catch (error) {
+      if (!(error instanceof DiskError || error instanceof StoreError)) throw error;
+      this.#hasFailed = true;
+      this.#log.error('Cannot open a consume queue: its messages are not served', { error });
+    }
+    return undefined;
   }
 }

@@ -37,7 +37,11 @@ export class Housekeeping {
     this.#clock = clock;
     this.#retention = new Retention({ ...parts, clock, logger, keepFrom }, options);
     guard.check();
-    this.#cleaning = clock.every(options.cleanIntervalMs, () => this.clean());
+    this.#keepCached();
+    this.#cleaning = clock.every(options.cleanIntervalMs, () => {
+      this.clean();
+      this.#keepCached();
+    });
   }
 
   /** Number of failed attempts, since the start, to remove expired files. */
@@ -81,5 +85,11 @@ export class Housekeeping {
     this.#cleaning.cancel();
     this.#probe?.cancel();
     this.#retention.stop();
+  }
+
+  /** After a quiet time, the system may have dropped the pages that the next message changes. */
+  #keepCached(): void {
+    const { cold, index, log } = this.#parts;
+    cold.loads([...log.listRanges(), ...(index?.listRanges() ?? [])], () => undefined);
   }
 }

@@ -223,7 +223,7 @@ describe('a failed removal', () => {
       expect(cleanFailures).toBeGreaterThan(0);
       expect(driven.store.isWritable).toBe(true);
       refused.on = false;
-      await driven.pass(base.cleanIntervalMs);
+      await driven.pass(base.cleanIntervalMs + 1000);
       expect(driven.store.facts().cleanFailures).toBe(cleanFailures);
       expect(driven.store.minOffset).toBe(3 * 8192);
       expect(logFiles(driven)).toBe(1);

@@ -14,7 +14,8 @@
  * If the disk refuses a removal, this is logged and counted, and the next pass tries again. Other
  * queues and new messages are not affected.
  */
-import { type Clock, DiskError, type Log, type Timer } from '../../runtime/mod.ts';
+import { type Clock, DiskError, type FileRange, type Log, type Timer } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
 import { StoreError } from '../files/store-error.ts';
 import type { MessageIndex } from '../index/message-index.ts';
 import type { CommitLog } from '../log/commit-log.ts';
@@ -29,6 +30,8 @@ const HOUR_MS = 3_600_000;
 const SLICE_QUEUES = 8;
 const SLICE_DELAY_MS = 1;
 const FILES_MAX = 10;
+
+type Step = QueuePlace | FileRange[];
 
 export interface RetentionOptions {
   readonly reservedHours: number;
@@ -50,6 +53,7 @@ export interface RetentionParts {
   readonly logger: Log;
   readonly log: CommitLog;
   readonly queues: Queues;
+  readonly cold: ColdFiles;
   readonly index: MessageIndex | undefined;
   readonly extents: Extents;
   readonly guard: DiskGuard;
@@ -189,21 +193,43 @@ export class Retention {
     this.#hasFailed = false;
     this.#attempt(() => index?.removeExpired(target));
     this.#attempt(() => extents.noteRemoved(target, index?.fileCount ?? 0));
-    this.#correctSome(queues.places(), target);
+    this.#correctSome(queues.placesWithRanges(), target);
   }
 
-  #correctSome(rest: Generator<QueuePlace>, target: number): void {
+  #correctSome(rest: Generator<Step>, target: number): void {
+    const goOn = (): void => this.#correctSome(rest, target);
     for (let count = 0; count < SLICE_QUEUES; count++) {
       // If a disk error ends the iteration, this is undefined too.
-      const place = this.#attempt(() => rest.next().value as QueuePlace | undefined);
-      if (place === undefined) {
+      const step = this.#attempt(() => rest.next().value as Step | undefined);
+      if (step === undefined) {
         this.#isCorrecting = false;
         if (!this.#hasFailed) this.#corrected = target;
         return;
       }
-      if (!place.topic.isRemoved) this.#attempt(() => this.#correct(place, target));
+      const isWaiting = Array.isArray(step)
+        ? this.#parts.cold.loads(step, goOn)
+        : this.#correctsLater(step, target, goOn);
+      if (isWaiting) return;
     }
-    this.#timer = this.#parts.clock.after(SLICE_DELAY_MS, () => this.#correctSome(rest, target));
+    this.#timer = this.#parts.clock.after(SLICE_DELAY_MS, goOn);
+  }
+
+  /** Returns true if the queue's entries must be loaded first; `done` is then called at the end. */
+  #correctsLater(place: QueuePlace, target: number, done: () => void): boolean {
+    const { topic, queueId } = place;
+    const read = (): void => {
+      if (!topic.isRemoved) topic.queue(queueId).correctMin(target);
+    };
+    const correct = (): void => {
+      if (!topic.isRemoved) this.#attempt(() => this.#correct(place, target));
+    };
+    if (topic.isRemoved || this.#attempt(() => topic.queue(queueId)) === undefined) return false;
+    const isWaiting = this.#parts.cold.delays(read, () => {
+      correct();
+      done();
+    });
+    if (!isWaiting) correct();
+    return isWaiting;
   }
 
   #correct({ topic, queueId }: QueuePlace, target: number): void {

@@ -69,7 +69,7 @@ describe.each(tried)('what comes by %s', (form, source) => {
     expect(text('sbom.cdx.json')).toContain('"purl": "pkg:npm/pino@');
     expect(text('THIRD-PARTY-NOTICES.txt')).toMatch(/^pino \S+ \(MIT\)$/m);
     const installed = readdirSync(join(folder, 'node_modules')).filter((name) => name[0] !== '.');
-    expect(installed.toSorted()).toEqual(['@node-rs', 'gantry']);
+    expect(installed.toSorted()).toEqual(['@koromix', '@node-rs', 'gantry', 'koffi']);
   });
 
   test.each(['20', '24'])(

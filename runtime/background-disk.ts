@@ -1,0 +1,56 @@
+/**
+ * The interface to work on many files by their paths, without blocking the caller. Even opening a
+ * file waits for the disk if its folder is not cached, and so does a write to a part of a page.
+ *
+ * Callbacks are never called before the method returns. Calls may run in any order, so the caller
+ * must not have two writes to one file running.
+ */
+import type { DiskError } from './disk.ts';
+
+export interface FileWrite {
+  /** The file and its folders are created if they are missing. */
+  readonly path: string;
+  /** A shorter file is first grown to this size. */
+  readonly fileBytes: number;
+  readonly position: number;
+  /** Must not change until the write has ended. */
+  readonly bytes: Buffer;
+}
+
+export interface FileRange {
+  readonly path: string;
+  readonly position: number;
+  /** 0 for a folder: its list of names is loaded. */
+  readonly bytes: number;
+}
+
+export interface RunningWrites {
+  /**
+   * Blocks until the current write has ended, and begins no other. Returns what `done` would get;
+   * `done` is not called.
+   */
+  stop(): number;
+}
+
+export interface Unsynced {
+  readonly files: readonly string[];
+  /** Synced after the files. */
+  readonly folders: readonly string[];
+}
+
+/** `mayRetry`: a path could not be opened. After any other error, written data may be lost. */
+export type SyncDone = (error?: DiskError, mayRetry?: boolean) => void;
+
+export interface BackgroundDisk {
+  /**
+   * Writes in order, up to the first failure. `done` gets the number of complete writes. The next
+   * one may be done in part; repeat it with a blocking call to learn the error.
+   */
+  write(writes: readonly FileWrite[], done: (count: number) => void): RunningWrites;
+  /** Reads into the system's cache, so that blocking calls soon after it are quick. Ignores errors. */
+  load(ranges: readonly FileRange[], done: () => void): void;
+  /** Makes durable what was written before the call. Skips paths that no longer exist. */
+  sync(unsynced: Unsynced, done: SyncDone): void;
+  /** Stops all writes, as `stop` does. No callback is called afterwards. */
+  close(): void;
+}

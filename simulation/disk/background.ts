@@ -57,7 +57,8 @@ export class SimulatedBackground implements BackgroundDisk {
     this.#later(() => {
       cache.inBackground(() => {
         for (const range of ranges) {
-          cache.lookUp(range.path);
+          if (range.bytes === 0) cache.list(range.path);
+          else cache.lookUp(range.path, true);
           const node = this.#stored.find(range.path);
           if (node instanceof StoredFile) cache.read(node, range);
         }

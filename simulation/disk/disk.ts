@@ -41,8 +41,8 @@ export class SimulatedDisk implements Disk {
     this.#process.assertAlive();
     const action = `open ${path}`;
     const { folder, name } = this.#stored.requireParent(path, action);
-    this.#stored.cache.lookUp(path);
     let node = folder.find(name);
+    this.#stored.cache.lookUp(path, node !== undefined || mode === 'create');
     if (node === undefined && mode === 'create') {
       this.#stored.cache.wait('create', path);
       node = new StoredFile();
@@ -60,12 +60,13 @@ export class SimulatedDisk implements Disk {
   }
 
   exists(path: string): boolean {
-    this.#stored.cache.lookUp(path);
-    return this.#stored.find(path) !== undefined;
+    const exists = this.#stored.find(path) !== undefined;
+    this.#stored.cache.lookUp(path, exists);
+    return exists;
   }
 
   list(folder: string): FolderEntry[] {
-    this.#stored.cache.lookUp(folder);
+    this.#stored.cache.list(folder);
     const node = this.#stored.find(folder);
     if (!(node instanceof StoredFolder)) return [];
     return node

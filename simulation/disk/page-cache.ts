@@ -34,9 +34,16 @@ export class PageCache {
     if (this.#names !== undefined && !this.#isInBackground) this.waits.push(`${action} ${path}`);
   }
 
-  lookUp(path: string): void {
+  /** After this, it is known which names the folder does not have. */
+  list(folder: string): void {
+    this.lookUp(folder, true);
+    this.#names?.add(`${folder}/`);
+  }
+
+  lookUp(path: string, exists: boolean): void {
     const names = this.#names;
     if (names === undefined || names.has(path)) return;
+    if (!exists && names.has(path.slice(0, path.lastIndexOf('/') + 1))) return;
     this.wait('find', path);
     for (let end = path.length; end > 0; end = path.lastIndexOf('/', end - 1)) {
       names.add(path.slice(0, end));

@@ -69,6 +69,7 @@ export class IndexFolder {
         );
       }
     }
+    if (mode === 'afterCrash') this.#noteUnsynced(found.at(-1));
     return found;
   }
 
@@ -101,6 +102,13 @@ export class IndexFolder {
     const file = new IndexFile(this.#deps.files, this.#pathOf(this.#freeName(wanted)), this.#size);
     this.#createNow(file, endTime, endOffset);
     return file;
+  }
+
+  /** The process may have died after it had created the file, and before that was durable. */
+  #noteUnsynced(newest: IndexFile | undefined): void {
+    if (newest === undefined) return;
+    this.unsynced.add(newest.path);
+    this.#deps.unsyncedFolders.add(this.#folder).add(this.#deps.root);
   }
 
   #createNow(file: IndexFile, endTime: number, endOffset: number): void {

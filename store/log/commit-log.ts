@@ -83,6 +83,9 @@ export class CommitLog {
     this.#flushedEnd = end;
     // The log may have been cut before the last stop.
     this.#staleEnd = Math.max(end, segments.end);
+    // The last stop may have come while this file was being created.
+    const last = segments.starts.at(-1);
+    if (last !== undefined && last >= end) this.#nextFile.sync(last);
   }
 
   get minOffset(): LogOffset {

@@ -75,6 +75,20 @@ test('a file that cannot be opened again is made durable by the write that needs
   expect(next.start).toBe(Number.POSITIVE_INFINITY);
 });
 
+test('a file that was created just before a stop is made durable after it', async () => {
+  for (let passMs = 0; passMs < 12; passMs++) {
+    const driven = await filledUpTo(7);
+    driven.host.diskFaults.survival = 'none';
+    await driven.pass(passMs);
+    await driven.reopen();
+    for (let index = 0; index < 4; index++) driven.put(message);
+    await driven.pass(100);
+    driven.crash();
+    await driven.open();
+    expect(driven.servedOf('orders', 0)).toHaveLength(11);
+  }
+});
+
 test('a log that was cut creates the file again', async () => {
   const driven = await filledUpTo(7);
   driven.kill();

@@ -64,16 +64,15 @@ export class Preallocation {
     return creation !== undefined;
   }
 
-  #add(): void {
-    const { end } = this.#segments;
+  /** Makes the existing file at `start` durable in the background. */
+  sync(start: number): void {
+    // A write that reaches this file must now make it durable, unless the sync below is done
+    // before.
+    this.start = start;
     let file: OpenFile;
     try {
-      this.#segments.add(end);
-      // A write that reaches this file must now make it durable, unless the sync below is done
-      // before.
-      this.start = end;
       // Use a separate handle, because the log may sync the file at the same time.
-      file = this.#disk.open(this.#segments.pathOf(end), 'existing');
+      file = this.#disk.open(this.#segments.pathOf(start), 'existing');
     } catch (error) {
       if (error instanceof DiskError) return;
       throw error;
@@ -85,7 +84,7 @@ export class Preallocation {
         if (made !== this.#made) return;
         syncOrEnd(() => {
           this.#disk.syncFolderLater(
-            this.#segments.folderOf(end),
+            this.#segments.folderOf(start),
             orEnd(() => {
               if (made === this.#made) this.forget();
             }),
@@ -109,5 +108,16 @@ export class Preallocation {
   forget(): void {
     this.start = Number.POSITIVE_INFINITY;
     this.#made++;
+  }
+
+  #add(): void {
+    const { end } = this.#segments;
+    try {
+      this.#segments.add(end);
+    } catch (error) {
+      if (error instanceof DiskError) return;
+      throw error;
+    }
+    this.sync(end);
   }
 }

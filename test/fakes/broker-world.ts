@@ -4,7 +4,7 @@ import { loadConfig } from '../../config/mod.ts';
 import { brokerRequests, type Command, type RequestHeader } from '../../protocol/mod.ts';
 import { RemotingClient } from '../../remoting/mod.ts';
 import type { Disk, Runtime } from '../../runtime/mod.ts';
-import { type DiskFaults, Simulation, type WallClock } from '../../simulation/mod.ts';
+import { type DiskFaults, type Host, Simulation, type WallClock } from '../../simulation/mod.ts';
 
 export const STORE = '/data/store';
 export const BROKER_AT = '127.0.0.1:10911';
@@ -17,6 +17,7 @@ export interface BrokerWorld {
   readonly simulation: Simulation;
   /** The faults of the broker's disk; tests may change them. */
   readonly disk: DiskFaults;
+  readonly pageCache: Host['pageCache'];
   /** The error of the broker's clock; tests may change it. */
   readonly wallClock: WallClock;
   readonly broker: Broker;
@@ -60,6 +61,7 @@ export function withBroker<T>(
       runtime,
       simulation,
       disk: host.diskFaults,
+      pageCache: host.pageCache,
       wallClock: host.wallClock,
       broker,
       client,

@@ -101,7 +101,7 @@ export class WriteBehind {
     this.#parts = parts;
     this.#intervalMs = intervalMs;
     this.#dirtyFiles = new DirtyFiles(parts);
-    parts.memory.writer.start();
+    parts.memory.writer.start(parts.onFailure);
     if (parts.index !== undefined) parts.index.mayWait = true;
     this.#roundEndMs = parts.clock.monotonicMs();
     this.#durable = parts.checkpoint.point?.logOffset ?? -1;

@@ -118,11 +118,12 @@ export class MessageIndex {
     const files = this.#folder.list('afterCrash');
     for (const file of files) {
       file.load();
-      if (file.endTime > trustedMs) this.#folder.discard(file);
+      // Our own files have no header before their first checkpoint.
+      if (file.endTime > trustedMs || file.isEmpty) this.#folder.discard(file);
       else this.#files.push(file);
     }
     this.#noteEnd();
-    return this.#files.length === files.length;
+    return files.every((file) => file.endTime <= trustedMs);
   }
 
   /**

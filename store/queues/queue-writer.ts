@@ -23,7 +23,7 @@ const RETRY_DELAY_MS = 1000;
  * written directly, which takes a tenth of the CPU time.
  */
 const CACHED_MS = 1000;
-const CACHED_QUEUES_MAX = 64;
+const CACHED_QUEUES_MAX = 120;
 
 export interface WrittenQueue {
   /** Whether it waits for a batch. Belongs to the writer. */
@@ -48,7 +48,6 @@ interface Batch {
 export interface QueueWriterParts {
   readonly clock: Clock;
   readonly background: Pick<BackgroundDisk, 'write'>;
-  readonly onFailure: (error: DiskError) => void;
 }
 
 export class QueueWriter {
@@ -58,7 +57,8 @@ export class QueueWriter {
   #timer: Timer | undefined;
   /** When each of a few queues was written last. */
   readonly #cached = new Map<WrittenQueue, number>();
-  #isOn = false;
+  /** Undefined before `start` and after `stop`. */
+  #onFailure: ((error: DiskError) => void) | undefined;
   /** Counts all requests. Those up to `finishedCount` are written. */
   requestedCount = 0;
 
@@ -76,12 +76,12 @@ export class QueueWriter {
   }
 
   /** Until this call, `request` writes at once: recovery does not return to the event loop. */
-  start(): void {
-    this.#isOn = true;
+  start(onFailure: (error: DiskError) => void): void {
+    this.#onFailure = onFailure;
   }
 
   stop(): void {
-    this.#isOn = false;
+    this.#onFailure = undefined;
     this.#timer?.cancel();
     this.interrupt();
   }
@@ -107,6 +107,10 @@ export class QueueWriter {
     this.interrupt();
     for (const queue of this.#waiting) queue.writeOut();
     for (const queue of this.#waiting.splice(0)) queue.isRequested = false;
+  }
+
+  get #isOn(): boolean {
+    return this.#onFailure !== undefined;
   }
 
   #isCached(queue: WrittenQueue): boolean {
@@ -165,7 +169,7 @@ export class QueueWriter {
       queues[0]?.writeOut();
     } catch (error) {
       if (!(error instanceof DiskError)) throw error;
-      this.#parts.onFailure(error);
+      this.#onFailure?.(error);
       this.#schedule(RETRY_DELAY_MS);
     }
   }

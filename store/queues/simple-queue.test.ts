@@ -23,7 +23,7 @@ class Bench {
     const { clock, disk } = this.driven.runtime;
     const background = disk.openBackground('/');
     const onFailure = (error: DiskError): void => void this.failures.push(error);
-    const writer = new QueueWriter({ clock, background, onFailure });
+    const writer = new QueueWriter({ clock, background });
     const cold = new ColdFiles(clock, background);
     this.memory = new QueueMemory(memoryBytes, { cold, writer, onFailure });
   }

@@ -136,17 +136,15 @@ export async function openParts(runtime: StoreRuntime, options: StoreOptions): P
   }
 }
 
+/** What must be given back if the store cannot be opened. */
+type Held = Pick<StoreParts, 'lock' | 'background'>;
+
 /** `committed`: how far RocketMQ had committed the DLedger log that this log has just been. */
-function assemble(
-  runtime: StoreRuntime,
-  options: StoreOptions,
-  { lock, background }: Pick<StoreParts, 'lock' | 'background'>,
-  committed = 0,
-) {
+function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, committed = 0) {
   const { clock, disk, log: logger } = runtime;
   const { folder } = options;
   const startedMs = clock.monotonicMs();
-  const found = openFiles(runtime, options, background, committed);
+  const found = openFiles(runtime, options, held.background, committed);
   const { wasCrash, segments, checkpoint, extents } = found;
   const derived = openDerived(runtime, options, found);
   const { dispatch, queues } = derived;
@@ -196,7 +194,7 @@ function assemble(
   return {
     runtime,
     options,
-    lock,
+    lock: held.lock,
     ...found,
     ...derived,
     repair,

@@ -39,6 +39,8 @@ export class DiskThread {
     if (this.isRunning || this.#hasFailed) return;
     const waiting: (() => void)[] = [];
     const worker = startThread(serveJobs, undefined);
+    this.#hasFailed = worker === undefined;
+    if (worker === undefined) return;
     worker.on('message', () => {
       if (waiting.length === 1 && worker === this.#worker) worker.unref();
       waiting.shift()?.();

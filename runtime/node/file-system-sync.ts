@@ -84,13 +84,14 @@ export class FileSystemSync {
   #run(descriptor: number, paths: readonly string[]): Promise<Result | undefined> {
     return new Promise((resolve) => {
       const worker = startThread(syncFileSystem, { descriptor, from: this.#from });
+      if (worker === undefined) resolve(undefined);
       let sent = 0;
-      worker.on('message', (result: Result | undefined) => {
+      worker?.on('message', (result: Result | undefined) => {
         if (result !== undefined) resolve(result);
         else worker.postMessage(paths.slice(sent, sent + MESSAGE_PATHS), []);
         sent += MESSAGE_PATHS;
       });
-      worker.on('error', () => resolve(undefined));
+      worker?.on('error', () => resolve(undefined));
     });
   }
 }

@@ -136,8 +136,9 @@ export async function syncInPool(
       await (index < files.length ? file.datasync() : file.sync());
     } catch (error) {
       const mayRetry = file === undefined;
-      if (!mayRetry || !isMissing(error))
+      if (!mayRetry || !isMissing(error)) {
         return { error: diskError(`sync ${path}`, error), mayRetry };
+      }
     } finally {
       await file?.close().catch(() => undefined);
     }

@@ -4,14 +4,19 @@ import type { MessagePort, Worker } from 'node:worker_threads';
 /** Must use nothing from outside of its own text, except globals. */
 export type ThreadMain<Data> = (port: MessagePort, data: Data) => void;
 
-export function startThread<Data>(main: ThreadMain<Data>, data: Data): Worker {
+/** Undefined if the process may have no more threads. */
+export function startThread<Data>(main: ThreadMain<Data>, data: Data): Worker | undefined {
   const threads = process.getBuiltinModule('node:worker_threads');
   const source = `const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
 (${main.toString()})(parentPort, workerData);`;
-  return new threads.Worker(source, {
-    eval: true,
-    execArgv: [],
-    workerData: data,
-    resourceLimits: { maxYoungGenerationSizeMb: 1 },
-  });
+  try {
+    return new threads.Worker(source, {
+      eval: true,
+      execArgv: [],
+      workerData: data,
+      resourceLimits: { maxYoungGenerationSizeMb: 1 },
+    });
+  } catch {
+    return undefined;
+  }
 }

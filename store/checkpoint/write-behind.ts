@@ -209,20 +209,23 @@ export class WriteBehind {
   }
 
   #step(): void {
-    const { clock, dispatch, index, guard } = this.#parts;
+    const { dispatch, index, guard } = this.#parts;
     if (index?.catchUp() === false) {
       this.#arm(guard.hasRoom ? SLICE_DELAY_MS : RETRY_DELAY_MS);
       return;
     }
-    const isFree = !this.#isInPass && this.#round === undefined;
-    const beginsRound = isFree && this.#isRoundDue;
-    if (beginsRound || (isFree && clock.monotonicMs() >= this.#nextPassMs)) this.#beginPass();
-    if (beginsRound) this.#round = takeSnapshot(this.#parts);
+    if (!this.#isInPass && this.#round === undefined) this.#beginDueWork();
     this.#writeSlice();
-    if (beginsRound || this.#pass.length > 0) this.#arm(SLICE_DELAY_MS);
+    if (this.#pass.length > 0) this.#arm(SLICE_DELAY_MS);
     else if (this.#isInPass) this.#arm(POLL_DELAY_MS);
     else if (this.#round !== undefined) this.#continueRound(this.#round);
     else if (dispatch.end !== this.#durable) this.#arm(WRITE_DELAY_MS);
+  }
+
+  #beginDueWork(): void {
+    const beginsRound = this.#isRoundDue;
+    if (beginsRound || this.#parts.clock.monotonicMs() >= this.#nextPassMs) this.#beginPass();
+    if (beginsRound) this.#round = takeSnapshot(this.#parts);
   }
 
   get #isInPass(): boolean {

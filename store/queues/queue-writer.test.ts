@@ -53,10 +53,11 @@ test('queues and index have exactly the messages of the log, after cuts and cras
         if ('send' in step) send(driven, sent, step.topic, step.send);
         else if ('passMs' in step) await driven.pass(step.passMs);
         else if ('end' in step) await restart(driven, step.end);
-        else
+        else {
           driven.store.truncate(
             logOffset(sent.at(-1 - step.cut)?.start ?? driven.store.writtenEnd),
           );
+        }
         sent = sent.filter(({ start }) => start < driven.store.writtenEnd);
       }
       const served = TOPICS.flatMap((topic) =>

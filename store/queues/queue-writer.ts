@@ -124,8 +124,9 @@ export class QueueWriter {
 
   #schedule(delayMs: number): void {
     const isFree = this.#isOn && this.#batch === undefined && this.#timer === undefined;
-    if (isFree && this.#waiting.length > 0)
+    if (isFree && this.#waiting.length > 0) {
       this.#timer = this.#parts.clock.after(delayMs, this.#begin);
+    }
   }
 
   readonly #begin = (): void => {

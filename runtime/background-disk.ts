@@ -5,7 +5,7 @@
  * Callbacks are never called before the method returns. Calls may run in any order, so the caller
  * must not have two writes to one file running.
  */
-import type { DiskError } from './disk.ts';
+import type { DiskError } from './disk-error.ts';
 
 export interface FileWrite {
   /** The file and its folders are created if they are missing. */

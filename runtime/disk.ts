@@ -10,6 +10,7 @@
  */
 
 import type { BackgroundDisk } from './background-disk.ts';
+import type { DiskError } from './disk-error.ts';
 
 export type ReadDone = (error?: DiskError, bytes?: number) => void;
 
@@ -93,24 +94,4 @@ export interface Disk {
   space(folder: string): DiskSpace;
   /** Keeps other processes out of `folder`; throws `DiskError` `Locked`, naming the holder. */
   lock(folder: string): Promise<FolderLock>;
-}
-
-export type DiskErrorCode =
-  | 'NotFound'
-  | 'Exists'
-  | 'NoSpace'
-  | 'NotPermitted'
-  | 'Locked'
-  | 'OtherDisk'
-  | 'Other';
-
-/** The disk failed or refused an operation. This is not a bug, and the caller has to handle it. */
-export class DiskError extends Error {
-  override readonly name = 'DiskError';
-  readonly code: DiskErrorCode;
-
-  constructor(code: DiskErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

@@ -11,14 +11,13 @@ export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.
 export { ConnectionDuplex } from './connection-duplex.ts';
 export {
   type Disk,
-  DiskError,
-  type DiskErrorCode,
   type DiskSpace,
   type FolderEntry,
   type FolderLock,
   type OpenFile,
   type ReadDone,
 } from './disk.ts';
+export { DiskError, type DiskErrorCode } from './disk-error.ts';
 export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';

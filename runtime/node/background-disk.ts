@@ -15,9 +15,9 @@ import { FileSystemSync } from './file-system-sync.ts';
 import { loadInPool, PoolWrites, syncInPool } from './pool-work.ts';
 
 /** A call with this many files starts the thread. While it runs, it takes all calls. */
-export const THREAD_FILES_MIN = 128;
+const THREAD_FILES_MIN = 128;
 /** From this many paths on, one sync of the file system takes less CPU time than a sync of each. */
-export const FILE_SYSTEM_PATHS_MIN = 1024;
+const FILE_SYSTEM_PATHS_MIN = 1024;
 
 export class NodeBackgroundDisk implements BackgroundDisk {
   readonly #thread = new DiskThread();

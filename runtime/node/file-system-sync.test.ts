@@ -1,7 +1,6 @@
 import { statfsSync } from 'node:fs';
 import { release } from 'node:os';
 import { expect, test } from 'vitest';
-import { form } from '../../test/form.ts';
 import { FileSystemSync, reportsSyncErrors } from './file-system-sync.ts';
 
 const [EXT4, FUSE] = [0xef53, 0x6573_5546];
@@ -20,16 +19,13 @@ test.each([
   expect(reportsSyncErrors(kernel, type)).toBe(expected);
 });
 
-// It waits for the data of all other tests on this disk.
-test.runIf(isSupported && form !== 'quick')(
-  'a sync of the file system leaves only the paths on other ones',
-  async () => {
-    const fileSystem = new FileSystemSync(folder);
-    expect(await fileSystem.sync(unsynced)).toEqual({ files: ['/proc/version'], folders: [] });
-    fileSystem.close();
-  },
-  120_000,
-);
+test('a sync of the file system leaves only the paths on other ones', async () => {
+  const fileSystem = new FileSystemSync(folder);
+  const left = isSupported ? { files: ['/proc/version'], folders: [] } : unsynced;
+  expect(await fileSystem.sync(unsynced)).toEqual(left);
+  fileSystem.close();
+  // It waits for the data of all other tests on this disk.
+}, 120_000);
 
 test('without the package, all paths are left', async () => {
   const fileSystem = new FileSystemSync(folder, '/nowhere/main.js');

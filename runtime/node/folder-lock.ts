@@ -11,7 +11,8 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { DiskError, type FolderLock } from '../disk.ts';
+import { type FolderLock } from '../disk.ts';
+import { DiskError } from '../disk-error.ts';
 import { translated } from './disk-errors.ts';
 import { lockFile } from './exclusive-file.ts';
 import { findLockHolder } from './lock-holder.ts';

@@ -15,7 +15,8 @@ import {
   writevSync,
 } from 'node:fs';
 import { assert } from '../assert.ts';
-import type { DiskError, OpenFile, ReadDone } from '../disk.ts';
+import type { OpenFile, ReadDone } from '../disk.ts';
+import type { DiskError } from '../disk-error.ts';
 import { diskError, translated } from './disk-errors.ts';
 
 const FLAGS = {

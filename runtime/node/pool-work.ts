@@ -6,7 +6,7 @@ import { constants, existsSync, fstatSync, writeSync } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { FileRange, FileWrite, RunningWrites, Unsynced } from '../background-disk.ts';
-import type { DiskError } from '../disk.ts';
+import type { DiskError } from '../disk-error.ts';
 import { diskError } from './disk-errors.ts';
 
 const READ_BYTES = 256 * 1024;

@@ -5,7 +5,7 @@
  */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, TLSSocket } from 'node:tls';
-import { DiskError } from '../disk.ts';
+import { DiskError } from '../disk-error.ts';
 import { readText } from '../durable-file.ts';
 import type { Runtime } from '../runtime.ts';
 import { type KeyPair, makeCertificate } from '../x509.ts';

@@ -17,7 +17,7 @@ import type { QueueWriter } from './queue-writer.ts';
 const RING_BYTES_MIN = 32 * ENTRY_BYTES;
 const SMALL_RINGS_A_BUFFER = 256;
 /** The limit for a busy queue. */
-const RING_BYTES_MAX = 4096 * ENTRY_BYTES;
+const RING_BYTES_MAX = 1024 * ENTRY_BYTES;
 /**
  * Limits for the rings that hold entries while the disk is behind. Above the first, messages are
  * refused as busy. Above the second, which only copied messages reach, queues block to write.

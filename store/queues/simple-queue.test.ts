@@ -124,7 +124,7 @@ test('a busy queue gets more memory, however many quiet queues there are', () =>
   for (let reference = 1; reference < 500; reference++) fill(bench.open(undefined, reference), 1);
   const busy = bench.open();
   const writes = vi.spyOn(busy, 'writeOut');
-  fill(busy, 1000);
+  fill(busy, 800);
   expect(writes).toHaveBeenCalledTimes(1);
 });
 

@@ -11,8 +11,7 @@ import type { OpenFiles } from '../files/open-files.ts';
 import type { CommitLog } from '../log/commit-log.ts';
 import type { ConsumeQueue } from '../queues/consume-queue.ts';
 import { ENTRY_BYTES, QueueEntries } from '../queues/queue-entries.ts';
-import type { StoreOptions } from '../store-options.ts';
-import { type QueueQuery, QueueRead } from './queue-reader.ts';
+import { type QueueQuery, QueueRead, type ReadLimits } from './queue-reader.ts';
 import { PART_BYTES, ReadAhead } from './read-ahead.ts';
 import { SharedScan } from './shared-scan.ts';
 
@@ -26,7 +25,7 @@ export interface ColdReaderParts {
   readonly log: CommitLog;
   readonly files: OpenFiles;
   readonly cold: ColdFiles;
-  readonly options: Pick<StoreOptions, 'readLimits' | 'readsAhead'>;
+  readonly options: { readonly readLimits: ReadLimits; readonly readsAhead: boolean };
 }
 
 export class ColdReader {

@@ -1,9 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import type { BackgroundDisk, Disk, FileWrite, Unsynced } from '../../runtime/mod.ts';
-import { THREAD_FILES_MIN } from '../../runtime/node/background-disk.ts';
 import { worlds } from './worlds.ts';
 
 const FILE_BYTES = 100;
+/** The real disk takes a thread for this many files. */
+const MANY = 128;
 
 function writesTo(folder: string, length: number): FileWrite[] {
   return Array.from({ length }, (_, index) => ({
@@ -35,7 +36,7 @@ const sync = (background: BackgroundDisk, unsynced: Unsynced): Promise<unknown> 
   });
 
 describe.each(worlds)('the %s disk', (_name, inWorld) => {
-  test.each([4, THREAD_FILES_MIN])('writes %i files in the background, up to a failure', (count) =>
+  test.each([4, MANY])('writes %i files in the background, up to a failure', (count) =>
     inWorld(async ({ runtime: { disk }, folder }) => {
       const background = disk.openBackground(folder);
       const writes = writesTo(folder, count);
@@ -61,7 +62,7 @@ describe.each(worlds)('the %s disk', (_name, inWorld) => {
     }),
   );
 
-  test.each([16, THREAD_FILES_MIN])('changes nothing after %i writes were stopped', (count) =>
+  test.each([16, MANY])('changes nothing after %i writes were stopped', (count) =>
     inWorld(async ({ runtime: { disk }, folder }) => {
       const background = disk.openBackground(folder);
       const writes = writesTo(folder, count);

@@ -48,7 +48,7 @@ export function noMachine(here: string): Rule {
       ...(file.path === 'package-lock.json' || file.path === '.npmrc'
         ? mentions(
             file,
-            /https?:\/\/(?!registry\.npmjs\.org\/|github\.com\/|opencollective\.com\/|[\w.]*(?:tidelift|paypal|patreon)\.)[\w.:-]+/g,
+            /https?:\/\/(?!registry\.npmjs\.org\/|github\.com\/|opencollective\.com\/|[\w.]*(?:tidelift|paypal|patreon|liberapay)\.)[\w.:-]+/g,
           )
         : []),
     ]);

@@ -9,6 +9,9 @@
  * survives a crash of the machine only after `syncFolder` of its folder.
  */
 
+import type { BackgroundDisk } from './background-disk.ts';
+import type { DiskError } from './disk-error.ts';
+
 export type ReadDone = (error?: DiskError, bytes?: number) => void;
 
 export interface OpenFile {
@@ -70,6 +73,8 @@ export interface Disk {
    * one is. The owner and the group themselves are not copied.
    */
   open(path: string, mode: 'create' | 'existing' | 'read', replaced?: string): OpenFile;
+  /** For work on many files, most of which are on the disk of `folder`. Call it before they change. */
+  openBackground(folder: string): BackgroundDisk;
   /** Memory for `readDirect`; `bytes` must be a multiple of 64 KiB. */
   allocate(bytes: number): Buffer;
   exists(path: string): boolean;
@@ -89,24 +94,4 @@ export interface Disk {
   space(folder: string): DiskSpace;
   /** Keeps other processes out of `folder`; throws `DiskError` `Locked`, naming the holder. */
   lock(folder: string): Promise<FolderLock>;
-}
-
-export type DiskErrorCode =
-  | 'NotFound'
-  | 'Exists'
-  | 'NoSpace'
-  | 'NotPermitted'
-  | 'Locked'
-  | 'OtherDisk'
-  | 'Other';
-
-/** The disk failed or refused an operation. This is not a bug, and the caller has to handle it. */
-export class DiskError extends Error {
-  override readonly name = 'DiskError';
-  readonly code: DiskErrorCode;
-
-  constructor(code: DiskErrorCode, message: string, options?: ErrorOptions) {
-    super(message, options);
-    this.code = code;
-  }
 }

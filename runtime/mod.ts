@@ -1,16 +1,23 @@
 export { AssertionError, assert } from './assert.ts';
+export type {
+  BackgroundDisk,
+  FileRange,
+  FileWrite,
+  RunningWrites,
+  SyncDone,
+  Unsynced,
+} from './background-disk.ts';
 export { type Clock, continueSoon, endOfTurn, sleep, type Timer } from './clock.ts';
 export { ConnectionDuplex } from './connection-duplex.ts';
 export {
   type Disk,
-  DiskError,
-  type DiskErrorCode,
   type DiskSpace,
   type FolderEntry,
   type FolderLock,
   type OpenFile,
   type ReadDone,
 } from './disk.ts';
+export { DiskError, type DiskErrorCode } from './disk-error.ts';
 export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';

@@ -1,5 +1,6 @@
 /** The disk as a process on a simulated host uses it; what is on it is in `stored-disk.ts`. */
 import {
+  type BackgroundDisk,
   type Disk,
   DiskError,
   type DiskSpace,
@@ -7,6 +8,7 @@ import {
   type FolderLock,
 } from '../../runtime/mod.ts';
 import type { Process } from '../core/process.ts';
+import { SimulatedBackground } from './background.ts';
 import { SimulatedFile } from './open-file.ts';
 import { notFound, type StoredDisk } from './stored-disk.ts';
 import { StoredFile } from './stored-file.ts';
@@ -40,7 +42,9 @@ export class SimulatedDisk implements Disk {
     const action = `open ${path}`;
     const { folder, name } = this.#stored.requireParent(path, action);
     let node = folder.find(name);
+    this.#stored.cache.lookUp(path, node !== undefined || mode === 'create');
     if (node === undefined && mode === 'create') {
+      this.#stored.cache.wait('create', path);
       node = new StoredFile();
       folder.put(name, node);
     }
@@ -51,11 +55,18 @@ export class SimulatedDisk implements Disk {
     return new SimulatedFile({ path, file: node, disk: this.#stored, process: this.#process });
   }
 
+  openBackground(): BackgroundDisk {
+    return new SimulatedBackground(this, this.#stored, this.#process);
+  }
+
   exists(path: string): boolean {
-    return this.#stored.find(path) !== undefined;
+    const exists = this.#stored.find(path) !== undefined;
+    this.#stored.cache.lookUp(path, exists);
+    return exists;
   }
 
   list(folder: string): FolderEntry[] {
+    this.#stored.cache.list(folder);
     const node = this.#stored.find(folder);
     if (!(node instanceof StoredFolder)) return [];
     return node
@@ -65,6 +76,7 @@ export class SimulatedDisk implements Disk {
 
   makeFolder(folder: string): void {
     this.#process.assertAlive();
+    if (!this.exists(folder)) this.#stored.cache.wait('create', folder);
     this.#stored.makeFolder(folder);
   }
 
@@ -97,6 +109,7 @@ export class SimulatedDisk implements Disk {
     this.#process.assertAlive();
     const node = this.#stored.find(folder);
     if (!(node instanceof StoredFolder)) throw notFound(`sync ${folder}`);
+    this.#stored.cache.wait('sync', folder);
     if (!this.#stored.faults.syncsNothing) node.sync();
   }
 
@@ -104,12 +117,13 @@ export class SimulatedDisk implements Disk {
    * Names that exist at the start are durable by the end. Names added meanwhile may be durable too.
    */
   syncFolderLater(folder: string, done: (error?: DiskError) => void): void {
-    const { faults, prng } = this.#stored;
+    const { cache, faults, prng } = this.#stored;
+    const sync = (): void => cache.inBackground(() => this.syncFolder(folder));
     if (!this.exists(folder)) throw notFound(`sync ${folder}`);
     const isEarly = prng.between(0, 1) === 0;
-    if (isEarly) this.syncFolder(folder);
+    if (isEarly) sync();
     this.#process.after(prng.between(faults.syncUsMin, faults.syncUsMax), () => {
-      if (!isEarly && this.exists(folder)) this.syncFolder(folder);
+      if (!isEarly && this.exists(folder)) sync();
       done();
     });
   }

@@ -120,8 +120,8 @@ export function readPlainSend(
   intake.makeRoom();
   if (!parts.admission.isOpen || !isPlainRequest(scan, buffer)) return undefined;
   const topic = parts.topics.findBytes(buffer, scan.start(TOPIC), scan.end(TOPIC));
-  if (topic?.isPlain !== true || !parts.quotas.hasCredit(topic, connection.userName))
-    return undefined;
+  if (topic?.isPlain !== true) return undefined;
+  if (!parts.quotas.hasCredit(topic, connection.userName)) return undefined;
   if (!fillNumbers(input, scan, buffer, topic.queuesMax)) return undefined;
   input.topic = topic.stored;
   fillBytes(input, scan, buffer);

@@ -2,7 +2,16 @@
  * Background work in Node's thread pool, one call at a time, because syncs of the log need threads
  * too.
  */
-import { constants, existsSync, fstatSync, writeSync } from 'node:fs';
+import {
+  constants,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { type FileHandle, mkdir, open, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { FileRange, FileWrite, RunningWrites, Unsynced } from '../background-disk.ts';
@@ -10,11 +19,18 @@ import type { DiskError } from '../disk-error.ts';
 import { diskError } from './disk-errors.ts';
 
 const READ_BYTES = 256 * 1024;
+/** After this time, `stop` finds out whether a creation can succeed at all. */
+const CREATION_MS = 20;
 /** A creation that has not happened after this time has failed. */
 const CREATION_MS_MAX = 10_000;
 
 /** All reads share it, because their result is not used. */
 let scratch: Buffer | undefined;
+
+interface Creation {
+  readonly path: string;
+  readonly isFolder: boolean;
+}
 
 export interface SyncFailure {
   readonly error: DiskError;
@@ -29,7 +45,7 @@ export class PoolWrites implements RunningWrites {
   #count = 0;
   #isStopped = false;
   /** The missing file or folder that the pool is creating. */
-  #creating: string | undefined;
+  #creating: Creation | undefined;
 
   constructor(writes: readonly FileWrite[], done: (count: number) => void) {
     const ended = (): void => process.nextTick(done, this.#count);
@@ -39,12 +55,7 @@ export class PoolWrites implements RunningWrites {
   stop(): number {
     this.#isStopped = true;
     // Otherwise the name could appear after the caller has removed its folder.
-    const path = this.#creating;
-    const pause = new Int32Array(new SharedArrayBuffer(4));
-    for (let waitedMs = 0; waitedMs < CREATION_MS_MAX; waitedMs++) {
-      if (path === undefined || existsSync(path)) break;
-      Atomics.wait(pause, 0, 0, 1);
-    }
+    if (this.#creating !== undefined) awaitCreation(this.#creating);
     return this.#count;
   }
 
@@ -76,14 +87,25 @@ export class PoolWrites implements RunningWrites {
     } catch (error) {
       if (!isMissing(error)) throw error;
     }
-    const folder = dirname(path);
-    if (!existsSync(folder)) await this.#create(folder, () => mkdir(folder, { recursive: true }));
-    return this.#create(path, () => open(path, constants.O_RDWR | constants.O_CREAT, 0o644));
+    await this.#makeFolder(dirname(path));
+    const create = () => open(path, constants.O_RDWR | constants.O_CREAT, 0o644);
+    return this.#create({ path, isFolder: false }, create);
   }
 
-  async #create<T>(path: string, create: () => Promise<T>): Promise<T> {
+  /** One level at a time: a recursive call needs the event loop, which `stop` blocks. */
+  async #makeFolder(path: string): Promise<void> {
+    if (existsSync(path)) return;
+    await this.#makeFolder(dirname(path));
+    try {
+      await this.#create({ path, isFolder: true }, () => mkdir(path));
+    } catch (error) {
+      if (!existsSync(path)) throw error;
+    }
+  }
+
+  async #create<T>(creation: Creation, create: () => Promise<T>): Promise<T> {
     this.#requireRunning();
-    this.#creating = path;
+    this.#creating = creation;
     try {
       return await create();
     } finally {
@@ -93,6 +115,27 @@ export class PoolWrites implements RunningWrites {
 
   #requireRunning(): void {
     if (this.#isStopped) throw new Error('The writes were stopped');
+  }
+}
+
+/** Blocks until the pool has created the name, or has failed to. */
+function awaitCreation(creation: Creation): void {
+  const pause = new Int32Array(new SharedArrayBuffer(4));
+  for (let waitedMs = 0; waitedMs < CREATION_MS_MAX && !existsSync(creation.path); waitedMs++) {
+    if (waitedMs === CREATION_MS && !canCreate(creation)) return;
+    Atomics.wait(pause, 0, 0, 1);
+  }
+}
+
+/** Creates the name and removes it again. False if that fails, as on a full disk. */
+function canCreate({ path, isFolder }: Creation): boolean {
+  try {
+    if (isFolder) mkdirSync(path);
+    else writeFileSync(path, '', { flag: 'wx' });
+    (isFolder ? rmdirSync : rmSync)(path);
+    return true;
+  } catch {
+    return false;
   }
 }
 

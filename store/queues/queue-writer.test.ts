@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { byForm } from '../../test/form.ts';
-import { DrivenStore } from '../../test/stores/driven-store.ts';
+import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
 import { logOffset } from '../log/offsets.ts';
 
 const QUEUES = 3;
@@ -84,6 +84,24 @@ test('a topic that is removed during its writes leaves no folder', async () => {
     await driven.pass(1000);
     expect([...driven.files('consumequeue').keys()]).toEqual([]);
   }
+});
+
+test('a stop is clean if a queue whose folder was removed has just got a message', async () => {
+  const driven = new DrivenStore(options);
+  await driven.open();
+  // The files of the first topic are checked at the start.
+  for (const topic of TOPICS) send(driven, [], topic, 6);
+  await driven.close();
+  await driven.remove('consumequeue/b/1');
+  await driven.open();
+  send(driven, [], 'b', 3);
+  await driven.close();
+  expect(driven.runtime.disk.exists(`${FOLDER}/abort`)).toBe(false);
+  await driven.open();
+  await driven.pass(1000);
+  driven.servedOf('b', 1);
+  await driven.pass(1000);
+  expect(driven.servedOf('b', 1)).toHaveLength(3);
 });
 
 test('messages are refused as busy while too many entries wait for the disk', async () => {

@@ -136,6 +136,17 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
 
   writeOut(): void {
     this.#interruptWrites();
+    try {
+      this.#writeRing();
+    } catch (error) {
+      if (!(error instanceof DiskError) || this.#unchecked === undefined) throw error;
+      // The files that were taken for granted may be missing.
+      this.checkFiles();
+      this.#writeRing();
+    }
+  }
+
+  #writeRing(): void {
     const { buffer, start, bytes } = this.#ring;
     while (this.#written < this.#max) {
       const at = (this.#written * ENTRY_BYTES) % bytes;

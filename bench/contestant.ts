@@ -1,5 +1,6 @@
 /** One running side of a session. Between its turns its JVMs are frozen, so that they use no CPU. */
-import { mkdirSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Figures } from './figures.ts';
 import { othersCpuSeconds, settleDisk } from './machine.ts';
@@ -86,7 +87,8 @@ export class Contestant implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#processes.kill();
-    rmSync(this.#folder, { recursive: true, force: true });
+    // Unlike `rmSync`, this works in parallel, which saves minutes with 80,000 queues.
+    await rm(this.#folder, { recursive: true, force: true });
   }
 
   #limitsOf({ isFirstLoad }: Preparation): WarmLimits {

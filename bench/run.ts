@@ -25,9 +25,9 @@ export const sessions = {
   plain: FILTERING,
   // Like `plain`. Together they would write too much for one disk.
   features: FILTERING,
+  copy: { hasController: true },
   // Long enough for a checkpoint of all queues.
   'many-topics': { timeFactor: 2 },
-  copy: { hasController: true },
   start: { schedule: 'fresh' },
   sync: { options: { flushDiskType: 'SYNC_FLUSH' } },
   tls: { security: 'tls' },

@@ -41,6 +41,9 @@ const PANELS: readonly Panel[] = [
 ];
 const SIDES = { gantry: 'Gantry', java: 'RocketMQ', nats: 'NATS JetStream', kafka: 'Kafka' };
 
+/** The loads count slower messages as this. */
+const LATENCY_MS_MAX = 2000;
+
 const [WIDTH, PANEL_WIDTH, PANEL_HEIGHT, MARGIN] = [880, 430, 180, 20];
 const [LABEL_WIDTH, BAR_WIDTH_MAX, ROW_HEIGHT] = [135, 190, 24];
 
@@ -113,6 +116,7 @@ function drawPanel({ title, note, figure }: Panel, bars: readonly Bar[]): string
 
 function showValue(value: number, unit: string): string {
   const shown = value.toLocaleString('en-US', { maximumSignificantDigits: 3 });
+  if (unit === 'ms' && value >= LATENCY_MS_MAX) return `≥ ${shown} ms`;
   return unit === 'msg/s' ? shown : `${shown} ${unit}`;
 }
 

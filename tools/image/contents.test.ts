@@ -11,6 +11,7 @@ test('a package of native code alone comes along: what loads it fails without', 
 
 test('bundled libraries and packages of types stay away', () => {
   const paths = packageEntries().map(({ path }) => path);
+  expect(paths.filter((path) => path.includes('/musl_'))).toEqual([]);
   const native = /^app\/node_modules\/(?:@node-rs\/crc32|koffi\/|@koromix\/koffi-)/;
   expect(paths.filter((path) => !native.test(path))).toEqual([]);
 });

@@ -22,7 +22,8 @@ export const NODE = '/usr/local/bin/node';
 
 /** The files that run a package, and its licence, but not its types, maps and documents. */
 const needed = /\.(?:[cm]?js|json|node|wasm)$|^(?:licen[cs]e|notice)/i;
-const unneeded = new Set(['test', 'tests', 'docs', 'examples', 'browser', 'benchmarks']);
+/** Folders. The image has glibc, so binaries for musl cannot run in it. */
+const unneeded = /^(?:tests?|docs|examples|browser|benchmarks|node_modules|musl_\w+)$/;
 
 /** For images with `kubectl` that are built on this one. */
 const PLUGIN_FILE = `#!${NODE}
@@ -107,8 +108,7 @@ function filesBelow(folder: string): string[] {
   return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => {
     const path = join(folder, entry.name);
     if (entry.isFile()) return [path];
-    const isSkipped = unneeded.has(entry.name) || entry.name === 'node_modules';
-    return entry.isDirectory() && !isSkipped ? filesBelow(path) : [];
+    return entry.isDirectory() && !unneeded.test(entry.name) ? filesBelow(path) : [];
   });
 }
 

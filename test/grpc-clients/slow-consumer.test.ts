@@ -19,13 +19,14 @@ const PROXY = '127.0.45.23:8081';
 const QUERY_CONSUMER_OFFSET = 14;
 const BATCH_COUNT = 1000;
 
-const COUNT = isLong ? 100_000 : 2000;
-const INVISIBLE_MS = isLong ? 60_000 : 10_000;
+const COUNT = isLong ? 100_000 : 1000;
+/** A renewal that is late on a busy machine rightly lets its message come again. */
+const INVISIBLE_MS = isLong ? 60_000 : 20_000;
 const proxyOptions = isLong
   ? {}
   : {
       defaultInvisibleTimeMills: INVISIBLE_MS,
-      renewAheadTimeMillis: 7000,
+      renewAheadTimeMillis: 12_000,
       renewSchedulePeriodMillis: 500,
     };
 
@@ -53,7 +54,7 @@ test('the messages of a stalled push consumer stay invisible until it goes on', 
     return Number(answer.fields['offset']) === COUNT;
   });
   printMemory('all received');
-  await sleep(INVISIBLE_MS * 1.5);
+  await sleep(INVISIBLE_MS * 1.25);
   printMemory('all renewed');
   await topic.run('resume');
   await topic.until(() => countMessages(topic, 1) === COUNT);

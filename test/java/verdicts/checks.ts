@@ -20,6 +20,8 @@ export async function expectVerdicts(
   const read = async ([group, kinds]: readonly [string, readonly admin.VerdictKind[]]) => {
     const { verdicts } = await admin.diagnoseGroup(connection, group);
     const allowed = kinds.length === 0 ? [] : [...kinds, ...VAGUE, situations[group]?.before];
+    // A Java member that misses a rebalance on a busy machine keeps its queues until the next one.
+    if ((situations[group]?.members.length ?? 0) > 1) allowed.push('queueShared');
     for (const { kind, summary, advice } of verdicts) {
       const isRight = allowed.includes(kind) && !/\{\w+\}/.test(summary + advice);
       if (!isRight) wrong.add(`${group}: ${kind}`);

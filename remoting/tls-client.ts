@@ -101,8 +101,7 @@ export async function dialTls(
     fail(code, reason, error);
   });
   socket.on('secureConnect', () => {
-    duplex.reportTo(socket);
-    const connection = connectionOverTls(socket, plain, clock, slices);
+    const connection = connectionOverTls(socket, duplex, clock, slices);
     connection.start(events);
     outcome.resolve(connection);
   });

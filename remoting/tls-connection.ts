@@ -4,21 +4,22 @@
 import type { TLSSocket } from 'node:tls';
 import {
   type Clock,
-  type Connection,
   formatAddress,
   NetworkError,
   StreamConnection,
   type StreamParts,
 } from '../runtime/mod.ts';
 import { type SliceAllowance, SlicingConnection } from './limits/tls-writes.ts';
-import { readBorrowed } from './tls-duplex.ts';
+import { readBorrowed, type TlsDuplex } from './tls-duplex.ts';
 
 export function connectionOverTls(
   socket: TLSSocket,
-  { local, remote }: Pick<Connection, 'local' | 'remote'>,
+  duplex: TlsDuplex,
   clock: Clock,
   slices: SliceAllowance | undefined,
 ): StreamConnection {
+  duplex.reportTo(socket);
+  const { local, remote } = duplex;
   const parts: StreamParts = {
     local,
     remote,
@@ -28,6 +29,7 @@ export function connectionOverTls(
       return new NetworkError('Other', message, { cause });
     },
     after: (delayMs, run) => clock.after(delayMs, run),
+    finisher: duplex,
   };
   const connection =
     slices === undefined

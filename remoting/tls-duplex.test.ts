@@ -3,6 +3,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
 import { type Clock, type Connection, type ConnectionEvents, tlsModule } from '../runtime/mod.ts';
 import { serverCertificate, serverKey } from '../test/fakes/certificates.ts';
+import { SliceAllowance } from './limits/tls-writes.ts';
+import { connectionOverTls } from './tls-connection.ts';
 import { readBorrowed, TlsDuplex, WRITES_IN_A_ROW } from './tls-duplex.ts';
 
 /** A stream whose writes are sent at once, and arrive in the next turn. */
@@ -49,6 +51,28 @@ test('many writes of TLS finish in one turn, but not all', async () => {
   client.destroy();
 });
 
+test.each([undefined, new SliceAllowance()])(
+  'a write that the connection takes is done at once, and needs no second one',
+  async (slices) => {
+    const { below, server, client } = await connected();
+    await new Promise((resolve) => server.write('first', resolve));
+    const secure = connectionOverTls(server, below, {} as Clock, slices);
+    const onDrain = vi.fn<() => void>();
+    secure.start({ onData: () => undefined, onDrain, onClose: () => undefined });
+    const received: Buffer[] = [];
+    client.on('data', (bytes: Buffer) => received.push(bytes));
+    const written = vi.spyOn(below, 'uncork');
+
+    expect(secure.write(Buffer.from(' one'))).toBe(true);
+    expect(secure.writeAll([Buffer.from(' t'), Buffer.from('wo')])).toBe(true);
+
+    await expect.poll(() => String(Buffer.concat(received))).toMatch(/ one two$/);
+    expect([written.mock.calls.length, onDrain.mock.calls.length]).toEqual([2, 0]);
+    server.destroy();
+    client.destroy();
+  },
+);
+
 test('encrypted output is freed once it is sent, and not while it is lent', async () => {
   const { below, server, client } = await connected();
   await new Promise((resolve) => server.write('first', resolve));
@@ -65,14 +89,19 @@ test('encrypted output is freed once it is sent, and not while it is lent', asyn
   await expect.poll(() => written.mock.calls.map(([bytes]) => bytes.length)).toContain(0);
   expect(sent).toHaveLength(8192);
 
-  const connection = { write: () => false, close: nothing, destroy: nothing };
+  const connection = { writeAll: () => false, close: nothing, destroy: nothing };
   const stalled = new TlsDuplex(connection as unknown as Connection, { endOfTurn: nothing });
   stalled.reportTo({ _handle: { _parentWrap: { finishWrite: nothing, _handle: {} } } } as never);
-  stalled.write(lent, nothing);
+  const writeLikeTls = (bytes: Buffer): void => {
+    stalled.cork();
+    stalled.write(bytes, nothing);
+    stalled.uncork();
+  };
+  writeLikeTls(lent);
   await nextTurn();
   expect(lent).toHaveLength(8192);
   stalled.events.onDrain();
-  stalled.write(abandoned, nothing);
+  writeLikeTls(abandoned);
   stalled.destroy();
   await nextTurn();
   expect([lent.length, abandoned.length]).toEqual([0, 8192]);

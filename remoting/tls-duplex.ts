@@ -1,27 +1,45 @@
 /**
  * The stream below a TLS socket. Node reports a write to such a stream as done only in the next turn
- * of the event loop, so a busy server would send one slice of a large answer in each turn. This
- * stream reports it at once. It also gives input to TLS without a copy.
+ * of the event loop, so a busy server would send one slice of a large answer in each turn, and every
+ * writer would have to wait for a drain. This stream reports it at once. It also gives input to TLS
+ * without a copy.
  */
 import type { Readable } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { type Clock, type Connection, ConnectionDuplex, freeBuffer } from '../runtime/mod.ts';
+import {
+  type Address,
+  type Clock,
+  type Connection,
+  ConnectionDuplex,
+  freeBuffer,
+  prepareToFreeBuffers,
+  type WriteFinisher,
+} from '../runtime/mod.ts';
 
 /** After this many writes one waits for the next turn, so that a fast reader delays nobody. */
 export const WRITES_IN_A_ROW = 64;
 
 type Done = (error?: Error | null) => void;
 
-export class TlsDuplex extends ConnectionDuplex {
+export class TlsDuplex extends ConnectionDuplex implements WriteFinisher {
+  readonly local: Address;
+  readonly remote: Address;
   readonly #clock: Pick<Clock, 'endOfTurn'>;
   #finishWrite: (() => void) | undefined;
-  /** One write of TLS may have several buffers. */
-  #unsentBuffers = 0;
+  /** The buffers of one write of TLS, until they are sent. */
+  #output: Buffer[] = [];
+  #failWrite: Done | undefined;
+  /** A write has been sent, and TLS does not know yet. */
+  #isSent = false;
+  #isFinishExpected = false;
   #writes = 0;
 
   constructor(connection: Connection, clock: Pick<Clock, 'endOfTurn'>) {
     super(connection);
+    this.local = connection.local;
+    this.remote = connection.remote;
     this.#clock = clock;
+    prepareToFreeBuffers();
   }
 
   /** `socket` uses this stream. If this undocumented access stops working, TLS is only slower. */
@@ -32,21 +50,48 @@ export class TlsDuplex extends ConnectionDuplex {
     this.#finishWrite = () => void Reflect.apply(finish, wrap, [handle, 0]);
   }
 
-  override write(bytes: Buffer, done?: Done | BufferEncoding): boolean {
-    const finish = this.#finishWrite;
-    if (typeof done !== 'function') return super.write(bytes);
-    if (finish === undefined) return super.write(bytes, done);
-    this.#unsentBuffers++;
-    return super.write(bytes, (error) => {
-      // Node made this copy for us. After `destroy`, the connection may still be sending it.
-      if (!error && !this.destroyed) freeBuffer(bytes);
-      if (error) done(error);
-      else if (--this.#unsentBuffers > 0) return;
-      else if (this.destroyed || ++this.#writes % WRITES_IN_A_ROW === 0) {
-        this.#clock.endOfTurn(finish);
-      } else finish();
-    });
+  expectWrite(): void {
+    this.#isFinishExpected = true;
   }
+
+  /** Tells TLS that its output has been sent. Not allowed inside a write of TLS. */
+  finishWrites(): void {
+    // TLS may go on with the next part of a large write.
+    while (this.#isSent) {
+      this.#isSent = false;
+      this.#finishWrite?.();
+    }
+    this.#isFinishExpected = false;
+  }
+
+  /** Node passes the buffers of one write between `cork` and `uncork`, with the same callback. */
+  override write(bytes: Buffer, done?: Done | BufferEncoding): boolean {
+    if (typeof done !== 'function') return super.write(bytes);
+    const isDirect = this.#finishWrite !== undefined && this.writable && this.writableCorked > 0;
+    if (!isDirect) return super.write(bytes, done);
+    this.#output.push(bytes);
+    this.#failWrite = done;
+    return true;
+  }
+
+  override uncork(): void {
+    super.uncork();
+    if (this.#output.length > 0) this.send(this.#output, this.#onOutputSent);
+  }
+
+  readonly #onOutputSent: Done = (error) => {
+    const output = this.#output;
+    this.#output = [];
+    if (error) return this.#failWrite?.(error);
+    // Node made these copies for us. After `destroy`, the connection may still be sending them.
+    if (!this.destroyed) for (const bytes of output) freeBuffer(bytes);
+    if (this.destroyed || ++this.#writes % WRITES_IN_A_ROW === 0) {
+      this.#clock.endOfTurn(() => this.#finishWrite?.());
+      return;
+    }
+    this.#isSent = true;
+    if (!this.#isFinishExpected) queueMicrotask(() => this.finishWrites());
+  };
 
   /** TLS copies what it gets before it returns. */
   protected override deliver(borrowed: Buffer): boolean {

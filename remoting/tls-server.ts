@@ -75,8 +75,7 @@ export function serveTls(
       return;
     }
     isOver = true;
-    duplex.reportTo(socket);
-    const secure = connectionOverTls(socket, connection, clock, limits?.slices);
+    const secure = connectionOverTls(socket, duplex, clock, limits?.slices);
     secure.start(onSecure(secure));
     paced?.end();
   });

@@ -41,8 +41,10 @@ export class ConnectionDuplex extends Duplex {
   }
 
   override _writev(chunks: { chunk: Buffer }[], done: Done): void {
-    if (this.#connection.writeAll(chunks.map(({ chunk }) => chunk))) done();
-    else this.#writing = done;
+    this.send(
+      chunks.map(({ chunk }) => chunk),
+      done,
+    );
   }
 
   override _final(done: Done): void {
@@ -59,6 +61,12 @@ export class ConnectionDuplex extends Duplex {
     if (error !== null || !this.#hasEnded) this.#connection.destroy();
     this.#onSent(error);
     done(error);
+  }
+
+  /** Passes output to the connection. Only one such write may be under way. */
+  protected send(buffers: readonly Buffer[], done: Done): void {
+    if (this.#connection.writeAll(buffers)) done();
+    else this.#writing = done;
   }
 
   /** Gives input to the reader. False: the reader has enough for now. */

@@ -1,3 +1,5 @@
+import { execFileSync } from 'node:child_process';
+import { execPath } from 'node:process';
 import { expect, test } from 'vitest';
 import { freeBuffer } from './free-buffer.ts';
 
@@ -17,4 +19,16 @@ test('the memory that small buffers share stays', () => {
     return neighbour;
   });
   expect(neighbours.map(String)).toEqual(['kept', 'kept', 'kept']);
+});
+
+test('after the preparation, a freed buffer no longer makes V8 discard code', () => {
+  const code = `
+    import { writeSync } from 'node:fs';
+    import * as free from '${new URL('free-buffer.ts', import.meta.url).href}';
+    free.prepareToFreeBuffers();
+    writeSync(1, 'prepared');
+    free.freeBuffer(Buffer.alloc(100_000));`;
+  const flags = ['--trace-protector-invalidation', '--input-type=module'];
+  const output = String(execFileSync(execPath, [...flags, '-e', code]));
+  expect(output).toMatch(/ArrayBufferDetaching[^]*prepared$/);
 });

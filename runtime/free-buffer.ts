@@ -14,3 +14,11 @@ export function freeBuffer({ buffer, length }: Buffer): void {
   const isWhole = length >= BYTES_MIN && length === buffer.byteLength;
   if (isWhole && 'transfer' in buffer) buffer.transfer(0);
 }
+
+/**
+ * The first buffer that is freed makes V8 discard all optimized code that uses buffers, which slows
+ * a busy process for 100 ms. Call this early in a process that will free buffers.
+ */
+export function prepareToFreeBuffers(): void {
+  freeBuffer(Buffer.allocUnsafeSlow(BYTES_MIN));
+}

@@ -21,7 +21,7 @@ export { DiskError, type DiskErrorCode } from './disk-error.ts';
 export { readBytes, readText, replaceFile } from './durable-file.ts';
 export { makeDurableFolder } from './durable-folder.ts';
 export { showText } from './escaping.ts';
-export { freeBuffer } from './free-buffer.ts';
+export { freeBuffer, prepareToFreeBuffers } from './free-buffer.ts';
 export { ConnectionLimit } from './limits/connection-limit.ts';
 export { DueSteps, DueWork } from './limits/due-work.ts';
 export { Holders } from './limits/holders.ts';
@@ -52,7 +52,7 @@ export {
   type Slices,
   visitInSlices,
 } from './slices.ts';
-export { StreamConnection, type StreamParts } from './stream-connection.ts';
+export { StreamConnection, type StreamParts, type WriteFinisher } from './stream-connection.ts';
 export { Certificates, contextOf, type PemFiles, whyUntrusted } from './tls/certificates.ts';
 export { TlsError } from './tls/tls-error.ts';
 export { tlsModule } from './tls/tls-module.ts';

@@ -18,6 +18,15 @@ export interface StreamParts {
   /** Translates an error of the stream into the error that the owner gets. */
   readonly explain: (error: Error) => Error;
   readonly after: (delayMs: number, run: () => void) => Timer;
+  readonly finisher?: WriteFinisher;
+}
+
+/** For a stream that would report a write as done only later, although its bytes have left. */
+export interface WriteFinisher {
+  /** A write begins, and `finishWrites` will follow it. */
+  expectWrite(): void;
+  /** Lets the stream report what has left. */
+  finishWrites(): void;
 }
 
 export class StreamConnection implements Connection {
@@ -25,6 +34,7 @@ export class StreamConnection implements Connection {
   readonly remote: Address;
   readonly #stream: Duplex;
   readonly #after: StreamParts['after'];
+  readonly #finisher: WriteFinisher | undefined;
   #events: ConnectionEvents | undefined;
   #error: Error | undefined;
   /** Closed locally: the owner gets only `onClose` from now on. */
@@ -35,11 +45,12 @@ export class StreamConnection implements Connection {
   #linger: Timer | undefined;
 
   /** The caller must pass everything that is read from `stream` to `input`. */
-  constructor(stream: Duplex, { local, remote, explain, after }: StreamParts) {
+  constructor(stream: Duplex, { local, remote, explain, after, finisher }: StreamParts) {
     this.#stream = stream;
     this.local = local;
     this.remote = remote;
     this.#after = after;
+    this.#finisher = finisher;
     stream.on('error', (error) => {
       this.#error = explain(error);
     });
@@ -67,16 +78,22 @@ export class StreamConnection implements Connection {
   write(bytes: Buffer): boolean {
     const stream = this.#stream;
     if (this.#closed || !stream.writable) return true;
+    const finisher = this.#beginWrite();
     stream.write(bytes);
+    finisher?.finishWrites();
     return stream.writableLength === 0 || this.#awaitDrain();
   }
 
   writeAll(buffers: readonly Buffer[]): boolean {
     const stream = this.#stream;
     if (this.#closed || !stream.writable) return true;
-    stream.cork();
+    // Node's path for one buffer is much shorter.
+    const areSeveral = buffers.length > 1;
+    const finisher = this.#beginWrite();
+    if (areSeveral) stream.cork();
     for (const bytes of buffers) stream.write(bytes);
-    stream.uncork();
+    if (areSeveral) stream.uncork();
+    finisher?.finishWrites();
     return stream.writableLength === 0 || this.#awaitDrain();
   }
 
@@ -111,6 +128,13 @@ export class StreamConnection implements Connection {
   destroy(): void {
     this.#closed = true;
     this.#stream.destroy();
+  }
+
+  #beginWrite(): WriteFinisher | undefined {
+    // With a callback in the queue, finishing would run `onDrain` inside the owner's call.
+    if (this.#drainAwaited) return undefined;
+    this.#finisher?.expectWrite();
+    return this.#finisher;
   }
 
   /**

@@ -71,7 +71,7 @@ export class EpochReplica implements ReplicaProtocol {
   header(logOffset: number, bytes: number): Buffer {
     const { confirmOffset, epochs } = this.#history;
     const { epoch, start } = epochs.at(logOffset) ?? { epoch: 0, start: 0 };
-    const header = Buffer.alloc(HEADER_BYTES);
+    const header = Buffer.allocUnsafe(HEADER_BYTES);
     header.writeInt32BE(TRANSFER, 0);
     header.writeInt32BE(bytes, 4);
     writeLong(header, logOffset, 8);
@@ -146,7 +146,7 @@ export class EpochMaster implements MasterProtocol {
   }
 
   report(logEnd: number): Buffer {
-    const bytes = Buffer.alloc(REPORT_BYTES);
+    const bytes = Buffer.allocUnsafe(REPORT_BYTES);
     bytes.writeInt32BE(TRANSFER, 0);
     writeLong(bytes, logEnd, 4);
     return bytes;

@@ -29,7 +29,7 @@ export class PlainReplica implements ReplicaProtocol {
   }
 
   header(logOffset: number, bytes: number): Buffer {
-    const header = Buffer.alloc(HEADER_BYTES);
+    const header = Buffer.allocUnsafe(HEADER_BYTES);
     writeLong(header, logOffset, 0);
     header.writeInt32BE(bytes, 8);
     return header;
@@ -65,7 +65,7 @@ export class PlainMaster implements MasterProtocol {
   }
 
   report(logEnd: number): Buffer {
-    const bytes = Buffer.alloc(REPORT_BYTES);
+    const bytes = Buffer.allocUnsafe(REPORT_BYTES);
     writeLong(bytes, logEnd, 0);
     return bytes;
   }

@@ -28,6 +28,8 @@ import { StoredMessages } from './stored-messages.ts';
 
 /** If more than this is appended but not written, the next append writes it first. */
 export const STAGED_BYTES_MAX = 8 * 1024 * 1024;
+/** The same for copied records. A replica that catches up would otherwise outgrow the tail of its log. */
+const COPIED_BYTES_MAX = 512 * 1024;
 
 export interface StoreFacts {
   readonly minOffset: LogOffset;
@@ -202,7 +204,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
    */
   appendRecords(bytes: Buffer, start: number, end: number): number {
     const { copier, guard, log } = this.parts;
-    if (log.stagedBytes > STAGED_BYTES_MAX) this.#writeStaged();
+    if (log.stagedBytes > COPIED_BYTES_MAX) this.#writeStaged();
     // The memory of written records may be used again.
     if (log.stagedBytes === 0) copier.register();
     if (!guard.hasRoom || this.#isClosed) return start;

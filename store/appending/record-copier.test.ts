@@ -249,3 +249,19 @@ test('messages that were cut from the log do not come back after two restarts', 
   await replica.reopen();
   expect(replica.served()).toEqual(['orders/0/0 a', 'orders/0/1 d']);
 });
+
+test('a replica that receives much in one turn writes it before its tail must grow', async () => {
+  const [master, replica] = [new DrivenStore(), new DrivenStore()];
+  const options = { commitLogFileBytes: 16 * 1024 * 1024 };
+  for (const driven of [master, replica]) await driven.open(options);
+  master.put(...Array.from({ length: 600 }, () => ({ body: 'x'.repeat(10_000) })));
+  const { store } = replica;
+  let rest: Buffer = Buffer.alloc(0);
+  for (const block of blocks(master, 0, 256 * 1024)) {
+    rest = Buffer.concat([rest, block]);
+    rest = rest.subarray(store.appendRecords(rest, 0, rest.length));
+    expect(store.appendedEnd - store.writtenEnd).toBeLessThan(1024 * 1024);
+  }
+  store.commit();
+  expect(replica.served()).toEqual(master.served());
+});

@@ -308,6 +308,7 @@ async function serveGroup(
     role,
     master: () => membership.master,
     isCutOff: () => membership.isCutOff,
+    reconnectMs: () => config.groupReconnectMillis,
     // Each has two connections, and the broker has clients of its own.
     relaysMax: connectionsMaxOf(disk, 1 / 4),
     noteRefusal,

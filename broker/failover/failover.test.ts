@@ -29,7 +29,7 @@ class World {
   readonly simulation = new Simulation(1);
   readonly controller: Host = this.simulation.host('n0');
   readonly brokers = new Map<string, Host>();
-  readonly #client = new RemotingClient(this.simulation.host('client').boot());
+  readonly client = new RemotingClient(this.simulation.host('client').boot());
 
   constructor() {
     const names = this.simulation.host('names');
@@ -47,7 +47,7 @@ class World {
   send(broker: string, port = 10_911): Promise<Command> {
     const { code, request } = brokerRequests.SEND_MESSAGE;
     const fields = request.encode(sendHeader());
-    const call = this.#client.call(`${broker}:${port}`, {
+    const call = this.client.call(`${broker}:${port}`, {
       code,
       fields,
       body: Buffer.from('hello'),
@@ -60,7 +60,7 @@ class World {
     code: number,
     { body, fields, port = 10_911 }: Question = {},
   ): Promise<Command> {
-    return this.simulation.settle(this.#client.call(`${broker}:${port}`, { code, fields, body }));
+    return this.simulation.settle(this.client.call(`${broker}:${port}`, { code, fields, body }));
   }
 
   /** The broker that takes messages. */
@@ -321,6 +321,25 @@ test('clients reach the master by the port of the group on any broker', async ()
   await world.simulation.run(5);
   // A new connection waits at the other broker until there is a master again.
   expect((await world.send(other, 10_913)).code).toBe(responseCodes.SUCCESS);
+});
+
+test.each([
+  [0, 2],
+  [5000, 1],
+])('with groupReconnectMillis=%i, %i connections outlast an election', async (ms, count) => {
+  const world = new World();
+  const options = ['groupListenPort=10913', `groupReconnectMillis=${ms}`];
+  for (const name of ['a', 'b', 'c']) world.add(name, options);
+  await world.simulation.run(4000);
+  const first = await world.master();
+  world.brokers.get(first)?.kill();
+  await world.simulation.run(2000);
+  const others = [...world.brokers.keys()].filter((name) => name !== first);
+  for (const name of others) expect((await world.send(name, 10_913)).code).toBe(0);
+  await world.simulation.run(5000);
+  const open = world.client.connected.filter((address) => address.endsWith(':10913'));
+  expect(open).toHaveLength(count);
+  expect(open).toContain(`${await world.master()}:10913`);
 });
 
 test('brokers that only miss the controllers still pass clients on to the master', async () => {

@@ -41,6 +41,7 @@ test('what a client sends before a master is known reaches it later, with the ad
     role,
     master: () => known,
     isCutOff: () => false,
+    reconnectMs: () => 0,
     relaysMax: 1,
     noteRefusal: (limit) => refused.push(limit),
   });

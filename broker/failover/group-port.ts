@@ -18,7 +18,9 @@ import {
   type Listener,
   type Network,
   NetworkError,
+  prepareToFreeBuffers,
   sleep,
+  type Timer,
 } from '../../runtime/mod.ts';
 import type { BrokerRole } from '../role.ts';
 
@@ -42,6 +44,8 @@ export interface GroupPortParts {
   readonly master: () => Address | undefined;
   /** Whether this broker cannot reach its group. Clients must then try another broker. */
   readonly isCutOff: () => boolean;
+  /** How long after an election the load balancer leads to the master only; 0 if it never does. */
+  readonly reconnectMs: () => number;
   readonly relaysMax: number;
   readonly noteRefusal: NoteRefusal;
 }
@@ -52,6 +56,7 @@ export class GroupPort {
   readonly #relays = new Set<Relay>();
   readonly #limit: ConnectionLimit<Relay>;
   #listener: Listener | undefined;
+  #reconnect: Timer | undefined;
 
   constructor(parts: GroupPortParts) {
     this.#parts = parts;
@@ -62,28 +67,36 @@ export class GroupPort {
   /** Rejects with a `NetworkError` if the port is taken. */
   async listen(): Promise<void> {
     const { address, network } = this.#parts;
+    prepareToFreeBuffers();
     this.#listener = await network.listen(address, (connection) => this.#accept(connection));
   }
 
   /** Another broker became the master, perhaps this one. */
   onElected(): void {
-    const { clock, role, server } = this.#parts;
+    const { clock, reconnectMs, role, server } = this.#parts;
     const relays = [...this.#relays];
     // Answers of this turn leave first, such as that to the request to hand over.
     if (!role.isMaster) clock.after(1, () => void server.stopListening(this.#options));
     clock.after(FORMER_MS, () => {
       for (const relay of relays) relay.close();
     });
+    this.#reconnect?.cancel();
+    if (reconnectMs() > 0) this.#reconnect = clock.after(reconnectMs(), () => this.#closeRelays());
   }
 
   /** Disconnects all clients, so that they try another broker. */
   onCutOff(): void {
     void this.#parts.server.stopListening(this.#options);
-    for (const relay of this.#relays) relay.close();
+    this.#closeRelays();
   }
 
   async close(): Promise<void> {
+    this.#reconnect?.cancel();
     await this.#listener?.close();
+    this.#closeRelays();
+  }
+
+  #closeRelays(): void {
     for (const relay of this.#relays) relay.close();
   }
 

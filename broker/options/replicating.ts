@@ -92,6 +92,13 @@ export const electing = {
     max: 65_535,
     doc: 'With a controller or DLedger, a port on which every broker of the group takes clients of the master: the others pass their connections on. Put a load balancer in front of these ports and name it in `groupAddress`, which then no broker takes over. 0: none. An option of Gantry.',
   }),
+  groupReconnectMillis: integer({
+    fallback: 0,
+    min: 0,
+    max: 3_600_000,
+    live: true,
+    doc: 'For a load balancer that follows the master: this long after an election, the other brokers close the connections that they pass on, so that these clients connect to the master itself. 0: never. An option of Gantry.',
+  }),
   allAckInSyncStateSet: flag({
     fallback: true,
     live: true,

@@ -108,6 +108,12 @@ export const brokerSetSpec = block({
         default: 'Hostname',
         description: 'What clients are told to connect to.',
       }),
+      target: Type.Optional(
+        oneOf(['AnyBroker', 'Master'], {
+          description:
+            "Where a replicated group's Service sends connections. AnyBroker, the default: replicas pass them on to the master. Master: no such hop, but a failover needs the operator and takes longer.",
+        }),
+      ),
     },
     { default: {}, description: 'The address under which clients reach brokers.' },
   ),

@@ -30,9 +30,11 @@ function leaves(field: Field, path: readonly string[] = []): [readonly string[],
 
 const SAMPLES = ['7', '12s', '37Gi', '9.9.9', 'something', '10.9.8.7:1'];
 
-/** `election` has no default, and means `Controllers` then. */
+/** What `election` and `advertise.target` mean when they are absent. */
+const IMPLIED: readonly unknown[] = ['Controllers', 'AnyBroker'];
+
 function anotherWord(words: readonly unknown[], usual: unknown): unknown {
-  return words.find((word) => word !== usual && word !== 'Controllers');
+  return words.find((word) => word !== usual && !IMPLIED.includes(word));
 }
 
 /** A valid value that differs from the field's default. */

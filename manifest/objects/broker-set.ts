@@ -80,6 +80,8 @@ export interface GroupShape {
   readonly copies?: number;
   /** Pods that are known not to be in sync. */
   readonly latePods?: readonly string[];
+  /** The pod of its master, if one is known to serve. */
+  readonly masterPod?: string | undefined;
   /** The templates of an existing StatefulSet, which cannot be changed. */
   readonly claimTemplates?: readonly ClaimTemplate[] | undefined;
   /** Retention of claims, if it differs from the spec. */
@@ -137,10 +139,11 @@ export function groupObjects(
     serviceAccount: accountName(brokerSet),
     spreading: spreadingOf(spec.spread, { group: selectorOf(owner), set: selectorOf(set) }),
   };
+  const onlyPod = spec.advertise.target === 'Master' ? shape.masterPod : undefined;
   return [
     configMap(role, properties),
     headlessService(role, name),
-    ...(hasElections(spec) ? [masterService(role, name)] : []),
+    ...(hasElections(spec) ? [masterService(role, name, onlyPod)] : []),
     groupBudget(role, { ...spec, replicas: shape.copies ?? spec.replicas }, shape),
     statefulSet(role, {
       name,
@@ -181,7 +184,7 @@ function groupBudget(role: Role, spec: BrokerSetSpec, shape: GroupShape): PodDis
 }
 
 /** Leads clients to the master, whichever broker it chooses. */
-function masterService({ owner }: Role, group: string): Service {
+function masterService({ owner }: Role, group: string, onlyPod: string | undefined): Service {
   return {
     apiVersion: 'v1',
     kind: 'Service',
@@ -189,7 +192,7 @@ function masterService({ owner }: Role, group: string): Service {
     spec: {
       type: 'ClusterIP',
       ipFamilyPolicy: 'PreferDualStack',
-      selector: selectorOf(owner),
+      selector: { ...selectorOf(owner), ...(onlyPod && { [POD_NAME_LABEL]: onlyPod }) },
       ports: [{ name: 'master', port: GROUP_PORT, targetPort: GROUP_PORT }],
     },
   };

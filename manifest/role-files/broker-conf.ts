@@ -17,6 +17,8 @@ interface GroupFacts {
 
 /** Every broker of a group takes clients of the master on this port. */
 export const GROUP_PORT = 10_913;
+/** Time for the operator to notice an election, and for all nodes to learn of the Service's change. */
+const RECONNECT_MS = 20_000;
 
 /** The brokers of a DLedger group elect their master through this port. */
 export const DLEDGER_PORT = 40_911;
@@ -108,6 +110,7 @@ function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<st
   return {
     groupAddress: `${masterServiceName(group)}.${metadata.namespace}.svc:${GROUP_PORT}`,
     groupListenPort: String(GROUP_PORT),
+    ...(spec.advertise.target === 'Master' && { groupReconnectMillis: String(RECONNECT_MS) }),
   };
 }
 

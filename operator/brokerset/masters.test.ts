@@ -1,8 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { groupObjects } from '../../manifest/mod.ts';
 import { timeText } from '../kube/mod.ts';
 import { NOW_MS } from '../workload/fixtures/facts.ts';
-import { exampleFacts } from './fixtures/observed.ts';
+import { exampleFacts, exampleKeys } from './fixtures/observed.ts';
 import { type Group, type Member, reconciled } from './fixtures/replicated.ts';
 
 const ago = (seconds: number): string => timeText(NOW_MS - 1000 * seconds);
@@ -52,6 +53,31 @@ describe('masters', () => {
   test('note each move', () => {
     const times = reconciled([{}, {}]).status.groupStatus?.map(({ balancedAt }) => balancedAt);
     expect(times).toEqual([ago(0), undefined]);
+  });
+});
+
+describe('the Service of a group', () => {
+  const POD = 'statefulset.kubernetes.io/pod-name';
+  function selectedPod(group: Group, advertise: object): string | undefined {
+    const { groups, brokerSet } = reconciled([group], { advertise });
+    const context = { version: '1.0.0', keys: exampleKeys };
+    const [service] = groups
+      .flatMap((shape) => groupObjects(brokerSet, shape, context))
+      .filter((one) => one.kind === 'Service')
+      .filter(({ spec }) => spec.ports[0]?.name === 'master');
+    expect(service).toBeDefined();
+    return service?.spec.selector?.[POD];
+  }
+
+  test('leads to all brokers, unless its target is the master', () => {
+    expect(selectedPod({ master: 1 }, {})).toBeUndefined();
+    expect(selectedPod({ master: 1 }, { target: 'AnyBroker' })).toBeUndefined();
+    expect(selectedPod({ master: 1 }, { target: 'Master' })).toBe('it-0-1');
+  });
+
+  test('leads to all brokers while the master does not serve', () => {
+    const members = [{ pod: { isReady: false } }, {}, {}];
+    expect(selectedPod({ master: 0, members }, { target: 'Master' })).toBeUndefined();
   });
 });
 

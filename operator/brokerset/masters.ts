@@ -30,6 +30,11 @@ function masterOf({ brokers }: ObservedGroup): ObservedBroker | undefined {
   return brokers.find(({ membership }) => membership?.isLeader === true);
 }
 
+export function servingMasterOf(group: ObservedGroup): ObservedBroker | undefined {
+  const master = masterOf(group);
+  return master !== undefined && isServing(master) ? master : undefined;
+}
+
 function replicasInSync({ brokers }: ObservedGroup): ObservedBroker[] {
   return brokers.filter(({ membership }) => membership?.isInSync === true && !membership.isLeader);
 }

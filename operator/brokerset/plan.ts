@@ -38,7 +38,13 @@ import { findFullBlock, inSyncMarks, latePods } from './budget.ts';
 import { brokerDataOwner, claimMarks } from './claim-owners.ts';
 import { type KnownVolumes, knownVolumes } from './known-volumes.ts';
 import { type Losses, lossesOf } from './lost-pods.ts';
-import { planBalance, planRollHandOver, type RollHandOver, successorGates } from './masters.ts';
+import {
+  planBalance,
+  planRollHandOver,
+  type RollHandOver,
+  servingMasterOf,
+  successorGates,
+} from './masters.ts';
 import {
   brokerCount,
   type Observed,
@@ -286,6 +292,7 @@ function shapeOf(
     isEvictable: findFullBlock(group, groupSpec, roll.busy) === undefined,
     copies: groupSpec.replicas,
     latePods: latePods(group),
+    masterPod: servingMasterOf(group)?.name,
     claimTemplates: plainTemplates(set),
     // The StatefulSet is deleted as a whole; its claims are kept or deleted as `whenScaled` says.
     retention: isLeaving ? { whenScaled, whenDeleted: whenScaled } : undefined,

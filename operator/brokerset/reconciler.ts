@@ -127,6 +127,8 @@ const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, Broke
       report(context, object, { reason: 'ScaledOut', action: 'Reconcile', message });
     }
   },
+  // An election may change no object, and the Service must follow it.
+  pollMs: ({ spec }) => (spec.advertise.target === 'Master' ? BUSY_MS : undefined),
   requeueAfterMs: ({ scaling: { blocked, waiting } }) => {
     if (blocked !== undefined) return BLOCKED_MS;
     return waiting.length > 0 ? BUSY_MS : undefined;

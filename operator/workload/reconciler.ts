@@ -71,6 +71,8 @@ export interface WorkloadKind<Live, Manifest, Observed, Plan, Action, Status> {
   ) => void;
   /** When to reconcile again because of steps that only this kind has. */
   readonly requeueAfterMs?: (plan: Plan) => number | undefined;
+  /** The longest time between two reconciles, if it is not the usual one. */
+  readonly pollMs?: (manifest: Manifest) => number | undefined;
 }
 
 export async function reconcileWorkload<
@@ -117,8 +119,9 @@ export async function reconcileWorkload<
   });
   if (isBusy(plan)) return { requeueAfterMs: BUSY_MS };
   const requeueAfterMs = kind.requeueAfterMs?.(plan);
-  if (requeueAfterMs !== undefined) return { requeueAfterMs };
-  return { requeueAfterMs: POLL_MS, ...outcomeOf(status) };
+  const pollMs = kind.pollMs?.(manifest) ?? POLL_MS;
+  if (requeueAfterMs !== undefined) return { requeueAfterMs: Math.min(requeueAfterMs, pollMs) };
+  return { requeueAfterMs: pollMs, ...outcomeOf(status) };
 }
 
 function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {

@@ -147,6 +147,30 @@ test('and when the node of the master loses its power', async () => {
   await whole();
 });
 
+test('with `advertise.target: Master`, the Service follows the master', async () => {
+  await shop.apply(CLUSTER.replace('replicas: 3', '$&\n      advertise: { target: Master }'));
+  const leadsTo = (pod: string) =>
+    until(
+      async () => String(await podsOfService()) === pod,
+      () => `the Service does not lead to ${pod} alone`,
+      SLOW_MS,
+    );
+  const { pod } = await master();
+  await leadsTo(pod);
+  const sinceMs = Date.now();
+  await nodes.kubectl(['-n', 'shop', 'delete', 'pod', pod, '--grace-period=0', '--force']);
+  await anotherMaster(pod);
+  await leadsTo((await master()).pod);
+  expect(await acknowledged()).toBeGreaterThan(0);
+  console.log(`the only target killed: ${longestPauseMs(sinceMs)} ms without an acknowledgement`);
+});
+
+async function podsOfService(): Promise<string[]> {
+  const slices = ['endpointslices', '-l', `kubernetes.io/service-name=${SET}-0-master`];
+  const path = 'jsonpath={.items[*].endpoints[*].targetRef.name}';
+  return (await nodes.kubectl(['-n', 'shop', 'get', ...slices, '-o', path])).trim().split(' ');
+}
+
 test('nothing that was acknowledged is lost', async () => {
   writeFileSync(stopFile(), '');
   const [balance = ''] = /^\{"acknowledged".*\}$/m.exec(await client.done(0, SLOW_MS)) ?? [];

@@ -481,6 +481,12 @@ spec:
                       enum:
                         - Hostname
                         - PodIP
+                    target:
+                      type: string
+                      description: "Where a replicated group's Service sends connections. AnyBroker, the default: replicas pass them on to the master. Master: no such hop, but a failover needs the operator and takes longer."
+                      enum:
+                        - AnyBroker
+                        - Master
                 external:
                   type: object
                   description: Access from outside of the cluster.

@@ -17,6 +17,7 @@ const WARM_LIMITS = {
   newJvm: { windowSeconds: 3, secondsMin: 60, secondsMax: 180 },
   /** Another kind of request for a JVM that is warm. */
   jvm: { windowSeconds: 1.5, secondsMin: 10, secondsMax: 60 },
+  newOthers: { windowSeconds: 2, secondsMin: 24, secondsMax: 60 },
   newOther: { windowSeconds: 1.5, secondsMin: 10, secondsMax: 40 },
   other: { windowSeconds: 0.75, secondsMin: 3, secondsMax: 20 },
 } as const satisfies Readonly<Record<string, WarmLimits>>;
@@ -92,10 +93,12 @@ export class Contestant implements AsyncDisposable {
   }
 
   #limitsOf({ isFirstLoad }: Preparation): WarmLimits {
-    const first = this.#session.copies === 3 ? WARM_LIMITS.newJvms : WARM_LIMITS.newJvm;
-    const ofJvm = isFirstLoad ? first : WARM_LIMITS.jvm;
-    const ofOther = isFirstLoad ? WARM_LIMITS.newOther : WARM_LIMITS.other;
-    const limits = sides[this.side].isJvm ? ofJvm : ofOther;
+    const { jvm, newJvm, newJvms, other, newOther, newOthers } = WARM_LIMITS;
+    const [warm, one, three] = sides[this.side].isJvm
+      ? [jvm, newJvm, newJvms]
+      : [other, newOther, newOthers];
+    const first = this.#session.copies === 3 ? three : one;
+    const limits = isFirstLoad ? first : warm;
     return { ...limits, secondsMax: Math.min(limits.secondsMax, this.#size.warmSecondsMax) };
   }
 

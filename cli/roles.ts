@@ -78,9 +78,12 @@ export const roles: Readonly<Record<string, (options: RoleArguments) => Promise<
   },
 };
 
+/** A broker makes few objects. With the smallest size, transactions are a sixth slower. */
+const BROKER_YOUNG_MIB = 3;
+
 async function runBroker(options: RoleArguments): Promise<void> {
   const { brokerSchema, startBroker } = await import('../broker/mod.ts');
-  const start = tuned(startBroker);
+  const start = tuned(startBroker, BROKER_YOUNG_MIB);
   if (options.proxy === undefined) await runRole({ schema: brokerSchema, start }, options);
   else await (await import('./local-mode.ts')).runLocalMode(start, options);
 }
@@ -105,9 +108,12 @@ async function runContainer(options: RoleArguments): Promise<void> {
 }
 
 /** Sets up V8 for a role through which messages pass. */
-function tuned<Rest extends unknown[], Role>(start: (runtime: Runtime, ...rest: Rest) => Role) {
+function tuned<Rest extends unknown[], Role>(
+  start: (runtime: Runtime, ...rest: Rest) => Role,
+  youngMiB?: number,
+) {
   return (runtime: Runtime, ...rest: Rest): Role => {
-    limitYoungHeap(runtime.clock);
+    limitYoungHeap(runtime.clock, youngMiB);
     runtime.clock.after(0, inlineMore);
     return start(runtime, ...rest);
   };

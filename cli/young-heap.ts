@@ -5,15 +5,11 @@
  */
 import type { Clock } from '../runtime/mod.ts';
 
-/**
- * Growth stops at the first size above this. With the smallest size, transactions are a sixth
- * slower.
- */
-const ENOUGH_BYTES = 6 * 1024 * 1024;
+const MIB = 1024 * 1024;
 const CHECK_MS = 500;
 
-/** A size that the user has chosen stays in effect. */
-export function limitYoungHeap(clock: Clock): void {
+/** Growth stops at the first size above `enoughMiB`. A size that the user has chosen stays in effect. */
+export function limitYoungHeap(clock: Clock, enoughMiB = 6): void {
   const flags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''];
   if (flags.some((flag) => /semi[-_]space/.test(flag))) return;
   let mayGrow = true;
@@ -22,7 +18,7 @@ export function limitYoungHeap(clock: Clock): void {
     const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8');
     const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
     if (young === undefined) return;
-    const isSmall = young.space_used_size + young.space_available_size < ENOUGH_BYTES;
+    const isSmall = young.space_used_size + young.space_available_size < enoughMiB * MIB;
     if (isSmall !== mayGrow) setFlagsFromString(`--semi-space-growth-factor=${isSmall ? 2 : 1}`);
     mayGrow = isSmall;
   });

@@ -25,7 +25,9 @@ export async function bench(
   options: BenchOptions,
   consent: Consent,
 ): Promise<void> {
-  const { broker, cluster, count = 200_000, inFlight = 256, rate, size = 1024 } = options;
+  const { broker, cluster, count = 200_000, rate, size = 1024 } = options;
+  const fitting = Math.max(1, Math.floor(IN_FLIGHT_BYTES_MAX / size));
+  const { inFlight = Math.min(256, fitting) } = options;
   if (size < STAMP_BYTES || size * inFlight > IN_FLIGHT_BYTES_MAX) {
     const limits = `at least ${STAMP_BYTES}, and --size times --in-flight at most ${IN_FLIGHT_BYTES_MAX / MiB} MiB`;
     throw new CommandError('Usage', `--size must be ${limits}`);

@@ -9,7 +9,7 @@ export const benchCommand = command({
     size: option('--size <bytes>', 'of each body; 1024 by default', wholeNumber(1, 4_000_000)),
     inFlight: option(
       '--in-flight <count>',
-      'sends under way at most; 256 by default',
+      'sends under way at most; 256 by default, or fewer large ones',
       wholeNumber(1, 10_000),
     ),
     rate: option(

@@ -58,6 +58,7 @@ export {
   type GroupShape,
   groupObjects,
   keptInSync,
+  POD_NAME_LABEL,
 } from './objects/broker-set.ts';
 export { componentObjects } from './objects/components.ts';
 export {

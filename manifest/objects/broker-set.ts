@@ -48,7 +48,7 @@ import {
 export const BROKER_PORT = 10_911;
 export const BROKER_FILE = 'broker.conf';
 
-const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
+export const POD_NAME_LABEL = 'statefulset.kubernetes.io/pod-name';
 
 const DLEDGER_POD = {
   assignments: [`dLegerSelfId=${peerId('$(POD_INDEX)')}`],

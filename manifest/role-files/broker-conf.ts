@@ -107,10 +107,12 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
 /** An address by name is of no use to clients that cannot resolve names. */
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
+  // Brokers of 0.1 do not start with that key.
+  const reconnects = spec.advertise.target === 'Master' && !spec.version?.startsWith('0.1.');
   return {
     groupAddress: `${masterServiceName(group)}.${metadata.namespace}.svc:${GROUP_PORT}`,
     groupListenPort: String(GROUP_PORT),
-    ...(spec.advertise.target === 'Master' && { groupReconnectMillis: String(RECONNECT_MS) }),
+    ...(reconnects && { groupReconnectMillis: String(RECONNECT_MS) }),
   };
 }
 

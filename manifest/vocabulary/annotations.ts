@@ -12,7 +12,7 @@ export const annotations = {
   paused: {
     name: 'gantrymq.io/paused',
     by: 'person',
-    doc: '`"true"`: nothing is changed, only the status is kept current.',
+    doc: '`"true"`: nothing is changed, only the status is kept current. A Service that leads to a master alone leads to all brokers again.',
   },
   restartedAt: {
     name: 'gantrymq.io/restarted-at',

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { groupObjects } from '../../manifest/mod.ts';
+import { groupObjects, POD_NAME_LABEL } from '../../manifest/mod.ts';
 import { timeText } from '../kube/mod.ts';
 import { NOW_MS } from '../workload/fixtures/facts.ts';
 import { exampleFacts, exampleKeys } from './fixtures/observed.ts';
@@ -57,7 +57,6 @@ describe('masters', () => {
 });
 
 describe('the Service of a group', () => {
-  const POD = 'statefulset.kubernetes.io/pod-name';
   function selectedPod(group: Group, advertise: object): string | undefined {
     const { groups, brokerSet } = reconciled([group], { advertise });
     const context = { version: '1.0.0', keys: exampleKeys };
@@ -66,13 +65,21 @@ describe('the Service of a group', () => {
       .filter((one) => one.kind === 'Service')
       .filter(({ spec }) => spec.ports[0]?.name === 'master');
     expect(service).toBeDefined();
-    return service?.spec.selector?.[POD];
+    return service?.spec.selector?.[POD_NAME_LABEL];
   }
 
   test('leads to all brokers, unless its target is the master', () => {
     expect(selectedPod({ master: 1 }, {})).toBeUndefined();
     expect(selectedPod({ master: 1 }, { target: 'AnyBroker' })).toBeUndefined();
     expect(selectedPod({ master: 1 }, { target: 'Master' })).toBe('it-0-1');
+  });
+
+  test.each([
+    ['0.2.0', '20000'],
+    ['0.1.0', undefined],
+  ])('of version %s comes with groupReconnectMillis=%s', (version, value) => {
+    const [shape] = reconciled([{}], { advertise: { target: 'Master' }, version }).groups;
+    expect(shape?.properties['groupReconnectMillis']).toBe(value);
   });
 
   test('leads to all brokers while the master does not serve', () => {

@@ -35,6 +35,7 @@ import {
   releaseFromDrain,
   withoutGroups,
 } from './deletion.ts';
+import { widenOtherServices } from './master-services.ts';
 import { observe } from './observe.ts';
 import type { Observed } from './observed.ts';
 import type { LiveBrokerSet } from './other-sets.ts';
@@ -103,7 +104,17 @@ async function reconcile(
     return {};
   }
   if (!isDeleting && written !== undefined) await holdForDrain(object, written, context);
-  return reconcileWorkload(kind, object, context, options);
+  const applied = new Set<string>();
+  const objects: typeof kind.objects = (pass) => {
+    const desired = kind.objects(pass);
+    if (!pass.plan.isPaused) for (const { metadata } of desired) applied.add(metadata.name);
+    return desired;
+  };
+  try {
+    return await reconcileWorkload({ ...kind, objects }, object, context, options);
+  } finally {
+    await widenOtherServices(object, applied, context);
+  }
 }
 
 const kind: WorkloadKind<LiveBrokerSet, BrokerSet, Observed, Plan, Action, BrokerSetStatus> = {

@@ -5,6 +5,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Admin } from '../../../client/mod.ts';
+import { POD_NAME_LABEL } from '../../../manifest/mod.ts';
 import { nodeRuntime } from '../../../runtime/node/mod.ts';
 import type { KubeObject } from '../kube-api.ts';
 import type { LedgerReport } from '../ledger.ts';
@@ -139,6 +140,34 @@ test('another broker becomes the master when its pod is deleted', async () => {
     );
   });
   expect((await group()).inSync).toBe(3);
+});
+
+test('a Service that leads to the master alone leads to all brokers during a pause', async () => {
+  const leadsTo = (pod: string | undefined) =>
+    until(
+      async () => {
+        const { spec } = await world.require('services', `${SET}-0-master`);
+        return (spec as { selector: Record<string, string> }).selector[POD_NAME_LABEL] === pod;
+      },
+      () => `the Service does not lead to ${pod ?? 'all brokers'}`,
+    );
+  const pause = (value: string | null) =>
+    world.patch('brokersets', SET, {
+      metadata: { annotations: { 'gantrymq.io/paused': value } },
+    });
+  const before = await group();
+  await patch({ advertise: { target: 'Master' } });
+  await leadsTo(before.master.pod);
+  await pause('true');
+  await leadsTo(undefined);
+  await pause(null);
+  await leadsTo(before.master.pod);
+  await patch({});
+  await leadsTo(undefined);
+  await settled();
+  expect((await group()).members.map(({ uid }) => uid)).toEqual(
+    before.members.map(({ uid }) => uid),
+  );
 });
 
 test('pods are replaced one after another, and the master hands over before', async () => {

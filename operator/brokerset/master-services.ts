@@ -1,0 +1,25 @@
+/**
+ * A Service that leads to one pod is safe only while it follows the elections. A reconcile that has
+ * not applied it, for example of a paused set, lets it lead to all brokers again.
+ */
+import { POD_NAME_LABEL } from '../../manifest/mod.ts';
+import { type Context, type KubeObject, resources } from '../kube/mod.ts';
+
+interface LiveService extends KubeObject {
+  readonly spec?: { readonly selector?: Readonly<Record<string, string>> };
+}
+
+/** `applied`: the names of the objects that the reconcile has applied. */
+export async function widenOtherServices(
+  set: KubeObject,
+  applied: ReadonlySet<string>,
+  { caches, client }: Context,
+): Promise<void> {
+  const services = caches.of<LiveService>(resources.services).ownedBy(set.metadata.uid);
+  for (const { metadata, spec } of services) {
+    const { name, namespace, uid } = metadata;
+    if (spec?.selector?.[POD_NAME_LABEL] === undefined || applied.has(name)) continue;
+    const patch = { spec: { selector: { [POD_NAME_LABEL]: null } } };
+    await client.patch(resources.services, { name, namespace }, patch, { uid });
+  }
+}

@@ -215,9 +215,14 @@ func (l *load) send(counter *atomic.Int64) {
 func (l *load) consume(config jetstream.ConsumerConfig, take jetstream.MessageHandler) (stop func()) {
 	connection := must(nats.Connect(l.leader, options...))
 	js := must(jetstream.New(connection))
-	config.MemoryStorage, config.Replicas = true, 1
+	config.MemoryStorage, config.Replicas, config.InactiveThreshold = true, 1, time.Hour
 	consumer := must(js.CreateConsumer(background, name, config))
 	consuming := must(consumer.Consume(take, jetstream.PullMaxMessages(pullMessages)))
+	// A pull is lost if it comes before the servers have the route to a new consumer.
+	for !hasBeenPulled(consumer) {
+		consuming.Stop()
+		consuming = must(consumer.Consume(take, jetstream.PullMaxMessages(pullMessages)))
+	}
 	return func() {
 		closed := consuming.Closed()
 		consuming.Stop()
@@ -225,6 +230,16 @@ func (l *load) consume(config jetstream.ConsumerConfig, take jetstream.MessageHa
 		check(js.DeleteConsumer(background, name, consumer.CachedInfo().Name))
 		connection.Close()
 	}
+}
+
+func hasBeenPulled(consumer jetstream.Consumer) bool {
+	for start := time.Now(); time.Since(start) < time.Second; time.Sleep(5 * time.Millisecond) {
+		info := must(consumer.Info(background))
+		if info.NumWaiting > 0 || info.Delivered.Consumer > 0 {
+			return true
+		}
+	}
+	return false
 }
 
 func (l *load) deliver() {

@@ -89,7 +89,7 @@ campaign: $(STAMP) ## the operator killed at every call, every field changed (on
 	@test/kubernetes/install
 	@npm run campaign
 
-bench: $(STAMP) ## the figures beside RocketMQ, Kafka and NATS (about 40 minutes; ARGS='--only send')
+bench: $(STAMP) ## the figures beside RocketMQ, Kafka and NATS (40 to 50 minutes; ARGS='--only send')
 	@npm run build
 	@npm run bench -- $(ARGS)
 

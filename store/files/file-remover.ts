@@ -63,7 +63,13 @@ export class FileRemover {
   /** Like `discard`, for names that are never used again: the file may stay for a while. */
   discardUnique(path: string): void {
     const [beside = ''] = this.#places;
-    if (!this.#move(path, beside)) this.#remove(path);
+    try {
+      if (this.#move(path, beside)) return;
+    } catch (error) {
+      // A move may need room for the folder or the new name.
+      if (!(error instanceof DiskError && error.code === 'NoSpace')) throw error;
+    }
+    this.#remove(path);
   }
 
   /** Resolves when all discarded files are deleted. */

@@ -108,7 +108,8 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
   // Brokers of 0.1 do not start with that key.
-  const reconnects = spec.advertise.target === 'Master' && !spec.version?.startsWith('0.1.');
+  const isOld = /(?:^|:)0\.1\./.test(spec.version ?? spec.image ?? '');
+  const reconnects = spec.advertise.target === 'Master' && !isOld;
   return {
     groupAddress: `${masterServiceName(group)}.${metadata.namespace}.svc:${GROUP_PORT}`,
     groupListenPort: String(GROUP_PORT),

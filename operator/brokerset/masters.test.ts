@@ -75,10 +75,11 @@ describe('the Service of a group', () => {
   });
 
   test.each([
-    ['0.2.0', '20000'],
-    ['0.1.0', undefined],
-  ])('of version %s comes with groupReconnectMillis=%s', (version, value) => {
-    const [shape] = reconciled([{}], { advertise: { target: 'Master' }, version }).groups;
+    [{ version: '0.2.0' }, '20000'],
+    [{ version: '0.1.0' }, undefined],
+    [{ image: 'gantry:0.1.0' }, undefined],
+  ])('with %o comes with groupReconnectMillis=%s', (spec, value) => {
+    const [shape] = reconciled([{}], { advertise: { target: 'Master' }, ...spec }).groups;
     expect(shape?.properties['groupReconnectMillis']).toBe(value);
   });
 

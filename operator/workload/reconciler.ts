@@ -118,10 +118,9 @@ export async function reconcileWorkload<
     reportMore: (after) => kind.reportMore?.(pass, after),
   });
   if (isBusy(plan)) return { requeueAfterMs: BUSY_MS };
-  const requeueAfterMs = kind.requeueAfterMs?.(plan);
   const pollMs = kind.pollMs?.(manifest) ?? POLL_MS;
-  if (requeueAfterMs !== undefined) return { requeueAfterMs: Math.min(requeueAfterMs, pollMs) };
-  return { requeueAfterMs: pollMs, ...outcomeOf(status) };
+  const wantedMs = kind.requeueAfterMs?.(plan) ?? outcomeOf(status).requeueAfterMs ?? pollMs;
+  return { requeueAfterMs: Math.min(wantedMs, pollMs) };
 }
 
 function isBusy(plan: WorkloadPlan<unknown, unknown>): boolean {

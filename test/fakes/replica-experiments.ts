@@ -1,5 +1,5 @@
 /** What clients see of the live options of replication. */
-import { isOneway } from '../../protocol/mod.ts';
+import { brokerRequests, isOneway } from '../../protocol/mod.ts';
 import { answer, type Dispatcher, RemotingClient, RemotingServer } from '../../remoting/mod.ts';
 import { sleep } from '../../runtime/mod.ts';
 import { brokerProgram, controllerProgram } from '../../simulation/clusters/servers.ts';
@@ -65,6 +65,14 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
     before: 12,
     after: 0,
   },
+  groupReconnectMillis: {
+    given: [...elected, 'brokerIP1=broker', 'groupListenPort=10913'],
+    prepare: startReplica,
+    to: '4000',
+    observe: keepsRelayAfterElection,
+    before: true,
+    after: false,
+  },
   haSendHeartbeatInterval: {
     to: '1000',
     observe: async (world) => (await followLog(world)).reads > 2,
@@ -95,12 +103,28 @@ export const replicaExperiments: Readonly<Record<string, Experiment>> = {
   },
 };
 
-async function cutOffReplica(world: World): Promise<void> {
+async function startReplica(world: World): Promise<void> {
   await startController(world);
   const replica = world.simulation.host('replica');
   replica.start(brokerProgram(replica, [...elected, 'mappedFileSizeCommitLog=1048576']));
   await sleep(world.runtime.clock, 3000);
-  world.simulation.network.partition(replica.name, world.host.name);
+}
+
+async function cutOffReplica(world: World): Promise<void> {
+  await startReplica(world);
+  world.simulation.network.partition('replica', world.host.name);
+}
+
+async function keepsRelayAfterElection({ client, runtime: { clock } }: World): Promise<boolean> {
+  // Only a master hands over, so the replica is the master in the end.
+  for (const host of ['replica', 'broker']) {
+    await client.call(`${host}:10911`, { code: brokerRequests.HAND_OVER.code });
+    await sleep(clock, 3000);
+  }
+  const connection = await client.connect('broker:10913');
+  await connection.call({ code: brokerRequests.GET_BROKER_CONFIG.code }, 1000);
+  await sleep(clock, 3000);
+  return !connection.closed;
 }
 
 async function startController({ simulation, runtime }: World): Promise<void> {

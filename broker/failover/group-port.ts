@@ -44,7 +44,7 @@ export interface GroupPortParts {
   readonly master: () => Address | undefined;
   /** Whether this broker cannot reach its group. Clients must then try another broker. */
   readonly isCutOff: () => boolean;
-  /** How long after an election the load balancer leads to the master only; 0 if it never does. */
+  /** The time after an election at which all relays are closed once more; 0 for never. */
   readonly reconnectMs: () => number;
   readonly relaysMax: number;
   readonly noteRefusal: NoteRefusal;

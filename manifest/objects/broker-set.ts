@@ -183,7 +183,7 @@ function groupBudget(role: Role, spec: BrokerSetSpec, shape: GroupShape): PodDis
   return { ...budget, spec: { minAvailable, selector } };
 }
 
-/** Leads clients to the master, whichever broker it chooses. */
+/** Selects `onlyPod`, or else all brokers. Each of them passes connections on to the master. */
 function masterService({ owner }: Role, group: string, onlyPod: string | undefined): Service {
   return {
     apiVersion: 'v1',

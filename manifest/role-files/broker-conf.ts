@@ -107,7 +107,7 @@ function heartbeatsOf({ config }: BrokerSetSpec, timeoutMs = HEARTBEAT.timeoutMs
 /** An address by name is of no use to clients that cannot resolve names. */
 function groupAddressOf({ metadata, spec }: BrokerSet, group: string): Record<string, string> {
   if (spec.advertise.mode === 'PodIP') return {};
-  // Brokers of 0.1 do not start with that key.
+  // Brokers of 0.1 refuse to start with `groupReconnectMillis`.
   const isOld = /(?:^|:)0\.1\./.test(spec.version ?? spec.image ?? '');
   const reconnects = spec.advertise.target === 'Master' && !isOld;
   return {

@@ -1,6 +1,6 @@
 /**
- * A Service that leads to one pod is safe only while it follows the elections. A reconcile that has
- * not applied it, for example of a paused set, lets it lead to all brokers again.
+ * A Service that selects only the master's pod must be updated after each election. If a reconcile
+ * has not applied it, for example because the set is paused, it selects all brokers again.
  */
 import { POD_NAME_LABEL } from '../../manifest/mod.ts';
 import { type Context, type KubeObject, resources } from '../kube/mod.ts';

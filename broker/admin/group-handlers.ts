@@ -12,15 +12,11 @@ import {
   subscriptionGroupTable,
   topicList,
 } from '../../protocol/bodies/mod.ts';
-import {
-  type brokerRequests,
-  Failure,
-  languageName,
-  requireGroupName,
-} from '../../protocol/mod.ts';
+import { type brokerRequests, Failure, languageName } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import { type Clock, formatAddress } from '../../runtime/mod.ts';
 import type { Consumers, Member } from '../clients/consumers.ts';
+import { changeGroup } from '../clients/group-changes.ts';
 import type { Producers } from '../clients/producers.ts';
 import { subscriptionData } from '../clients/subscription.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
@@ -66,8 +62,9 @@ function settingHandlers({ groups, forgetGroup, metadata, largeBodies }: GroupPa
   const done = () => metadata.saved().then(() => ({}));
   const putAll = (list: readonly SubscriptionGroupConfig[]) => {
     // Check all groups before creating the first one.
-    groups.requireRoom(list.map(named).map(({ groupName }) => groupName));
-    for (const config of list) groups.put(config);
+    const changed = list.map((request) => changeGroup(groups.peek(request.groupName), request));
+    groups.requireRoom(changed.map(({ groupName }) => groupName));
+    for (const config of changed) groups.put(config);
     return done();
   };
   return {
@@ -189,17 +186,6 @@ function topicHandlers({ consumers, offsets, address }: GroupParts) {
       return { body: subscriptionAnswer.encode(answer) };
     },
   } satisfies Partial<Handlers<typeof brokerRequests>>;
-}
-
-function named(config: SubscriptionGroupConfig): SubscriptionGroupConfig {
-  const { groupName, attributes } = config;
-  requireGroupName(groupName);
-  const [attribute] = attributes.keys();
-  if (attribute === undefined) return config;
-  throw new Failure(
-    'InternalError',
-    `Cannot set group ${groupName}: attribute "${attribute}" is unknown, groups have none`,
-  );
 }
 
 function connectionOf({ clientId, connection, language, version }: Member): ConnectionInfo {

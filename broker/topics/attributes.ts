@@ -26,14 +26,29 @@ const rate: Attribute = {
   expected: 'a whole number for each second, or 0 for no limit',
 };
 
-const known: Readonly<Record<string, Attribute>> = {
-  'message.type': oneOf('UNSPECIFIED', 'NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'MIXED'),
+type Table = Readonly<Record<string, Attribute>>;
+
+const known: Table = {
+  'message.type': oneOf(
+    'UNSPECIFIED',
+    'NORMAL',
+    'FIFO',
+    'DELAY',
+    'TRANSACTION',
+    'PRIORITY',
+    'LITE',
+    'MIXED',
+  ),
   [IDEMPOTENT]: oneOf('true', 'false'),
   'queue.type': { ...oneOf('SimpleCQ', 'BatchCQ'), isFixed: true },
   'cleanup.policy': { ...oneOf('DELETE'), isFixed: true },
   'reserve.time': {
     allows: (value) => /^-?\d{1,9}$/.test(value) && Number(value) >= -1,
     expected: 'a whole number of hours, -1 or more',
+  },
+  'lite.topic.expiration': {
+    allows: (value) => /^(?:-1|\d{1,5})$/.test(value) && Number(value) <= 43_200,
+    expected: 'a whole number of minutes up to 43200 (30 days), or -1 for never',
   },
   ...Object.fromEntries(RATE_QUOTAS.map((name) => [`quota.${name}`, rate])),
 };
@@ -66,18 +81,18 @@ export function parseAttributes(text: string): Attributes {
 
 /**
  * Returns the attributes after `changes`, or the reason why these are not possible. `current` is
- * empty for a new topic.
+ * empty for a new topic. Groups have their own `table`.
  */
 export function changeAttributes(
   current: Attributes,
   changes: Attributes,
   isNew: boolean,
+  table: Table = known,
 ): Changed {
   const next = new Map(current);
   for (const [signed, value] of changes) {
     const name = signed.slice(1);
-    const attribute = Object.hasOwn(known, name) ? known[name] : undefined;
-    const problem = problemOf(signed, value, attribute, isNew);
+    const problem = problemOf(signed, value, table, isNew);
     if (problem !== undefined) return { problem };
     if (signed.startsWith('+')) next.set(name, value);
     else next.delete(name);
@@ -87,26 +102,26 @@ export function changeAttributes(
 
 /** Why a new topic could not have this attribute, if it could not. */
 export function judgeAttribute(name: string, value: string) {
-  const attribute = Object.hasOwn(known, name) ? known[name] : undefined;
   return {
-    isKnown: attribute !== undefined,
-    problem: problemOf(`+${name}`, value, attribute, true),
+    isKnown: Object.hasOwn(known, name),
+    problem: problemOf(`+${name}`, value, known, true),
   };
 }
 
 function problemOf(
   signed: string,
   value: string,
-  attribute: Attribute | undefined,
+  table: Table,
   isNew: boolean,
 ): string | undefined {
   const [sign] = signed;
   const name = signed.slice(1);
+  const attribute = Object.hasOwn(table, name) ? table[name] : undefined;
   if (sign !== '+' && sign !== '-') return `attribute "${signed}": expected + or - before its name`;
   if (attribute === undefined) {
-    return `attribute "${name}" is unknown, expected one of ${Object.keys(known).join(', ')}`;
+    return `attribute "${name}" is unknown, expected one of ${Object.keys(table).join(', ')}`;
   }
-  if (sign === '-' && isNew) return `attribute "${name}" cannot be removed from a new topic`;
+  if (sign === '-' && isNew) return `attribute "${name}" cannot be removed at creation`;
   if (attribute.isFixed === true && !isNew) {
     return `attribute "${name}" can only be set at creation`;
   }

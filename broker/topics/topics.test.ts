@@ -102,12 +102,14 @@ test('attributes are changed as requested, or the reason is returned', () => {
   expect(change('+cleanup.policy=DELETE', true)).toEqual({
     attributes: new Map([['cleanup.policy', 'DELETE']]),
   });
+  expect(change('+message.type=LITE,+lite.topic.expiration=-1')).toHaveProperty('attributes');
   for (const wrong of [
     'message.type=FIFO',
     '+colour=red',
     '+message.type=RED',
     '+cleanup.policy=DELETE',
     '+reserve.time=-2',
+    '+lite.topic.expiration=43201',
   ]) {
     expect(change(wrong), wrong).toHaveProperty('problem');
   }

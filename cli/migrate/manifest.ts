@@ -99,7 +99,9 @@ function topicSpecOf(survey: Survey, { topic, readQueues, writeQueues, perm, att
   const others = [...attributes].filter(
     ([name, value]) => !name.startsWith('message.') && !judgeAttribute(name, value).problem,
   );
-  if (type === 'MIXED') survey.add('differs', SUBJECT, `topic ${topic} is Normal, not MIXED`);
+  if (!['', 'UNSPECIFIED', 'NORMAL'].includes(type) && MESSAGE_TYPES[type] === undefined) {
+    survey.add('differs', SUBJECT, `topic ${topic} is Normal, not ${type}`);
+  }
   if ((perm & 6) === 2) survey.add('differs', SUBJECT, `topic ${topic} can also be read`);
   return {
     topicName: topic,

@@ -42,7 +42,7 @@ import {
 } from './admin-answers.ts';
 import { type CommittedOffset, committedOffsets } from './direct-answers.ts';
 import { type DirectAdminOptions, DirectCalls } from './direct-calls.ts';
-import { type GroupMembers, groupMembers } from './group-answers.ts';
+import { type GroupMembers, groupMembers, groupRequest } from './group-answers.ts';
 import { readPages } from './pages.ts';
 import { parseSettings, printSettings } from './settings.ts';
 import { type AttributeChanges, topicHeader } from './topic-header.ts';
@@ -258,7 +258,7 @@ export class DirectAdmin implements AsyncDisposable {
     limits: CallOptions,
   ): Promise<void> {
     const { UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST } = brokerRequests;
-    const body = subscriptionGroupList.encode({ groupConfigList: groups });
+    const body = subscriptionGroupList.encode({ groupConfigList: groups.map(groupRequest) });
     const request = { header: {}, body, what: 'make consumer groups', ...limits };
     await this.#calls.ask(broker, UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST, request);
   }

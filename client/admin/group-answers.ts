@@ -1,5 +1,5 @@
-/** The members of a consumer group, as brokers report them. */
-import type { ConsumerConnection } from '../../protocol/bodies/mod.ts';
+/** The members of a consumer group as brokers report them, and its settings as brokers take them. */
+import type { ConsumerConnection, SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
 
 export interface GroupMember {
   readonly clientId: string;
@@ -35,4 +35,12 @@ export function groupMembers(answer: ConsumerConnection): GroupMembers {
     }),
     messageModel,
   };
+}
+
+/** RocketMQ takes attributes only as changes: `+name` sets one, `-name` removes one. */
+export function groupRequest(group: SubscriptionGroupConfig): SubscriptionGroupConfig {
+  const signed = [...group.attributes]
+    .filter(([name]) => !group.attributes.has(`-${name}`) && !group.attributes.has(`+${name}`))
+    .map(([name, value]) => [/^[+-]/.test(name) ? name : `+${name}`, value] as const);
+  return { ...group, attributes: new Map(signed) };
 }

@@ -64,5 +64,8 @@ function isSameGroup(group: GroupConfig, other: GroupConfig | undefined): boolea
   if (other === undefined) return false;
   const wanted = Object.entries(groupSettingsOf(group));
   const there = new Map<string, unknown>(Object.entries(groupSettingsOf(other)));
-  return wanted.every(([name, value]) => there.get(name) === value);
+  return (
+    wanted.every(([name, value]) => there.get(name) === value) &&
+    [...group.attributes].every(([name, value]) => other.attributes.get(name) === value)
+  );
 }

@@ -1,0 +1,33 @@
+/**
+ * What a request to create or change a group means. It replaces the settings, but its attributes are
+ * changes, like those of a topic: attributes that it does not name stay.
+ *
+ * Unlike in RocketMQ, a name without a sign sets the attribute. So a program can read a group's
+ * settings, change one, and send them all back.
+ */
+import { GROUP_ATTRIBUTES, type SubscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
+import { Failure, requireGroupName } from '../../protocol/mod.ts';
+import { changeAttributes } from '../topics/attributes.ts';
+
+/** The group after the request. Throws a `Failure` if its name or an attribute is wrong. */
+export function changeGroup(
+  current: SubscriptionGroupConfig | undefined,
+  request: SubscriptionGroupConfig,
+): SubscriptionGroupConfig {
+  requireGroupName(request.groupName);
+  const before = current?.attributes ?? new Map<string, string>();
+  const changes = [...request.attributes]
+    .map(([name, value]) => [/^[+-]/.test(name) ? name : `+${name}`, value] as const)
+    // A store of another release may have attributes that the table does not know.
+    .filter(([name, value]) => name.startsWith('-') || before.get(name.slice(1)) !== value)
+    // A removal wins over the value that was read.
+    .sort(([a], [b]) => Number(a.startsWith('-')) - Number(b.startsWith('-')));
+  const changed = changeAttributes(
+    before,
+    new Map(changes),
+    current === undefined,
+    GROUP_ATTRIBUTES,
+  );
+  if ('attributes' in changed) return { ...request, attributes: changed.attributes };
+  throw new Failure('InternalError', `Cannot set group ${request.groupName}: ${changed.problem}`);
+}

@@ -1,0 +1,73 @@
+/**
+ * The attributes of consumer groups (`SubscriptionGroupAttributes`): the values that each allows,
+ * and its meaning if a group does not have it. Brokers and proxies read them.
+ */
+import type { SubscriptionGroupConfig } from './groups.ts';
+
+interface GroupAttribute<T> {
+  readonly allows: (value: string) => boolean;
+  readonly expected: string;
+  readonly parse: (value: string) => T;
+  readonly fallback: T;
+}
+
+const TEXT_LENGTH_MAX = 255;
+
+const whole = (min: number, max: number, fallback: number): GroupAttribute<number> => ({
+  allows: (value) => /^-?\d{1,19}$/.test(value) && Number(value) >= min && Number(value) <= max,
+  expected: `a whole number, ${Number.isFinite(max) ? `${min} to ${max}` : `${min} or more`}`,
+  parse: Number,
+  fallback,
+});
+
+const flag: GroupAttribute<boolean> = {
+  allows: (value) => /^(?:true|false)$/i.test(value),
+  expected: 'true or false',
+  parse: (value) => value.toLowerCase() === 'true',
+  fallback: false,
+};
+
+const anyText = {
+  allows: (value: string) => value.length <= TEXT_LENGTH_MAX,
+  expected: `at most ${TEXT_LENGTH_MAX} characters`,
+};
+
+interface Values {
+  /** Percentage of the group's pops that read a priority topic in the order of priority. */
+  'priority.factor': number;
+  /** The parent topic of the lite topics that the group consumes. */
+  'lite.bind.topic': string | undefined;
+  'lite.sub.model': 'Shared' | 'Exclusive';
+  'lite.sub.reset.offset.exclusive': boolean;
+  'lite.sub.reset.offset.unsubscribe': boolean;
+  'lite.sub.client.quota': number;
+  'lite.sub.client.max.event.cnt': number;
+  /** As in RocketMQ, any value switches it on, also `false`. */
+  'lite.sub.wildcard': boolean;
+}
+
+export const GROUP_ATTRIBUTES: { readonly [Name in keyof Values]: GroupAttribute<Values[Name]> } = {
+  'priority.factor': whole(0, 100, 100),
+  'lite.bind.topic': { ...anyText, parse: (value) => value, fallback: undefined },
+  'lite.sub.model': {
+    allows: (value) => value === 'Shared' || value === 'Exclusive',
+    expected: 'one of Shared, Exclusive',
+    parse: (value) => (value === 'Exclusive' ? value : 'Shared'),
+    fallback: 'Shared',
+  },
+  'lite.sub.reset.offset.exclusive': flag,
+  'lite.sub.reset.offset.unsubscribe': flag,
+  'lite.sub.client.quota': whole(-1, Number.POSITIVE_INFINITY, 2000),
+  'lite.sub.client.max.event.cnt': whole(10, Number.POSITIVE_INFINITY, 400),
+  'lite.sub.wildcard': { ...anyText, parse: () => true, fallback: false },
+};
+
+/** The attribute's value; its fallback if the group does not exist or has no valid one. */
+export function groupAttribute<Name extends keyof Values>(
+  group: Pick<SubscriptionGroupConfig, 'attributes'> | undefined,
+  name: Name,
+): Values[Name] {
+  const { allows, parse, fallback } = GROUP_ATTRIBUTES[name];
+  const value = group?.attributes.get(name);
+  return value !== undefined && allows(value) ? parse(value) : fallback;
+}

@@ -117,6 +117,7 @@ export {
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
 export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';
 export * from './messages/topic-names.ts';
+export { PRIORITY_MAX, priorityOf } from './properties/priority.ts';
 export {
   formatProperties,
   formatProperty,

@@ -35,6 +35,31 @@ export const popping = {
     fallback: 20,
     doc: 'Percentage of pops that read the retry topic first. The others read it if they have room left.',
   }),
+  popFromRetryProbabilityForPriority: integer({
+    ...count,
+    fallback: 0,
+    doc: 'The same for pops in the order of priority.',
+  }),
+  priorityOrderAsc: flag({
+    fallback: true,
+    live: true,
+    doc: 'Whether a higher number is a higher priority. If not, 0 is the highest.',
+  }),
+  useSeparateRetryQueue: flag({
+    fallback: false,
+    live: true,
+    doc: 'Whether a POP retry topic has as many queues as its topic, so that a retried message keeps its priority. If not, all retries share one queue.',
+  }),
+  useMessageFilterForNotification: flag({
+    fallback: true,
+    live: true,
+    doc: 'Whether a notification with a filter reports only messages that match it.',
+  }),
+  maxMessageFilterNumForNotification: integer({
+    ...count,
+    fallback: 64,
+    doc: 'A notification reports a queue with this many waiting messages whatever its filter, so that a pop moves past them.',
+  }),
   popResponseReturnActualRetryTopic: flag({
     fallback: false,
     live: true,

@@ -36,6 +36,7 @@ interface OneMessage extends Addressed {
 interface Change {
   readonly offset: number;
   readonly invisibleTime: number;
+  readonly suspend?: boolean | undefined;
 }
 
 export function ackHandlers(pop: PopService): Pick<Handlers<typeof brokerRequests>, Names> {
@@ -139,7 +140,7 @@ function changeCheckpoint(
   { parts }: PopService,
   state: PopState,
   target: Target,
-  { offset, invisibleTime }: Change,
+  { offset, invisibleTime, suspend = false }: Change,
 ) {
   const former = target.queue?.findCheckpoint(target.startOffset, target.popMs);
   const bit =
@@ -156,6 +157,7 @@ function changeCheckpoint(
     invisibleMs: invisibleTime,
     reviveQueueId,
     offsets: [offset],
+    isSuspended: suspend,
   });
   state.ack(former, bit);
   return { popTime: popMs, invisibleTime, reviveQid: reviveQueueId };
@@ -166,11 +168,11 @@ function changeLock(
   { parts, polls }: PopService,
   state: PopState,
   { queue, popMs }: Target,
-  { offset, invisibleTime }: Change,
+  { offset, invisibleTime, suspend }: Change,
 ) {
   const visibleMs = parts.clock.wallMs() + invisibleTime;
   if (queue?.lock?.popTime === popMs && unackedOf(queue.lock).includes(offset)) {
-    state.move(queue, queue.next, lockAfterChange(queue.lock, offset, visibleMs));
+    state.move(queue, queue.next, lockAfterChange(queue.lock, offset, visibleMs, suspend));
     polls.wakeGroup(queue.topic, queue.group);
   }
   return {

@@ -169,12 +169,25 @@ function readNote(
 }
 
 function applyNote(state: PopState, note: FoundNote): Checkpoint | undefined {
-  const { so: startOffset, pt: popMs, it: invisibleMs = 0, reviveQueueId } = note;
+  const {
+    so: startOffset,
+    pt: popMs,
+    it: invisibleMs = 0,
+    reviveQueueId,
+    sp: isSuspended = false,
+  } = note;
   const queue = state.queue(note.t, note.c, note.q);
   let checkpoint = queue.findCheckpoint(startOffset, popMs);
   const offsets = offsetsOf(note);
   if (note.isCheckpoint && offsets.length > 0) {
-    checkpoint ??= state.add(queue, { startOffset, popMs, invisibleMs, reviveQueueId, offsets });
+    checkpoint ??= state.add(queue, {
+      startOffset,
+      popMs,
+      invisibleMs,
+      reviveQueueId,
+      offsets,
+      isSuspended,
+    });
   }
   if (checkpoint === undefined) return undefined;
   const bits = note.isCheckpoint

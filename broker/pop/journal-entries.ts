@@ -14,19 +14,22 @@ type Row = readonly [number, number, number, number, number, number, ...number[]
 
 /** As JSON. Written without the codec, which is too slow for every pop. */
 export function formatEntries(items: readonly Item[]): string {
-  const entries = new Map<GroupQueue, { position: string; rows: string[] }>();
+  const entries = new Map<GroupQueue, { position: string; rows: string[]; suspended: number[] }>();
   for (const item of items) {
     const queue = item instanceof GroupQueue ? item : item.queue;
-    const entry = entries.get(queue) ?? { position: '', rows: [] };
+    const entry = entries.get(queue) ?? { position: '', rows: [], suspended: [] };
     entries.set(queue, entry);
     if (item instanceof GroupQueue) {
       entry.position = `"next":${item.next ?? -1},${formatLock(item.lock)}`;
-    } else entry.rows.push(formatRow(item));
+    } else {
+      if (item.isSuspended === true) entry.suspended.push(entry.rows.length);
+      entry.rows.push(formatRow(item));
+    }
   }
   const texts = Array.from(
     entries,
-    ([{ topic, group, queueId }, { position, rows }]) =>
-      `{"topic":${JSON.stringify(topic)},"group":${JSON.stringify(group)},"queueId":${queueId},${position}"checkpoints":[${rows.join(',')}]}`,
+    ([{ topic, group, queueId }, { position, rows, suspended }]) =>
+      `{"topic":${JSON.stringify(topic)},"group":${JSON.stringify(group)},"queueId":${queueId},${position}${formatSuspended(suspended)}"checkpoints":[${rows.join(',')}]}`,
   );
   return `[${texts.join(',')}]`;
 }
@@ -35,16 +38,21 @@ export function applyEntry(state: PopState, entry: PopJournalEntry): void {
   const { topic, group, queueId, next, lock } = entry;
   const queue = state.queue(topic, group, queueId);
   if (next !== undefined) state.move(queue, next < 0 ? undefined : next, lock);
-  for (const row of entry.checkpoints) {
+  for (const [index, row] of entry.checkpoints.entries()) {
     const [startOffset, popMs, invisibleMs, reviveQueueId, acked, noted, ...distances] = row as Row;
     if (distances.length === 0 || distances.length > POP_MESSAGES_MAX) continue;
     const offsets = distances.map((distance) => startOffset + distance);
+    const isSuspended = entry.suspended?.includes(index) === true;
     const checkpoint =
       queue.findCheckpoint(startOffset, popMs) ??
-      state.add(queue, { startOffset, popMs, invisibleMs, reviveQueueId, offsets });
+      state.add(queue, { startOffset, popMs, invisibleMs, reviveQueueId, offsets, isSuspended });
     if (noted >= 0) state.note(checkpoint, noted);
     state.ack(checkpoint, acked);
   }
+}
+
+function formatSuspended(indexes: readonly number[]): string {
+  return indexes.length === 0 ? '' : `"suspended":[${indexes.join(',')}],`;
 }
 
 function formatLock(lock: OrderInfo | undefined): string {

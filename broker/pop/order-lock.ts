@@ -11,7 +11,10 @@ export interface OrderedPop {
   readonly invisibleMs: number;
 }
 
-/** The lock after `offsets` were popped. Messages of the former lock count one more delivery. */
+/**
+ * The lock after `offsets` were popped. Messages of the former lock count one more delivery, unless
+ * they were suspended.
+ */
 export function lockAfterPop(
   former: OrderInfo | undefined,
   offsets: readonly number[],
@@ -20,7 +23,9 @@ export function lockAfterPop(
   const [first = 0] = offsets;
   const counts = new Map<number, number>();
   if (former !== undefined) {
-    const delivered = isSameAttempt(former, attemptId) ? [] : offsetsOf(former);
+    const delivered = isSameAttempt(former, attemptId)
+      ? []
+      : offsetsIn(offsetsOf(former), ~(former.sp ?? 0));
     for (const offset of offsets) {
       const count = (former.oc?.get(offset) ?? 0) + (delivered.includes(offset) ? 1 : 0);
       if (count > 0) counts.set(offset, count);
@@ -34,8 +39,16 @@ export function lockAfterAck(lock: OrderInfo, isAcked: (offset: number) => boole
   return { ...lock, cm: (lock.cm | bitsOf(offsetsOf(lock), isAcked)) >>> 0 };
 }
 
-export function lockAfterChange(lock: OrderInfo, offset: number, visibleMs: number): OrderInfo {
-  return { ...lock, ot: new Map(lock.ot).set(offset, visibleMs) };
+/** A suspended message holds back those behind it, so their next delivery is no retry either. */
+export function lockAfterChange(
+  lock: OrderInfo,
+  offset: number,
+  visibleMs: number,
+  isSuspended = false,
+): OrderInfo {
+  const bits = bitsOf(offsetsOf(lock), (at) => (isSuspended ? at >= offset : at === offset));
+  const sp = (isSuspended ? (lock.sp ?? 0) | bits : (lock.sp ?? 0) & ~bits) >>> 0;
+  return { ...lock, ot: new Map(lock.ot).set(offset, visibleMs), sp: sp === 0 ? undefined : sp };
 }
 
 /** A consumer repeats its attempt id if it got no answer. It then gets the same messages again. */

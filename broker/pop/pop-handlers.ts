@@ -61,15 +61,20 @@ export function popHandlers(pop: PopService): Pick<Handlers<Table>, Names> {
     NOTIFICATION: (request) =>
       pop.serve(request.connection, () => {
         const { header } = request;
+        const { exp, expType } = header;
+        const isFiltered = parts.config.useMessageFilterForNotification && Boolean(expType);
         const options = {
           ...peekOptions(parts, header, 1),
+          filter: isFiltered ? requireFilter(parts, exp, expType) : NO_FILTER,
+          filteredMax: parts.config.maxMessageFilterNumForNotification,
           isOrdered: header.order === true,
           attemptId: attemptOf(header),
         };
         return poll<Response<Table, 'NOTIFICATION'>>(pop, request, {
           find: ({ state }) => {
             const { batches, againMs } = new Selection(parts, state, options);
-            return batches.length === 0
+            // A search that has given up would give up at the same place again.
+            return batches.length === 0 && againMs > 0
               ? againMs
               : Promise.resolve({ header: { hasMsg: true, pollingFull: false } });
           },
@@ -189,9 +194,11 @@ function poll<T>(
     }
     return 'ended';
   };
-  const kind = `${name} ${queueId} ${order}`;
-  const filterLength = 'exp' in header ? (header.exp?.length ?? 0) : 0;
-  const isSql = 'expType' in header && header.expType === 'SQL92';
+  const { exp = '', expType } = header;
+  // A pop moves its group past the messages that its filter refuses. A notification does not.
+  const kind = `${name} ${queueId} ${order}${name === 'NOTIFICATION' ? ` ${expType} ${exp}` : ''}`;
+  const filterLength = exp.length;
+  const isSql = expType === 'SQL92';
   const byTags = filterLength > '*'.length ? 'tags' : 'none';
   const filter = isSql ? 'properties' : byTags;
   const giveUp = (): void => resolve(search.nothing(false));

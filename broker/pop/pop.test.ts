@@ -322,3 +322,27 @@ test('the retry topics of many groups are saved together', () =>
     );
     expect((await popAll(30_000)).flat()).toHaveLength(50);
   }));
+
+test.each([
+  { expType: 'TAG', exp: 'x || y', other: 'z' },
+  { expType: 'SQL92', exp: 'n > 5', other: 'n < 5' },
+])('a notification waits for a message that its $expType filter accepts', ({ other, ...filter }) =>
+  withPop(['enablePropertyFilter=true'], async ({ ask, popClient, send, wait }) => {
+    const notify = async (exp: string) => {
+      const { fields } = await ask('NOTIFICATION', {
+        ...all,
+        ...filter,
+        exp,
+        pollTime: 2000,
+        bornTime: 0,
+      });
+      return fields['hasMsg'];
+    };
+    await send('-');
+    const answers = Promise.all([notify(other), notify(filter.exp)]);
+    await wait(500);
+    await send('a', { properties: 'TAGS\u0001y\u0002n\u00017\u0002' });
+    expect(await answers).toEqual(['false', 'true']);
+    expect(await popClient.texts()).toEqual(['-', 'a']);
+  }),
+);

@@ -60,9 +60,10 @@ function noteOf(checkpoint: Checkpoint, bn: string): Note {
   const { group: c, queueId: q, topic: t } = checkpoint.queue;
   if (noted === undefined) {
     const d = offsets.map((offset) => offset - so);
+    const sp = checkpoint.isSuspended === true || undefined;
     return {
       tag: 'ck',
-      body: { bm, bn, c, d, it, n: d.length, pt, q, reviveTime: pt + it, ro: 0, so, t },
+      body: { bm, bn, c, d, it, n: d.length, pt, q, reviveTime: pt + it, ro: 0, so, sp, t },
     };
   }
   const aol = offsetsIn(offsets, bm & ~noted);

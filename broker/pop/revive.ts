@@ -4,6 +4,7 @@
  */
 import { PROPERTY, type RecordView, realTopicOf } from '../../protocol/mod.ts';
 import type { AppendStatus } from '../../store/mod.ts';
+import type { Target } from '../delays/delay-topic.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -69,15 +70,19 @@ export class Revive {
   }
 
   #copy(checkpoint: Checkpoint, offset: number, record: RecordView | undefined): boolean {
-    const { log, metrics, schedule, topics } = this.#parts;
+    const { config, log, metrics, schedule, topics } = this.#parts;
     const { topic, group, queueId } = checkpoint.queue;
     const retries = topics.find(this.#retryTopicOf(checkpoint)) ?? this.#createTopics(checkpoint);
+    const target = { topic: retries, queueId: config.useSeparateRetryQueue ? queueId : 0 };
+    if (retries.isSaved && target.queueId >= retries.config.readQueueNums) {
+      topics.grow(retries, this.#retryQueuesOf(checkpoint));
+    }
     // The topic must be on disk before its first message. The end of the turn starts the save.
     schedule();
     if (!retries.isSaved) return false;
     // With an offset in the retry topic, the copy counts as lag of the group.
     positionsIn(this.#parts, this.#state, { topic: retries, group, startsAtEnd: false });
-    const status = record && this.#store(record, retries, checkpoint.popMs);
+    const status = record && this.#store(record, target, checkpoint);
     if (status !== undefined && TEMPORARY.includes(status)) return false;
     if (status === 'stored') {
       metrics.rocketmq_pop_revive_retry_messages_total
@@ -100,31 +105,37 @@ export class Revive {
     return realTopicOf(queue.topic, queue.group, this.#parts.config.enableRetryTopicV2 ? 2 : 1);
   }
 
+  #retryQueuesOf({ queue }: Checkpoint): number {
+    const { config, topics } = this.#parts;
+    if (!config.useSeparateRetryQueue) return 1;
+    return Math.max(queue.queueId + 1, topics.find(queue.topic)?.config.writeQueueNums ?? 1);
+  }
+
   /** Also creates the retry topics of other due checkpoints, because all groups wait for each save. */
   #createTopics(first: Checkpoint): Topic {
     const { clock, topics } = this.#parts;
-    const topic = topics.create(newTopic(this.#retryTopicOf(first), 1));
+    const topic = topics.create(newTopic(this.#retryTopicOf(first), this.#retryQueuesOf(first)));
     const nowMs = clock.wallMs();
     let left = TOPICS_PER_SAVE;
     for (const checkpoint of this.#state.open) {
       if (visibleMsOf(checkpoint) > nowMs) continue;
       const name = this.#retryTopicOf(checkpoint);
       if (topics.find(name) !== undefined) continue;
-      topics.create(newTopic(name, 1));
+      topics.create(newTopic(name, this.#retryQueuesOf(checkpoint)));
       if (--left === 0) break;
     }
     return topic;
   }
 
-  #store(record: RecordView, topic: Topic, popMs: number): AppendStatus {
+  #store(record: RecordView, target: Target, { isSuspended, popMs }: Checkpoint): AppendStatus {
     const { intake } = this.#parts;
     const { properties } = this.#reader;
     if (record.reconsumeTimes === 0 || !properties.has(PROPERTY.FIRST_POP_TIME)) {
       properties.set(PROPERTY.FIRST_POP_TIME, String(popMs));
     }
     const copy = {
-      ...copyOf(record, { topic, queueId: 0, properties: properties.bytes() }),
-      reconsumeTimes: record.reconsumeTimes + 1,
+      ...copyOf(record, { ...target, properties: properties.bytes() }),
+      reconsumeTimes: record.reconsumeTimes + (isSuspended === true ? 0 : 1),
     };
     const status = storeMessage(intake, copy);
     if (status === 'stored' || TEMPORARY.includes(status)) return status;

@@ -3,6 +3,7 @@
  * nothing, so a read that fails leaves no message in flight. It only moves positions past messages
  * that the filter refuses or that are no longer in the master's log.
  */
+import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { realTopicOf } from '../../protocol/mod.ts';
 import { type ConsumeQueue, QueueQuery, QueueRead } from '../../store/mod.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -17,6 +18,8 @@ export interface ReadOptions extends Reader {
   readonly queueId: number;
   readonly messagesMax: number;
   readonly filter: Filter;
+  /** The filter does not apply to a queue in which this many messages wait. */
+  readonly filteredMax?: number;
   readonly isOrdered: boolean;
   readonly attemptId: string | undefined;
   /** Messages that would make the answer larger than this now are left for a later search. */
@@ -65,6 +68,7 @@ export class Selection {
   readonly #parts: PopParts;
   readonly #state: PopState;
   readonly #options: ReadOptions;
+  readonly #isByPriority: boolean;
   #messages = 0;
   #misses = 0;
 
@@ -72,12 +76,15 @@ export class Selection {
     this.#parts = parts;
     this.#state = state;
     this.#options = options;
+    this.#isByPriority = drawsPriority(parts, options);
+    const { filteredMax = Number.POSITIVE_INFINITY } = options;
     for (const topic of this.#topics()) {
       // Retried messages have passed the filter before.
       const filter = topic === options.topic ? options.filter : NO_FILTER;
       for (const queue of this.#queuesOf(topic)) {
         const stored = topic.stored.queue(queue.queueId);
-        const next = this.#select(queue, stored, filter);
+        const isFiltered = stored.maxOffset - (queue.next ?? stored.minOffset) < filteredMax;
+        const next = this.#select(queue, stored, isFiltered ? filter : NO_FILTER);
         this.rest += Math.max(0, stored.maxOffset - next);
       }
     }
@@ -88,23 +95,27 @@ export class Selection {
     const { config, random, topics } = this.#parts;
     const { group, topic } = this.#options;
     const readsV1 = !config.enableRetryTopicV2 || config.retrieveMessageFromPopRetryTopicV1;
+    const retriesFirst = this.#isByPriority
+      ? config.popFromRetryProbabilityForPriority
+      : config.popFromRetryProbability;
     const all = [topic];
     for (const version of readsV1 ? ([1, 2] as const) : ([2] as const)) {
       const retries = topics.find(realTopicOf(topic.name, group, version));
       if (retries === undefined || retries === topic || retries.stored.hasBatches) continue;
-      if (random.below(100) < config.popFromRetryProbability) all.unshift(retries);
+      if (random.below(100) < retriesFirst) all.unshift(retries);
       else all.push(retries);
     }
     return all;
   }
 
-  /** Starts at a random queue, so that no queue starves. */
+  /** Unless priorities apply, it starts at a random queue, so that no queue starves. */
   #queuesOf(topic: Topic): GroupQueue[] {
     const { attemptId, group, isOrdered, isPeek, queueId, startsAtEnd } = this.#options;
     const all = isPeek
       ? this.#peekedQueues(topic)
       : positionsIn(this.#parts, this.#state, { topic, group, startsAtEnd });
     if (queueId >= 0 && topic === this.#options.topic) return all.slice(queueId, queueId + 1);
+    if (this.#isByPriority) return this.#parts.config.priorityOrderAsc ? all.reverse() : all;
     const repeated = isOrdered ? all.filter(({ lock }) => isSameAttempt(lock, attemptId)) : [];
     if (all.length > 1) all.push(...all.splice(0, this.#parts.random.below(all.length)));
     return repeated.length === 0 ? all : [...new Set([...repeated, ...all])];
@@ -218,4 +229,13 @@ export class Selection {
   #retryAfter(delayMs: number): void {
     this.againMs = Math.min(this.againMs, delayMs);
   }
+}
+
+/** The other pops of a group with a `priority.factor` below 100 keep low priorities from starving. */
+function drawsPriority(
+  { groups, random }: PopParts,
+  { group, isOrdered, topic }: ReadOptions,
+): boolean {
+  if (isOrdered || topic.config.attributes.get('message.type') !== 'PRIORITY') return false;
+  return random.below(100) < groupAttribute(groups.peek(group), 'priority.factor');
 }

@@ -21,6 +21,8 @@ export interface Popped {
   readonly invisibleMs: number;
   readonly reviveQueueId: number;
   readonly offsets: readonly number[];
+  /** Whether the consumer has only paused, so that the next delivery is no retry. */
+  readonly isSuspended?: boolean;
 }
 
 export interface Checkpoint extends Popped {
@@ -165,7 +167,7 @@ export class PopState {
   }
 
   add(queue: GroupQueue, popped: Popped): Checkpoint {
-    const { startOffset, popMs, invisibleMs, reviveQueueId, offsets } = popped;
+    const { startOffset, popMs, invisibleMs, reviveQueueId, offsets, isSuspended = false } = popped;
     const id = ++this.#lastId;
     const checkpoint: Checkpoint = {
       id,
@@ -175,6 +177,7 @@ export class PopState {
       invisibleMs,
       reviveQueueId,
       offsets,
+      isSuspended,
       acked: 0,
       noted: undefined,
     };

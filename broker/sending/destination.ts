@@ -1,7 +1,7 @@
 /**
  * Decides where a client's message is stored, for the fast and the slow path: in the half topic if
  * it belongs to a transaction, in the delay topic or the timer topic if it requests a delay,
- * otherwise in its queue.
+ * otherwise in its queue, which a priority replaces.
  */
 import {
   encodeHandle,
@@ -18,6 +18,7 @@ import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import { isHalf, routeHalf } from '../transactions/half-topic.ts';
 import type { Transactions } from '../transactions/transactions.ts';
+import { routeByPriority } from './priority.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 
 export interface DestinationParts {
@@ -39,10 +40,11 @@ const TIMES = [PROPERTY.TIMER_DELIVER_MS, PROPERTY.TIMER_DELAY_SECONDS, PROPERTY
 /** Changes `properties` to those that are stored. Throws a `Failure` if the message is refused. */
 export function destinationOf(
   parts: DestinationParts,
-  target: Target,
+  wanted: Target,
   properties: PropertyList,
   { sysFlag, reconsumeTimes = 0 }: SendFlags,
 ): Destination | TimedDestination {
+  const target = routeByPriority(wanted, properties);
   const isTransactional = isHalf(properties, reconsumeTimes);
   if (!isTransactional) requireOrdinary(sysFlag);
   const hasLevel = delayLevelOf(properties) > 0;

@@ -60,7 +60,7 @@ const propertyName = fc.oneof(
     'n',
     'größe',
   ),
-  fc.constantFrom('DELAY', 'TRAN_MSG', 'TIMER_DELAY_MS', 'POP_CK', 'INNER_NUM'),
+  fc.constantFrom('DELAY', 'TRAN_MSG', 'TIMER_DELAY_MS', 'POP_CK', 'INNER_NUM', PROPERTY.PRIORITY),
 );
 const propertyValue = fc.oneof(
   fc.constantFrom('', '0', 'true', 'false', 'TagA', 'k1 k2', CLIENT_KEY),
@@ -73,9 +73,10 @@ const waiting: [string, string][] = [
   ['TIMER_DELIVER_MS', '2000000000000'],
   ['TRAN_MSG', 'true'],
 ];
+const prioritised: [string, string] = [PROPERTY.PRIORITY, '1'];
 const property = fc.oneof(
   { arbitrary: fc.tuple(propertyName, propertyValue), weight: 4 },
-  fc.constantFrom(...waiting, ['REAL_TOPIC', 'other'] as [string, string]),
+  fc.constantFrom(...waiting, prioritised, ['REAL_TOPIC', 'other'] as [string, string]),
 );
 const properties = fc
   .tuple(fc.array(property, { maxLength: 6 }), fc.boolean())
@@ -233,7 +234,7 @@ test('the fast path stores and answers exactly like the slow one', async () => {
   );
 });
 
-test('plain, delayed and transactional messages and batches take the fast path', async () => {
+test('plain, priority, delayed and transactional messages and batches take the fast path', async () => {
   const plain: Frame = {
     serialization: 'JSON',
     queueId: 1,
@@ -267,11 +268,14 @@ test('plain, delayed and transactional messages and batches take the fast path',
   expect(twice.stored).toHaveLength(4);
   expect(twice.answers[2]).toEqual(twice.answers[1]);
 
-  const sends = waiting.map((item) => ({
+  const sends = [prioritised, ...waiting].map((item) => ({
     ...plain,
     properties: formatProperties(new Map([item])),
   }));
   const others = await outcome(sends, false);
   expect(others.slow).toBe(0);
-  expect(others.stored.map(({ topic, queueId }) => [topic, queueId])).toEqual(QUEUES.slice(4));
+  expect(others.stored.map(({ topic, queueId }) => [topic, queueId])).toEqual([
+    ['orders', 1],
+    ...QUEUES.slice(4),
+  ]);
 });

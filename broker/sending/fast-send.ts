@@ -7,7 +7,7 @@
  * special features, an existing queue, and no message that may have been sent before and must be
  * stored once. A property test checks that both paths behave alike.
  *
- * Delayed and transactional messages take it too, at the cost of a few small objects.
+ * Delayed, transactional and priority messages take it too, at the cost of a few small objects.
  */
 
 import {
@@ -177,7 +177,7 @@ function appendElsewhere(
     parts.producers.noteTransaction(connection, topic.name);
   }
   // The answer names the message's real queue.
-  input.queueId = queueId;
+  if (destination.topic !== topic) input.queueId = queueId;
   return destination;
 }
 

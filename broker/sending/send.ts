@@ -187,7 +187,8 @@ function sendOne(
   if (isOneway(command)) return;
   // The answer contains the message's real queue, even if the message first waits in the delay
   // topic.
-  intake.input.queueId = target.reportedQueueId;
+  const isInOwnQueue = destination.topic === topic && target.part === undefined;
+  if (!isInOwnQueue) intake.input.queueId = target.reportedQueueId;
   intake.output.queueOffset = reportedOffset(target, intake.output.queueOffset);
   const isRecallable = 'outMs' in destination && !isRetryTopic(topic.name);
   const handle = isRecallable

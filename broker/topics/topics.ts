@@ -148,6 +148,14 @@ export class Topics {
     return topic;
   }
 
+  /** Gives a saved topic more queues. Like a new topic, it takes no messages until that is on disk. */
+  grow(topic: Topic, queues: number): void {
+    assert(topic.isSaved, 'no save under way that would report the topic as saved');
+    this.put({ ...topic.config, readQueueNums: queues, writeQueueNums: queues });
+    topic.isSaved = false;
+    this.#fresh.add(topic);
+  }
+
   remove(name: string): boolean {
     const topic = this.#byName.get(name);
     if (topic === undefined) return false;

@@ -5,6 +5,7 @@ import {
   formatProperty,
   isReservedProperty,
   NAME_SEPARATOR,
+  PRIORITY_MAX,
   PROPERTY,
   PROPERTY_SEPARATOR,
   requireTopicName,
@@ -48,6 +49,7 @@ export function encodeMessage(
   if (keyText !== undefined) properties += formatProperty(PROPERTY.KEYS, keyText);
   if (tags !== undefined) properties += formatProperty(PROPERTY.TAGS, tags);
   properties += delayProperty(message);
+  if (message.priority !== undefined) properties += priorityProperty(message, message.priority);
   properties += formatProperty(PROPERTY.UNIQUE_KEY, messageId);
   properties += waitForStore ? WAITS : DOES_NOT_WAIT;
   if (isIdempotent) properties += IS_IDEMPOTENT;
@@ -97,6 +99,18 @@ function delayProperty(message: OutgoingMessage): string {
     );
   }
   return first ? formatProperty(first.name, String(Math.round(first.value))) : '';
+}
+
+function priorityProperty(message: OutgoingMessage, priority: number): string {
+  const refusal = (reason: string): Failure =>
+    new Failure('IllegalMessage', `Cannot send to "${message.topic}": ${reason}`);
+  if (!Number.isInteger(priority) || priority < 0 || priority > PRIORITY_MAX) {
+    throw refusal(`priority is ${priority}, expected a whole number from 0 to ${PRIORITY_MAX}`);
+  }
+  if (hasDelay(message) || message.messageGroup !== undefined) {
+    throw refusal('a message with a priority cannot have a delay or a message group');
+  }
+  return formatProperty(PROPERTY.PRIORITY, String(priority));
 }
 
 function requireMessageId(topic: string, id: string): void {

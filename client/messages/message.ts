@@ -19,6 +19,11 @@ export interface OutgoingMessage {
    * the same queue.
    */
   readonly messageGroup?: string | undefined;
+  /**
+   * A whole number from 0 on. In a topic of the type PRIORITY, gRPC and POP consumers get higher
+   * priorities first. The broker chooses the queue by it. Not with a message group or a delay.
+   */
+  readonly priority?: number | undefined;
   /** Properties of the application. Names with a meaning in RocketMQ are refused. */
   readonly properties?: Readonly<Record<string, string>>;
   /** 32 bits for the application's use. */

@@ -49,6 +49,8 @@ export const orderInfo = body({
   /** By offset: when the message is visible again, if that was changed. */
   ot: maybe(numberTableOf(whole)),
   popTime: whole,
+  /** Only in Gantry: one bit for each message whose next delivery is no retry. */
+  sp: maybe(whole),
 });
 export type OrderInfo = BodyOf<typeof orderInfo>;
 
@@ -74,6 +76,8 @@ export const reviveNote = body({
   reviveTime: maybe(whole),
   ro: maybe(whole),
   so: whole,
+  /** Of checkpoints: the next delivery is no retry. */
+  sp: maybe(bool),
   t: text,
 });
 export type ReviveNote = BodyOf<typeof reviveNote>;
@@ -87,6 +91,8 @@ const popJournalEntry = body({
   next: maybe(whole),
   lock: maybe(orderInfo),
   checkpoints: listOf(listOf(whole)),
+  /** The indexes of the checkpoints whose next delivery is no retry. */
+  suspended: maybe(listOf(whole)),
 });
 export type PopJournalEntry = BodyOf<typeof popJournalEntry>;
 

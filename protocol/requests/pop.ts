@@ -68,7 +68,7 @@ export const popRequests = {
   },
   CHANGE_MESSAGE_INVISIBLETIME: {
     code: 200_053,
-    doc: 'Changes when a popped message is seen again.',
+    doc: 'Changes when a popped message is seen again; with `suspend`, that is no retry.',
     servedBy: ['broker', 'fast', 'proxy'],
     actions: ['sub'],
     request: header({
@@ -78,6 +78,7 @@ export const popRequests = {
       extraInfo: text,
       offset: long,
       invisibleTime: long,
+      suspend: optional(flag),
       ...topicAddressed,
     }),
     response: header({ popTime: long, invisibleTime: long, reviveQid: int }),
@@ -93,6 +94,8 @@ export const popRequests = {
       queueId: int,
       pollTime: long,
       bornTime: long,
+      expType: optional(text),
+      exp: optional(text),
       order: optional(flag),
       attemptId: optional(text),
       ...topicAddressed,

@@ -129,6 +129,7 @@ export const calls = {
       receiptHandle: [3, text],
       invisibleDuration: [4, duration],
       messageId: [5, text],
+      suspend: [7, bool],
     }),
     response: message({ status: [1, status], receiptHandle: [2, text] }),
   },

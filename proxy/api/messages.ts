@@ -15,7 +15,7 @@ import {
   timestamp,
 } from './protobuf.ts';
 
-export const MESSAGE_TYPE = { NORMAL: 1, FIFO: 2, DELAY: 3, TRANSACTION: 4 } as const;
+export const MESSAGE_TYPE = { NORMAL: 1, FIFO: 2, DELAY: 3, TRANSACTION: 4, PRIORITY: 6 } as const;
 export const CLIENT_TYPE = { PRODUCER: 1, PUSH_CONSUMER: 2, SIMPLE_CONSUMER: 3 } as const;
 export const QUEUE_PERMISSION = { NONE: 1, READ: 2, WRITE: 3, READ_WRITE: 4 } as const;
 export const ADDRESS_SCHEME = { IPV4: 1, IPV6: 2, DOMAIN_NAME: 3 } as const;
@@ -73,11 +73,15 @@ const systemProperties = message({
   traceContext: [18, optional(text)],
   orphanedTransactionRecoveryDuration: [19, duration],
   deadLetterQueue: [20, optional(message({ topic: [1, text], messageId: [2, text] }))],
+  priority: [22, optional(int)],
 });
+
+/** A map of texts. */
+const pairs = repeated(message({ key: [1, text], value: [2, text] }));
 
 export const apiMessage = message({
   topic: [1, resource],
-  userProperties: [2, repeated(message({ key: [1, text], value: [2, text] }))],
+  userProperties: [2, pairs],
   systemProperties: [3, systemProperties],
   body: [4, bytes],
 });
@@ -128,5 +132,6 @@ export const settings = message({
   subscription: [6, optional(subscription)],
   userAgent: [7, userAgent],
   metric: [8, message({ on: [1, bool], endpoints: [2, endpoints] })],
+  clientProperties: [9, pairs],
 });
 export type Settings = Decoded<typeof settings>;

@@ -11,6 +11,7 @@ import {
   PROPERTY,
   type Properties,
   type PropertyLookup,
+  priorityOf,
   SYS_FLAG,
 } from '../../protocol/mod.ts';
 import { type ApiMessage, DIGEST_TYPE, ENCODING, MESSAGE_TYPE, type Resource } from './messages.ts';
@@ -44,7 +45,8 @@ export function isUserProperty(name: string): boolean {
 export function messageTypeOf(properties: PropertyLookup): MessageType {
   if (properties.get(PROPERTY.TRANSACTION) === 'true') return 'TRANSACTION';
   if (DELAYS.some((name) => properties.has(name))) return 'DELAY';
-  return properties.has(PROPERTY.SHARDING_KEY) ? 'FIFO' : 'NORMAL';
+  if (properties.has(PROPERTY.SHARDING_KEY)) return 'FIFO';
+  return properties.has(PROPERTY.PRIORITY) ? 'PRIORITY' : 'NORMAL';
 }
 
 function messageIdOf(record: DecodedRecord, properties: PropertyLookup): string {
@@ -97,6 +99,7 @@ export function toApiMessage(
       messageGroup: properties.get(PROPERTY.SHARDING_KEY),
       traceContext: properties.get(PROPERTY.TRACE_CONTEXT),
       deadLetterQueue: originOf(properties),
+      priority: priorityOf(properties),
     },
     body,
   };

@@ -106,11 +106,13 @@ export class BrokerRequests {
       ? await this.#ask((nonce) => ({ printThreadStackTraceCommand: { nonce } }))
       : undefined;
     const [consumer] = this.#client.consumerData();
+    const own = this.#client.settings?.clientProperties ?? [];
     const info = {
       ...consumerRunningInfo.fallback(),
       jstack: reply?.threadStackTrace?.threadStackTrace.toString(),
       subscriptionSet: consumer?.subscriptionDataSet ?? [],
       properties: new Map([
+        ...own.map(({ key, value }) => [key, value] as const),
         ['PROP_CONSUME_TYPE', 'CONSUME_POP'],
         ['PROP_CLIENT_VERSION', this.#client.settings?.userAgent.version ?? ''],
         ['PROP_CONSUMER_START_TIMESTAMP', '0'],

@@ -165,3 +165,34 @@ test.each([
     });
   }),
 );
+
+test('tools see the properties of a consumer, and those beyond the limits are refused', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const report = async (clientProperties: { key: string; value: string }[]) => {
+      const { responses } = client.open('Telemetry', {
+        settings: { ...settings, clientProperties },
+      });
+      await cluster.sleep(500);
+      return codeOf(responses[0]);
+    };
+    const many = (length: number, value: string) =>
+      Array.from({ length }, (_, index) => ({ key: `k${index}`, value }));
+    for (const wrong of [
+      many(33, ''),
+      many(1, 'x'.repeat(257)),
+      many(16, 'x'.repeat(256)),
+      [{ key: '1st', value: '' }],
+      [{ key: 'k'.repeat(65), value: '' }],
+    ]) {
+      expect(await report(wrong)).toBe('INVALID_CLIENT_PROPERTIES');
+    }
+    expect(await report([...many(31, 'x'), { key: 'app.zone', value: 'north' }])).toBe('OK');
+    const { body } = await cluster.remoting.request(
+      BROKER,
+      brokerRequests.GET_CONSUMER_RUNNING_INFO,
+      {
+        header: { consumerGroup, clientId: 'client' },
+      },
+    );
+    expect(consumerRunningInfo.decode(body).properties.get('app.zone')).toBe('north');
+  }));

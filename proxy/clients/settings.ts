@@ -16,6 +16,7 @@ import type { Written } from '../api/protobuf.ts';
 import { CODE, StatusError, statusOf } from '../api/status.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { ProxyConfig } from '../config.ts';
+import { checkClientProperties } from './client-properties.ts';
 
 type RetryPolicy = Written<Settings['backoffPolicy']>;
 
@@ -26,7 +27,9 @@ const RETRY_DELAYS_MS = [
 const TOPICS_MAX = 10_000;
 const INT32_MAX = 2 ** 31 - 1;
 
-export function checkSettings({ clientType, publishing, subscription }: Settings): void {
+export function checkSettings(settings: Settings): void {
+  const { clientType, publishing, subscription } = settings;
+  checkClientProperties(settings.clientProperties);
   if (
     clientType > CLIENT_TYPE.SIMPLE_CONSUMER ||
     (publishing === undefined) === (subscription === undefined)

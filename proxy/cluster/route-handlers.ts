@@ -36,8 +36,11 @@ export function routeHandlers({
       const queueOf = queueMaker(config, request);
       const { brokers, type } = await cluster.topics.fresh(name);
       const takesAll = type === 'MIXED' || !config.enableTopicMessageTypeCheck;
+      // Older libraries fail on a type that they do not know.
       const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
-        .filter(([known]) => takesAll || known === type)
+        .filter(
+          ([known, number]) => known === type || (takesAll && number <= MESSAGE_TYPE.TRANSACTION),
+        )
         .map(([, number]) => number);
       return turns.run(name, () => ({
         status: OK,

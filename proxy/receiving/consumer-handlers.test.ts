@@ -14,7 +14,7 @@ import {
   send,
   TOPIC,
 } from '../../simulation/clusters/proxied-cluster.ts';
-import { CLIENT_TYPE, ENCODING, FILTER_TYPE } from '../api/messages.ts';
+import { CLIENT_TYPE, ENCODING, FILTER_TYPE, MESSAGE_TYPE } from '../api/messages.ts';
 
 const PUSH = { autoRenew: true, invisibleDuration: undefined };
 const LONG = { longPollingTimeout: 20_000 };
@@ -347,3 +347,45 @@ test('others get all messages of push consumers that shut down together', () =>
     expect(cluster.metric('gantry_proxy_renewed_messages')).toEqual([{ value: 0 }]);
     expect(await receive(client)).toHaveLength(3);
   }));
+
+test('higher priorities arrive first, whichever protocol has sent them', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await cluster.putTopic(TOPIC.name, 'PRIORITY');
+    const endpoints = { addresses: [{ host: 'proxy-0' }] };
+    const route = await client.call('QueryRoute', { topic: TOPIC, endpoints });
+    expect(route.messageQueues[0]?.acceptMessageTypes).toEqual([MESSAGE_TYPE.PRIORITY]);
+    await send(client, ...[0, 99, 1].map((priority) => message(`m${priority}`, { priority })));
+    await cluster.producer().send({ topic: TOPIC.name, body: 'm2', priority: 2 });
+    expect(await receive(client)).toMatchObject(
+      [99, 2, 1, 0].map((priority) => ({
+        body: Buffer.from(`m${priority}`),
+        systemProperties: { priority, messageType: MESSAGE_TYPE.PRIORITY },
+        userProperties: [],
+      })),
+    );
+    for (const [system, code] of [
+      [{}, 'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE'],
+      [{ priority: -1 }, 'BAD_REQUEST'],
+    ] as const) {
+      expect(codeOf(await send(client, message('m', system)))).toBe(code);
+    }
+    const mixed = await send(client, message('m', { priority: 1, messageGroup: 'a' }));
+    expect(mixed.status.message).toContain('a FIFO message cannot have a priority');
+  }));
+
+test.each([false, true])('a suspended message uses up no attempt (FIFO: %s)', (isOrdered) =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    await cluster.putGroup({ retryMaxTimes: 1, consumeMessageOrderly: isOrdered });
+    await send(client, message('m'));
+    const seen = [];
+    for (const suspend of [true, true, true, false, true, false]) {
+      const messages = await receive(client);
+      seen.push(...deliveries(messages));
+      const receiptHandle = messages[0]?.systemProperties.receiptHandle;
+      const change = { group: GROUP, topic: TOPIC, receiptHandle, invisibleDuration: 100, suspend };
+      expect(codeOf(await client.call('ChangeInvisibleDuration', change))).toBe('OK');
+    }
+    expect(seen).toEqual(['m#1', 'm#1', 'm#1', 'm#1', 'm#2', 'm#2']);
+    expect(await receive(client)).toEqual([]);
+  }),
+);

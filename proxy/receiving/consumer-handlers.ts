@@ -49,7 +49,7 @@ export function consumerHandlers(parts: ConsumerParts): Handlers<Names> {
       try {
         const invisibleMs = requireInvisibleTime(config, request.invisibleDuration);
         const changed = await leases.settle(receiptHandleIn(request), (current) =>
-          settlement.changeInvisibleTime(current, invisibleMs),
+          settlement.changeInvisibleTime(current, invisibleMs, request.suspend),
         );
         return { status: OK, receiptHandle: formatReceiptHandle(changed) };
       } catch (error) {

@@ -271,7 +271,7 @@ function settleUnwanted(
   if (isExhausted && !isDeadLetterTopic(topic)) {
     return settlement.deadLetter(receipt);
   }
-  return context.call.isOpen ? undefined : settlement.changeInvisibleTime(receipt, 0);
+  return context.call.isOpen ? undefined : settlement.changeInvisibleTime(receipt, 0, true);
 }
 
 async function deliver(

@@ -56,11 +56,22 @@ export class Settlement {
     return batch.done;
   }
 
-  /** The message is delivered again `invisibleMs` from now. Returns its new receipt handle. */
-  async changeInvisibleTime(receipt: ReceiptHandle, invisibleMs: number): Promise<ReceiptHandle> {
+  /**
+   * The message is delivered again `invisibleMs` from now; if it is suspended, without using up an
+   * attempt. Returns its new receipt handle.
+   */
+  async changeInvisibleTime(
+    receipt: ReceiptHandle,
+    invisibleMs: number,
+    isSuspended = false,
+  ): Promise<ReceiptHandle> {
     const { handle } = receipt;
     const { header } = await this.#request(receipt, brokerRequests.CHANGE_MESSAGE_INVISIBLETIME, {
-      header: { ...headerOf(receipt), invisibleTime: invisibleMs },
+      header: {
+        ...headerOf(receipt),
+        invisibleTime: invisibleMs,
+        suspend: isSuspended || undefined,
+      },
       what: 'change the invisible time',
     });
     return {

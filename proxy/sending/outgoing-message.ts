@@ -44,6 +44,7 @@ export function toOutgoing(
     (type === 'TRANSACTION' ? transactionProperties(config, system, topic) : '') +
     delayProperty(config, system, nowMs) +
     groupProperty(config, group) +
+    priorityProperty(system, type) +
     optionalProperty(PROPERTY.TRACE_CONTEXT, system.traceContext) +
     optionalProperty(PROPERTY.BORN_HOST, system.bornHost || sender.host);
   if (properties.length > PROPERTIES_BYTES_MAX) {
@@ -59,16 +60,22 @@ export function toOutgoing(
 }
 
 /** As in RocketMQ, the fields decide and not the declared type, except for transactions. */
-function typeOf({ messageType, deliveryTimestamp, messageGroup = '' }: System): MessageType {
-  if (messageType > MESSAGE_TYPE.TRANSACTION) {
+function typeOf({
+  messageType,
+  deliveryTimestamp,
+  messageGroup = '',
+  priority,
+}: System): MessageType {
+  if (messageType > MESSAGE_TYPE.TRANSACTION && messageType !== MESSAGE_TYPE.PRIORITY) {
     refuse(
       'MESSAGE_PROPERTY_CONFLICT_WITH_TYPE',
-      `its type is ${messageType}, expected NORMAL, FIFO, DELAY or TRANSACTION`,
+      `its type is ${messageType}, expected NORMAL, FIFO, DELAY, TRANSACTION or PRIORITY`,
     );
   }
   if (messageType === MESSAGE_TYPE.TRANSACTION) return 'TRANSACTION';
   if (deliveryTimestamp !== undefined) return 'DELAY';
-  return messageGroup === '' ? 'NORMAL' : 'FIFO';
+  if (messageGroup !== '') return 'FIFO';
+  return priority === undefined ? 'NORMAL' : 'PRIORITY';
 }
 
 function checkBody(config: ProxyConfig, { length }: Buffer): void {
@@ -164,6 +171,16 @@ function groupProperty({ maxMessageGroupSize }: ProxyConfig, group: string): str
     );
   }
   return property(PROPERTY.SHARDING_KEY, checked(group, 'ILLEGAL_MESSAGE_GROUP', 'message group'));
+}
+
+/** A broker would drop the priority of a message of another type. */
+function priorityProperty({ priority }: System, type: MessageType): string {
+  if (priority === undefined) return '';
+  if (priority < 0) refuse('BAD_REQUEST', `its priority is ${priority}, expected 0 or more`);
+  if (type !== 'PRIORITY') {
+    refuse('MESSAGE_PROPERTY_CONFLICT_WITH_TYPE', `a ${type} message cannot have a priority`);
+  }
+  return property(PROPERTY.PRIORITY, String(priority));
 }
 
 function optionalProperty(name: string, value = ''): string {

@@ -110,12 +110,16 @@ export class PopClient {
   }
 
   /** Resolves with the message and its new handle, or with `message` itself if it is refused. */
-  async change(message: PoppedMessage, invisibleTime: number): Promise<PoppedMessage> {
+  async change(
+    message: PoppedMessage,
+    invisibleTime: number,
+    suspend?: boolean,
+  ): Promise<PoppedMessage> {
     const { code, request, response } = brokerRequests.CHANGE_MESSAGE_INVISIBLETIME;
     const { handle } = message;
     const answer = await this.#call({
       code,
-      fields: request.encode({ ...this.#about(handle), invisibleTime }),
+      fields: request.encode({ ...this.#about(handle), invisibleTime, suspend }),
     });
     if (answer.code !== 0) return message;
     const { popTime: popMs, invisibleTime: invisibleMs } = response.decode(answer.fields);

@@ -6,7 +6,7 @@ import { sleep } from '../../runtime/mod.ts';
 import { nameServerProgram } from '../../simulation/clusters/servers.ts';
 import { BROKER_AT } from './broker-world.ts';
 import type { Experiment, OptionWorld } from './option-world.ts';
-import { popClientOf } from './pop-world.ts';
+import { ordersHeader, popClientOf } from './pop-world.ts';
 
 let groups = 0;
 const newGroup = (world: OptionWorld) =>
@@ -90,12 +90,63 @@ const assigned = (to: string, after: string): Experiment => ({
   after,
 });
 
+/** The queue and the retry flag of what a new group gets second from a priority topic. */
+const prioritised = (
+  given: readonly string[],
+  to: string,
+  before: unknown,
+  after: unknown,
+): Experiment => ({
+  given,
+  prepare: async (world) => {
+    await world.ask('UPDATE_AND_CREATE_TOPIC', {
+      ...ordersHeader(2),
+      attributes: '+message.type=PRIORITY',
+    });
+    for (const queueId of [0, 0, 1, 1]) await world.send({ queueId });
+  },
+  to,
+  observe: async (world) => {
+    const popClient = newGroup(world);
+    await popClient.pop({ invisibleTime: 0 });
+    await sleep(world.runtime.clock, 1000);
+    const [next] = await popClient.pop();
+    return [next?.handle.queueId, next?.handle.retry];
+  },
+  before,
+  after,
+});
+
+/** Whether a notification reports twenty messages that do not match its filter. */
+const notified = (to: string): Experiment => ({
+  prepare: send20,
+  to,
+  observe: async (world) => {
+    const asked = { consumerGroup: 'g', topic: 'orders', queueId: -1, pollTime: 0, bornTime: 0 };
+    return (await world.ask('NOTIFICATION', { ...asked, expType: 'TAG', exp: 'rare' })).fields[
+      'hasMsg'
+    ];
+  },
+  before: 'false',
+  after: 'true',
+});
+
 export const popExperiments: Readonly<Record<string, Experiment>> = {
   defaultMessageRequestMode: assigned('PULL', 'PULL 0 1'),
   defaultPopShareQueueNum: assigned('1', 'POP 0 1 2'),
   serverLoadBalancerEnable: assigned('false', 'POP 0 1 2 3'),
   enableRetryTopicV2: retried('true', [2, true]),
   popFromRetryProbability: retried('0', [0, true]),
+  popFromRetryProbabilityForPriority: prioritised([], '100', [1, 0], [0, 1]),
+  priorityOrderAsc: prioritised([], 'false', [1, 0], [0, 0]),
+  useSeparateRetryQueue: prioritised(
+    ['popFromRetryProbabilityForPriority=100'],
+    'true',
+    [0, 1],
+    [1, 1],
+  ),
+  useMessageFilterForNotification: notified('false'),
+  maxMessageFilterNumForNotification: notified('20'),
   popResponseReturnActualRetryTopic: retried('true', [1, false]),
   retrieveMessageFromPopRetryTopicV1: {
     given: ['enableRetryTopicV2=true'],

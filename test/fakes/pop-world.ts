@@ -22,6 +22,18 @@ export function popClientOf({ client }: Pick<BrokerWorld, 'client'>, usual?: Pop
   return new PopClient((request) => client.call(BROKER_AT, request), usual);
 }
 
+export function ordersHeader(queues: number) {
+  return {
+    topic: 'orders',
+    defaultTopic: 'TBW102',
+    readQueueNums: queues,
+    writeQueueNums: queues,
+    perm: 6,
+    topicFilterType: 'SINGLE_TAG',
+    order: false,
+  } as const;
+}
+
 function toolsOf(world: BrokerWorld) {
   const { ask, runtime } = world;
   return {
@@ -33,16 +45,8 @@ function toolsOf(world: BrokerWorld) {
       await sleep(runtime.clock, 10);
       return broker;
     },
-    setQueues: (count: number) =>
-      ask('UPDATE_AND_CREATE_TOPIC', {
-        topic: 'orders',
-        defaultTopic: 'TBW102',
-        readQueueNums: count,
-        writeQueueNums: count,
-        perm: 6,
-        topicFilterType: 'SINGLE_TAG',
-        order: false,
-      }),
+    setQueues: (count: number, attributes = '') =>
+      ask('UPDATE_AND_CREATE_TOPIC', { ...ordersHeader(count), attributes }),
     /** Sends each text; a string stands for its letters. */
     send: async (texts: Iterable<string>, fields: Parameters<typeof sendHeader>[0] = {}) => {
       for (const text of texts) {

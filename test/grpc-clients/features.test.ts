@@ -20,6 +20,8 @@ const GET_ROUTE = 105;
 const lacking: Partial<Record<`${Language}: ${keyof typeof features}`, string>> = {
   'rust: recall': 'the crate has no such call',
   'rust: invisible time': 'the crate has no such call',
+  'rust: priority': 'the crate has no priorities',
+  'rust: push priority': 'the crate has no priorities',
   'rust: push consumer': 'the crate has no push consumer',
   'rust: push order': 'the crate has no push consumer',
   'rust: push retry': 'the crate has no push consumer',

@@ -17,6 +17,11 @@ const tags = 'red||green';
 /** Timers of a broker have a precision of one second. */
 const PRECISION_MS = 1000;
 const MESSAGE_GROUPS = ['a', 'b', 'c'];
+/**
+ * The digit is the priority. A topic has four queues, so 3 and 9 are the same. The library for Node
+ * cannot send priority 0.
+ */
+const BY_PRIORITY = ['b9', 'd3', 'c2', 'f2', 'a1', 'e1'];
 const oneRetry = { retryMaxTimes: 1 };
 
 export const features = {
@@ -27,12 +32,14 @@ export const features = {
   commit: { type: 'TRANSACTION', consumer: 'simple', run: commit },
   rollback: { type: 'TRANSACTION', consumer: 'simple', run: rollback },
   check: { type: 'TRANSACTION', consumer: 'simple', run: check },
+  priority: { type: 'PRIORITY', consumer: 'simple', run: priority },
   'simple consumer': { type: 'NORMAL', consumer: 'simple', run: filterAndClose, tags },
   retry: { type: 'NORMAL', consumer: 'simple', run: retry, tags },
   'dead letters': { type: 'NORMAL', consumer: 'simple', run: deadLetters, group: oneRetry },
   'invisible time': { type: 'NORMAL', consumer: 'simple', run: changeInvisibleTime },
   'push consumer': { type: 'NORMAL', consumer: 'push', run: push, tags },
   'push order': { type: 'FIFO', consumer: 'push', run: pushOrder },
+  'push priority': { type: 'PRIORITY', consumer: 'push', run: pushPriority },
   'push retry': { type: 'NORMAL', consumer: 'push', run: pushRetry },
   'push dead letters': { type: 'NORMAL', consumer: 'push', run: pushDeadLetters, group: oneRetry },
   'push order dead letters': {
@@ -119,6 +126,12 @@ async function check(topic: Topic): Promise<void> {
   expect(topic.bodies).toEqual(['check-commit']);
 }
 
+async function priority(topic: Topic): Promise<void> {
+  await sendWithPriorities(topic);
+  await topic.consume(...BY_PRIORITY);
+  expect(topic.bodies).toEqual(BY_PRIORITY);
+}
+
 async function filterAndClose(topic: Topic): Promise<void> {
   const wanted = await sendWithTags(topic);
   await topic.consume(...wanted);
@@ -193,6 +206,13 @@ async function pushOrder(topic: Topic): Promise<void> {
   expectOrder(topic, sent);
 }
 
+/** The consumer runs already and has several threads, so only the retry is checked, not the order. */
+async function pushPriority(topic: Topic): Promise<void> {
+  await sendWithPriorities(topic);
+  await topic.run('prioritise', 'fail-once', 2);
+  await topic.until(() => topic.has(...BY_PRIORITY) && topic.attempts('fail-once').includes(2));
+}
+
 async function pushRetry(topic: Topic): Promise<void> {
   const { id } = await topic.send('fail-once');
   await topic.until(() => topic.got.length >= 2);
@@ -225,6 +245,10 @@ async function sendWithTags(topic: Topic): Promise<string[]> {
     }
   }
   return sent;
+}
+
+async function sendWithPriorities(topic: Topic): Promise<void> {
+  for (const body of BY_PRIORITY.toSorted()) await topic.run('prioritise', body, body.slice(1));
 }
 
 async function sendInGroups(topic: Topic): Promise<string[]> {

@@ -13,7 +13,7 @@ export const INVISIBLE_SECONDS = 10;
 export const POLLING = { timeout: isLong ? 400_000 : 150_000, interval: 100 };
 
 export interface TopicPlan {
-  readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION';
+  readonly type: 'NORMAL' | 'FIFO' | 'DELAY' | 'TRANSACTION' | 'PRIORITY';
   /** Settings of the consumer group, by RocketMQ's names. */
   readonly group?: object;
 }

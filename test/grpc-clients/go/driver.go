@@ -69,6 +69,12 @@ func (c *clients) run(command, topic string, args []string) (result string, err 
 		if receipts, err = c.producer.Send(ctx, message); err == nil {
 			result = receipts[0].MessageID + " " + receipts[0].RecallHandle
 		}
+	case "prioritise":
+		message := newMessage(topic, args[0])
+		priority, _ := strconv.Atoi(args[1])
+		if err = message.SetPriority(int32(priority)); err == nil {
+			_, err = c.producer.Send(ctx, message)
+		}
 	case "recall":
 		_, err = c.producer.Recall(ctx, topic, args[0])
 	case "begin":

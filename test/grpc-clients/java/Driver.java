@@ -39,7 +39,7 @@ public final class Driver {
     String accessKey = System.getenv("ACCESS_KEY"), secretKey = System.getenv("SECRET_KEY");
     if (accessKey != null)
       builder.setCredentialProvider(new StaticSessionCredentialsProvider(accessKey, secretKey));
-    config = builder.build();
+    config = builder.addClientProperty("driver", "java").build();
     var threads = Executors.newCachedThreadPool();
     new BufferedReader(new InputStreamReader(System.in, UTF_8))
         .lines()
@@ -70,6 +70,8 @@ public final class Driver {
         var receipt = producer.send(message.build());
         return receipt.getMessageId() + " " + receipt.getRecallHandle();
       }
+      case "prioritise" ->
+          producer.send(message(topic, args[0]).setPriority(Integer.parseInt(args[1])).build());
       case "recall" -> producer.recallMessage(topic, args[0]);
       case "begin" -> {
         Transaction transaction = producer.beginTransaction();

@@ -41,6 +41,8 @@ const commands: Readonly<Record<string, Command>> = {
     });
     return `${receipt.messageId} ${receipt.recallHandle}`;
   },
+  prioritise: (topic, body, priority) =>
+    pick(producers, topic).send({ ...newMessage(topic, body), priority: Number(priority) }),
   recall: (topic, handle) => pick(producers, topic).recallMessage(topic, handle),
   begin(topic, body) {
     transactions.set(topic, pick(producers, topic).beginTransaction());

@@ -70,6 +70,10 @@ def run(command, topic, *args):
                 message.delivery_timestamp = int(due)
             receipt = producers[topic].send(message)
             return f"{receipt.message_id} {receipt.recall_handle}"
+        case "prioritise", body, priority:
+            message = new_message(topic, body)
+            message.priority = int(priority)
+            producers[topic].send(message)
         case "recall", handle:
             producers[topic].recall_message(topic, handle)
         case "begin", body:

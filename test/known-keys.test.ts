@@ -43,9 +43,25 @@ function schemaOf(role: string): Schema<Options> {
 }
 
 function javaKeys(role: string): ReadonlyMap<string, string> {
-  const text = readFileSync(new URL(`known-keys/${role}.properties`, import.meta.url), 'utf8');
+  const names = role === 'broker' ? [role, 'broker-5.5.1'] : [role];
+  const text = names.map((name) => read(`${name}.properties`)).join('');
   return new Map(parseProperties(text).entries.map(({ key, value }) => [key, value]));
 }
+
+function read(name: string): string {
+  return readFileSync(new URL(`known-keys/${name}`, import.meta.url), 'utf8');
+}
+
+function unknownOf({ options, elsewhere }: Schema<Options>, keys: Iterable<string>): string[] {
+  const rows = { ...options, ...elsewhere.refused, ...elsewhere.unsupported };
+  return [...keys].filter((key) => !Object.hasOwn(rows, key) && !elsewhere.ignored.includes(key));
+}
+
+test('every key that the Java proxy has is known here', () => {
+  const keys = read('proxy.keys').replace(/^#.*/, '').trim().split(/\s+/);
+  expect(keys.length).toBeGreaterThan(100);
+  expect(unknownOf(schemaOf('proxy'), keys)).toEqual([]);
+});
 
 describe.each(roles)('of the %s', (role) => {
   const { options, elsewhere } = schemaOf(role);
@@ -54,8 +70,7 @@ describe.each(roles)('of the %s', (role) => {
 
   test('every key that the Java server has is known here', () => {
     expect(keys.size).toBeGreaterThan(30);
-    const known = new Set([...Object.keys(options), ...elsewhere.ignored, ...Object.keys(missing)]);
-    expect([...keys.keys()].filter((key) => !known.has(key))).toEqual([]);
+    expect(unknownOf(schemaOf(role), keys.keys())).toEqual([]);
   });
 
   test('no option is also said to be missing', () => {

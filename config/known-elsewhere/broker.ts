@@ -52,6 +52,11 @@ const unsupported = {
     isInBrokerContainer: 'false',
   }),
   ...atDefault('the store is made of files, without RocksDB', {
+    indexFileReadEnable: 'true',
+    indexFileWriteEnable: 'true',
+    indexRocksDBEnable: 'false',
+    timerRocksDBEnable: 'false',
+    transRocksDBEnable: 'false',
     popConsumerKVServiceEnable: 'false',
     popConsumerKVServiceInit: 'false',
     rocksdbCQDoubleWriteEnable: 'false',

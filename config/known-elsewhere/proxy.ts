@@ -11,6 +11,7 @@ const refused = {
 };
 
 const unsupported = {
+  ...atDefault('the key file must not be encrypted', { tlsKeyPassword: '' }),
   ...atDefault('messages are delivered at their exact time', { useDelayLevel: 'false' }),
   ...atDefault('the remoting port always serves gRPC too', {
     enableRemotingLocalProxyGrpc: 'true',
@@ -62,6 +63,9 @@ const ignored = keyList(`
   transactionHeartbeatThreadPoolNums transactionHeartbeatThreadPoolQueueCapacity
   userCacheExpiredSecond userCacheExpiredSeconds userCacheMaxNum userCacheRefreshSecond
   userCacheRefreshSeconds
+  grpcMaxConcurrentCallsPerConnection grpcServerPermitKeepAliveTimeMillis
+  grpcServerPermitKeepAliveWithoutCalls maxLiteRenewNumPerChannel maxLiteTopicSize
+  maxSyncLiteSubscriptionRate returnHandleGroupThreadPoolNums
 `);
 
 export const proxyElsewhere: Elsewhere = { ignored, refused, unsupported };

@@ -16,17 +16,17 @@ function disk() {
   return new DrivenStore().runtime.disk;
 }
 
-test('RocketMQ’s part has the bytes of the worked example', () => {
+test('RocketMQ’s part has the bytes of the worked example, and then the log offset', () => {
   const at = disk();
   const checkpoint = new Checkpoint(at, PATH, NOW_MS);
   checkpoint.reserve();
   checkpoint.set(times, { logOffset: 4219, topics: 3, index });
   const file = at.open(PATH, 'existing');
-  const bytes = Buffer.alloc(40);
+  const bytes = Buffer.alloc(48);
   file.read(bytes, 0);
   expect(file.size()).toBe(4096);
   expect(bytes.toString('hex')).toBe(
-    '0000018bcfe5687b0000018bcfe5687b00000000000000000000000000000000000000000000107b',
+    '0000018bcfe5687b0000018bcfe5687b00000000000000000000000000000000000000000000107b000000000000107b',
   );
 });
 

@@ -4,6 +4,7 @@
  *
  *     RocketMQ's, 40 bytes:  i64 log time | i64 queue time | i64 index time
  *                            i64 offset flushed by the master | i64 confirm offset
+ *     RocketMQ 5.5's sixth:  i64 log offset from which it fills its queues after a crash
  *     ours, from byte 64:    "GNTR" | i32 CRC of all the rest and RocketMQ's 40 bytes
  *                            i64 log offset | i32 topics | 17 + 40 bytes of index file
  *
@@ -20,6 +21,8 @@ import type { IndexMark } from '../index/message-index.ts';
 
 const FILE_BYTES = 4096;
 const JAVA_BYTES = 40;
+/** Outside of the CRC, which earlier versions compute too. */
+const JAVA_OFFSET_AT = 40;
 const OURS = 64;
 const MAGIC = 0x474e_5452;
 const CRC_AT = OURS + 4;
@@ -125,9 +128,10 @@ export class Checkpoint {
     this.setPoint(point);
   }
 
-  /** Changes only our part. */
+  /** Leaves the times as they are. */
   setPoint(point: DurablePoint): void {
     const bytes = this.#bytes;
+    writeLong(bytes, point.logOffset, JAVA_OFFSET_AT);
     bytes.fill(0, OURS, OURS_END);
     bytes.writeInt32BE(MAGIC, OURS);
     writeLong(bytes, point.logOffset, OFFSET_AT);

@@ -22,11 +22,50 @@ interface UnsupportedPart extends Part {
 const exportConfig =
   'Write each table to its JSON file with `mqadmin rocksDBConfigToJson -p CONFIG_FOLDER -t TABLE -e JSON_FILE`, then remove the folders of RocksDB';
 
+const HALF_QUEUES = 'RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC';
+/** The end of a table file of RocksDB, where it names its column family. */
+const TABLE_END_BYTES = 16_384;
+
+/** The parts that RocketMQ must finish come before those whose remedy only removes files. */
 const unsupported: readonly UnsupportedPart[] = [
+  {
+    name: 'timed messages in RocksDB',
+    find: columnFamily('timer'),
+    remedy:
+      'Run `mqadmin switchTimerEngine -e F`, let RocketMQ deliver the messages that waited before that, stop it, then remove the folders rocksdbstore and index',
+  },
+  {
+    name: 'transactions in RocksDB',
+    find: (disk, folder) =>
+      columnFamily('trans')(disk, folder) ?? file(`consumequeue/${HALF_QUEUES}`)(disk, folder),
+    remedy: `Run RocketMQ with transWriteOriginTransHalfEnable=true until the earlier transactions have ended, stop it, then remove the folders rocksdbstore, index and consumequeue/${HALF_QUEUES}`,
+  },
+  {
+    name: 'messages that may be only in tiered storage',
+    find: findTier,
+    remedy:
+      'Let consumers read them from RocketMQ, or copy them to another broker. Then stop it and remove that file',
+  },
+  {
+    name: 'configuration in RocksDB',
+    find: file('config/metadata/CURRENT'),
+    remedy:
+      'Let RocketMQ write it to JSON files with `mqadmin rocksDBConfigToJson -b BROKER`, stop it, then remove that folder',
+  },
+  {
+    name: 'a message index in RocksDB',
+    find: columnFamily('default'),
+    remedy: 'Remove the folders rocksdbstore and index: the index is rebuilt from the log',
+  },
   {
     name: 'consume queues in RocksDB',
     find: file('consumequeue/CURRENT'),
     remedy: 'Remove that folder: the queues are rebuilt from the log',
+  },
+  {
+    name: 'consume queues in RocksDB',
+    find: file('consumequeue_rocksdb/CURRENT'),
+    remedy: 'Remove that folder and consumequeue: the queues are rebuilt from the log',
   },
   ...['rdb', 'topics/CURRENT', 'subscriptionGroups/CURRENT', 'consumerOffsets/CURRENT'].map(
     (path) => ({
@@ -115,4 +154,35 @@ function subfolder(parent: string, matches = (_name: string) => true): Part['fin
     const name = foldersIn(disk, `${folder}/${parent}`).find(matches);
     return name && [folder, parent, name].filter(Boolean).join('/');
   };
+}
+
+/**
+ * RocketMQ 5.5 makes `rocksdbstore` with all its column families, also if it uses none. Only a
+ * family with data has a table file. In it, the name of the family follows `name`, the end of a key.
+ */
+function columnFamily(family: string): Part['find'] {
+  return (disk, folder) =>
+    disk
+      .list(`${folder}/rocksdbstore`)
+      .filter(({ name }) => name.endsWith('.sst'))
+      .map(({ name }) => `${folder}/rocksdbstore/${name}`)
+      .find((path) => readEnd(disk, path).includes(`name${family}`));
+}
+
+function readEnd(disk: Disk, path: string): Buffer {
+  const table = disk.open(path, 'read');
+  try {
+    const end = Buffer.alloc(Math.min(table.size(), TABLE_END_BYTES));
+    table.read(end, table.size() - end.length);
+    return end;
+  } finally {
+    table.close();
+  }
+}
+
+/** The list of the tier's files. While the log has its first file, it has all messages too. */
+function findTier(disk: Disk, folder: string): string | undefined {
+  const path = `${folder}/config/tieredStoreMetadata.json`;
+  if (!disk.exists(path) || disk.exists(`${folder}/commitlog/${'0'.repeat(20)}`)) return undefined;
+  return /"commitLogFileSegmentTable"\s*:\s*\{\s*"/.test(readText(disk, path)) ? path : undefined;
 }

@@ -7,12 +7,14 @@ import {
   assignmentRequest,
   batchAck,
   checkClientRequest,
+  groupDeletions,
   heartbeatData,
   lockRequest,
   requestModeSetting,
   subscriptionGroupConfig,
   subscriptionGroupList,
   topicConfigList,
+  topicList,
 } from '../protocol/bodies/mod.ts';
 import {
   type Action,
@@ -88,13 +90,17 @@ const moreNames: Readonly<Record<string, FindNames | undefined>> = {
   UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST: ({ body }) => ({
     groups: subscriptionGroupList.decode(body).groupConfigList.map(({ groupName }) => groupName),
   }),
+  DELETE_TOPIC_IN_BROKER_LIST: ({ body }) => ({ topics: topicList.decode(body).topicList }),
+  DELETE_SUBSCRIPTION_GROUP_LIST: ({ body }) => ({
+    groups: groupDeletions.decode(body).groupNameList,
+  }),
   VIEW_MESSAGE_BY_ID: storedAt('offset'),
   CONSUMER_SEND_MSG_BACK: storedAt('offset'),
   END_TRANSACTION: storedAt('commitLogOffset'),
   CONSUME_MESSAGE_DIRECTLY: withId,
   RESUME_CHECK_HALF_MESSAGE: withId,
-  GET_CONSUME_STATS: ({ fields: { topicList = '' } }) => ({
-    topics: topicList.split(';').filter((name) => name.trim() !== ''),
+  GET_CONSUME_STATS: ({ fields }) => ({
+    topics: (fields['topicList'] ?? '').split(';').filter((name) => name.trim() !== ''),
   }),
 } satisfies Partial<Record<keyof typeof brokerRequests, FindNames>>;
 

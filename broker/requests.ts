@@ -6,6 +6,7 @@ import type { Handlers } from '../remoting/mod.ts';
 import { formatAddress } from '../runtime/mod.ts';
 import { withAddresseeCheck } from './addressee.ts';
 import { groupHandlers } from './admin/group-handlers.ts';
+import { listDeletionHandlers } from './admin/list-deletions.ts';
 import { operationHandlers } from './admin/operation-handlers.ts';
 import { popStateHandlers } from './admin/pop-state-handlers.ts';
 import { relayHandlers } from './admin/relay-handlers.ts';
@@ -30,6 +31,7 @@ import { popHandlers } from './pop/pop-handlers.ts';
 import { coldReadHandlers } from './pulling/cold-read-handlers.ts';
 import { lookupHandlers } from './pulling/lookup-handlers.ts';
 import { pullHandlers } from './pulling/pull.ts';
+import { searchHandlers } from './pulling/search-handlers.ts';
 import { memberHandlers } from './registration/member-handlers.ts';
 import type { Registration } from './registration/registration.ts';
 import { replicationStatusHandlers } from './replication/status-handlers.ts';
@@ -65,7 +67,7 @@ export function handlersOf(
     hasElections,
     mayBeDeposed: () => parts.group.membership?.mayBeDeposed === true,
   };
-  const handlers = withSafeAnswers(safety, {
+  const single = withSafeAnswers(safety, {
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
     ...replicaGroupHandlers(parts, registration),
@@ -73,6 +75,7 @@ export function handlersOf(
     ...progressAdminHandlers(parts),
     ...brokerAdminHandlers(parts, registration, configFile),
   });
+  const handlers = { ...single, ...listDeletionHandlers({ clock, config: parts.config }, single) };
   if (!parts.mayHaveMoved) return handlers;
   const { brokerName } = parts.config;
   return withAddresseeCheck({ brokerName, clock, topics: parts.tables.topics }, handlers);
@@ -112,7 +115,8 @@ function consumerHandlers(parts: BrokerParts): BrokerHandlers {
   return {
     ...clientHandlers(clients),
     ...pullHandlers(pulling),
-    ...lookupHandlers({ config, topics, consumers, store }),
+    ...lookupHandlers({ topics, consumers, store }),
+    ...searchHandlers({ config, store }),
     ...logicalOffsetHandlers({ config, topics, otherBrokers, ordinary }),
     ...popHandlers(pop),
     ...ackHandlers(pop),

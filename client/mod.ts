@@ -40,7 +40,13 @@ export type {
   Replication,
   TopicConsumeStats,
 } from './admin/inspector-answers.ts';
-export { type KeyQuery, MessageSearch } from './admin/message-search.ts';
+export {
+  type KeyQuery,
+  type MessagePage,
+  MessageSearch,
+  type PageQuery,
+  type SearchPosition,
+} from './admin/message-search.ts';
 export { type ControllerView, SurveyClient } from './admin/survey-client.ts';
 export { UserAdmin, type UserSettings } from './admin/user-admin.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';

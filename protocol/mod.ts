@@ -98,7 +98,13 @@ export {
   type UniqueKeys,
   uniqueKeys,
 } from './messages/message-id.ts';
-export { decodeHandle, encodeHandle, type RecallHandle } from './messages/recall-handle.ts';
+export {
+  decodeHandle,
+  encodeHandle,
+  type RecallHandle,
+  readRecallKey,
+  recallKey,
+} from './messages/recall-handle.ts';
 export * from './messages/receipt-handle.ts';
 export {
   type DecodedRecord,
@@ -114,6 +120,7 @@ export {
   RecordView,
   type StoredMessage,
 } from './messages/record.ts';
+export { decodeLastKey, encodeLastKey, INDEX_TYPE } from './messages/search-key.ts';
 export { PERMISSION, PULL_FLAG, SYS_FLAG } from './messages/sys-flag.ts';
 export { parseTagExpression, splitTagExpression } from './messages/tag-expression.ts';
 export * from './messages/topic-names.ts';

@@ -1,5 +1,5 @@
 /**
- * The read side of a store: topics, queues, messages, and searches by key and time. `MessageStore`
+ * The read side of a store: topics, queues, messages, and searches by key, tag and time. `MessageStore`
  * adds the write side.
  */
 
@@ -15,12 +15,14 @@ import { KeySearch } from './reading/key-search.ts';
 import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
 import { SpanReader } from './reading/span-reader.ts';
+import { TagSearch } from './reading/tag-search.ts';
 import { type Boundary, offsetByTime } from './reading/time-search.ts';
 
 export class StoredMessages {
   /** Properties of stored messages, for filters. */
   readonly properties: PropertyReader;
   readonly keys: KeySearch;
+  readonly tags: TagSearch;
   /** Loads what `read` needs in the background. */
   readonly coldReader: ColdReader;
   protected readonly parts: StoreParts;
@@ -34,6 +36,14 @@ export class StoredMessages {
     this.properties = new PropertyReader(log);
     this.keys = new KeySearch(parts);
     this.records = new RecordReader(log);
+    this.tags = new TagSearch({
+      clock: parts.runtime.clock,
+      cold: parts.cold,
+      properties: this.properties,
+      storeTimeOf: this.records.storeTimeOf,
+      queuesOf: (topic) => (this.topicNames.has(topic) ? this.queuesOf(topic) : []),
+      logMin: () => log.minOffset,
+    });
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log, parts.repair.log);
     this.coldReader = new ColdReader(parts);
@@ -174,5 +184,6 @@ export class StoredMessages {
     this.parts.indexBuild?.stop();
     this.parts.cold.stop();
     this.coldReader.stop();
+    this.tags.stop();
   }
 }

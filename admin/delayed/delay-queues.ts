@@ -4,7 +4,13 @@
  * with their own due time, in the order in which they were sent.
  */
 import type { QueueStatus, ReceivedMessage } from '../../client/mod.ts';
-import { PROPERTY, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
+import {
+  PROPERTY,
+  readRecallKey,
+  recallKey,
+  SCHEDULE_TOPIC,
+  TIMER_TOPIC,
+} from '../../protocol/mod.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { delayLevelsOf, delayMs } from './delay-levels.ts';
@@ -132,10 +138,11 @@ async function readTimer(
     if (isCut) break;
     const dueTimestamp = Number(stored.properties.get(PROPERTY.TIMER_OUT_MS) ?? 0);
     const recalled = stored.properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY);
-    if (recalled !== undefined) waiting.delete(recalled);
+    const topic = stored.properties.get(PROPERTY.REAL_TOPIC) ?? '';
+    if (recalled !== undefined) waiting.delete(readRecallKey(topic, recalled));
     else if (dueTimestamp > deliveredMs || stored.queueOffset >= unreadFrom) {
       const message = delayedMessage(stored, TIMER, dueTimestamp);
-      waiting.set(`${message.topic}+${message.messageId}`, message);
+      waiting.set(recallKey(topic, message.messageId), message);
     }
   }
   const all = [...waiting.values()].toSorted(

@@ -1,13 +1,16 @@
 /**
- * Requests about RocksDB, in which RocketMQ can keep settings and consume queues. Here they are in
- * files, so there is nothing to check and nothing to export.
+ * Requests about RocksDB, in which RocketMQ can keep settings, consume queues and timers. Here they
+ * are in files, so there is nothing to check, to export or to switch.
  */
 import { rocksDbProgress } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { BrokerConfig } from '../config.ts';
 
-type Names = 'CHECK_ROCKSDB_CQ_WRITE_PROGRESS' | 'EXPORT_ROCKSDB_CONFIG_TO_JSON';
+type Names =
+  | 'CHECK_ROCKSDB_CQ_WRITE_PROGRESS'
+  | 'EXPORT_ROCKSDB_CONFIG_TO_JSON'
+  | 'SWITCH_TIMER_ENGINE';
 
 /** RocketMQ's status of a check that could not be made. */
 const CHECK_ERROR = 3;
@@ -31,6 +34,14 @@ export function rocksDbHandlers({
         throw new Failure('InvalidParameter', `Cannot export settings: ${reason}`);
       }
       return { remark: `they are in JSON already: ${config.storePathRootDir}/config` };
+    },
+
+    SWITCH_TIMER_ENGINE: ({ header: { E_T: engine = '' } }) => {
+      if (config.timerWheelEnable && engine === 'F') return {};
+      const reason = config.timerWheelEnable
+        ? `the engine is "${engine}", expected F: timers are in files, without RocksDB`
+        : 'timerWheelEnable is false';
+      throw new Failure('InvalidParameter', `Cannot switch the timer engine: ${reason}`);
     },
   };
 }

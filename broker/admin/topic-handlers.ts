@@ -96,10 +96,7 @@ function changes(parts: TopicParts) {
 
     DELETE_TOPIC_IN_BROKER: ({ header: { topic } }) => {
       const found = topics.find(topic);
-      if (topic.trim() === '') {
-        throw new Failure('InvalidParameter', 'Cannot delete a topic: its name is blank');
-      }
-      requireNoSystemTopic(config, topic);
+      requireDeletable(config, topic);
       // An earlier attempt may have removed only the settings.
       if (found === undefined) {
         parts.offsets.forgetTopic(topic);
@@ -168,6 +165,13 @@ export function configFor(
   const changed = changeAttributes(current ?? new Map(), wanted, current === undefined);
   if ('attributes' in changed) return { ...rest, attributes: changed.attributes };
   throw new Failure('InternalError', `Cannot set topic ${topicName}: ${changed.problem}`);
+}
+
+export function requireDeletable(config: BrokerConfig, topic: string): void {
+  if (topic.trim() === '') {
+    throw new Failure('InvalidParameter', 'Cannot delete a topic: its name is blank');
+  }
+  requireNoSystemTopic(config, topic);
 }
 
 function sizeOf(topic: Omit<TopicConfig, 'attributes'>): [name: string, queues: number] {

@@ -1,6 +1,8 @@
 /**
  * Recalls a timed message before it is delivered. The recall is a message too, which waits in the
  * same slot. When the slot opens, it prevents the delivery of the recalled message.
+ *
+ * Each release of RocketMQ reads only one of the two forms of a recall, so both are stored.
  */
 
 import {
@@ -12,6 +14,8 @@ import {
   PropertyList,
   parseProperties,
   type RecallHandle,
+  readRecallKey,
+  recallKey,
   TIMER_TOPIC,
 } from '../../protocol/mod.ts';
 import { type Handlers, NO_ANSWER, type Request } from '../../remoting/mod.ts';
@@ -108,24 +112,46 @@ function isRecalled(
   const found = findMessage(store, offsets[0] ?? -1);
   if (found?.topic !== TIMER_TOPIC) return false;
   const properties = parseProperties(found.properties);
+  const recalled = properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) ?? '';
   return (
     properties.get(PROPERTY.REAL_TOPIC) === topic &&
-    properties.get(PROPERTY.TIMER_DELETE_UNIQUE_KEY) === `${topic}+${key}` &&
+    readRecallKey(topic, recalled) === recallKey(topic, key) &&
+    !properties.has(PROPERTY.RECALL_REPEATED) &&
     properties.get(PROPERTY.TIMER_DELIVER_MS) === String(timeMs)
   );
 }
 
 function storeRecall(
   parts: RecallParts,
+  request: Request<Table, 'RECALL_MESSAGE'>,
+  handle: RecallHandle,
+): void {
+  const { userName } = request.connection;
+  const topic = parts.topics.find(handle.topic);
+  parts.quotas.requireCredit(topic, userName);
+  // The form that `isRecalled` looks for comes last, so that a repeated request completes the pair.
+  storeMarker(parts, request, handle, [
+    [PROPERTY.TIMER_DELETE_UNIQUE_KEY, handle.uniqueKey],
+    [PROPERTY.RECALL_REPEATED, 'true'],
+  ]);
+  const bytes = storeMarker(parts, request, handle, [
+    [PROPERTY.TIMER_DELETE_UNIQUE_KEY, recallKey(handle.topic, handle.uniqueKey)],
+  ]);
+  parts.quotas.count(topic, userName, 1, bytes);
+}
+
+/** Returns the size of its properties. */
+function storeMarker(
+  parts: RecallParts,
   { connection, header }: Request<Table, 'RECALL_MESSAGE'>,
   { timeMs, topic: name, uniqueKey }: RecallHandle,
-): void {
+  form: readonly (readonly [string, string])[],
+): number {
   const { addedProperties, bornHosts, clock, config, intake, timerTopic, topics } = parts;
   const topic = topics.find(name);
-  parts.quotas.requireCredit(topic, connection.userName);
   const properties = new Map([
     [PROPERTY.TAGS, TAG],
-    [PROPERTY.TIMER_DELETE_UNIQUE_KEY, `${name}+${uniqueKey}`],
+    ...form,
     [PROPERTY.UNIQUE_KEY, uniqueKey],
     [PROPERTY.TIMER_DELIVER_MS, String(timeMs)],
     [PROPERTY.PRODUCER_GROUP, header.producerGroup ?? ''],
@@ -145,7 +171,6 @@ function storeRecall(
     preparedTransactionOffset: 0,
     body: BODY,
   });
-  const bytes = destination.properties.length;
   requirePutOk(intake.append(destination.topic), config);
-  parts.quotas.count(topic, connection.userName, 1, bytes);
+  return destination.properties.length;
 }

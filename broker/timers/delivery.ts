@@ -85,7 +85,7 @@ export class Delivery {
       ? this.#storeAgain(record, properties)
       : this.#deliver(record, properties, timed);
     const isDone = outcome === 'delivered' || outcome === 'stored again';
-    if (isDone) this.#parts.timerCounts.deliver(timed.topic);
+    if (isDone && !timed.isRepeated) this.#parts.timerCounts.deliver(timed.topic);
     return outcome;
   }
 

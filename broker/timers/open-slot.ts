@@ -5,7 +5,7 @@
  * Bound: it holds `MESSAGES_MAX` messages. If a slot has more, the rest is read when these are
  * delivered.
  */
-import { PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
+import { PROPERTY, type PropertyLookup, recallKey } from '../../protocol/mod.ts';
 import { DueMessages } from './due-messages.ts';
 import { FLAG, type TimerLog } from './timer-log.ts';
 import type { TimerWheel } from './timer-wheel.ts';
@@ -91,6 +91,7 @@ export class OpenSlot {
 
   isRecalled(topic: string, properties: PropertyLookup): boolean {
     if (this.#recalled.size === 0) return false;
-    return this.#recalled.has(`${topic}+${properties.get(PROPERTY.UNIQUE_KEY)}`);
+    const uniqueKey = properties.get(PROPERTY.UNIQUE_KEY);
+    return uniqueKey !== undefined && this.#recalled.has(recallKey(topic, uniqueKey));
   }
 }

@@ -5,7 +5,12 @@
  * stores the start as TIMER_OUT_MS and delivers at the end. We compute the exact time again from the
  * properties that the sender has set, and deliver then.
  */
-import { type DecodedRecord, PROPERTY, type PropertyLookup } from '../../protocol/mod.ts';
+import {
+  type DecodedRecord,
+  PROPERTY,
+  type PropertyLookup,
+  readRecallKey,
+} from '../../protocol/mod.ts';
 
 /**
  * A message that is due later than this many slots after it was stored waits in an earlier slot, and
@@ -19,8 +24,10 @@ export interface TimedMessage {
   readonly dueMs: number;
   /** The start of the slot in which it was stored. */
   readonly storedMs: number;
-  /** Set if this message is a recall: the key of the recalled message. */
+  /** Set if this message is a recall: the `recallKey` of the recalled message. */
   readonly recalls: string | undefined;
+  /** Whether it repeats another recall, for a release of RocketMQ that reads only this form. */
+  readonly isRepeated: boolean;
   readonly topic: string;
   readonly bornMs: number;
 }
@@ -74,8 +81,8 @@ export function readTimed(
     outMs,
     dueMs: askedMs > outMs && askedMs < endMs ? askedMs : endMs,
     storedMs: Math.floor(storeTimestamp / precisionMs) * precisionMs,
-    // A producer can set this property, but may recall only in the topic that it sends to.
-    recalls: recalled === undefined || recalled.startsWith(`${topic}+`) ? recalled : '',
+    recalls: recalled === undefined ? undefined : readRecallKey(topic, recalled),
+    isRepeated: recalled !== undefined && properties.has(PROPERTY.RECALL_REPEATED),
     topic,
     bornMs: Number(record.bornTimestamp),
   };

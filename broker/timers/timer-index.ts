@@ -244,7 +244,8 @@ export class TimerIndex {
     const flags =
       FLAG.always |
       (slotMs < timed.outMs ? FLAG.rolls : 0) |
-      (timed.recalls === undefined ? 0 : FLAG.recalls);
+      (timed.recalls === undefined ? 0 : FLAG.recalls) |
+      (timed.isRepeated ? FLAG.repeats : 0);
     const position = timerLog.append({
       previous: wheel.lastOf(slotMs),
       flags,
@@ -256,7 +257,7 @@ export class TimerIndex {
       spareMs: slotMs < timed.outMs ? 0 : slotMs + precisionMs - timed.dueMs,
     });
     wheel.add(slotMs, position, changeOf(flags));
-    timerCounts.arrive(timed.topic, changeOf(flags));
+    if (!timed.isRepeated) timerCounts.arrive(timed.topic, changeOf(flags));
     return slotMs;
   }
 
@@ -293,5 +294,6 @@ export class TimerIndex {
 }
 
 function changeOf(flags: number): number {
+  if ((flags & FLAG.repeats) !== 0) return 0;
   return (flags & FLAG.recalls) === 0 ? 1 : -1;
 }

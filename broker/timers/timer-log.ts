@@ -25,7 +25,8 @@ const READ_UNITS = 4096;
 const WINDOW_UNITS = 64;
 const NAME = /^\d{20}$/;
 
-export const FLAG = { always: 1, rolls: 2, recalls: 4 } as const;
+/** RocketMQ accepts `repeats`, and does not look at it. */
+export const FLAG = { always: 1, rolls: 2, recalls: 4, repeats: 8 } as const;
 const FLAGS = 15;
 
 export interface Unit {

@@ -137,6 +137,22 @@ export class TimerWheel {
     this.newestMs = 0;
     this.#file?.resize(0);
     this.#file?.resize(WHEEL_BYTES);
+    this.#removeSnapshots();
+  }
+
+  /**
+   * With `timerWheelSnapshotFlush`, RocketMQ keeps its wheel in files such as `timerwheel.156`, and
+   * starts from the newest one. They would not fit the timer log when it gets the store back.
+   */
+  #removeSnapshots(): void {
+    const folder = this.#path.slice(0, this.#path.lastIndexOf('/'));
+    for (const { name } of this.#disk.list(folder)) {
+      if (!/^timerwheel\.\d+$/.test(name)) continue;
+      // The name is gone at once. The file only takes space, so a failed removal does no harm.
+      const path = `${folder}/${name}`;
+      this.#disk.rename(path, `${path}.old`);
+      this.#disk.remove(`${path}.old`).catch(() => undefined);
+    }
   }
 
   /** Begins a round. */

@@ -176,12 +176,35 @@ describe('a message that is taken back', () => {
     });
   });
 
-  test('twice is noted once, so that it is counted once', async () => {
+  test('twice is noted once in each of RocketMQ’s forms, so that it is counted once', async () => {
     await withBroker(enabled, async (world) => {
       const { recallHandle } = (await send(world, 'a', { TIMER_DELAY_SEC: 60 })).fields;
+      await send(world, 'b', { TIMER_DELAY_SEC: 60 });
       const { fields } = await recall(world, recallHandle);
       expect(await recall(world, recallHandle)).toMatchObject({ code: 0, fields });
-      expect(await records(world, TIMER_TOPIC)).toHaveLength(2);
+      const recalled = (await records(world, TIMER_TOPIC)).map(({ properties }) =>
+        parseProperties(properties).get('TIMER_DEL_UNIQKEY'),
+      );
+      expect(recalled.slice(2)).toEqual([fields['msgId'], `orders+${fields['msgId']}`]);
+      await sleep(world.runtime.clock, 1000);
+      expect(`${(await world.ask('GET_TIMER_METRICS', {})).body}`).toContain(
+        '"orders":{"count":1,',
+      );
+    });
+  });
+
+  test.each([
+    ['orders', 'orders+K1', []],
+    ['orders', 'K1', []],
+    ['others', 'orders+K1', ['a']],
+    ['others', 'K1', ['a']],
+  ])('by a message to %s that names %s leaves %j', async (topic, TIMER_DEL_UNIQKEY, left) => {
+    await withBroker([], async (world) => {
+      const TIMER_DELIVER_MS = world.runtime.clock.wallMs() + 5000;
+      await send(world, 'a', { TIMER_DELIVER_MS, UNIQ_KEY: 'K1' });
+      await send(world, 'recall', { TIMER_DELIVER_MS, TIMER_DEL_UNIQKEY }, topic);
+      await sleep(world.runtime.clock, 7000);
+      expect(await bodies(world)).toEqual(left);
     });
   });
 

@@ -12,6 +12,7 @@ import {
   consumerOffsetTable,
   type ForcedElection,
   forcedElection,
+  groupDeletions,
   kvTable,
   subscriptionGroupConfig,
   subscriptionGroupList,
@@ -204,6 +205,17 @@ export class DirectAdmin implements AsyncDisposable {
     await this.#calls.ask(broker, brokerRequests.DELETE_TOPIC_IN_BROKER, request);
   }
 
+  /** Like `deleteTopic` in one request, which RocketMQ knows since 5.5.1. */
+  async deleteTopics(
+    broker: string,
+    topics: readonly string[],
+    limits: CallOptions,
+  ): Promise<void> {
+    const body = topicList.encode({ topicList: [...topics] });
+    const request = { header: {}, body, what: `delete ${topics.length} topics`, ...limits };
+    await this.#calls.ask(broker, brokerRequests.DELETE_TOPIC_IN_BROKER_LIST, request);
+  }
+
   /** The offsets of a topic's queues on a broker; undefined if the broker has no such topic. */
   async findTopicStatus(
     broker: string,
@@ -272,6 +284,17 @@ export class DirectAdmin implements AsyncDisposable {
     const header = { groupName: group, cleanOffset: !keepOffsets };
     const request = { header, what: `delete group "${group}"`, ...limits };
     await this.#calls.ask(broker, brokerRequests.DELETE_SUBSCRIPTIONGROUP, request);
+  }
+
+  /** Like `deleteGroup` in one request, which RocketMQ knows since 5.5.1. */
+  async deleteGroups(
+    broker: string,
+    groups: readonly string[],
+    { keepOffsets = false, ...limits }: CallOptions & { readonly keepOffsets?: boolean },
+  ): Promise<void> {
+    const body = groupDeletions.encode({ groupNameList: [...groups], cleanOffset: !keepOffsets });
+    const request = { header: {}, body, what: `delete ${groups.length} groups`, ...limits };
+    await this.#calls.ask(broker, brokerRequests.DELETE_SUBSCRIPTION_GROUP_LIST, request);
   }
 
   /** The members of a group on a broker; undefined if there are none. */

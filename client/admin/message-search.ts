@@ -1,13 +1,16 @@
 /**
- * Finds single stored messages by the broker's id, by the producer's id, or by key. The answers of
+ * Finds single stored messages by the broker's id, by the producer's id, by key or by tag. The answers of
  * brokers are checked again here: brokers look keys up by hash, and an id contains a log offset but
  * does not prove which broker's log is meant.
  */
 import { clusterInfo } from '../../protocol/bodies/mod.ts';
 import {
   brokerRequests,
+  decodeLastKey,
+  encodeLastKey,
   Failure,
   formatIp,
+  INDEX_TYPE,
   MalformedFrame,
   nameServerRequests,
   parseOffsetMessageId,
@@ -38,6 +41,28 @@ export interface KeyQuery {
   readonly fromTimestamp?: number | undefined;
   readonly toTimestamp?: number | undefined;
 }
+
+export interface PageQuery extends KeyQuery {
+  /** What `key` is: one of the keys of a message (the default), or its tag. */
+  readonly by?: 'key' | 'tag' | undefined;
+  /** The `next` of the page before. */
+  readonly after?: SearchPosition | undefined;
+}
+
+/** For each broker group that may have older messages, where they begin. It can be sent as JSON. */
+export type SearchPosition = Readonly<Record<string, string>>;
+
+export interface MessagePage {
+  /** The newest first. Each broker group adds up to `messagesMax`. */
+  readonly messages: ReceivedMessage[];
+  /** Undefined if there are no older messages. The last page may be empty. */
+  readonly next: SearchPosition | undefined;
+}
+
+/** The fields of a request that say what to search; undefined to leave a broker group out. */
+type SearchFields = (
+  brokerName: string,
+) => { _UNIQUE_KEY_QUERY?: boolean; indexType?: string; lastKey?: string | undefined } | undefined;
 
 interface ListedBroker {
   readonly brokerName: string;
@@ -90,13 +115,42 @@ export class MessageSearch implements AsyncDisposable {
 
   /** The messages of a topic with this `messageId`. There are several if a send was retried. */
   async findById(topic: string, id: string): Promise<ReceivedMessage[]> {
-    const found = await this.#query({ topic, key: id }, true);
+    const found = await this.#query({ topic, key: id }, () => ({ _UNIQUE_KEY_QUERY: true }));
     return found.filter(({ messageId }) => messageId === id);
   }
 
   async findByKey(query: KeyQuery): Promise<ReceivedMessage[]> {
-    const found = await this.#query(query, false);
+    const found = await this.#query(query, () => ({}));
     return found.filter(({ keys }) => keys.includes(query.key));
+  }
+
+  /** Goes through all messages with a key or a tag, from the newest to the oldest. */
+  async findPage(query: PageQuery): Promise<MessagePage> {
+    const { after, by = 'key', key, topic } = query;
+    const indexType = INDEX_TYPE[by];
+    const lastKeys = new Map(Object.entries(after ?? {}));
+    const answered = await this.#query(query, (name) =>
+      after === undefined || lastKeys.has(name)
+        ? { indexType, lastKey: lastKeys.get(name) }
+        : undefined,
+    );
+    // A broker that cannot page answers with the first page again.
+    const isNew = ({ brokerName, logOffset }: ReceivedMessage): boolean => {
+      const lastKey = lastKeys.get(brokerName);
+      return lastKey === undefined || logOffset < decodeLastKey(lastKey).logOffset;
+    };
+    const found = answered.filter(isNew).toSorted((a, b) => b.logOffset - a.logOffset);
+    // The oldest message of each broker group comes last, and stays.
+    const next = found.map((last) => [
+      last.brokerName,
+      encodeLastKey({ topic, indexType, key }, last),
+    ]);
+    return {
+      messages: found
+        .filter(({ keys, tags }) => (by === 'tag' ? tags === key : keys.includes(key)))
+        .toSorted((a, b) => b.storeTimestamp - a.storeTimestamp),
+      next: next.length === 0 ? undefined : Object.fromEntries(next),
+    };
   }
 
   async close(): Promise<void> {
@@ -107,7 +161,7 @@ export class MessageSearch implements AsyncDisposable {
     return this.close();
   }
 
-  async #query(query: KeyQuery, isUnique: boolean): Promise<ReceivedMessage[]> {
+  async #query(query: KeyQuery, fieldsFor: SearchFields): Promise<ReceivedMessage[]> {
     const { topic, key, messagesMax = MESSAGES_MAX } = query;
     requireTopicName(topic);
     const route = await this.#session.nameServers.findRoute(topic);
@@ -123,11 +177,9 @@ export class MessageSearch implements AsyncDisposable {
     };
     const answers = route.brokers.map(async ({ brokerName, addresses }) => {
       const address = addresses.get(MASTER_ID);
-      if (address === undefined) return [];
-      const request = {
-        header: isUnique ? { ...header, _UNIQUE_KEY_QUERY: true } : header,
-        what: `search "${topic}"`,
-      };
+      const fields = fieldsFor(brokerName);
+      if (address === undefined || fields === undefined) return [];
+      const request = { header: { ...header, ...fields }, what: `search "${topic}"` };
       const { remoting } = this.#session;
       const body = await remoting
         .request(address, QUERY_MESSAGE, request)

@@ -62,5 +62,10 @@ export type SubscriptionGroupTable = BodyOf<typeof subscriptionGroupTable>;
 export const subscriptionGroupList = body({ groupConfigList: listOf(subscriptionGroupConfig) });
 export type SubscriptionGroupList = BodyOf<typeof subscriptionGroupList>;
 
+export const groupDeletions = body({
+  cleanOffset: orElse(false, bool),
+  groupNameList: listOf(text),
+});
+
 export const groupList = body({ groupList: listOf(text) });
 export type GroupList = BodyOf<typeof groupList>;

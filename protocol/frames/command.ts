@@ -20,7 +20,10 @@ export interface Command extends CommandHeader {
   readonly serialization: Serialization;
 }
 
-/** The release whose protocol we speak, 5.3.3. Every frame contains it. */
+/**
+ * The number of RocketMQ 5.3.3. Every frame contains it. No client or tool up to 5.5.1 chooses its
+ * behaviour by a later number, so they use the newer requests all the same.
+ */
 export const VERSION = 479;
 
 export const ANSWER_FLAG = 1;

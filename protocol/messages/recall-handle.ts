@@ -35,3 +35,17 @@ export function decodeHandle(handle: string): RecallHandle {
   }
   return { topic, brokerName, timeMs: /^\d{1,15}$/.test(time) ? Number(time) : 0, uniqueKey };
 }
+
+/** Names the message that a recall takes back. */
+export function recallKey(topic: string, uniqueKey: string): string {
+  return `${topic}+${uniqueKey}`;
+}
+
+/**
+ * The `recallKey` for TIMER_DEL_UNIQKEY of a message to `topic`. RocketMQ 5.3.3 writes the topic
+ * into that property, 5.5.1 only the unique key. A producer can set it too, so it never names a
+ * message of another topic.
+ */
+export function readRecallKey(topic: string, property: string): string {
+  return property.startsWith(`${topic}+`) ? property : recallKey(topic, property);
+}

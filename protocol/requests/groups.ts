@@ -52,6 +52,14 @@ export const groupRequests = {
     request: header({ groupName: group, cleanOffset: optional(flag), ...addressed }),
     response: nothing,
   },
+  DELETE_SUBSCRIPTION_GROUP_LIST: {
+    code: 5003,
+    doc: 'Deletes several consumer groups, on request with their offsets.',
+    servedBy,
+    actions: ['delete'],
+    request: nothing,
+    response: nothing,
+  },
   GET_CONSUME_STATS: {
     code: 208,
     doc: 'How far a group is behind in each queue.',

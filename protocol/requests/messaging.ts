@@ -96,7 +96,7 @@ export const messagingRequests = {
   },
   QUERY_MESSAGE: {
     code: 12,
-    doc: 'Finds messages by a key or by their unique key.',
+    doc: 'Finds messages by a key, by their unique key or by their tag, a page at a time.',
     servedBy: ['broker', 'fast'],
     actions: ['sub', 'get'],
     request: header({
@@ -106,6 +106,8 @@ export const messagingRequests = {
       beginTimestamp: long,
       endTimestamp: long,
       _UNIQUE_KEY_QUERY: optional(flag),
+      indexType: optional(text),
+      lastKey: optional(text),
       ...topicAddressed,
     }),
     response: header({ indexLastUpdateTimestamp: long, indexLastUpdatePhyoffset: long }),

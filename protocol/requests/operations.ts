@@ -120,6 +120,14 @@ export const operationRequests = {
     request: header({ configType: text }),
     response: nothing,
   },
+  SWITCH_TIMER_ENGINE: {
+    code: 5001,
+    doc: 'Chooses where timed messages wait: F for files, R for RocksDB.',
+    servedBy,
+    actions: ['update'],
+    request: header({ E_T: optional(text) }),
+    response: nothing,
+  },
   GET_ALL_MESSAGE_REQUEST_MODE: {
     ...bare,
     code: 402,

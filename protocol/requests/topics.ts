@@ -66,6 +66,14 @@ export const topicRequests = {
     request: header({ topic, ...topicAddressed }),
     response: nothing,
   },
+  DELETE_TOPIC_IN_BROKER_LIST: {
+    code: 5002,
+    doc: 'Deletes several topics with their queues and offsets.',
+    servedBy,
+    actions: ['delete'],
+    request: nothing,
+    response: nothing,
+  },
   QUERY_TOPIC_CONSUME_BY_WHO: {
     code: 300,
     doc: 'The groups that consume a topic.',

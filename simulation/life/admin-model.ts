@@ -31,6 +31,8 @@ class Tenant {
     offset: undefined,
     pops: false,
   };
+  /** Whether its deletions are requests with a list. */
+  readonly usesLists: boolean;
   lockedUntilMs = 0;
   /** Commits are ignored until a pull has told the group of its reset. */
   isReset = false;
@@ -40,6 +42,7 @@ class Tenant {
   constructor(number: number) {
     this.topic = `topic${number}`;
     this.group = `group${number}`;
+    this.usesLists = number % 2 === 1;
   }
 
   get place() {
@@ -74,7 +77,10 @@ const changes: Readonly<Record<string, Change>> = {
   'topic deleted': {
     isPossible: ({ facts, uncertain }) => facts.end > 1 && uncertain === 0,
     async make(client, tenant) {
-      await client.change('DELETE_TOPIC_IN_BROKER', { topic: tenant.topic });
+      const { topic, usesLists } = tenant;
+      const list = JSON.stringify({ topicList: [topic] });
+      if (usesLists) await client.change('DELETE_TOPIC_IN_BROKER_LIST', {}, list);
+      else await client.change('DELETE_TOPIC_IN_BROKER', { topic });
       Object.assign(tenant.facts, { queues: undefined, end: 0, offset: undefined, pops: false });
       tenant.isReset = false;
     },
@@ -99,10 +105,10 @@ const changes: Readonly<Record<string, Change>> = {
   'group deleted': {
     isPossible: ({ facts }) => facts.offset !== undefined,
     async make(client, tenant) {
-      await client.change('DELETE_SUBSCRIPTIONGROUP', {
-        groupName: tenant.group,
-        cleanOffset: true,
-      });
+      const { group: groupName, usesLists } = tenant;
+      const list = JSON.stringify({ groupNameList: [groupName], cleanOffset: true });
+      if (usesLists) await client.change('DELETE_SUBSCRIPTION_GROUP_LIST', {}, list);
+      else await client.change('DELETE_SUBSCRIPTIONGROUP', { groupName, cleanOffset: true });
       Object.assign(tenant.facts, { retries: undefined, offset: undefined, pops: false });
       tenant.isReset = false;
     },

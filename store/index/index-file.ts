@@ -49,6 +49,8 @@ export interface IndexQuery {
   readonly beginMs: number;
   readonly endMs: number;
   readonly hitsMax: number;
+  /** Only messages before this log offset. */
+  readonly before?: number;
 }
 
 const CHAIN_BLOCK_ENTRIES = 200;
@@ -230,10 +232,11 @@ export class IndexFile {
    * Adds the log offsets of matching entries to `hits`, newest first; returns how many entries it
    * read.
    */
-  collect({ hash, beginMs, endMs, hitsMax }: IndexQuery, hits: number[], readsMax: number): number {
+  collect(query: IndexQuery, hits: number[], readsMax: number): number {
+    const { before = Number.POSITIVE_INFINITY, hash, beginMs, endMs, hitsMax } = query;
     const begin = this.beginTime;
     const slot = hash % this.#size.slots;
-    let number = this.#newestIn(slot);
+    let number = this.#findEntry(hash, before) ?? this.#newestIn(slot);
     let reads = 0;
     this.isDamaged ||= !this.#mayBe(number);
     chainBlock.count = 0;
@@ -243,14 +246,32 @@ export class IndexFile {
       this.isDamaged ||= !this.#isInChain(slot, number);
       const time = begin + this.#entryView.getInt32(ENTRY.seconds) * 1000;
       if (time < beginMs) break;
-      if (this.#entryView.getInt32(ENTRY.hash) === hash && time <= endMs) {
-        hits.push(readViewLong(this.#entryView, ENTRY.logOffset));
-      }
+      const isInRange = time <= endMs && this.#entryOffset < before;
+      if (isInRange && this.#entryView.getInt32(ENTRY.hash) === hash) hits.push(this.#entryOffset);
       const previous = this.#entryView.getInt32(ENTRY.previous);
       if (previous >= number) break;
       number = previous;
     }
     return reads;
+  }
+
+  /** The number of a message's entry, so that a later page need not walk the chain from its head. */
+  #findEntry(hash: number, logOffset: number): number | undefined {
+    if (logOffset > this.#endOffset) return undefined;
+    let low = 1;
+    for (let high = this.#next; low < high; ) {
+      const middle = (low + high) >>> 1;
+      if (this.#readEntry(middle) && this.#entryOffset < logOffset) low = middle + 1;
+      else high = middle;
+    }
+    for (; low < this.#next && this.#readEntry(low) && this.#entryOffset === logOffset; low++) {
+      if (this.#entryView.getInt32(ENTRY.hash) === hash) return low;
+    }
+    return undefined;
+  }
+
+  get #entryOffset(): number {
+    return readViewLong(this.#entryView, ENTRY.logOffset);
   }
 
   /** Whether a slot or an entry can refer to this number; 0 ends a chain. */

@@ -25,6 +25,8 @@ export interface KeyQuery {
   readonly hitsMax: number;
   readonly beginMs: number;
   readonly endMs: number;
+  /** Only messages before this log offset. */
+  readonly before?: number;
 }
 
 /** The state of the index that a start after a crash continues from. */
@@ -241,12 +243,13 @@ export class MessageIndex {
   /** The same for a `keyHash`. */
   findHash(query: IndexQuery): number[] {
     this.#flushKeys();
-    const { beginMs, endMs, hitsMax } = query;
+    const { before = Number.POSITIVE_INFINITY, beginMs, endMs, hitsMax } = query;
     const hits: number[] = [];
     let readsMax = READS_MAX;
     for (let place = this.#files.length - 1; place >= 0; place--) {
       const file = this.#files[place] as IndexFile;
       if (hits.length >= hitsMax || readsMax <= 0) break;
+      if (file.beginOffset >= before) continue;
       if (!file.isEmpty && file.beginTime <= endMs && file.endTime >= beginMs) {
         readsMax -= file.collect(query, hits, readsMax);
         if (file.isDamaged) this.#logDamage(file);

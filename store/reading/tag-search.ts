@@ -1,0 +1,153 @@
+/**
+ * Finds the newest messages with a tag. There is no index of tags, which would slow every send.
+ * The queues have a hash of each message's tag, so they are read backwards, all at the same pace
+ * through the log.
+ *
+ * Bounds: each step reads `STEP_ENTRIES` entries or one message, and other work runs in between. A
+ * search ends after `SEARCH_MS` with what it has: the newest messages, without a gap.
+ */
+import { javaHash, PROPERTY } from '../../protocol/mod.ts';
+import { type Clock, endOfTurn } from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
+import type { KeyQuery } from '../index/message-index.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import { QueueEntries } from '../queues/queue-entries.ts';
+import type { PropertyReader } from './property-reader.ts';
+import { offsetByTime, type StoreTimeOf } from './time-search.ts';
+
+const STEP_ENTRIES = 3200;
+/** Less than clients wait for an answer. */
+const SEARCH_MS = 2500;
+
+export interface TagSearchParts {
+  readonly clock: Clock;
+  readonly cold: Pick<ColdFiles, 'delays'>;
+  readonly properties: PropertyReader;
+  readonly storeTimeOf: StoreTimeOf;
+  readonly queuesOf: (topic: string) => ConsumeQueue[];
+  readonly logMin: () => number;
+}
+
+export interface TagHits {
+  /** Log offsets, ascending. */
+  readonly offsets: readonly number[];
+  /** The time ran out: there may be older ones. */
+  readonly isCut: boolean;
+}
+
+/** How far one queue is read. */
+interface Walk {
+  readonly queue: ConsumeQueue;
+  /** The queue offsets that are left to read; undefined before the first step. */
+  range: { readonly first: number; readonly end: number } | undefined;
+  /** All messages from this log offset on are read. */
+  readFrom: number;
+  /** Messages with the hash of the tag, ascending. */
+  candidates: { readonly logOffset: number; readonly size: number }[];
+}
+
+export class TagSearch {
+  readonly #parts: TagSearchParts;
+  readonly #run = new QueueEntries();
+  #isStopped = false;
+
+  constructor(parts: TagSearchParts) {
+    this.#parts = parts;
+  }
+
+  /** The `key` of the query is the tag. Throws `DiskError`. */
+  async find(query: KeyQuery): Promise<TagHits> {
+    const { clock, queuesOf } = this.#parts;
+    const untilMs = clock.monotonicMs() + SEARCH_MS;
+    const readFrom = query.before ?? Number.POSITIVE_INFINITY;
+    const walks = queuesOf(query.topic).map(
+      (queue): Walk => ({ queue, range: undefined, readFrom, candidates: [] }),
+    );
+    const offsets: number[] = [];
+    while (offsets.length < query.hitsMax) {
+      const walk = findNewest(walks);
+      if (walk === undefined) break;
+      if (this.#isStopped || clock.monotonicMs() > untilMs) return { offsets, isCut: true };
+      const next = walk.candidates.pop();
+      if (next === undefined) await this.#step(walk, query);
+      else if (this.#tagOf(next.logOffset, next.size) === query.key)
+        offsets.unshift(next.logOffset);
+      await endOfTurn(clock);
+    }
+    return { offsets, isCut: false };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+  }
+
+  #tagOf(logOffset: number, size: number): string | undefined {
+    const { logMin, properties } = this.#parts;
+    return logOffset < logMin() ? undefined : properties.find(logOffset, size)?.get(PROPERTY.TAGS);
+  }
+
+  async #step(walk: Walk, query: KeyQuery): Promise<void> {
+    if (walk.range === undefined) {
+      walk.range = this.#rangeOf(walk.queue, query);
+      return;
+    }
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const read = (): Walk => this.#readPart(walk, javaHash(query.key));
+    if (this.#parts.cold.delays(read, resolve)) await promise;
+    if (!this.#isStopped) Object.assign(walk, read());
+  }
+
+  #rangeOf(queue: ConsumeQueue, { before, beginMs, endMs }: KeyQuery): Walk['range'] {
+    const { clock, storeTimeOf } = this.#parts;
+    if (queue.isRemoved) return { first: 0, end: 0 };
+    const at = (timeMs: number): number => offsetByTime(queue, timeMs, 'LOWER', storeTimeOf);
+    const first = beginMs > 0 ? at(beginMs) : queue.minOffset;
+    let end: number = endMs < clock.wallMs() ? at(endMs + 1) : queue.maxOffset;
+    for (let low = first; before !== undefined && low < end; ) {
+      const middle = low + Math.floor((end - low) / 2);
+      if (queue.logOffsetOf(middle) < before) low = middle + 1;
+      else end = middle;
+    }
+    return { first, end };
+  }
+
+  /** The walk after its next entries. Changes nothing, because `ColdFiles` may call it again. */
+  #readPart(walk: Walk, hash: number): Walk {
+    const { queue } = walk;
+    const run = this.#run;
+    const { end = 0, first: wanted = 0 } = walk.range ?? {};
+    const first = queue.isRemoved ? end : Math.max(wanted, queue.minOffset);
+    const start = Math.max(first, end - STEP_ENTRIES);
+    const candidates: Walk['candidates'] = [];
+    let { readFrom } = walk;
+    for (let next = start; next < end; ) {
+      queue.entries(next, end - next, run);
+      // Entries that are damaged, or cut off with the log, are skipped.
+      if (run.count === 0) next++;
+      for (let index = 0; index < run.count && next < end; index++) {
+        next += queue.topic.hasBatches ? (run.messages[index] as number) : 1;
+        const logOffset = run.logOffset(index);
+        if (!run.isMessage(index) || logOffset >= walk.readFrom) continue;
+        readFrom = Math.min(readFrom, logOffset);
+        if (mayHave(queue, run, index, hash)) candidates.push({ logOffset, size: run.size(index) });
+      }
+    }
+    return { queue, range: { first, end: start }, readFrom, candidates };
+  }
+}
+
+/** The walk that may have the newest message; undefined if all have ended. */
+function findNewest(walks: readonly Walk[]): Walk | undefined {
+  let newest: Walk | undefined;
+  let newestOffset = -1;
+  for (const walk of walks) {
+    const hasEnded = walk.range !== undefined && walk.range.end <= walk.range.first;
+    const offset = walk.candidates.at(-1)?.logOffset ?? (hasEnded ? -1 : walk.readFrom);
+    if (offset > newestOffset) [newest, newestOffset] = [walk, offset];
+  }
+  return newest;
+}
+
+function mayHave({ topic }: ConsumeQueue, run: QueueEntries, index: number, hash: number): boolean {
+  return topic.isDelayTopic || !run.hasTagsHash(index) || run.tagsHash(index) === hash;
+}

@@ -70,9 +70,9 @@ test-browser: $(STAMP) ## the dashboard in Chromium, on real clusters with real 
 	@test/browser/install
 	@npm run test:browser
 
-compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (half an hour; SEED=n)
+compare: $(STAMP) ## a hundred thousand requests to the Java servers and to ours (SEED=n, PEER=5.3.3, ANSWERS=n)
 	@test/java/install
-	@GANTRY_COMPARE_SEED=$(or $(SEED),1) npm run compare
+	@GANTRY_COMPARE_SEED=$(or $(SEED),1) GANTRY_COMPARE_PEER=$(or $(PEER),5.5.1) GANTRY_COMPARE_ANSWERS=$(ANSWERS) npm run compare
 
 chaos: $(STAMP) ## a broker group with controllers under every fault (about two hours; STRIKES=n)
 	@test/java/install

@@ -46,7 +46,7 @@ export const sides = {
   java: rocketmq({
     family: 'java',
     net: 12,
-    startNameServer: startJavaNameServer,
+    startNameServer: (address, folder) => startJavaNameServer(address, folder),
     // The heap of the baseline: 1 GiB, not the 8 GiB of the shipped scripts.
     startBroker: (place) => startJavaBroker(place, '-Xms1g -Xmx1g'),
     startProxy: startJavaProxy,

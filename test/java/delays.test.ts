@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
-import { startJavaBroker } from '../processes/java.ts';
+import { startJavaBroker, startNewerBroker } from '../processes/java.ts';
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { pull } from './pending.ts';
@@ -22,7 +22,7 @@ test('who has the store when a message is due delivers it, once', async () => {
     options: { ...settingsOf('clean'), brokerName: 'broker-a', messageDelayLevel: '15s 1h' },
   };
   const bodies: string[] = [];
-  for (const start of [startJavaBroker, startBroker, startJavaBroker, startBroker]) {
+  for (const start of [startJavaBroker, startBroker, startNewerBroker, startBroker]) {
     await using broker = await start(place);
     expect(await delivered(broker, bodies.length)).toEqual(bodies);
     const body = `message ${bodies.length}`;

@@ -1,10 +1,12 @@
 /** The acceptance programs of `clients/` against Gantry, through the unmodified Java client. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { isLong } from '../form.ts';
 import type { BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker, startNameServer, writeServerCertificate } from '../processes/gantry.ts';
 import { peer } from '../processes/java.ts';
 import type { Running } from '../processes/running.ts';
 import { Scratch } from '../processes/scratch.ts';
+import { JARS, type Release } from './releases.ts';
 
 const features = [
   'send-sync',
@@ -81,23 +83,36 @@ afterAll(async () => {
 });
 
 /** One line per feature, as SendReceive prints them. */
-async function outcomes(names: readonly string[], flags: readonly string[]): Promise<string[]> {
+async function outcomes(
+  names: readonly string[],
+  flags: readonly string[],
+  release: Release,
+): Promise<string[]> {
   const command = ['client', 'SendReceive', nameServerAddress, ...names, '-j', '6', ...flags];
-  await using client = peer(command, { folder: scratch.path });
+  await using client = peer(command, { folder: scratch.path, env: { PEER_JARS: JARS[release] } });
   await client.seen(/\d+ passed, \d+ failed/, 240_000);
   const lines = client.output.split('\n').filter((line) => /^(?:PASS|FAIL) /.test(line));
   console.log(lines.join('\n'));
   return lines;
 }
 
-test.each([
-  ['JSON', [], [...withJsonOnly, ...features]],
-  ['ROCKETMQ', ['--binary'], features],
-])('the Java client finds all it needs, with %s headers', async (_serialization, flags, names) => {
-  const lines = await outcomes(names, flags);
-  expect(lines.filter((line) => line.startsWith('FAIL'))).toEqual([]);
-  expect(lines.length).toBe(names.length);
-});
+const runs = [
+  ['5.5.1', 'JSON'],
+  ['5.3.3', 'ROCKETMQ'],
+  ['5.3.3', 'JSON'],
+  ['5.5.1', 'ROCKETMQ'],
+] as const;
+
+test.each(isLong ? runs : runs.slice(0, 2))(
+  'the Java client %s finds all it needs, with %s headers',
+  async (release, serialization) => {
+    const isJson = serialization === 'JSON';
+    const names = isJson ? [...withJsonOnly, ...features] : features;
+    const lines = await outcomes(names, isJson ? [] : ['--binary'], release);
+    expect(lines.filter((line) => line.startsWith('FAIL'))).toEqual([]);
+    expect(lines.length).toBe(names.length);
+  },
+);
 
 test('every feature of SendReceive is run', async () => {
   await using list = peer(['client', 'SendReceive', nameServerAddress, 'list'], {

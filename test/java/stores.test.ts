@@ -5,6 +5,7 @@
 import { cpSync, mkdirSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { METADATA_JOURNAL_TOPIC } from '../../protocol/mod.ts';
+import { isLong } from '../form.ts';
 import type { BrokerPlace, BrokerProcess } from '../processes/broker-process.ts';
 import { startBroker } from '../processes/gantry.ts';
 import { peer, startJavaBroker } from '../processes/java.ts';
@@ -12,6 +13,7 @@ import { deleteNamed, makeNamed, partsNamed } from '../processes/named-settings.
 import { Scratch } from '../processes/scratch.ts';
 import { Wire } from '../processes/wire.ts';
 import { batchOf, createTopic } from './pending.ts';
+import { JARS } from './releases.ts';
 import { linesOf, type Manifest, manifestOf, servedOf, settingsOf, unpack } from './stores.ts';
 
 const names = [
@@ -52,42 +54,50 @@ const SETTINGS = ['topic', 'group'];
 const bodySizes = [1, 10, 100, 3000, 60_000];
 
 describe('a store that Gantry wrote, with a metadata journal', () => {
-  test.each([
-    ['stopped cleanly', 'SIGTERM'],
-    ['killed', 'SIGKILL'],
-  ] as const)('%s: fits together and is served by the Java broker', async (_name, signal) => {
-    using scratch = new Scratch();
-    const place: BrokerPlace = {
-      address: '127.0.21.2:10911',
-      folder: scratch.path,
-      options: settings,
-    };
-    const written = await write(place, signal);
+  const ends = [
+    ['SIGKILL', '5.3.3'],
+    ['SIGKILL', '5.5.1'],
+    ['SIGTERM', '5.3.3'],
+    ['SIGTERM', '5.5.1'],
+  ] as const;
 
-    const manifest = await manifestOfStore(scratch.path);
-    const countIn = (names: readonly string[]) =>
-      manifest.messages.filter(({ topic }) => names.includes(topic)).length;
-    expect(countIn(topics)).toBe(written.length);
-    expect(countIn([METADATA_JOURNAL_TOPIC])).toBeGreaterThan(0);
-    // A crash leaves these folders if it happens while files on separate disks are being removed.
-    for (const name of ['commitlog', 'consumequeue']) {
-      mkdirSync(`${scratch.path}/store/${name}/.gantry-removed/${name}-1/0`, { recursive: true });
-    }
-    await using java = await startJavaBroker(place);
-    expect(await served(java)).toEqual(written);
-    expect(await partsNamed(java.address, 'Old')).toEqual(expect.arrayContaining(SETTINGS));
-    await deleteNamed(java.address, 'Old');
-    await makeNamed(java.address, 'New');
-    await java.process.stop(signal);
+  // Other tests of the gate hand over stores after a clean stop.
+  test.each(isLong ? ends : ends.slice(0, 2))(
+    'after %s: fits together and is served by RocketMQ %s',
+    async (signal, release) => {
+      using scratch = new Scratch();
+      const place: BrokerPlace = {
+        address: '127.0.21.2:10911',
+        folder: scratch.path,
+        options: settings,
+      };
+      const written = await write(place, signal);
 
-    // Gantry can also open the store again after the Java broker has used it.
-    await using again = await startBroker(place);
-    expect(await served(again)).toEqual(written);
-    // The journal is older than what the Java broker has done, and undoes none of it.
-    const settingsNamed = async (name: string) =>
-      (await partsNamed(again.address, name)).filter((part) => SETTINGS.includes(part));
-    expect([await settingsNamed('Old'), await settingsNamed('New')]).toEqual([[], SETTINGS]);
-  });
+      const manifest = await manifestOfStore(scratch.path);
+      const countIn = (names: readonly string[]) =>
+        manifest.messages.filter(({ topic }) => names.includes(topic)).length;
+      expect(countIn(topics)).toBe(written.length);
+      expect(countIn([METADATA_JOURNAL_TOPIC])).toBeGreaterThan(0);
+      // A crash leaves these folders if it happens while files on separate disks are being removed.
+      for (const name of ['commitlog', 'consumequeue']) {
+        mkdirSync(`${scratch.path}/store/${name}/.gantry-removed/${name}-1/0`, { recursive: true });
+      }
+      await using java = await startJavaBroker(place, undefined, JARS[release]);
+      expect(await served(java)).toEqual(written);
+      expect(await partsNamed(java.address, 'Old')).toEqual(expect.arrayContaining(SETTINGS));
+      await deleteNamed(java.address, 'Old');
+      await makeNamed(java.address, 'New');
+      await java.process.stop(signal);
+
+      // Gantry can also open the store again after the Java broker has used it.
+      await using again = await startBroker(place);
+      expect(await served(again)).toEqual(written);
+      // The journal is older than what the Java broker has done, and undoes none of it.
+      const settingsNamed = async (name: string) =>
+        (await partsNamed(again.address, name)).filter((part) => SETTINGS.includes(part));
+      expect([await settingsNamed('Old'), await settingsNamed('New')]).toEqual([[], SETTINGS]);
+    },
+  );
 });
 
 /** Fills a new store with several log files, reads it, and ends the broker with `signal`. */

@@ -51,17 +51,27 @@ export async function runMqadmin(
   }
 }
 
-export async function startJavaNameServer(address: string, folder: string): Promise<Running> {
-  const server = peer(['namesrv', '--listen', address], { folder, env: { PEER_HEAP: '-Xmx128m' } });
+export async function startJavaNameServer(
+  address: string,
+  folder: string,
+  jars: 'server' | 'newer' = 'server',
+): Promise<Running> {
+  const env = { PEER_HEAP: '-Xmx128m', PEER_JARS: jars };
+  const server = peer(['namesrv', '--listen', address], { folder, env });
   await server.seen(/boot success/, BOOT_MS);
   return server;
+}
+
+/** Like `startJavaBroker`, with RocketMQ 5.5.1. */
+export function startNewerBroker(place: BrokerPlace): Promise<BrokerProcess> {
+  return startJavaBroker(place, undefined, 'newer');
 }
 
 /** The store is `store/` in the folder of `place`, because `peer` calls the server's folder so. */
 export async function startJavaBroker(
   place: BrokerPlace,
   heap = '-Xmx512m',
-  jars: 'server' | 'older' = 'server',
+  jars: 'server' | 'older' | 'newer' = 'server',
 ): Promise<BrokerProcess> {
   const { address, folder, nameServer = '127.0.0.1:1', options = {} } = place;
   const pairs = Object.entries(options).map(([key, value]) => `${key}=${value}`);

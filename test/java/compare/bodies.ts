@@ -149,6 +149,11 @@ export const bodies: Readonly<Record<string, Body>> = {
     group: mostly(groups),
     subscriptionData: fc.oneof(fc.constant(undefined), subscription),
   }),
+  DELETE_SUBSCRIPTION_GROUP_LIST: fc.record({
+    groupNameList: list(mostly(groups)),
+    cleanOffset: flag,
+  }),
+  DELETE_TOPIC_IN_BROKER_LIST: fc.record({ topicList: list(mostly(topics)) }),
   HEART_BEAT: heartbeat,
   LOCK_BATCH_MQ: locks,
   QUERY_ASSIGNMENT: fc.record({

@@ -1,16 +1,16 @@
 /**
  * Sends the same requests to the Java servers and to ours, whose answers must be the same. The run
- * is short by default. GANTRY_FORM=long makes it long, and GANTRY_COMPARE_SEED=n selects another
- * seed.
+ * is short by default, and GANTRY_FORM=long makes it long. README.md has the other settings.
  */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { brokerRequests, nameServerRequests } from '../../../protocol/mod.ts';
 import { brokerRequestStates } from '../../../tools/served-requests.ts';
 import { firstSeed, isLong } from '../../form.ts';
+import { isNewerRequest, RELEASES, type Release } from '../releases.ts';
 import { compareSequences } from './compare.ts';
 import { knownDifferences } from './known-differences.ts';
 import { sequencesOf } from './sequences.ts';
-import { PeerCrash, type RunningSides, startSides } from './sides.ts';
+import { PeerCrash, startSides } from './sides.ts';
 import type { Server } from './steps.ts';
 
 /** RocketMQ does not know these requests. */
@@ -26,65 +26,81 @@ const OURS: readonly string[] = [
 ];
 
 const seed = Number(process.env['GANTRY_COMPARE_SEED'] ?? firstSeed);
-/** Minimum number of requests to compare. */
-const wanted: Readonly<Record<Server, number>> = isLong
-  ? { broker: 85_000, nameserver: 20_000 }
-  : { broker: 700, nameserver: 300 };
-const SEQUENCES_AT_A_TIME = isLong ? 500 : 50;
+const chosen = process.env['GANTRY_COMPARE_PEER'] || undefined;
+/** After this many answers, every difference that is not rare should have occurred. */
+const ANSWERS_FULL = 100_000;
+const answers = Number(process.env['GANTRY_COMPARE_ANSWERS'] || (isLong ? ANSWERS_FULL : 1000));
+const BROKER_SHARE = isLong ? 0.8 : 0.7;
+const SEQUENCES_AT_A_TIME = answers >= 10_000 ? 500 : 50;
 /** Stop after this many differences: they are enough to work on. */
 const SHOWN_MAX = 10;
 /** Limit for crashes of the Java servers in a long run. Each crash costs the results of a round. */
-const CRASHES_MAX = isLong ? 5 : 0;
+const CRASHES_MAX = isLong ? 10 : 0;
 const LONG_MS = 6 * 3_600_000;
 
-let sides: RunningSides;
-let served: Readonly<Record<Server, readonly string[]>>;
-const needed = new Set<string>();
-
-beforeAll(async () => {
-  const stateOf = await brokerRequestStates();
-  served = {
-    // The Java broker here has no store for users.
-    broker: Object.keys(brokerRequests).filter(
-      (name) => !name.startsWith('AUTH_') && !OURS.includes(name) && stateOf(name) === 'yes',
-    ),
-    nameserver: Object.keys(nameServerRequests),
-  };
-  sides = await startSides();
+const all = RELEASES.flatMap((release) =>
+  (['nameserver', 'broker'] as const).map((server) => ({ server, release })),
+);
+/** The short form takes each server from another release. */
+const pairs = all.filter(({ server, release }) => {
+  if (chosen !== undefined) return release === chosen;
+  return isLong || (server === 'broker') === (release === '5.5.1');
 });
-afterAll(() => sides[Symbol.asyncDispose]());
+if (pairs.length === 0) throw new Error(`GANTRY_COMPARE_PEER is not ${RELEASES.join(' or ')}`);
 
-test.each(['nameserver', 'broker'] as const)(
-  'the %s answers as the Java one does',
-  async (server) => {
-    const sequences = sequencesOf(server, served[server]);
-    const unknown: string[] = [];
-    let compared = 0;
-    let crashes = 0;
-    for (let round = 0; compared < wanted[server] && unknown.length < SHOWN_MAX; round++) {
-      const run = { seed: seed + round, sequences: SEQUENCES_AT_A_TIME, atOnce: 16 };
-      const comparison = await sides
-        .during(compareSequences(sides, sequences, run))
-        .catch((error: unknown) => {
-          if (!(error instanceof PeerCrash) || crashes++ === CRASHES_MAX) throw error;
-        });
-      if (comparison === undefined) {
-        await sides[Symbol.asyncDispose]();
-        sides = await startSides();
-        continue;
-      }
-      compared += comparison.compared;
-      for (const { reason } of comparison.known.keys()) needed.add(reason);
-      unknown.push(...comparison.unknown);
-    }
+/** The reasons of the known differences that have occurred. */
+const neededBy = { '5.3.3': new Set<string>(), '5.5.1': new Set<string>() };
+
+test.each(pairs)(
+  'the $server answers as that of RocketMQ $release does',
+  async ({ server, release }) => {
+    const { compared, crashes, needed, unknown } = await compareServer(server, release);
     console.log(
-      `${server}: ${compared} answers compared, from seed ${seed} on; ${crashes} crashes of the peer`,
+      `${server} ${release}: ${compared} answers compared, from seed ${seed} on; ${crashes} crashes of the peer`,
     );
     expect(unknown.join('\n\n')).toBe('');
-    // After a long run, every difference that is not rare should have occurred.
-    const awaited = isLong && server === 'broker' ? knownDifferences : [];
-    const idle = awaited.filter(({ reason, isRare }) => isRare !== true && !needed.has(reason));
+    for (const reason of needed) neededBy[release].add(reason);
+    if (server !== 'broker' || answers < ANSWERS_FULL) return;
+    const idle = knownDifferences(release).filter(
+      ({ reason, isRare }) => isRare !== true && !neededBy[release].has(reason),
+    );
     expect(idle.map(({ reason }) => reason)).toEqual([]);
   },
   isLong ? LONG_MS : undefined,
 );
+
+async function compareServer(server: Server, release: Release) {
+  const sequences = sequencesOf(server, await servedBy(server, release));
+  const wanted = answers * (server === 'broker' ? BROKER_SHARE : 1 - BROKER_SHARE);
+  const sum = { compared: 0, crashes: 0, needed: new Set<string>(), unknown: [] as string[] };
+  const isDone = (): boolean => sum.compared >= wanted || sum.unknown.length >= SHOWN_MAX;
+  for (let round = 0; !isDone(); ) {
+    await using sides = await startSides(server, release);
+    try {
+      while (!isDone()) {
+        const run = { seed: seed + round++, sequences: SEQUENCES_AT_A_TIME, atOnce: 16 };
+        const comparison = await sides.during(compareSequences(sides, sequences, run));
+        sum.compared += comparison.compared;
+        for (const { reason } of comparison.known.keys()) sum.needed.add(reason);
+        sum.unknown.push(...comparison.unknown);
+      }
+    } catch (error) {
+      if (!(error instanceof PeerCrash) || sum.crashes++ === CRASHES_MAX) throw error;
+    }
+  }
+  return sum;
+}
+
+async function servedBy(server: Server, release: Release): Promise<string[]> {
+  if (server === 'nameserver') return Object.keys(nameServerRequests);
+  const stateOf = await brokerRequestStates();
+  return (
+    Object.entries(brokerRequests)
+      .filter(([, { code }]) => release === '5.5.1' || !isNewerRequest(code))
+      .map(([name]) => name)
+      // The Java broker here has no store for users.
+      .filter(
+        (name) => !name.startsWith('AUTH_') && !OURS.includes(name) && stateOf(name) === 'yes',
+      )
+  );
+}

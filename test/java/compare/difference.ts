@@ -1,4 +1,5 @@
 /** Finds the first difference between two answers, matches it with known ones, and describes it. */
+import type { Release } from '../releases.ts';
 import type { Plain } from './normalize.ts';
 import { describeStep, type Step } from './steps.ts';
 
@@ -11,6 +12,7 @@ interface Place {
 }
 
 export interface Difference extends Place {
+  readonly release: Release;
   /** All steps up to the request with the different answer. */
   readonly steps: readonly Step[];
   readonly answers: { readonly java: Said; readonly gantry: Said };
@@ -26,6 +28,8 @@ export interface Said {
 /** A row of `known-differences.ts`. */
 export interface KnownDifference {
   readonly reason: string;
+  /** If absent, the row holds for both releases. */
+  readonly release?: Release;
   /** The difference need not occur in a long run. */
   readonly isRare?: true;
   /** If absent, the row applies to any request. */

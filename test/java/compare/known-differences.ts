@@ -3,47 +3,19 @@
  * row that is not rare never applies: the difference no longer exists, so remove the row.
  */
 
+import type { Release } from '../releases.ts';
 import { covers, type Difference, type KnownDifference } from './difference.ts';
+import { popDifferences } from './pop-differences.ts';
 import { rareDifferences } from './rare-differences.ts';
-import {
-  areSeveral,
-  someLeftElsewhere,
-  someOfNobody,
-  someRefused,
-  someRenamed,
-} from './registrations.ts';
+import { releaseDifferences } from './release-differences.ts';
+import { routeDifferences } from './route-differences.ts';
+import { staticDifferences } from './static-differences.ts';
 import type { Step } from './steps.ts';
 
 const REFUSED = /./;
 const ANY_PLACE = /./;
 /** Matches remarks that begin with the name of an exception. */
 export const EXCEPTION: RegExp = /^(?:[a-z]\w*\.)+\w*(?:Exception|Error)\b/;
-
-/** Requests whose answers depend on earlier registrations. */
-const aboutRoutes: readonly string[] = [
-  'GET_BROKER_CLUSTER_INFO',
-  'GET_BROKER_MEMBER_GROUP',
-  'REGISTER_BROKER',
-  'GET_SYSTEM_TOPIC_LIST_FROM_NS',
-  'GET_TOPICS_BY_CLUSTER',
-  'GET_ROUTEINFO_BY_TOPIC',
-  'GET_ALL_TOPIC_LIST_FROM_NAMESERVER',
-  'GET_UNIT_TOPIC_LIST',
-  'GET_HAS_UNIT_SUB_TOPIC_LIST',
-  'GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST',
-  'ADD_WRITE_PERM_OF_BROKER',
-  'WIPE_WRITE_PERM_OF_BROKER',
-];
-
-const someStatic = (steps: readonly Step[]): boolean =>
-  steps.some(({ request }) => request === 'UPDATE_AND_CREATE_STATIC_TOPIC');
-
-const readingPops = ['POP_MESSAGE', 'PEEK_MESSAGE', 'NOTIFICATION', 'POLLING_INFO'];
-const somePop = (steps: readonly Step[]): boolean =>
-  steps.some(({ request }) => request === 'POP_MESSAGE');
-
-const hasOddFlag = (step: Step | undefined): boolean =>
-  !['true', 'false'].includes(step?.fields['lo'] ?? 'true');
 
 const someHeartbeatWith =
   (text: string) =>
@@ -52,7 +24,7 @@ const someHeartbeatWith =
       ({ request, body }) => request === 'HEART_BEAT' && JSON.stringify(body ?? '').includes(text),
     );
 
-export const knownDifferences: readonly KnownDifference[] = [
+const rows: readonly KnownDifference[] = [
   {
     reason: 'What cannot be read is refused before anything else is looked at',
     java: REFUSED,
@@ -83,21 +55,6 @@ export const knownDifferences: readonly KnownDifference[] = [
     requests: ['UPDATE_BROKER_CONFIG', 'UPDATE_NAMESRV_CONFIG'],
     java: 0,
     gantry: 29,
-  },
-  {
-    reason: 'Says how many there are, as later releases do; earlier clients do not look',
-    requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
-    place: /^fields\.total(?:Topic|Group)Num$/,
-  },
-  {
-    reason: 'Answers with a page if it is asked for one, as later releases do',
-    isRare: true,
-    requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
-    place: /^body/,
-    after: (steps) => {
-      const fields = steps.at(-1)?.fields;
-      return Number(fields?.['maxTopicNum'] ?? fields?.['maxGroupNum']) > 0;
-    },
   },
   {
     reason: 'Only our tools ask for a page of these lists, and only they get one',
@@ -132,11 +89,6 @@ export const knownDifferences: readonly KnownDifference[] = [
     place: /^fields\./,
     java: REFUSED,
     gantry: REFUSED,
-  },
-  {
-    reason: 'Java 5.3.3 names the topic in place of the groups that are connected',
-    requests: ['QUERY_TOPIC_CONSUME_BY_WHO'],
-    place: /^body\.groupList/,
   },
   {
     reason: 'For Java a queue to which nothing was sent does not exist; for Gantry it is empty',
@@ -201,57 +153,6 @@ export const knownDifferences: readonly KnownDifference[] = [
     reason: 'The topics of each group, which Java adds and nobody reads',
     requests: ['GET_ALL_CONSUMER_OFFSET'],
     place: /^body\.groupTopicMap/,
-  },
-  {
-    reason: 'Nothing is kept under an empty name, which binary headers take for none',
-    requests: ['PUT_KV_CONFIG', 'GET_KV_CONFIG', 'DELETE_KV_CONFIG', 'REGISTER_BROKER'],
-    gantry: /^namespace or key is null$|must not be empty$/,
-  },
-  {
-    reason: 'A namespace whose last key was deleted is no more',
-    isRare: true,
-    requests: ['GET_KVLIST_BY_NAMESPACE'],
-    java: 0,
-    gantry: 22,
-  },
-  {
-    reason: 'Any broker that the name server knows will do',
-    requests: ['GET_SYSTEM_TOPIC_LIST_FROM_NS'],
-    place: /^body\.brokerAddr$/,
-  },
-  {
-    reason: 'Of a topic whose brokers disagree Java takes any one, Gantry the first',
-    requests: [
-      'GET_UNIT_TOPIC_LIST',
-      'GET_HAS_UNIT_SUB_TOPIC_LIST',
-      'GET_HAS_UNIT_SUB_UNUNIT_TOPIC_LIST',
-    ],
-    place: ANY_PLACE,
-    after: areSeveral,
-  },
-  {
-    reason: 'Java keeps the name of a broker whose registration it refused',
-    requests: aboutRoutes,
-    place: ANY_PLACE,
-    after: someRefused,
-  },
-  {
-    reason: 'Java keeps the former name of a broker that has taken another one',
-    requests: aboutRoutes,
-    place: ANY_PLACE,
-    after: someRenamed,
-  },
-  {
-    reason: 'Java looks for the name of a broker that leaves only in the cluster that it states',
-    requests: aboutRoutes,
-    place: ANY_PLACE,
-    after: someLeftElsewhere,
-  },
-  {
-    reason: 'Java takes the queues of a known topic until one of them is of an unknown broker',
-    requests: aboutRoutes,
-    place: ANY_PLACE,
-    after: someOfNobody,
   },
   {
     reason: 'The answer to a recall names the region only if the message was taken back',
@@ -369,47 +270,6 @@ export const knownDifferences: readonly KnownDifference[] = [
     place: /^body\.check(?:Result|Status)$/,
   },
   {
-    reason:
-      'Java takes a search by time that ends at offset 0 of the broker for one without result',
-    requests: ['SEARCH_OFFSET_BY_TIMESTAMP'],
-    place: /^fields\.offset$/,
-    after: someStatic,
-  },
-  {
-    reason:
-      'Gantry tells offsets of groups that mqadmin can compare with the end of a logical queue',
-    isRare: true,
-    requests: ['GET_CONSUME_STATS', 'GET_BROKER_CONSUME_STATS'],
-    place: /\.(?:consumerOffset|pullOffset|lastTimestamp)$/,
-    after: someStatic,
-  },
-  {
-    reason: 'Where Java takes a missing field for 0, it may find nothing in a logical queue',
-    isRare: true,
-    requests: ['PULL_MESSAGE', 'LITE_PULL_MESSAGE'],
-    after: someStatic,
-    gantry: /^Cannot read field /,
-  },
-  {
-    reason: 'Java takes odd words for false, and then the ids of logical queues for physical ones',
-    isRare: true,
-    place: ANY_PLACE,
-    after: (steps) => someStatic(steps) && hasOddFlag(steps.at(-1)),
-  },
-  {
-    reason: 'A logical queue can only be in a queue that the broker has',
-    requests: ['UPDATE_AND_CREATE_STATIC_TOPIC'],
-    gantry: /^Cannot map the queues of topic \S+: queueId \d+ of this broker is used/,
-  },
-  {
-    reason: 'For a logical queue Java calls itself, at an address that it has not learnt yet',
-    isRare: true,
-    requests: ['GET_EARLIEST_MSG_STORETIME'],
-    after: someStatic,
-    java: /^cannot find addr for broker /,
-    gantry: 0,
-  },
-  {
     reason: 'A field that cannot be read is named, also if the transaction is undecided',
     isRare: true,
     requests: ['END_TRANSACTION'],
@@ -452,44 +312,17 @@ export const knownDifferences: readonly KnownDifference[] = [
     place: /\.sysFlag$/,
     after: (steps) => steps.some(({ request }) => request.startsWith('SEND_REPLY_MESSAGE')),
   },
-  {
-    reason: 'The refusal of a POP request has no header; Java sends one of zeros',
-    requests: [...readingPops, 'CHANGE_MESSAGE_INVISIBLETIME'],
-    place: /^fields\./,
-    gantry: /^(?!NO_MESSAGE_IN_QUEUE)./,
-  },
-  {
-    reason: 'A pop is refused if it could take no message, or none could be retried',
-    isRare: true,
-    requests: readingPops,
-    gantry: /^maxMsgNums is |^Cannot pop: (?:the retry topic|.* can only be pulled)/,
-  },
-  {
-    reason: 'Java counts peeked messages among those that remain',
-    requests: ['PEEK_MESSAGE'],
-    place: /^fields\.restNum$/,
-  },
-  {
-    reason: 'Popped messages are lag until acknowledged, and a group gets all its offsets at once',
-    isRare: true,
-    place: /offsetTable|^fields\.offset$|correctionOffsets|consumeTimeSpanSet/,
-    after: somePop,
-  },
-  {
-    reason:
-      'A new group starts at the beginning of an empty queue, and a pop gives it an offset in all queues',
-    requests: ['QUERY_CONSUMER_OFFSET'],
-    java: 22,
-    gantry: 0,
-  },
-  {
-    reason: 'Gantry keeps pops in a journal, and writes revive notes only for those that stay open',
-    isRare: true,
-    place: /rmq_sys_(?:REVIVE_LOG|pop_journal)/,
-  },
+  ...routeDifferences,
+  ...staticDifferences,
+  ...popDifferences,
+  ...releaseDifferences,
   ...rareDifferences,
 ];
 
+export function knownDifferences(release: Release): KnownDifference[] {
+  return rows.filter((row) => (row.release ?? release) === release);
+}
+
 export function findKnown(difference: Difference): KnownDifference | undefined {
-  return knownDifferences.find((row) => covers(row, difference));
+  return knownDifferences(difference.release).find((row) => covers(row, difference));
 }

@@ -6,6 +6,7 @@
  * after a send we wait for the message before anything else changes.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Release } from '../releases.ts';
 import type { Outcome } from './connection.ts';
 import { type Difference, firstDifference, type KnownDifference, type Said } from './difference.ts';
 import { EXCEPTION, findKnown } from './known-differences.ts';
@@ -24,13 +25,20 @@ export interface Played {
   readonly unknown?: Difference;
 }
 
+interface Context {
+  readonly prefix: string;
+  readonly release: Release;
+}
+
 export async function play(sides: Sides, steps: readonly Step[]): Promise<Played> {
   const [{ server }] = steps as [Step];
   const prefix = sides.newPrefix();
-  using java = await Player.join(sides.java.addresses[server], prefix);
-  using gantry = await Player.join(sides.gantry.addresses[server], prefix);
-  const played = await playTogether(java, gantry, steps, prefix);
-  if (server === 'broker') await Promise.all([java.forget(steps), gantry.forget(steps)]);
+  using java = await Player.join(sides.java, prefix);
+  using gantry = await Player.join(sides.gantry, prefix);
+  const played = await playTogether(java, gantry, steps, { prefix, release: sides.release });
+  if (server === 'broker') {
+    await Promise.all([java.forget(steps, sides.release === '5.5.1'), gantry.forget(steps, true)]);
+  }
   return played;
 }
 
@@ -38,13 +46,13 @@ async function playTogether(
   java: Player,
   gantry: Player,
   steps: readonly Step[],
-  prefix: string,
+  context: Context,
 ): Promise<Played> {
   const known: KnownDifference[] = [];
   for (const [index, step] of steps.entries()) {
     const ask = async (): Promise<Compared> => {
       const outcomes = await Promise.all([java.play(step), gantry.play(step)]);
-      return compare(steps.slice(0, index + 1), outcomes, prefix);
+      return compare(steps.slice(0, index + 1), outcomes, context);
     };
     const { difference, hasFailed } = await (isRepeatable(step) ? askAgain(ask) : ask());
     const row = difference && findKnown(difference);
@@ -80,7 +88,7 @@ interface Compared {
 function compare(
   steps: readonly Step[],
   [java, gantry]: readonly [Outcome, Outcome],
-  prefix: string,
+  { prefix, release }: Context,
 ): Compared {
   const { request } = steps.at(-1) as Step;
   const found = firstDifference(
@@ -90,7 +98,7 @@ function compare(
   const answers = { java: said(java), gantry: said(gantry) };
   const hasFailed = EXCEPTION.test(answers.java.remark);
   if (found === undefined) return { hasFailed };
-  return { hasFailed, difference: { ...found, steps, answers } };
+  return { hasFailed, difference: { ...found, release, steps, answers } };
 }
 
 function said(outcome: Outcome): Said {

@@ -12,34 +12,29 @@ const LOOK_AGAIN_MS = [1, 5, 20, 80, 320, 1280];
  * Requests that delete queues, and one that reads all of them: at the same time, they crash Java.
  */
 const CROWDED = /^(?:CLEAN_|DELETE_TOPIC_IN_BROKER|GET_BROKER_CONSUME_STATS)/;
-let last: Promise<unknown> = Promise.resolve();
-
-/** Runs `ask` when all earlier calls have ended. */
-function inTurn<T>(ask: () => Promise<T>): Promise<T> {
-  const mine = last.then(ask);
-  last = mine.catch(() => undefined);
-  return mine;
-}
+const lastTurns = new Map<string, Promise<unknown>>();
 
 export class Player implements Disposable {
   readonly #connection: Connection;
+  readonly #address: string;
   readonly #prefix: string;
   /** Initially an id that no message has. */
   #messageId = '7F'.repeat(16);
   #opaque = 0;
 
-  private constructor(connection: Connection, prefix: string) {
+  private constructor(connection: Connection, address: string, prefix: string) {
+    this.#address = address;
     this.#connection = connection;
     this.#prefix = prefix;
   }
 
   static async join(address: string, prefix: string): Promise<Player> {
-    return new Player(await Connection.open(address), prefix);
+    return new Player(await Connection.open(address), address, prefix);
   }
 
   async play(step: Step): Promise<Outcome> {
     const isCrowded = CROWDED.test(step.request);
-    const outcome = await (isCrowded ? inTurn(() => this.#ask(step)) : this.#ask(step));
+    const outcome = await (isCrowded ? this.#inTurn(() => this.#ask(step)) : this.#ask(step));
     if (typeof outcome === 'string' || outcome.code !== 0) return outcome;
     if (step.request === 'UNREGISTER_BROKER') await this.#hasLeft(step);
     const { msgId, queueId = '0', queueOffset = '0' } = outcome.fields;
@@ -51,18 +46,38 @@ export class Player implements Disposable {
   }
 
   /** Deletes what the sequence may have created, because Java saves everything at each change. */
-  async forget(steps: readonly Step[]): Promise<void> {
+  async forget(steps: readonly Step[], hasLists: boolean): Promise<void> {
     const text = steps.map(describeStep).join();
-    const names = new Set(text.match(/~[^"\\]+/g));
-    const deletions = [...names].flatMap((name) => [
-      ...[name, `%RETRY%${name}`, `%DLQ%${name}`].map((topic) =>
-        plainStep('broker', 'DELETE_TOPIC_IN_BROKER', { fields: { topic } }),
-      ),
-      plainStep('broker', 'DELETE_SUBSCRIPTIONGROUP', {
-        fields: { groupName: name, cleanOffset: 'true' },
-      }),
-    ]);
-    await inTurn(() => Promise.all(deletions.map((step) => this.#ask(step))));
+    const groupNameList = [...new Set(text.match(/~[^"\\]+/g))];
+    const topicList = groupNameList.flatMap((name) => [name, `%RETRY%${name}`, `%DLQ%${name}`]);
+    const deletions = hasLists
+      ? [
+          plainStep('broker', 'DELETE_TOPIC_IN_BROKER_LIST', { body: { topicList } }),
+          plainStep('broker', 'DELETE_SUBSCRIPTION_GROUP_LIST', {
+            body: { groupNameList, cleanOffset: true },
+          }),
+        ]
+      : [
+          ...topicList.map((topic) =>
+            plainStep('broker', 'DELETE_TOPIC_IN_BROKER', { fields: { topic } }),
+          ),
+          ...groupNameList.map((groupName) =>
+            plainStep('broker', 'DELETE_SUBSCRIPTIONGROUP', {
+              fields: { groupName, cleanOffset: 'true' },
+            }),
+          ),
+        ];
+    await this.#inTurn(() => Promise.all(deletions.map((step) => this.#ask(step))));
+  }
+
+  /** Runs `ask` when all earlier calls for this server have ended. */
+  #inTurn<T>(ask: () => Promise<T>): Promise<T> {
+    const mine = (lastTurns.get(this.#address) ?? Promise.resolve()).then(ask);
+    lastTurns.set(
+      this.#address,
+      mine.catch(() => undefined),
+    );
+    return mine;
   }
 
   #ask(step: Step): Promise<Outcome> {

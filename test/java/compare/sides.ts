@@ -1,20 +1,18 @@
-/** The two sides of a comparison, Java and Gantry, each with a name server and a broker. */
+/** The two sides of a comparison, Java and Gantry: two brokers, or two name servers. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerProcess } from '../../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../../processes/gantry.ts';
 import { startJavaBroker, startJavaNameServer } from '../../processes/java.ts';
 import type { Running } from '../../processes/running.ts';
 import { Scratch } from '../../processes/scratch.ts';
+import { JARS, type Release } from '../releases.ts';
 import { prefixOf, type Server } from './steps.ts';
 
-export interface Side {
-  readonly name: 'java' | 'gantry';
-  readonly addresses: Readonly<Record<Server, string>>;
-}
-
 export interface Sides {
-  readonly java: Side;
-  readonly gantry: Side;
+  readonly release: Release;
+  /** The addresses of the servers. */
+  readonly java: string;
+  readonly gantry: string;
   /** A prefix for names that no earlier sequence has used. */
   newPrefix(): string;
 }
@@ -33,25 +31,29 @@ export class PeerCrash extends Error {}
 const HEAP = '-Xmx512m -XX:+UseSerialGC';
 /** On a busy machine Java would refuse waiting requests and constantly write its timer wheel. */
 const options = {
+  batchDeleteSubscriptionGroupMaxRate: 0,
+  batchDeleteTopicMaxRate: 0,
   brokerFastFailureEnable: false,
   timerFlushIntervalMs: 3_600_000,
   waitTimeMillsInSendQueue: 60_000,
 };
 
-/** Brokers and name servers do not know each other, so only requests change them. */
-export async function startSides(): Promise<RunningSides> {
+/** Brokers know no name server, so only requests change the servers. */
+export async function startSides(server: Server, release: Release): Promise<RunningSides> {
   await using started = new AsyncDisposableStack();
-  const scratch = started.use(new Scratch());
-  const java = sideOf('java', '127.0.25');
-  const gantry = sideOf('gantry', '127.0.28');
-  const folder = `${scratch.path}/java`;
-  const ours = `${scratch.path}/gantry`;
-  const starts: readonly Promise<Running | BrokerProcess>[] = [
-    startJavaNameServer(java.addresses.nameserver, `${folder}-nameserver`),
-    startJavaBroker({ address: java.addresses.broker, folder: `${folder}-broker`, options }, HEAP),
-    startNameServer(gantry.addresses.nameserver, `${ours}-nameserver`),
-    startBroker({ address: gantry.addresses.broker, folder: `${ours}-broker` }),
-  ];
+  const { path } = started.use(new Scratch());
+  const place = server === 'broker' ? '1:10911' : '2:9876';
+  const [java, gantry] = [`127.0.25.${place}`, `127.0.28.${place}`];
+  const starts: readonly Promise<Running | BrokerProcess>[] =
+    server === 'broker'
+      ? [
+          startJavaBroker({ address: java, folder: `${path}/java`, options }, HEAP, JARS[release]),
+          startBroker({ address: gantry, folder: `${path}/gantry` }),
+        ]
+      : [
+          startJavaNameServer(java, `${path}/java`, JARS[release]),
+          startNameServer(gantry, `${path}/gantry`),
+        ];
   const servers = await Promise.all(starts.map(async (start) => started.use(await start)));
   const ended = Promise.race(servers.map(endOf));
   // `during` handles this rejection; at the end nobody does.
@@ -67,7 +69,14 @@ export async function startSides(): Promise<RunningSides> {
       throw error;
     }
   };
-  return { java, gantry, newPrefix, during, [Symbol.asyncDispose]: () => running.disposeAsync() };
+  return {
+    release,
+    java,
+    gantry,
+    newPrefix,
+    during,
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
 }
 
 /** Rejects when the server ends. */
@@ -83,8 +92,4 @@ async function endOf(server: Running | BrokerProcess): Promise<never> {
 function prefixes(first: number): () => string {
   let sequence = first;
   return () => prefixOf(sequence++);
-}
-
-function sideOf(name: Side['name'], net: string): Side {
-  return { name, addresses: { broker: `${net}.1:10911`, nameserver: `${net}.2:9876` } };
 }

@@ -134,6 +134,10 @@ const byName: Readonly<Record<string, Values>> = {
   heartbeatTimeoutMills: { usual: ['3600000'], odd: ['', 'x'] },
   // Java would delete the offsets of existing groups.
   filterGroups: { usual: ['~nobody'], odd: [''] },
+  E_T: { usual: ['F', 'R'], odd: ['', 'f'], isAlwaysThere: true },
+  indexType: { usual: ['K', 'U', 'T'], odd: ['', 'x'] },
+  // Java reads it only with an index in RocksDB.
+  lastKey: { usual: [''], odd: ['x'] },
   key: { usual: ['~t1', '~key'], odd: ['', '~ '] },
   maxMsgNums: { usual: ['32', '1'], odd: oddInts },
   maxNum: { usual: ['32', '1'], odd: oddInts },
@@ -165,6 +169,7 @@ const byRequest: Readonly<Record<string, Readonly<Record<string, Values>>>> = {
     clusterName: { usual: ['~k1', '~k2'], odd: ['~k 1'], isAlwaysThere: true },
   },
   UPDATE_AND_CREATE_STATIC_TOPIC: { topic: { usual: ['~t1'], odd: [], isAlwaysThere: true } },
+  QUERY_MESSAGE: { key: { usual: ['~key', 'red', '~t1'], odd: ['', '~ '] } },
   // Without this field, Java stores the batch as one message.
   SEND_BATCH_MESSAGE: { batch: { usual: ['true'], odd: [], isAlwaysThere: true } },
   // A blank name would be shared by all sequences.

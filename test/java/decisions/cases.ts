@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import type { Policy, StoredUser } from '../../../protocol/bodies/mod.ts';
 import { brokerRequests, type RequestRow } from '../../../protocol/mod.ts';
 import { fieldsOf } from '../compare/values.ts';
+import { isNewerRequest } from '../releases.ts';
 
 export interface Case {
   readonly request: string;
@@ -135,13 +136,14 @@ const FIXED: Readonly<Record<string, string>> = {
   subject: 'User:nobody',
 };
 
-/** Left out: what only servers send to each other without an answer, and what only ours serve. */
+/** Left out: what only servers send to each other without an answer, and what 5.3.3 does not serve. */
 export const requests: readonly (readonly [string, RequestRow])[] = Object.entries<RequestRow>(
   brokerRequests,
 ).filter(
   ([name, { code, servedBy }]) =>
     servedBy.includes('broker') &&
     !/^(?:NOTIFY|CONTROLLER)_/.test(name) &&
+    !isNewerRequest(code) &&
     (code < OWN_CODES.from || code >= OWN_CODES.to),
 );
 

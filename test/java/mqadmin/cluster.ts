@@ -7,6 +7,8 @@ import type { BrokerPlace } from '../../processes/broker-process.ts';
 import { startController, waitForMaster } from '../../processes/controller.ts';
 import { startBroker, startNameServer } from '../../processes/gantry.ts';
 import { startJavaBroker, startJavaNameServer } from '../../processes/java.ts';
+import { JARS } from '../releases.ts';
+import { release } from './row.ts';
 
 export const isJava: boolean = process.env['GANTRY_MQADMIN'] === 'java';
 
@@ -35,7 +37,9 @@ export async function startCluster(folder: string): Promise<Cluster> {
     options: NonNullable<BrokerPlace['options']>,
   ): Promise<void> => {
     const place = { address, folder: `${folder}/${address}`, nameServer: names, options };
-    started.use(await (isJava ? startJavaBroker : startBroker)(place));
+    started.use(
+      await (isJava ? startJavaBroker(place, undefined, JARS[release]) : startBroker(place)),
+    );
   };
   await start(addresses.master, { brokerName: 'broker-a', brokerRole: 'ASYNC_MASTER' });
   await start(addresses.slave, { brokerName: 'broker-a', brokerRole: 'SLAVE', brokerId: 1 });

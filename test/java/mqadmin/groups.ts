@@ -1,5 +1,5 @@
 /** Commands about consumer groups, their offsets and all clients. */
-import type { Row } from './row.ts';
+import { CLIENT_VERSION, type Row } from './row.ts';
 
 const EXPONENTIAL =
   '{"type":"EXPONENTIAL","exponentialRetryPolicy":{"initial":2000,"max":60000,"multiplier":3}}';
@@ -8,7 +8,10 @@ const CUSTOMIZED = '{"type":"CUSTOMIZED","customizedRetryPolicy":{"next":[1000,5
 export const groupCommands: readonly Row[] = [
   {
     command: 'consumerProgress',
-    shows: ['readers 1 V5_3_3 PUSH CLUSTERING _ 0', 'failing 1 V5_3_3 PUSH CLUSTERING'],
+    shows: [
+      `readers 1 ${CLIENT_VERSION} PUSH CLUSTERING _ 0`,
+      `failing 1 ${CLIENT_VERSION} PUSH CLUSTERING`,
+    ],
   },
   {
     command: 'consumerProgress -g readers -t Orders',
@@ -24,17 +27,25 @@ export const groupCommands: readonly Row[] = [
   },
   {
     command: 'consumerConnection -g readers',
-    shows: ['{clientId} _ JAVA V5_3_3', 'Orders *', 'ConsumeFromWhere: CONSUME_FROM_FIRST_OFFSET'],
+    shows: [
+      `{clientId} _ JAVA ${CLIENT_VERSION}`,
+      'Orders *',
+      'ConsumeFromWhere: CONSUME_FROM_FIRST_OFFSET',
+    ],
   },
   {
     command: 'consumerStatus -g readers',
-    shows: ['1 {clientId} V5_3_3', 'Same subscription in the same group', 'Rebalance OK'],
+    shows: [
+      `1 {clientId} ${CLIENT_VERSION}`,
+      'Same subscription in the same group',
+      'Rebalance OK',
+    ],
   },
   {
     command: 'consumerStatus -g readers -i {clientId} -s',
     shows: ['#Consumer Subscription#', 'Orders', '#Consumer Offset#', '#Consumer jstack#'],
   },
-  { command: 'producerConnection -g shop -t Orders', shows: ['0001 _ _ JAVA V5_3_3'] },
+  { command: 'producerConnection -g shop -t Orders', shows: [`0001 _ _ JAVA ${CLIENT_VERSION}`] },
   { command: 'producer -b {master}', shows: ['producer group (shop) instance : clientId='] },
   {
     command: 'brokerConsumeStats -b {master}',

@@ -65,6 +65,17 @@ export const messageCommands: readonly Row[] = [
     shows: ['broker-b 0 SEND_OK _'],
   },
   { command: 'queryMsgByKey -t Later -k typed', shows: ['_ 0 0'] },
+  {
+    command: 'queryMsgByKey -t Orders -p T -k TagA',
+    shows: ['@Orders@T@TagA@{uniqueId}@'],
+    isNewer: true,
+  },
+  {
+    command: 'queryMsgByKey -t Orders -p T -k TagA -l 3600000@Orders@T@TagA@{uniqueId}@1',
+    shows: ['query message by key finished, but no message'],
+    isNewer: true,
+    unlikeJava: 'Java pages only with an index in RocksDB',
+  },
   { command: 'sendMsgStatus -b broker-a -c 2 -s 10', shows: ['SendResult [sendStatus=SEND_OK'] },
   { command: 'checkMsgSendRT -t Later -a 4 -s 10', shows: ['broker-a 0 true', 'Avg RT: _'] },
 ];

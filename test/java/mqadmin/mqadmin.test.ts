@@ -8,11 +8,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { peer } from '../../processes/java.ts';
 import { Scratch } from '../../processes/scratch.ts';
 import { Wire } from '../../processes/wire.ts';
+import { JARS } from '../releases.ts';
 import { type Cluster, isJava, startCluster } from './cluster.ts';
 import { controllerCommands } from './controllers.ts';
 import { groupCommands } from './groups.ts';
 import { messageCommands } from './messages.ts';
-import { pattern, type Row } from './row.ts';
+import { pattern, type Row, release } from './row.ts';
 import { serverCommands } from './servers.ts';
 import { topicCommands } from './topics.ts';
 import { userCommands } from './users.ts';
@@ -23,6 +24,18 @@ const endless = ['clusterRT', 'startMonitoring'];
 const ofContainers = ['addBroker', 'removeBroker'];
 /** They read RocketMQ's files and ask no server. */
 const local = ['exportMetadataInRocksDB', 'dumpCompactionLog'];
+/** They ask about lite topics. */
+const ofLiteTopics =
+  release === '5.3.3'
+    ? []
+    : [
+        'getBrokerLiteInfo',
+        'getParentTopicInfo',
+        'getLiteTopicInfo',
+        'getLiteClientInfo',
+        'getLiteGroupInfo',
+        'triggerLiteDispatch',
+      ];
 
 const GET_CONSUMER_LIST_BY_GROUP = 38;
 
@@ -32,7 +45,7 @@ const accepted: readonly Row[] = [
   ...topicCommands,
   ...groupCommands,
   ...(isJava ? [] : [...userCommands, ...controllerCommands]),
-];
+].filter(({ isNewer }) => release === '5.5.1' || isNewer !== true);
 const all = accepted.map(({ command }) => command);
 
 const scratch = new Scratch();
@@ -65,6 +78,7 @@ function run(command: readonly string[]) {
     folder: scratch.path,
     nameServer: cluster.facts.get('names') ?? '',
     cwd: scratch.path,
+    env: { PEER_JARS: JARS[release] },
   });
 }
 
@@ -109,7 +123,9 @@ test('every command of mqadmin has a row', async () => {
   const listed = [...(await tool.done()).matchAll(/^ {3}(\w+) /gm)].map(([, name]) => name);
   const tables = [...accepted, ...userCommands, ...controllerCommands];
   const tried = tables.map(({ command }) => command.split(' ')[0]);
-  expect(new Set([...tried, ...endless, ...local, ...ofContainers])).toEqual(new Set(listed));
+  expect(new Set([...tried, ...endless, ...local, ...ofContainers, ...ofLiteTopics])).toEqual(
+    new Set(listed),
+  );
 });
 
 test("the README's command is one of mqadmin's", async () => {

@@ -1,3 +1,11 @@
+import { isLong } from '../../form.ts';
+import type { Release } from '../releases.ts';
+
+/** The release of the tool and its clients. The long form takes the one that the gate leaves out. */
+export const release: Release = isLong ? '5.3.3' : '5.5.1';
+/** Its name in the output. */
+export const CLIENT_VERSION: string = `V${release.replaceAll('.', '_')}`;
+
 /** A row of the tables of commands: what an operator types, and what must be shown. */
 export interface Row {
   /** Words in braces are facts about the cluster, such as `{master}`. */
@@ -9,6 +17,8 @@ export interface Row {
   readonly shows: readonly string[];
   /** A file that the command writes below `{folder}`, and a text in it. */
   readonly writes?: readonly [path: string, text: string];
+  /** The tool of 5.3.3 lacks the command or one of its options. */
+  readonly isNewer?: true;
   /** Java answers something else, for a reason that the value says. */
   readonly unlikeJava?: string;
 }

@@ -1,5 +1,5 @@
 /** Commands about name servers, brokers and what they store. */
-import type { Row } from './row.ts';
+import { CLIENT_VERSION, type Row } from './row.ts';
 
 const LISTED = 'V5_3_3 _ _ _ _ _ _ 0.';
 
@@ -100,11 +100,18 @@ export const serverCommands: readonly Row[] = [
   {
     command: 'exportMetrics -c DefaultCluster -f {folder}',
     shows: ['export {folder}/metrics.json success'],
-    writes: ['metrics.json', '"JAVA%V5_3_3"'],
+    writes: ['metrics.json', `"JAVA%${CLIENT_VERSION}"`],
   },
   {
     command: 'updateKvConfig -s NS -k K -v V',
     shows: ['create or update kv config to namespace success.'],
+  },
+  { command: 'switchTimerEngine -b {master} -e F', shows: ['success'], isNewer: true },
+  {
+    command: 'switchTimerEngine -b {master} -e R',
+    shows: ['timers are in files, without RocksDB'],
+    isNewer: true,
+    unlikeJava: 'Java names the option that turns RocksDB on',
   },
   { command: 'deleteKvConfig -s NS -k K', shows: ['delete kv config from namespace success.'] },
   { command: 'getNamesrvConfig', shows: ['============{names}============', 'listenPort = 9876'] },

@@ -1,0 +1,25 @@
+/** A row of `features.ts`: something that one broker leaves in a store for the next one. */
+import type { BrokerPlace } from '../../processes/broker-process.ts';
+import type { Wire } from '../../processes/wire.ts';
+
+/** One broker's turn with the store. */
+export interface Stay {
+  readonly wire: Wire;
+  readonly address: string;
+  readonly isJava: boolean;
+  /** Differs from stay to stay, and from feature to feature: for names of topics and groups. */
+  readonly name: string;
+}
+
+export interface Feature {
+  readonly name: string;
+  /** RocketMQ 5.3.3 lacks it. */
+  readonly isNewer?: true;
+  /** For all brokers. */
+  readonly options?: BrokerPlace['options'];
+  /**
+   * Fills the store, and returns the check that the next broker must pass. Gantry is then killed at
+   * once, and RocketMQ is stopped. All features work at the same time.
+   */
+  leave(stay: Stay): Promise<(next: Stay) => Promise<void>>;
+}

@@ -1,0 +1,55 @@
+/** Intended differences from only one release of RocketMQ. */
+import type { KnownDifference } from './difference.ts';
+
+const older: readonly KnownDifference[] = [
+  {
+    reason: 'Says how many there are, as later releases do; earlier clients do not look',
+    requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
+    place: /^fields\.total(?:Topic|Group)Num$/,
+  },
+  {
+    reason: 'Answers with a page if it is asked for one, as later releases do',
+    isRare: true,
+    requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
+    place: /^body/,
+    after: (steps) => {
+      const fields = steps.at(-1)?.fields;
+      return Number(fields?.['maxTopicNum'] ?? fields?.['maxGroupNum']) > 0;
+    },
+  },
+  {
+    reason: 'Java 5.3.3 names the topic in place of the groups that are connected',
+    requests: ['QUERY_TOPIC_CONSUME_BY_WHO'],
+    place: /^body\.groupList/,
+  },
+  {
+    reason: 'Searches by tag and in pages, as later releases do',
+    isRare: true,
+    requests: ['QUERY_MESSAGE'],
+    place: /./,
+    after: (steps) => {
+      const { indexType, lastKey } = steps.at(-1)?.fields ?? {};
+      return indexType !== undefined || lastKey !== undefined;
+    },
+  },
+];
+
+const newer: readonly KnownDifference[] = [
+  {
+    reason: 'A search that cannot be understood is refused; Java searches for a key from the start',
+    requests: ['QUERY_MESSAGE'],
+    gantry: /^Cannot search: (?:indexType|lastKey) is /,
+  },
+  {
+    reason: 'A search that may be paged has the newest message first; Java pages only with RocksDB',
+    isRare: true,
+    requests: ['QUERY_MESSAGE'],
+    place: /^body\[\d+\]\./,
+    after: (steps) => steps.at(-1)?.fields['indexType'] !== undefined,
+  },
+];
+
+export const releaseDifferences: readonly KnownDifference[] = [
+  ...older.map((row) => ({ ...row, release: '5.3.3' as const })),
+  ...newer.map((row) => ({ ...row, release: '5.5.1' as const })),
+];

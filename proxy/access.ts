@@ -45,9 +45,11 @@ const consuming = (request: { group: Named; topic: Named }): Need[] => [
   group(request.group),
   topic(request.topic, 'sub'),
 ];
+const consumingQueue = (request: { group: Named; messageQueue: { topic: Named } }): Need[] =>
+  consuming({ ...request, topic: request.messageQueue.topic });
 
 const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] } = {
-  QueryRoute: (request) => [topic(request.topic, 'pub', 'sub')],
+  QueryRoute: (request) => [topic(request.topic, 'pub', 'sub', 'get')],
   QueryAssignment: consuming,
   Telemetry: ({ settings: { publishing, subscription } = {} as never }) => [
     ...(publishing?.topics.map((one) => topic(one, 'pub')) ?? []),
@@ -60,10 +62,17 @@ const needsOfCalls: { readonly [N in CallName]: (request: Request<N>) => Need[] 
   SendMessage: ({ messages: [first] }) => (first === undefined ? [] : [topic(first.topic, 'pub')]),
   EndTransaction: (request) => [topic(request.topic, 'pub')],
   RecallMessage: (request) => [topic(request.topic, 'pub')],
-  ReceiveMessage: (request) => consuming({ ...request, topic: request.messageQueue.topic }),
+  ReceiveMessage: consumingQueue,
   AckMessage: consuming,
   ChangeInvisibleDuration: consuming,
   ForwardMessageToDeadLetterQueue: consuming,
+  PullMessage: consumingQueue,
+  UpdateOffset: consumingQueue,
+  GetOffset: (request) => [
+    { ...group(request.group), actions: ['sub', 'get'] },
+    topic(request.messageQueue.topic, 'sub', 'get'),
+  ],
+  QueryOffset: (request) => [topic(request.messageQueue.topic, 'sub', 'get')],
 };
 
 const AUTHORIZATION = { user: /\bCredential=([^/,\s]+)/, signature: /\bSignature=([\da-f]+)/i };

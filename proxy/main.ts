@@ -29,6 +29,7 @@ import { Cluster } from './cluster/cluster.ts';
 import { routeHandlers } from './cluster/route-handlers.ts';
 import type { ProxyConfig } from './config.ts';
 import { type ClientLabels, type ProxyMeter, proxyMetrics } from './metrics.ts';
+import { pullHandlers } from './pulling/pull-handlers.ts';
 import { consumerHandlers } from './receiving/consumer-handlers.ts';
 import { ReceiptHandleRenewal } from './receiving/receipt-handle-renewal.ts';
 import { Settlement } from './receiving/settlement.ts';
@@ -185,6 +186,7 @@ function handlersOf(
     ...clientHandlers(parts),
     ...producerHandlers(parts),
     ...consumerHandlers(parts),
+    ...pullHandlers(parts),
   };
 }
 

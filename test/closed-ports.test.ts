@@ -258,9 +258,14 @@ test.each([8081, 8080])(
         messages: [{ topic: ORDERS }],
         settings: { subscription: { group: BILLING } },
       };
+      const lookups: Partial<Record<CallName, string[]>> = {
+        QueryRoute: ['pub', 'sub', 'get'],
+        GetOffset: ['sub', 'get'],
+        QueryOffset: ['sub', 'get'],
+      };
       for (const name of Object.keys(calls) as CallName[]) {
         const isSending = /Send|Transaction|Recall/.test(name);
-        const needed = name === 'QueryRoute' ? ['pub', 'sub'] : [isSending ? 'pub' : 'sub'];
+        const needed = lookups[name] ?? [isSending ? 'pub' : 'sub'];
         const outcomes: Outcome[] = [];
         for (const caller of await callers(needed)) {
           const client = await cluster.grpcClient(caller, port);

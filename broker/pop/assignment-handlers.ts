@@ -3,6 +3,7 @@ import {
   type AssignmentRequest,
   assignmentAnswer,
   assignmentRequest,
+  findLogicalQueues,
   type MessageQueue,
   requestModeSetting,
   requestModeTable,
@@ -98,15 +99,8 @@ function askingOf(
 function readableQueues(topic: string, route: TopicRouteData): MessageQueue[] {
   const queuesOn = (brokerName: string, length: number): MessageQueue[] =>
     Array.from({ length }, (_, queueId) => ({ brokerName, queueId, topic }));
-  const [mapping] = [...(route.topicQueueMappingByBroker?.values() ?? [])].toSorted(
-    (a, b) => b.epoch - a.epoch,
-  );
-  if (mapping !== undefined) {
-    return queuesOn(
-      `__syslo__${mapping.scope.replace(/^__global__$/, 'global__')}`,
-      mapping.totalQueues,
-    );
-  }
+  const logical = findLogicalQueues(route);
+  if (logical !== undefined) return queuesOn(logical.brokerName, logical.count);
   return route.queueDatas
     .filter(({ perm }) => (perm & PERMISSION.read) !== 0)
     .toSorted((a, b) => (a.brokerName < b.brokerName ? -1 : 1))

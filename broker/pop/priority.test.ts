@@ -115,3 +115,11 @@ test('a retry topic grows with its topic, and its new queues are there after a r
       { text: '1', retries: 1, handle: { queueId: 1 } },
     ]);
   }));
+
+test('a pop that cannot take all of a priority takes nothing of lower ones', () =>
+  withPop(['maxTransferCountOnMessageInMemory=2'], async (world) => {
+    await world.setQueues(2, TYPE);
+    await sendDigits(world, '0111');
+    expect(await world.popClient.texts()).toEqual(['1', '1']);
+    expect(await world.popClient.texts()).toEqual(['1', '0']);
+  }));

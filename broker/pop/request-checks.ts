@@ -13,6 +13,7 @@ export interface Addressed {
   readonly topic: string;
   /** Negative for all queues. */
   readonly queueId: number;
+  readonly order?: boolean | undefined;
 }
 
 export type Filter = Pick<QueueQuery, 'matches' | 'accepts'>;
@@ -22,10 +23,11 @@ export const NO_FILTER: Filter = { matches: undefined, accepts: undefined };
 /** Returns the topic if the group may read it. */
 export function requireReadable(
   parts: PopParts,
-  { consumerGroup, topic: name, queueId }: Addressed,
+  addressed: Addressed,
   request: 'new' | 'waiting',
 ): Topic {
   const { config, groups } = parts;
+  const { consumerGroup, topic: name, queueId } = addressed;
   if ((config.brokerPermission & PERMISSION.read) === 0) {
     throw new Failure('NoPermission', `Cannot pop: broker ${config.brokerName} is not readable`);
   }
@@ -45,7 +47,7 @@ export function requireReadable(
   if (!group.consumeEnable || !groups.mayRead(consumerGroup, name)) {
     throw new Failure('NoPermission', `Cannot pop: group ${consumerGroup} may not consume ${name}`);
   }
-  const reason = whyUnsupported(topic, consumerGroup);
+  const reason = whyUnsupported(topic, addressed);
   if (reason !== undefined) throw new Failure('InvalidParameter', `Cannot pop: ${reason}`);
   return topic;
 }
@@ -83,10 +85,17 @@ export function requireFilter(
   );
 }
 
-function whyUnsupported(topic: Topic, group: string): string | undefined {
+/** A pop reads the physical queues of a static topic, and a moved queue has several of them. */
+function whyUnsupported(
+  topic: Topic,
+  { consumerGroup: group, order, queueId }: Addressed,
+): string | undefined {
   const { name } = topic;
-  if (topic.mapping !== undefined) return `${name} is a static topic, which can only be pulled`;
-  if (topic.stored.hasBatches) return `${name} has queue.type BatchCQ, which can only be pulled`;
+  if (topic.mapping !== undefined && (queueId >= 0 || order === true)) {
+    return `${name} is a static topic, whose queues can only be pulled one by one or in order; a pop must be for all queues (queueId -1) and without order`;
+  }
+  if (topic.stored.hasBatches)
+    return `${name} has queue.type BatchCQ, which can only be pulled; use a pull consumer, or the gRPC call PullMessage`;
   const { length } = realTopicOf(name, group, 1);
   if (length <= TOPIC_BYTES_MAX) return topic.unsupported;
   return `the retry topic of this group and topic would have ${length} characters, limit is ${TOPIC_BYTES_MAX}`;

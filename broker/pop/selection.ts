@@ -69,6 +69,8 @@ export class Selection {
   readonly #state: PopState;
   readonly #options: ReadOptions;
   readonly #isByPriority: boolean;
+  /** A read has left messages behind, which outrank those of the remaining queues. */
+  #isCut = false;
   #messages = 0;
   #misses = 0;
 
@@ -136,7 +138,7 @@ export class Selection {
   #select(queue: GroupQueue, stored: ConsumeQueue, filter: Filter): number {
     const { messagesMax, isPeek } = this.#options;
     const { next = 0 } = queue;
-    const isFull = this.#messages >= messagesMax || this.bytes >= BYTES_MAX;
+    const isFull = this.#isCut || this.#messages >= messagesMax || this.bytes >= BYTES_MAX;
     if (isFull || next === stored.maxOffset || this.#isHeldBack(queue, stored)) return next;
     query.queue = stored;
     query.offset = next;
@@ -147,11 +149,13 @@ export class Selection {
     const records = this.#findMatch(stored) ? this.#copy(stored) : undefined;
     const startOffset = query.offset;
     if (records === undefined) {
+      this.#isCut = this.#isByPriority && this.#messages > 0 && startOffset < stored.maxOffset;
       if (startOffset !== next && !isPeek) this.#state.move(queue, startOffset);
       return startOffset;
     }
     const { nextOffset } = read;
     this.batches.push({ queue, startOffset, nextOffset, records });
+    this.#isCut = this.#isByPriority && nextOffset < stored.maxOffset;
     this.#messages += read.messages;
     this.bytes += read.bytes;
     if (read.isFarBehind) this.#readAhead();

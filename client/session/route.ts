@@ -1,8 +1,9 @@
 /** The brokers of a topic, from a name server's answer, and the queues on them. */
-import type {
-  BrokerData,
-  TopicQueueMappingInfo,
-  TopicRouteData,
+import {
+  type BrokerData,
+  findLogicalQueues,
+  type LogicalQueues,
+  type TopicRouteData,
 } from '../../protocol/bodies/mod.ts';
 import { crc32, PERMISSION } from '../../protocol/mod.ts';
 import type { MessageQueue } from '../messages/message.ts';
@@ -35,7 +36,7 @@ export interface TopicRoute {
 }
 
 export function routeOf(topic: string, data: TopicRouteData): TopicRoute {
-  const logical = data.topicQueueMappingByBroker && logicalQueues(data.topicQueueMappingByBroker);
+  const logical = findLogicalQueues(data);
   return {
     topic,
     brokers: data.brokerDatas.map(brokerOf),
@@ -45,27 +46,15 @@ export function routeOf(topic: string, data: TopicRouteData): TopicRoute {
         perm,
         readQueues: readQueueNums,
         writeQueues: writeQueueNums,
-        ...(logical && { logical: logical.get(brokerName) ?? [] }),
+        ...(logical && { logical: idsOn(brokerName, logical) }),
       };
     }),
     orderConfig: data.orderTopicConf === '' ? undefined : data.orderTopicConf,
   };
 }
 
-/**
- * The logical queues of each broker. While a queue moves, two brokers claim it: the newer claim
- * wins.
- */
-function logicalQueues(
-  mappings: ReadonlyMap<string, TopicQueueMappingInfo>,
-): ReadonlyMap<string, readonly number[]> {
-  const servers = new Map<number, string>();
-  const oldestFirst = [...mappings].toSorted(([, a], [, b]) => a.epoch - b.epoch);
-  for (const [brokerName, { currIdMap }] of oldestFirst) {
-    for (const id of currIdMap.keys()) servers.set(id, brokerName);
-  }
-  const idsOf = (name: string) => [...servers.keys()].filter((id) => servers.get(id) === name);
-  return new Map([...mappings.keys()].map((name) => [name, idsOf(name)]));
+function idsOn(brokerName: string, { servers }: LogicalQueues): number[] {
+  return [...servers.keys()].filter((id) => servers.get(id) === brokerName);
 }
 
 export function brokerOf({ brokerName, cluster, brokerAddrs }: BrokerData): BrokerRoute {

@@ -76,6 +76,30 @@ export const topicRouteData = body({
 });
 export type TopicRouteData = BodyOf<typeof topicRouteData>;
 
+/** The queues of a static topic, as its clients know them. */
+export interface LogicalQueues {
+  /** The name that stands for all of their brokers, so that a queue keeps its name when it moves. */
+  readonly brokerName: string;
+  readonly count: number;
+  /** The broker that serves each queue now, by id. It lacks those whose brokers are down. */
+  readonly servers: ReadonlyMap<number, string>;
+}
+
+/** Undefined for other topics. While a queue moves, two brokers claim it: the newer claim wins. */
+export function findLogicalQueues({
+  topicQueueMappingByBroker: mappings,
+}: Pick<TopicRouteData, 'topicQueueMappingByBroker'>): LogicalQueues | undefined {
+  const oldestFirst = [...(mappings ?? [])].toSorted(([, a], [, b]) => a.epoch - b.epoch);
+  const [, newest] = oldestFirst.at(-1) ?? [];
+  if (newest === undefined) return undefined;
+  const servers = new Map<number, string>();
+  for (const [brokerName, { currIdMap }] of oldestFirst) {
+    for (const id of currIdMap.keys()) servers.set(id, brokerName);
+  }
+  const brokerName = `__syslo__${newest.scope.replace(/^__global__$/, 'global__')}`;
+  return { brokerName, count: newest.totalQueues, servers };
+}
+
 /** Clients of this version and later read standard JSON and get `strict` routes. */
 export const STANDARD_JSON_VERSION = 401;
 

@@ -30,6 +30,7 @@ export const SERVICE_NAME = 'apache.rocketmq.v2.MessagingService';
 export const SERVICE_PATH = `/${SERVICE_NAME}/`;
 
 const statusOnly = message({ status: [1, status] });
+const withOffset = message({ status: [1, status], offset: [2, long] });
 const nonce = optional(message({ nonce: [1, text] }));
 
 /** Only one command is set. */
@@ -141,6 +142,39 @@ export const calls = {
       messageId: [4, text],
     }),
     response: statusOnly,
+  },
+  PullMessage: {
+    request: message({
+      group: [1, resource],
+      messageQueue: [2, messageQueue],
+      offset: [3, long],
+      batchSize: [4, int],
+      filterExpression: [5, filterExpression],
+      longPollingTimeout: [6, duration],
+    }),
+    /** A stream, with one field in each element: the status, the messages, then the offset. */
+    response: message({
+      status: [1, status],
+      message: [2, optional(apiMessage)],
+      nextOffset: [3, optional(long)],
+    }),
+    streams: 'responses',
+  },
+  UpdateOffset: {
+    request: message({ group: [1, resource], messageQueue: [2, messageQueue], offset: [3, long] }),
+    response: statusOnly,
+  },
+  GetOffset: {
+    request: message({ group: [1, resource], messageQueue: [2, messageQueue] }),
+    response: withOffset,
+  },
+  QueryOffset: {
+    request: message({
+      messageQueue: [1, messageQueue],
+      queryOffsetPolicy: [2, int],
+      timestamp: [3, timestamp],
+    }),
+    response: withOffset,
   },
 } as const;
 

@@ -16,10 +16,16 @@ import {
 } from './protobuf.ts';
 
 export const MESSAGE_TYPE = { NORMAL: 1, FIFO: 2, DELAY: 3, TRANSACTION: 4, PRIORITY: 6 } as const;
-export const CLIENT_TYPE = { PRODUCER: 1, PUSH_CONSUMER: 2, SIMPLE_CONSUMER: 3 } as const;
+export const CLIENT_TYPE = {
+  PRODUCER: 1,
+  PUSH_CONSUMER: 2,
+  SIMPLE_CONSUMER: 3,
+  PULL_CONSUMER: 4,
+} as const;
 export const QUEUE_PERMISSION = { NONE: 1, READ: 2, WRITE: 3, READ_WRITE: 4 } as const;
 export const ADDRESS_SCHEME = { IPV4: 1, IPV6: 2, DOMAIN_NAME: 3 } as const;
 export const FILTER_TYPE = { TAG: 1, SQL: 2 } as const;
+export const OFFSET_POLICY = { BEGINNING: 0, END: 1, TIMESTAMP: 2 } as const;
 export const ENCODING = { IDENTITY: 1, GZIP: 2 } as const;
 export const DIGEST_TYPE = { MD5: 2 } as const;
 export const RESOLUTION = { COMMIT: 1, ROLLBACK: 2 } as const;

@@ -46,9 +46,10 @@ test('the status codes are the official ones', () => {
   const { type } = official['apache.rocketmq.v2.Code'] as unknown as {
     type: { value: { name: string; number: number }[] };
   };
-  expect(Object.fromEntries(type.value.map(({ name, number }) => [name, number]))).toMatchObject(
-    CODE,
-  );
+  // The definitions in the library for Node are older than this code, which that for Java has.
+  const newer = { INVALID_CLIENT_PROPERTIES: 40_021 };
+  const codes = Object.fromEntries(type.value.map(({ name, number }) => [name, number]));
+  expect({ ...newer, ...codes }).toMatchObject(CODE);
 });
 
 test('the official codec and ours read each other', () => {

@@ -17,6 +17,7 @@ import { answer, type ClientConnection } from '../../remoting/mod.ts';
 import type { Clock } from '../../runtime/mod.ts';
 import { calls, type Request, type Response, respond } from '../api/calls.ts';
 import type { Settings } from '../api/messages.ts';
+import { CLIENT_TYPE } from '../api/messages.ts';
 import { CODE, OK, outcomeOf } from '../api/status.ts';
 import { toApiMessage } from '../api/stored-message.ts';
 import { formatTransactionId } from '../api/transaction-id.ts';
@@ -106,6 +107,7 @@ export class BrokerRequests {
       ? await this.#ask((nonce) => ({ printThreadStackTraceCommand: { nonce } }))
       : undefined;
     const [consumer] = this.#client.consumerData();
+    const isPull = this.#client.settings?.clientType === CLIENT_TYPE.PULL_CONSUMER;
     const own = this.#client.settings?.clientProperties ?? [];
     const info = {
       ...consumerRunningInfo.fallback(),
@@ -113,7 +115,7 @@ export class BrokerRequests {
       subscriptionSet: consumer?.subscriptionDataSet ?? [],
       properties: new Map([
         ...own.map(({ key, value }) => [key, value] as const),
-        ['PROP_CONSUME_TYPE', 'CONSUME_POP'],
+        ['PROP_CONSUME_TYPE', isPull ? 'CONSUME_ACTIVELY' : 'CONSUME_POP'],
         ['PROP_CLIENT_VERSION', this.#client.settings?.userAgent.version ?? ''],
         ['PROP_CONSUMER_START_TIMESTAMP', '0'],
       ]),

@@ -31,12 +31,12 @@ export function checkSettings(settings: Settings): void {
   const { clientType, publishing, subscription } = settings;
   checkClientProperties(settings.clientProperties);
   if (
-    clientType > CLIENT_TYPE.SIMPLE_CONSUMER ||
+    clientType > CLIENT_TYPE.PULL_CONSUMER ||
     (publishing === undefined) === (subscription === undefined)
   ) {
     throw new StatusError(
       'UNRECOGNIZED_CLIENT_TYPE',
-      'Cannot use these settings: expected a producer with publishing, or a push or simple consumer with subscription',
+      'Cannot use these settings: expected a producer with publishing, or a consumer with subscription',
     );
   }
   checkTopics(publishing?.topics ?? []);

@@ -10,7 +10,7 @@ import { type Endpoints, MESSAGE_TYPE, QUEUE_PERMISSION, type Resource } from '.
 import { OK, StatusError } from '../api/status.ts';
 import type { ProxyConfig } from '../config.ts';
 import type { Cluster } from './cluster.ts';
-import { QUEUES_MAX } from './topic.ts';
+import { QUEUES_MAX, type Topic } from './topic.ts';
 
 interface RouteParts {
   readonly clock: Clock;
@@ -34,7 +34,8 @@ export function routeHandlers({
     async QueryRoute(request, { call }) {
       const name = topicName(request.topic);
       const queueOf = queueMaker(config, request);
-      const { brokers, type } = await cluster.topics.fresh(name);
+      const topic = await cluster.topics.fresh(name);
+      const { type } = topic;
       const takesAll = type === 'MIXED' || !config.enableTopicMessageTypeCheck;
       // Older libraries fail on a type that they do not know.
       const acceptMessageTypes = Object.entries(MESSAGE_TYPE)
@@ -44,7 +45,7 @@ export function routeHandlers({
         .map(([, number]) => number);
       return turns.run(name, () => ({
         status: OK,
-        messageQueues: (call.isOpen ? brokers : []).flatMap((broker) =>
+        messageQueues: (call.isOpen ? shownBrokers(topic) : []).flatMap((broker) =>
           idsBelow(Math.max(1, broker.readQueueNums, broker.writeQueueNums)).map((id) => ({
             ...queueOf(broker, id),
             acceptMessageTypes,
@@ -81,6 +82,14 @@ export function notReadable(topic: string): StatusError {
     'FORBIDDEN',
     `Cannot receive from topic "${topic}": it has no readable queue`,
   );
+}
+
+/** The queues of a static topic are on one broker that stands for all. */
+function shownBrokers({ brokers, logical }: Topic): readonly QueueData[] {
+  if (logical === undefined) return brokers;
+  const { brokerName, count } = logical;
+  const perm = brokers.reduce((all, broker) => all | broker.perm, 0);
+  return [{ brokerName, perm, readQueueNums: count, writeQueueNums: count, topicSysFlag: 0 }];
 }
 
 function idsBelow(count: number): number[] {

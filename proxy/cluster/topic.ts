@@ -1,5 +1,10 @@
 /** A topic as the proxy knows it: its queues, its message type, and the queue for each message. */
-import type { QueueData, TopicRouteData } from '../../protocol/bodies/mod.ts';
+import {
+  findLogicalQueues,
+  type LogicalQueues,
+  type QueueData,
+  type TopicRouteData,
+} from '../../protocol/bodies/mod.ts';
 import { isDerivedTopic, javaHash, PERMISSION } from '../../protocol/mod.ts';
 import type { MessageType } from '../api/stored-message.ts';
 
@@ -23,7 +28,10 @@ interface Writable {
 
 export interface TopicFacts {
   readonly name: string;
-  readonly route: Pick<TopicRouteData, 'queueDatas' | 'orderTopicConf'>;
+  readonly route: Pick<
+    TopicRouteData,
+    'queueDatas' | 'orderTopicConf' | 'topicQueueMappingByBroker'
+  >;
   /** The attribute `message.type`. */
   readonly type: string;
   readonly nowMs: number;
@@ -34,11 +42,13 @@ export class Topic {
   readonly type: string;
   /** Sorted by broker name. */
   readonly brokers: readonly QueueData[];
+  /** Undefined unless it is a static topic. */
+  readonly logical: LogicalQueues | undefined;
   /** Set while the name servers do not know the topic. */
   missingSinceMs: number | undefined;
   readonly #writable: ReadonlyMap<string, Writable>;
   readonly #queues: readonly Queue[];
-  readonly #orderedQueues: readonly Queue[];
+  readonly #orderedQueues: readonly (Queue | undefined)[];
   #turn: number;
 
   constructor(facts: TopicFacts, previous?: Topic) {
@@ -55,8 +65,14 @@ export class Topic {
       .map(([name, known]) => [name, { absentSinceMs: facts.nowMs, ...known }] as const)
       .filter(([, { absentSinceMs }]) => facts.nowMs - absentSinceMs < ABSENCE_MS_MAX);
     this.#writable = new Map<string, Writable>([...absent, ...present]);
-    this.#queues = queuesOf(present);
-    this.#orderedQueues = queuesOf(fixedQueues(facts.route.orderTopicConf) ?? this.#writable);
+    this.logical = findLogicalQueues(facts.route);
+    if (this.logical === undefined) {
+      this.#queues = queuesOf(present);
+      this.#orderedQueues = queuesOf(fixedQueues(facts.route.orderTopicConf) ?? this.#writable);
+    } else {
+      this.#orderedQueues = logicalQueuesOf(this.logical, present);
+      this.#queues = this.#orderedQueues.filter((queue) => queue !== undefined);
+    }
     this.#turn = previous === undefined ? 0 : previous.#turn;
   }
 
@@ -67,6 +83,14 @@ export class Topic {
 
   accepts(type: MessageType): boolean {
     return this.type === type || this.type === 'MIXED' || isDerivedTopic(this.name);
+  }
+
+  /** The broker that serves a queue of the route now; undefined if there is none. */
+  brokerOf(brokerName: string, queueId: number): string | undefined {
+    if (this.logical !== undefined) return this.logical.servers.get(queueId);
+    const broker = this.brokers.find((one) => one.brokerName === brokerName);
+    const count = Math.max(broker?.readQueueNums ?? 0, broker?.writeQueueNums ?? 0);
+    return queueId >= 0 && queueId < count ? brokerName : undefined;
   }
 
   /** The writable queues take turns. Those of failed brokers are used only if there is no other. */
@@ -99,6 +123,17 @@ function queuesOf(brokers: ReadonlyMap<string, Writable>): Queue[] {
       })),
     )
     .sort(byBrokerName);
+}
+
+/** By id. One that takes no messages now keeps its place, so that no message group changes its queue. */
+function logicalQueuesOf(
+  { count, servers }: LogicalQueues,
+  brokers: ReadonlyMap<string, Writable>,
+): (Queue | undefined)[] {
+  return Array.from({ length: Math.min(count, QUEUES_MAX) }, (_, queueId) => {
+    const brokerName = servers.get(queueId) ?? '';
+    return (brokers.get(brokerName)?.queues ?? 0) > 0 ? { brokerName, queueId } : undefined;
+  });
 }
 
 function byBrokerName(one: Pick<Queue, 'brokerName'>, other: Pick<Queue, 'brokerName'>): number {

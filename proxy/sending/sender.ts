@@ -29,6 +29,7 @@ const STALE_ROUTE_CODES: ReadonlySet<number> = new Set([
   responseCodes.NO_PERMISSION,
   responseCodes.TOPIC_NOT_EXIST,
   responseCodes.INVALID_PARAMETER,
+  responseCodes.NOT_LEADER_FOR_QUEUE,
 ]);
 
 /** Larger messages have their own connection to a broker, so that small ones do not wait for them. */

@@ -162,6 +162,19 @@ export async function receive(
   return responses.flatMap((response) => response.message ?? []);
 }
 
+export async function pull(client: GrpcClient, request: RequestOf<'PullMessage'>) {
+  const responses = await client.open(
+    'PullMessage',
+    { group: GROUP, batchSize: 32, ...request },
+    30_000,
+  ).ended;
+  return {
+    code: codeOf(responses[0]),
+    messages: responses.flatMap((response) => response.message ?? []),
+    nextOffset: responses.at(-1)?.nextOffset,
+  };
+}
+
 /** Returns the name of the status. */
 export async function ack(
   client: GrpcClient,

@@ -27,7 +27,13 @@ const topic = { name: 'DefaultCluster' };
 const service = loadSync('apache/rocketmq/v2/service.proto', {
   includeDirs: ['node_modules/rocketmq-client-nodejs/proto'],
   enums: String,
+  longs: Number,
 })['apache.rocketmq.v2.MessagingService'] as ServiceDefinition;
+
+function methodOf(name: string): ServiceDefinition[string] {
+  const other = service['Heartbeat'] as ServiceDefinition[string];
+  return service[name] ?? { ...other, path: other.path.replace('Heartbeat', name) };
+}
 
 /** `call` has no deadline, and resolves with the name of the status in the body, or the number of gRPC's. */
 function dial(port: number, security = credentials.createInsecure()) {
@@ -37,11 +43,9 @@ function dial(port: number, security = credentials.createInsecure()) {
     'grpc.use_local_subchannel_pool': 1,
   };
   const client = new Client(`${HOST}:${port}`, security, options);
+  const metadata = Metadata.fromHttp2Headers({ 'x-mq-client-id': 'test' });
   const call = (name: string, request: object): Promise<string | number> => {
-    const { path, requestSerialize, responseDeserialize } = service[
-      name
-    ] as ServiceDefinition[string];
-    const metadata = Metadata.fromHttp2Headers({ 'x-mq-client-id': 'test' });
+    const { path, requestSerialize, responseDeserialize } = methodOf(name);
     const encode = (value: object): Buffer =>
       Buffer.isBuffer(value) ? value : requestSerialize(value);
     return new Promise((resolve) => {
@@ -61,7 +65,12 @@ function dial(port: number, security = credentials.createInsecure()) {
     call('SendMessage', {
       messages: [{ topic, body: Buffer.alloc(bytes), systemProperties: { messageId: 'id' } }],
     });
-  return { call, send, [Symbol.dispose]: () => client.close() };
+  /** All responses of a call. */
+  const read = <T>(name: string, request: object): Promise<T[]> => {
+    const { path, requestSerialize: encode, responseDeserialize: decode } = methodOf(name);
+    return client.makeServerStreamRequest(path, encode, decode, request, metadata).toArray();
+  };
+  return { call, read, send, [Symbol.dispose]: () => client.close() };
 }
 
 /** Returns the error code of the GOAWAY that answers these frames. */
@@ -75,6 +84,47 @@ async function goAwayAfter(hex: string): Promise<number> {
   let frames = Buffer.concat(chunks);
   while (frames.readUInt8(3) !== 7) frames = frames.subarray(9 + frames.readUIntBE(0, 3));
   return frames.readUInt32BE(13);
+}
+
+/** No official library makes these calls for an ordinary topic. `topic` must have two messages. */
+async function expectPullAndSuspend({ call, read }: ReturnType<typeof dial>): Promise<void> {
+  const endpoints = { addresses: [{ host: HOST }] };
+  const [route] = await read<{ messageQueues: object[] }>('QueryRoute', { topic, endpoints });
+  const own = { group: { name: 'pulling' }, messageQueue: route?.messageQueues[0] };
+  const status = { code: 'OK' };
+  expect(await read('PullMessage', { ...own, batchSize: 8 })).toMatchObject([
+    { status },
+    { message: { systemProperties: { messageId: 'id', queueOffset: 0 } } },
+    { nextOffset: 1 },
+  ]);
+  expect(await call('GetOffset', own)).toBe('OFFSET_NOT_FOUND');
+  expect(await call('UpdateOffset', { ...own, offset: 1 })).toBe('OK');
+  expect(await read('GetOffset', own)).toMatchObject([{ status, offset: 1 }]);
+  for (const place of [
+    { queryOffsetPolicy: 'END' },
+    { queryOffsetPolicy: 'TIMESTAMP', timestamp: { seconds: 2 ** 33 } },
+  ]) {
+    expect(await read('QueryOffset', { ...own, ...place })).toMatchObject([{ status, offset: 1 }]);
+  }
+
+  type Received = {
+    message?: { systemProperties: { receiptHandle: string; deliveryAttempt: number } };
+  };
+  const group = { name: 'suspending' };
+  const receive = async () => {
+    const request = { ...own, group, batchSize: 8, invisibleDuration: { seconds: 600 } };
+    return (await read<Received>('ReceiveMessage', request))[1]?.message?.systemProperties;
+  };
+  let received = await receive();
+  for (const [suspend, attempt] of [
+    [true, 1],
+    [false, 2],
+  ] as const) {
+    const change = { group, topic, receiptHandle: received?.receiptHandle, suspend };
+    expect(await call('ChangeInvisibleDuration', change)).toBe('OK');
+    received = await receive();
+    expect(received?.deliveryAttempt).toBe(attempt);
+  }
 }
 
 test.each(['broker', 'proxy'])('gantry %s runs both roles in one process', async (role) => {
@@ -99,6 +149,7 @@ test.each(['broker', 'proxy'])('gantry %s runs both roles in one process', async
   using plain = dial(8080);
   await expect.poll(() => secure.send(10), { timeout: 10_000 }).toBe('OK');
   expect(await plain.send(10)).toBe('OK');
+  await expectPullAndSuspend(plain);
   const metrics = await (await fetch(`http://${HOST}:8090/metrics`)).text();
   expect(metrics).toMatch(/rocketmq_proxy_up\{.*proxy_mode="local".*\} 1/);
   expect(metrics).toContain('rocketmq_messages_in_total');
@@ -149,7 +200,7 @@ test('bad input gets the right code, again and again, and memory does not grow',
   const usedMiB: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const codes = await Promise.all([
-      client.call('GetOffset', {}),
+      client.call('Unknown', {}),
       client.call('SendMessage', Buffer.from('{"json": true}')),
       client.call('AckMessage', Buffer.alloc(MIB + 1)),
       client.call('AckMessage', {

@@ -1,0 +1,124 @@
+/**
+ * A call about one queue, which the proxy passes on to the broker of that queue.
+ *
+ * It goes over the client's own connection: after a failover that has lost messages, a broker trusts
+ * only the offsets that it has told the same connection (`broker/offsets/lost-offsets.ts`).
+ */
+import { Failure, responseCodes } from '../../protocol/mod.ts';
+import { RemoteRefusal, type Reply, type TypedRequest, type TypedRow } from '../../remoting/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { CallLimit } from '../api/call-limit.ts';
+import type { CallContext, Request } from '../api/calls.ts';
+import { topicName } from '../api/checks.ts';
+import { quoted, StatusError } from '../api/status.ts';
+import type { Client } from '../clients/client.ts';
+import type { Clients } from '../clients/clients.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { Topic } from '../cluster/topic.ts';
+import type { ProxyConfig } from '../config.ts';
+
+export interface PullParts {
+  readonly clock: Clock;
+  readonly config: ProxyConfig;
+  readonly cluster: Cluster;
+  readonly clients: Clients;
+  readonly receiveLimit: CallLimit;
+}
+
+type MessageQueue = Request<'PullMessage'>['messageQueue'];
+
+export class QueueCall {
+  /** The fields that name the queue in a request. */
+  readonly queue: { readonly topic: string; readonly queueId: number };
+  readonly #parts: PullParts;
+  readonly #context: CallContext;
+  readonly #client: Client;
+  readonly #brokerName: string;
+
+  private constructor(parts: PullParts, context: CallContext, { broker, id, topic }: MessageQueue) {
+    this.queue = { topic: topicName(topic), queueId: id };
+    this.#parts = parts;
+    this.#context = context;
+    this.#client = parts.clients.touch(context);
+    this.#brokerName = broker.name;
+  }
+
+  /** While `serve` runs, the call counts as a receive that holds `bytes`. */
+  static async run<T>(
+    parts: PullParts,
+    context: CallContext,
+    { messageQueue, bytes = 0 }: { readonly messageQueue: MessageQueue; readonly bytes?: number },
+    serve: (call: QueueCall) => Promise<T>,
+  ): Promise<T> {
+    const queueCall = new QueueCall(parts, context, messageQueue);
+    const admitted = parts.receiveLimit.admit(context.call.remote, 1, bytes);
+    queueCall.#client.beginReceive(context.call, queueCall.queue.topic);
+    try {
+      return await serve(queueCall);
+    } finally {
+      queueCall.#client.receives.delete(context.call);
+      parts.receiveLimit.release(admitted, 1, bytes);
+    }
+  }
+
+  /** Follows a change of the master, and a move of a static topic's queue. Builds each attempt anew. */
+  async ask<Q, A>(row: TypedRow<Q, A>, requestOf: () => TypedRequest<Q>): Promise<Reply<A>> {
+    const { clock, cluster } = this.#parts;
+    const context = this.#context;
+    const attempt = async (address: string): Promise<Reply<A>> => {
+      if (!context.call.isOpen) throw new StatusError('PROXY_TIMEOUT', 'The client gave up');
+      return this.#client.remoting.request(address, row, {
+        ...requestOf(),
+        fields: context.clientFields,
+      });
+    };
+    for (let movedMs: number | undefined; ; ) {
+      const brokerName = await this.#requireBroker(movedMs !== undefined);
+      try {
+        return await cluster.masters.call(brokerName, attempt, 'reader', context);
+      } catch (error) {
+        const hasMoved =
+          error instanceof RemoteRefusal && error.code === responseCodes.NOT_LEADER_FOR_QUEUE;
+        movedMs ??= clock.monotonicMs();
+        if (!hasMoved || !(await cluster.masters.pause(movedMs, context))) throw error;
+      }
+    }
+  }
+
+  /** Brokers would answer that a queue which does not exist is empty. */
+  async #requireBroker(isStale: boolean): Promise<string> {
+    const { topics } = this.#parts.cluster;
+    const { topic: name, queueId } = this.queue;
+    const known = isStale ? undefined : topics.find(name)?.brokerOf(this.#brokerName, queueId);
+    if (known !== undefined) return known;
+    const topic = await topics.fresh(name);
+    const found = topic.brokerOf(this.#brokerName, queueId);
+    if (found === undefined) throw this.#refusal(topic);
+    return found;
+  }
+
+  /** A broker that is missing from the route may only be down. */
+  #refusal({ brokers, logical, name }: Topic): Error {
+    const { queueId } = this.queue;
+    const brokerName = this.#brokerName;
+    const problem = `Cannot find queue ${queueId} of topic "${name}" on broker ${quoted(brokerName)}`;
+    const mayReturn =
+      logical === undefined
+        ? brokerName !== '' && brokers.every((broker) => broker.brokerName !== brokerName)
+        : queueId >= 0 && queueId < logical.count;
+    return mayReturn
+      ? new Failure(
+          'ServiceNotAvailable',
+          `${problem}: its broker is down, or does not have the topic`,
+        )
+      : new StatusError('BAD_REQUEST', `${problem}: expected a queue as QueryRoute names it`);
+  }
+}
+
+export function requireOffset(offset: number): void {
+  if (offset >= 0 && Number.isSafeInteger(offset)) return;
+  throw new StatusError(
+    'ILLEGAL_OFFSET',
+    `Cannot use offset ${offset}: expected 0 to ${Number.MAX_SAFE_INTEGER}`,
+  );
+}

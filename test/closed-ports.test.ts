@@ -43,6 +43,8 @@ const bodies: Readonly<Record<string, object>> = {
   SET_MESSAGE_REQUEST_MODE: PAIR,
   BATCH_ACK_MESSAGE: { acks: [{ c: 'billing', t: 'orders' }] },
   UPDATE_AND_CREATE_TOPIC_LIST: { topicConfigList: [{ topicName: 'orders' }] },
+  DELETE_TOPIC_IN_BROKER_LIST: { topicList: ['orders'] },
+  DELETE_SUBSCRIPTION_GROUP_LIST: { groupNameList: ['billing'] },
   UPDATE_AND_CREATE_SUBSCRIPTIONGROUP: { groupName: 'billing' },
   UPDATE_AND_CREATE_SUBSCRIPTIONGROUP_LIST: { groupConfigList: [{ groupName: 'billing' }] },
 };

@@ -18,8 +18,9 @@ async function sendDigits({ send }: PopWorld, digits: string): Promise<void> {
 
 async function popOneByOne({ popClient }: PopWorld, count: number, fields = {}): Promise<string> {
   let texts = '';
-  while (texts.length < count)
+  while (texts.length < count) {
     texts += (await popClient.texts({ maxMsgNums: 1, ...fields }))[0] ?? '-';
+  }
   return texts;
 }
 

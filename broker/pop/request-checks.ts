@@ -94,8 +94,9 @@ function whyUnsupported(
   if (topic.mapping !== undefined && (queueId >= 0 || order === true)) {
     return `${name} is a static topic, whose queues can only be pulled one by one or in order; a pop must be for all queues (queueId -1) and without order`;
   }
-  if (topic.stored.hasBatches)
+  if (topic.stored.hasBatches) {
     return `${name} has queue.type BatchCQ, which can only be pulled; use a pull consumer, or the gRPC call PullMessage`;
+  }
   const { length } = realTopicOf(name, group, 1);
   if (length <= TOPIC_BYTES_MAX) return topic.unsupported;
   return `the retry topic of this group and topic would have ${length} characters, limit is ${TOPIC_BYTES_MAX}`;

@@ -138,8 +138,7 @@ export class Selection {
   #select(queue: GroupQueue, stored: ConsumeQueue, filter: Filter): number {
     const { messagesMax, isPeek } = this.#options;
     const { next = 0 } = queue;
-    const isFull = this.#isCut || this.#messages >= messagesMax || this.bytes >= BYTES_MAX;
-    if (isFull || next === stored.maxOffset || this.#isHeldBack(queue, stored)) return next;
+    if (this.#isFull || next === stored.maxOffset || this.#isHeldBack(queue, stored)) return next;
     query.queue = stored;
     query.offset = next;
     query.messagesMax = Math.min(messagesMax - this.#messages, this.#repeatedCount(queue));
@@ -149,17 +148,25 @@ export class Selection {
     const records = this.#findMatch(stored) ? this.#copy(stored) : undefined;
     const startOffset = query.offset;
     if (records === undefined) {
-      this.#isCut = this.#isByPriority && this.#messages > 0 && startOffset < stored.maxOffset;
+      if (this.#messages > 0) this.#noteEnd(stored, startOffset);
       if (startOffset !== next && !isPeek) this.#state.move(queue, startOffset);
       return startOffset;
     }
     const { nextOffset } = read;
     this.batches.push({ queue, startOffset, nextOffset, records });
-    this.#isCut = this.#isByPriority && nextOffset < stored.maxOffset;
+    this.#noteEnd(stored, nextOffset);
     this.#messages += read.messages;
     this.bytes += read.bytes;
     if (read.isFarBehind) this.#readAhead();
     return nextOffset;
+  }
+
+  get #isFull(): boolean {
+    return this.#isCut || this.#messages >= this.#options.messagesMax || this.bytes >= BYTES_MAX;
+  }
+
+  #noteEnd({ maxOffset }: ConsumeQueue, offset: number): void {
+    this.#isCut = this.#isByPriority && offset < maxOffset;
   }
 
   get #bytesMax(): number {

@@ -91,7 +91,7 @@ test('a batch that is stored as one record is read message by message', () =>
     await cluster.sleep(500);
     const inBatches = { messageQueue: { ...messageQueue, topic } };
     expect(await client.call('QueryOffset', inBatches)).toMatchObject({ offset: 0 });
-    const batch = [...'abcab'].map((body) => ({ topic: topic.name, body, tags: body }));
+    const batch = Array.from('abcab', (body) => ({ topic: topic.name, body, tags: body }));
     await cluster.producer().sendBatch(batch, { queue: { ...queue, topic: topic.name } });
     expect(await pulled(client, { ...inBatches, offset: 1, batchSize: 2 })).toBe('OK b@1 c@2 3');
     expect(await pulled(client, { ...inBatches, filterExpression: { expression: 'a' } })).toBe(
@@ -111,8 +111,9 @@ test('a batch that is stored as one record is read message by message', () =>
 test('an answer ends early when its bodies are large', () =>
   ProxiedCluster.run({}, async (cluster, client) => {
     const producer = cluster.producer();
-    for (const letter of 'abc')
+    for (const letter of 'abc') {
       await producer.send({ topic: TOPIC.name, body: letter.repeat(600_000) }, { queue });
+    }
     expect(await pulled(client)).toBe('OK aaaaaaaaa@0 bbbbbbbbb@1 2');
   }));
 
@@ -196,8 +197,9 @@ test('the queue of a static topic keeps its name, its messages and its offsets w
     GrpcClient.connect(runtime, { host: 'proxy', port: 8081 }, 'c'),
   );
   const sendToBoth = async (id: string) => {
-    for (const _ of [0, 1])
+    for (const _ of [0, 1]) {
       expect(codeOf(await simulation.settle(send(client, message(id))))).toBe('OK');
+    }
   };
   const { messageQueues } = await simulation.settle(
     client.call('QueryRoute', { topic: TOPIC, endpoints }),

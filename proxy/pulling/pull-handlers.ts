@@ -20,7 +20,7 @@ export function pullHandlers(
         requireOffset(request.offset);
         // This creates a new group, if brokers allow that. A commit does not.
         await parts.cluster.group(consumerGroup, call.queue.topic);
-        const { remark = '' } = await call.ask(brokerRequests.UPDATE_CONSUMER_OFFSET, () => ({
+        const { remark } = await call.ask(brokerRequests.UPDATE_CONSUMER_OFFSET, () => ({
           header: { ...call.queue, consumerGroup, commitOffset: request.offset },
           what: 'commit the offset',
         }));
@@ -40,8 +40,9 @@ export function pullHandlers(
             what: 'read the offset',
           }))
           .catch((error: unknown) => {
-            if (!(error instanceof RemoteRefusal) || error.code !== responseCodes.QUERY_NOT_FOUND)
+            if (!(error instanceof RemoteRefusal) || error.code !== responseCodes.QUERY_NOT_FOUND) {
               throw error;
+            }
             throw new StatusError(
               'OFFSET_NOT_FOUND',
               `Cannot read the offset: group ${consumerGroup} has committed none in this queue`,
@@ -64,8 +65,9 @@ function askForPlace(
   { queryOffsetPolicy: policy, timestamp }: Request<'QueryOffset'>,
 ) {
   const request = { header: call.queue, what: 'find the offset' };
-  if (policy === OFFSET_POLICY.BEGINNING)
+  if (policy === OFFSET_POLICY.BEGINNING) {
     return call.ask(brokerRequests.GET_MIN_OFFSET, () => request);
+  }
   if (policy === OFFSET_POLICY.END) return call.ask(brokerRequests.GET_MAX_OFFSET, () => request);
   if (policy === OFFSET_POLICY.TIMESTAMP && timestamp !== undefined) {
     const header = { ...call.queue, timestamp };

@@ -149,8 +149,9 @@ async function read(
     if (messages.length === messagesMax) return { status: OK, messages, nextOffset: queueOffset };
     const properties = parseProperties(stored.properties);
     // The broker has compared only the hash of the tag, and not that of each message in a batch.
-    if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? ''))
+    if (filter.tags.length > 0 && !filter.tags.includes(properties.get(PROPERTY.TAGS) ?? '')) {
       continue;
+    }
     messages.push({ record: { ...stored, queueId, queueOffset }, properties });
   }
   return { status: messages.length === 0 ? NO_MESSAGE : OK, messages, nextOffset };

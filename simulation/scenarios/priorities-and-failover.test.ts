@@ -113,8 +113,9 @@ test.each(SEEDS)(
           body,
           systemProperties: { queueOffset = -1 },
         } of messages) {
-          if ((seen[queueOffset] ??= body.toString()) !== body.toString())
+          if ((seen[queueOffset] ??= body.toString()) !== body.toString()) {
             broken.push(`${queueOffset} has changed`);
+          }
         }
         if (code === 'OK') await client.call('UpdateOffset', { ...own, offset: nextOffset });
       }

@@ -1,0 +1,83 @@
+/** A store with priorities, group attributes and suspended messages goes to RocketMQ 5.5 and back. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from 'vitest';
+import { subscriptionGroupConfig } from '../../protocol/bodies/mod.ts';
+import { PopClient } from '../../simulation/mod.ts';
+import type { BrokerProcess } from '../processes/broker-process.ts';
+import { startBroker } from '../processes/gantry.ts';
+import { startNewerBroker } from '../processes/java.ts';
+import { Scratch } from '../processes/scratch.ts';
+import { Wire } from '../processes/wire.ts';
+import { createTopic, send } from './pending.ts';
+
+const UPDATE_GROUP = 200;
+const GET_GROUP = 352;
+const HOUR_MS = 3_600_000;
+/** Long enough that the next broker must end the suspension. */
+const SUSPENDED_MS = 10_000;
+/** Priority and queue. Retries are read last, so the suspended message ends the list. */
+const DELIVERIES = ['3 in 3', '2 in 2', '1 in 1', '0 in 0', '9 in 3'].map(
+  (one) => `${one}, 0 retries`,
+);
+
+test('each broker finishes what the other has left, in the order of priority', async () => {
+  using scratch = new Scratch();
+  const options = { brokerName: 'broker-a', useSeparateRetryQueue: true };
+  const place = { address: '127.0.77.1:10911', folder: scratch.path, options };
+  const starts = [
+    () => startBroker(place),
+    () => startNewerBroker(place),
+    () => startBroker(place),
+  ];
+  for (const [turn, start] of starts.entries()) {
+    await using broker = await start();
+    if (turn > 0) expect(await finish(broker, `Ranked${turn - 1}`)).toEqual(DELIVERIES);
+    if (turn < starts.length - 1) await leave(broker, `Ranked${turn}`);
+    await broker.process.stop('SIGTERM');
+  }
+});
+
+/** The topic has four queues, and a group of the same name. Its first message is suspended. */
+async function leave({ address }: BrokerProcess, topic: string): Promise<void> {
+  using wire = await Wire.connect(address);
+  await createTopic(wire, topic, '+message.type=PRIORITY', 4);
+  const group = { groupName: topic, attributes: { '+priority.factor': '100' } };
+  await wire.success({ code: UPDATE_GROUP, body: Buffer.from(JSON.stringify(group)) });
+  const queues = [];
+  for (const priority of [1, 9, 0, 2, 3]) {
+    queues.push((await send(wire, topic, { _SYS_MSG_PRIORITY_: priority }))['queueId']);
+  }
+  expect(queues).toEqual(['1', '3', '0', '2', '3']);
+  // RocketMQ's queues get a message a moment after its answer.
+  await sleep(1000);
+  const popClient = popClientOf(wire, topic);
+  for (const first of await popClient.pop({ bornTime: Date.now(), maxMsgNums: 1 })) {
+    expect(await popClient.change(first, SUSPENDED_MS, true)).not.toBe(first);
+  }
+}
+
+async function finish({ address }: BrokerProcess, topic: string): Promise<string[]> {
+  using wire = await Wire.connect(address);
+  const { body } = await wire.success({ code: GET_GROUP, fields: { group: topic } });
+  expect([...subscriptionGroupConfig.decode(body).attributes]).toEqual([
+    ['priority.factor', '100'],
+  ]);
+  const popClient = popClientOf(wire, topic);
+  const seen: string[] = [];
+  for (
+    const deadline = performance.now() + 90_000;
+    seen.length < 5 && performance.now() < deadline;
+  ) {
+    for (const message of await popClient.pop({ bornTime: Date.now(), maxMsgNums: 1 })) {
+      const { handle, properties, retries } = message;
+      seen.push(`${properties.get('_SYS_MSG_PRIORITY_')} in ${handle.queueId}, ${retries} retries`);
+      expect(await popClient.ack(message)).toBe(0);
+    }
+  }
+  return seen;
+}
+
+function popClientOf(wire: Wire, topic: string): PopClient {
+  const usual = { topic, consumerGroup: topic, invisibleTime: HOUR_MS, pollTime: 1000 };
+  return new PopClient((request) => wire.call(request), usual);
+}

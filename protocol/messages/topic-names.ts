@@ -44,12 +44,15 @@ export const systemTopics: readonly string[] = [
   OFFSET_MOVED_TOPIC,
   CHECKPOINT_TOPIC,
 ];
-const systemTopicSet: ReadonlySet<string> = new Set(systemTopics);
+/** A store of RocketMQ 5.5.1 has these, also if it does not use RocksDB. */
+const rocksDbTopics = ['RMQ_SYS_ROCKSDB_TRANS_HALF_TOPIC', 'RMQ_SYS_ROCKSDB_TRANS_OP_HALF_TOPIC'];
+const systemTopicSet: ReadonlySet<string> = new Set([...systemTopics, ...rocksDbTopics]);
 
 /** Producers may not send to these topics. */
 const closedTopics: ReadonlySet<string> = new Set([
   POP_JOURNAL_TOPIC,
   METADATA_JOURNAL_TOPIC,
+  ...rocksDbTopics,
   SCHEDULE_TOPIC,
   HALF_TOPIC,
   OPERATION_HALF_TOPIC,

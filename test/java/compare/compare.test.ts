@@ -73,12 +73,18 @@ async function compareServer(server: Server, release: Release) {
   const sequences = sequencesOf(server, await servedBy(server, release));
   const wanted = answers * (server === 'broker' ? BROKER_SHARE : 1 - BROKER_SHARE);
   const sum = { compared: 0, crashes: 0, needed: new Set<string>(), unknown: [] as string[] };
+  const shown = new Set<string>();
   const isDone = (): boolean => sum.compared >= wanted || sum.unknown.length >= SHOWN_MAX;
   for (let round = 0; !isDone(); ) {
     await using sides = await startSides(server, release);
     try {
       while (!isDone()) {
-        const run = { seed: seed + round++, sequences: SEQUENCES_AT_A_TIME, atOnce: 16 };
+        const run = {
+          seed: seed + round++,
+          sequences: SEQUENCES_AT_A_TIME,
+          atOnce: isLong ? 48 : 16,
+          shown,
+        };
         const comparison = await sides.during(compareSequences(sides, sequences, run));
         sum.compared += comparison.compared;
         for (const { reason } of comparison.known.keys()) sum.needed.add(reason);

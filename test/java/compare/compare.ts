@@ -10,7 +10,7 @@ import type { Sides } from './sides.ts';
 import type { Step } from './steps.ts';
 
 /** After this time, the smallest sequence found so far is shown. */
-const SHRINK_MS = 30_000;
+const SHRINK_MS = 10_000;
 
 export interface Comparison {
   readonly compared: number;
@@ -23,12 +23,14 @@ export interface Run {
   readonly seed: number;
   readonly sequences: number;
   readonly atOnce: number;
+  /** The kinds of differences that earlier runs have shown. This run adds its own. */
+  readonly shown: Set<string>;
 }
 
 export async function compareSequences(
   sides: Sides,
   arbitrary: fc.Arbitrary<readonly Step[]>,
-  { seed, sequences, atOnce }: Run,
+  { seed, sequences, atOnce, shown }: Run,
 ): Promise<Comparison> {
   const known = new Map<KnownDifference, number>();
   const found = new Map<string, { index: number; difference: Difference; times: number }>();
@@ -41,6 +43,7 @@ export async function compareSequences(
       for (const row of played.known) known.set(row, (known.get(row) ?? 0) + 1);
       if (played.unknown === undefined) continue;
       const kind = kindOf(played.unknown);
+      if (shown.has(kind)) continue;
       const first = found.get(kind) ?? { index, difference: played.unknown, times: 0 };
       found.set(kind, { ...first, times: first.times + 1 });
     }
@@ -50,6 +53,7 @@ export async function compareSequences(
     const smallest = await shrink(sides, arbitrary, { seed, index, kind });
     // A busy Java broker sometimes closes a connection, whatever the request was.
     if (smallest === undefined && difference.answers.java.remark === 'connection closed') return [];
+    shown.add(kind);
     return [`${times} × ${describeDifference(smallest ?? difference)}`];
   });
   return { compared, known, unknown: (await Promise.all(unknown)).flat() };

@@ -44,8 +44,11 @@ const shared: ReadonlySet<string> = new Set([
   'tps',
 ]);
 
-/** Names of other sequences. Also the empty name, which could not show a difference. */
-const FOREIGN_NAME = /^\s*$|q[0-9a-z]{5}_/;
+/**
+ * Names of other sequences. Also the empty name, which could not show a difference; the two topics
+ * that 5.5.1 has for RocksDB; and one that Java makes for a half message of any sequence.
+ */
+const FOREIGN_NAME = /^\s*$|q[0-9a-z]{5}_|^RMQ_SYS_ROCKSDB_TRANS_|^TRANS_CHECK_MAX_TIME_TOPIC$/;
 const MAGICS: readonly number[] = [MAGIC_V1, MAGIC_V2];
 const rules: readonly (readonly [RegExp, string])[] = [
   [/127\.\d+\.\d+\.\d+:\d+/g, '<address>'],

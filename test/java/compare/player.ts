@@ -6,12 +6,16 @@ import { Connection, type Outcome } from './connection.ts';
 import { commandOf, describeStep, plainStep, type Step } from './steps.ts';
 
 const TIMEOUT_MS = 30_000;
+/** Neither side answers the end of a transaction without a decision. */
+const UNDECIDED_MS = 3000;
 const LOOK_AGAIN_MS = [1, 5, 20, 80, 320, 1280];
 
 /**
  * Requests that delete queues, and one that reads all of them: at the same time, they crash Java.
  */
 const CROWDED = /^(?:CLEAN_|DELETE_TOPIC_IN_BROKER|GET_BROKER_CONSUME_STATS)/;
+/** By the address of the server. */
+const unforgotten = new Map<string, Set<string>>();
 const lastTurns = new Map<string, Promise<unknown>>();
 
 export class Player implements Disposable {
@@ -48,7 +52,22 @@ export class Player implements Disposable {
   /** Deletes what the sequence may have created, because Java saves everything at each change. */
   async forget(steps: readonly Step[], hasLists: boolean): Promise<void> {
     const text = steps.map(describeStep).join();
-    const groupNameList = [...new Set(text.match(/~[^"\\]+/g))];
+    const names = Array.from(text.match(/~[^"\\]+/g) ?? [], (name) =>
+      name.replace('~', this.#prefix),
+    );
+    // One turn deletes the names of all sequences that have ended meanwhile.
+    const waiting = unforgotten.get(this.#address) ?? new Set();
+    unforgotten.set(this.#address, waiting);
+    for (const name of names) waiting.add(name);
+    await this.#inTurn(() => {
+      const taken = [...waiting];
+      waiting.clear();
+      return this.#delete(taken, hasLists);
+    });
+  }
+
+  async #delete(groupNameList: readonly string[], hasLists: boolean): Promise<void> {
+    if (groupNameList.length === 0) return;
     const topicList = groupNameList.flatMap((name) => [name, `%RETRY%${name}`, `%DLQ%${name}`]);
     const deletions = hasLists
       ? [
@@ -67,7 +86,7 @@ export class Player implements Disposable {
             }),
           ),
         ];
-    await this.#inTurn(() => Promise.all(deletions.map((step) => this.#ask(step))));
+    await Promise.all(deletions.map((step) => this.#ask(step)));
   }
 
   /** Runs `ask` when all earlier calls for this server have ended. */
@@ -81,7 +100,10 @@ export class Player implements Disposable {
   }
 
   #ask(step: Step): Promise<Outcome> {
-    return this.#connection.ask(this.#commandOf(step), TIMEOUT_MS);
+    const isUndecided =
+      step.request === 'END_TRANSACTION' &&
+      !['8', '12'].includes(step.fields['commitOrRollback'] ?? '');
+    return this.#connection.ask(this.#commandOf(step), isUndecided ? UNDECIDED_MS : TIMEOUT_MS);
   }
 
   #commandOf(step: Step): Command {

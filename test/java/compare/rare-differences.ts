@@ -3,6 +3,17 @@ import type { KnownDifference } from './difference.ts';
 
 const rows: readonly KnownDifference[] = [
   {
+    reason: 'Only our controllers name the group; a wrong name makes them look up the broker again',
+    requests: ['NOTIFY_BROKER_ROLE_CHANGED'],
+    place: /^$/,
+    after: (steps) => steps.at(-1)?.fields['brokerName'] !== undefined,
+  },
+  {
+    reason: 'Only Gantry names its group here, and a broker of another group is refused',
+    requests: ['EXCHANGE_BROKER_HA_INFO'],
+    gantry: /^Cannot replicate with a broker of /,
+  },
+  {
     reason: 'A message of a batch without a key gets one, which makes its record larger',
     requests: ['QUERY_CONSUME_QUEUE'],
     place: /\.physicSize$/,

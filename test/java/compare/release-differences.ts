@@ -1,5 +1,6 @@
 /** Intended differences from only one release of RocketMQ. */
 import type { KnownDifference } from './difference.ts';
+import { describeStep } from './steps.ts';
 
 const older: readonly KnownDifference[] = [
   {
@@ -35,6 +36,18 @@ const older: readonly KnownDifference[] = [
 ];
 
 const newer: readonly KnownDifference[] = [
+  {
+    reason:
+      'Java refuses groups with more than 120 characters, which its earlier releases have made',
+    after: (steps) => steps.some((step) => /~n{114}/.test(describeStep(step))),
+    java: /group/i,
+  },
+  {
+    reason:
+      'Java compares the stated topic with that of the message; our access rules use the latter',
+    requests: ['VIEW_MESSAGE_BY_ID'],
+    java: /^The topic does not match the message$/,
+  },
   {
     reason: 'A search that cannot be understood is refused; Java searches for a key from the start',
     requests: ['QUERY_MESSAGE'],

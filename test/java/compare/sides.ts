@@ -1,4 +1,5 @@
 /** The two sides of a comparison, Java and Gantry: two brokers, or two name servers. */
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerProcess } from '../../processes/broker-process.ts';
 import { startBroker, startNameServer } from '../../processes/gantry.ts';
@@ -44,6 +45,7 @@ export async function startSides(server: Server, release: Release): Promise<Runn
   const { path } = started.use(new Scratch());
   const place = server === 'broker' ? '1:10911' : '2:9876';
   const [java, gantry] = [`127.0.25.${place}`, `127.0.28.${place}`];
+  silence(`${path}/java/java/broker/conf`);
   const starts: readonly Promise<Running | BrokerProcess>[] =
     server === 'broker'
       ? [
@@ -77,6 +79,13 @@ export async function startSides(server: Server, release: Release): Promise<Runn
     during,
     [Symbol.asyncDispose]: () => running.disposeAsync(),
   };
+}
+
+/** The Java broker spends much of its time on its log, which nobody reads here. */
+function silence(folder: string): void {
+  mkdirSync(folder, { recursive: true });
+  const nothing = '<configuration><root level="OFF"/></configuration>';
+  writeFileSync(`${folder}/rmq.broker.logback.xml`, nothing);
 }
 
 /** Rejects when the server ends. */

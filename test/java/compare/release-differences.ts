@@ -38,6 +38,20 @@ const older: readonly KnownDifference[] = [
 const newer: readonly KnownDifference[] = [
   {
     reason:
+      'Java reads the version that a page is asked for; Gantry leaves the check to the client',
+    requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
+    java: /^com.alibaba.fastjson2.JSONException/,
+  },
+  {
+    reason: 'A page has other entries: the tables have another order, and names of other sequences',
+    isRare: true,
+    requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
+    place: /^body/,
+    after: (steps) =>
+      Object.keys(steps.at(-1)?.fields ?? {}).some((key) => /^max(?:Topic|Group)Num$/.test(key)),
+  },
+  {
+    reason:
       'Java refuses groups with more than 120 characters, which its earlier releases have made',
     after: (steps) => steps.some((step) => /~n{114}/.test(describeStep(step))),
     java: /group/i,

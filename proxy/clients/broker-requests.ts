@@ -107,18 +107,11 @@ export class BrokerRequests {
       ? await this.#ask((nonce) => ({ printThreadStackTraceCommand: { nonce } }))
       : undefined;
     const [consumer] = this.#client.consumerData();
-    const isPull = this.#client.settings?.clientType === CLIENT_TYPE.PULL_CONSUMER;
-    const own = this.#client.settings?.clientProperties ?? [];
     const info = {
       ...consumerRunningInfo.fallback(),
       jstack: reply?.threadStackTrace?.threadStackTrace.toString(),
       subscriptionSet: consumer?.subscriptionDataSet ?? [],
-      properties: new Map([
-        ...own.map(({ key, value }) => [key, value] as const),
-        ['PROP_CONSUME_TYPE', isPull ? 'CONSUME_ACTIVELY' : 'CONSUME_POP'],
-        ['PROP_CLIENT_VERSION', this.#client.settings?.userAgent.version ?? ''],
-        ['PROP_CONSUMER_START_TIMESTAMP', '0'],
-      ]),
+      properties: runningProperties(this.#client.settings),
     };
     return consumerRunningInfo.encode(info, 'legacy');
   }
@@ -153,6 +146,16 @@ export class BrokerRequests {
       this.#waiting.delete(nonce);
     });
   }
+}
+
+function runningProperties(settings: Settings | undefined): Map<string, string> {
+  const isPull = settings?.clientType === CLIENT_TYPE.PULL_CONSUMER;
+  return new Map([
+    ...(settings?.clientProperties ?? []).map(({ key, value }) => [key, value] as const),
+    ['PROP_CONSUME_TYPE', isPull ? 'CONSUME_ACTIVELY' : 'CONSUME_POP'],
+    ['PROP_CLIENT_VERSION', settings?.userAgent.version ?? ''],
+    ['PROP_CONSUMER_START_TIMESTAMP', '0'],
+  ]);
 }
 
 function send(telemetry: Call, command: Response<'Telemetry'>): void {

@@ -15,7 +15,7 @@ import {
 import { proxyProgram } from '../../simulation/clusters/servers.ts';
 import { Simulation } from '../../simulation/mod.ts';
 import { StaticTopic } from '../../test/fakes/static-topic.ts';
-import { FILTER_TYPE, OFFSET_POLICY } from '../api/messages.ts';
+import { CLIENT_TYPE, FILTER_TYPE, OFFSET_POLICY } from '../api/messages.ts';
 
 const messageQueue = { topic: TOPIC, id: 1, broker: { name: 'broker-0' } };
 const queue = { topic: TOPIC.name, brokerName: 'broker-0', queueId: 1 };
@@ -248,3 +248,11 @@ test('the queue of a static topic keeps its name, its messages and its offsets w
     );
   }
 });
+
+test('a pull consumer may report its settings', () =>
+  ProxiedCluster.run({}, async (cluster, client) => {
+    const settings = { clientType: CLIENT_TYPE.PULL_CONSUMER, subscription: { group: GROUP } };
+    const { responses } = client.open('Telemetry', { settings });
+    await cluster.sleep(500);
+    expect(codeOf(responses[0])).toBe('OK');
+  }));

@@ -24,17 +24,17 @@ test('each broker finishes what the other has left, in the order of priority', a
   using scratch = new Scratch();
   const options = { brokerName: 'broker-a', useSeparateRetryQueue: true };
   const place = { address: '127.0.77.1:10911', folder: scratch.path, options };
-  const starts = [
-    () => startBroker(place),
-    () => startNewerBroker(place),
-    () => startBroker(place),
-  ];
-  for (const [turn, start] of starts.entries()) {
-    await using broker = await start();
-    if (turn > 0) expect(await finish(broker, `Ranked${turn - 1}`)).toEqual(DELIVERIES);
-    if (turn < starts.length - 1) await leave(broker, `Ranked${turn}`);
-    await broker.process.stop('SIGTERM');
-  }
+  await using first = await startBroker(place);
+  await leave(first, 'FromGantry');
+  await first.process.stop('SIGTERM');
+
+  await using java = await startNewerBroker(place);
+  expect(await finish(java, 'FromGantry')).toEqual(DELIVERIES);
+  await leave(java, 'FromJava');
+  await java.process.stop('SIGTERM');
+
+  await using again = await startBroker(place);
+  expect(await finish(again, 'FromJava')).toEqual(DELIVERIES);
 });
 
 /** The topic has four queues, and a group of the same name. Its first message is suspended. */

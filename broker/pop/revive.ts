@@ -4,7 +4,6 @@
  */
 import { PROPERTY, type RecordView, realTopicOf } from '../../protocol/mod.ts';
 import type { AppendStatus } from '../../store/mod.ts';
-import type { Target } from '../delays/delay-topic.ts';
 import { MessageReader } from '../storing/message-reader.ts';
 import { COPIES_PER_TURN, copiesOfTurn, copyOf, storeMessage } from '../storing/store-message.ts';
 import type { Topic } from '../topics/topic.ts';
@@ -127,7 +126,11 @@ export class Revive {
     return topic;
   }
 
-  #store(record: RecordView, target: Target, { isSuspended, popMs }: Checkpoint): AppendStatus {
+  #store(
+    record: RecordView,
+    target: { readonly topic: Topic; readonly queueId: number },
+    { isSuspended, popMs }: Checkpoint,
+  ): AppendStatus {
     const { intake } = this.#parts;
     const { properties } = this.#reader;
     if (record.reconsumeTimes === 0 || !properties.has(PROPERTY.FIRST_POP_TIME)) {

@@ -38,9 +38,9 @@ const older: readonly KnownDifference[] = [
 const newer: readonly KnownDifference[] = [
   {
     reason:
-      'Java reads the version that a page is asked for; Gantry leaves the check to the client',
+      'Java fails over an odd version, start or size of a page; Gantry answers with what it has',
     requests: ['GET_ALL_TOPIC_CONFIG', 'GET_ALL_SUBSCRIPTIONGROUP_CONFIG'],
-    java: /^com.alibaba.fastjson2.JSONException/,
+    java: /^[\w.]+Exception/,
   },
   {
     reason: 'A page has other entries: the tables have another order, and names of other sequences',

@@ -116,7 +116,13 @@ export function sequencesOf(
   const beginning = fc
     .tuple(...beginnings[server].map(() => fc.nat(9)))
     .map((chosen) => beginnings[server].filter((_step, index) => chosen[index] !== 0));
-  const steps = fc.array(fc.oneof(...requests.map((request) => stepOf(server, request))), {
+  // For this one, Java needs as long as for a hundred others.
+  const weightOf = (request: string): number => (request === 'GET_BROKER_RUNTIME_INFO' ? 1 : 20);
+  const choices = requests.map((request) => ({
+    weight: weightOf(request),
+    arbitrary: stepOf(server, request),
+  }));
+  const steps = fc.array(fc.oneof(...choices), {
     minLength: 1,
     maxLength: 10,
   });

@@ -106,7 +106,7 @@ export class RemotingGuard {
       needs,
       isChange,
       // A password that a stranger adds or reads would stay valid after the cluster is closed.
-      isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request === 'COPY_LOG_RECORD',
+      isAlwaysChecked: (isChange && request.startsWith('AUTH_')) || request.startsWith('COPY_'),
       subject: isChange ? subjectOf(command) : undefined,
     });
   }

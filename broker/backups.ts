@@ -114,6 +114,7 @@ function takeFrom(
       takenBy: config.brokerIP1,
       role: role.isMaster ? 'master' : 'replica',
     };
-    return upload({ bucket, origin: originOf(config), files, manifest, onWritten }, log, backups);
+    const [origin, transfer] = [originOf(config), store.compactedTransfer];
+    return upload({ bucket, origin, files, manifest, transfer, onWritten }, log, backups);
   };
 }

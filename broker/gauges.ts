@@ -179,6 +179,14 @@ function observeStorage({ metrics, store, runtime: { clock } }: BrokerParts): vo
   metrics.gantry_disk_total_bytes.observe(one(() => store.disks.fullest.totalBytes));
   metrics.gantry_disk_free_bytes.observe(one(() => store.disks.fullest.freeBytes));
   metrics.gantry_store_clean_failures_total.observe(one(() => store.facts().cleanFailures));
+  const { compaction } = store;
+  const byTopic = (name: 'bytes' | 'incompleteQueues' | 'uncopied') => () =>
+    compaction.facts().map((facts) => ({ labels: { topic: facts.topic }, value: facts[name] }));
+  metrics.gantry_compacted_bytes.observe(byTopic('bytes'));
+  metrics.gantry_compacted_uncopied_messages.observe(byTopic('uncopied'));
+  metrics.gantry_compacted_incomplete_queues.observe(byTopic('incompleteQueues'));
+  metrics.gantry_compactions_total.observe(one(() => compaction.counts.compactions));
+  metrics.gantry_compaction_failures_total.observe(one(() => compaction.counts.failures));
   metrics.gantry_index_missing_bytes.observe(one(() => store.missingFromIndex));
   metrics.rocketmq_storage_flush_behind_bytes.observe(
     gauge(() => store.writtenEnd - store.flushedEnd),

@@ -156,6 +156,21 @@ export const brokerMetrics = {
   gantry_store_clean_failures_total: counter(
     'Number of failed attempts to remove expired files. The next pass tries again.',
   ),
+  gantry_compacted_bytes: gauge('Bytes of the messages in the files of a compacted topic.', [
+    'topic',
+  ]),
+  gantry_compacted_uncopied_messages: gauge(
+    'Messages of a compacted topic that are not in its files yet. The log is kept for them, even on a full disk.',
+    ['topic'],
+  ),
+  gantry_compacted_incomplete_queues: gauge(
+    'Queues of a compacted topic that lack old messages on this broker, or whose files are being rebuilt.',
+    ['topic'],
+  ),
+  gantry_compactions_total: counter('Compactions of a queue.'),
+  gantry_compaction_failures_total: counter(
+    'Failed attempts to write the files of compacted topics. They are tried again.',
+  ),
   gantry_index_missing_bytes: gauge(
     'Bytes of the log whose messages cannot be found by key yet, because a lost index is being built.',
   ),

@@ -235,3 +235,47 @@ test('an open transaction stays open in a restore after the retention time', asy
   await world.simulation.run(3000);
   expect((await world.infoOf(copy)).get('openTransactions')).toBe('1');
 });
+
+test('a compacted topic has the keys that had left the log, and no value from later on', async () => {
+  const world = new BackupWorld();
+  const host = await world.startAlone([...BACKED_UP, 'compactionScheduleInternal=2000']);
+  const put = (key: string, body: string, topic = 'prices') =>
+    world.send(host, body, { topic, properties: `KEYS\u0001${key}\u0002` });
+  const expire = async (): Promise<void> => {
+    for (let count = 0; count < 8; count++) await world.send(host, 'filler', { bytes: 20_000 });
+    await world.backUp(host);
+    await world.simulation.run(30_000);
+    await world.call(host, 'DELETE_EXPIRED_COMMITLOG', {});
+    await world.backUp(host);
+  };
+  for (const topic of ['prices', 'idle']) {
+    const queues = { readQueueNums: 1, writeQueueNums: 1, perm: 6, defaultTopic: 'TBW102' };
+    const rest = { topicFilterType: 'SINGLE_TAG', order: false };
+    const attributes = '+cleanup.policy=COMPACTION';
+    await world.call(host, 'UPDATE_AND_CREATE_TOPIC', { topic, ...queues, ...rest, attributes });
+  }
+  await world.configure([host], ['fileReservedTime=0']);
+  for (const body of ['a1', 'b1', 'a2']) await put(body.slice(0, 1), body);
+  await put('c', 'c1', 'idle');
+  await expire();
+  const [{ start = 0, timeMs = 0 } = {}] = (await world.backups()).slice(-1);
+  expect(start).toBeGreaterThan(0);
+  await world.simulation.run(1000);
+  await put('b', 'b2');
+  await expire();
+  const [earlier, later] = [world.restoring(timeMs + 1), world.restoring()];
+  expect(await world.bodiesOf(await world.startAlone(earlier), 'prices')).toEqual(['b1', 'a2']);
+  const copy = await world.startAlone(later);
+  expect(await world.bodiesOf(copy, 'prices')).toEqual(['a2', 'b2']);
+  expect(await world.bodiesOf(copy, 'idle')).toEqual(['c1']);
+  expect(await world.send(copy, 'c2', { topic: 'idle', properties: 'KEYS\u0001c' })).toBe(1);
+
+  const countIn = (kind: string) =>
+    [...world.bucket.objects.keys()].filter((key) => key.includes(`/${kind}/`)).length;
+  const before = countIn('compacted');
+  for (let round = 0; round < 2; round++) {
+    host.wallClock.offsetMs += 40 * 86_400_000;
+    await world.simulation.run(30_000);
+  }
+  expect([before, countIn('compacted')]).toEqual([4, 2]);
+});

@@ -10,8 +10,9 @@ import { type Bucket, BucketError } from '../bucket/mod.ts';
 import { parseIp } from '../protocol/mod.ts';
 import { DiskError, makeDurableFolder, type Runtime } from '../runtime/mod.ts';
 import { MessageStore, StoreError } from '../store/mod.ts';
-import { listBackups, requireManifest } from './backup/catalog.ts';
+import { type Backup, listBackups, requireManifest } from './backup/catalog.ts';
 import { type Chosen, choose } from './backup/choice.ts';
+import { offerOf } from './backup/compacted.ts';
 import { download } from './backup/download.ts';
 import { bucketOf, type OpenBucket, originOf } from './backups.ts';
 import type { BrokerConfig } from './config.ts';
@@ -103,6 +104,7 @@ async function makeStore(
   try {
     const fileBytes = config.mappedFileSizeCommitLog;
     const end = await download({ runtime, bucket, folder, fileBytes }, chosen);
+    await restoreCompacted(runtime, config, { bucket, base: chosen.base }, beside);
     await buildQueues(runtime, config, beside, end);
     disk.rename(beside, store);
   } catch (error) {
@@ -119,15 +121,38 @@ async function buildQueues(
   folder: string,
   end: number,
 ): Promise<void> {
+  await using store = await openStore(runtime, config, folder);
+  if (store.writtenEnd >= end) return;
+  throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
+}
+
+/** Only a store with an empty log takes compacted queues, so their files are made in one of its own. */
+async function restoreCompacted(
+  runtime: Runtime,
+  config: BrokerConfig,
+  { bucket, base }: { readonly bucket: Bucket; readonly base: Backup },
+  folder: string,
+): Promise<void> {
+  const { compacted } = await requireManifest(bucket, base);
+  if (compacted === undefined) return;
+  const empty = `${folder}/empty`;
+  {
+    await using store = await openStore(runtime, config, empty);
+    await store.compactedTransfer.takeAll(...offerOf(bucket, base, compacted));
+  }
+  runtime.disk.rename(`${empty}/compaction`, `${folder}/compaction`);
+  await runtime.disk.remove(empty);
+  runtime.disk.syncFolder(folder);
+}
+
+function openStore(runtime: Runtime, config: BrokerConfig, folder: string): Promise<MessageStore> {
   const host = { address: parseIp(config.storeHostAddress), port: config.listenPort };
   const { owner: _owner, ...options } = storeOptions(config, host, runtime.disk.memoryBytes);
   const commitLogFolder = `${folder}/commitlog`;
-  await using store = await MessageStore.open(runtime, {
+  return MessageStore.open(runtime, {
     ...options,
     folder,
     commitLogFolder,
     readOnlyLogFolders: [],
   });
-  if (store.writtenEnd >= end) return;
-  throw new StoreError('Backup', `the restored log ends at ${store.writtenEnd}, expected ${end}`);
 }

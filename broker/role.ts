@@ -38,8 +38,8 @@ export class BrokerRole {
    * Whether a reader must stay at `offset` although the queue begins later here. A slave may have
    * removed files that its master still has, so only a master lets a reader skip messages.
    */
-  leavesToMaster(queue: { readonly minOffset: number }, offset: number): boolean {
-    return !this.isMaster && offset < queue.minOffset;
+  leavesToMaster(queue: { readonly wholeFrom: number }, offset: number): boolean {
+    return !this.isMaster && offset < queue.wholeFrom;
   }
 
   /** Runs `service` while the broker runs as a master. */

@@ -66,6 +66,12 @@ export function storeOptions(
       return config.cleanFileForciblyEnable;
     },
     diskLevels: diskLevels(config),
+    compaction: {
+      intervalMs: config.compactionScheduleInternal,
+      recordsBytes: config.compactionMappedFileSize,
+      unitsBytes: config.compactionCqMappedFileSize,
+      tableBytesMax: config.maxOffsetMapSize,
+    },
     readLimits: readLimits(config, memoryBytes),
     get readsAhead() {
       return config.dataReadAheadEnable;

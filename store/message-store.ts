@@ -95,8 +95,10 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       options.checkpointIntervalMs,
     );
     this.#housekeeping = new Housekeeping(parts, () =>
-      Math.min(dispatch.end, this.#writeBehind.durableEnd),
+      Math.min(dispatch.end, this.#writeBehind.durableEnd, parts.compaction.neededFrom),
     );
+    this.keepFor(this.topicRetentions);
+    this.keepFor(parts.compaction.lending);
     this.#writeBehind.onDispatched();
   }
 
@@ -191,6 +193,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
   beginAt(offset: number): void {
     const { dispatch, log } = this.parts;
     assert(log.appendedEnd === 0, 'an empty log');
+    this.compactedTransfer.requireStart(offset);
     log.beginAt(offset);
     dispatch.rewindTo(offset, -1);
     this.#confirmOffset = offset;
@@ -273,6 +276,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
     const { copier, log, observers } = this.parts;
     copier.register();
     log.dropStaged();
+    this.compactedTransfer.takenFor = undefined;
     clear(this.parts, this.#writeBehind);
     this.#confirmOffset = 0;
     observers.lost(logOffset(0));
@@ -303,6 +307,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
 
   /** Deletes the topic's queues. Existing handles of the topic become invalid. */
   removeTopic(name: string): void {
+    this.parts.compaction.remove(name);
     this.parts.queues.remove(name);
     this.parts.extents.forget(name);
     this.#writeBehind.noteTopicRemoved();
@@ -407,6 +412,7 @@ export class MessageStore extends StoredMessages implements AsyncDisposable {
       log.syncNow();
       onSynced?.();
       this.confirm();
+      this.parts.compaction.finish();
       const isFinished = await this.#finish();
       // If something is unconfirmed, the next start must scan the log again.
       const isWhole = isSwept && isFinished && this.#confirmOffset === log.writtenEnd;

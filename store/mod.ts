@@ -4,6 +4,12 @@
  */
 
 export { Append, Appended, type AppendStatus } from './appending/append.ts';
+export { compactedQueuesIn } from './compaction/queue-folders.ts';
+export type {
+  CompactedTransfer,
+  Offer as CompactedOffer,
+  OfferSource,
+} from './compaction/transfer.ts';
 export { orEnd, syncOrEnd } from './files/fatal-sync.ts';
 export { FileRemover } from './files/file-remover.ts';
 export { hasSeveralLogFolders } from './files/log-folders.ts';
@@ -33,3 +39,4 @@ export type { StoreDisk, StoreDisks } from './retention/disk-guard.ts';
 export { type DiskLevels } from './retention/disk-guard.ts';
 export type { RetentionHold } from './retention/retention.ts';
 export { defaultStoreOptions, type StoreOptions } from './store-options.ts';
+export type { CleanupRule } from './stored-messages.ts';

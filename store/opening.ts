@@ -14,6 +14,7 @@ import { Appender } from './appending/appender.ts';
 import { RecordCopier } from './appending/record-copier.ts';
 import { RecordWriter } from './appending/record-writer.ts';
 import { Checkpoint, isCheckpointOurs } from './checkpoint/checkpoint.ts';
+import { Compaction } from './compaction/compaction.ts';
 import { Dispatch } from './dispatch/dispatch.ts';
 import { DispatchRequests } from './dispatch/dispatch-requests.ts';
 import { Replay } from './dispatch/replay.ts';
@@ -54,7 +55,7 @@ import { QueueWriter } from './queues/queue-writer.ts';
 import { type DamageListener, Queues } from './queues/queues.ts';
 import { QueueSweep } from './recovery/queue-sweep.ts';
 import { type Recovered, recover, type StartMode } from './recovery/recovery.ts';
-import { requireSupported } from './recovery/unsupported-parts.ts';
+import { hasRocketmqCrashed, requireSupported } from './recovery/unsupported-parts.ts';
 import { IndexBuild } from './repair/index-build.ts';
 import { Repairs } from './repair/repairs.ts';
 import { DiskGuard } from './retention/disk-guard.ts';
@@ -77,6 +78,7 @@ export interface StoreParts {
   readonly checkpoint: Checkpoint;
   readonly extents: Extents;
   readonly repair: Repairs;
+  readonly compaction: Compaction;
   readonly log: CommitLog;
   readonly dispatch: Dispatch;
   readonly queues: Queues;
@@ -174,6 +176,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
   for (const damage of damaged) repair.complete(...damage);
   queues.openMissing();
   found.dledger?.forgetCommitted();
+  const compaction = new Compaction(runtime, options, { ...found, ...derived, log, repair });
   writeAbort(disk, folder);
   const { minOffset, writtenEnd: maxOffset } = log;
   const { scannedBytes } = recovered;
@@ -198,6 +201,7 @@ function assemble(runtime: StoreRuntime, options: StoreOptions, held: Held, comm
     ...found,
     ...derived,
     repair,
+    compaction,
     sweep: new QueueSweep(runtime, queues, derived.cold),
     indexBuild,
     log,
@@ -282,6 +286,7 @@ function openFiles(
     unsyncedFolders,
     wasCrash,
     wasOwnCrash: hasOwnAbort(disk, folder),
+    wasTheirCrash: hasRocketmqCrashed(disk, folder),
     wasOurs: checkpoint.point !== undefined || segments.isEmpty,
     lacksCheckpoint,
     lacksFirstFiles: extents.lacksFirstFiles(segments.start),

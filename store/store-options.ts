@@ -68,6 +68,14 @@ export interface StoreOptions {
   readonly pendingMax: number;
   readonly openFilesMax: number;
   readonly delayLevelsMs: readonly number[];
+  readonly compaction: {
+    readonly intervalMs: number;
+    /** Wanted sizes of the files; see `pairSizesOf`. */
+    readonly recordsBytes: number;
+    readonly unitsBytes: number;
+    /** Memory for the keys of one pass. */
+    readonly tableBytesMax: number;
+  };
 }
 
 const SECOND = 1000;
@@ -104,6 +112,12 @@ export const defaultStoreOptions: Omit<StoreOptions, 'folder' | 'storeHost'> = {
   queueMemoryBytes: 16 * 1024 * 1024,
   pendingMax: 1 << 20,
   openFilesMax: 256,
+  compaction: {
+    intervalMs: 15 * MINUTE,
+    recordsBytes: 100 * 1024 * 1024,
+    unitsBytes: 10 * 1024 * 1024,
+    tableBytesMax: 100 * 1024 * 1024,
+  },
   delayLevelsMs: [
     SECOND,
     5 * SECOND,

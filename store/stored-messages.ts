@@ -4,6 +4,10 @@
  */
 
 import type { DecodedRecord } from '../protocol/mod.ts';
+import { findCompacted, readCompacted } from './compaction/compacted-read.ts';
+import { compactedOf } from './compaction/compacted-topic.ts';
+import type { Compaction } from './compaction/compaction.ts';
+import { CompactedTransfer } from './compaction/transfer.ts';
 import type { QueueOffset } from './log/offsets.ts';
 import { RecordReader } from './log/record-reader.ts';
 import type { ZeroCopyBytes } from './log/zero-copy.ts';
@@ -16,7 +20,14 @@ import { PropertyReader } from './reading/property-reader.ts';
 import { type QueueQuery, type QueueRead, QueueReader } from './reading/queue-reader.ts';
 import { SpanReader } from './reading/span-reader.ts';
 import { TagSearch } from './reading/tag-search.ts';
-import { type Boundary, offsetByTime } from './reading/time-search.ts';
+import { type Boundary, offsetByTime, timeAt } from './reading/time-search.ts';
+import { TopicRetentions } from './reading/topic-retention.ts';
+
+/** What happens to the old messages of a topic, if not what the store does with all others. */
+export interface CleanupRule {
+  readonly isCompacted: boolean;
+  readonly keptMs: number | undefined;
+}
 
 export class StoredMessages {
   /** Properties of stored messages, for filters. */
@@ -25,7 +36,9 @@ export class StoredMessages {
   readonly tags: TagSearch;
   /** Loads what `read` needs in the background. */
   readonly coldReader: ColdReader;
+  readonly compactedTransfer: CompactedTransfer;
   protected readonly parts: StoreParts;
+  protected readonly topicRetentions: TopicRetentions;
   protected readonly records: RecordReader;
   readonly #reader: QueueReader;
   readonly #spans: SpanReader;
@@ -47,6 +60,13 @@ export class StoredMessages {
     this.#reader = new QueueReader(options.readLimits);
     this.#spans = new SpanReader(log, parts.repair.log);
     this.coldReader = new ColdReader(parts);
+    this.compactedTransfer = new CompactedTransfer(parts);
+    const { storeTimeOf } = this.records;
+    this.topicRetentions = new TopicRetentions({
+      ...parts,
+      clock: parts.runtime.clock,
+      storeTimeOf,
+    });
   }
 
   // Topics and queues
@@ -68,6 +88,20 @@ export class StoredMessages {
     this.parts.queues.useBatches(topic);
   }
 
+  /** A topic that is no longer compacted is another one, and loses its files. Throws `DiskError`. */
+  setCleanup(topic: string, { isCompacted, keptMs }: CleanupRule): void {
+    const { compaction, queues } = this.parts;
+    if (!isCompacted) compaction.remove(topic);
+    if (keptMs !== undefined || queues.names.has(topic)) {
+      this.topicRetentions.set(queues.topic(topic), isCompacted ? undefined : keptMs);
+    }
+    if (isCompacted) compaction.use(topic);
+  }
+
+  get compaction(): Pick<Compaction, 'counts' | 'facts' | 'has' | 'isUsed' | 'onLack'> {
+    return this.parts.compaction;
+  }
+
   get topicNames(): ReadonlySet<string> {
     return this.parts.queues.names;
   }
@@ -87,11 +121,21 @@ export class StoredMessages {
   /** Selects the messages to send for `query`; `lend` or `copy` then fetches them. */
   read(query: QueueQuery, result: QueueRead): void {
     const { log } = this.parts;
+    if (query.queue?.topic.cleanup !== undefined && this.#readsCompacted(query, result)) return;
     this.#reader.read(query, { min: log.minOffset, max: log.writtenEnd }, result);
     const { queue } = query;
     if (result.status === 'OFFSET_FOUND_NULL' && queue !== undefined) {
       this.parts.repair.request(queue, result.nextOffset);
     }
+  }
+
+  /**
+   * The message at an offset of a compacted queue that is served from its files. Undefined for other
+   * messages, and if a newer one has replaced it; `damaged`: ask again later.
+   */
+  findCompacted(queue: ConsumeQueue, offset: number): Buffer | 'damaged' | undefined {
+    const compacted = compactedOf(queue);
+    return compacted && findCompacted(compacted, offset);
   }
 
   /** Whether the queue's entry matches the log. If not, starts its repair; ask again later. */
@@ -139,6 +183,12 @@ export class StoredMessages {
     return repair.verify(record.subarray(0, record.readInt32BE(0)), offset) ? record : undefined;
   }
 
+  /** Like `findRecord`, for clients: undefined too if the message has expired in its topic. */
+  findServedRecord(offset: number): Buffer | undefined {
+    const record = this.findRecord(offset);
+    return record && this.topicRetentions.hasExpired(record) ? undefined : record;
+  }
+
   /**
    * Whether the record was appended as a message. For offsets from clients: `findRecord` also finds
    * a body that looks like a record, and such a one can span the messages of others.
@@ -165,6 +215,9 @@ export class StoredMessages {
 
   /** Store time of the message at `offset` of the queue; undefined if there is none. */
   storeTimeOf(queue: ConsumeQueue, offset: number): number | undefined {
+    if (this.parts.compaction.has(queue.topic.name) && offset >= 0 && offset < queue.maxOffset) {
+      return timeAt(queue, offset, this.records.storeTimeOf) || undefined;
+    }
     return offset >= queue.minOffset
       ? this.records.storeTimeOf(queue.logOffsetOf(offset))
       : undefined;
@@ -180,10 +233,17 @@ export class StoredMessages {
 
   /** Ends reads from disk in the background. */
   protected stopReading(): void {
+    this.parts.compaction.stop();
     this.parts.repair.stop();
     this.parts.indexBuild?.stop();
     this.parts.cold.stop();
     this.coldReader.stop();
     this.tags.stop();
+  }
+
+  #readsCompacted(query: QueueQuery, result: QueueRead): boolean {
+    const compacted = compactedOf(query.queue);
+    const parts = { limits: this.parts.options.readLimits, properties: this.properties };
+    return compacted !== undefined && readCompacted(compacted, query, result, parts);
   }
 }

@@ -287,9 +287,10 @@ export const inside: Readonly<Record<string, Layering>> = {
       checkpoint: ['files', 'log', 'index', 'queues', 'dispatch'],
       repair: ['files', 'log', 'index', 'queues', 'observers.ts', 'dispatch', 'retention'],
       recovery: ['files', 'log', 'index', 'queues', 'dispatch', 'checkpoint', 'repair'],
+      compaction: ['files', 'log', 'queues', 'retention', 'reading', 'repair'],
     },
     layers: [
-      ['recovery'],
+      ['recovery', 'compaction'],
       ['appending', 'reading', 'checkpoint', 'repair'],
       ['observers.ts', 'dispatch', 'retention'],
       ['queues'],

@@ -110,7 +110,8 @@ async function restartPops(
   );
 }
 
-function requireWithin({ minOffset, maxOffset }: ConsumeQueue, offset: number): number {
+function requireWithin(queue: ConsumeQueue, offset: number): number {
+  const { servedFrom: minOffset, maxOffset } = queue;
   if (offset >= minOffset && offset <= maxOffset + 1) return offset;
   throw new Failure(
     'InternalError',

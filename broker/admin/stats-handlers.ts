@@ -54,7 +54,7 @@ export function statsHandlers(parts: StatsParts): Pick<Handlers<typeof brokerReq
   return {
     GET_TOPIC_STATS_INFO: ({ header: { topic } }) => {
       const queues = queuesOf(requireTopic(topics, topic)).map((queue) => {
-        const { minOffset, maxOffset } = queue;
+        const { servedFrom: minOffset, maxOffset } = queue;
         const lastUpdateTimestamp = store.storeTimeOf(queue, maxOffset - 1) ?? 0;
         return [keyOf(parts, queue), { minOffset, maxOffset, lastUpdateTimestamp }] as const;
       });
@@ -193,7 +193,7 @@ function timeSpan(
   group: string,
 ) {
   const consumed = offsets.find(queue.topic.name, group, queue.queueId) ?? 0;
-  const minTimeStamp = store.storeTimeOf(queue, queue.minOffset) ?? NO_TIME;
+  const minTimeStamp = store.storeTimeOf(queue, queue.servedFrom) ?? NO_TIME;
   const consumeTimeStamp =
     consumed > 0 ? (store.storeTimeOf(queue, consumed - 1) ?? NO_TIME) : minTimeStamp;
   const maxTimeStamp = store.storeTimeOf(queue, queue.maxOffset - 1) ?? NO_TIME;

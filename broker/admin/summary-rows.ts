@@ -85,8 +85,8 @@ export class SummaryRows {
   #countCutOff({ name, queuesMax, stored }: Topic): number {
     const { offsets } = this.#parts;
     let count = 0;
-    for (const { maxOffset, minOffset, queueId } of stored.openQueues()) {
-      if (queueId < queuesMax || maxOffset === minOffset) continue;
+    for (const { maxOffset, servedFrom, queueId } of stored.openQueues()) {
+      if (queueId < queuesMax || maxOffset === servedFrom) continue;
       const isBehind = (group: string) =>
         (offsets.find(name, group, queueId) ?? maxOffset) < maxOffset;
       if (offsets.groupsOf(name).some(isBehind)) count++;
@@ -105,7 +105,7 @@ export class SummaryRows {
       this.#opened.add(stored);
     }
     let messages = 0;
-    for (const { minOffset, maxOffset } of stored.openQueues()) messages += maxOffset - minOffset;
+    for (const { servedFrom, maxOffset } of stored.openQueues()) messages += maxOffset - servedFrom;
     return messages;
   }
 
@@ -167,8 +167,8 @@ export class SummaryRows {
     for (const progress of progressIn(this.#parts, topic, group, 'open')) {
       const { brokerOffset, consumerOffset, oldestOffset, queue } = progress;
       // Expired messages do not wait any more.
-      lag += Math.max(0, brokerOffset - Math.max(consumerOffset, queue.minOffset));
-      const offset = Math.max(oldestOffset, queue.minOffset);
+      lag += Math.max(0, brokerOffset - Math.max(consumerOffset, queue.servedFrom));
+      const offset = Math.max(oldestOffset, queue.servedFrom);
       if (offset < brokerOffset) waiting.push([queue, offset, topic.stored]);
     }
     return lag;
@@ -210,7 +210,7 @@ export class SummaryRows {
 
 /** Between two steps, the topic may have been deleted or the message may have expired. */
 function isStored([queue, offset, topic]: Waiting): boolean {
-  return !topic.isRemoved && offset >= queue.minOffset && offset < queue.maxOffset;
+  return !topic.isRemoved && offset >= queue.servedFrom && offset < queue.maxOffset;
 }
 
 function hashOf(waiting: readonly Waiting[]): number {

@@ -6,14 +6,15 @@
  * start. Order makes the copy consistent:
  *
  * - The log comes after the other files. So it has every message that they refer to.
- * - Its newest file comes first, because retention removes the oldest ones meanwhile.
+ * - Of a compacted queue it has the records and the state, from one moment. The start rebuilds the rest.
+ * - The newest file of the log comes first, because retention removes the oldest ones meanwhile.
  * - Changes to the table of topics come before the table: it is replaced by one that includes them.
  *
  * The log only grows, unless a replica cuts off what its new master does not have. The copy then
  * fails, because its files may not match.
  */
 import { type Disk, DiskError, type OpenFile } from '../../runtime/mod.ts';
-import { hasSeveralLogFolders, StoreError } from '../../store/mod.ts';
+import { compactedQueuesIn, hasSeveralLogFolders, StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, tarHeader } from './tar.ts';
 
 const CHUNK_BYTES = 256 * 1024;
@@ -33,6 +34,7 @@ export function* backUp(disk: Disk, folder: string): Generator<Buffer> {
     const bytes = readUnchanged(disk, `${folder}/${name}`);
     if (bytes.length > 0) yield* small(name, bytes);
   }
+  for (const path of compactedQueuesIn(disk, folder)) yield* compacted(disk, folder, path);
   yield* log(disk, folder);
   if (historyOf(disk, folder) !== history) {
     throw new StoreError(
@@ -123,10 +125,46 @@ function* small(name: string, bytes: Buffer): Generator<Buffer> {
   yield Buffer.alloc(paddingAfter(bytes.length));
 }
 
+function* large(name: string, file: OpenFile, bytes: number): Generator<Buffer> {
+  const buffer = Buffer.alloc(CHUNK_BYTES);
+  yield tarHeader({ name, bytes });
+  for (let at = 0; at < bytes; at += CHUNK_BYTES) {
+    const chunk = buffer.subarray(0, Math.min(CHUNK_BYTES, bytes - at));
+    const read = file.read(chunk, at);
+    yield chunk.fill(0, read);
+  }
+  yield Buffer.alloc(paddingAfter(bytes));
+}
+
+/** `path` is `TOPIC/QUEUE`. Open files stay readable when a compaction replaces them. */
+function* compacted(disk: Disk, folder: string, path: string): Generator<Buffer> {
+  const [own, records] = [`compaction/gantry/${path}`, `compaction/compactionLog/${path}`];
+  const readState = (): Buffer | undefined =>
+    disk.exists(`${folder}/${own}/ready`)
+      ? undefined
+      : readIfThere(disk, `${folder}/${own}/state.json`);
+  const state = readState();
+  const names = disk.list(`${folder}/${records}`).filter(({ kind }) => kind === 'file');
+  const files = names.map(({ name }) => openIfThere(disk, `${folder}/${records}/${name}`));
+  try {
+    if (state === undefined || files.includes(undefined) || readState()?.equals(state) !== true) {
+      const reason = `queue ${path} is being compacted. Run the command again, with its broker running`;
+      throw new StoreError('Backup', `Cannot copy ${folder}: ${reason}`);
+    }
+    if (state.length > 0) yield* small(`${own}/state.json`, state);
+    for (const [index, file] of (files as OpenFile[]).entries()) {
+      // A record may end with zeros.
+      const bytes = Math.min(file.size(), endOfData(file) + 8);
+      yield* large(`${records}/${names[index]?.name}`, file, bytes);
+    }
+  } finally {
+    for (const file of files) file?.close();
+  }
+}
+
 /** From the newest file with messages to the oldest one. */
 function* log(disk: Disk, folder: string): Generator<Buffer> {
   let isEnd = true;
-  const buffer = Buffer.alloc(CHUNK_BYTES);
   const names = disk.list(`${folder}/commitlog`).filter(({ kind }) => kind === 'file');
   for (const { name } of names.reverse()) {
     const file = openIfThere(disk, `${folder}/commitlog/${name}`);
@@ -136,13 +174,7 @@ function* log(disk: Disk, folder: string): Generator<Buffer> {
       const bytes = isEnd ? endOfData(file) : file.size();
       if (bytes === 0) continue;
       isEnd = false;
-      yield tarHeader({ name: `commitlog/${name}`, bytes });
-      for (let at = 0; at < bytes; at += CHUNK_BYTES) {
-        const chunk = buffer.subarray(0, Math.min(CHUNK_BYTES, bytes - at));
-        const read = file.read(chunk, at);
-        yield chunk.fill(0, read);
-      }
-      yield Buffer.alloc(paddingAfter(bytes));
+      yield* large(`commitlog/${name}`, file, bytes);
     } finally {
       file.close();
     }

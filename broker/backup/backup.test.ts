@@ -11,6 +11,7 @@ import {
   sendHeader,
   withBroker,
 } from '../../test/fakes/broker-world.ts';
+import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
 import { backUp } from './back-up.ts';
 import { restore } from './restore.ts';
 import { tarHeader } from './tar.ts';
@@ -199,3 +200,25 @@ test('a store whose log has several folders is not copied in part', () =>
   withBroker([`storePathCommitLog=${STORE}/commitlog,${STORE}/more`], async ({ runtime }) => {
     expect(() => backUp(runtime.disk, STORE).next()).toThrow('its log is in several folders');
   }));
+
+test('a copy has the keys of compacted topics that have left the log', async () => {
+  const values = Array.from({ length: 30 }, (_, number) => `k${number % 20}=${number}`);
+  const { archive, keys } = await withBroker(COMPACTING, async (world) => {
+    await setTopic(world);
+    await put(world, values);
+    const topic = 'long'.padEnd(127, 'g');
+    await setTopic(world, undefined, topic);
+    const header = sendHeader({ topic, properties: 'KEYS\u0001a' });
+    await world.ask('SEND_MESSAGE', header, Buffer.from('1'));
+    await rollLog(world);
+    await put(world, ['new=1']);
+    const shown = [await readKeys(world), await readKeys(world, { topic })];
+    return { keys: shown, archive: await collect(inSteps(world.runtime, world.runtime.disk, 1)) };
+  });
+  expect(keys.map(({ length }) => length)).toEqual([21, 1]);
+  const check = async (world: BrokerWorld): Promise<void> => {
+    const topic = 'long'.padEnd(127, 'g');
+    expect([await readKeys(world), await readKeys(world, { topic })]).toEqual(keys);
+  };
+  await withBroker(COMPACTING, check, 1, (disk) => restore(disk, STORE, pieces(archive, 1000)));
+});

@@ -12,7 +12,7 @@
  */
 import { createHash, type Hash } from 'node:crypto';
 import type { Bucket } from '../../bucket/mod.ts';
-import { StoreError } from '../../store/mod.ts';
+import { type CompactedOffer, StoreError } from '../../store/mod.ts';
 
 /** Whose backups they are. */
 export interface Origin {
@@ -57,7 +57,14 @@ export interface Manifest {
   readonly timerPrecisionMs: number;
   readonly takenBy: string;
   readonly role: 'master' | 'replica';
+  /** Absent if no compacted topic has messages before the start of the log. */
+  readonly compacted?: readonly CompactedQueue[];
 }
+
+/** `objects` have its records, each up to the queue offset `end`; see `compacted.ts`. */
+export type CompactedQueue = CompactedOffer['queues'][number] & {
+  readonly objects: readonly { readonly end: number; readonly sum: string }[];
+};
 
 export const NO_LINK = '0'.repeat(16);
 const FORMAT_VERSION = 1;
@@ -145,7 +152,7 @@ export async function requirePart(bucket: Bucket, origin: Origin, part: Part): P
   throw unusableObject(key, bytes);
 }
 
-function unusableObject(key: string, bytes: Buffer | undefined): StoreError {
+export function unusableObject(key: string, bytes: Buffer | undefined): StoreError {
   const state = bytes === undefined ? 'is missing' : 'is damaged: its checksum does not match';
   return new StoreError(
     'Backup',
@@ -153,7 +160,10 @@ function unusableObject(key: string, bytes: Buffer | undefined): StoreError {
   );
 }
 
-function folderOf(kind: 'log' | 'backups', { cluster, id, group }: Origin): string {
+export function folderOf(
+  kind: 'backups' | 'compacted' | 'log',
+  { cluster, id, group }: Origin,
+): string {
   return `${cluster}/${kind}/${id}/${group}/`;
 }
 

@@ -7,7 +7,7 @@ import { StoreError } from '../../store/mod.ts';
 import { BLOCK_BYTES, paddingAfter, readTarHeader } from './tar.ts';
 
 /** Whatever else an archive holds, it is no backup, or not for this place. */
-const NAME = /^(?:\.\/)?((?:config\/|commitlog\/)?\w[\w.-]*)$/;
+const NAME = /^(?:\.\/)?((?:config\/|commitlog\/|compaction\/\w+\/[\w%|-]+\/\d+\/)?\w[\w.-]*)$/;
 const END = Buffer.alloc(BLOCK_BYTES);
 
 /** Throws `StoreError` or `DiskError`, and there is no store then. */
@@ -55,8 +55,12 @@ async function unpack(disk: Disk, folder: string, input: Input): Promise<void> {
   if (!hasStore) {
     throw new StoreError('Backup', 'Cannot restore this archive: there is no store in it');
   }
+  syncFolders(disk, folder);
+}
+
+function syncFolders(disk: Disk, folder: string): void {
   for (const { kind, name } of disk.list(folder)) {
-    if (kind === 'folder') disk.syncFolder(`${folder}/${name}`);
+    if (kind === 'folder') syncFolders(disk, `${folder}/${name}`);
   }
   disk.syncFolder(folder);
 }

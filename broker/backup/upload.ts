@@ -18,6 +18,7 @@ import {
   type StoredPart,
   writeManifest,
 } from './catalog.ts';
+import { type CompactedParts, removeUnusedCompacted, uploadCompacted } from './compacted.ts';
 import { findExpired } from './coverage.ts';
 import type { LogFiles } from './log-files.ts';
 
@@ -36,6 +37,7 @@ export interface UploadParts {
   readonly origin: Origin;
   readonly files: LogFiles;
   readonly manifest: Manifest;
+  readonly transfer: CompactedParts['transfer'];
   readonly onWritten: (bytes: number) => void;
 }
 
@@ -51,14 +53,20 @@ interface Beginning {
  * meanwhile: neither would continue the other, which would look like a gap.
  */
 export async function upload(
-  { bucket, origin, files, manifest, onWritten }: UploadParts,
+  parts: UploadParts,
   log: MarkedLog,
   backups: readonly Backup[],
 ): Promise<Backup | undefined> {
+  const { bucket, origin, files, manifest, onWritten } = parts;
   const { end, timeMs } = log;
   const before = backups.findLast((backup) => backup.timeMs < timeMs);
   const stored = (await listParts(bucket, origin)).filter((part) => part.end <= end);
   const { start, followsMs, last } = await findBeginning(files, stored, { log, before });
+  const compacted = await uploadCompacted(
+    parts,
+    { start, end },
+    followsMs > 0 ? before : undefined,
+  );
   let [at, head, addedBytes] = [last?.end ?? start, last ? linkOf(last) : NO_LINK, 0];
   while (at < end) {
     const { part, bytes } = await files.readPart({ start: at, previous: head }, end);
@@ -71,7 +79,11 @@ export async function upload(
   if ((await listBackups(bucket, origin)).some(({ sum }) => !known.has(sum))) return undefined;
   log.requireUnchanged();
   const facts = { ...origin, timeMs, followsMs, start, end, head, addedBytes };
-  return writeManifest(bucket, facts, manifest);
+  return writeManifest(
+    bucket,
+    facts,
+    compacted.length === 0 ? manifest : { ...manifest, compacted },
+  );
 }
 
 /** Applies the retention. Manifests go first, so that an interruption leaves none without its parts. */
@@ -84,7 +96,9 @@ export async function removeExpired(
   for (const backup of expired.backups) await bucket.remove(backupKey(backup));
   for (const part of expired.parts) await bucket.remove(partKey(origin, part));
   const removed = new Set(expired.backups);
-  return backups.filter((backup) => !removed.has(backup));
+  const kept = backups.filter((backup) => !removed.has(backup));
+  if (removed.size > 0) await removeUnusedCompacted(bucket, origin, kept);
+  return kept;
 }
 
 async function findBeginning(

@@ -15,6 +15,7 @@ const path = `${folder}/topics.json`;
 const noQueues: StoredTopics = {
   topic: () => expect.unreachable('no queue is needed'),
   useBatches: () => undefined,
+  setCleanup: () => undefined,
 };
 
 interface World {

@@ -230,7 +230,7 @@ class StoreTimes {
    */
   find(queue: ConsumeQueue, offset: number, isUrgent: boolean): number | 'none' | undefined {
     if (offset >= queue.maxOffset) return 'none';
-    const at = Math.max(offset, queue.minOffset);
+    const at = Math.max(offset, queue.servedFrom);
     if (at >= queue.maxOffset) return 'none';
     const position = (at % OFFSETS) * QUEUE_IDS + queue.queueId;
     const known = this.#known.get(queue.topic)?.get(position);

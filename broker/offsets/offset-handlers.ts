@@ -46,7 +46,7 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
 
   /** A slave cannot know that of a queue whose messages it has removed. */
   const isEmpty = (queue: ConsumeQueue): boolean =>
-    queue.minOffset === queue.maxOffset && !parts.role.leavesToMaster(queue, 0);
+    queue.servedFrom === queue.maxOffset && !parts.role.leavesToMaster(queue, 0);
 
   return {
     QUERY_CONSUMER_OFFSET: ({ header }) => {
@@ -61,8 +61,8 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       // So it does in an empty queue: a client that asked for the end later would skip the messages
       // that come in between. Otherwise the client decides where to start.
       const queue = setZeroIfNotFound === false ? undefined : queueOf(header);
-      if (queue !== undefined && (queue.minOffset <= 0 || isEmpty(queue))) {
-        return { header: { offset: Math.max(0, queue.minOffset) } };
+      if (queue !== undefined && (queue.servedFrom <= 0 || isEmpty(queue))) {
+        return { header: { offset: Math.max(0, queue.servedFrom) } };
       }
       throw new Failure('OffsetNotFound', 'Not found, maybe this group consumer boot first');
     },
@@ -96,12 +96,12 @@ export function offsetHandlers(parts: OffsetParts): Pick<Handlers<typeof brokerR
       if (queue !== undefined) lostOffsets.noteLookup(connection, header);
       // As in RocketMQ, a queue for batches has no beginning before its first message.
       const isNew = queue?.topic.hasBatches === true && queue.maxOffset === 0;
-      return { header: { offset: isNew ? -1 : (queue?.minOffset ?? 0) } };
+      return { header: { offset: isNew ? -1 : (queue?.servedFrom ?? 0) } };
     },
 
     GET_EARLIEST_MSG_STORETIME: ({ header }) => {
       const queue = queueOf(header);
-      const timestamp = queue && store.storeTimeOf(queue, queue.minOffset);
+      const timestamp = queue && store.storeTimeOf(queue, queue.servedFrom);
       return { header: { timestamp: timestamp ?? -1 } };
     },
   };

@@ -112,6 +112,30 @@ export const cleaning = {
     ...milliseconds,
     doc: 'Milliseconds between two checks of the disk.',
   }),
+  compactionScheduleInternal: integer({
+    fallback: 900_000,
+    min: 1000,
+    max: INT_MAX,
+    doc: 'Milliseconds between two checks for queues of compacted topics that are worth compacting.',
+  }),
+  compactionMappedFileSize: integer({
+    fallback: 104_857_600,
+    min: 1024,
+    max: 1_073_741_824,
+    doc: 'Bytes of a file with messages of a compacted queue. It is rounded to a multiple of `compactionCqMappedFileSize`, at least five times that.',
+  }),
+  compactionCqMappedFileSize: integer({
+    fallback: 10_485_760,
+    min: 460,
+    max: 104_857_600,
+    doc: 'Bytes of a file with the positions of such messages, 46 for each.',
+  }),
+  maxOffsetMapSize: integer({
+    fallback: 104_857_600,
+    min: 1024,
+    max: INT_MAX,
+    doc: 'Most bytes of memory for the keys of a compaction, 30 for each. More keys take several passes.',
+  }),
   diskMaxUsedSpaceRatio: integer({
     fallback: 75,
     min: 10,

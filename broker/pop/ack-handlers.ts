@@ -88,7 +88,8 @@ function requireTarget(parts: PopParts, state: PopState, header: OneMessage): Ta
   if (queueId < 0 || queueId >= queuesMax) {
     throw new Failure('IllegalMessage', `queueId is ${queueId}, expected 0 to ${queuesMax - 1}`);
   }
-  const { minOffset, maxOffset } = stored.queue(queueId);
+  const { minOffset: logStart, servedFrom, maxOffset } = stored.queue(queueId);
+  const minOffset = Math.min(logStart, servedFrom);
   const last = 'invisibleTime' in header ? maxOffset - 1 : maxOffset;
   if (offset < minOffset || offset > last) {
     throw new Failure(

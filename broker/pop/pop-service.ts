@@ -68,8 +68,8 @@ export class PopService {
         count += inflight;
         stored ??= topics.find(topic)?.stored;
         if (next === undefined || stored === undefined) continue;
-        const { minOffset, maxOffset } = stored.queue(queueId);
-        count += Math.max(0, maxOffset - Math.max(next, minOffset));
+        const { servedFrom, maxOffset } = stored.queue(queueId);
+        count += Math.max(0, maxOffset - Math.max(next, servedFrom));
       }
     }
     return count;

@@ -47,11 +47,11 @@ export function positionsIn(
 /** RocketMQ's rule for skipping: all of a young queue, otherwise from its last message on. */
 function firstOffset(parts: PopParts, queue: ConsumeQueue, skips: boolean): number {
   const { config, role, store } = parts;
-  if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.minOffset;
-  if (config.initPopOffsetByCheckMsgInMem && queue.minOffset === 0) {
+  if (!skips) return role.leavesToMaster(queue, 0) ? 0 : queue.servedFrom;
+  if (config.initPopOffsetByCheckMsgInMem && queue.servedFrom === 0) {
     const read = new QueueRead();
     store.read(Object.assign(new QueueQuery(), { queue, messagesMax: 1 }), read);
     if (!read.isFarBehind) return 0;
   }
-  return Math.max(queue.minOffset, queue.maxOffset - 1);
+  return Math.max(queue.servedFrom, queue.maxOffset - 1);
 }

@@ -50,10 +50,14 @@ export class Revive {
     const { clock, store, topics } = this.#parts;
     const queue = topics.find(checkpoint.queue.topic)?.stored.queue(checkpoint.queue.queueId);
     if (queue === undefined) return true;
-    if (offset < queue.minOffset || offset >= queue.maxOffset) {
+    const kept = store.findCompacted(queue, offset);
+    if (kept instanceof Buffer) return this.#copy(checkpoint, offset, this.#reader.read(kept));
+    // A newer message of its key has replaced it.
+    if (kept === undefined && offset < (queue.topic.cleanup?.keptEnd?.(queue) ?? 0)) return true;
+    if (kept === undefined && (offset < queue.minOffset || offset >= queue.maxOffset)) {
       return this.#copy(checkpoint, offset, undefined);
     }
-    if (store.isIntact(queue, offset)) {
+    if (kept === undefined && store.isIntact(queue, offset)) {
       return this.#copy(checkpoint, offset, this.#reader.find(queue.logOffsetOf(offset)));
     }
     // Its queue is being repaired. It waits in a new checkpoint, so that other messages need not wait.

@@ -67,6 +67,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
     minOffset: 0,
     maxOffset: 1,
     waiters: undefined,
+    topic: {},
     isInMemory: () => true,
   };
   const permit: PullPermit = {
@@ -74,6 +75,7 @@ function pullOf(parts: Partial<PullParts['store']>, spanBytes: number) {
     topic: new Topic(newTopic('orders', 1), {
       topic: () => ({ queue: () => queue }) as never,
       useBatches: () => undefined,
+      setCleanup: () => undefined,
     }),
     subscription: {
       topic: 'orders',

@@ -213,7 +213,8 @@ export class ActivePull extends HeldPull {
 
   /** Returns true if the queue must first be read from disk; the pull then continues by itself. */
   #waitsForEntries(): boolean {
-    if (this.queue.isInMemory(this.#offset)) return false;
+    const { queue } = this;
+    if (queue.topic.cleanup === undefined && queue.isInMemory(this.#offset)) return false;
     this.#fillQuery();
     return this.#parts.store.coldReader.loadsEntries(query, () => this.#resume(false));
   }
@@ -300,7 +301,7 @@ export class ActivePull extends HeldPull {
       this.#status = 'OFFSET_RESET';
       read.clear();
       read.nextOffset = queueOffset(reset);
-      read.minOffset = queue.minOffset;
+      read.minOffset = queue.servedFrom;
       read.maxOffset = queue.maxOffset;
       return;
     }

@@ -27,7 +27,10 @@ type Header = RequestHeader<Table, 'QUERY_MESSAGE'>;
 
 export interface SearchParts {
   readonly config: BrokerConfig;
-  readonly store: Pick<MessageStore, 'findRecord' | 'keys' | 'missingFromIndex' | 'tags'>;
+  readonly store: Pick<
+    MessageStore,
+    'findRecord' | 'findServedRecord' | 'keys' | 'missingFromIndex' | 'tags'
+  >;
 }
 
 /** Maximum size of an answer, below the limit of a frame. */
@@ -110,7 +113,7 @@ function readNewest(store: SearchParts['store'], topic: string, offsets: readonl
   const records: Buffer[] = [];
   let bytes = 0;
   for (const offset of offsets.toReversed()) {
-    const record = store.findRecord(offset);
+    const record = store.findServedRecord(offset);
     if (record === undefined || !hasTopic(record, topic)) continue;
     bytes += record.length;
     if (bytes > ANSWER_BYTES_MAX && records.length > 0) break;

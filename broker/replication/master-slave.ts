@@ -24,6 +24,7 @@ import type { LogLoss } from '../offsets/lost-offsets.ts';
 import type { MasterAddresses } from '../registration/registration.ts';
 import type { RoleService } from '../role.ts';
 import type { SendTimeout } from '../storing/intake.ts';
+import { copyCompacted } from './compacted-copy.ts';
 import type { CopiedTables } from './copied-tables.ts';
 import { type Epoch, Epochs } from './epochs.ts';
 import { cutToCommonLog } from './log-comparison.ts';
@@ -123,6 +124,10 @@ export abstract class MasterSlaveReplication implements Replication {
       followsLog: () => this.logReceiver.connection !== undefined,
     });
     store.observe({ onWatermark: () => this.replicas.send() });
+    // The next connection copies what is missing.
+    store.compaction.onLack = () => {
+      clock.endOfTurn(() => void (this.isSlave && this.logReceiver.reconnect()));
+    };
   }
 
   abstract readonly hasElections: boolean;
@@ -295,19 +300,23 @@ export abstract class MasterSlaveReplication implements Replication {
 
   /** Resolves with whether this log can follow the master's. */
   async #prepare(isWanted: () => boolean): Promise<boolean> {
-    const { journal } = this.parts;
+    const { journal, runtime, store } = this.parts;
     const master = this.#master;
     this.#offer = {};
     if (master === undefined) return true;
     const prepared = await this.#askMaster(master, false);
     if (!isWanted()) return false;
     this.#offer = prepared ?? {};
+    if (prepared?.hasCompacted !== true) store.compactedTransfer.takenFor = undefined;
     if (prepared === undefined) journal().switchOff();
     this.#metadataCopy.follow(prepared === undefined ? master : undefined);
     if (!(await this.#fitLog(master, prepared ?? {}, isWanted))) return false;
     this.onFollowing();
     if (prepared === undefined) return true;
     this.#checkForGap(prepared);
+    if (prepared.hasCompacted === true) {
+      await copyCompacted({ log: runtime.log, client: this.client, store }, master, isWanted);
+    }
     const mustAsk = journal().needsSnapshot && prepared.snapshotEnd === undefined;
     const answer = mustAsk ? await this.#askMaster(master, true) : prepared;
     if (isWanted()) await this.#expectSnapshot(answer);

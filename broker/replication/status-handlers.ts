@@ -1,5 +1,5 @@
 /** Requests about replication: of the other brokers of a group, and of `mqadmin haStatus`. */
-import { haRuntimeInfo } from '../../protocol/bodies/mod.ts';
+import { compactedOffer, haRuntimeInfo } from '../../protocol/bodies/mod.ts';
 import { type brokerRequests, type Command, Failure } from '../../protocol/mod.ts';
 import type { Handlers } from '../../remoting/mod.ts';
 import type { MessageStore } from '../../store/mod.ts';
@@ -30,7 +30,11 @@ export function replicationStatusHandlers({
   wallMs,
 }: StatusParts): Pick<
   Handlers<typeof brokerRequests>,
-  'COPY_LOG_RECORD' | 'GET_BROKER_HA_STATUS' | 'PREPARE_REPLICA' | 'RESET_MASTER_FLUSH_OFFSET'
+  | 'COPY_COMPACTED'
+  | 'COPY_LOG_RECORD'
+  | 'GET_BROKER_HA_STATUS'
+  | 'PREPARE_REPLICA'
+  | 'RESET_MASTER_FLUSH_OFFSET'
 > {
   let masterFlushOffset = 0;
   // A master's answer has these fields too, with empty values.
@@ -56,8 +60,23 @@ export function replicationStatusHandlers({
       }
       requireSameOptions(config, options);
       const snapshot = needsSnapshot || !journal.isOn ? await journal.writeSnapshot() : undefined;
-      const facts = { minOffset: store.minOffset, mayLackTail: replication.mayLackTail };
+      const facts = {
+        minOffset: store.minOffset,
+        mayLackTail: replication.mayLackTail,
+        ...(store.compaction.isUsed && { hasCompacted: true }),
+      };
       return { header: { ...facts, ...snapshot, ...replication.offer(isFromBroker(command)) } };
+    },
+
+    COPY_COMPACTED: async ({ header: { topic, queueId = 0, offset = 0 } }) => {
+      const { compactedTransfer: transfer, minOffset } = store;
+      if (topic === undefined) return { body: compactedOffer.encode(transfer.offer(minOffset)) };
+      const body = await transfer.read(topic, queueId, offset);
+      if (body !== undefined) return { body };
+      throw new Failure(
+        'ServiceNotAvailable',
+        `Cannot copy queue ${queueId} of ${topic}: it is not compacted, or is being repaired`,
+      );
     },
 
     COPY_LOG_RECORD: ({ header: { epoch, epochStart, offset } }) => {

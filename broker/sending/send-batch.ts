@@ -29,6 +29,7 @@ import { RECORD_BYTES_MAX } from '../storing/store-message.ts';
 import { timeRequest } from '../timers/timed-message.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { SendParts } from './fast-send.ts';
+import { requireKey } from './required-key.ts';
 import { featureProperties, requireNoBatch } from './reserved-properties.ts';
 import {
   fillRequest,
@@ -158,7 +159,10 @@ export function requireStorable(item: BatchCursor, extra: Buffer, topic: Topic):
   while (item.next()) {
     const { bodyStart, bodyEnd, propertiesStart, propertiesEnd } = item;
     const propertiesBytes = propertiesEnd - propertiesStart + extra.length;
-    if (bodyEnd === bodyStart) {
+    if (topic.isCompacted) {
+      const own = item.buffer.subarray(propertiesStart, propertiesEnd);
+      requireKey(topic, parseProperties(Buffer.concat([closed(own), extra])));
+    } else if (bodyEnd === bodyStart) {
       throw new Failure(
         'IllegalMessage',
         'Cannot store the batch: one of its messages has no body',

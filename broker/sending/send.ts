@@ -36,6 +36,7 @@ import type { TimedDestination } from '../timers/timer-topic.ts';
 import { createForGroup, createForSend } from '../topics/auto-create.ts';
 import type { Topic } from '../topics/topic.ts';
 import { destinationOf, recallHandleOf } from './destination.ts';
+import { requireKey } from './required-key.ts';
 import { requireNoBatch, STRIPPED } from './reserved-properties.ts';
 import { sendBatch } from './send-batch.ts';
 import {
@@ -171,7 +172,8 @@ function sendOne(
 ): void {
   const { intake } = parts;
   const { body, command, connection } = request;
-  if (body.length === 0) {
+  // In a compacted topic, that is a tombstone.
+  if (body.length === 0 && !target.topic.isCompacted) {
     throw new Failure('IllegalMessage', 'Cannot store the message: it has no body');
   }
   const { topic } = target;
@@ -283,6 +285,7 @@ function route(
   const { header } = request;
   const { topic } = target;
   const properties = sentProperties.read(Buffer.from(header.properties ?? ''));
+  if (topic.isCompacted) requireKey(topic, properties);
   if (!isRetryTopic(topic.name) || !isDead(parts, request, groupOf(topic))) {
     return destinationOf(parts, target, properties, header);
   }

@@ -28,7 +28,11 @@ export class MessageReader {
   /** The message at `logOffset`; undefined if there is none. */
   find(logOffset: number): RecordView | undefined {
     const bytes = this.#store.findRecord(logOffset, this.#memory);
-    if (bytes === undefined) return undefined;
+    return bytes && this.read(bytes);
+  }
+
+  /** The message at the start of `bytes`; undefined if there is none. */
+  read(bytes: Buffer): RecordView | undefined {
     try {
       const record = this.#record.read(bytes);
       this.properties.read(bytes, record.propertiesStart, record.propertiesEnd);

@@ -3,6 +3,7 @@
  * one, separated by commas (`TopicAttributes`).
  */
 import { type Quota, RATE_QUOTAS } from '../../protocol/bodies/mod.ts';
+import type { CleanupRule } from '../../store/mod.ts';
 
 interface Attribute {
   readonly allows: (value: string) => boolean;
@@ -20,6 +21,10 @@ const oneOf = (...choices: string[]): Omit<Attribute, 'isFixed'> => ({
 
 /** Not one of RocketMQ's: whether messages that clients send again are stored once. */
 export const IDEMPOTENT = 'message.idempotent';
+
+/** Not one of RocketMQ's, whose `reserve.time` is for tiered storage and removes nothing here. */
+const RETENTION = 'retention.hours';
+const HOUR_MS = 3_600_000;
 
 const rate: Attribute = {
   allows: (value) => /^\d{1,15}$/.test(value),
@@ -41,7 +46,11 @@ const known: Table = {
   ),
   [IDEMPOTENT]: oneOf('true', 'false'),
   'queue.type': { ...oneOf('SimpleCQ', 'BatchCQ'), isFixed: true },
-  'cleanup.policy': { ...oneOf('DELETE'), isFixed: true },
+  'cleanup.policy': { ...oneOf('DELETE', 'COMPACTION'), isFixed: true },
+  [RETENTION]: {
+    allows: (value) => /^[1-9]\d{0,5}$/.test(value),
+    expected: 'a whole number of hours from 1 to 999999',
+  },
   'reserve.time': {
     allows: (value) => /^-?\d{1,9}$/.test(value) && Number(value) >= -1,
     expected: 'a whole number of hours, -1 or more',
@@ -97,7 +106,27 @@ export function changeAttributes(
     if (signed.startsWith('+')) next.set(name, value);
     else next.delete(name);
   }
-  return { attributes: next };
+  const problem = findConflict(next);
+  return problem === undefined ? { attributes: next } : { problem };
+}
+
+export function cleanupOf(attributes: Attributes): CleanupRule {
+  const hours = Number(attributes.get(RETENTION));
+  return {
+    isCompacted: attributes.get('cleanup.policy') === 'COMPACTION',
+    keptMs: hours >= 1 ? hours * HOUR_MS : undefined,
+  };
+}
+
+/** Why a topic cannot have these attributes together. */
+export function findConflict(attributes: Attributes): string | undefined {
+  if (!cleanupOf(attributes).isCompacted) return undefined;
+  const other = [
+    attributes.get('queue.type') === 'BatchCQ' && 'queue.type=BatchCQ',
+    attributes.get('message.type') === 'LITE' && 'message.type=LITE',
+    attributes.has(RETENTION) && RETENTION,
+  ].find((name) => name !== false);
+  return other && `cleanup.policy=COMPACTION cannot be combined with ${other}`;
 }
 
 /** Why a new topic could not have this attribute, if it could not. */

@@ -11,7 +11,7 @@ import type { Topics } from './topics.ts';
 
 export function restoreTopics(
   topics: Topics,
-  store: Pick<MessageStore, 'hasBatches' | 'queuesOf' | 'topicNames'>,
+  store: Pick<MessageStore, 'compaction' | 'hasBatches' | 'queuesOf' | 'topicNames'>,
   log: Log,
 ): void {
   const missing = [...store.topicNames].filter(
@@ -24,6 +24,10 @@ export function restoreTopics(
   const configs = missing.map((name) => {
     const last = store.queuesOf(name).at(-1);
     const topic = newTopic(name, last === undefined ? 1 : last.queueId + 1);
+    // Without the attribute, the compacted files would be removed.
+    if (store.compaction.has(name)) {
+      return { ...topic, attributes: new Map([['cleanup.policy', 'COMPACTION']]) };
+    }
     // RocketMQ does not start if queues with batches exist and the attribute is missing.
     return store.hasBatches(name)
       ? { ...topic, attributes: new Map([['queue.type', 'BatchCQ']]) }

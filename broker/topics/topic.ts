@@ -7,8 +7,8 @@
 import type { HistogramSeries } from '../../metrics/mod.ts';
 import type { Quota, TopicConfig, TopicQueueMappingDetail } from '../../protocol/bodies/mod.ts';
 import { isDerivedTopic, isOpenToProducers, unpooledBytes } from '../../protocol/mod.ts';
-import type { StoredTopic } from '../../store/mod.ts';
-import { IDEMPOTENT, quotaOf } from './attributes.ts';
+import type { CleanupRule, StoredTopic } from '../../store/mod.ts';
+import { cleanupOf, findConflict, IDEMPOTENT, quotaOf } from './attributes.ts';
 
 /**
  * Messages of topics with longer names need version 2 of the record format and take the slow path.
@@ -19,6 +19,7 @@ const PLAIN_NAME_BYTES_MAX = 127;
 export interface StoredTopics {
   topic(name: string): StoredTopic;
   useBatches(topic: string): void;
+  setCleanup(topic: string, rule: CleanupRule): void;
 }
 
 export class Topic {
@@ -119,6 +120,11 @@ export class Topic {
     this.isPlain = this.#isPlain();
   }
 
+  /** Whether only the newest message of each key is kept. Every message must then have a key. */
+  get isCompacted(): boolean {
+    return this.config.attributes.get('cleanup.policy') === 'COMPACTION';
+  }
+
   may(permission: number): boolean {
     return (this.config.perm & permission) === permission;
   }
@@ -126,18 +132,20 @@ export class Topic {
   #chooseQueues(): void {
     const type = this.config.attributes.get('queue.type');
     if (type === 'BatchCQ') this.#store.useBatches(this.name);
+    if (this.unsupported === undefined) {
+      this.#store.setCleanup(this.name, cleanupOf(this.config.attributes));
+    }
   }
 
   #whyUnsupported(): string | undefined {
-    const policy = this.config.attributes.get('cleanup.policy') ?? 'DELETE';
-    if (policy === 'DELETE') return undefined;
-    return `topic ${this.name} is compacted (cleanup.policy=${policy}), which this version does not support`;
+    const conflict = findConflict(this.config.attributes);
+    return conflict && `in topic ${this.name}, ${conflict}`;
   }
 
   #isPlain(): boolean {
     const mayStoreNow = this.#isSaved && this.#waitingSends === 0;
     const isUsual = this.unsupported === undefined && this.#mapping === undefined;
-    return isUsual && mayStoreNow && isPlain(this.config, this.bytes.length);
+    return isUsual && !this.isCompacted && mayStoreNow && isPlain(this.config, this.bytes.length);
   }
 }
 

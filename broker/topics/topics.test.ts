@@ -20,6 +20,7 @@ import { Topics } from './topics.ts';
 const noQueues = {
   topic: (): StoredTopic => expect.fail('no queue is looked at'),
   useBatches: (): void => undefined,
+  setCleanup: (): void => undefined,
 };
 
 const topicName = fc.stringMatching(/^[%|a-zA-Z0-9_-]{1,20}$/);

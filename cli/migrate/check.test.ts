@@ -212,7 +212,7 @@ test('a store gives its topics and groups, and what is unsupported in it blocks'
     a: {},
     '%RETRY%shop': {},
     Orders: { readQueueNums: 4, writeQueueNums: 2, attributes: { 'message.type': 'FIFO' } },
-    orders: { perm: 4, attributes: { 'cleanup.policy': 'COMPACTION', colour: 'red' } },
+    orders: { perm: 4, attributes: { 'cleanup.policy': 'ARCHIVE', colour: 'red' } },
     wide: { readQueueNums: 2000 },
   };
   const groupRetryPolicy = { type: 'CUSTOMIZED', customizedRetryPolicy: { next: [1500, 7.2e6] } };
@@ -230,7 +230,7 @@ test('a store gives its topics and groups, and what is unsupported in it blocks'
     'store/commitlog/00000000000000000000': 'short',
     'store/abort': '77',
   });
-  expect(said('blocks')).toMatch(/COMPACTION.*RocksDB.*has 5 bytes.*topics.json is damaged/s);
+  expect(said('blocks')).toMatch(/ARCHIVE.*RocksDB.*has 5 bytes.*topics.json is damaged/s);
   expect(said('differs')).toMatch(/"colour" is unknown.*SIGTERM.*Topic wide is left out/s);
   expect(documents.slice(1).map(({ spec }) => spec)).toMatchObject([
     { topicName: 'Orders', messageType: 'FIFO', queues: { write: 2 }, brokerSets: ['main'] },

@@ -1,5 +1,6 @@
 export * from './access.ts';
 export * from './clients.ts';
+export * from './compacted.ts';
 export * from './group-attributes.ts';
 export * from './groups.ts';
 export * from './journal.ts';

@@ -67,6 +67,8 @@ export const PROPERTY = {
   CRC32: '__CRC32#',
   /** Not RocketMQ's: with the value `true`, a message that is sent again is stored once. */
   IDEMPOTENT: '__IDEMPOTENT',
+  /** Not RocketMQ's: with the value `true`, a message of a compacted topic deletes its key. */
+  TOMBSTONE: '__TOMBSTONE',
   /** Prefix of properties that the client sets on received messages; never stored. */
   TRANSIENT_PREFIX: '__RMQ.TRANSIENT.',
 } as const;

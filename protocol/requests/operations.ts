@@ -249,6 +249,8 @@ export const operationRequests = {
       /** For the replication port: see `broker/replication/replica-gate.ts`. */
       ticket: optional(text),
       takesTls: optional(flag),
+      /** It has compacted topics: a replica with an empty log must copy them first. */
+      hasCompacted: optional(flag),
       /** When a configured master started. */
       startMs: optional(long),
     }),
@@ -273,6 +275,15 @@ export const operationRequests = {
     isRoutine: true,
     actions: ['update'],
     request: header({ offset: long, epoch: int, epochStart: long }),
+    response: header({}),
+  },
+  COPY_COMPACTED: {
+    code: 52_040,
+    doc: 'For a replica: the records of a compacted queue from an offset on; without a topic, the list of these queues.',
+    servedBy,
+    isRoutine: true,
+    actions: ['update'],
+    request: header({ topic: optional(text), queueId: optional(int), offset: optional(long) }),
     response: header({}),
   },
   UPDATE_COLD_DATA_FLOW_CTR_CONFIG: {

@@ -12,6 +12,7 @@ import {
 import { RemotingClient } from '../../remoting/mod.ts';
 import { makeDurableFolder, type Runtime, sleep } from '../../runtime/mod.ts';
 import { brokerConfig, pullHeader, sendHeader } from '../../test/fakes/broker-world.ts';
+import { COMPACTING, put, readKeys, rollLog, setTopic } from '../../test/stores/compacted-world.ts';
 import { simulated } from '../simulation.ts';
 
 type Requests = typeof brokerRequests;
@@ -154,3 +155,23 @@ test('consumers are sent to the master by a slave that may not be read from', as
     });
   });
 });
+
+test('a new slave gets the keys that have left the log, and copies again those that it loses', () =>
+  withGroup(async ({ ask, runtime, startMaster, startSlave }) => {
+    const at = (broker: string): Parameters<typeof put>[0] => ({
+      runtime,
+      ask: (name, header, body) => ask(broker, name, header, body),
+    });
+    await startMaster(...COMPACTING);
+    await setTopic(at(MASTER));
+    await put(at(MASTER), ['a=1', 'b=1', 'a=2']);
+    await rollLog(at(MASTER));
+    const slave = await startSlave(...COMPACTING, 'slaveReadEnable=true');
+    await sleep(runtime.clock, 15_000);
+    expect(await readKeys(at(SLAVE))).toEqual(['1 b=1', '2 a=2']);
+    await slave.close();
+    await runtime.disk.remove('/data/slave/compaction');
+    await startSlave(...COMPACTING, 'slaveReadEnable=true');
+    await sleep(runtime.clock, 15_000);
+    expect(await readKeys(at(SLAVE))).toEqual(['1 b=1', '2 a=2']);
+  }));

@@ -4,9 +4,22 @@
  * `batch-queue.ts`. The rest of the store and the broker know only what is declared here.
  */
 
-import type { QueueOffset } from '../log/offsets.ts';
+import { type QueueOffset, queueOffset } from '../log/offsets.ts';
 import { QueueEntries } from './queue-entries.ts';
 import type { FilesState, QueueExtent } from './queue-files.ts';
+
+/** The rules of a topic that is compacted, or has a retention time of its own. */
+export interface TopicCleanup {
+  /** See the getters of `ConsumeQueue`. */
+  servedFrom(queue: ConsumeQueue): number;
+  wholeFrom(queue: ConsumeQueue): number;
+  /** Called before the queue begins again at offset 0. */
+  onRestart(queue: ConsumeQueue): void;
+  /** Only if old messages are in files of their own: the offset from which the log serves the queue. */
+  keptEnd?(queue: ConsumeQueue): number;
+  /** The first messages from `offset` on, if they are in those files. */
+  readKept?(queue: ConsumeQueue, offset: number, recordsMax?: number): Buffer[];
+}
 
 /** What a queue knows about its topic. */
 export interface QueueTopic {
@@ -17,6 +30,7 @@ export interface QueueTopic {
   readonly isDelayTopic: boolean;
   /** Whether it holds messages that wait for their delivery time. */
   readonly isTimerTopic: boolean;
+  readonly cleanup?: TopicCleanup | undefined;
 }
 
 export interface QueueIdentity {
@@ -57,6 +71,17 @@ export abstract class ConsumeQueue {
 
   /** The first offset whose message is still in the log; equal to `maxOffset` when none is. */
   abstract get minOffset(): QueueOffset;
+
+  /** The first offset for clients. It differs from `minOffset` only by the topic's `cleanup`. */
+  get servedFrom(): QueueOffset {
+    const { cleanup } = this.topic;
+    return cleanup === undefined ? this.minOffset : queueOffset(cleanup.servedFrom(this));
+  }
+
+  /** Before this offset, another broker of the group may have messages that this one lacks. */
+  get wholeFrom(): number {
+    return this.topic.cleanup?.wholeFrom(this) ?? this.minOffset;
+  }
 
   /** The offset after the last confirmed message. */
   abstract get maxOffset(): QueueOffset;

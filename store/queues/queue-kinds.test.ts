@@ -63,8 +63,6 @@ describe('queues with batches of the Java broker', () => {
   test('are complete after a crash of the Java broker that lost their end', async () => {
     const before = batchQueues();
     driven.write('store/abort', Buffer.from('4711'));
-    // After a crash, only the Java broker can complete these.
-    await driven.remove('store/compaction');
     for (const path of before.keys()) driven.write(path, Buffer.alloc(46), 46);
     await driven.open();
     await driven.close();

@@ -266,6 +266,7 @@ export class SimpleQueue extends ConsumeQueue implements WrittenQueue {
   }
 
   clear(next: number): void {
+    if (next === 0) this.topic.cleanup?.onRestart(this);
     this.#interruptWrites();
     this.checkFiles();
     this.#files.removeAll();

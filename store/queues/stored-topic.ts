@@ -3,7 +3,7 @@
  * name and keep it. Everything that can be computed from the name is computed here, once.
  */
 import { javaHash, POP_JOURNAL_TOPIC, TIMER_TOPIC, unpooledBytes } from '../../protocol/mod.ts';
-import type { ConsumeQueue, QueueTopic } from './consume-queue.ts';
+import type { ConsumeQueue, QueueTopic, TopicCleanup } from './consume-queue.ts';
 
 export class StoredTopic implements QueueTopic {
   readonly name: string;
@@ -24,6 +24,7 @@ export class StoredTopic implements QueueTopic {
   isRemoved = false;
   /** Set by the broker while the topic's queues wait for a change: no message may be added. */
   isClosed = false;
+  cleanup: TopicCleanup | undefined = undefined;
 
   constructor(
     name: string,

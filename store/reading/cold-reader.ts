@@ -47,6 +47,7 @@ export class ColdReader {
 
   loadsEntries(query: QueueQuery, done: () => void): boolean {
     const { queue, offset } = query;
+    if (queue?.topic.cleanup !== undefined) return this.#loadsWithCleanup(queue, query, done);
     if (queue === undefined || queue.isInMemory(offset)) return false;
     const isFiltered = query.matches !== undefined || query.accepts !== undefined;
     const entries = isFiltered
@@ -72,7 +73,7 @@ export class ColdReader {
   loadsMessages(read: QueueRead, done: () => void): boolean {
     const { prefetcher, tailStart } = this.#parts.log;
     const start = read.starts[0] as number;
-    if (start >= tailStart) return false;
+    if (read.spans === 0 || start >= tailStart) return false;
     if (read.isFarBehind) prefetcher.noteColdRead(start);
     if (this.#scan.delays(start, endOf(read), done)) return true;
     return (read.isFarBehind || start < this.#openedEnd) && this.#loadsSpans(read, done);
@@ -91,6 +92,16 @@ export class ColdReader {
   get #cachedStart(): number {
     const { log, options } = this.#parts;
     return log.writtenEnd - options.readLimits.memoryBytes;
+  }
+
+  /** Such a queue may have to search its start, or have its messages in files of its own. */
+  #loadsWithCleanup(queue: ConsumeQueue, { offset }: QueueQuery, done: () => void): boolean {
+    const read = (): void => {
+      if (queue.isRemoved || offset < queue.servedFrom) return;
+      queue.topic.cleanup?.readKept?.(queue, offset);
+      this.#readEntries(queue, offset, this.#filteredEntries);
+    };
+    return this.#parts.cold.delays(read, done);
   }
 
   #readEntries(queue: ConsumeQueue, offset: number, entries: number): void {

@@ -23,6 +23,7 @@ export class PropertyReader {
   readonly #headView = viewOf(this.#head);
   readonly #list = new PropertyList();
   #tail: Buffer | undefined;
+  #shown: PropertyLookup | undefined;
 
   constructor(log: CommitLog) {
     this.#log = log;
@@ -33,7 +34,7 @@ export class PropertyReader {
    * until the log is read or changed again.
    */
   find(offset: number, size: number): PropertyLookup | undefined {
-    if (size < RECORD_BYTES_MIN) return undefined;
+    if (size < RECORD_BYTES_MIN) return this.#shown;
     const memory = this.#log.findInMemory(offset, size);
     if (memory === undefined) return this.#findInFiles(offset, size);
     const { buffer, view } = memory;
@@ -41,6 +42,14 @@ export class PropertyReader {
     const bodyEnd = bodyEndOf(view, at, offset, size);
     if (bodyEnd < 0) return undefined;
     return this.#read(buffer, at + bodyEnd, at + size, view.getInt32(at + RECORD.magic));
+  }
+
+  /** Applies a filter to a message that is not in the log: `find` gives it these properties. */
+  showing(properties: PropertyLookup, accepts: (offset: number, size: number) => boolean): boolean {
+    this.#shown = properties;
+    const isAccepted = accepts(-1, 0);
+    this.#shown = undefined;
+    return isAccepted;
   }
 
   #findInFiles(offset: number, size: number): PropertyLookup | undefined {

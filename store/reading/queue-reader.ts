@@ -67,6 +67,8 @@ export class QueueRead {
   readonly lengths: number[] = [];
   /** The consumer is so far behind that it should rather read from a replica. */
   isFarBehind = false;
+  /** The messages themselves, if they are not from the log. The read has no spans then. */
+  records: Buffer | undefined = undefined;
 
   /** Forgets all spans. */
   clear(): void {
@@ -74,6 +76,13 @@ export class QueueRead {
     this.bytes = 0;
     this.spans = 0;
     this.isFarBehind = false;
+    this.records = undefined;
+  }
+
+  setRecords(records: readonly Buffer[]): void {
+    this.records = Buffer.concat(records);
+    this.messages = records.length;
+    this.bytes = this.records.length;
   }
 
   addBatch(start: number, length: number, messages: number): void {
@@ -120,7 +129,7 @@ export class QueueReader {
   read(query: QueueQuery, bounds: LogBounds, result: QueueRead): void {
     const { queue, offset } = query;
     result.clear();
-    const min = queue?.minOffset ?? 0;
+    const min = queue?.servedFrom ?? 0;
     const max = queue?.maxOffset ?? 0;
     result.minOffset = queueOffset(min);
     result.maxOffset = queueOffset(max);
@@ -132,7 +141,8 @@ export class QueueReader {
   }
 
   #refuseOutside(result: QueueRead, queue: ConsumeQueue, offset: number): void {
-    const { maxOffset: max, minOffset: min, nextOffset } = queue;
+    const { maxOffset: max, nextOffset } = queue;
+    const min = result.minOffset;
     // A consumer may have read messages from a former master that this broker has not confirmed yet.
     if (offset > max && offset <= nextOffset) this.#refuse(result, 'OFFSET_OVERFLOW_ONE', offset);
     else if (max === 0) this.#refuse(result, 'NO_MESSAGE_IN_QUEUE', 0);

@@ -33,6 +33,7 @@ export class SpanReader {
   /** Copies the spans to `into` at `to`; returns false if they do not match the queue. */
   copy(read: QueueRead, into: Buffer, to: number): boolean {
     const { spans, starts, lengths } = read;
+    read.records?.copy(into, to);
     let at = to;
     for (let span = 0; span < spans; span++) {
       const start = starts[span] as number;
@@ -50,6 +51,10 @@ export class SpanReader {
   lend(read: QueueRead): ZeroCopyBytes | undefined {
     const { spans, starts, lengths } = read;
     const lent = new ZeroCopyBytes();
+    if (read.records !== undefined) {
+      lent.buffers.push(read.records);
+      return lent;
+    }
     for (let span = 0; span < spans; span++) {
       this.#log.lend(starts[span] as number, lengths[span] as number, lent);
     }

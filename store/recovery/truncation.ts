@@ -31,6 +31,7 @@ export interface TruncationParts {
   readonly queues: Queues;
   readonly extents: Extents;
   readonly repair: Repairs;
+  readonly compaction: { followCut(): void };
   readonly index: MessageIndex | undefined;
   readonly indexGap: IndexGap;
   readonly indexBuild: IndexBuild | undefined;
@@ -94,6 +95,7 @@ function cutDerived(parts: TruncationParts, writeBehind: WriteBehind, offset: Lo
   }
   repair.restart();
   cutQueues(parts, offset);
+  parts.compaction.followCut();
   index?.rewindTo(mark);
   dispatch.rewindTo(offset, recordBefore(log.segments, offset));
   writeBehind.finishNow();

@@ -82,10 +82,7 @@ test.each([
 );
 
 describe('a part that only RocketMQ can complete from the log', () => {
-  const queues = [
-    [`consumequeue/%LMQ%a/0/${'0'.repeat(20)}`, 'light message queues'],
-    [`compaction/compactionCq/T/0/${'0'.repeat(20)}`, 'compacted topics'],
-  ] as const;
+  const queues = [[`consumequeue/%LMQ%a/0/${'0'.repeat(20)}`, 'light message queues']] as const;
 
   test.each(queues)('%s: is refused after a crash of RocketMQ', async (path, name) => {
     const driven = await storeWith([path], '\0'.repeat(200));

@@ -96,7 +96,6 @@ const unsupported: readonly UnsupportedPart[] = [
  */
 const filledByRocketmq: readonly Part[] = [
   { name: 'light message queues', find: subfolder('consumequeue', isLightQueue) },
-  { name: 'compacted topics', find: subfolder('compaction/compactionCq') },
 ];
 
 export function requireSupported(

@@ -1,5 +1,5 @@
 /** A store goes from RocketMQ to Gantry and back, with all that `features.ts` leaves in it. */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { isLong } from '../../form.ts';
 import { startBroker } from '../../processes/gantry.ts';
@@ -59,6 +59,9 @@ test.each(isLong ? tours : tours.slice(0, 1))(
       };
       await Promise.all(checks.map((check, row) => check(stayOf(row)).catch(blame(row))));
       if (turn === 3) break;
+      // After a short run, RocketMQ's checkpoint lacks the offset that it needs after a kill.
+      const hasCheckpoint = () => isJava || existsSync(`${broker.storeFolder}/gantry-extents`);
+      await expect.poll(hasCheckpoint, { timeout: 60_000 }).toBe(true);
       checks = await Promise.all(
         rows.map(({ leave }, row) => leave(stayOf(row)).catch(blame(row))),
       );

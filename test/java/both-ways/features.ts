@@ -5,6 +5,7 @@ import { type DecodedRecord, decodeRecords, parseProperties } from '../../../pro
 import { makeNamed, partsNamed } from '../../processes/named-settings.ts';
 import { createTopic, pull, send } from '../pending.ts';
 import { servedOf } from '../stores.ts';
+import { compaction } from './compaction.ts';
 import type { Feature } from './feature.ts';
 
 const QUERY_MESSAGE = 12;
@@ -67,4 +68,4 @@ const recalls: Feature = {
   },
 };
 
-export const features: readonly Feature[] = [messages, settings, recalls];
+export const features: readonly Feature[] = [messages, settings, recalls, compaction];

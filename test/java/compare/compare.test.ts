@@ -16,6 +16,7 @@ import type { Server } from './steps.ts';
 /** RocketMQ does not know these requests. */
 const OURS: readonly string[] = [
   'CONTROLLER_GET_SYNC_STATE_DATA',
+  'COPY_COMPACTED',
   'COPY_LOG_RECORD',
   'GET_BROKER_SUMMARY',
   'GET_POP_STATE',

@@ -9,9 +9,7 @@ import { Wire } from '../../processes/wire.ts';
 import { createTopic } from '../pending.ts';
 import { Site } from './servers.ts';
 
-const BLOCKED = 14;
-
-test('a running cluster and its files give the same manifest; a compacted topic blocks', async () => {
+test('a running cluster and its files give the same manifest; a compacted topic does not block', async () => {
   await using site = new Site('127.0.207');
   const names = site.add('namesrv', 9);
   const broker = site.add('broker', 1, { timerFlushIntervalMs: 5000, fileReservedTime: 24 });
@@ -42,5 +40,5 @@ test('a running cluster and its files give the same manifest; a compacted topic 
   expect(readFileSync(files, 'utf8')).toBe('mine');
 
   await createTopic(wire, 'Prices', '+cleanup.policy=COMPACTION');
-  expect(await check(BLOCKED, '-n', site.nameServer)).toMatch(/What blocks:\n {2}topic Prices/);
+  expect(await check(0, '-n', site.nameServer)).toMatch(/Nothing blocks/);
 });

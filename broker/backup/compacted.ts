@@ -1,0 +1,142 @@
+/**
+ * The part of compacted topics that has left the log, in a bucket:
+ *
+ *     CLUSTER/compacted/ID/GROUP/START_SUM    consecutive records of one queue
+ *
+ * START is the offset at which the log of the backup begins, and SUM the SHA-256 of the bytes. The
+ * manifest lists them. Backups with the same START share them; another START uploads all again.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Bucket } from '../../bucket/mod.ts';
+import { decodeRecords } from '../../protocol/mod.ts';
+import {
+  type CompactedOffer,
+  type CompactedTransfer,
+  type OfferSource,
+  StoreError,
+} from '../../store/mod.ts';
+import {
+  type Backup,
+  beginSum,
+  type CompactedQueue,
+  folderOf,
+  type Origin,
+  offsetName,
+  requireManifest,
+  unusableObject,
+} from './catalog.ts';
+
+const OBJECT_BYTES = 2 * 1024 * 1024;
+
+export interface CompactedParts {
+  readonly bucket: Bucket;
+  readonly origin: Origin;
+  readonly transfer: Pick<CompactedTransfer, 'offer' | 'read'>;
+  readonly onWritten: (bytes: number) => void;
+}
+
+/** For a backup of the log from `start` to `end`, which follows the backup `before`. */
+export async function uploadCompacted(
+  parts: CompactedParts,
+  { start, end }: Pick<Backup, 'start' | 'end'>,
+  before: Backup | undefined,
+): Promise<CompactedQueue[]> {
+  const { bucket, transfer } = parts;
+  const offered = transfer.offer(start).queues.filter(({ logStart }) => logStart > 0);
+  if (offered.length === 0) return [];
+  const former = before?.start === start ? (await requireManifest(bucket, before)).compacted : [];
+  if (isDeepStrictEqual(placesOf(former ?? []), placesOf(offered))) return [...(former ?? [])];
+  const queues: CompactedQueue[] = [];
+  for (const queue of offered) {
+    if (queue.copiedEnd < queue.logStart) throw notNow(queue.topic);
+    queues.push({ ...queue, objects: await uploadQueue(parts, start, queue) });
+  }
+  // A message that has replaced an older one must be in the backup.
+  const early = transfer.offer(end).queues.find(({ logStart, reliedEnd }) => reliedEnd > logStart);
+  if (early !== undefined) throw notNow(early.topic);
+  return queues;
+}
+
+/** What a store needs to take the compacted queues of a backup. */
+export function offerOf(
+  bucket: Bucket,
+  backup: Backup,
+  queues: readonly CompactedQueue[],
+): [CompactedOffer, OfferSource] {
+  const byPlace = new Map(queues.map((queue) => [`${queue.topic} ${queue.queueId}`, queue]));
+  const fetch: OfferSource['fetch'] = async ({ topic, queueId }, offset) => {
+    const object = byPlace.get(`${topic} ${queueId}`)?.objects.find(({ end }) => end > offset);
+    if (object === undefined) return Buffer.alloc(0);
+    const key = keyOf(backup, backup.start, object.sum);
+    const bytes = await bucket.find(key);
+    if (bytes === undefined || sumOf(bytes) !== object.sum) throw unusableObject(key, bytes);
+    return bytes;
+  };
+  return [
+    { logOffset: backup.start, queues },
+    { fetch, requireWanted: () => undefined },
+  ];
+}
+
+/** Objects with a later start than all backups may belong to one that is being taken. */
+export async function removeUnusedCompacted(
+  bucket: Bucket,
+  origin: Origin,
+  backups: readonly Backup[],
+): Promise<void> {
+  const folder = folderOf('compacted', origin);
+  const starts = new Set(backups.map(({ start }) => start));
+  const lastStart = backups.at(-1)?.start ?? 0;
+  const unused: string[] = [];
+  for await (const page of bucket.list(folder)) {
+    for (const { key } of page) {
+      const start = Number(/^(\d{20})_[\da-f]{64}$/.exec(key.slice(folder.length))?.[1]);
+      if (start < lastStart && !starts.has(start)) unused.push(key);
+    }
+  }
+  for (const key of unused) await bucket.remove(key);
+}
+
+async function uploadQueue(
+  { bucket, onWritten, origin, transfer }: CompactedParts,
+  start: number,
+  { logStart, queueId, topic }: CompactedOffer['queues'][number],
+): Promise<CompactedQueue['objects']> {
+  const objects: { end: number; sum: string }[] = [];
+  let runs: Buffer[] = [];
+  for (let [end, isDone] = [0, false]; !isDone; ) {
+    const run = await transfer.read(topic, queueId, end);
+    if (run === undefined) throw notNow(topic);
+    runs.push(run);
+    for (const { queueOffset } of decodeRecords(run)) end = queueOffset + 1;
+    isDone = run.length === 0 || end >= logStart;
+    const size = runs.reduce((sum, { length }) => sum + length, 0);
+    if (size < (isDone ? 1 : OBJECT_BYTES)) continue;
+    const bytes = Buffer.concat(runs);
+    const sum = sumOf(bytes);
+    await bucket.write(keyOf(origin, start, sum), bytes);
+    onWritten(size);
+    objects.push({ end, sum });
+    runs = [];
+  }
+  return objects;
+}
+
+function placesOf(queues: CompactedOffer['queues']): string[] {
+  return queues.map((one) => `${one.topic} ${one.queueId} ${one.logStart} ${one.lacksKeys}`).sort();
+}
+
+function keyOf(origin: Origin, start: number, sum: string): string {
+  return `${folderOf('compacted', origin)}${offsetName(start)}_${sum}`;
+}
+
+function sumOf(bytes: Buffer): string {
+  return beginSum('').update(bytes).digest('hex');
+}
+
+function notNow(topic: string): StoreError {
+  return new StoreError(
+    'Backup',
+    `Cannot copy the compacted topic ${topic}: its files are changing`,
+  );
+}

@@ -1,0 +1,15 @@
+/** A compacted topic keeps the newest message of each key, so it takes no message without one. */
+import { Failure, PROPERTY } from '../../protocol/mod.ts';
+import type { Topic } from '../topics/topic.ts';
+
+/** The remark begins with RocketMQ's. */
+export function requireKey(
+  topic: Topic,
+  properties: { get(name: string): string | undefined },
+): void {
+  if ((properties.get(PROPERTY.KEYS) ?? '').trim() !== '') return;
+  throw new Failure(
+    'IllegalMessage',
+    `Required message key is missing: topic ${topic.name} has cleanup.policy=COMPACTION`,
+  );
+}

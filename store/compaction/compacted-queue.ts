@@ -1,0 +1,317 @@
+/**
+ * The compacted files of one queue, kept in step with the queue in the log.
+ *
+ * Invariants: the files have only messages that are on disk in the log, or were; `copiedEnd` is not
+ * after the end of the queue; and unless the queue `lacksKeys`, it is not before the first message
+ * that the log has. At most one job changes the files, and anything else cancels it first.
+ */
+import { assert, DiskError, type Log } from '../../runtime/mod.ts';
+import { StoreError } from '../files/store-error.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import { RecordReader } from '../log/record-reader.ts';
+import type { ConsumeQueue } from '../queues/consume-queue.ts';
+import type { Extents } from '../queues/extents.ts';
+import { FilePairs, type PairsParts } from './file-pairs.ts';
+import { KeptRecord } from './kept-record.ts';
+import { firstFrom, type LogSource } from './log-source.ts';
+import { type PairSizes, PairWriter } from './pair-writer.ts';
+import { NEW_STATE, QueueFolders, type QueueState, removeCompacted } from './queue-folders.ts';
+import { endOf, offsetOf, rewrite } from './rewrite.ts';
+import { salvage } from './salvage.ts';
+import { type Job, runNow, type Work, whenLoaded } from './work.ts';
+
+/** New files leave this share of the disk free, for the log. */
+const FREE_RATIO_MIN = 0.02;
+
+export interface QueueParts extends PairsParts {
+  readonly root: string;
+  readonly logger: Log;
+  readonly log: CommitLog;
+  readonly extents: Extents;
+  readonly source: LogSource;
+  readonly sizes: PairSizes;
+  readonly tableBytesMax: number;
+  readonly onLack: () => void;
+}
+
+export type WriteRecords = (records: readonly Buffer[]) => Work;
+/** Writes the records of new files, and returns their state. */
+type Fill = (write: WriteRecords) => Work<QueueState>;
+
+export class CompactedQueue {
+  readonly queue: ConsumeQueue;
+  job: Job | undefined;
+  readonly #parts: QueueParts;
+  readonly #path: string;
+  readonly #folders: QueueFolders;
+  readonly #pairs: FilePairs;
+  #state = NEW_STATE;
+  /** `torn`: a change has ended midway, so the files must be loaded again. */
+  #knowledge: 'none' | 'torn' | 'loaded';
+  /** The start of the log for which the queue's `minOffset` is exact. */
+  #logMin = -1;
+
+  constructor(parts: QueueParts, queue: ConsumeQueue, wasCrash: boolean) {
+    this.#parts = parts;
+    this.queue = queue;
+    this.#path = `${queue.topic.name}/${queue.queueId}`;
+    this.#folders = new QueueFolders(parts, parts.root, this.#path);
+    this.#pairs = new FilePairs(parts, this.#folders.live);
+    this.#knowledge = wasCrash ? 'torn' : 'none';
+  }
+
+  /** Throws `DiskError`, like all that uses it. */
+  get state(): QueueState {
+    if (this.#knowledge !== 'loaded') this.#load();
+    return this.#state;
+  }
+
+  get bytes(): number {
+    return this.#pairs.all.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
+  }
+
+  /** The first queue offset whose message is in the log. */
+  get logStart(): number {
+    const { minOffset } = this.#parts.log;
+    if (this.#logMin !== minOffset) this.queue.correctMin(minOffset);
+    this.#logMin = minOffset;
+    return this.queue.minOffset;
+  }
+
+  /** The log offset of the first message that is not in the files; infinite if there is none. */
+  get neededFrom(): number {
+    const { queue, state } = this;
+    const first = Math.max(state.isDamaged ? 0 : state.copiedEnd, this.logStart);
+    return first < queue.maxOffset ? queue.logOffsetOf(first) : Number.POSITIVE_INFINITY;
+  }
+
+  /** Whether a compaction is worth its writes, or the log no longer has all that is not clean. */
+  get isDue(): boolean {
+    const { cleanEnd, isDamaged } = this.state;
+    if (isDamaged || cleanEnd >= this.#pairs.end) return false;
+    const dirtyBytes = this.#attempt(() => this.#pairs.measureFrom(cleanEnd).bytes) ?? 0;
+    return dirtyBytes > 0 && (3 * dirtyBytes >= this.bytes || cleanEnd < this.logStart);
+  }
+
+  /** Some records from `from` on, none at the end. Undefined while the files are damaged. */
+  read(from: number, recordsMax?: number): Buffer[] | undefined {
+    if (this.state.isDamaged) return undefined;
+    return this.#attempt(() => this.#pairs.read(from, recordsMax));
+  }
+
+  /** Makes files and queue agree at a start, which may follow a crash, a restore or RocketMQ. */
+  open(hasRocketmqCrashed: boolean): void {
+    if (hasRocketmqCrashed) this.#save({ isDamaged: true });
+    const { queue } = this;
+    const isUnknown = queue.nextOffset === 0 && this.#parts.log.minOffset > 0;
+    if (isUnknown && this.state.isDamaged) runNow(this.#parts.files.disk, this.repair(Infinity));
+    const { state } = this;
+    const isAhead = state.copiedEnd > queue.nextOffset && this.logStart === queue.nextOffset;
+    // The log says nothing about this queue, so only the files know its end.
+    if (isAhead && this.#parts.log.minOffset > 0) this.restartAt(state.copiedEnd);
+    else this.followCut();
+    if (!this.#matchesLog()) this.remove();
+  }
+
+  /** Call it after the queue was cut, and before the log is. */
+  followCut(): void {
+    this.job?.cancel();
+    const { copiedEnd, reliedEnd } = this.state;
+    const end = this.queue.nextOffset;
+    if (copiedEnd <= end) return;
+    if (reliedEnd > end) this.#copyAgain('messages that had replaced others were cut off the log');
+    else this.#cutTo(end);
+  }
+
+  remove(): void {
+    this.job?.cancel();
+    this.#knowledge = 'none';
+    removeCompacted(this.#parts, this.#parts.root, this.#path);
+  }
+
+  /** Copies the messages that are on disk in the log. */
+  *copy(): Work {
+    const { queue } = this;
+    const { files, log, sizes, source } = this.#parts;
+    if (this.state.isDamaged) return;
+    const logStart = yield* whenLoaded(() => this.logStart);
+    if (this.#state.copiedEnd < logStart) {
+      this.#noteLack('they had left the log before they were copied', { copiedEnd: logStart });
+    }
+    let next = this.#state.copiedEnd;
+    const end = yield* whenLoaded(() => firstFrom(queue, next, log.flushedEnd));
+    if (next >= end) return;
+    const writer = new PairWriter(files, this.#pairs, sizes);
+    let isWhole = false;
+    try {
+      while (next < end) {
+        const fetched = yield* source.fetch(queue, next, end);
+        if (fetched === undefined) break;
+        yield* writer.add(fetched.records);
+        next = fetched.next;
+      }
+      yield* writer.commit();
+      isWhole = true;
+    } finally {
+      if (!isWhole) this.#knowledge = 'torn';
+    }
+    if (next > Math.max(writer.end, this.#state.copiedEnd)) this.#save({ copiedEnd: next });
+    else this.#state = { ...this.#state, copiedEnd: next };
+  }
+
+  /** In several passes, if the keys do not fit into the table. */
+  *compact(): Work {
+    const { tableBytesMax } = this.#parts;
+    const pairs = this.#pairs;
+    try {
+      while (!this.state.isDamaged && this.#state.cleanEnd < pairs.end) {
+        const { logStart, state } = this;
+        yield* this.#replace(function* (write) {
+          const cleanEnd = yield* rewrite({ ...state, pairs, logStart, tableBytesMax, write });
+          return { ...state, cleanEnd, reliedEnd: Math.max(state.reliedEnd, cleanEnd) };
+        });
+      }
+    } catch (error) {
+      this.#noteDamage(error);
+    }
+  }
+
+  /** Rebuilds damaged files. From `logStart` on, the messages are copied from the log again. */
+  *repair(logStart: number = this.logStart): Work {
+    const { files, logger } = this.#parts;
+    const { queue, state } = this;
+    const { records: folder } = this.#folders.live;
+    const knownEnd = this.#pairs.end;
+    let isLoss = false;
+    const isExpired = (record: Buffer): boolean => offsetOf(record) < logStart;
+    yield* this.#replace(function* (write) {
+      let foundEnd = 0;
+      const lostFrom = yield* salvage(files, folder, (records) => {
+        if (records.length > 0) foundEnd = endOf(records);
+        return write(records.filter(isExpired));
+      });
+      isLoss = Math.min(lostFrom, foundEnd < knownEnd ? foundEnd : Infinity) < logStart;
+      const copiedEnd = Math.min(Math.max(state.copiedEnd, foundEnd), logStart);
+      const lacksKeys = logStart > 0 && (state.lacksKeys || isLoss);
+      const reliedEnd = Math.min(Math.max(state.reliedEnd, foundEnd), queue.nextOffset);
+      return { ...NEW_STATE, copiedEnd, lacksKeys, reliedEnd };
+    });
+    logger.info('Rebuilt the files of a compacted queue', this.#facts);
+    if (isLoss) this.#noteLack('their records are damaged', {});
+  }
+
+  /** Replaces the files with the records that `fill` writes, which are from another broker. */
+  *receive(fill: Fill, requireWanted: () => void): Work {
+    yield* this.#replace(fill, requireWanted);
+    const { copiedEnd } = this.state;
+    if (copiedEnd > this.queue.nextOffset) this.restartAt(copiedEnd);
+  }
+
+  /** The queue, of which the log has no message, goes on at `end`. With 0 its files are removed. */
+  restartAt(end: number): void {
+    const { queue } = this;
+    assert(this.logStart === queue.nextOffset, 'no message in the log of a queue that jumps');
+    this.#parts.extents.note(queue);
+    queue.clear(end);
+    this.#parts.extents.restart(queue);
+  }
+
+  *#replace(fill: Fill, requireWanted?: () => void): Work {
+    const { files, root, sizes } = this.#parts;
+    const folders = this.#folders;
+    if (this.#knowledge !== 'loaded') this.#load();
+    folders.beginNext();
+    const writer = new PairWriter(files, new FilePairs(this.#parts, folders.next), sizes);
+    try {
+      const state = yield* fill((records) => {
+        const { freeBytes, totalBytes } = files.disk.space(root);
+        if (freeBytes >= totalBytes * FREE_RATIO_MIN) return writer.add(records);
+        throw new DiskError('NoSpace', `Cannot write ${folders.next.records}: the disk is full`);
+      });
+      yield* writer.commit();
+      requireWanted?.();
+      this.#knowledge = 'none';
+      folders.useNext(state);
+    } finally {
+      folders.settle();
+    }
+  }
+
+  #load(): void {
+    this.#folders.settle();
+    const saved = this.#folders.readState();
+    let isDamaged = saved?.isDamaged ?? false;
+    try {
+      if (!isDamaged) this.#pairs.load(this.#knowledge === 'torn');
+    } catch (error) {
+      if (!(error instanceof StoreError)) throw error;
+      isDamaged = true;
+    }
+    const { end } = this.#pairs;
+    const state = saved ?? { ...NEW_STATE, reliedEnd: end };
+    // Then the files were removed by hand: the last record is never compacted away.
+    const isGone = !isDamaged && end === 0 && state.cleanEnd > 0;
+    const copiedEnd = Math.max(state.copiedEnd, end);
+    this.#state = isGone ? NEW_STATE : { ...state, copiedEnd, isDamaged };
+    this.#knowledge = 'loaded';
+  }
+
+  /** False for the files of a former topic with this name. */
+  #matchesLog(): boolean {
+    const { end } = this.#pairs;
+    if (end <= this.logStart || end > this.queue.maxOffset) return true;
+    const [last] = this.read(end - 1, 1) ?? [];
+    const timeMs = new RecordReader(this.#parts.log).storeTimeOf(this.queue.logOffsetOf(end - 1));
+    if (last === undefined || timeMs === undefined) return true;
+    return new KeptRecord().read(last).view.storeTimestamp === timeMs;
+  }
+
+  /** The log has the replaced messages from its start on; the older ones are gone. */
+  #copyAgain(reason: string): void {
+    const { logStart } = this;
+    if (logStart > 0) this.#noteLack(reason, {});
+    this.#cutTo(logStart);
+  }
+
+  #cutTo(end: number): void {
+    const { cleanEnd, copiedEnd, isDamaged, reliedEnd } = this.state;
+    // The state first: if the files stay longer after a crash, the start cuts them again.
+    this.#save({ copiedEnd: Math.min(copiedEnd, end), cleanEnd: Math.min(cleanEnd, end) });
+    if (!isDamaged) this.#attempt(() => this.#pairs.cutTo(end));
+    // Without records, there is no clean part either.
+    const rest = this.#pairs.end === 0 ? { cleanEnd: 0 } : {};
+    this.#save({ ...rest, reliedEnd: Math.min(reliedEnd, this.queue.nextOffset) });
+  }
+
+  #noteLack(reason: string, changes: Partial<QueueState>): void {
+    this.#save({ ...changes, lacksKeys: true });
+    this.#parts.logger.error('A compacted queue lacks old messages', { ...this.#facts, reason });
+    this.#parts.onLack();
+  }
+
+  #save(changes: Partial<QueueState>): void {
+    const state = { ...this.state, ...changes };
+    this.#folders.saveState(state);
+    this.#state = state;
+  }
+
+  /** Undefined if `read` finds damage. */
+  #attempt<T>(read: () => T): T | undefined {
+    try {
+      return read();
+    } catch (error) {
+      this.#noteDamage(error);
+      return undefined;
+    }
+  }
+
+  #noteDamage(error: unknown): void {
+    if (!(error instanceof StoreError)) throw error;
+    this.#parts.logger.warn('The files of a compacted queue are damaged', { error });
+    this.#state = { ...this.#state, isDamaged: true };
+  }
+
+  get #facts() {
+    return { topic: this.queue.topic.name, queueId: this.queue.queueId };
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Serves a compacted queue. Its clean part, and all that has left the log, comes from its files; newer
+ * messages come from the log as in any queue. A read that begins in a hole gets the next messages.
+ */
+import { RECORD, viewOf, writeViewLong } from '../../protocol/mod.ts';
+import { queueOffset } from '../log/offsets.ts';
+import type { PropertyReader } from '../reading/property-reader.ts';
+import type { QueueQuery, QueueRead, ReadLimits } from '../reading/queue-reader.ts';
+import type { CompactedQueue } from './compacted-queue.ts';
+import { KeptRecord } from './kept-record.ts';
+import { offsetOf } from './rewrite.ts';
+
+/** In place of the log offset of a message that has left the log. No request finds a record there. */
+const NOT_IN_LOG = Number.MAX_SAFE_INTEGER;
+
+const shown = new KeptRecord();
+
+export interface ReadParts {
+  readonly limits: ReadLimits;
+  readonly properties: PropertyReader;
+}
+
+/** Where the part of the queue ends that is read from its files. */
+export function filesEndOf(compacted: CompactedQueue): number {
+  const end = Math.max(compacted.state.cleanEnd, compacted.logStart);
+  return Math.min(end, compacted.queue.maxOffset);
+}
+
+/** Returns false if the messages are to be read from the log. */
+export function readCompacted(
+  compacted: CompactedQueue,
+  query: QueueQuery,
+  result: QueueRead,
+  { limits, properties }: ReadParts,
+): boolean {
+  const end = filesEndOf(compacted);
+  if (query.offset < 0 || query.offset >= end) return false;
+  const messagesMax = Math.max(1, Math.min(query.messagesMax, limits.messagesOnDisk));
+  const bytesMax = Math.min(query.bytesMax, limits.bytesOnDisk);
+  const isFiltered = query.matches !== undefined || query.accepts !== undefined;
+  const found = compacted.read(query.offset, isFiltered ? undefined : messagesMax);
+  const examined = found?.filter((record) => offsetOf(record) < end) ?? [];
+  const taken: Buffer[] = [];
+  let next = found === undefined || examined.length > 0 ? query.offset : end;
+  result.clear();
+  for (const record of examined) {
+    const isFull = taken.length >= messagesMax || result.bytes + record.length > bytesMax;
+    if (taken.length > 0 && isFull) break;
+    next = offsetOf(record) + 1;
+    if (isFiltered && !isWanted(record, query, properties)) continue;
+    taken.push(withLogOffset(compacted, record));
+    result.bytes += record.length;
+  }
+  result.setRecords(taken);
+  result.status = statusOf(found, taken);
+  result.nextOffset = queueOffset(next);
+  result.minOffset = queueOffset(0);
+  result.maxOffset = compacted.queue.maxOffset;
+  return true;
+}
+
+/** The message at `offset`, if the files serve it and still have it. `damaged`: ask again later. */
+export function findCompacted(
+  compacted: CompactedQueue,
+  offset: number,
+): Buffer | 'damaged' | undefined {
+  if (offset >= filesEndOf(compacted)) return undefined;
+  const found = compacted.read(offset, 1);
+  if (found === undefined) return 'damaged';
+  const [record] = found;
+  return record && offsetOf(record) === offset ? withLogOffset(compacted, record) : undefined;
+}
+
+function statusOf(found: Buffer[] | undefined, taken: Buffer[]): QueueRead['status'] {
+  if (found === undefined) return 'OFFSET_FOUND_NULL';
+  return taken.length > 0 ? 'FOUND' : 'NO_MATCHED_MESSAGE';
+}
+
+function isWanted(record: Buffer, { accepts, matches }: QueueQuery, reader: PropertyReader) {
+  shown.read(record);
+  if (matches !== undefined && !matches(shown.tagsCode)) return false;
+  return accepts === undefined || reader.showing(shown.properties, accepts);
+}
+
+/** Clients name a message by its log offset when they send it back, so it must not be a wrong one. */
+function withLogOffset({ logStart, queue }: CompactedQueue, record: Buffer): Buffer {
+  const offset = offsetOf(record);
+  const logOffset = offset < logStart ? NOT_IN_LOG : queue.logOffsetOf(offset);
+  writeViewLong(viewOf(record), RECORD.logOffset, logOffset);
+  return record;
+}

@@ -1,0 +1,207 @@
+/** The files of compacted queues under crashes, damage, cuts of the log and a full disk. */
+import { expect, test, vi } from 'vitest';
+import { decodeRecords, parseProperties } from '../../protocol/mod.ts';
+import { readBytes } from '../../runtime/mod.ts';
+import type { Host } from '../../simulation/mod.ts';
+import { byForm } from '../../test/form.ts';
+import { DrivenStore, FOLDER } from '../../test/stores/driven-store.ts';
+import { logOffset } from '../log/offsets.ts';
+import { QueueQuery, QueueRead } from '../reading/queue-reader.ts';
+import { pairSizesOf } from './pair-writer.ts';
+
+const RECORDS = 'compaction/compactionLog/orders/0';
+const UNITS = 'compaction/compactionCq/orders/0';
+const FIRST = '0'.repeat(20);
+const compaction = { intervalMs: 3000, recordsBytes: 2300, unitsBytes: 460, tableBytesMax: 1024 };
+
+class Keys {
+  readonly driven: DrivenStore;
+  /** The offset of the last message of each key. */
+  readonly newest = new Map<string, number>();
+
+  constructor(seed = 1) {
+    const options = { compaction, reservedHours: 0, deleteHours: [], checkpointIntervalMs: 500 };
+    this.driven = new DrivenStore(options, {}, seed);
+  }
+
+  async open(): Promise<this> {
+    (await this.driven.open()).setCleanup('orders', { isCompacted: true, keptMs: undefined });
+    return this;
+  }
+
+  /** A third of the messages have keys that come only once. */
+  put(count: number): void {
+    for (let at = 0; at < count; at++) {
+      const offset = this.driven.store.topic('orders').queue(0).nextOffset;
+      const KEYS = offset % 3 === 0 ? `once${offset}` : `often${offset % 4}`;
+      this.driven.put({ properties: { KEYS }, body: `value ${offset}` });
+      this.newest.set(KEYS, offset);
+    }
+  }
+
+  async expire(): Promise<void> {
+    const { driven } = this;
+    for (let at = 0; at < 3; at++) driven.put({ topic: 'others', body: 'o'.repeat(7000) });
+    await driven.pass(5000);
+    driven.store.clean(true);
+  }
+
+  /** The offset of the last message of each key, as a consumer finds it. */
+  async read(): Promise<Map<string, number>> {
+    const { store } = this.driven;
+    const [found, read] = [new Map<string, number>(), new QueueRead()];
+    const queue = store.topic('orders').queue(0);
+    const query = Object.assign(new QueueQuery(), { queue });
+    for (let waits = 0; query.offset < queue.maxOffset && waits < 10; ) {
+      store.read(query, read);
+      const bytes = Buffer.alloc(read.bytes);
+      store.copy(read, bytes, 0);
+      for (const { body, properties, queueOffset } of decodeRecords(bytes)) {
+        expect(body.toString()).toBe(`value ${queueOffset}`);
+        found.set(parseProperties(properties).get('KEYS') ?? '', queueOffset);
+      }
+      query.offset = read.nextOffset;
+      if (read.status === 'OFFSET_FOUND_NULL' && ++waits > 0) await this.driven.pass(1100);
+    }
+    return found;
+  }
+
+  get incompleteQueues(): number | undefined {
+    return this.driven.store.compaction.facts()[0]?.incompleteQueues;
+  }
+}
+
+async function withExpiredKeys(seed = 1): Promise<Keys> {
+  const keys = await new Keys(seed).open();
+  keys.put(60);
+  await keys.expire();
+  expect(keys.driven.store.minOffset).toBeGreaterThan(8000);
+  return keys;
+}
+
+test('files have the sizes that RocketMQ computes', () => {
+  expect(pairSizesOf({ recordsBytes: 104_857_600, unitsBytes: 10_485_760 })).toEqual({
+    recordsBytes: 104_857_460,
+    unitsBytes: 10_485_746,
+  });
+});
+
+test('a kill or a power cut at any step of copying and compacting loses no key', async () => {
+  const keys = await withExpiredKeys();
+  const { driven } = keys;
+  keys.put(25);
+  await driven.pass(100);
+  const snapshots: ReturnType<Host['snapshot']>[] = [];
+  const { disk } = driven.runtime;
+  let isChanging = false;
+  for (const name of ['open', 'rename', 'syncFolder'] as const) {
+    const original = disk[name].bind(disk) as (...words: unknown[]) => never;
+    vi.spyOn(disk, name).mockImplementation((...words: unknown[]) => {
+      isChanging = String(words[0]).includes('/compaction');
+      if (isChanging) snapshots.push(driven.host.snapshot());
+      return original(...words);
+    });
+  }
+  const { compactions } = driven.store.compaction.counts;
+  driven.simulation.watch(() => void (isChanging && snapshots.push(driven.host.snapshot())));
+  await driven.simulation.run(9000, () => driven.store.compaction.counts.compactions > compactions);
+  isChanging = false;
+  expect(driven.store.compaction.counts.compactions).toBe(compactions + 1);
+  expect(snapshots.length).toBeGreaterThan(50);
+  const step = byForm({ quick: 11, gate: 1, long: 1 });
+  for (const [index, snapshot] of snapshots.entries()) {
+    for (const isPowerCut of index % step === 0 ? [false, true] : []) {
+      const next = new Keys(index);
+      next.driven.host.replaceDisk(snapshot);
+      if (isPowerCut) next.driven.crash();
+      await next.open();
+      await next.expire();
+      expect(await next.read(), `step ${index}, ${isPowerCut}`).toEqual(keys.newest);
+      expect(next.incompleteQueues).toBe(0);
+    }
+  }
+});
+
+test.each<[string, (driven: DrivenStore) => Promise<void> | void]>([
+  ['removed units', (driven) => driven.remove(UNITS)],
+  ['garbage in the units', (driven) => driven.write(`${UNITS}/${FIRST}`, Buffer.alloc(99, 7), 50)],
+  ['a removed state', (driven) => driven.remove('compaction/gantry')],
+  [
+    'removed queues and units',
+    async (driven) => {
+      for (const path of [UNITS, 'consumequeue', 'gantry-extents', 'checkpoint']) {
+        await driven.remove(path);
+      }
+    },
+  ],
+  [
+    'a RocketMQ that was killed while it replaced the files',
+    (driven) => {
+      const { disk } = driven.runtime;
+      const [first = '', second = ''] = disk.list(`${FOLDER}/${RECORDS}`).map(({ name }) => name);
+      const pathOf = (name: string): string => `${FOLDER}/${RECORDS}/${name}`;
+      disk.makeFolder(pathOf('compacting'));
+      disk.open(pathOf(`compacting/${first}`), 'create').write(readBytes(disk, pathOf(first)), 0);
+      disk.rename(pathOf(first), pathOf(`${first}.delete`));
+      disk.rename(pathOf(second), pathOf(`${second}.delete`));
+      driven.write('abort', Buffer.from('4711'));
+    },
+  ],
+])('no key is lost by %s', async (_, harm) => {
+  const keys = await withExpiredKeys();
+  await keys.driven.close();
+  await harm(keys.driven);
+  await keys.open();
+  expect(await keys.read()).toEqual(keys.newest);
+  expect(keys.driven.store.topic('orders').queue(0).nextOffset).toBe(60);
+  expect(keys.incompleteQueues).toBe(0);
+});
+
+test('a damaged record is the only one that is lost, and the queue says so', async () => {
+  const keys = await withExpiredKeys();
+  await keys.driven.close();
+  keys.driven.write(`${RECORDS}/${FIRST}`, Buffer.from('x'), 90);
+  await keys.open();
+  keys.newest.delete('once0');
+  expect(await keys.read()).toEqual(keys.newest);
+  expect(keys.incompleteQueues).toBe(1);
+});
+
+test.each([
+  ['copied', 1500, true, 0],
+  ['compacted', 7000, false, 0],
+  ['compacted, after older ones have left the log', 7000, true, 1],
+])('the files follow a cut of messages that were %s', async (_, waitMs, hasExpired, incomplete) => {
+  const keys = hasExpired ? await withExpiredKeys() : await new Keys().open();
+  await keys.driven.reopen();
+  keys.put(4);
+  const [before, cut] = [new Map(keys.newest), keys.driven.store.writtenEnd];
+  keys.put(30);
+  await keys.driven.pass(waitMs);
+  keys.driven.store.truncate(logOffset(cut));
+  keys.driven.crash();
+  await keys.open();
+  await keys.expire();
+  const found = await keys.read();
+  expect(keys.incompleteQueues).toBe(incomplete);
+  if (incomplete === 0) expect(found).toEqual(before);
+  else expect(Math.max(...found.values())).toBe(63);
+});
+
+test('the log stays while its messages cannot be copied', async () => {
+  const keys = await new Keys().open();
+  const { driven } = keys;
+  keys.put(60);
+  for (let at = 0; at < 3; at++) driven.put({ topic: 'others', body: 'o'.repeat(7000) });
+  await driven.pass(900);
+  driven.host.diskFaults.full = true;
+  await driven.pass(5000);
+  driven.store.clean(true);
+  expect(driven.store.minOffset).toBe(0);
+  expect(driven.store.compaction.facts()).toMatchObject([{ uncopied: 60 }]);
+  expect(driven.store.compaction.counts.failures).toBeGreaterThan(0);
+  driven.host.diskFaults.full = false;
+  await keys.expire();
+  expect(driven.store.minOffset).toBeGreaterThan(8000);
+  expect(await keys.read()).toEqual(keys.newest);
+});

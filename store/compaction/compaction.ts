@@ -1,0 +1,281 @@
+/**
+ * Compacted topics (docs/adr/0036-compacted-topics.md). Their messages are stored like all others, and
+ * copied from the log into files of each queue, where only the newest message of each key stays.
+ *
+ * Two jobs run at a time: one copies, and one rewrites files. A store without such a topic has no
+ * timer and no file for this.
+ */
+import {
+  type BackgroundDisk,
+  type Runtime,
+  SampledWarning,
+  type Timer,
+} from '../../runtime/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
+import { FileRemover } from '../files/file-remover.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import { requireDiskError } from '../files/store-error.ts';
+import type { CommitLog } from '../log/commit-log.ts';
+import type { Extents } from '../queues/extents.ts';
+import type { Queues } from '../queues/queues.ts';
+import type { Repairs } from '../repair/repairs.ts';
+import type { RetentionHold } from '../retention/retention.ts';
+import type { CompactedQueue, QueueParts } from './compacted-queue.ts';
+import { CompactedTopic } from './compacted-topic.ts';
+import { LogSource } from './log-source.ts';
+import { type PairSizes, pairSizesOf } from './pair-writer.ts';
+import { listCompacted, removeCompacted } from './queue-folders.ts';
+import { Job, type JobParts, runNow, type Work } from './work.ts';
+
+const TICK_MS = 1000;
+/** After each read of another broker or a backup, files and log stay as they are for this long. */
+const LENT_MS = 20_000;
+
+type StoreRuntime = Pick<Runtime, 'clock' | 'disk' | 'log'>;
+
+export interface CompactionOptions {
+  readonly folder: string;
+  readonly compaction: PairSizes & { readonly intervalMs: number; readonly tableBytesMax: number };
+}
+
+export interface CompactionParts {
+  readonly files: OpenFiles;
+  readonly background: BackgroundDisk;
+  readonly cold: ColdFiles;
+  readonly log: CommitLog;
+  readonly queues: Queues;
+  readonly extents: Extents;
+  readonly repair: Repairs;
+  readonly wasCrash: boolean;
+  readonly wasOurs: boolean;
+  readonly wasTheirCrash: boolean;
+}
+
+export interface CompactionFacts {
+  readonly topic: string;
+  readonly bytes: number;
+  /** Messages that only the log has so far. */
+  readonly uncopied: number;
+  /** Queues that lack old messages, or wait for a repair. */
+  readonly incompleteQueues: number;
+}
+
+/** Queues that wait for a kind of job, and the one that has it. */
+interface Lane {
+  readonly waiting: Set<CompactedQueue>;
+  readonly workOf: (compacted: CompactedQueue) => Work;
+  job?: Job | undefined;
+}
+
+export class Compaction {
+  /** Counted since the start. */
+  readonly counts = { compactions: 0, failures: 0 };
+  /** Called when a queue turns out to lack old messages. */
+  onLack: () => void = () => undefined;
+  readonly lending: RetentionHold = {
+    name: 'a copy of compacted topics',
+    neededFrom: () => (this.#isLent ? 0 : Number.POSITIVE_INFINITY),
+  };
+  readonly #runtime: StoreRuntime;
+  readonly #intervalMs: number;
+  readonly #queues: Queues;
+  readonly #parts: QueueParts & JobParts;
+  readonly #failures: SampledWarning;
+  readonly #topics = new Map<string, CompactedTopic>();
+  readonly #copying: Lane = { waiting: new Set(), workOf: (compacted) => compacted.copy() };
+  readonly #rewriting: Lane = { waiting: new Set(), workOf: (one) => this.#rewrite(one) };
+  #tick: Timer | undefined;
+  #dueMs = 0;
+  #lentUntilMs = 0;
+  #isClosed = false;
+
+  /** Call it after recovery, and before `abort` is written: it notes a crash of RocketMQ. */
+  constructor(runtime: StoreRuntime, options: CompactionOptions, parts: CompactionParts) {
+    const root = `${options.folder}/compaction`;
+    this.#runtime = runtime;
+    this.#intervalMs = options.compaction.intervalMs;
+    this.#queues = parts.queues;
+    this.#failures = new SampledWarning(runtime, 'Cannot write the files of a compacted queue');
+    this.#parts = {
+      ...parts,
+      root,
+      clock: runtime.clock,
+      logger: runtime.log,
+      remover: new FileRemover(runtime, `${root}/gantry-removed`, root),
+      source: new LogSource(parts),
+      sizes: pairSizesOf(options.compaction),
+      tableBytesMax: options.compaction.tableBytesMax,
+      onLack: () => this.onLack(),
+    };
+    for (const [name, ids] of listCompacted(runtime.disk, root)) {
+      // RocketMQ leaves the files of a deleted topic.
+      if (!parts.wasOurs && !parts.queues.names.has(name) && !hasOwnState(runtime, root, name)) {
+        removeCompacted(this.#parts, root, name);
+        continue;
+      }
+      const topic = this.use(name);
+      for (const id of ids) {
+        topic.queueOf(parts.queues.topic(name).queue(id), parts.wasCrash).open(parts.wasTheirCrash);
+      }
+    }
+  }
+
+  has(name: string): boolean {
+    return this.#topics.has(name);
+  }
+
+  get names(): string[] {
+    return [...this.#topics.keys()];
+  }
+
+  get isUsed(): boolean {
+    return this.#topics.size > 0;
+  }
+
+  /** The queues of all compacted topics. */
+  get all(): CompactedQueue[] {
+    return [...this.#topics.values()].flatMap(({ queues }) => queues);
+  }
+
+  /** The topic is compacted from now on. */
+  use(name: string): CompactedTopic {
+    const known = this.#topics.get(name);
+    if (known !== undefined) return known;
+    const { clock } = this.#runtime;
+    const stored = this.#queues.topic(name);
+    for (const queueId of this.#queues.storedIds(name)) stored.queue(queueId);
+    const topic = new CompactedTopic(this.#parts, stored);
+    stored.cleanup = topic;
+    this.#topics.set(name, topic);
+    if (this.#tick === undefined && !this.#isClosed) {
+      this.#dueMs = clock.monotonicMs() + this.#intervalMs;
+      this.#tick = clock.every(TICK_MS, () => this.#plan());
+    }
+    return topic;
+  }
+
+  /** Removes the compacted files of the topic, if it has any. Throws `DiskError`. */
+  remove(name: string): void {
+    const topic = this.#topics.get(name);
+    if (topic === undefined) return;
+    for (const compacted of topic.queues) {
+      this.#copying.waiting.delete(compacted);
+      this.#rewriting.waiting.delete(compacted);
+    }
+    topic.close();
+    removeCompacted(this.#parts, this.#parts.root, name);
+    this.#topics.delete(name);
+  }
+
+  /** Call it after the queues were cut, and before the log is. Throws `DiskError`. */
+  followCut(): void {
+    for (const compacted of this.all) compacted.followCut();
+  }
+
+  /** The log from here on has the only copy of some messages. Not even a full disk removes it. */
+  get neededFrom(): number {
+    return this.all.reduce((first, { neededFrom }) => Math.min(first, neededFrom), Infinity);
+  }
+
+  /** For a while, no record is removed from the files, and no file from the log. */
+  lend(): void {
+    this.#lentUntilMs = this.#runtime.clock.monotonicMs() + LENT_MS;
+    for (const { job, state } of this.all) {
+      if (job === this.#rewriting.job && !state.isDamaged) job?.cancel();
+    }
+  }
+
+  /** Runs `work` in place of the queue's job. Resolves also if it is cancelled. */
+  run(compacted: CompactedQueue, work: Work): Promise<void> {
+    compacted.job?.cancel();
+    return new Promise((resolve, reject) => {
+      this.#start(compacted, work, (error) => (error === undefined ? resolve() : reject(error)));
+    });
+  }
+
+  facts(): CompactionFacts[] {
+    return Array.from(this.#topics, ([topic, { queues }]) => {
+      const sum = (count: (one: CompactedQueue) => number): number =>
+        queues.reduce((total, one) => total + count(one), 0);
+      return {
+        topic,
+        uncopied: sum(({ queue, state }) => Math.max(0, queue.maxOffset - state.copiedEnd)),
+        bytes: sum(({ bytes }) => bytes),
+        incompleteQueues: sum(({ state }) => Number(state.lacksKeys || state.isDamaged)),
+      };
+    });
+  }
+
+  stop(): void {
+    this.#isClosed = true;
+    this.#tick?.cancel();
+    for (const { job } of this.all) job?.cancel();
+  }
+
+  /** After `stop`: copies the rest, because RocketMQ reads only the files. Throws `DiskError`. */
+  finish(): void {
+    for (const compacted of this.all) runNow(this.#runtime.disk, compacted.copy());
+  }
+
+  /** Whether another broker or a backup is reading the files. */
+  get #isLent(): boolean {
+    return this.#runtime.clock.monotonicMs() < this.#lentUntilMs;
+  }
+
+  #plan(): void {
+    const nowMs = this.#runtime.clock.monotonicMs();
+    const isTime = nowMs >= this.#dueMs && !this.#isLent;
+    if (isTime) this.#dueMs = nowMs + this.#intervalMs;
+    for (const compacted of this.all) {
+      try {
+        const { copiedEnd, isDamaged } = compacted.state;
+        if (isDamaged || isTime) this.#rewriting.waiting.add(compacted);
+        if (copiedEnd < compacted.queue.maxOffset) this.#copying.waiting.add(compacted);
+      } catch (error) {
+        this.#noteFailure(error);
+      }
+    }
+    this.#startNext();
+  }
+
+  #startNext(): void {
+    if (this.#isClosed) return;
+    for (const lane of [this.#rewriting, this.#copying]) {
+      if (lane.job !== undefined) continue;
+      const next = lane.waiting.values().find(({ job }) => job === undefined);
+      if (next === undefined) continue;
+      lane.waiting.delete(next);
+      lane.job = this.#start(next, lane.workOf(next), (error) => {
+        lane.job = undefined;
+        if (error !== undefined) this.#noteFailure(error);
+        // Not at once: whoever has cancelled the job is still changing the queue.
+        this.#runtime.clock.endOfTurn(() => this.#startNext());
+      });
+    }
+  }
+
+  #start(compacted: CompactedQueue, work: Work, onEnd: (error?: unknown) => void): Job {
+    compacted.job = new Job(this.#parts, work, (error) => {
+      compacted.job = undefined;
+      onEnd(error);
+    });
+    return compacted.job;
+  }
+
+  *#rewrite(compacted: CompactedQueue): Work {
+    if (compacted.state.isDamaged) yield* compacted.repair();
+    else if (!this.#isLent && compacted.isDue) {
+      yield* compacted.compact();
+      this.counts.compactions++;
+    }
+  }
+
+  #noteFailure(error: unknown): void {
+    this.#failures.raise({ error: requireDiskError(error) });
+    this.counts.failures++;
+  }
+}
+
+function hasOwnState({ disk }: StoreRuntime, root: string, topic: string): boolean {
+  return disk.exists(`${root}/gantry/${topic}`);
+}

@@ -1,0 +1,242 @@
+/**
+ * The files of one compacted queue, in RocketMQ's format. They come in pairs with the same name: a
+ * file of records, and a file with a unit (`queues/batch-unit.ts`) for each of them. The name is the
+ * position of the first record, and each record has its position where it had its log offset.
+ *
+ * Invariants: queue offsets ascend, with holes; no pair is empty; a unit is written only after its
+ * record is on disk (`pair-writer.ts`). Whatever breaks them is a `StoreError`, and `salvage.ts` then
+ * rebuilds the files from the records.
+ */
+import { MAGIC_BLANK, viewOf } from '../../protocol/mod.ts';
+import type { ColdFiles } from '../files/cold-files.ts';
+import { syncOrEnd } from '../files/fatal-sync.ts';
+import type { FileRemover } from '../files/file-remover.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import { StoreError } from '../files/store-error.ts';
+import { UNIT_BYTES, UnitView } from '../queues/batch-unit.ts';
+import { KeptRecord } from './kept-record.ts';
+
+export const FILE_NAME = /^\d{20}$/;
+/** One read returns at most this much, or one record. */
+export const RUN = { bytes: 256 * 1024, records: 512 };
+const BLOCK_BYTES = 64 * 1024;
+const SCANNED_UNITS = 4096;
+
+export interface PairFolders {
+  readonly records: string;
+  readonly units: string;
+}
+
+export interface PairsParts {
+  readonly files: OpenFiles;
+  readonly cold: ColdFiles;
+  readonly remover: FileRemover;
+}
+
+export interface Pair {
+  readonly start: number;
+  /** The sizes of the two files. */
+  readonly recordsBytes: number;
+  readonly unitsBytes: number;
+  count: number;
+  usedBytes: number;
+  /** The queue offset after the last record. */
+  end: number;
+}
+
+export class FilePairs {
+  readonly folders: PairFolders;
+  readonly all: Pair[] = [];
+  readonly #parts: PairsParts;
+  readonly #record = new KeptRecord();
+
+  constructor(parts: PairsParts, folders: PairFolders) {
+    this.#parts = parts;
+    this.folders = folders;
+  }
+
+  /** The queue offset after the last record. */
+  get end(): number {
+    return this.all.at(-1)?.end ?? 0;
+  }
+
+  pathOf(kind: keyof PairFolders, start: number): string {
+    return `${this.folders[kind]}/${String(start).padStart(20, '0')}`;
+  }
+
+  /** `mayBeTorn`: a write was interrupted, so the last pair may have an incomplete end. */
+  load(mayBeTorn: boolean): void {
+    const { disk } = this.#parts.files;
+    const [records = [], units = []] = [this.folders.records, this.folders.units].map((folder) =>
+      disk.list(folder).map(({ name }) => name),
+    );
+    this.all.length = 0;
+    if (records.join() !== units.join() || !records.every((name) => FILE_NAME.test(name))) {
+      throw this.#damaged('files are missing or left over');
+    }
+    for (const name of records) {
+      const isLast = name === records.at(-1);
+      const pair = this.#measure(Number(name), isLast && mayBeTorn);
+      if (pair.end <= this.end && !(isLast && pair.count === 0)) throw this.#damaged(name);
+      this.all.push(pair);
+    }
+    const last = this.all.at(-1);
+    if (last !== undefined && (mayBeTorn || last.count === 0)) this.#trimLast(last.count);
+  }
+
+  /** The first records from queue offset `from` on; none at the end. */
+  read(from: number, recordsMax: number = RUN.records): Buffer[] {
+    const pair = this.all.find(({ end }) => end > from);
+    if (pair === undefined) return [];
+    const index = this.#indexIn(pair, from);
+    const count = Math.min(recordsMax, RUN.records, pair.count - index);
+    const unit = this.#unitsOf(pair, index, count);
+    const start = unit.logOffset;
+    const places: { at: number; size: number; offset: number }[] = [];
+    let bytes = 0;
+    for (; places.length < count; unit.position += UNIT_BYTES) {
+      const { first: offset, size } = unit;
+      const isInside = start >= pair.start && start + bytes + size <= pair.start + pair.usedBytes;
+      if (!unit.isWritten || !isInside || offset < from) throw this.#damaged(`offset ${from}`);
+      if (bytes > 0 && bytes + size > RUN.bytes) break;
+      places.push({ at: bytes, size, offset });
+      bytes += size;
+    }
+    const run = this.#read(this.pathOf('records', pair.start), start - pair.start, bytes);
+    return places.map(({ at, size, offset }) => {
+      const record = run.subarray(at, at + size);
+      const { view } = this.#record;
+      const isIntact = this.#record.readsAt(record, start + at) && view.size === size;
+      if (!isIntact || view.queueOffset !== offset) throw this.#damaged(`offset ${offset}`);
+      return record;
+    });
+  }
+
+  /** Number and size of the records from queue offset `from` on. */
+  measureFrom(from: number): { records: number; bytes: number } {
+    const sum = { records: 0, bytes: 0 };
+    for (const pair of this.all.filter(({ end }) => end > from)) {
+      const index = sum.records === 0 && from > 0 ? this.#indexIn(pair, from) : 0;
+      const before = index === 0 ? 0 : this.#unitsOf(pair, index, 1).logOffset - pair.start;
+      sum.records += pair.count - index;
+      sum.bytes += pair.usedBytes - before;
+    }
+    return sum;
+  }
+
+  /** Durably removes the records from queue offset `end` on. */
+  cutTo(end: number): void {
+    for (let last = this.all.at(-1); last !== undefined && last.end > end; last = this.all.at(-1)) {
+      this.#trimLast(this.#indexIn(last, end));
+    }
+  }
+
+  #measure(start: number, mayBeTorn: boolean): Pair {
+    const sizeOf = (kind: keyof PairFolders): number =>
+      this.#parts.files.open(this.pathOf(kind, start)).size();
+    const sizes = { recordsBytes: sizeOf('records'), unitsBytes: sizeOf('units') };
+    const pair = { start, ...sizes, count: 0, usedBytes: 0, end: 0 };
+    const places = Math.floor(pair.unitsBytes / UNIT_BYTES);
+    const count = mayBeTorn
+      ? this.#countWhole(pair, places)
+      : this.#search(pair, places, (unit) => unit.isWritten);
+    this.#setCount(pair, count);
+    // Only the last write may have left records without units.
+    const next = this.#read(this.pathOf('records', start), pair.usedBytes, 8);
+    const hasMore = next.readInt32BE(4) !== 0 && next.readInt32BE(4) !== MAGIC_BLANK;
+    const isShort = places === 0 || pair.usedBytes >= pair.recordsBytes;
+    if (isShort || (hasMore && !mayBeTorn)) throw this.#damaged(`the end of file ${start}`);
+    return pair;
+  }
+
+  /** A power cut may keep later pages of a write and lose earlier ones. */
+  #countWhole(pair: Pair, places: number): number {
+    let position = pair.start;
+    for (let first = 0; first < places; first += SCANNED_UNITS) {
+      const count = Math.min(SCANNED_UNITS, places - first);
+      const unit = this.#unitsOf(pair, first, count);
+      for (let index = 0; index < count; index++, unit.position += UNIT_BYTES) {
+        if (!unit.isWritten || unit.logOffset !== position) return first + index;
+        position += unit.size;
+      }
+    }
+    return places;
+  }
+
+  #setCount(pair: Pair, count: number): void {
+    const last = count === 0 ? undefined : this.#unitsOf(pair, count - 1, 1);
+    pair.count = count;
+    pair.usedBytes = last === undefined ? 0 : last.logOffset + last.size - pair.start;
+    pair.end = last?.end ?? 0;
+    if (pair.usedBytes < 0) throw this.#damaged(`the end of file ${pair.start}`);
+  }
+
+  /** Leaves `count` records in the last pair, and zeros after them. */
+  #trimLast(count: number): void {
+    const { files, remover } = this.#parts;
+    const pair = this.all.at(-1) as Pair;
+    this.#setCount(pair, count);
+    const ends = [
+      ['units', count * UNIT_BYTES, pair.unitsBytes],
+      ['records', pair.usedBytes, pair.recordsBytes],
+    ] as const;
+    for (const [kind, usedBytes, bytes] of ends) {
+      const path = this.pathOf(kind, pair.start);
+      if (count === 0) {
+        files.close(path);
+        remover.discard(path);
+      } else {
+        const file = files.open(path);
+        file.resize(usedBytes);
+        file.resize(bytes);
+        syncOrEnd(() => file.syncNow());
+      }
+      syncOrEnd(() => files.disk.syncFolder(this.folders[kind]));
+    }
+    if (count === 0) this.all.pop();
+  }
+
+  #indexIn(pair: Pair, offset: number): number {
+    return this.#search(pair, pair.count, (unit) => {
+      if (!unit.isWritten) throw this.#damaged(`a unit of file ${pair.start}`);
+      return unit.first < offset;
+    });
+  }
+
+  /** The index of the first of `count` units for which `isBefore` is false. */
+  #search(pair: Pair, count: number, isBefore: (unit: UnitView) => boolean): number {
+    let [low, high] = [0, count];
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (isBefore(this.#unitsOf(pair, middle, 1))) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #unitsOf({ start }: Pair, index: number, count: number): UnitView {
+    const unit = new UnitView();
+    const path = this.pathOf('units', start);
+    unit.view = viewOf(this.#read(path, index * UNIT_BYTES, count * UNIT_BYTES));
+    return unit;
+  }
+
+  /** Zeros after the end of the file. */
+  #read(path: string, position: number, bytes: number): Buffer {
+    const { cold, files } = this.#parts;
+    if (cold.isTrying) {
+      const first = Math.floor(position / BLOCK_BYTES);
+      const length = Math.ceil((position + bytes) / BLOCK_BYTES) - first;
+      const blockAt = (index: number) => {
+        return { path, position: (first + index) * BLOCK_BYTES, bytes: BLOCK_BYTES };
+      };
+      cold.require(Array.from({ length }, (_, index) => blockAt(index)));
+    }
+    const into = Buffer.allocUnsafe(bytes);
+    return into.fill(0, files.open(path).read(into, position));
+  }
+
+  #damaged(place: string): StoreError {
+    return new StoreError('Unreadable', `Cannot read ${this.folders.records}: damage at ${place}`);
+  }
+}

@@ -1,0 +1,143 @@
+/**
+ * The folders of one compacted queue, and how its files are replaced at once:
+ *
+ *     compaction/compactionLog/TOPIC/QUEUE/       records, as in RocketMQ
+ *     compaction/compactionCq/TOPIC/QUEUE/        units, as in RocketMQ
+ *     compaction/gantry/TOPIC/QUEUE/state.json    our `QueueState`
+ *     compaction/gantry/TOPIC/QUEUE/new/          the next `records`, `units` and `state.json`
+ *     compaction/gantry/TOPIC/QUEUE/ready/        the same, once they are complete
+ *
+ * The rename of `new` to `ready` decides. A start removes `new`, and moves what is left in `ready`.
+ */
+import { type Disk, makeDurableFolder, readText, replaceFile } from '../../runtime/mod.ts';
+import { syncOrEnd } from '../files/fatal-sync.ts';
+import { foldersIn } from '../files/store-files.ts';
+import type { PairFolders, PairsParts } from './file-pairs.ts';
+
+/** In the order in which they are removed: without records, the rest counts for nothing. */
+const PARENTS = ['gantry', 'compactionLog', 'compactionCq'];
+
+/** All numbers are queue offsets. */
+export interface QueueState {
+  /** Messages before it need the log no more. It may be after the last record. */
+  readonly copiedEnd: number;
+  /** Before it, each key has one message. */
+  readonly cleanEnd: number;
+  /** Messages were removed because of later ones before it. */
+  readonly reliedEnd: number;
+  /** Messages that have left the log are missing. */
+  readonly lacksKeys: boolean;
+  /** The files must be rebuilt from their records. */
+  readonly isDamaged: boolean;
+}
+
+export const NEW_STATE: QueueState = {
+  copiedEnd: 0,
+  cleanEnd: 0,
+  reliedEnd: 0,
+  lacksKeys: false,
+  isDamaged: false,
+};
+
+/** The ids of the queues that have files, by topic. */
+export function listCompacted(disk: Disk, root: string): Map<string, Set<number>> {
+  const found = new Map<string, Set<number>>();
+  for (const parent of PARENTS.slice(0, 2).map((name) => `${root}/${name}`)) {
+    for (const topic of foldersIn(disk, parent)) {
+      const ids = foldersIn(disk, `${parent}/${topic}`).filter((id) => /^\d{1,9}$/.test(id));
+      found.set(topic, new Set([...(found.get(topic) ?? []), ...ids.map(Number)]));
+    }
+  }
+  return found;
+}
+
+/** `TOPIC/QUEUE` of all compacted queues of the store in `folder`. */
+export function compactedQueuesIn(disk: Disk, folder: string): string[] {
+  const topics = [...listCompacted(disk, `${folder}/compaction`)];
+  return topics.flatMap(([topic, ids]) => Array.from(ids, (id) => `${topic}/${id}`));
+}
+
+/** Durably removes the files of a topic, or those of a queue if `path` is `TOPIC/QUEUE`. */
+export function removeCompacted(parts: PairsParts, root: string, path: string): void {
+  for (const parent of PARENTS) discard(parts, `${root}/${parent}/${path}`);
+}
+
+export class QueueFolders {
+  readonly live: PairFolders;
+  readonly next: PairFolders;
+  readonly #parts: PairsParts;
+  readonly #own: string;
+
+  constructor(parts: PairsParts, root: string, path: string) {
+    this.#parts = parts;
+    this.#own = `${root}/gantry/${path}`;
+    this.live = { records: `${root}/compactionLog/${path}`, units: `${root}/compactionCq/${path}` };
+    this.next = { records: `${this.#own}/new/records`, units: `${this.#own}/new/units` };
+  }
+
+  /** Undefined for the files of RocketMQ, and if it is damaged. */
+  readState(): QueueState | undefined {
+    try {
+      const text = readText(this.#parts.files.disk, `${this.#own}/state.json`);
+      return { ...NEW_STATE, ...(JSON.parse(text) as Partial<QueueState>) };
+    } catch (error) {
+      if (error instanceof SyntaxError) return undefined;
+      throw error;
+    }
+  }
+
+  saveState(state: QueueState): void {
+    replaceFile(this.#parts.files.disk, `${this.#own}/state.json`, JSON.stringify(state));
+  }
+
+  /** Makes the folders `next`, empty. */
+  beginNext(): void {
+    this.settle();
+    const { disk } = this.#parts.files;
+    for (const folder of [this.next.records, this.next.units]) makeDurableFolder(disk, folder);
+  }
+
+  /** The files in `next`, which must be on disk, replace those in `live`. */
+  useNext(state: QueueState): void {
+    const { files } = this.#parts;
+    replaceFile(files.disk, `${this.#own}/new/state.json`, JSON.stringify(state));
+    this.#move(`${this.#own}/new`, `${this.#own}/ready`);
+    this.settle();
+  }
+
+  /** Completes or undoes an interrupted replacement. */
+  settle(): void {
+    const { disk } = this.#parts.files;
+    discard(this.#parts, `${this.#own}/new`);
+    const ready = `${this.#own}/ready`;
+    if (!disk.exists(ready)) return;
+    const places = { ...this.live, 'state.json': `${this.#own}/state.json` };
+    for (const [name, place] of Object.entries(places)) {
+      if (!disk.exists(`${ready}/${name}`)) continue;
+      discard(this.#parts, place);
+      this.#move(`${ready}/${name}`, place);
+    }
+    discard(this.#parts, ready);
+  }
+
+  #move(from: string, to: string): void {
+    const { files } = this.#parts;
+    files.closeIn(from);
+    makeDurableFolder(files.disk, parentOf(to));
+    files.disk.rename(from, to);
+    for (const folder of new Set([to, from].map(parentOf))) {
+      syncOrEnd(() => files.disk.syncFolder(folder));
+    }
+  }
+}
+
+function discard({ files, remover }: PairsParts, path: string): void {
+  if (!files.disk.exists(path)) return;
+  files.closeIn(path);
+  remover.discard(path);
+  syncOrEnd(() => files.disk.syncFolder(parentOf(path)));
+}
+
+function parentOf(path: string): string {
+  return path.slice(0, path.lastIndexOf('/'));
+}

@@ -1,0 +1,153 @@
+/**
+ * Copies all intact records of a compacted queue into new files, without trusting the units. For
+ * damaged files, and for those of a RocketMQ that was killed.
+ *
+ * RocketMQ compacts into the subfolder `compacting`, renames the old files to `….delete`, moves the
+ * new ones up, and removes the old ones. Wherever that was interrupted, the records of all these files
+ * together are complete. So they are merged by queue offset.
+ */
+import { MAGIC_BLANK, MAGIC_V1, MAGIC_V2, RECORD_BYTES_MIN } from '../../protocol/mod.ts';
+import type { OpenFiles } from '../files/open-files.ts';
+import { RUN } from './file-pairs.ts';
+import { KeptRecord } from './kept-record.ts';
+import { offsetOf } from './rewrite.ts';
+import type { Work } from './work.ts';
+
+const RECORD_BYTES_MAX = 128 * 1024 * 1024;
+const NO_BYTES = Buffer.alloc(0);
+const ZEROS = Buffer.alloc(RUN.bytes);
+
+/** Returns the first queue offset at which records may be lost; infinite if there is none. */
+export function* salvage(
+  files: OpenFiles,
+  folder: string,
+  write: (records: readonly Buffer[]) => Work,
+): Work<number> {
+  const scans = listFiles(files, folder).map((path) => new FileScan(files, path));
+  for (const scan of scans) yield* scan.begin();
+  const waiting = scans.filter(({ head }) => head !== undefined).sort(byOffset);
+  const isUnreadable = ({ hasSkipped, head }: FileScan): boolean => hasSkipped && !head;
+  let lostFrom = scans.slice(0, -1).some(isUnreadable) ? 0 : Infinity;
+  let open: FileScan[] = [];
+  let run: Buffer[] = [];
+  let [end, runBytes] = [0, 0];
+  while (open.length + waiting.length > 0) {
+    const isDue = (waiting[0]?.offset ?? Infinity) <= (open[0]?.offset ?? Infinity);
+    if (isDue) open.unshift(waiting.shift() as FileScan);
+    const scan = open[0] as FileScan;
+    if (scan.hasSkipped) lostFrom = Math.min(lostFrom, end);
+    if (scan.offset >= end) {
+      end = scan.offset + 1;
+      run.push(scan.head as Buffer);
+      runBytes += (scan.head as Buffer).length;
+    }
+    yield* scan.advance();
+    if (scan.hasSkipped) lostFrom = Math.min(lostFrom, end);
+    open = open.filter(({ head }) => head !== undefined).sort(byOffset);
+    if (runBytes < RUN.bytes) continue;
+    yield* write(run);
+    [run, runBytes] = [[], 0];
+  }
+  yield* write(run);
+  return lostFrom;
+}
+
+function byOffset(one: FileScan, other: FileScan): number {
+  return one.offset - other.offset;
+}
+
+function listFiles({ disk }: OpenFiles, folder: string): string[] {
+  const pathsIn = (parent: string): string[] =>
+    disk
+      .list(parent)
+      .filter(({ name }) => /^\d{20}(?:\.delete)?$/.test(name))
+      .map(({ name }) => `${parent}/${name}`);
+  const paths = pathsIn(folder);
+  const wasReplacing = paths.some((path) => path.endsWith('.delete'));
+  return wasReplacing ? [...paths, ...pathsIn(`${folder}/compacting`)] : paths;
+}
+
+/** Finds the records of a file one by one. After bytes that are none, it searches for the next. */
+class FileScan {
+  head: Buffer | undefined;
+  /** Whether the last step has passed bytes that may have been records. */
+  hasSkipped = false;
+  readonly #files: OpenFiles;
+  readonly #path: string;
+  readonly #start: number;
+  readonly #bytes: number;
+  readonly #record = new KeptRecord();
+  #position = 0;
+  /** The file from `#position` on. */
+  #ahead: Buffer = NO_BYTES;
+
+  constructor(files: OpenFiles, path: string) {
+    this.#files = files;
+    this.#path = path;
+    this.#start = Number.parseInt(path.slice(path.lastIndexOf('/') + 1), 10);
+    this.#bytes = files.open(path).size();
+  }
+
+  get offset(): number {
+    return offsetOf(this.head as Buffer);
+  }
+
+  /** Keeps only the first record in memory, because there may be many files. */
+  *begin(): Work {
+    yield* this.advance();
+    this.head &&= Buffer.from(this.head);
+    this.#ahead = NO_BYTES;
+  }
+
+  *advance(): Work {
+    const expected = this.#position;
+    this.head = undefined;
+    this.hasSkipped = false;
+    while (this.#position + RECORD_BYTES_MIN <= this.#bytes) {
+      if (this.#ahead.length < RECORD_BYTES_MIN) yield* this.#load(RUN.bytes);
+      const [size, magic] = [this.#ahead.readInt32BE(0), this.#ahead.readInt32BE(4)];
+      const left = this.#bytes - this.#position;
+      if (magic === MAGIC_BLANK && size === left) return;
+      const isLikely = isMagic(magic) && size > 0 && size <= Math.min(left, RECORD_BYTES_MAX);
+      if (isLikely && (yield* this.#take(size, expected))) return;
+      this.#skipSome();
+    }
+  }
+
+  *#take(size: number, expected: number): Work<boolean> {
+    if (this.#ahead.length < size) yield* this.#load(size + RUN.bytes);
+    if (!this.#record.readsAt(this.#ahead, this.#start + this.#position)) return false;
+    this.hasSkipped ||= this.#position > expected;
+    this.head = this.#ahead.subarray(0, size);
+    this.#skip(size);
+    return true;
+  }
+
+  /** Goes on to the next bytes that may begin a record. */
+  #skipSome(): void {
+    const ahead = this.#ahead;
+    const last = ahead.length - 8;
+    const isZero = ahead.equals(ZEROS.subarray(0, ahead.length));
+    let at = isZero ? last : 1;
+    while (at < last && !isMagic(ahead.readInt32BE(at + 4))) at++;
+    this.hasSkipped ||= !isZero;
+    this.#skip(at);
+  }
+
+  #skip(bytes: number): void {
+    this.#position += bytes;
+    this.#ahead = this.#ahead.subarray(bytes);
+  }
+
+  *#load(wanted: number): Work {
+    const [path, position] = [this.#path, this.#position];
+    const bytes = Math.min(wanted, this.#bytes - position);
+    yield { loads: [{ path, position, bytes }] };
+    this.#ahead = Buffer.alloc(bytes);
+    this.#files.open(path).read(this.#ahead, position);
+  }
+}
+
+function isMagic(magic: number): boolean {
+  return magic === MAGIC_V1 || magic === MAGIC_V2;
+}

@@ -1,0 +1,170 @@
+/**
+ * Takes the part of compacted queues that has left the log from one store to another: to a replica
+ * that begins with an empty log, or through a backup. The log from its start on, together with these
+ * records, has the newest message of every key.
+ */
+import { MalformedFrame } from '../../protocol/mod.ts';
+import { StoreError } from '../files/store-error.ts';
+import type { Queues } from '../queues/queues.ts';
+import type { CompactedQueue, WriteRecords } from './compacted-queue.ts';
+import { compactedOf } from './compacted-topic.ts';
+import type { Compaction } from './compaction.ts';
+import { splitRecords } from './kept-record.ts';
+import { firstFrom } from './log-source.ts';
+import { NEW_STATE, type QueueState } from './queue-folders.ts';
+import { endOf, offsetOf } from './rewrite.ts';
+import { resultOf, type Work } from './work.ts';
+
+/** All numbers are queue offsets; see `QueueState`. */
+export interface OfferedQueue {
+  readonly topic: string;
+  readonly queueId: number;
+  /** The first message in the log that goes with the offer. */
+  readonly logStart: number;
+  readonly copiedEnd: number;
+  readonly cleanEnd: number;
+  readonly reliedEnd: number;
+  readonly lacksKeys: boolean;
+}
+
+export interface Offer {
+  /** Where the log begins that goes with it. */
+  readonly logOffset: number;
+  readonly queues: readonly OfferedQueue[];
+}
+
+export interface OfferSource {
+  /** Resolves with consecutive records from `offset` on; with none at the end. */
+  fetch(queue: OfferedQueue, offset: number): Promise<Buffer>;
+  /** Throws if the store must no longer be changed. */
+  requireWanted(): void;
+}
+
+export interface TransferParts {
+  readonly compaction: Compaction;
+  readonly queues: Queues;
+  readonly cold: { delays(read: () => void, done: () => void): boolean };
+}
+
+export class CompactedTransfer {
+  /** The start of the log whose offer this store has taken whole. */
+  takenFor: number | undefined;
+  readonly #parts: TransferParts;
+
+  constructor(parts: TransferParts) {
+    this.#parts = parts;
+  }
+
+  /** For a log that begins at `logOffset`, which this one has. Each topic has at least one entry. */
+  offer(logOffset: number): Offer {
+    const { compaction, queues } = this.#parts;
+    for (const name of compaction.names) queues.topic(name).queue(0);
+    const offered = compaction.all.map(({ logStart, queue, state }) => ({
+      topic: queue.topic.name,
+      queueId: queue.queueId,
+      logStart: firstFrom(queue, logStart, logOffset),
+      copiedEnd: state.copiedEnd,
+      cleanEnd: state.cleanEnd,
+      reliedEnd: state.reliedEnd,
+      lacksKeys: state.lacksKeys || state.copiedEnd < logStart,
+    }));
+    return { logOffset, queues: offered };
+  }
+
+  /** What `OfferSource` fetches. Undefined if the topic is not compacted, or the queue is being repaired. */
+  async read(topic: string, queueId: number, offset: number): Promise<Buffer | undefined> {
+    const { cold, compaction, queues } = this.#parts;
+    const read = (): Buffer[] | undefined => {
+      const isKnown = compaction.has(topic) && queues.topic(topic).isOpen(queueId);
+      return isKnown ? compactedOf(queues.topic(topic).queue(queueId))?.read(offset) : undefined;
+    };
+    compaction.lend();
+    await new Promise<void>((resolve) => void (cold.delays(read, resolve) || resolve()));
+    const records = read();
+    return records && Buffer.concat(records);
+  }
+
+  /** Whether `complete` has something to do. */
+  get isLacking(): boolean {
+    return this.#parts.compaction.all.some(({ state }) => state.lacksKeys);
+  }
+
+  /** For a store with an empty log: replaces all compacted queues with the offered ones. */
+  async takeAll({ logOffset, queues: offered }: Offer, source: OfferSource): Promise<void> {
+    const { compaction, queues } = this.#parts;
+    if (this.takenFor === logOffset) return;
+    this.takenFor = undefined;
+    for (const compacted of compaction.all) compacted.restartAt(0);
+    for (const offer of offered) {
+      const queue = queues.topic(offer.topic).queue(offer.queueId);
+      await this.#take(compaction.use(offer.topic).queueOf(queue), offer, source, offer.logStart);
+    }
+    this.takenFor = logOffset;
+  }
+
+  /** Throws `StoreError` if messages lie between the taken records and a log that begins there. */
+  requireStart(logOffset: number): void {
+    if (logOffset <= (this.takenFor ?? logOffset)) return;
+    const reason = `its log begins at ${logOffset}, compacted topics were copied for ${this.takenFor}`;
+    throw new StoreError('Unreadable', reason);
+  }
+
+  /** Replaces the queues that lack old messages, where the offer has them. */
+  async complete({ queues: offered }: Offer, source: OfferSource): Promise<void> {
+    const { compaction, queues } = this.#parts;
+    for (const offer of offered) {
+      if (offer.lacksKeys || !compaction.has(offer.topic)) continue;
+      const compacted = compactedOf(queues.topic(offer.topic).queue(offer.queueId));
+      if (compacted?.state.lacksKeys !== true || compacted.logStart > offer.copiedEnd) continue;
+      await this.#take(compacted, offer, source, compacted.logStart);
+    }
+  }
+
+  /** Rejects with `DiskError`, `StoreError`, or an error of `source`. */
+  async #take(compacted: CompactedQueue, offer: OfferedQueue, source: OfferSource, end: number) {
+    const fetch = (from: number): Promise<Buffer> => source.fetch(offer, from);
+    let isTaken = false;
+    function* take(): Work {
+      yield* compacted.receive(
+        (write) => fill(write, fetch, offer, end),
+        () => source.requireWanted(),
+      );
+      isTaken = true;
+    }
+    source.requireWanted();
+    await this.#parts.compaction.run(compacted, take());
+    if (!isTaken) throw new StoreError('Unreadable', `topic ${offer.topic} has changed meanwhile`);
+  }
+}
+
+function* fill(
+  write: WriteRecords,
+  fetch: (from: number) => Promise<Buffer>,
+  { cleanEnd, lacksKeys, reliedEnd, topic }: OfferedQueue,
+  end: number,
+): Work<QueueState> {
+  let [from, takenEnd] = [0, 0];
+  while (from < end) {
+    const records = requireAscending(yield* resultOf(fetch(from)), from, topic);
+    if (records.length === 0) break;
+    from = endOf(records);
+    const taken = records.filter((record) => offsetOf(record) < end);
+    if (taken.length > 0) takenEnd = endOf(taken);
+    yield* write(taken);
+  }
+  const ends = { copiedEnd: end, cleanEnd: Math.min(cleanEnd, takenEnd), reliedEnd };
+  return { ...NEW_STATE, ...ends, lacksKeys };
+}
+
+function requireAscending(bytes: Buffer, from: number, topic: string): Buffer[] {
+  try {
+    const records = splitRecords(bytes);
+    const offsets = [from - 1, ...records.map(offsetOf)];
+    if (records.every((record, index) => offsetOf(record) > (offsets[index] as number))) {
+      return records;
+    }
+  } catch (error) {
+    if (!(error instanceof MalformedFrame)) throw error;
+  }
+  throw new StoreError('Unreadable', `the records of topic ${topic} from ${from} on are damaged`);
+}

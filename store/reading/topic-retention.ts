@@ -1,0 +1,98 @@
+/**
+ * Retention times of single topics. All topics share the log, so a shorter time only hides messages,
+ * and a longer one keeps the whole log.
+ *
+ * Nothing is stored: where a queue begins follows from the clock and the store times. So it is the
+ * same on replicas and after a restart.
+ */
+import { MalformedFrame, RecordView } from '../../protocol/mod.ts';
+import type { Clock } from '../../runtime/mod.ts';
+import type { ConsumeQueue, TopicCleanup } from '../queues/consume-queue.ts';
+import type { Queues } from '../queues/queues.ts';
+import type { StoredTopic } from '../queues/stored-topic.ts';
+import { firstStoredAt, type StoreTimeOf } from './time-search.ts';
+
+/** The start of a queue is searched again at most this often. */
+const VALID_MS = 1000;
+
+export interface TopicRetentionParts {
+  readonly clock: Clock;
+  readonly queues: Queues;
+  readonly storeTimeOf: StoreTimeOf;
+}
+
+export class TopicRetentions {
+  readonly name = 'a topic with retention.hours';
+  readonly #parts: TopicRetentionParts;
+  readonly #topics = new Set<StoredTopic>();
+
+  constructor(parts: TopicRetentionParts) {
+    this.#parts = parts;
+  }
+
+  /** Without `keptMs`, the topic has the retention of the store again. */
+  set(topic: StoredTopic, keptMs: number | undefined): void {
+    if (keptMs !== undefined) {
+      topic.cleanup = new TopicRetention(this.#parts, keptMs);
+      this.#topics.add(topic);
+    } else if (this.#topics.delete(topic)) topic.cleanup = undefined;
+  }
+
+  hasExpired(record: Buffer): boolean {
+    if (this.#topics.size === 0) return false;
+    const { clock, queues } = this.#parts;
+    try {
+      const { storeTimestamp, topic } = new RecordView().read(record);
+      const cleanup = queues.names.has(topic) ? queues.topic(topic).cleanup : undefined;
+      return cleanup instanceof TopicRetention && storeTimestamp < clock.wallMs() - cleanup.keptMs;
+    } catch (error) {
+      if (error instanceof MalformedFrame) return false;
+      throw error;
+    }
+  }
+
+  /** The log offset of the oldest message that has not expired in its topic; or infinite. */
+  readonly neededFrom = (): number => {
+    let first = Number.POSITIVE_INFINITY;
+    for (const topic of this.#topics) {
+      if (topic.isRemoved) this.#topics.delete(topic);
+      for (const queue of topic.isRemoved ? [] : this.#parts.queues.queuesOf(topic.name)) {
+        const { maxOffset, servedFrom } = queue;
+        if (servedFrom < maxOffset) first = Math.min(first, queue.logOffsetOf(servedFrom));
+      }
+    }
+    return first;
+  };
+}
+
+class TopicRetention implements TopicCleanup {
+  readonly #parts: TopicRetentionParts;
+  readonly keptMs: number;
+  readonly #starts = new Map<ConsumeQueue, { offset: number; foundMs: number }>();
+
+  constructor(parts: TopicRetentionParts, keptMs: number) {
+    this.#parts = parts;
+    this.keptMs = keptMs;
+  }
+
+  servedFrom(queue: ConsumeQueue): number {
+    const { clock, storeTimeOf } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    let start = this.#starts.get(queue);
+    if (start === undefined || nowMs - start.foundMs >= VALID_MS) {
+      const oldestMs = clock.wallMs() - this.keptMs;
+      const offset = firstStoredAt(queue, oldestMs, storeTimeOf, start?.offset);
+      start = { offset, foundMs: nowMs };
+      this.#starts.set(queue, start);
+    }
+    return Math.min(Math.max(start.offset, queue.minOffset), queue.maxOffset);
+  }
+
+  wholeFrom(queue: ConsumeQueue): number {
+    return queue.minOffset;
+  }
+
+  onRestart(queue: ConsumeQueue): void {
+    this.#starts.delete(queue);
+  }
+}

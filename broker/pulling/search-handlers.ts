@@ -19,7 +19,6 @@ import {
 import type { Handlers, ServerConnection } from '../../remoting/mod.ts';
 import type { KeyQuery, MessageStore } from '../../store/mod.ts';
 import type { BrokerConfig } from '../config.ts';
-import { findMessage } from '../storing/store-message.ts';
 import { bodyOf } from './lookup-handlers.ts';
 
 type Table = typeof brokerRequests;
@@ -93,7 +92,7 @@ function queryOf({ config, store }: SearchParts, header: Header): KeyQuery {
   };
   if (!header.lastKey) return query;
   const { hourMs, logOffset, messageId } = decodeLastKey(header.lastKey);
-  const last = findMessage(store, logOffset);
+  const last = decodeAny(store.findRecord(logOffset));
   if (last?.topic === header.topic && hasId(last, messageId))
     return { ...query, before: logOffset };
   // Clients send the key to all brokers. The others know only its hour, and repeat rather than skip.
@@ -114,7 +113,7 @@ function readNewest(store: SearchParts['store'], topic: string, offsets: readonl
   let bytes = 0;
   for (const offset of offsets.toReversed()) {
     const record = store.findServedRecord(offset);
-    if (record === undefined || !hasTopic(record, topic)) continue;
+    if (record === undefined || decodeAny(record)?.topic !== topic) continue;
     bytes += record.length;
     if (bytes > ANSWER_BYTES_MAX && records.length > 0) break;
     records.push(record);
@@ -122,11 +121,11 @@ function readNewest(store: SearchParts['store'], topic: string, offsets: readonl
   return records;
 }
 
-function hasTopic(record: Buffer, topic: string): boolean {
+function decodeAny(record: Buffer | undefined): DecodedRecord | undefined {
   try {
-    return decodeRecord(record).topic === topic;
+    return record && decodeRecord(record);
   } catch (error) {
-    if (error instanceof MalformedFrame) return false;
+    if (error instanceof MalformedFrame) return undefined;
     throw error;
   }
 }

@@ -35,7 +35,7 @@ const steps = [
 test('a store with all parts in RocksDB opens when the refusals are followed', async () => {
   using scratch = new Scratch();
   const options = { ...settingsOf('pending'), brokerFastFailureEnable: false };
-  const place = { address: '127.0.56.2:10911', folder: scratch.path, options };
+  const place = { address: '127.0.156.1:10911', folder: scratch.path, options };
   await using java = await startNewerBroker({ ...place, options: { ...options, ...inRocksDb } });
   using before = await Wire.connect(java.address);
   await createTopic(before, 'Orders');

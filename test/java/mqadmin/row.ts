@@ -1,3 +1,4 @@
+/** A row of the tables of commands: what an operator types, and what must be shown. */
 import { isLong } from '../../form.ts';
 import type { Release } from '../releases.ts';
 
@@ -6,7 +7,6 @@ export const release: Release = isLong ? '5.3.3' : '5.5.1';
 /** Its name in the output. */
 export const CLIENT_VERSION: string = `V${release.replaceAll('.', '_')}`;
 
-/** A row of the tables of commands: what an operator types, and what must be shown. */
 export interface Row {
   /** Words in braces are facts about the cluster, such as `{master}`. */
   readonly command: string;

@@ -16,9 +16,9 @@ import { StoreError } from '../files/store-error.ts';
 import { UNIT_BYTES, UnitView } from '../queues/batch-unit.ts';
 import { KeptRecord } from './kept-record.ts';
 
-export const FILE_NAME = /^\d{20}$/;
+const FILE_NAME = /^\d{20}$/;
 /** One read returns at most this much, or one record. */
-export const RUN = { bytes: 256 * 1024, records: 512 };
+export const RUN = { bytes: 256 * 1024, records: 256 };
 const BLOCK_BYTES = 64 * 1024;
 const SCANNED_UNITS = 4096;
 

@@ -13,6 +13,7 @@ export class NewestOffsets {
   /** One more than the offset; 0 in a free slot. */
   readonly #ends: Float64Array;
   readonly #sought = new Int32Array(WORDS);
+  readonly #soughtBytes = Buffer.from(this.#sought.buffer);
   #room: number;
 
   /** Has room for `keys`, or for as many as fit into `bytesMax`. */
@@ -41,10 +42,11 @@ export class NewestOffsets {
   }
 
   #slotOf(key: string): number {
-    const [digest, sought] = [hash('sha256', key, 'buffer'), this.#sought];
-    for (let word = 0; word < WORDS; word++) sought[word] = digest.readInt32BE(4 * word);
+    const sought = this.#sought;
+    // A new buffer for each key would cost several times as much as the hash.
+    this.#soughtBytes.write(hash('sha256', key, 'binary'), 'binary');
     const slots = this.#ends.length;
-    let slot = digest.readUInt32BE(0) % slots;
+    let slot = ((sought[0] as number) >>> 0) % slots;
     const isSame = (word: number, index: number): boolean =>
       word === this.#hashes[slot * WORDS + index];
     while (this.#ends[slot] !== 0 && !sought.every(isSame)) slot = (slot + 1) % slots;

@@ -16,6 +16,7 @@ import type { PairFolders, PairsParts } from './file-pairs.ts';
 
 /** In the order in which they are removed: without records, the rest counts for nothing. */
 const PARENTS = ['gantry', 'compactionLog', 'compactionCq'];
+const ROCKETMQ_PROGRESS = ['position-checkpoint', 'position-checkpoint.bak'];
 
 /** All numbers are queue offsets. */
 export interface QueueState {
@@ -59,6 +60,8 @@ export function compactedQueuesIn(disk: Disk, folder: string): string[] {
 
 /** Durably removes the files of a topic, or those of a queue if `path` is `TOPIC/QUEUE`. */
 export function removeCompacted(parts: PairsParts, root: string, path: string): void {
+  // RocketMQ would take the first messages of the next topic with this name for compacted ones.
+  for (const name of ROCKETMQ_PROGRESS) discard(parts, `${root}/${name}`);
   for (const parent of PARENTS) discard(parts, `${root}/${parent}/${path}`);
 }
 

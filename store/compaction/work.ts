@@ -32,8 +32,10 @@ export interface JobParts {
 
 /** The result of `read`, once the files that it needs are cached. */
 export function* whenLoaded<T>(read: () => T): Work<T> {
-  yield { tries: read };
-  return read();
+  const results: T[] = [];
+  yield { tries: () => void results.push(read()) };
+  // Without a result, the attempt has failed or was not made.
+  return results.length > 0 ? (results[0] as T) : read();
 }
 
 export function* resultOf<T>(promise: Promise<T>): Work<T> {
@@ -109,7 +111,7 @@ export function runNow(disk: Disk, work: Work): void {
   for (const step of work) if ('syncs' in step) syncNow(disk, step.syncs);
 }
 
-export function syncNow(disk: Disk, { files, folders }: Unsynced): void {
+function syncNow(disk: Disk, { files, folders }: Unsynced): void {
   for (const path of files) {
     const file = disk.open(path, 'existing');
     try {

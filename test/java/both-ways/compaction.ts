@@ -25,7 +25,7 @@ export async function sendKeys(wire: Wire, name: string, newest: Map<string, num
 }
 
 /** Keys and offsets, in the order of the queue. */
-export async function readKeys(wire: Wire): Promise<[string, number][]> {
+async function readKeys(wire: Wire): Promise<[string, number][]> {
   const terms = { consumerGroup: 'reader', topic: TOPIC, queueId: 0, maxMsgNums: 32, sysFlag: 4 };
   const rest = { commitOffset: 0, suspendTimeoutMillis: 0, subscription: '*', subVersion: 0 };
   const found: [string, number][] = [];

@@ -16,6 +16,9 @@ test('any request is answered or refused, and none stops the broker', async () =
       await withBroker([], async ({ client, ask }) => {
         await ask('SEND_MESSAGE', sendHeader(), Buffer.from('m'));
         for (const request of asked) {
+          // A notice for another group ends the connection on purpose.
+          const isNotice = request.code === brokerRequests.NOTIFY_BROKER_ROLE_CHANGED.code;
+          if (isNotice && request.fields?.['brokerName'] !== undefined) continue;
           // As in RocketMQ, a producer that has not decided gets no answer.
           if (Number(request.fields?.['commitOrRollback']) === 0) {
             await client.notify(BROKER_AT, request);

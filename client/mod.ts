@@ -3,7 +3,7 @@ export type { Credentials } from '../protocol/mod.ts';
 export { Failure, type FailureName, roleCredentials } from '../protocol/mod.ts';
 export { RemoteRefusal, type TlsOptions } from '../remoting/mod.ts';
 export { type Log, NetworkError, type Runtime } from '../runtime/mod.ts';
-export { Admin, type TopicRequest } from './admin/admin.ts';
+export { Admin, type GroupRequest, type TopicRequest } from './admin/admin.ts';
 export type {
   BrokerStatus,
   ClusterInfo,
@@ -25,7 +25,13 @@ export {
 } from './admin/direct-admin.ts';
 export { type CommittedOffset, isOwnGroup, topicKind } from './admin/direct-answers.ts';
 export { type ElectionLoss, lossOfElection } from './admin/election-loss.ts';
-export type { GroupMember, GroupMembers, GroupSubscription } from './admin/group-answers.ts';
+export {
+  findGroupAttribute,
+  type GroupMember,
+  type GroupMembers,
+  type GroupSubscription,
+  withAttributes,
+} from './admin/group-answers.ts';
 export type {
   ConnectedProducer,
   DirectConsumption,

@@ -1,11 +1,13 @@
 /**
- * The admin client: inspects a running cluster, creates and removes topics, and changes settings.
+ * The admin client: inspects a running cluster, creates and removes topics and groups, and changes settings.
  * Every method asks the cluster again; nothing is cached between calls.
  */
 import {
   clusterInfo,
   consumeStats,
+  groupDeletions,
   kvTable,
+  subscriptionGroupConfig,
   topicConfig,
   topicList,
   topicStatsTable,
@@ -33,9 +35,13 @@ import {
   type QueueStatus,
   queueProgress,
   queueStatuses,
-  type TopicConfig,
+  type TopicDetails,
   topicDetails,
 } from './admin-answers.ts';
+import { type GroupConfig, newGroupConfig } from './direct-admin.ts';
+import type { Calls } from './direct-calls.ts';
+import { groupRequest, withAttributes } from './group-answers.ts';
+import { GroupInspector } from './group-inspector.ts';
 import { readPages } from './pages.ts';
 import { parseSettings, printSettings } from './settings.ts';
 import { type AttributeChanges, topicHeader } from './topic-header.ts';
@@ -65,11 +71,23 @@ export interface TopicRequest {
   readonly attributes?: AttributeChanges;
 }
 
+/** A consumer group to create or change. Settings and attributes that are left out stay. */
+export interface GroupRequest extends Partial<Omit<GroupConfig, 'groupName' | 'attributes'>> {
+  readonly group: string;
+  /** On every master of the cluster; of all clusters if none is named. */
+  readonly cluster?: string;
+  /** For example `lite.bind.topic`. An undefined value removes the attribute. */
+  readonly attributes?: AttributeChanges;
+}
+
 export class Admin implements AsyncDisposable {
   readonly #session: Session;
+  readonly #groups: GroupInspector;
 
   private constructor(runtime: Runtime, options: ClientOptions) {
     this.#session = new Session(runtime, { requestTimeoutMs: TIMEOUT_MS, ...options });
+    const calls: Calls = { ask: (...call) => this.#session.remoting.request(...call) };
+    this.#groups = new GroupInspector(calls);
   }
 
   /** Throws a `Failure` if an option is wrong. Connections are opened when first needed. */
@@ -179,10 +197,57 @@ export class Admin implements AsyncDisposable {
         what,
       });
     }
-    await this.#session.nameServers.requestAll(nameServerRequests.DELETE_TOPIC_IN_NAMESRV, {
-      header: { topic, clusterName: cluster },
-      what: `delete topic "${topic}" from the routes`,
-    });
+    await this.#deleteRoute(topic, cluster);
+    return addresses;
+  }
+
+  /** Like `deleteTopic`, with one request to each broker. RocketMQ knows it since 5.5.1. */
+  async deleteTopics(topics: readonly string[], cluster?: string): Promise<string[]> {
+    for (const topic of topics) requireTopicName(topic);
+    const addresses = await this.#masters(cluster);
+    const body = topicList.encode({ topicList: [...topics] });
+    const request = { header: {}, body, what: `delete ${topics.length} topics` };
+    const { DELETE_TOPIC_IN_BROKER_LIST: row } = brokerRequests;
+    for (const address of addresses) await this.#session.remoting.request(address, row, request);
+    for (const topic of topics) await this.#deleteRoute(topic, cluster);
+    return addresses;
+  }
+
+  /** Creates or changes a group; returns the addresses of the brokers that now have it. */
+  async putGroup({ group, cluster, attributes, ...settings }: GroupRequest): Promise<string[]> {
+    requireGroupName(group);
+    const addresses = await this.#masters(cluster);
+    const given = Object.entries(settings).filter(([, value]) => value !== undefined);
+    const { UPDATE_AND_CREATE_SUBSCRIPTIONGROUP: row } = brokerRequests;
+    for (const address of addresses) {
+      const before = (await this.findGroupConfig(address, group)) ?? newGroupConfig(group);
+      const after = withAttributes({ ...before, ...Object.fromEntries(given) }, attributes);
+      const body = subscriptionGroupConfig.encode(groupRequest(after));
+      const what = `make group "${group}"`;
+      await this.#session.remoting.request(address, row, { header: {}, body, what });
+    }
+    return addresses;
+  }
+
+  /** The settings of a group on one broker; undefined if the broker does not have it. */
+  async findGroupConfig(address: string, group: string): Promise<GroupConfig | undefined> {
+    return (await this.#groups.entry(address, group)).config;
+  }
+
+  /**
+   * Removes groups, and their offsets unless `keepOffsets` is set, with one request to each broker.
+   * RocketMQ knows it since 5.5.1. Returns the addresses of the brokers.
+   */
+  async deleteGroups(
+    groups: readonly string[],
+    { cluster, keepOffsets = false }: { cluster?: string; keepOffsets?: boolean } = {},
+  ): Promise<string[]> {
+    for (const group of groups) requireGroupName(group);
+    const addresses = await this.#masters(cluster);
+    const body = groupDeletions.encode({ groupNameList: [...groups], cleanOffset: !keepOffsets });
+    const request = { header: {}, body, what: `delete ${groups.length} groups` };
+    const { DELETE_SUBSCRIPTION_GROUP_LIST: row } = brokerRequests;
+    for (const address of addresses) await this.#session.remoting.request(address, row, request);
     return addresses;
   }
 
@@ -203,7 +268,7 @@ export class Admin implements AsyncDisposable {
   }
 
   /** The settings of a topic on one broker; undefined if the broker does not have it. */
-  async findTopicConfig(address: string, topic: string): Promise<TopicConfig | undefined> {
+  async findTopicConfig(address: string, topic: string): Promise<TopicDetails | undefined> {
     const { body, code } = await this.#session.remoting.request(
       address,
       brokerRequests.GET_TOPIC_CONFIG,
@@ -298,6 +363,13 @@ export class Admin implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  async #deleteRoute(topic: string, cluster: string | undefined): Promise<void> {
+    await this.#session.nameServers.requestAll(nameServerRequests.DELETE_TOPIC_IN_NAMESRV, {
+      header: { topic, clusterName: cluster },
+      what: `delete topic "${topic}" from the routes`,
+    });
   }
 
   async #targets({ topic, cluster, broker }: TopicRequest): Promise<string[]> {

@@ -41,6 +41,8 @@ const MEMBER_TIMEOUT_MS = 11_000;
 export interface OffsetRange {
   readonly from: number;
   readonly to: number;
+  /** Only its first so many messages. In a compacted queue, not every offset has one. */
+  readonly count?: number;
 }
 
 export class BrokerInspector implements AsyncDisposable {
@@ -64,15 +66,19 @@ export class BrokerInspector implements AsyncDisposable {
   async *messages(
     broker: string,
     queue: MessageQueue,
-    { from, to }: OffsetRange,
+    { from, to, count = to - from }: OffsetRange,
   ): AsyncGenerator<ReceivedMessage, void, void> {
-    let offset = from;
-    while (offset < to) {
+    let [offset, left] = [from, count];
+    while (offset < to && left > 0) {
       const { messages, nextOffset } = await this.#pull(broker, queue, {
         offset,
-        count: Math.min(BATCH_MESSAGES, to - offset),
+        count: Math.min(BATCH_MESSAGES, to - offset, left),
       });
-      for (const message of messages) if (message.queueOffset < to) yield message;
+      for (const message of messages) {
+        // A read that begins inside a batch returns the whole batch.
+        if (message.queueOffset >= from) left--;
+        if (message.queueOffset < to && left >= 0) yield message;
+      }
       if (nextOffset <= offset) return;
       offset = nextOffset;
     }

@@ -25,6 +25,9 @@ export interface DirectAdminOptions {
   readonly log?: Log;
 }
 
+/** Sends a request to the process at an address. */
+export type Calls = Pick<DirectCalls, 'ask'>;
+
 export class DirectCalls {
   readonly #remoting: RemotingClient;
   readonly #connectionsMax: number;

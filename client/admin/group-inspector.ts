@@ -14,7 +14,7 @@ import { brokerRequests, PERMISSION, responseCodes } from '../../protocol/mod.ts
 import { RemoteRefusal } from '../../remoting/mod.ts';
 import type { ReceivedMessage } from '../messages/message.ts';
 import { type ConsumerProgress, queueProgress } from './admin-answers.ts';
-import type { DirectCalls } from './direct-calls.ts';
+import type { Calls } from './direct-calls.ts';
 import type { GroupMember } from './group-answers.ts';
 import { readPages } from './pages.ts';
 
@@ -54,9 +54,9 @@ export interface DirectConsumption {
 }
 
 export class GroupInspector {
-  readonly #calls: DirectCalls;
+  readonly #calls: Calls;
 
-  constructor(calls: DirectCalls) {
+  constructor(calls: Calls) {
     this.#calls = calls;
   }
 

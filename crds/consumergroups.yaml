@@ -151,6 +151,44 @@ spec:
                           default: 2
                           minimum: 1
                           maximum: 100
+                priorityFactor:
+                  type: integer
+                  description: Percentage of its pops that follow the priorities; the others keep low priorities from starving. When left out, the brokers keep what they have, at first 100.
+                  minimum: 0
+                  maximum: 100
+                lite:
+                  type: object
+                  description: It consumes lite topics. Without this block, the brokers keep the attributes `lite.…` that they have.
+                  properties:
+                    topic:
+                      type: string
+                      description: Their parent topic, by its name among clients.
+                      pattern: ^[%|a-zA-Z0-9_-]+$
+                      maxLength: 127
+                    exclusive:
+                      type: boolean
+                      description: Whether a member that subscribes to a lite topic takes it from the others.
+                      default: false
+                    wildcard:
+                      type: boolean
+                      description: Whether the members share all lite topics of the parent, without subscribing.
+                      default: false
+                    resetOnTakeover:
+                      type: boolean
+                      description: "With `exclusive`: a member that takes a lite topic over reads it from its start."
+                      default: false
+                    resetOnUnsubscribe:
+                      type: boolean
+                      description: A lite topic is read from its start again after a member has unsubscribed.
+                      default: false
+                    subscriptionsMax:
+                      type: integer
+                      description: Lite topics to which one member may subscribe.
+                      default: 2000
+                      minimum: 1
+                      maximum: 1000000000
+                  required:
+                    - topic
                 deletionPolicy:
                   type: string
                   description: Whether it is removed from the brokers, with its offsets, when this object is deleted.
@@ -169,6 +207,18 @@ spec:
                   message: expected `delays` or `exponential`, not both
                   reason: FieldValueForbidden
                   fieldPath: .retry
+                - rule: "!has(self.lite) || !self.lite.exclusive || !self.lite.wildcard"
+                  message: expected `exclusive` or `wildcard`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: "!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive"
+                  message: "`resetOnTakeover` needs `exclusive`"
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: has(self.lite) || !has(oldSelf.lite)
+                  message: it cannot be removed, because the brokers would keep it; use another group
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
                 - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
                   message: "it cannot change: the other cluster would keep what is there"
                   reason: FieldValueForbidden

@@ -97,13 +97,28 @@ spec:
                   maxLength: 127
                 messageType:
                   type: string
-                  description: The type of its messages. A proxy refuses messages of other types.
+                  description: The type of its messages. A proxy refuses messages of other types. With `Priority`, each write queue is one level. With `Lite`, it is the parent of lite topics.
                   default: Normal
                   enum:
                     - Normal
                     - FIFO
                     - Delay
                     - Transaction
+                    - Priority
+                    - Lite
+                compacted:
+                  type: boolean
+                  description: Whether the newest message of each key stays for ever. It can only be set when the topic is created.
+                retentionHours:
+                  type: integer
+                  description: How long its messages are served; as long as those of other topics when left out. A longer time than that of the broker set keeps the whole log.
+                  minimum: 1
+                  maximum: 999999
+                liteExpirationMinutes:
+                  type: integer
+                  description: A lite topic that gets no message for this time is removed, even with unread messages.
+                  minimum: 1
+                  maximum: 43200
                 idempotent:
                   type: boolean
                   description: Whether a message that a client sends again, because it got no answer, is stored once.
@@ -201,10 +216,34 @@ spec:
                   message: message.idempotent is said by `idempotent`; leave it out
                   reason: FieldValueForbidden
                   fieldPath: .attributes
+                - rule: "!has(self.compacted) || !('cleanup.policy' in self.attributes)"
+                  message: cleanup.policy is said by `compacted`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.retentionHours) || !('retention.hours' in self.attributes)"
+                  message: retention.hours is said by `retentionHours`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.liteExpirationMinutes) || !('lite.topic.expiration' in self.attributes)"
+                  message: lite.topic.expiration is said by `liteExpirationMinutes`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.compacted) || !self.compacted || (!has(self.retentionHours) && self.messageType != 'Lite')"
+                  message: "a compacted topic cannot have `retentionHours` or `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
+                - rule: "!has(self.liteExpirationMinutes) || self.messageType == 'Lite'"
+                  message: "it needs `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .liteExpirationMinutes
                 - rule: self.messageType == oldSelf.messageType
                   message: it cannot change
                   reason: FieldValueForbidden
                   fieldPath: .messageType
+                - rule: "(!has(self.compacted) && !has(oldSelf.compacted)) || (has(self.compacted) ? self.compacted : 'cleanup.policy' in self.attributes && self.attributes['cleanup.policy'] == 'COMPACTION') == (has(oldSelf.compacted) ? oldSelf.compacted : 'cleanup.policy' in oldSelf.attributes && oldSelf.attributes['cleanup.policy'] == 'COMPACTION')"
+                  message: it cannot change; create another topic
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
                 - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
                   message: "it cannot change: the other cluster would keep what is there"
                   reason: FieldValueForbidden

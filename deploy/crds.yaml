@@ -2983,6 +2983,12 @@ spec:
                             enum:
                               - Block
                               - Allow
+                          compactedTopics:
+                            type: string
+                            description: Whether the keys of compacted topics forbid it, or are given up once all groups have read them.
+                            enum:
+                              - Block
+                              - Discard
                           noSubscriberTopics:
                             type: string
                             description: "Messages without any subscriber: wait until retention deletes them, or ignore them."
@@ -6053,6 +6059,13 @@ spec:
                       enum:
                         - Block
                         - Allow
+                    compactedTopics:
+                      type: string
+                      description: Whether the keys of compacted topics forbid it, or are given up once all groups have read them.
+                      default: Block
+                      enum:
+                        - Block
+                        - Discard
                     noSubscriberTopics:
                       type: string
                       description: "Messages without any subscriber: wait until retention deletes them, or ignore them."
@@ -7987,13 +8000,28 @@ spec:
                   maxLength: 127
                 messageType:
                   type: string
-                  description: The type of its messages. A proxy refuses messages of other types.
+                  description: The type of its messages. A proxy refuses messages of other types. With `Priority`, each write queue is one level. With `Lite`, it is the parent of lite topics.
                   default: Normal
                   enum:
                     - Normal
                     - FIFO
                     - Delay
                     - Transaction
+                    - Priority
+                    - Lite
+                compacted:
+                  type: boolean
+                  description: Whether the newest message of each key stays for ever. It can only be set when the topic is created.
+                retentionHours:
+                  type: integer
+                  description: How long its messages are served; as long as those of other topics when left out. A longer time than that of the broker set keeps the whole log.
+                  minimum: 1
+                  maximum: 999999
+                liteExpirationMinutes:
+                  type: integer
+                  description: A lite topic that gets no message for this time is removed, even with unread messages.
+                  minimum: 1
+                  maximum: 43200
                 idempotent:
                   type: boolean
                   description: Whether a message that a client sends again, because it got no answer, is stored once.
@@ -8091,10 +8119,34 @@ spec:
                   message: message.idempotent is said by `idempotent`; leave it out
                   reason: FieldValueForbidden
                   fieldPath: .attributes
+                - rule: "!has(self.compacted) || !('cleanup.policy' in self.attributes)"
+                  message: cleanup.policy is said by `compacted`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.retentionHours) || !('retention.hours' in self.attributes)"
+                  message: retention.hours is said by `retentionHours`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.liteExpirationMinutes) || !('lite.topic.expiration' in self.attributes)"
+                  message: lite.topic.expiration is said by `liteExpirationMinutes`; leave it out
+                  reason: FieldValueForbidden
+                  fieldPath: .attributes
+                - rule: "!has(self.compacted) || !self.compacted || (!has(self.retentionHours) && self.messageType != 'Lite')"
+                  message: "a compacted topic cannot have `retentionHours` or `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
+                - rule: "!has(self.liteExpirationMinutes) || self.messageType == 'Lite'"
+                  message: "it needs `messageType: Lite`"
+                  reason: FieldValueForbidden
+                  fieldPath: .liteExpirationMinutes
                 - rule: self.messageType == oldSelf.messageType
                   message: it cannot change
                   reason: FieldValueForbidden
                   fieldPath: .messageType
+                - rule: "(!has(self.compacted) && !has(oldSelf.compacted)) || (has(self.compacted) ? self.compacted : 'cleanup.policy' in self.attributes && self.attributes['cleanup.policy'] == 'COMPACTION') == (has(oldSelf.compacted) ? oldSelf.compacted : 'cleanup.policy' in oldSelf.attributes && oldSelf.attributes['cleanup.policy'] == 'COMPACTION')"
+                  message: it cannot change; create another topic
+                  reason: FieldValueForbidden
+                  fieldPath: .compacted
                 - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
                   message: "it cannot change: the other cluster would keep what is there"
                   reason: FieldValueForbidden
@@ -8435,6 +8487,44 @@ spec:
                           default: 2
                           minimum: 1
                           maximum: 100
+                priorityFactor:
+                  type: integer
+                  description: Percentage of its pops that follow the priorities; the others keep low priorities from starving. When left out, the brokers keep what they have, at first 100.
+                  minimum: 0
+                  maximum: 100
+                lite:
+                  type: object
+                  description: It consumes lite topics. Without this block, the brokers keep the attributes `lite.…` that they have.
+                  properties:
+                    topic:
+                      type: string
+                      description: Their parent topic, by its name among clients.
+                      pattern: ^[%|a-zA-Z0-9_-]+$
+                      maxLength: 127
+                    exclusive:
+                      type: boolean
+                      description: Whether a member that subscribes to a lite topic takes it from the others.
+                      default: false
+                    wildcard:
+                      type: boolean
+                      description: Whether the members share all lite topics of the parent, without subscribing.
+                      default: false
+                    resetOnTakeover:
+                      type: boolean
+                      description: "With `exclusive`: a member that takes a lite topic over reads it from its start."
+                      default: false
+                    resetOnUnsubscribe:
+                      type: boolean
+                      description: A lite topic is read from its start again after a member has unsubscribed.
+                      default: false
+                    subscriptionsMax:
+                      type: integer
+                      description: Lite topics to which one member may subscribe.
+                      default: 2000
+                      minimum: 1
+                      maximum: 1000000000
+                  required:
+                    - topic
                 deletionPolicy:
                   type: string
                   description: Whether it is removed from the brokers, with its offsets, when this object is deleted.
@@ -8453,6 +8543,18 @@ spec:
                   message: expected `delays` or `exponential`, not both
                   reason: FieldValueForbidden
                   fieldPath: .retry
+                - rule: "!has(self.lite) || !self.lite.exclusive || !self.lite.wildcard"
+                  message: expected `exclusive` or `wildcard`, not both
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: "!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive"
+                  message: "`resetOnTakeover` needs `exclusive`"
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
+                - rule: has(self.lite) || !has(oldSelf.lite)
+                  message: it cannot be removed, because the brokers would keep it; use another group
+                  reason: FieldValueForbidden
+                  fieldPath: .lite
                 - rule: self.clusterRef.name == oldSelf.clusterRef.name && has(self.clusterRef.__namespace__) == has(oldSelf.clusterRef.__namespace__) && (!has(self.clusterRef.__namespace__) || self.clusterRef.__namespace__ == oldSelf.clusterRef.__namespace__)
                   message: "it cannot change: the other cluster would keep what is there"
                   reason: FieldValueForbidden

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { stringify } from 'yaml';
 import { judgeAttribute } from '../../broker/mod.ts';
 import { API_VERSION, type KindName, readObject } from '../../manifest/mod.ts';
+import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { brokerSetOf } from './broker-set.ts';
 import type { ConsumerGroup, Survey, Topic } from './survey.ts';
 import { type BrokerGroup, groupsOf } from './topology.ts';
@@ -17,6 +18,8 @@ const MESSAGE_TYPES: Readonly<Record<string, string>> = {
   FIFO: 'FIFO',
   DELAY: 'Delay',
   TRANSACTION: 'Transaction',
+  PRIORITY: 'Priority',
+  LITE: 'Lite',
 };
 const PERMISSIONS: Readonly<Record<number, string>> = { 0: 'None', 4: 'ReadOnly' };
 
@@ -133,6 +136,26 @@ function groupSpecOf(group: ConsumerGroup) {
         multiplier: growing.multiplier,
       },
     },
+    priorityFactor: group.attributes.has('priority.factor')
+      ? groupAttribute(group, 'priority.factor')
+      : undefined,
+    lite: liteSpecOf(group),
+  };
+}
+
+function liteSpecOf(group: ConsumerGroup) {
+  const topic = groupAttribute(group, 'lite.bind.topic');
+  if (topic === undefined) return undefined;
+  const wildcard = groupAttribute(group, 'lite.sub.wildcard');
+  const exclusive = !wildcard && groupAttribute(group, 'lite.sub.model') === 'Exclusive';
+  const quota = groupAttribute(group, 'lite.sub.client.quota');
+  return {
+    topic,
+    exclusive,
+    wildcard,
+    resetOnTakeover: exclusive && groupAttribute(group, 'lite.sub.reset.offset.exclusive'),
+    resetOnUnsubscribe: groupAttribute(group, 'lite.sub.reset.offset.unsubscribe'),
+    subscriptionsMax: quota > 0 ? quota : undefined,
   };
 }
 

@@ -28,6 +28,7 @@ export type Topic = Omit<TopicDetails, 'order'>;
 
 export type ConsumerGroup = Pick<
   SubscriptionGroupConfig,
+  | 'attributes'
   | 'consumeBroadcastEnable'
   | 'consumeEnable'
   | 'consumeMessageOrderly'

@@ -57,6 +57,11 @@ export const drainBlock = () =>
         default: 'Block',
         description: 'Whether ordered topics forbid it.',
       }),
+      compactedTopics: oneOf(['Block', 'Discard'], {
+        default: 'Block',
+        description:
+          'Whether the keys of compacted topics forbid it, or are given up once all groups have read them.',
+      }),
       noSubscriberTopics: oneOf(['Wait', 'Ignore'], {
         default: 'Wait',
         description:

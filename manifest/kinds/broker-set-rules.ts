@@ -274,7 +274,9 @@ export const brokerSetUnimplemented: readonly UnimplementedField[] = [
   },
   ...operatorOnly(
     'can remove a group',
-    ...['timeout', 'settle', 'orderedTopics', 'noSubscriberTopics'].map((one) => `drain.${one}`),
+    ...['timeout', 'settle', 'orderedTopics', 'compactedTopics', 'noSubscriberTopics'].map(
+      (one) => `drain.${one}`,
+    ),
   ),
   ...operatorOnly(
     'makes rolling updates',

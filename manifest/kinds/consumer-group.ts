@@ -7,6 +7,7 @@ import {
   nameRules,
   remotingName,
   reservedGroups,
+  TOPIC_NAME_LENGTH_MAX,
 } from '../fields/remoting-names.ts';
 import { unchangedName } from '../fields/shared-rules.ts';
 import { block } from '../schema/block.ts';
@@ -16,6 +17,37 @@ import { duration, integer, oneOf } from '../schema/scalars.ts';
 /** A duration that is short enough to be sent as a whole number of milliseconds. */
 const pause = (options: { default?: string; description?: string } = {}) =>
   Type.String({ ...duration(options), pattern: '^([0-9]{1,6}(ms|s|m|h))+$' });
+
+const liteBlock = block(
+  {
+    topic: remotingName(TOPIC_NAME_LENGTH_MAX, 'Their parent topic, by its name among clients.'),
+    exclusive: Type.Boolean({
+      default: false,
+      description: 'Whether a member that subscribes to a lite topic takes it from the others.',
+    }),
+    wildcard: Type.Boolean({
+      default: false,
+      description: 'Whether the members share all lite topics of the parent, without subscribing.',
+    }),
+    resetOnTakeover: Type.Boolean({
+      default: false,
+      description:
+        'With `exclusive`: a member that takes a lite topic over reads it from its start.',
+    }),
+    resetOnUnsubscribe: Type.Boolean({
+      default: false,
+      description: 'A lite topic is read from its start again after a member has unsubscribed.',
+    }),
+    subscriptionsMax: integer(1, 1_000_000_000, {
+      default: 2000,
+      description: 'Lite topics to which one member may subscribe.',
+    }),
+  },
+  {
+    description:
+      'It consumes lite topics. Without this block, the brokers keep the attributes `lite.…` that they have.',
+  },
+);
 
 const consumerGroupSpec = block({
   clusterRef: clusterReference(),
@@ -72,6 +104,13 @@ const consumerGroupSpec = block({
     },
     { default: {}, description: 'What happens to messages that are not consumed.' },
   ),
+  priorityFactor: Type.Optional(
+    integer(0, 100, {
+      description:
+        'Percentage of its pops that follow the priorities; the others keep low priorities from starving. When left out, the brokers keep what they have, at first 100.',
+    }),
+  ),
+  lite: Type.Optional(liteBlock),
   deletionPolicy: oneOf(['Retain', 'Delete'], {
     default: 'Retain',
     description:
@@ -103,6 +142,18 @@ export const consumerGroupRules: readonly Rule<ConsumerGroupSpec>[] = [
     holds: ({ spec: { retry } }) => retry.delays === undefined || retry.exponential === undefined,
     message: 'expected `delays` or `exponential`, not both',
   },
+  {
+    path: 'spec.lite',
+    cel: '!has(self.lite) || !self.lite.exclusive || !self.lite.wildcard',
+    holds: ({ spec: { lite } }) => !(lite?.exclusive && lite.wildcard),
+    message: 'expected `exclusive` or `wildcard`, not both',
+  },
+  {
+    path: 'spec.lite',
+    cel: '!has(self.lite) || !self.lite.resetOnTakeover || self.lite.exclusive',
+    holds: ({ spec: { lite } }) => lite?.resetOnTakeover !== true || lite.exclusive,
+    message: '`resetOnTakeover` needs `exclusive`',
+  },
 ];
 
 export const consumerGroupTransitions: readonly TransitionRule<ConsumerGroupSpec>[] = [
@@ -113,6 +164,12 @@ export const consumerGroupTransitions: readonly TransitionRule<ConsumerGroupSpec
     holds: (now, before) => consumerGroupName(now) === consumerGroupName(before),
     message: (_now, before) => `it was ${consumerGroupName(before)} and cannot change`,
     stated: 'it cannot change',
+  },
+  {
+    path: 'spec.lite',
+    cel: 'has(self.lite) || !has(oldSelf.lite)',
+    holds: (now, before) => now.spec.lite !== undefined || before.spec.lite === undefined,
+    message: 'it cannot be removed, because the brokers would keep it; use another group',
   },
   clusterReferenceTransition<ConsumerGroupSpec>(),
 ];

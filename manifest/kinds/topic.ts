@@ -21,10 +21,29 @@ const topicSpec = block({
   topicName: Type.Optional(
     remotingName(TOPIC_NAME_LENGTH_MAX, 'Name among clients; `metadata.name` when left out.'),
   ),
-  messageType: oneOf(['Normal', 'FIFO', 'Delay', 'Transaction'], {
+  messageType: oneOf(['Normal', 'FIFO', 'Delay', 'Transaction', 'Priority', 'Lite'], {
     default: 'Normal',
-    description: 'The type of its messages. A proxy refuses messages of other types.',
+    description:
+      'The type of its messages. A proxy refuses messages of other types. With `Priority`, each write queue is one level. With `Lite`, it is the parent of lite topics.',
   }),
+  compacted: Type.Optional(
+    Type.Boolean({
+      description:
+        'Whether the newest message of each key stays for ever. It can only be set when the topic is created.',
+    }),
+  ),
+  retentionHours: Type.Optional(
+    integer(1, 999_999, {
+      description:
+        'How long its messages are served; as long as those of other topics when left out. A longer time than that of the broker set keeps the whole log.',
+    }),
+  ),
+  liteExpirationMinutes: Type.Optional(
+    integer(1, 43_200, {
+      description:
+        'A lite topic that gets no message for this time is removed, even with unread messages.',
+    }),
+  ),
   idempotent: Type.Boolean({
     default: false,
     description:
@@ -72,6 +91,30 @@ export function topicName({ metadata, spec }: Named<TopicSpec>): string {
   return spec.topicName ?? metadata.name;
 }
 
+/** The fields that stand for one attribute each. A manifest may set the attribute instead. */
+export const TOPIC_ATTRIBUTE_FIELDS = {
+  compacted: 'cleanup.policy',
+  retentionHours: 'retention.hours',
+  liteExpirationMinutes: 'lite.topic.expiration',
+} as const;
+
+const eitherRules = Object.entries(TOPIC_ATTRIBUTE_FIELDS).map(
+  ([field, attribute]): Rule<TopicSpec> => ({
+    path: 'spec.attributes',
+    cel: `!has(self.${field}) || !('${attribute}' in self.attributes)`,
+    holds: ({ spec }) =>
+      spec[field as keyof TopicSpec] === undefined || !Object.hasOwn(spec.attributes, attribute),
+    message: `${attribute} is said by \`${field}\`; leave it out`,
+  }),
+);
+
+function isCompacted({ compacted, attributes }: TopicSpec): boolean {
+  return compacted ?? attributes['cleanup.policy'] === 'COMPACTION';
+}
+
+const isCompactedInCel = (spec: string): string =>
+  `(has(${spec}.compacted) ? ${spec}.compacted : 'cleanup.policy' in ${spec}.attributes && ${spec}.attributes['cleanup.policy'] == 'COMPACTION')`;
+
 export const topicRules: readonly Rule<TopicSpec>[] = [
   ...nameRules({
     field: 'topicName',
@@ -99,6 +142,20 @@ export const topicRules: readonly Rule<TopicSpec>[] = [
     holds: ({ spec }) => !Object.hasOwn(spec.attributes, 'message.idempotent'),
     message: 'message.idempotent is said by `idempotent`; leave it out',
   },
+  ...eitherRules,
+  {
+    path: 'spec.compacted',
+    cel: "!has(self.compacted) || !self.compacted || (!has(self.retentionHours) && self.messageType != 'Lite')",
+    holds: ({ spec }) =>
+      spec.compacted !== true || (spec.retentionHours === undefined && spec.messageType !== 'Lite'),
+    message: 'a compacted topic cannot have `retentionHours` or `messageType: Lite`',
+  },
+  {
+    path: 'spec.liteExpirationMinutes',
+    cel: "!has(self.liteExpirationMinutes) || self.messageType == 'Lite'",
+    holds: ({ spec }) => spec.liteExpirationMinutes === undefined || spec.messageType === 'Lite',
+    message: 'it needs `messageType: Lite`',
+  },
 ];
 
 export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
@@ -116,6 +173,14 @@ export const topicTransitions: readonly TransitionRule<TopicSpec>[] = [
     holds: (now, before) => now.spec.messageType === before.spec.messageType,
     message: (_now, before) => `it was ${before.spec.messageType} and cannot change`,
     stated: 'it cannot change',
+  },
+  {
+    // A manifest with only the attribute may change it: the brokers then say what they refuse.
+    path: 'spec.compacted',
+    cel: `(!has(self.compacted) && !has(oldSelf.compacted)) || ${isCompactedInCel('self')} == ${isCompactedInCel('oldSelf')}`,
+    holds: ({ spec: now }, { spec: before }) =>
+      (now.compacted ?? before.compacted) === undefined || isCompacted(now) === isCompacted(before),
+    message: 'it cannot change; create another topic',
   },
   clusterReferenceTransition<TopicSpec>(),
 ];

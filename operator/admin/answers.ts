@@ -1,12 +1,13 @@
 /**
  * Converts the answers of a broker, and its stored data, into the types of the reconcilers. Pure.
  */
-import type {
-  CommittedOffset,
-  GroupConfig,
-  QueueStatus,
-  ReplicasByGroup,
-  TopicDetails,
+import {
+  type CommittedOffset,
+  type GroupConfig,
+  type QueueStatus,
+  type ReplicasByGroup,
+  type TopicDetails,
+  withAttributes,
 } from '../../client/mod.ts';
 import { backupFactsOf } from './backup-facts.ts';
 import type {
@@ -107,13 +108,14 @@ export function groupSettingsOf(config: GroupConfig): GroupSettings {
     retryTimesMax: config.retryMaxTimes,
     retryQueues: config.retryQueueNums,
     ...(retryPauses !== undefined && { retryPauses }),
+    ...(config.attributes.size > 0 && { attributes: Object.fromEntries(config.attributes) }),
   };
 }
 
 /** `config` with `settings`; its other fields stay. */
 export function withSettings(config: GroupConfig, settings: GroupSettings): GroupConfig {
   return {
-    ...config,
+    ...withAttributes(config, settings.attributes),
     groupName: settings.group,
     consumeEnable: settings.consumeEnabled,
     consumeBroadcastEnable: settings.consumeBroadcast,
@@ -147,19 +149,20 @@ export function offsetsByTopic(offsets: readonly CommittedOffset[]): CommittedOf
 }
 
 interface StoredTopic {
-  readonly topic: string;
+  readonly config: TopicDetails;
   readonly kind: TopicContents['kind'];
   readonly queues: readonly QueueStatus[];
 }
 
 export function contentsOf(
-  { topic, kind, queues }: StoredTopic,
+  { config: { topic, attributes }, kind, queues }: StoredTopic,
   offsets: CommittedOffsets,
 ): TopicContents {
   const committed = offsets.get(topic);
   return {
     topic,
     kind,
+    ...(attributes.get('cleanup.policy') === 'COMPACTION' && { isCompacted: true }),
     queues: queues.map(({ queueId, offsetMin, offsetMax }) => {
       const consumerOffsets = committed?.get(queueId) ?? new Map<string, number>();
       return { queueId, offsetMin, offsetMax, consumerOffsets };

@@ -132,7 +132,7 @@ export interface ClusterAccess extends AsyncDisposable {
   contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined>;
   /**
    * Copies users, consumer groups and then topics from `from` to `to`, and reads them
-   * back. Ordered topics (FIFO, `order`) stay where they are. May be repeated.
+   * back. Ordered topics (FIFO, `order`) and compacted ones stay where they are. May be repeated.
    */
   copyMetadata(route: CopyRoute, signal?: AbortSignal): Promise<Copied | Refused | undefined>;
 }
@@ -262,6 +262,8 @@ export interface GroupSettings {
   readonly retryQueues: number;
   /** Absent when read: the defaults. Absent when written: the broker keeps what it has. */
   readonly retryPauses?: RetryPauses;
+  /** When written, an undefined value removes one, and those that are not named stay. */
+  readonly attributes?: Readonly<Record<string, string | undefined>>;
 }
 
 /** In milliseconds: a list, or pauses that grow. */
@@ -273,6 +275,8 @@ export interface TopicContents {
   readonly topic: string;
   readonly kind: 'user' | 'retry' | 'deadLetter' | 'system';
   readonly queues: readonly QueueContents[];
+  /** Its keys are meant to stay, also after every group has read them. */
+  readonly isCompacted?: boolean;
 }
 
 export interface QueueContents {

@@ -94,6 +94,40 @@ describe('a broker that answers', () => {
       });
     }));
 
+  test('refuses to compact a topic that exists, but changes one that stays as it is', () =>
+    world(async (access) => {
+      const put = (topic: string, policy: string, writeQueues: number) =>
+        access.putTopic(BROKER_AT, {
+          ...orders,
+          topic,
+          writeQueues,
+          attributes: { 'cleanup.policy': policy },
+        });
+      await access.putTopic(BROKER_AT, orders);
+      expect(await put('shop_orders', 'COMPACTION', 3)).toMatchObject({
+        refused: expect.stringContaining('"cleanup.policy" can only be set at creation'),
+      });
+      expect(await put('shop_orders', 'DELETE', 2)).toBe('done');
+      expect(await put('prices', 'COMPACTION', 3)).toBe('done');
+      expect(await put('prices', 'COMPACTION', 2)).toBe('done');
+      expect(await access.findTopicContents(BROKER_AT, 'prices')).toMatchObject({
+        isCompacted: true,
+      });
+    }));
+
+  test('sets and removes the attributes of a group that are named, and keeps the others', () =>
+    world(async (access) => {
+      const put = (attributes: Record<string, string | undefined>) =>
+        access.putGroup(BROKER_AT, { ...billing, attributes });
+      expect(await put({ 'priority.factor': '5', 'lite.sub.wildcard': undefined })).toBe('done');
+      expect(await put({ 'lite.bind.topic': 'a', 'lite.sub.wildcard': 'true' })).toBe('done');
+      expect(await put({ 'lite.sub.wildcard': undefined })).toBe('done');
+      expect(await access.findGroup(BROKER_AT, 'GID_billing')).toEqual({
+        ...billing,
+        attributes: { 'priority.factor': '5', 'lite.bind.topic': 'a' },
+      });
+    }));
+
   test('stores consumer groups as they are sent', () =>
     world(async (access) => {
       expect(await access.findGroup(BROKER_AT, 'GID_billing')).toBe('none');
@@ -142,10 +176,12 @@ describe('a broker that answers', () => {
 });
 
 describe('the metadata of a broker', () => {
-  test('is copied to another broker: groups and topics, but no ordered topics; a second copy changes nothing', () =>
+  test('is copied to another broker: groups and topics, but no ordered or compacted topics; a second copy changes nothing', () =>
     world(async (access, { ask }) => {
-      await access.putGroup(BROKER_AT, billing);
+      await access.putGroup(BROKER_AT, { ...billing, attributes: { 'priority.factor': '5' } });
       await access.putTopic(BROKER_AT, orders);
+      const attributes = { 'cleanup.policy': 'COMPACTION' };
+      await access.putTopic(BROKER_AT, { ...orders, topic: 'prices', attributes });
       await access.putTopic(BROKER_AT, { ...orders, topic: 'ordered', order: true });
       await access.putTopic(BROKER_AT, { ...orders, topic: 'fifo', attributes: FIFO });
       await access.putTopic(BROKER_AT, { ...orders, topic: 'theirs' });

@@ -1,9 +1,8 @@
 /**
  * `ClusterAccess` over the remoting protocol.
  *
- * Bounds: `CONNECTIONS_MAX` connections, and `CALLS_AT_ONCE` calls to one broker while its topics
- * are read; every call ends after two seconds at the latest, and sooner for a process that did not
- * answer before (`answer-timeouts.ts`).
+ * Bounds: `CONNECTIONS_MAX` connections; a call ends after two seconds unless it has a timeout of its
+ * own, and sooner for a process that did not answer before (`answer-timeouts.ts`).
  */
 import {
   DirectAdmin,
@@ -20,10 +19,7 @@ import { NetworkError, type Runtime } from '../../runtime/mod.ts';
 import { AnswerTimeouts } from './answer-timeouts.ts';
 import {
   brokerFactsOf,
-  type CommittedOffsets,
-  contentsOf,
   groupSettingsOf,
-  offsetsByTopic,
   replicaSetsOf,
   topicSettingsOf,
   withSettings,
@@ -49,11 +45,11 @@ import type {
   TopicOfCluster,
   TopicSettings,
 } from './cluster-access.ts';
+import { readContents } from './contents.ts';
 import { copyGroups, copyTopics } from './metadata-copy.ts';
 import { topicRequest } from './topic-request.ts';
 
 const CONNECTIONS_MAX = 256;
-const CALLS_AT_ONCE = 8;
 /** A master waits for its replicas before it hands over, for three seconds at most. */
 const HANDOVER_TIMEOUT_MS = 10_000;
 /** The connections of a caller are closed when no reconcile has used it for this time. */
@@ -258,9 +254,9 @@ class LiveAccess implements ClusterAccess {
     signal?: AbortSignal,
   ): Promise<Found<TopicContents>> {
     return ask(signal, async () => {
-      const own = await this.#admin.ownTopics(address, { signal });
-      const offsets = offsetsByTopic(await this.#admin.consumerOffsets(address, { signal }));
-      return (await this.#contentsOf(address, { topic, own, offsets }, signal)) ?? 'none';
+      const config = await this.#admin.findTopic(address, topic, { signal });
+      const [found] = config ? await readContents(this.#admin, address, config, signal) : [];
+      return found ?? 'none';
     });
   }
 
@@ -321,19 +317,7 @@ class LiveAccess implements ClusterAccess {
   }
 
   contents(address: string, signal?: AbortSignal): Promise<readonly TopicContents[] | undefined> {
-    return ask(signal, async () => {
-      const own = await this.#admin.ownTopics(address, { signal });
-      const offsets = offsetsByTopic(await this.#admin.consumerOffsets(address, { signal }));
-      const topics = await this.#admin.topicConfigs(address, { signal });
-      const contents: TopicContents[] = [];
-      for (let from = 0; from < topics.length; from += CALLS_AT_ONCE) {
-        const some = topics.slice(from, from + CALLS_AT_ONCE).map(({ topic }) => {
-          return this.#contentsOf(address, { topic, own, offsets }, signal);
-        });
-        for (const found of await Promise.all(some)) if (found) contents.push(found);
-      }
-      return contents;
-    });
+    return ask(signal, () => readContents(this.#admin, address, undefined, signal));
   }
 
   copyMetadata(
@@ -381,21 +365,6 @@ class LiveAccess implements ClusterAccess {
     const own = await this.#admin.ownTopics(address, { signal });
     const topics = await this.#admin.topicConfigs(address, { signal });
     return topics.filter(({ topic }) => topicKind(topic, own) === 'user').map(topicSettingsOf);
-  }
-
-  async #contentsOf(
-    address: string,
-    asked: {
-      readonly topic: string;
-      readonly own: readonly string[];
-      readonly offsets: CommittedOffsets;
-    },
-    signal: Signal,
-  ): Promise<TopicContents | undefined> {
-    const { topic, own, offsets } = asked;
-    const queues = await this.#admin.findTopicStatus(address, topic, { signal });
-    if (queues === undefined) return undefined;
-    return contentsOf({ topic, kind: topicKind(topic, own), queues }, offsets);
   }
 }
 

@@ -27,13 +27,12 @@ export async function copyGroups(
   return wanted.filter((group) => isSameGroup(group, after.get(group.groupName))).length;
 }
 
-/** Ordered topics stay where they are: more queues would break the order of their messages. */
 export async function copyTopics(
   admin: DirectAdmin,
   { to, topics }: { readonly to: string; readonly topics: readonly TopicSettings[] },
   signal: Signal,
 ): Promise<number> {
-  const wanted = topics.filter((topic) => !isOrdered(topic));
+  const wanted = topics.filter((topic) => !staysInPlace(topic));
   const present = new Map(
     (await admin.topicConfigs(to, { signal })).map((topic) => [topic.topic, topic] as const),
   );
@@ -52,7 +51,12 @@ export async function copyTopics(
   return wanted.filter(({ topic }) => after.has(topic)).length;
 }
 
-function isOrdered({ order, attributes }: TopicSettings): boolean {
+/** With more queues, the messages of a key would be in two: out of order, and compacted apart. */
+export function staysInPlace(topic: TopicSettings): boolean {
+  return isOrdered(topic) || topic.attributes['cleanup.policy'] === 'COMPACTION';
+}
+
+export function isOrdered({ order, attributes }: TopicSettings): boolean {
   return order || attributes['message.type'] === 'FIFO';
 }
 
@@ -62,10 +66,9 @@ function byName(groups: readonly GroupConfig[]): Map<string, GroupConfig> {
 
 function isSameGroup(group: GroupConfig, other: GroupConfig | undefined): boolean {
   if (other === undefined) return false;
-  const wanted = Object.entries(groupSettingsOf(group));
-  const there = new Map<string, unknown>(Object.entries(groupSettingsOf(other)));
+  const textOf = (one: GroupConfig) => JSON.stringify({ ...groupSettingsOf(one), attributes: {} });
   return (
-    wanted.every(([name, value]) => there.get(name) === value) &&
+    textOf(group) === textOf(other) &&
     [...group.attributes].every(([name, value]) => other.attributes.get(name) === value)
   );
 }

@@ -22,3 +22,5 @@ export type {
 } from './cluster-access.ts';
 export { readersOf, unreadBy } from './consumer-lag.ts';
 export { liveAccess } from './live-access.ts';
+export { isOrdered, staysInPlace } from './metadata-copy.ts';
+export { FIXED_ATTRIBUTES } from './topic-request.ts';

@@ -4,8 +4,12 @@ import type { TopicSettings } from './cluster-access.ts';
 
 /**
  * These decide how messages are stored: a broker refuses to set them again, even to the same value.
+ * Each has the value that a topic without it has.
  */
-const FIXED = ['queue.type', 'cleanup.policy'];
+export const FIXED_ATTRIBUTES: ReadonlyMap<string, string> = new Map([
+  ['queue.type', 'SimpleCQ'],
+  ['cleanup.policy', 'DELETE'],
+]);
 
 /**
  * Attributes that differ are set, superfluous ones are removed, and unchanged ones are left out.
@@ -13,10 +17,10 @@ const FIXED = ['queue.type', 'cleanup.policy'];
 export function topicRequest(topic: TopicSettings, before: TopicDetails | undefined): TopicUpdate {
   const current = before?.attributes ?? new Map<string, string>();
   const set = Object.entries(topic.attributes).filter(([name, value]) => {
-    return current.get(name) !== value;
+    return (current.get(name) ?? (before && FIXED_ATTRIBUTES.get(name))) !== value;
   });
   const removed = [...current.keys()]
-    .filter((name) => !Object.hasOwn(topic.attributes, name) && !FIXED.includes(name))
+    .filter((name) => !Object.hasOwn(topic.attributes, name) && !FIXED_ATTRIBUTES.has(name))
     .map((name) => [name, undefined] as const);
   return { ...topic, attributes: Object.fromEntries([...set, ...removed]) };
 }

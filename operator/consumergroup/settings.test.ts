@@ -2,17 +2,18 @@ import { expect, test } from 'vitest';
 import { readObject } from '../../manifest/mod.ts';
 import { differences, settingsOf } from './settings.ts';
 
-function withRetry(retry: object) {
+function withSpec(spec: object) {
   const read = readObject('ConsumerGroup', {
     apiVersion: 'gantrymq.io/v1alpha1',
     kind: 'ConsumerGroup',
     metadata: { name: 'billing' },
-    spec: { clusterRef: { name: 'shop' }, retry },
+    spec: { clusterRef: { name: 'shop' }, ...spec },
   });
   if (!('manifest' in read)) throw new Error(read.message);
   return settingsOf(read.manifest);
 }
 
+const withRetry = (retry: object) => withSpec({ retry });
 const wanted = withRetry({ maxTimes: 3 });
 
 test('a group has the settings of its spec, and otherwise the defaults of RocketMQ', () => {
@@ -58,4 +59,26 @@ test.each([
 test('two kinds of pauses, and absurdly long ones, are refused', () => {
   expect(() => withRetry({ delays: ['1s'], exponential: {} })).toThrow('not both');
   expect(() => withRetry({ delays: ['99999999999999999999h'] })).toThrow('a duration such as');
+});
+
+test('attributes are compared by their meaning, and only if the spec has them', () => {
+  const lite = withSpec({ lite: { topic: 'chats' } });
+  const having = (attributes: Record<string, string>) => ({ ...lite, attributes });
+  const drifted = having({ 'lite.sub.wildcard': 'false', 'priority.factor': '5' });
+  expect(differences(lite, having({ 'lite.bind.topic': 'chats' }))).toEqual([]);
+  expect(differences(lite, drifted)).toEqual([
+    'lite.bind.topic is not set, wanted chats',
+    'lite.sub.wildcard is true, wanted false',
+  ]);
+  expect(differences(withSpec({ priorityFactor: 90 }), drifted)).toEqual([
+    'priority.factor is 5, wanted 90',
+  ]);
+  expect(differences(withSpec({}), drifted)).toEqual([]);
+});
+
+test.each([
+  [{ exclusive: true, wildcard: true }, 'not both'],
+  [{ resetOnTakeover: true }, 'needs `exclusive`'],
+])('the lite settings %j are refused', (lite, reason) => {
+  expect(() => withSpec({ lite: { topic: 'chats', ...lite } })).toThrow(reason);
 });

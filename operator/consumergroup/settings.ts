@@ -2,11 +2,16 @@
  * The settings that a `ConsumerGroup` should have on every broker, and how a broker's settings
  * differ. Pure.
  */
+import { findGroupAttribute } from '../../client/mod.ts';
 import { type ConsumerGroup, consumerGroupName, parseDurationMs } from '../../manifest/mod.ts';
 import type { GroupSettings } from '../admin/mod.ts';
 
 export function settingsOf(group: ConsumerGroup): GroupSettings {
-  const { consume, retry } = group.spec;
+  const { consume, retry, priorityFactor, lite } = group.spec;
+  const attributes = {
+    ...(priorityFactor !== undefined && { 'priority.factor': String(priorityFactor) }),
+    ...(lite && liteAttributesOf(lite)),
+  };
   return {
     group: consumerGroupName(group),
     consumeEnabled: consume.enabled,
@@ -15,6 +20,19 @@ export function settingsOf(group: ConsumerGroup): GroupSettings {
     retryTimesMax: retry.maxTimes,
     retryQueues: retry.queues,
     ...pausesOf(retry),
+    ...(Object.keys(attributes).length > 0 && { attributes }),
+  };
+}
+
+function liteAttributesOf(lite: NonNullable<ConsumerGroup['spec']['lite']>) {
+  return {
+    'lite.bind.topic': lite.topic,
+    'lite.sub.model': lite.exclusive ? 'Exclusive' : 'Shared',
+    // Any value switches it on.
+    'lite.sub.wildcard': lite.wildcard ? 'true' : undefined,
+    'lite.sub.reset.offset.exclusive': String(lite.resetOnTakeover),
+    'lite.sub.reset.offset.unsubscribe': String(lite.resetOnUnsubscribe),
+    'lite.sub.client.quota': String(lite.subscriptionsMax),
   };
 }
 
@@ -44,9 +62,17 @@ export function differences(wanted: GroupSettings, is: GroupSettings): string[] 
       showPauses(is.retryPauses),
     ],
   ] as const;
-  return fields
+  const attributes = Object.keys(wanted.attributes ?? {}).map(
+    (name) => [name, showAttribute(wanted, name), showAttribute(is, name)] as const,
+  );
+  return [...fields, ...attributes]
     .filter(([, one, other]) => one !== other)
     .map(([field, one, other]) => `${field} is ${other}, wanted ${one}`);
+}
+
+/** Its meaning, so that an attribute that is not set equals its default. */
+function showAttribute({ attributes }: GroupSettings, name: string): string {
+  return String(findGroupAttribute(name, attributes?.[name]) ?? 'not set');
 }
 
 function showPauses(pauses: GroupSettings['retryPauses']): string {

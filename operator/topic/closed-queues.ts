@@ -45,6 +45,11 @@ export function unreadOf(
       const { queueId, offsetMin, offsetMax } = queue;
       if (offsetMax <= offsetMin) return [];
       const place = `queue ${queueId} of ${broker}`;
+      if (contents.isCompacted === true) {
+        return [
+          `${place} is compacted and its keys would be lost: keep it, or move to a new topic`,
+        ];
+      }
       if (readers.length === 0) {
         return [`nobody has read the ${offsetMax - offsetMin} messages in ${place}`];
       }

@@ -32,6 +32,35 @@ test('FIFO sets both the message type and the order of queues', () => {
 });
 
 test.each([
+  [{ messageType: 'Priority' }, { 'message.type': 'PRIORITY' }],
+  [
+    { messageType: 'Lite', liteExpirationMinutes: 30 },
+    { 'message.type': 'LITE', 'lite.topic.expiration': '30' },
+  ],
+  [{ compacted: true }, { 'cleanup.policy': 'COMPACTION' }],
+  [{ retentionHours: 6 }, { 'retention.hours': '6' }],
+  [{ attributes: { 'retention.hours': '6' } }, { 'retention.hours': '6' }],
+])('%j gives the attributes %j', (spec, attributes) => {
+  expect(topic(spec).attributes).toEqual({ 'message.type': 'NORMAL', ...attributes });
+});
+
+test.each([
+  [{ compacted: true, retentionHours: 6 }, 'a compacted topic cannot have'],
+  [{ compacted: true, messageType: 'Lite' }, 'a compacted topic cannot have'],
+  [{ liteExpirationMinutes: 30 }, 'it needs `messageType: Lite`'],
+  [{ retentionHours: 6, attributes: { 'retention.hours': '7' } }, 'is said by `retentionHours`'],
+])('%j is refused', (spec, reason) => {
+  expect(() => topic(spec)).toThrow(reason);
+});
+
+test('a topic without a cleanup policy is not compacted', () => {
+  expect(differences(topic({ compacted: false }), topic({}))).toEqual([]);
+  expect(differences(topic({ compacted: false }), topic({ compacted: true }))).toEqual([
+    'cleanup.policy is COMPACTION, wanted DELETE',
+  ]);
+});
+
+test.each([
   ['ReadWrite', 6],
   ['ReadOnly', 4],
   ['None', 0],

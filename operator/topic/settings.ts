@@ -2,14 +2,16 @@
  * The settings that a `Topic` should have on every broker, and how a broker's settings differ.
  * Pure.
  */
-import { limitsOf, type Topic, topicName } from '../../manifest/mod.ts';
-import type { TopicSettings } from '../admin/mod.ts';
+import { limitsOf, TOPIC_ATTRIBUTE_FIELDS, type Topic, topicName } from '../../manifest/mod.ts';
+import { FIXED_ATTRIBUTES, type TopicSettings } from '../admin/mod.ts';
 
 const TYPES = {
   Normal: 'NORMAL',
   FIFO: 'FIFO',
   Delay: 'DELAY',
   Transaction: 'TRANSACTION',
+  Priority: 'PRIORITY',
+  Lite: 'LITE',
 } as const satisfies Readonly<Record<Topic['spec']['messageType'], string>>;
 
 const PERMISSIONS = { ReadWrite: 6, ReadOnly: 4, None: 0 } as const satisfies Readonly<
@@ -20,7 +22,7 @@ export function settingsOf(topic: Topic): TopicSettings {
   const { messageType, permission, queues, idempotent, quota } = topic.spec;
   const limits = limitsOf(quota).map(([name, limit]) => [`quota.${name}`, `${limit}`] as const);
   // Left out when off, so that older brokers and RocketMQ's also accept the topic.
-  const attributes = { ...topic.spec.attributes, ...(idempotent && { [IDEMPOTENT]: 'true' }) };
+  const attributes = { ...attributesOf(topic.spec), ...(idempotent && { [IDEMPOTENT]: 'true' }) };
   return {
     topic: topicName(topic),
     readQueues: queues.read,
@@ -31,12 +33,20 @@ export function settingsOf(topic: Topic): TopicSettings {
   };
 }
 
+function attributesOf(spec: Topic['spec']): Record<string, string> {
+  const policy = spec.compacted === true ? 'COMPACTION' : 'DELETE';
+  const said = Object.entries(TOPIC_ATTRIBUTE_FIELDS).flatMap(([field, attribute]) => {
+    const value = spec[field as keyof typeof TOPIC_ATTRIBUTE_FIELDS];
+    if (value === undefined) return [];
+    return [[attribute, typeof value === 'boolean' ? policy : String(value)] as const];
+  });
+  return { ...spec.attributes, ...Object.fromEntries(said) };
+}
+
 const TYPE = 'message.type';
 const IDEMPOTENT = 'message.idempotent';
 /** A topic without the attribute has normal messages. */
 const ORDINARY: readonly (string | undefined)[] = [undefined, 'UNSPECIFIED', 'NORMAL'];
-/** Fixed when a topic is created: brokers cannot change them, so unexpected ones stay. */
-const FIXED: readonly string[] = ['queue.type', 'cleanup.policy'];
 
 /** Describes each difference for a person: `read queues are 4, wanted 8`. */
 export function differences(wanted: TopicSettings, is: TopicSettings): string[] {
@@ -58,7 +68,9 @@ export function differences(wanted: TopicSettings, is: TopicSettings): string[] 
 function isOther(name: string, wanted: string | undefined, is: string | undefined): boolean {
   if (name === TYPE && ORDINARY.includes(wanted) && ORDINARY.includes(is)) return false;
   if (name === IDEMPOTENT) return (wanted ?? 'false') !== (is ?? 'false');
-  if (FIXED.includes(name) && wanted === undefined) return false;
+  const usual = FIXED_ATTRIBUTES.get(name);
+  // Brokers cannot change these, so unexpected ones stay.
+  if (usual !== undefined) return wanted !== undefined && wanted !== (is ?? usual);
   return wanted !== is;
 }
 

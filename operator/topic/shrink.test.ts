@@ -173,3 +173,16 @@ test('no queue is removed before all groups have read its messages', () => {
     }),
   );
 });
+
+test('a compacted queue with keys stays, although every group has read it', () => {
+  const read = contents([
+    [0, 0],
+    [0, 0],
+    [0, 5, { billing: 5 }],
+  ]);
+  const { settingsFor, status } = planShrink(
+    facts({ contents: new Map([['a', { ...read, isCompacted: true }]]) }),
+  );
+  expect(settingsFor(broker('a', 3, 2)).readQueues).toBe(3);
+  expect(status?.blockers).toEqual([expect.stringContaining('queue 2 of a is compacted')]);
+});

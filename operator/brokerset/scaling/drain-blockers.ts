@@ -3,7 +3,12 @@
  * Pure.
  */
 import type { ReasonOf } from '../../../manifest/mod.ts';
-import type { TopicSettings } from '../../admin/mod.ts';
+import {
+  isOrdered,
+  staysInPlace,
+  type TopicContents,
+  type TopicSettings,
+} from '../../admin/mod.ts';
 import { isServing } from '../../workload/unit.ts';
 import type { CopyMetadata } from '../actions.ts';
 import type { ObservedGroup } from '../observed.ts';
@@ -46,18 +51,34 @@ export function findBlock(leaving: ObservedGroup, facts: ScalingFacts): Block | 
   if (homes.every((home) => home.topics === undefined)) {
     return stays('Unknown', 'no other group says which topics it has');
   }
-  const inOrder = spec.drain.orderedTopics === 'Block' ? topics.filter(isOrdered) : [];
+  const lasting = lastingBlockers(topics, contents, spec.drain);
   const options = { unclaimed, namesakes: [clusterName, name] };
-  const blockers = [
-    ...inOrder.map(({ topic }) => `"${topic}" is ordered: its queues cannot move`),
-    ...blockersOf(contents, store.pending, options).map(showBlocker),
-  ];
+  const blockers = [...lasting, ...blockersOf(contents, store.pending, options).map(showBlocker)];
   if (blockers.length === 0) return undefined;
   const shown = blockers.slice(0, BLOCKERS_SHOWN);
   const more = blockers.length - shown.length;
   const why = `${shown.join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
   const block = stays('NotEmpty', why, shown);
-  return { ...block, isUnread: inOrder.length === 0 };
+  return { ...block, isUnread: lasting.length === 0 };
+}
+
+/** What does not go away when consumers read. */
+function lastingBlockers(
+  topics: readonly TopicSettings[],
+  contents: readonly TopicContents[],
+  { orderedTopics, compactedTopics }: ScalingFacts['spec']['drain'],
+): string[] {
+  const inOrder = orderedTopics === 'Block' ? topics.filter(isOrdered) : [];
+  const withKeys = contents.filter(
+    ({ isCompacted, queues }) => isCompacted && queues.some(({ offsetMax }) => offsetMax > 0),
+  );
+  return [
+    ...inOrder.map(({ topic }) => `"${topic}" is ordered: its queues cannot move`),
+    ...(compactedTopics === 'Block' ? withKeys : []).map(
+      ({ topic }) =>
+        `"${topic}" is compacted: its keys would be lost; copy them to a topic on other groups, then set drain.compactedTopics to Discard`,
+    ),
+  ];
 }
 
 /** A group that takes messages instead of the removed one. */
@@ -85,7 +106,7 @@ export function findTopicsToCopy(
   const homes = remainingGroups(facts).flatMap(({ topics, ...home }) =>
     topics === undefined ? [] : [{ ...home, topics: new Set(topics.map(({ topic }) => topic)) }],
   );
-  const movable = (leaving.topics ?? []).filter((one) => !isOrdered(one));
+  const movable = (leaving.topics ?? []).filter((one) => !staysInPlace(one));
   const sets = Map.groupBy(homes, ({ set }) => set);
   const missing = movable.filter(
     ({ topic }) => ![...sets.values()].some((set) => set.every(({ topics }) => topics.has(topic))),
@@ -103,8 +124,4 @@ export function findTopicsToCopy(
     return { kind: 'CopyMetadata', from: leaving.name, to: name, exceptTopics, thenOpen: false };
   }
   return undefined;
-}
-
-function isOrdered({ order, attributes }: TopicSettings): boolean {
-  return order || attributes['message.type'] === 'FIFO';
 }

@@ -130,6 +130,28 @@ describe('a group that is being removed', () => {
     }
   });
 
+  test('stays open with the keys of a compacted topic, until they are given up and read', () => {
+    const drained = (compactedTopics: 'Block' | 'Discard', offsets: Record<string, number>) => {
+      const consumerOffsets = new Map(Object.entries(offsets));
+      const queues = [{ queueId: 0, offsetMin: 0, offsetMax: 3, consumerOffsets }];
+      const contents = [{ topic: 'prices', kind: 'user' as const, isCompacted: true, queues }];
+      const { access, blocked } = planScaling({
+        groups: [rest, exampleGroup(1, { ...emptied, contents })],
+        otherGroups: [],
+        metadata,
+        spec: { ...spec, drain: { ...spec.drain, compactedTopics } },
+        clusterName: 'it',
+        nowMs: NOW_MS,
+      });
+      return [access.get('it-1'), blocked?.message];
+    };
+    const wayOut = expect.stringMatching(/"prices" is compacted.*compactedTopics to Discard/);
+    expect(drained('Block', { g: 3 })).toEqual(['Open', wayOut]);
+    expect(drained('Discard', { g: 2 })).toEqual(['ReadOnly', expect.stringContaining('group g')]);
+    expect(drained('Discard', { g: 3 })).toEqual(['ReadOnly', undefined]);
+    expect(drained('Discard', {})).toEqual(['ReadOnly', undefined]);
+  });
+
   test('first copies the topics that only it has to another group', () => {
     const topic = (name: string) => {
       return { topic: name, readQueues: 1, writeQueues: 1, perm: 6, order: false, attributes: {} };

@@ -90,9 +90,11 @@ function blockersOfTopic(topic: TopicContents, options: EmptinessOptions): Block
 
 /** Why messages that no group has read keep the broker group; undefined when they do not. */
 function whyUnclaimedCount(
-  { topic, kind }: TopicContents,
+  { topic, kind, isCompacted }: TopicContents,
   { unclaimed, namesakes }: EmptinessOptions,
 ): string | undefined {
+  // Retention never deletes them: `drain.compactedTopics` decides.
+  if (isCompacted === true) return undefined;
   switch (kind === 'system' && namesakes.includes(topic) ? 'user' : kind) {
     case 'retry':
       return 'they are to be delivered again';

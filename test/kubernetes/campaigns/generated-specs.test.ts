@@ -29,7 +29,10 @@ const WRONG_SAMPLE = 6;
 const irreversible = /(?:^|\.)storage\.(?:size|volumeAttributesClassName)$/;
 
 /** Fields that a rule lets be set and never be taken back. */
-const permanent: Partial<Record<Plural, RegExp>> = { brokersets: /^controllers\./ };
+const permanent: Partial<Record<Plural, RegExp>> = {
+  brokersets: /^controllers\./,
+  consumergroups: /^lite\./,
+};
 
 /** For trying again what has failed: a pattern of fields, as in `brokersets pod.env`. */
 const ONLY = process.env['GANTRY_CAMPAIGN_FIELDS'];
@@ -42,8 +45,9 @@ const forbidden: Partial<Record<Plural, RegExp>> = {
     /^(?:tls\.mode|auth\.enabled|storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*)$/,
   brokersets:
     /^(?:storage\.(?:storageClassName|ephemeral\..*)|overrides\.pod\..*|tls\.mode|auth\.enabled|clusterName|groupPrefix|replicas|nameServers\.addresses|restore\..*)$/,
-  topics: /^(?:clusterRef\..*|topicName|messageType|queues\.write)$/,
-  consumergroups: /^(?:clusterRef\..*|groupName)$/,
+  topics:
+    /^(?:clusterRef\..*|topicName|messageType|queues\.write|compacted|liteExpirationMinutes)$/,
+  consumergroups: /^(?:clusterRef\..*|groupName|lite\..*)$/,
 };
 
 /** Minimum shares of allowed values: those that no rule refuses, and those that converge. */

@@ -178,12 +178,21 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       fc.record({ clusterRef }),
       some({
         topicName: clientName,
-        messageType: oneOf('Normal', 'FIFO'),
+        messageType: oneOf('Normal', 'FIFO', 'Lite'),
+        compacted: fc.boolean(),
+        retentionHours: oneOf(6),
+        liteExpirationMinutes: oneOf(30),
         queues: some({
           read: fc.integer({ min: 1, max: 12 }),
           write: fc.integer({ min: 1, max: 12 }),
         }),
-        attributes: oneOf({}, { 'message.type': 'FIFO' }, { 'reserve.time': '1' }),
+        attributes: oneOf(
+          {},
+          { 'message.type': 'FIFO' },
+          { 'reserve.time': '1' },
+          { 'cleanup.policy': 'COMPACTION' },
+          { 'retention.hours': '1', 'lite.topic.expiration': '1' },
+        ),
       }),
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),
@@ -193,6 +202,15 @@ const specs: Readonly<Record<KindName, fc.Arbitrary<object>>> = {
       some({
         groupName: clientName,
         retry: some({ delays: oneOf(['1s']), exponential: oneOf({}) }),
+        lite: fc.record(
+          {
+            topic: oneOf('a'),
+            exclusive: fc.boolean(),
+            wildcard: fc.boolean(),
+            resetOnTakeover: fc.boolean(),
+          },
+          { requiredKeys: ['topic'] },
+        ),
       }),
     )
     .map(([needed, rest]) => ({ ...needed, ...rest })),

@@ -42,6 +42,18 @@ test('a group is made on every broker group, and kept as its spec says', async (
   await eventually(() => onBrokers('GID_billing')).toEqual([orderly, orderly]);
 });
 
+test('the attributes of a lite group are kept as its spec says', async () => {
+  await cluster.apply('ConsumerGroup', 'name: gateways', 'lite: { topic: chats }');
+  await ready('gateways');
+  const bound = await onBrokers('gateways');
+  expect(bound).toMatchObject(Array(2).fill({ attributes: { 'lite.bind.topic': 'chats' } }));
+  const attributes = { 'lite.bind.topic': 'other', 'lite.sub.wildcard': 'true' };
+  const drifted = { ...usual, group: 'gateways', retryTimesMax: 16, attributes };
+  await cluster.each((broker) => cluster.access.putGroup(broker, drifted));
+  await cluster.requestReconcile('consumergroups', 'gateways');
+  await eventually(() => onBrokers('gateways')).toEqual(bound);
+});
+
 const adopted = { ...usual, group: 'strange', retryTimesMax: 16 };
 
 test('one that exists otherwise is a conflict until it may be adopted', async () => {

@@ -113,6 +113,16 @@ test('the message type reaches all brokers', async () => {
   expect(await onBrokers('delayed')).toMatchObject([typed, typed]);
 });
 
+test('a compacted topic reaches all brokers, and stays compacted', async () => {
+  await cluster.apply('Topic', 'name: prices', 'messageType: Priority, compacted: true');
+  await ready('prices');
+  const typed = { attributes: { 'message.type': 'PRIORITY', 'cleanup.policy': 'COMPACTION' } };
+  expect(await onBrokers('prices')).toMatchObject([typed, typed]);
+  await expect(world.patch('topics', 'prices', { spec: { compacted: null } })).rejects.toThrow(
+    'it cannot change',
+  );
+});
+
 test('what a broker refuses stands in the condition in its words', async () => {
   await cluster.apply('Topic', 'name: odd', 'attributes: { colour: red }');
   await stalled('odd', 'InvalidConfig');

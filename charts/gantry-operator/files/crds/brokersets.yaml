@@ -713,6 +713,13 @@ spec:
                       enum:
                         - Block
                         - Allow
+                    compactedTopics:
+                      type: string
+                      description: Whether the keys of compacted topics forbid it, or are given up once all groups have read them.
+                      default: Block
+                      enum:
+                        - Block
+                        - Discard
                     noSubscriberTopics:
                       type: string
                       description: "Messages without any subscriber: wait until retention deletes them, or ignore them."

@@ -2982,6 +2982,12 @@ spec:
                             enum:
                               - Block
                               - Allow
+                          compactedTopics:
+                            type: string
+                            description: Whether the keys of compacted topics forbid it, or are given up once all groups have read them.
+                            enum:
+                              - Block
+                              - Discard
                           noSubscriberTopics:
                             type: string
                             description: "Messages without any subscriber: wait until retention deletes them, or ignore them."

@@ -125,7 +125,12 @@ export {
   readAllMessages,
   scanMessages,
 } from './messages/scanning.ts';
-export { findMessagesByKey, type MessageLookup, requireMessages } from './messages/search.ts';
+export {
+  findMessagePage,
+  findMessagesByKey,
+  type MessageLookup,
+  requireMessages,
+} from './messages/search.ts';
 export { type SendRequest, sendMessages } from './messages/sending.ts';
 export {
   type ConsumeStep,
@@ -145,6 +150,7 @@ export {
 export { Surveyor, type SurveyorOptions } from './survey/surveyor.ts';
 export type { Gap, GroupRow, Tables, TopicRow } from './survey/tables.ts';
 export type { Topology } from './survey/topology.ts';
+export { cleanupOf, liteExpirationOf, MESSAGE_TYPES } from './topics/attributes.ts';
 export {
   applyTopicDeletion,
   createTopic,
@@ -157,6 +163,7 @@ export {
 export {
   describeQueues,
   describeRoute,
+  describeTopic,
   isTopicMissing,
   type QueueSummary,
   type RouteEntry,

@@ -433,7 +433,7 @@ export const inside: Readonly<Record<string, Layering>> = {
       transactions: ['connection.ts', 'admin-error.ts', 'brokers', 'topics'],
       messages: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'groups', 'transactions'],
       producers: ['connection.ts', 'brokers', 'topics'],
-      verdicts: ['connection.ts', 'brokers', 'groups', 'findings'],
+      verdicts: ['connection.ts', 'brokers', 'topics', 'groups', 'findings'],
       survey: ['connection.ts', 'brokers', 'topics'],
       findings: ['survey'],
       bench: ['connection.ts', 'admin-error.ts', 'brokers', 'topics', 'survey'],

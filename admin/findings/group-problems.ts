@@ -8,6 +8,7 @@ import type { Topology } from '../survey/topology.ts';
 import { type Facts, type Finding, findingOf } from './finding.ts';
 import { type ProblemKind, problemTexts } from './problem-texts.ts';
 
+const HOUR_MS = 3_600_000;
 const NAMED_MAX = 5;
 /** A finding wakes nobody, so it comes earlier than the alert GantryConsumerLag. */
 const LAG_MS_MAX = 60_000;
@@ -28,7 +29,7 @@ const REST = {
 type Kind = keyof typeof REST;
 
 export function findGroupProblems(topology: Topology, tables: Tables): Finding<ProblemKind>[] {
-  const retentionMs = shortestRetentionMs(topology);
+  const retentionOf = retentions(topology, tables);
   const growing = tables.topics.filter((it) => it.inPerSecond && isDeadLetterTopic(it.topic));
   const growingNames = new Set(growing.map(({ topic }) => topic));
   const behind = tables.groups
@@ -38,7 +39,7 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
     .filter(({ deadLetters }) => deadLetters)
     .toSorted((left, right) => (right.deadLetters ?? 0) - (left.deadLetters ?? 0));
   const byKind = [
-    ...Map.groupBy(behind, (row) => findLagKind(row, retentionMs)),
+    ...Map.groupBy(behind, (row) => findLagKind(row, retentionOf(row))),
     ...Map.groupBy(failing, ({ group }): Kind => {
       return growingNames.has(deadLetterTopic(group)) ? 'deadLettersArriving' : 'deadLetters';
     }),
@@ -49,7 +50,7 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
     if (kind === undefined) continue;
     for (const row of rows.slice(0, NAMED_MAX)) {
       const subject = { type: 'group', name: row.group } as const;
-      findings.push(findingOf(problemTexts, kind, subject, factsOf(row, retentionMs)));
+      findings.push(findingOf(problemTexts, kind, subject, factsOf(row, retentionOf(row))));
     }
     const unnamed = rows.length - NAMED_MAX;
     if (unnamed > 0) rest.set(REST[kind], (rest.get(REST[kind]) ?? 0) + unnamed);
@@ -58,6 +59,19 @@ export function findGroupProblems(topology: Topology, tables: Tables): Finding<P
     findings.push(findingOf(problemTexts, kind, { type: 'cluster', name: '' }, { count }));
   }
   return findings;
+}
+
+/** How long a group's messages stay. Null if its oldest may be in a compacted topic, and stay. */
+function retentions(topology: Topology, tables: Tables): (row: GroupRow) => number | null {
+  const usualMs = shortestRetentionMs(topology);
+  const special = tables.topics.filter((it) => it.isCompacted || it.retentionHours);
+  const hours = new Map(special.map(({ topic, retentionHours }) => [topic, retentionHours]));
+  return ({ topics }) => {
+    if (!topics.some((topic) => hours.has(topic))) return usualMs;
+    if (topics.some((topic) => hours.has(topic) && hours.get(topic) === undefined)) return null;
+    // Its age may be that of the topic that keeps messages longest.
+    return Math.max(...topics.map((it) => (hours.get(it) ?? 0) * HOUR_MS || (usualMs ?? 0)));
+  };
 }
 
 /** With a retention of 0, the size of the log's files decides when messages are removed. */

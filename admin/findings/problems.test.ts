@@ -77,6 +77,14 @@ const server = (error: string | null) => ({ address: 'x:1', error, id: 'x', term
 const filling = { topic: '%DLQ%billing', inPerSecond: 0.1 } as TopicRow;
 const manySilent = Array.from({ length: 40 }, (_, index) => replica(index + 2, SILENT));
 
+/** A group whose oldest message in a topic with this cleanup has waited so many hours. */
+const readerOf = (cleanup: object, hours: number) => ({
+  tables: {
+    topics: [{ ...filling, topic: 'a', kind: 'normal' as const, ...cleanup }],
+    groups: [group({ topics: ['a'], lagMs: hours * HOUR_MS })],
+  },
+});
+
 const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [{}],
   [{ master: { ...SILENT, error: NOT_YET } }],
@@ -124,6 +132,9 @@ const cases: readonly (readonly [Changes, ...ProblemKind[]])[] = [
   [groups({ lagMs: HOUR_MS }), 'groupBehind'],
   [groups({ lagMs: HOUR_MS, members: 0 }), 'groupWithoutMembers'],
   [groups({ lagMs: 9.5 * HOUR_MS }), 'messagesExpiring'],
+  [readerOf({ isCompacted: true }, 900), 'groupBehind'],
+  [readerOf({ retentionHours: 100 }, 50), 'groupBehind'],
+  [readerOf({ retentionHours: 2 }, 1.9), 'messagesExpiring'],
   [groups({ isEnabled: false }), 'groupDisabled'],
   [groups({ members: 0 }, 6), 'groupIdle', 'moreGroupsIdle'],
   [groups({ lagMs: HOUR_MS }, 6), 'groupBehind', 'moreGroupsBehind'],

@@ -1,6 +1,12 @@
 /** Creates, updates and deletes consumer groups. */
-import { type GroupConfig, newGroupConfig } from '../../client/mod.ts';
-import { deadLetterTopic, popRetryTopic, popRetryTopicV1, retryTopic } from '../../protocol/mod.ts';
+import { type GroupConfig, newGroupConfig, withAttributes } from '../../client/mod.ts';
+import {
+  deadLetterTopic,
+  popRetryTopic,
+  popRetryTopicV1,
+  requireTopicName,
+  retryTopic,
+} from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { lookUpMasters, type Masters } from '../brokers/masters.ts';
 import type { BrokerProcess, ClusterSelection } from '../brokers/selection.ts';
@@ -23,6 +29,16 @@ export interface GroupChange extends ClusterSelection {
   readonly order?: boolean | undefined;
   readonly retries?: number | undefined;
   readonly retryQueues?: number | undefined;
+  /** The percentage of its pops that follow the priorities. */
+  readonly priorityFactor?: number | undefined;
+  /** The parent topic whose lite topics it consumes; empty for none. */
+  readonly liteParent?: string | undefined;
+  /** A member that subscribes to a lite topic takes it from the others. */
+  readonly exclusive?: boolean | undefined;
+  /** Its members share all lite topics of the parent. */
+  readonly wildcard?: boolean | undefined;
+  /** An undefined value removes the attribute. */
+  readonly attributes?: Readonly<Record<string, string | undefined>> | undefined;
 }
 
 export interface GroupDeletion extends ClusterSelection {
@@ -128,7 +144,10 @@ async function putGroup(
   onMasters: readonly GroupOnMaster[],
   change: GroupChange,
 ): Promise<GroupSettings[]> {
-  const fallback = findAnyConfig(onMasters) ?? newGroupConfig(group);
+  const model = withChange(findAnyConfig(onMasters) ?? newGroupConfig(group), change);
+  // A master that lacks the group refuses the removal of an attribute.
+  const kept = [...model.attributes].filter(([name]) => !name.startsWith('-'));
+  const fallback = { ...model, attributes: new Map(kept) };
   const settings: GroupSettings[] = [];
   for (const { master, config = fallback } of onMasters) {
     connection.onProgress(`Telling ${master.brokerName} at ${master.address}`);
@@ -141,11 +160,23 @@ async function putGroup(
 
 function withChange(config: GroupConfig, change: GroupChange): GroupConfig {
   return {
-    ...config,
+    ...withAttributes(config, attributesOf(change)),
     consumeEnable: change.consume ?? config.consumeEnable,
     consumeBroadcastEnable: change.broadcast ?? config.consumeBroadcastEnable,
     consumeMessageOrderly: change.order ?? config.consumeMessageOrderly,
     retryMaxTimes: change.retries ?? config.retryMaxTimes,
     retryQueueNums: change.retryQueues ?? config.retryQueueNums,
+  };
+}
+
+function attributesOf(change: GroupChange): Record<string, string | undefined> {
+  const { attributes, exclusive, liteParent, priorityFactor, wildcard } = change;
+  if (liteParent) requireTopicName(liteParent);
+  return {
+    ...attributes,
+    ...(priorityFactor !== undefined && { 'priority.factor': String(priorityFactor) }),
+    ...(liteParent !== undefined && { 'lite.bind.topic': liteParent || undefined }),
+    ...(exclusive !== undefined && { 'lite.sub.model': exclusive ? 'Exclusive' : undefined }),
+    ...(wildcard !== undefined && { 'lite.sub.wildcard': wildcard ? 'true' : undefined }),
   };
 }

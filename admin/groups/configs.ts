@@ -1,6 +1,7 @@
 /** The settings of consumer groups. Each master has its own, and may not have the group at all. */
 import { type GroupConfig, isOwnGroup } from '../../client/mod.ts';
 import { findNearest } from '../../config/mod.ts';
+import { groupAttribute } from '../../protocol/bodies/mod.ts';
 import { Failure, requireGroupName } from '../../protocol/mod.ts';
 import type { Masters } from '../brokers/masters.ts';
 import type { BrokerProcess } from '../brokers/selection.ts';
@@ -23,6 +24,13 @@ export interface GroupSettings {
   readonly order: boolean;
   readonly retries: number;
   readonly retryQueues: number;
+  /** These four are absent unless the group has their attributes. See `GroupChange`. */
+  readonly priorityFactor?: number;
+  readonly liteParent?: string;
+  readonly exclusive?: boolean;
+  readonly wildcard?: boolean;
+  /** All its attributes; absent if it has none. */
+  readonly attributes?: Readonly<Record<string, string>>;
 }
 
 /** The sorted names of all groups, without the brokers' internal groups. */
@@ -81,5 +89,23 @@ export function settingsOf(
     order: config.consumeMessageOrderly,
     retries: config.retryMaxTimes,
     retryQueues: config.retryQueueNums,
+    ...attributeSettingsOf(config),
+  };
+}
+
+function attributeSettingsOf(config: GroupConfig): Partial<GroupSettings> {
+  // After a change, it still names those that were removed.
+  const attributes = [...config.attributes].filter(([name]) => !name.startsWith('-'));
+  const liteParent = groupAttribute(config, 'lite.bind.topic');
+  return {
+    ...(config.attributes.has('priority.factor') && {
+      priorityFactor: groupAttribute(config, 'priority.factor'),
+    }),
+    ...(liteParent !== undefined && {
+      liteParent,
+      exclusive: groupAttribute(config, 'lite.sub.model') === 'Exclusive',
+      wildcard: groupAttribute(config, 'lite.sub.wildcard'),
+    }),
+    ...(attributes.length > 0 && { attributes: Object.fromEntries(attributes) }),
   };
 }

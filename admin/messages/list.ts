@@ -1,5 +1,5 @@
-/** Lists the messages of a topic by time or offset. Reads at most `count + 1` from each queue. */
-import type { ReceivedMessage, StartFrom } from '../../client/mod.ts';
+/** Lists the messages of a topic by time or offset. Keeps `count + 1` of each queue at most. */
+import type { OffsetRange, ReceivedMessage, StartFrom } from '../../client/mod.ts';
 import { lookUpMasters } from '../brokers/masters.ts';
 import type { Connection } from '../connection.ts';
 import {
@@ -9,6 +9,7 @@ import {
   type QueueSelection,
   requireQueue,
 } from '../topics/queues.ts';
+import { readBackwards } from './backwards.ts';
 
 export interface MessageRange {
   readonly topic: string;
@@ -39,13 +40,11 @@ export async function listMessages(
   connection.onProgress(`Reading ${topic}`);
   const reads = queues.map(async (queue) => {
     const end = await offsetAt(masters, queue, to);
-    const start =
-      from === undefined
-        ? Math.max(queue.offsetMin, end - count)
-        : await offsetAt(masters, queue, from);
+    const read = (range: OffsetRange) =>
+      masters.inspector.readMessages(masters.addressOf(queue), queue, range);
+    if (from === undefined) return readBackwards({ from: queue.offsetMin, to: end, count }, read);
     // One extra message shows whether there are more.
-    const range = { from: start, to: Math.min(end, start + count + 1) };
-    return masters.inspector.readMessages(masters.addressOf(queue), queue, range);
+    return read({ from: await offsetAt(masters, queue, from), to: end, count: count + 1 });
   });
   const messages = (await Promise.all(reads)).flat().toSorted(byStoreTime);
   const total = countMessages(queues);

@@ -3,7 +3,12 @@
  * messages that pass a filter. One call has a budget of messages, bytes and time; its result says
  * where the next call goes on. No body is kept unless the caller keeps it.
  */
-import { type QueueStatus, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import {
+  type OffsetRange,
+  type QueueStatus,
+  type ReceivedMessage,
+  RemoteRefusal,
+} from '../../client/mod.ts';
 import {
   Failure,
   FilterSyntaxError,
@@ -12,6 +17,7 @@ import {
 } from '../../protocol/mod.ts';
 import type { Masters } from '../brokers/masters.ts';
 import { offsetAt } from '../topics/queues.ts';
+import { readBackwards } from './backwards.ts';
 
 const BUDGET = { messages: 20_000, bytes: 64 * 2 ** 20, ms: 1000 };
 /** One read of a queue takes so many messages, or fewer if they are large. */
@@ -50,7 +56,7 @@ export interface ScanResult<T> {
 }
 
 interface Entry<T> {
-  readonly offset: number;
+  readonly queueOffset: number;
   readonly timestamp: number;
   /** Undefined if the filter has rejected it. */
   readonly kept: T | undefined;
@@ -140,8 +146,8 @@ class Scanner<T> {
     let scanned = 0;
     let lane = this.#findNext();
     while (lane !== undefined && messages.length < count && scanned < BUDGET.messages) {
-      const { kept, offset } = lane.entries.pop() as Entry<T>;
-      lane.position = isForwards ? offset + 1 : offset;
+      const { kept, queueOffset } = lane.entries.pop() as Entry<T>;
+      lane.position = isForwards ? queueOffset + 1 : queueOffset;
       scanned++;
       if (kept !== undefined) messages.push(kept);
       if (lane.entries.length === 0) {
@@ -171,30 +177,33 @@ class Scanner<T> {
     return offsetAt(this.#masters, queue, new Date(timestamp));
   }
 
-  /** Reads until the lane has a message or is at its end. */
+  /** Afterwards the lane has a message or is at its end. */
   async #fill(lane: Lane<T>): Promise<void> {
     const { isForwards } = this.#scan;
-    const { queue } = lane;
+    const { queue, readPosition: at, readCount: count } = lane;
     const end = isForwards ? queue.offsetMax : queue.offsetMin;
-    while (lane.entries.length === 0 && lane.readPosition !== end) {
-      const { readPosition: at, readCount } = lane;
-      const range = isForwards
-        ? { from: at, to: Math.min(end, at + readCount) }
-        : { from: Math.max(end, at - readCount), to: at };
+    if (at === end) return;
+    let largest = 1;
+    const read = async (range: OffsetRange): Promise<Entry<T>[]> => {
       const entries: Entry<T>[] = [];
-      let largest = 1;
       const address = this.#masters.addressOf(queue);
       for await (const message of this.#masters.inspector.messages(address, queue, range)) {
-        const { queueOffset: offset, storeTimestamp: timestamp, body } = message;
+        const { queueOffset, storeTimestamp: timestamp, body } = message;
         // A read that begins inside a batch returns the whole batch.
-        if (offset >= range.from) entries.push({ offset, timestamp, kept: this.#keep(message) });
+        if (queueOffset >= range.from) {
+          entries.push({ queueOffset, timestamp, kept: this.#keep(message) });
+        }
         largest = Math.max(largest, body.length);
         this.#bytes += body.length;
       }
-      lane.entries = isForwards ? entries.reverse() : entries;
-      lane.readPosition = isForwards ? range.to : range.from;
-      lane.readCount = Math.min(READ.messages, 4 * readCount, Math.ceil(READ.bytes / largest));
-    }
+      return entries;
+    };
+    lane.entries = isForwards
+      ? (await read({ from: at, to: end, count })).reverse()
+      : await readBackwards({ from: end, to: at, count }, read);
+    const last = lane.entries[0]?.queueOffset;
+    lane.readPosition = last === undefined ? end : last + Number(isForwards);
+    lane.readCount = Math.min(READ.messages, 4 * count, Math.ceil(READ.bytes / largest));
   }
 
   /** The lane whose message comes next; undefined if none has one in the range of time. */

@@ -1,5 +1,5 @@
-/** Finds stored messages by id or by key. */
-import type { KeyQuery, ReceivedMessage } from '../../client/mod.ts';
+/** Finds stored messages by id, key or tag. */
+import type { KeyQuery, MessagePage, PageQuery, ReceivedMessage } from '../../client/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import type { Connection } from '../connection.ts';
 
@@ -29,6 +29,18 @@ export function findMessagesByKey(
   query: KeyQuery,
 ): Promise<ReceivedMessage[]> {
   return search.findByKey(query);
+}
+
+/** The newest first. Pages that hold no message are skipped. */
+export async function findMessagePage(
+  { search }: Connection,
+  query: PageQuery,
+): Promise<MessagePage> {
+  let page = await search.findPage(query);
+  while (page.messages.length === 0 && page.next !== undefined) {
+    page = await search.findPage({ ...query, after: page.next });
+  }
+  return page;
 }
 
 async function findMessagesById(

@@ -12,6 +12,7 @@ import {
 } from '../../protocol/mod.ts';
 import { endOfTurn } from '../../runtime/mod.ts';
 import type { Connection } from '../connection.ts';
+import { cleanupOf } from '../topics/attributes.ts';
 import { requireCallError } from './probe.ts';
 import type { GroupEntry, Page, TopicEntry } from './table-sums.ts';
 
@@ -91,6 +92,7 @@ async function readTopics(
     null,
     isKnown ? (rates.get(topic) ?? 0) : null,
     Math.max(0, writeQueueNums - readQueueNums),
+    cleanupOf(attributes),
   ]);
 }
 

@@ -4,6 +4,7 @@
  */
 import { deadLetterTopic, isRetryTopic, isSystemGroup } from '../../protocol/mod.ts';
 import { type Clock, endOfTurn } from '../../runtime/mod.ts';
+import type { Cleanup } from '../topics/attributes.ts';
 import type { TopicSummary } from '../topics/list.ts';
 import type { GroupRow, Tables, TopicRow } from './tables.ts';
 
@@ -27,6 +28,7 @@ export type TopicEntry = readonly [
   inPerSecond: Figure,
   outPerSecond: Figure,
   unreadQueues: number,
+  cleanup?: Cleanup,
 ];
 
 export type GroupEntry = readonly [
@@ -106,6 +108,7 @@ export class TableSums {
         inPerSecond,
         outPerSecond,
         groups: NONE,
+        ...entry[7],
       });
       return;
     }

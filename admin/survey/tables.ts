@@ -3,6 +3,7 @@
  * is not known. It never means zero.
  */
 import type { Gap } from '../brokers/answering-masters.ts';
+import type { Cleanup } from '../topics/attributes.ts';
 import type { TopicSummary } from '../topics/list.ts';
 
 export interface Tables {
@@ -18,14 +19,14 @@ export interface Tables {
 
 export type { Gap };
 
-export interface TopicRow extends TopicSummary {
+export interface TopicRow extends TopicSummary, Cleanup {
   /** The attribute `message.type`, such as `FIFO`. */
   readonly messageType: string | null;
   readonly brokerNames: readonly string[];
   readonly queues: number;
   /** Queues that producers write and consumers do not read. */
   readonly unreadQueues: number;
-  /** Stored messages. */
+  /** Stored messages. Of a compacted topic, also those that were replaced. */
   readonly messages: number | null;
   readonly inPerSecond: number | null;
   /** Without the reads of tools. */

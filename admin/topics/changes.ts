@@ -10,16 +10,16 @@ import {
   requireMastersOfOneCluster,
 } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { type AttributeSettings, attributesOf } from './attributes.ts';
 import { requireRoute } from './description.ts';
 
 /** An absent setting stays unchanged; a new topic gets its default. */
-export interface TopicChange extends BrokerSelection {
+export interface TopicChange extends BrokerSelection, AttributeSettings {
   readonly readQueues?: number | undefined;
   readonly writeQueues?: number | undefined;
   /** 2 write, 4 read, 6 both. */
   readonly perm?: number | undefined;
   readonly order?: boolean | undefined;
-  readonly idempotent?: boolean | undefined;
   /** An undefined value removes the attribute. */
   readonly attributes?: Readonly<Record<string, string | undefined>> | undefined;
 }
@@ -48,7 +48,6 @@ const DEFAULTS = {
   perm: PERMISSION.read | PERMISSION.write,
   order: false,
 };
-const IDEMPOTENT = 'message.idempotent';
 
 /** Refuses a topic that exists, so that its settings are not overwritten by mistake. */
 export async function createTopic(
@@ -67,7 +66,12 @@ export async function createTopic(
     throw new AdminError('TopicExists', message, { names: [topic] });
   }
   const targets = masters.map((master) => ({ master, config: { topic, ...DEFAULTS } }));
-  return putTopic(connection, targets, change);
+  // A new topic has no attribute to remove.
+  const set = Object.entries(attributesOf(change)).filter(([, value]) => value !== undefined);
+  return putTopic(connection, targets, change, {
+    ...change.attributes,
+    ...Object.fromEntries(set),
+  });
 }
 
 /** Updates the topic on every selected master that has it. */
@@ -82,7 +86,8 @@ export async function updateTopic(
     const config = await connection.admin.findTopicConfig(master.address, topic);
     if (config !== undefined) targets.push({ master, config });
   }
-  if (targets.length > 0) return putTopic(connection, targets, change);
+  const attributes = { ...change.attributes, ...attributesOf(change) };
+  if (targets.length > 0) return putTopic(connection, targets, change, attributes);
   throw new Failure('TopicNotFound', `Cannot change topic "${topic}": no broker has it`);
 }
 
@@ -114,11 +119,8 @@ async function putTopic(
   connection: Connection,
   targets: readonly TopicOnMaster[],
   change: TopicChange,
+  attributes: Readonly<Record<string, string | undefined>>,
 ): Promise<TopicSettings[]> {
-  const attributes = {
-    ...change.attributes,
-    ...(change.idempotent !== undefined && { [IDEMPOTENT]: String(change.idempotent) }),
-  };
   const settings: TopicSettings[] = [];
   for (const { master, config } of targets) {
     const { cluster, brokerName, address } = master;

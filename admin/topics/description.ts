@@ -1,9 +1,15 @@
 /** Which brokers have a topic, and what its queues hold. */
-import { type QueueStatus, RemoteRefusal, type TopicRoute } from '../../client/mod.ts';
+import {
+  type QueueStatus,
+  RemoteRefusal,
+  type TopicConfig,
+  type TopicRoute,
+} from '../../client/mod.ts';
 import { Failure, requireTopicName, responseCodes } from '../../protocol/mod.ts';
 import { AdminError } from '../admin-error.ts';
 import { requireMasters } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
+import { type Cleanup, cleanupOf } from './attributes.ts';
 
 /** A topic on one broker group. */
 export interface RouteEntry {
@@ -25,6 +31,30 @@ export interface QueueSummary {
   readonly messages: number;
   /** 0 if the queue never had a message. */
   readonly lastUpdateTimestamp: number;
+}
+
+/** The settings of a topic on one master. */
+export interface TopicDescription extends TopicConfig, Cleanup {
+  readonly brokerName: string;
+  readonly messageType: string;
+  readonly attributes: Readonly<Record<string, string>>;
+}
+
+export async function describeTopic(
+  connection: Connection,
+  topic: string,
+): Promise<TopicDescription[]> {
+  requireTopicName(topic);
+  await requireRoute(connection, topic, 'find topic');
+  const answers = (await requireMasters(connection)).map(async ({ address, brokerName }) => {
+    const found = await connection.direct.findTopic(address, topic, {});
+    if (found === undefined) return [];
+    const { attributes, ...config } = found;
+    const messageType = attributes.get('message.type') ?? 'NORMAL';
+    const all = Object.fromEntries(attributes);
+    return { ...config, brokerName, messageType, ...cleanupOf(attributes), attributes: all };
+  });
+  return (await Promise.all(answers)).flat();
 }
 
 export async function describeRoute(connection: Connection, topic: string): Promise<RouteEntry[]> {

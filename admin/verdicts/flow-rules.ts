@@ -13,6 +13,7 @@ import {
 import { isFiltered } from './stuck-rules.ts';
 import { byWait, type Cause, type Evidence, lagFacts, sumOf } from './verdict.ts';
 
+const HOUR_MS = 3_600_000;
 /** In one minute. */
 const FAILURES_MIN = 5;
 const FAILED_RATIO_MIN = 0.1;
@@ -123,9 +124,12 @@ export function findExpiry({ brokers, queues }: Evidence): Cause[] {
     const facts = { expired: sumOf(lost, lostIn), queue: showQueue(lost[0]) };
     return [{ kind: 'messagesExpired', facts, queues: lost }];
   }
-  const retentions = new Map(brokers.map((it) => [it.brokerName, it.retentionMs]));
-  const retentionOf = ({ brokerName }: ObservedQueue): number =>
-    retentions.get(brokerName) ?? Number.POSITIVE_INFINITY;
+  const retentionOf = ({ brokerName, topic }: ObservedQueue): number => {
+    const broker = brokers.find((it) => it.brokerName === brokerName);
+    const { isCompacted, retentionHours } = broker?.topics.find((it) => it.topic === topic) ?? {};
+    const keptMs = retentionHours === undefined ? broker?.retentionMs : retentionHours * HOUR_MS;
+    return (isCompacted === true ? null : keptMs) ?? Number.POSITIVE_INFINITY;
+  };
   const endangered = queues
     .filter((queue) => isBehind(queue) && (queue.lagMs ?? 0) >= EXPIRING_RATIO * retentionOf(queue))
     .toSorted(byWait);

@@ -22,6 +22,7 @@ interface Scene {
   /** Changes to the four queues, which are otherwise consumed to their end. */
   readonly queues?: readonly Partial<ObservedQueue>[];
   readonly broker?: Partial<ObservedBroker>;
+  readonly topic?: Partial<ObservedBroker['topics'][number]>;
   /** In and out. */
   readonly rates?: readonly [number, number];
   readonly matching?: number;
@@ -87,7 +88,7 @@ function observe(scene: Scene): Observations {
   const { members = sole(), later = members, queues = [], rates = [1, 1] } = scene;
   const holders = holdersByQueue(later);
   const flow = { inPerSecond: rates[0], outPerSecond: rates[1] };
-  const topic = { topic: 'T', isReadable: true, lastStoreTimestamp: NOW, ...flow };
+  const topic = { topic: 'T', isReadable: true, lastStoreTimestamp: NOW, ...flow, ...scene.topic };
   const broker = { brokerName: 'a', settings, forbiddenTopics: [], topics: [topic], recentPops: 0 };
   const limits = { isReadable: true, retentionMs: 72 * HOUR_MS };
   return {
@@ -341,6 +342,15 @@ const cases: Readonly<Record<string, readonly [Scene, ...VerdictKind[]]>> = {
   ],
   'messages near their retention': [
     { members: [], queues: [{ ...behind(5), lagMs: 70 * HOUR_MS }] },
+    'noMembers',
+    'messagesExpiring',
+  ],
+  'old keys of a compacted topic': [
+    { members: [], queues: [{ ...behind(5), lagMs: 900 * HOUR_MS }], topic: { isCompacted: true } },
+    'noMembers',
+  ],
+  'messages near the retention of their topic': [
+    { members: [], queues: [{ ...behind(5), lagMs: 5 * HOUR_MS }], topic: { retentionHours: 6 } },
     'noMembers',
     'messagesExpiring',
   ],

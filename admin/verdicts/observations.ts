@@ -12,6 +12,7 @@ import { splitTagExpression } from '../../protocol/mod.ts';
 import type { Gap } from '../brokers/answering-masters.ts';
 import type { GroupSettings } from '../groups/configs.ts';
 import type { QueueLag } from '../groups/lag.ts';
+import type { Cleanup } from '../topics/attributes.ts';
 
 /**
  * A group is behind in a queue whose oldest message has waited this long. Healthy consumers need up
@@ -47,7 +48,7 @@ export interface ObservedBroker {
 }
 
 /** Rates are averages over the last minute, and up to ten seconds old. */
-export interface ObservedTopic {
+export interface ObservedTopic extends Cleanup {
   readonly topic: string;
   readonly isReadable: boolean;
   /** 0 if it has no message. */

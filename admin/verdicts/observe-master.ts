@@ -12,6 +12,7 @@ import type { BrokerProcess } from '../brokers/selection.ts';
 import type { Connection } from '../connection.ts';
 import { settingsOf } from '../groups/configs.ts';
 import { queueLag } from '../groups/lag.ts';
+import { cleanupOf } from '../topics/attributes.ts';
 import { isBehind, type ObservedBroker, type ObservedQueue } from './observations.ts';
 
 const MINUTE_MS = 60_000;
@@ -141,7 +142,14 @@ async function observeTopic(
   // A broker has no statistic for what it has never counted.
   const rates = { inPerSecond: put?.perSecond ?? 0, outPerSecond: got?.perSecond ?? 0 };
   const lastStoreTimestamp = Math.max(0, ...statuses.map((it) => it.lastUpdateTimestamp));
-  return { topic: { topic, isReadable, lastStoreTimestamp, ...rates }, queues, statuses };
+  const facts = {
+    topic,
+    isReadable,
+    lastStoreTimestamp,
+    ...rates,
+    ...cleanupOf(config.attributes),
+  };
+  return { topic: facts, queues, statuses };
 }
 
 function byQueueId<T extends { readonly queueId: number }>(all: readonly T[]): Map<number, T> {

@@ -99,14 +99,14 @@ export const verdictTexts = {
     severity: 'critical',
     summary: 'Messages were deleted before the group read them: {expired}, for example in {queue}.',
     advice:
-      'The group goes on with the oldest stored message. Send the lost messages again from their source, and keep messages longer (fileReservedTime) or enlarge the disk.',
+      'The group goes on with the oldest stored message. Send the lost messages again from their source, and keep messages longer (fileReservedTime, or retention.hours of the topic) or enlarge the disk.',
   },
   messagesExpiring: {
     severity: 'critical',
     summary:
       'Unread messages may be deleted in {leftMs}: the oldest in {queue} has waited for {lagMs}, and its broker keeps messages for {retentionMs}.',
     advice:
-      'Raise fileReservedTime of the broker now, if its disk has room. Then make the group catch up.',
+      'Raise fileReservedTime of the broker, or retention.hours of the topic, now if the disk has room. Then make the group catch up.',
   },
   duplicateClientId: {
     severity: 'warning',

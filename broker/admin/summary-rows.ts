@@ -13,6 +13,7 @@ import { type ConsumerGroup, type Consumers, topicsOfMembers } from '../clients/
 import type { DeliveryCounts } from '../clients/delivery-counts.ts';
 import type { SubscriptionGroups } from '../clients/subscription-groups.ts';
 import { isSubscribed, type ProgressParts, progressIn } from '../offsets/progress.ts';
+import { cleanupOf } from '../topics/attributes.ts';
 import type { Topic } from '../topics/topic.ts';
 import type { Topics } from '../topics/topics.ts';
 import type { Statistics } from './statistics.ts';
@@ -20,6 +21,7 @@ import type { Statistics } from './statistics.ts';
 const READS_MAX = 20_000;
 /** A new member may begin at the end of a topic, and needs some time to commit its first offset. */
 const STARTING_MS = 20_000;
+const HOUR_MS = 3_600_000;
 const UNKNOWN = [null, null] as const;
 
 export interface SummaryParts extends ProgressParts {
@@ -78,7 +80,10 @@ export class SummaryRows {
     const rates = [rounded(inPerSecond), rounded(outPerSecond)] as const;
     const cutOff = messages === 0 ? 0 : this.#countCutOff(topic);
     const unreadQueues = Math.max(0, config.writeQueueNums - config.readQueueNums) + cutOff;
-    return [name, queuesMax, messageType, messages, ...rates, unreadQueues];
+    const row = [name, queuesMax, messageType, messages, ...rates, unreadQueues] as const;
+    const { isCompacted, keptMs } = cleanupOf(config.attributes);
+    if (isCompacted) return [...row, { isCompacted }];
+    return keptMs === undefined ? row : [...row, { retentionHours: keptMs / HOUR_MS }];
   }
 
   /** The queues that were removed from the topic before all of its groups had consumed them. */

@@ -37,6 +37,15 @@ export function assignment(
   throw new InvalidArgumentError('Expected name=value.');
 }
 
+/** The changes that `--attribute` asks for: an empty value removes the attribute. */
+export function attributeChanges(
+  given: Readonly<Record<string, string>> = {},
+): Record<string, string | undefined> {
+  return Object.fromEntries(
+    Object.entries(given).map(([name, value]) => [name, value || undefined]),
+  );
+}
+
 /** Collects options of the form `name=number`. */
 export function namedLimit(names: readonly string[]) {
   return (text: string, before: Readonly<Record<string, number>> = {}): typeof before => {

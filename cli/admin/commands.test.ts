@@ -30,7 +30,7 @@ test.each([
   ['admin topic create T --perm x', 'Allowed choices are r, w, rw'],
   ['admin broker config set', "missing required argument 'setting=value'"],
   ['admin broker config set a', 'Expected name=value'],
-  ['admin message query -t T', "required option '--key <key>'"],
+  ['admin message query -t T --key k --tag t', 'cannot be used with option'],
   ['admin message list -t T --from first --offset 3', 'cannot be used with option'],
   ['admin dead-letter list', "missing required argument 'group'"],
   ['admin dead-letter send g --from noon', 'Expected milliseconds since 1970, or a time'],

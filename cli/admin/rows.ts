@@ -23,6 +23,11 @@ export function jsonText(value: unknown): string {
   return JSON.stringify(value, undefined, 2);
 }
 
+export function showAttributes(attributes: Readonly<Record<string, string>> = {}): string {
+  const pairs = Object.entries(attributes).map((pair) => pair.join('='));
+  return pairs.toSorted().join(' ') || '-';
+}
+
 export function showYesOrNo(value: boolean): string {
   return value ? 'yes' : 'no';
 }

@@ -15,6 +15,8 @@ export type TopicSummaryEntry = readonly [
   inPerSecond: number,
   outPerSecond: number,
   unreadQueues: number,
+  /** Only of a topic that is compacted, or has a retention of its own. */
+  cleanup?: { readonly isCompacted?: boolean; readonly retentionHours?: number },
 ];
 
 /** Null stands for a figure that the broker does not know. Later versions may append items. */

@@ -1,10 +1,18 @@
 /** `gantry admin group create|update|delete`. */
 import * as admin from '../../../admin/mod.ts';
+import type { OutputForm } from '../../output.ts';
+import { attributeChanges } from '../arguments.ts';
 import { withConnection } from '../connection.ts';
+import { deleteEach } from '../deletions.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText, showYesOrNo } from '../rows.ts';
+import { type Columns, rowsText, showAttributes, showYesOrNo } from '../rows.ts';
 
-export const settingsColumns: Columns<admin.GroupSettings> = {
+export interface GroupOptions extends Omit<admin.GroupChange, 'attributes'> {
+  /** An empty value removes the attribute. */
+  readonly attribute?: Readonly<Record<string, string>> | undefined;
+}
+
+const columns: Columns<admin.GroupSettings> = {
   BROKER: ({ brokerName }) => brokerName,
   CONSUME: ({ consume }) => showYesOrNo(consume),
   BROADCAST: ({ broadcast }) => showYesOrNo(broadcast),
@@ -16,41 +24,52 @@ export const settingsColumns: Columns<admin.GroupSettings> = {
 export async function createGroup(
   invocation: Invocation,
   group: string,
-  change: admin.GroupChange,
+  { attribute, ...options }: GroupOptions,
 ): Promise<void> {
+  const change = { ...options, attributes: attributeChanges(attribute) };
   const settings = await withConnection(invocation, (it) => admin.createGroup(it, group, change));
-  invocation.print(rowsText(invocation.form, settings, settingsColumns));
+  invocation.print(settingsText(invocation.form, settings));
 }
 
 export async function updateGroup(
   invocation: Invocation,
   group: string,
-  change: admin.GroupChange,
+  { attribute, ...options }: GroupOptions,
 ): Promise<void> {
+  const change = { ...options, attributes: attributeChanges(attribute) };
   const settings = await withConnection(invocation, (it) => admin.updateGroup(it, group, change));
-  invocation.print(rowsText(invocation.form, settings, settingsColumns));
+  invocation.print(settingsText(invocation.form, settings));
 }
 
+/** Deletes nothing if one of the groups does not exist. */
 export async function deleteGroup(
   invocation: Invocation,
-  group: string,
+  names: string | readonly string[],
   deletion: admin.GroupDeletion,
 ): Promise<void> {
-  const { hasMembers, keepsOffsets, masters } = await withConnection(invocation, async (it) => {
-    const preview = await admin.previewGroupDeletion(it, group, deletion);
-    await admin.applyGroupDeletion(it, preview);
-    return preview;
+  await deleteEach(invocation, names, {
+    preview: (it, group) => admin.previewGroupDeletion(it, group, deletion),
+    apply: async (it, preview) => {
+      await admin.applyGroupDeletion(it, preview);
+      const { group, hasMembers, keepsOffsets, masters } = preview;
+      if (hasMembers) {
+        invocation.note(
+          `${group} has members still: it comes back when they consume, where brokers allow it`,
+        );
+      }
+      const brokers = masters.map(({ brokerName }) => brokerName);
+      const offsets = keepsOffsets
+        ? 'its offsets stay, for when it comes back'
+        : 'with its offsets';
+      const text = `${group} is deleted from ${brokers.join(', ')}; ${offsets}`;
+      return { json: { group, brokers, clean: !keepsOffsets }, text };
+    },
   });
-  if (hasMembers) {
-    invocation.note(
-      'It has members still: it comes back when they consume, where brokers allow it',
-    );
-  }
-  const brokers = masters.map(({ brokerName }) => brokerName);
-  if (invocation.form === 'json') {
-    invocation.print(jsonText({ group, brokers, clean: !keepsOffsets }));
-    return;
-  }
-  const offsets = keepsOffsets ? 'its offsets stay, for when it comes back' : 'with its offsets';
-  invocation.print(`${group} is deleted from ${brokers.join(', ')}; ${offsets}`);
+}
+
+/** Most groups have no attributes, and then no column for them. */
+export function settingsText(form: OutputForm, settings: readonly admin.GroupSettings[]): string {
+  if (!settings.some(({ attributes }) => attributes)) return rowsText(form, settings, columns);
+  const ATTRIBUTES = ({ attributes }: admin.GroupSettings) => showAttributes(attributes);
+  return rowsText(form, settings, { ...columns, ATTRIBUTES });
 }

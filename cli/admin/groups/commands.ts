@@ -1,7 +1,8 @@
 /** The commands for consumer groups. */
-import { queueArgument, startFrom, wholeNumber } from '../arguments.ts';
+import { assignment, queueArgument, startFrom, wholeNumber } from '../arguments.ts';
 import {
   argument,
+  argumentOf,
   type CommandTable,
   command,
   flag,
@@ -35,6 +36,27 @@ const settings = {
     wholeNumber(0, RETRIES_MAX),
   ),
   retryQueues: option('--retry-queues <count>', 'of its retry topic', wholeNumber(0, QUEUES_MAX)),
+  priorityFactor: option(
+    '--priority-factor <percent>',
+    'how many of its pops follow the priorities',
+    wholeNumber(0, 100),
+  ),
+  liteParent: word('--lite-parent <topic>', 'it consumes lite topics of this topic; "" for none'),
+  exclusive: flag(
+    '--exclusive',
+    'a member that subscribes to a lite topic takes it from the others',
+    'members may share a lite topic',
+  ),
+  wildcard: flag(
+    '--wildcard',
+    'its members share all lite topics, without subscribing',
+    'turn --wildcard off',
+  ),
+  attribute: option(
+    '--attribute <name=value>',
+    'such as lite.sub.client.quota=5000; without a value it is removed; repeat the option for more',
+    assignment,
+  ),
 };
 
 export const groupCommands: CommandTable = {
@@ -111,17 +133,18 @@ export const groupCommands: CommandTable = {
       (await import('./changes.ts')).updateGroup(it, name, options),
   }),
   delete: command({
-    doc: 'delete a group; its offsets stay, for when it comes back',
-    arguments: { group },
+    doc: 'delete groups; their offsets stay, for when they come back',
+    arguments: { groups: argumentOf<string[]>('<group...>', 'their names') },
     options: {
       cluster,
       clean: flag('--clean', 'with its offsets and the messages that it failed to consume'),
     },
     asks: true,
-    run: async (it, { group: name, ...options }, consent) => {
-      const rest = options.clean === true ? ' with its offsets and failed messages' : '';
-      await consent(`delete group ${name}${rest}`);
-      await (await import('./changes.ts')).deleteGroup(it, name, options);
+    run: async (it, { groups, ...options }, consent) => {
+      const [what, whose] = groups.length === 1 ? ['group', 'its'] : ['groups', 'their'];
+      const rest = options.clean === true ? ` with ${whose} offsets and failed messages` : '';
+      await consent(`delete ${what} ${groups.join(', ')}${rest}`);
+      await (await import('./changes.ts')).deleteGroup(it, groups, options);
     },
   }),
 };

@@ -7,7 +7,7 @@ import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
 import { type Columns, jsonText, rowsText } from '../rows.ts';
 import { showTime } from '../times.ts';
-import { settingsColumns } from './changes.ts';
+import { settingsText } from './changes.ts';
 import { progressColumns } from './progress.ts';
 
 const topicColumns: Columns<admin.TopicLag> = {
@@ -61,7 +61,7 @@ function descriptionText(description: admin.GroupDescription): string {
   ];
   return [
     table(['group', group], summary),
-    rowsText('table', settings, settingsColumns),
+    settingsText('table', settings),
     ...(topics.length === 0 ? [] : [rowsText('table', topics, topicColumns)]),
     ...(members.length === 0 ? [] : [rowsText('table', members, memberColumns)]),
     ...(queues.length === 0 ? [] : [rowsText('table', queues, progressColumns)]),

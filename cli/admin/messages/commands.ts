@@ -9,8 +9,17 @@ import {
   timeArgument,
   wholeNumber,
 } from '../arguments.ts';
-import { argument, type CommandTable, command, needed, option, word } from '../command-table.ts';
+import {
+  argument,
+  type CommandTable,
+  command,
+  flag,
+  needed,
+  option,
+  word,
+} from '../command-table.ts';
 
+const PRIORITY_MAX = 1023;
 const COUNT_MAX = 100_000_000;
 const LIST_MAX = 10_000;
 
@@ -29,6 +38,11 @@ export const sendCommand = command({
     ),
     queue: option('--queue <queue>', 'this one, such as broker-a:3', queueArgument),
     messageGroup: word('--message-group <group>', 'for a FIFO topic; give its queue with --queue'),
+    priority: option(
+      '--priority <level>',
+      'for a PRIORITY topic; higher ones are delivered first',
+      wholeNumber(0, PRIORITY_MAX),
+    ),
     delay: option('--delay <seconds>', 'consumers see it so much later', delayArgument),
     at: {
       ...option('--at <time>', 'consumers see it at this time', timeArgument),
@@ -47,6 +61,7 @@ export const sendCommand = command({
       ...(options.key !== undefined && { keys: options.key }),
       ...(options.property !== undefined && { properties: options.property }),
       messageGroup: options.messageGroup,
+      priority: options.priority,
       delayMs: options.delay,
       deliverAt: options.at,
     };
@@ -94,10 +109,15 @@ export const messageCommands: CommandTable = {
       (await import('./search.ts')).viewMessage(it, name, options),
   }),
   query: command({
-    doc: 'find messages by a key',
+    doc: 'find messages by a key or a tag, the newest first',
     options: {
       topic: needed(word('-t, --topic <topic>', 'their topic')),
-      key: needed(word('--key <key>', 'one of their keys')),
+      key: word('--key <key>', 'one of their keys'),
+      tag: { ...word('--tag <tag>', 'their tag'), excludes: 'key' },
+      all: {
+        ...flag('--all', 'all of them, page by page; as JSON, one in each line'),
+        excludes: 'count',
+      },
       count: option('--count <count>', 'so many of each broker at most', wholeNumber(1, 64)),
       from: option('--from <time>', 'stored at this time or later', timeArgument),
       to: option('--to <time>', 'stored before', timeArgument),

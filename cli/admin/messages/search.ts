@@ -1,12 +1,12 @@
 /** `gantry admin message view|query`. */
 import { writeFile } from 'node:fs/promises';
 import * as admin from '../../../admin/mod.ts';
-import type { ReceivedMessage } from '../../../client/mod.ts';
+import type { PageQuery, ReceivedMessage } from '../../../client/mod.ts';
 import { CommandError } from '../../command-error.ts';
 import { table } from '../../output.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { jsonText, rowsText } from '../rows.ts';
+import { jsonText, RowStream, rowsText } from '../rows.ts';
 import { bodyText } from './body-text.ts';
 import { messageColumns, messageForm, messageLines } from './message-form.ts';
 
@@ -18,7 +18,9 @@ export interface ViewOptions {
 
 export interface QueryOptions {
   readonly topic: string;
-  readonly key: string;
+  readonly key?: string | undefined;
+  readonly tag?: string | undefined;
+  readonly all?: boolean | undefined;
   readonly count?: number | undefined;
   /** The range of store times. */
   readonly from?: Date | undefined;
@@ -36,16 +38,50 @@ export async function viewMessage(
 
 export async function queryMessages(
   invocation: Invocation,
-  { topic, key, count, from, to }: QueryOptions,
+  { topic, key, tag, all, count, from, to }: QueryOptions,
 ): Promise<void> {
+  const [by, text] = tag === undefined ? (['key', key] as const) : (['tag', tag] as const);
+  if (text === undefined) throw new CommandError('Usage', 'Say what to find: --key or --tag');
   const times = { fromTimestamp: from?.getTime(), toTimestamp: to?.getTime() };
-  const query = { topic, key, messagesMax: count, ...times };
-  const found = await withConnection(invocation, (it) => admin.findMessagesByKey(it, query));
-  if (found.length === 0) {
-    throw new CommandError('NotFound', `Topic "${topic}" has no message with key "${key}"`);
-  }
+  const query = { topic, key: text, by, messagesMax: count, ...times };
+  const printed = await withConnection(invocation, (it) =>
+    (all === true ? printAllPages : printFirstPage)(invocation, it, query),
+  );
+  if (printed > 0) return;
+  throw new CommandError('NotFound', `Topic "${topic}" has no message with ${by} "${text}"`);
+}
+
+/** Returns the number of messages, as does the next. */
+async function printFirstPage(
+  invocation: Invocation,
+  connection: admin.Connection,
+  query: PageQuery,
+): Promise<number> {
+  const found =
+    query.by === 'key'
+      ? await admin.findMessagesByKey(connection, query)
+      : (await admin.findMessagePage(connection, query)).messages;
+  if (found.length === 0) return 0;
   invocation.print(rowsText(invocation.form, found.map(messageForm), messageColumns));
-  if (admin.mayBeCut(found)) invocation.note('There may be more: see --from and --to');
+  if (admin.mayBeCut(found)) invocation.note('There may be more: see --all, or --from and --to');
+  return found.length;
+}
+
+async function printAllPages(
+  invocation: Invocation,
+  connection: admin.Connection,
+  query: PageQuery,
+): Promise<number> {
+  const rows = new RowStream(invocation, messageColumns);
+  let printed = 0;
+  let after: PageQuery['after'];
+  do {
+    const { messages, next } = await admin.findMessagePage(connection, { ...query, after });
+    for (const message of messages) rows.add(messageForm(message));
+    printed += messages.length;
+    after = next;
+  } while (after !== undefined);
+  return printed;
 }
 
 /** Prints the messages, or saves the body of the first one. */

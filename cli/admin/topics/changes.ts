@@ -1,12 +1,16 @@
 /** `gantry admin topic create|update|delete`. */
 import * as admin from '../../../admin/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
+import { attributeChanges } from '../arguments.ts';
 import { withConnection } from '../connection.ts';
+import { deleteEach } from '../deletions.ts';
 import type { Invocation } from '../invocation.ts';
-import { type Columns, jsonText, rowsText, showYesOrNo } from '../rows.ts';
+import { type Columns, rowsText, showYesOrNo } from '../rows.ts';
 import { showPermission } from './list.ts';
 
-export interface TopicOptions extends Omit<admin.TopicChange, 'perm' | 'attributes'> {
+export interface TopicOptions
+  extends Omit<admin.TopicChange, 'perm' | 'attributes' | 'messageType'> {
+  readonly type?: string | undefined;
   /** The number of queues, both for reading and for writing. */
   readonly queues?: number | undefined;
   readonly perm?: keyof typeof PERMISSIONS | undefined;
@@ -50,26 +54,30 @@ export async function updateTopic(
   invocation.print(rowsText(invocation.form, settings, columns));
 }
 
+/** Deletes nothing if one of the topics does not exist. */
 export async function deleteTopic(
   invocation: Invocation,
-  topic: string,
+  names: string | readonly string[],
   selection: admin.ClusterSelection,
 ): Promise<void> {
-  const brokers = await withConnection(invocation, async (it) =>
-    admin.applyTopicDeletion(it, await admin.previewTopicDeletion(it, topic, selection)),
-  );
-  if (invocation.form === 'json') invocation.print(jsonText({ topic, brokers }));
-  else invocation.print(`${topic} is deleted with its messages, from ${brokers.join(', ')}`);
+  await deleteEach(invocation, names, {
+    preview: (it, topic) => admin.previewTopicDeletion(it, topic, selection),
+    apply: async (it, preview) => {
+      const { topic } = preview;
+      const brokers = await admin.applyTopicDeletion(it, preview);
+      const text = `${topic} is deleted with its messages, from ${brokers.join(', ')}`;
+      return { json: { topic, brokers }, text };
+    },
+  });
 }
 
-function changeOf({ queues, perm, attribute = {}, ...options }: TopicOptions): admin.TopicChange {
+function changeOf({ queues, perm, type, attribute, ...options }: TopicOptions): admin.TopicChange {
   return {
     ...options,
     readQueues: options.readQueues ?? queues,
     writeQueues: options.writeQueues ?? queues,
     perm: perm && PERMISSIONS[perm],
-    attributes: Object.fromEntries(
-      Object.entries(attribute).map(([name, value]) => [name, value === '' ? undefined : value]),
-    ),
+    messageType: type,
+    attributes: attributeChanges(attribute),
   };
 }

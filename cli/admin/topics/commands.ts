@@ -35,9 +35,24 @@ function settings(queues: string) {
       'store a message once, even if its producer repeats the send',
       'turn --idempotent off',
     ),
+    type: choice(
+      '--type <type>',
+      'of its messages; with PRIORITY each queue is one level, with LITE it is the parent of lite topics',
+      ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'LITE'],
+    ),
+    retentionHours: option(
+      '--retention-hours <hours>',
+      'how long its messages are served; 0 for as long as others',
+      wholeNumber(0, 999_999),
+    ),
+    liteExpirationMinutes: option(
+      '--lite-expiration-minutes <minutes>',
+      'remove a lite topic that gets no message for so long; 0 for never',
+      wholeNumber(0, 43_200),
+    ),
     attribute: option(
       '--attribute <name=value>',
-      'such as message.type=FIFO; repeat the option for more',
+      'such as queue.type=BatchCQ; without a value it is removed; repeat the option for more',
       assignment,
     ),
   };
@@ -53,6 +68,11 @@ export const topicCommands: CommandTable = {
     doc: 'show which brokers have a topic',
     arguments: { topic },
     run: async (it, given) => (await import('./list.ts')).showRoute(it, given.topic),
+  }),
+  describe: command({
+    doc: 'show the type, retention and attributes of a topic on each broker',
+    arguments: { topic },
+    run: async (it, given) => (await import('./list.ts')).describeTopic(it, given.topic),
   }),
   status: command({
     doc: 'show what each queue holds',
@@ -70,7 +90,10 @@ export const topicCommands: CommandTable = {
   create: command({
     doc: 'make a topic',
     arguments: { topic },
-    options: settings('8'),
+    options: {
+      ...settings('8'),
+      compacted: flag('--compacted', 'keep the newest message of each key for ever'),
+    },
     run: async (it, { topic: name, ...options }) =>
       (await import('./changes.ts')).createTopic(it, name, options),
   }),
@@ -82,8 +105,8 @@ export const topicCommands: CommandTable = {
       (await import('./changes.ts')).updateTopic(it, name, options),
   }),
   delete: command({
-    doc: 'delete a topic with its messages',
-    arguments: { topic },
+    doc: 'delete topics with their messages',
+    arguments: { topics: argumentOf<string[]>('<topic...>', 'their names') },
     options: {
       cluster: word(
         '-c, --cluster <cluster>',
@@ -91,9 +114,10 @@ export const topicCommands: CommandTable = {
       ),
     },
     asks: true,
-    run: async (it, { topic: name, ...options }, consent) => {
-      await consent(`delete topic ${name} with all its messages`);
-      await (await import('./changes.ts')).deleteTopic(it, name, options);
+    run: async (it, { topics, ...options }, consent) => {
+      const [what, whose] = topics.length === 1 ? ['topic', 'its'] : ['topics', 'their'];
+      await consent(`delete ${what} ${topics.join(', ')} with all ${whose} messages`);
+      await (await import('./changes.ts')).deleteTopic(it, topics, options);
     },
   }),
 };

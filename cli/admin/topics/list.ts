@@ -1,9 +1,9 @@
-/** `gantry admin topic list|route|status`. */
+/** `gantry admin topic list|route|describe|status`. */
 import * as admin from '../../../admin/mod.ts';
 import { PERMISSION } from '../../../protocol/mod.ts';
 import { withConnection } from '../connection.ts';
 import type { Invocation } from '../invocation.ts';
-import { rowsText } from '../rows.ts';
+import { rowsText, showAttributes, showYesOrNo } from '../rows.ts';
 import { showTime } from '../times.ts';
 
 /** Prints the topics that users created, or every topic with `all`. */
@@ -35,6 +35,25 @@ export async function showRoute(invocation: Invocation, topic: string): Promise<
     READ: ({ readQueues }) => String(readQueues),
     WRITE: ({ writeQueues }) => String(writeQueues),
     PERM: ({ perm }) => showPermission(perm),
+  });
+  invocation.print(text);
+}
+
+export async function describeTopic(invocation: Invocation, topic: string): Promise<void> {
+  const rows = await withConnection(invocation, (it) => admin.describeTopic(it, topic));
+  const text = rowsText(invocation.form, rows, {
+    BROKER: ({ brokerName }) => brokerName,
+    TYPE: ({ messageType, writeQueues }) =>
+      messageType === 'PRIORITY' ? `PRIORITY 0-${writeQueues - 1}` : messageType,
+    READ: ({ readQueues }) => String(readQueues),
+    WRITE: ({ writeQueues }) => String(writeQueues),
+    PERM: ({ perm }) => showPermission(perm),
+    ORDER: ({ order }) => showYesOrNo(order),
+    KEEPS: ({ isCompacted, retentionHours }) => {
+      if (isCompacted === true) return 'newest of each key';
+      return retentionHours === undefined ? 'as the broker' : `${retentionHours} h`;
+    },
+    ATTRIBUTES: ({ attributes }) => showAttributes(attributes),
   });
   invocation.print(text);
 }

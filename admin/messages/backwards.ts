@@ -1,0 +1,25 @@
+/**
+ * Reads the last messages before an offset. Brokers read only forwards, and a compacted queue may
+ * have holes of any size, so the stretch that is read grows while it is too empty.
+ */
+import type { OffsetRange } from '../../client/mod.ts';
+
+const GROWTH = 4;
+
+/** The last `count` messages of the range, in order. `read` gives the first ones of a range. */
+export async function readBackwards<T extends { readonly queueOffset: number }>(
+  { from: start, to: end, count }: Required<OffsetRange>,
+  read: (range: OffsetRange) => Promise<readonly T[]>,
+): Promise<T[]> {
+  let found: T[] = [];
+  let [to, width] = [end, count];
+  while (found.length < count && to > start) {
+    const from = Math.max(start, to - width);
+    const all = await read({ from, to, count: count + 1 });
+    const some = all.filter(({ queueOffset }) => queueOffset >= from);
+    // With more than `count`, the last ones of the stretch may not have been read.
+    if (some.length > count) width = Math.floor((to - from) / 2);
+    else [found, to, width] = [[...some, ...found], from, width * GROWTH];
+  }
+  return found.slice(-count);
+}

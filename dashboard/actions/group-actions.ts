@@ -16,6 +16,10 @@ const groupInput = strict({
   order: optional(flag),
   retries: optional(whole(0, 1_000_000)),
   retryQueues: optional(whole(0, 1024)),
+  priorityFactor: optional(whole(0, 100)),
+  liteParent: optional(name),
+  exclusive: optional(flag),
+  wildcard: optional(flag),
 });
 
 export const groupActions = {
@@ -48,6 +52,7 @@ export const groupActions = {
       const present = await admin.readGroupSettings(connection, group, { cluster });
       const change = { cluster, ...settings };
       const { consume: enabled, broadcast, order: orderly, retries, retryQueues } = settings;
+      const { priorityFactor, liteParent, exclusive, wildcard } = settings;
       const lacking = (await admin.requireMasters(connection, { cluster }))
         .map(({ brokerName }) => brokerName)
         .filter((one) => !present.some(({ brokerName }) => brokerName === one));
@@ -60,6 +65,8 @@ export const groupActions = {
           spec: {
             consume: { enabled, broadcast, orderly },
             retry: { maxTimes: retries, queues: retryQueues },
+            priorityFactor,
+            lite: { topic: liteParent, exclusive, wildcard },
           },
         },
         apply: async () => void (await admin.updateGroup(connection, group, change)),
@@ -93,6 +100,12 @@ function requireOwnGroup(group: string): void {
   throw new ApiError('Conflict', `Group "${group}" belongs to the brokers`);
 }
 
-function flagsOf({ retryQueues, ...rest }: admin.GroupChange) {
-  return { ...rest, 'retry-queues': retryQueues };
+function flagsOf(change: Omit<admin.GroupChange, 'attributes'>) {
+  const { retryQueues, priorityFactor, liteParent, ...rest } = change;
+  return {
+    ...rest,
+    'retry-queues': retryQueues,
+    'priority-factor': priorityFactor,
+    'lite-parent': liteParent,
+  };
 }

@@ -20,6 +20,13 @@ export const noteTexts = {
     'Some or all of the changes may have been made before the failure.',
     'Check the present state before you repeat the action.',
   ),
+  retentionSet: warning(
+    'Messages that are older than {hours} h are no longer served, even if a group has not read them.',
+    'A longer time than that of the broker keeps the messages of all its topics, and needs the disk for them.',
+  ),
+  liteTopicsExpire: warning(
+    'A lite topic that gets no message for {minutes} min is removed, even with unread messages.',
+  ),
   queuesNotRead: danger(
     'The topic will have {write} write queues but {read} read queues, so consumers miss a part of its messages.',
     'Give it at least as many read queues as write queues.',

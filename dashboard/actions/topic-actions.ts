@@ -1,5 +1,6 @@
 /** Creates, changes and deletes topics. */
 import * as admin from '../../admin/mod.ts';
+import type { TopicDetails } from '../../client/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import { ApiError } from '../api/api-error.ts';
 import { flag, name, object, oneOf, optional, type Shape, strict, whole } from '../api/shapes.ts';
@@ -18,6 +19,8 @@ const settingFields = {
   writeQueues: optional(whole(1, 1024)),
   perm: optional(oneOf('r', 'w', 'rw')),
   order: optional(flag),
+  retentionHours: optional(whole(0, 999_999)),
+  liteExpirationMinutes: optional(whole(0, 43_200)),
 };
 const settingsShape = object(settingFields);
 const target = { topic: name, cluster: optional(name), broker: optional(name) };
@@ -31,29 +34,35 @@ export const topicActions = {
     input: strict({
       ...target,
       ...settingFields,
-      messageType: optional(oneOf('NORMAL', 'FIFO', 'DELAY', 'TRANSACTION')),
+      messageType: optional(oneOf(...admin.MESSAGE_TYPES)),
+      compacted: optional(flag),
     }),
-    plan: async ({ connection, managed }, { topic, cluster, broker, messageType, ...settings }) => {
+    plan: async ({ connection, managed }, input) => {
+      const { topic, cluster, broker, messageType, compacted, ...settings } = input;
       requireTopicName(topic);
+      if (compacted && (settings.retentionHours || messageType === 'LITE')) {
+        const message = 'A compacted topic cannot have a retention time or the type LITE';
+        throw new ApiError('BadRequest', message);
+      }
       const masters = await admin.requireMastersOfOneCluster(connection, { cluster, broker });
       const routed = (await connection.admin.findRoute(topic))?.brokers ?? [];
       if (routed.some((one) => masters.some(({ brokerName }) => brokerName === one.brokerName))) {
         throw new ApiError('Conflict', `Topic "${topic}" exists already`);
       }
-      const attributes = messageType && { 'message.type': messageType };
-      const attribute = messageType && `message.type=${messageType}`;
-      const change = { ...changeOf(settings), cluster, broker, attributes };
+      const fixed = { messageType, compacted: compacted || undefined };
+      const change = { ...changeOf(settings), ...fixed, cluster, broker };
       return {
         notes: [
           ...unreadQueues([NEW_TOPIC], settings),
           note('onBrokers', { brokers: masters.map((one) => one.brokerName).join(', ') }),
         ],
-        changes: changesOf([], { ...settings, messageType }),
+        changes: changesOf([], { ...settings, ...fixed }),
         command: commandLine('topic create', [topic], {
           cluster,
           broker,
           ...flagsOf(settings),
-          attribute,
+          type: messageType,
+          compacted: fixed.compacted,
         }),
         managed: { object: managed.find('topics', topic) },
         apply: async () => void (await admin.createTopic(connection, topic, change)),
@@ -70,7 +79,7 @@ export const topicActions = {
       const found = await Promise.all(
         masters.map(({ address }) => connection.direct.findTopic(address, topic, {})),
       );
-      const present = found.flatMap((one) => (one ? { ...one, perm: letterOf(one.perm) } : []));
+      const present = found.flatMap((one) => (one ? presentOf(one) : []));
       if (present.length === 0) throw new ApiError('NotFound', `There is no topic "${topic}"`);
       const { readQueues: read, writeQueues: write, perm } = settings;
       const isShrunk = present.some(({ readQueues }) => readQueues > (read ?? readQueues));
@@ -79,6 +88,7 @@ export const topicActions = {
         notes: [
           ...(isShrunk ? [note('queuesHidden', { first: read ?? 0 })] : []),
           ...unreadQueues(present, settings),
+          ...losses(settings),
         ],
         changes: changesOf<keyof Settings>(present, settings),
         command: commandLine('topic update', [topic], { cluster, broker, ...flagsOf(settings) }),
@@ -87,6 +97,8 @@ export const topicActions = {
           spec: {
             queues: (read ?? write) && { read, write },
             permission: perm && MANIFEST_PERMISSIONS[perm],
+            retentionHours: settings.retentionHours || undefined,
+            liteExpirationMinutes: settings.liteExpirationMinutes || undefined,
           },
         },
         apply: async () => void (await admin.updateTopic(connection, topic, change)),
@@ -153,8 +165,28 @@ function unreadQueues(present: readonly (typeof NEW_TOPIC)[], wanted: Settings):
   return wrong === undefined ? [] : [note('queuesNotRead', wrong)];
 }
 
-function flagsOf({ readQueues, writeQueues, perm, order }: Settings) {
-  return { 'read-queues': readQueues, 'write-queues': writeQueues, perm, order };
+function losses({ retentionHours: hours, liteExpirationMinutes: minutes }: Settings) {
+  return [
+    ...(hours ? [note('retentionSet', { hours })] : []),
+    ...(minutes ? [note('liteTopicsExpire', { minutes })] : []),
+  ];
+}
+
+function presentOf({ attributes, perm, ...rest }: TopicDetails) {
+  const { retentionHours = 0 } = admin.cleanupOf(attributes);
+  const liteExpirationMinutes = admin.liteExpirationOf(attributes);
+  return { ...rest, perm: letterOf(perm), retentionHours, liteExpirationMinutes };
+}
+
+function flagsOf({ readQueues, writeQueues, perm, order, ...times }: Settings) {
+  return {
+    'read-queues': readQueues,
+    'write-queues': writeQueues,
+    perm,
+    order,
+    'retention-hours': times.retentionHours,
+    'lite-expiration-minutes': times.liteExpirationMinutes,
+  };
 }
 
 function letterOf(perm: number): string {

@@ -26,6 +26,9 @@ export function requireMessage(
       if (message.queueOffset === queueOffset) return message;
     }
     const where = `offset ${queueOffset} of ${topic}@${brokerName}:${queueId}`;
-    throw new ApiError('NotFound', `There is no message at ${where}: it may have expired`);
+    throw new ApiError(
+      'NotFound',
+      `There is no message at ${where}: it may have expired, or been replaced in a compacted topic`,
+    );
   });
 }

@@ -1,8 +1,8 @@
 /** The routes for stored messages: lists, search, one message and its life, dead letters, exports. */
 import { failuresOf, isResent, originOf, readMessageLife } from '../../admin/mod.ts';
-import { deadLetterTopic } from '../../protocol/mod.ts';
+import { deadLetterTopic, PROPERTY } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/messages.ts';
-import { name, oneOf, optional, strict } from '../api/shapes.ts';
+import { name, oneOf, optional, strict, text } from '../api/shapes.ts';
 import { viewOf } from '../bodies/body-views.ts';
 import { EXPORT_FORMATS } from '../bodies/export-formats.ts';
 import { liveMasters } from '../state/masters.ts';
@@ -87,9 +87,14 @@ export const messageRoutes: readonly Route[] = [
   route({
     method: 'GET',
     path: '/messages',
-    doc: 'The messages with an id or key. Without a topic, each call searches a part of all topics',
+    doc: 'The messages with an id or key. Without a topic, each call searches a part of all topics. With `by` and a topic, it gives all messages with a key or tag, in pages',
     role: 'viewer',
-    input: strict({ text: name, topic: optional(name), cursor: optional(name) }),
+    input: strict({
+      text: name,
+      topic: optional(name),
+      by: optional(oneOf('key', 'tag')),
+      cursor: optional(text),
+    }),
     answer: answers.messageHits,
     run: async (call, input) => {
       const key = ['search', input, call.person.grants];
@@ -120,6 +125,8 @@ export const messageRoutes: readonly Route[] = [
         bornHost,
         storeHost,
         reconsumeTimes,
+        priority: message.properties.get(PROPERTY.PRIORITY) ?? null,
+        liteTopic: message.properties.get('__LITE_TOPIC') ?? null,
         bodyError: message.bodyError ?? null,
         properties: Array.from(message.properties, ([key, value]) => ({ key, value })),
         body: hasBody ? viewOf(message.body, format) : null,

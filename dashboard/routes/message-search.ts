@@ -1,11 +1,17 @@
 /**
- * Finds messages by an id or a key. Brokers index these by topic, so without a topic every topic is
+ * Finds messages by an id, a key or a tag. Brokers index these by topic, so without a topic every topic is
  * asked: a part of them in each call, first the busiest and largest, and then all by name.
  */
-import { isTopicMissing, mayBeCut, type TopicRow } from '../../admin/mod.ts';
-import { NetworkError, type ReceivedMessage, RemoteRefusal } from '../../client/mod.ts';
+import { findMessagePage, isTopicMissing, mayBeCut, type TopicRow } from '../../admin/mod.ts';
+import {
+  NetworkError,
+  type ReceivedMessage,
+  RemoteRefusal,
+  type SearchPosition,
+} from '../../client/mod.ts';
 import { HALF_TOPIC, SCHEDULE_TOPIC, TIMER_TOPIC } from '../../protocol/mod.ts';
 import type { messageHits } from '../api/answers/messages.ts';
+import { ApiError } from '../api/api-error.ts';
 import type { Shape } from '../api/shapes.ts';
 import { type LiveMasters, liveMasters } from '../state/masters.ts';
 import { type MessageSummary, summaryOf } from './message-lists.ts';
@@ -23,11 +29,13 @@ type Hits = Shape<typeof messageHits>;
 export interface SearchInput {
   readonly text: string;
   readonly topic?: string;
-  /** The last topic that was searched. */
+  readonly by?: 'key' | 'tag';
+  /** The last topic that was searched; with `by`, where the older messages begin. */
   readonly cursor?: string;
 }
 
 export async function searchMessages(call: Call, input: SearchInput): Promise<Hits> {
+  if (input.by !== undefined) return searchPage(call, input);
   const { clock } = call.connection.runtime;
   const search = new Search(call, input.text.trim());
   const { topic, cursor } = input;
@@ -57,6 +65,25 @@ export async function searchMessages(call: Call, input: SearchInput): Promise<Hi
     last = part.at(-1);
   }
   return search.result(all.length, left, last);
+}
+
+async function searchPage(call: Call, { by, cursor, text, topic }: SearchInput): Promise<Hits> {
+  if (topic === undefined) throw new ApiError('BadRequest', `A search by ${by} needs a topic`);
+  const after: SearchPosition | undefined =
+    cursor === undefined ? undefined : Object.fromEntries(new URLSearchParams(cursor));
+  const query = { topic, key: text.trim(), by, after };
+  const { messages, next } = await findMessagePage(call.connection, query);
+  const hasBodies = call.person.may('reader', topic);
+  // A broker group without a master is not searched.
+  const { gaps } = liveMasters(call.connection, call.collector.topology);
+  return {
+    messages: messages.map((message) => summaryOf(message, hasBodies)),
+    cursor: next === undefined ? null : new URLSearchParams(next).toString(),
+    topicsLeft: 0,
+    topicCount: 1,
+    isCut: false,
+    errors: gaps.slice(0, 3).map((gap) => `${gap.brokerName}: ${gap.error}`),
+  };
 }
 
 function isSearched({ config, person }: Call, { kind, topic }: TopicRow): boolean {

@@ -1,5 +1,5 @@
 /** The routes for topics and producers. */
-import { listProducers, versionName } from '../../admin/mod.ts';
+import { cleanupOf, listProducers, liteExpirationOf, versionName } from '../../admin/mod.ts';
 import { requireTopicName } from '../../protocol/mod.ts';
 import * as answers from '../api/answers/clients.ts';
 import { pageOf, topicRow } from '../api/answers/cluster.ts';
@@ -102,7 +102,15 @@ async function readTopic({ collector, connection }: Call, topic: string) {
     if (config === undefined) return [];
     const attributes = Array.from(config.attributes, ([key, value]) => ({ key, value }));
     const sorted = queues.toSorted((left, right) => left.queueId - right.queueId);
-    return [{ settings: { ...config, brokerName, attributes }, queues: sorted }];
+    const settings = {
+      ...config,
+      ...cleanupOf(config.attributes),
+      brokerName,
+      messageType: config.attributes.get('message.type') ?? 'NORMAL',
+      liteExpirationMinutes: liteExpirationOf(config.attributes),
+      attributes,
+    };
+    return [{ settings, queues: sorted }];
   });
   if (rows.length + gaps.length === 0) {
     throw new ApiError('NotFound', `There is no topic "${topic}"`);

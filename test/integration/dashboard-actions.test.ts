@@ -1,6 +1,6 @@
 /** Each action of the dashboard does what its preview says, and shows a command that exists. */
 import { expect, test } from 'vitest';
-import { Consumer, TransactionProducer } from '../../client/mod.ts';
+import { Consumer, Producer, TransactionProducer } from '../../client/mod.ts';
 import { Api, type Json, serveDashboard, writeSetting } from '../processes/dashboard.ts';
 import { gantry, startBroker } from '../processes/gantry.ts';
 import { wordsOf } from '../processes/known-command.ts';
@@ -30,6 +30,38 @@ test('a topic is created, changed and deleted, and the list shows it at once', a
   expect((await api.call('/topics/fifo')).settings).toMatchObject([{ readQueues: 2, perm: 4 }]);
   await act('delete-topic', { topic: 'fifo' });
   await expect(api.call('/topics/fifo')).rejects.toThrow('NotFound');
+});
+
+test('priorities, compaction and retention are set, and shown', async () => {
+  await act('create-topic', { topic: 'prices', compacted: true, retentionHours: 0 });
+  await act('create-topic', { topic: 'jobs', messageType: 'PRIORITY', compacted: false });
+  const { preview } = await act('update-topic', { topic: 'jobs', retentionHours: 6 });
+  expect(preview.notes).toMatchObject([{ kind: 'retentionSet' }]);
+  expect((await api.call('/topics/prices')).row).toMatchObject({ isCompacted: true });
+  expect(await api.call('/topics/jobs')).toMatchObject({
+    row: { retentionHours: 6 },
+    settings: [{ messageType: 'PRIORITY', retentionHours: 6 }],
+  });
+  const mixed = { topic: 'mixed', compacted: true, messageType: 'LITE' };
+  await expect(api.call('/actions/create-topic', mixed)).rejects.toThrow('A compacted topic');
+  await act('send-message', { topic: 'jobs', body: 'b', priority: 5 });
+  expect(await api.call('/messages/jobs/broker-a/5/0')).toMatchObject({ priority: '5' });
+  await act('create-group', { group: 'workers', priorityFactor: 90 });
+  expect((await api.call('/groups/workers')).settings).toMatchObject([{ priorityFactor: 90 }]);
+});
+
+test('a search by tag goes through a topic page by page', async () => {
+  await createTopic('tagged');
+  await using producer = Producer.start({ nameServers });
+  for (let n = 0; n < 41; n++) {
+    await producer.send({ topic: 'tagged', body: 'b', tags: n === 0 ? 'other' : 'red' });
+  }
+  const search = '/messages?by=tag&text=red&topic=tagged';
+  const first = await api.call(search);
+  const second = await api.call(`${search}&cursor=${encodeURIComponent(first.cursor)}`);
+  expect([first.messages.length, second.messages.length]).toEqual([32, 8]);
+  await expect(api.call(`${search}&cursor=broker-a%3Dx`)).rejects.toThrow('lastKey');
+  await expect(api.call('/messages?by=tag&text=red')).rejects.toThrow('needs a topic');
 });
 
 test('the preview of a deletion counts the queues that were taken from the topic', async () => {

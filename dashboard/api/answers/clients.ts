@@ -1,5 +1,15 @@
 /** The answers about topics, consumer groups and producers. */
-import { flag, list, number, object, oneOf, orNull, text } from '../shapes.ts';
+import {
+  dictionary,
+  flag,
+  list,
+  number,
+  object,
+  oneOf,
+  optional,
+  orNull,
+  text,
+} from '../shapes.ts';
 import { figure, findingFields, gaps, groupRow, queue, topicRow } from './cluster.ts';
 
 /** The Kubernetes object that defines it, such as `topic/orders`. */
@@ -15,6 +25,11 @@ export const topic = object({
       writeQueues: number,
       perm: number,
       order: flag,
+      messageType: text,
+      isCompacted: optional(flag),
+      retentionHours: optional(number),
+      /** 0 if its lite topics do not expire. */
+      liteExpirationMinutes: number,
       attributes: list(object({ key: text, value: text })),
     }),
   ),
@@ -72,6 +87,11 @@ export const group = object({
       order: flag,
       retries: number,
       retryQueues: number,
+      priorityFactor: optional(number),
+      liteParent: optional(text),
+      exclusive: optional(flag),
+      wildcard: optional(flag),
+      attributes: optional(dictionary(text)),
     }),
   ),
   members: list(member),

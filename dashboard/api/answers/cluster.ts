@@ -2,7 +2,17 @@
 
 import Type, { type TSchema } from 'typebox';
 import { ROLES } from '../roles.ts';
-import { dictionary, flag, list, number, object, oneOf, orNull, text } from '../shapes.ts';
+import {
+  dictionary,
+  flag,
+  list,
+  number,
+  object,
+  oneOf,
+  optional,
+  orNull,
+  text,
+} from '../shapes.ts';
 
 export const figure = orNull(number);
 export const queue = { topic: text, brokerName: text, queueId: number };
@@ -91,6 +101,8 @@ export const topicRow = object({
   topic: text,
   kind: oneOf('normal', 'retry', 'dead letter', 'system'),
   messageType: orNull(text),
+  isCompacted: optional(flag),
+  retentionHours: optional(number),
   brokerNames: list(text),
   queues: number,
   unreadQueues: number,

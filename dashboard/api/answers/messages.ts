@@ -43,7 +43,7 @@ export const deadLetterList = object({
 
 export const messageHits = object({
   messages: list(messageSummary),
-  /** Continues the search in more topics; null at the end. */
+  /** Continues the search in more topics, or with `by` in older messages; null at the end. */
   cursor: orNull(text),
   topicsLeft: number,
   topicCount: number,
@@ -59,6 +59,8 @@ export const message = object({
   bornHost: text,
   storeHost: text,
   reconsumeTimes: number,
+  priority: orNull(text),
+  liteTopic: orNull(text),
   /** Why the body cannot be decompressed. It is then shown as it is stored. */
   bodyError: orNull(text),
   properties: list(object({ key: text, value: text })),

@@ -9,6 +9,8 @@ import type { ActionForm } from './dialog.tsx';
 
 const PERMISSIONS: Readonly<Record<number, string>> = { 2: 'w', 4: 'r', 6: 'rw' };
 
+export const MESSAGE_TYPES = ['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION', 'PRIORITY', 'LITE'];
+
 export function formOf(
   action: string,
   title: string,
@@ -78,6 +80,29 @@ function topicFields(present?: Topic['settings'][number]): Field[] {
   ];
 }
 
+function retentionField(value?: number): Field {
+  const hint = t('0: as long as the broker keeps other messages');
+  return { name: 'retentionHours', label: t('Retention in hours'), type: 'number', value, hint };
+}
+
+function expirationField(value?: number): Field {
+  const label = t('Minutes until an idle lite topic is removed');
+  const hint = t('0: never');
+  return { name: 'liteExpirationMinutes', label, type: 'number', value, hint };
+}
+
+function liteFields({ exclusive = false, wildcard = false } = {}): Field[] {
+  return [
+    {
+      name: 'exclusive',
+      label: t('One member for each lite topic'),
+      type: 'flag',
+      value: exclusive,
+    },
+    { name: 'wildcard', label: t('Consumes all lite topics'), type: 'flag', value: wildcard },
+  ];
+}
+
 function groupFields(present?: Group['settings'][number]): Field[] {
   const {
     retries = 16,
@@ -92,6 +117,13 @@ function groupFields(present?: Group['settings'][number]): Field[] {
     { name: 'consume', label: t('May consume'), type: 'flag', value: consume },
     { name: 'broadcast', label: t('May broadcast'), type: 'flag', value: broadcast },
     { name: 'order', label: t('Consumes in order'), type: 'flag', value: order },
+    {
+      name: 'priorityFactor',
+      label: t('Percentage of pops that follow priorities'),
+      type: 'number',
+      value: present?.priorityFactor,
+      placeholder: '100',
+    },
   ];
 }
 
@@ -103,18 +135,27 @@ export function createTopic(): ActionForm {
       {
         name: 'messageType',
         label: t('Message type'),
-        type: optionsOf(['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']),
+        type: optionsOf(MESSAGE_TYPES),
+        hint: t('With PRIORITY, each write queue is one level.'),
       },
+      { ...expirationField(), onlyIf: ['messageType', 'LITE'] },
       ...clusterFields(),
       { name: 'broker', label: t('Broker group'), type: [['', t('All')], ...brokers] },
       ...topicFields(),
+      { name: 'compacted', label: t('Keep the newest message of each key for ever'), type: 'flag' },
+      retentionField(),
     ]),
     next: ({ topic }) => linkTo(['topics', String(topic)]),
   };
 }
 
 export function updateTopic(topic: string, { settings }: Topic): ActionForm {
-  return editForm('update-topic', t('Change topic'), { topic }, topicFields(settings[0]));
+  const [present] = settings;
+  return editForm('update-topic', t('Change topic'), { topic }, [
+    ...topicFields(present),
+    ...(present?.isCompacted ? [] : [retentionField(present?.retentionHours ?? 0)]),
+    ...(present?.messageType === 'LITE' ? [expirationField(present.liteExpirationMinutes)] : []),
+  ]);
 }
 
 export function deleteTopic(topic: string): ActionForm {
@@ -124,7 +165,8 @@ export function deleteTopic(topic: string): ActionForm {
   };
 }
 
-export function sendMessage(topic: string, { queues }: Topic): ActionForm {
+export function sendMessage(topic: string, { queues, settings }: Topic): ActionForm {
+  const priority: Field = { name: 'priority', label: t('Priority'), type: 'number' };
   const places = optionsOf(queues.map(({ brokerName, queueId }) => `${brokerName}:${queueId}`));
   return {
     action: 'send-message',
@@ -141,6 +183,7 @@ export function sendMessage(topic: string, { queues }: Topic): ActionForm {
       },
       { name: 'queue', label: t('Queue'), type: [['', t('Any')], ...places] },
       { name: 'messageGroup', label: t('Message group (FIFO)'), type: 'text' },
+      ...(settings[0]?.messageType === 'PRIORITY' ? [priority] : []),
       { name: 'deliverAt', label: t('Deliver at'), type: 'time' },
     ],
     inputOf: ({ queue, properties, ...rest }) => {
@@ -166,13 +209,23 @@ export function sendMessage(topic: string, { queues }: Topic): ActionForm {
 export function createGroup(): ActionForm {
   const name: Field = { name: 'group', label: t('Name'), type: 'text', isNeeded: true };
   return {
-    ...formOf('create-group', t('Create group'), {}, [name, ...clusterFields(), ...groupFields()]),
+    ...formOf('create-group', t('Create group'), {}, [
+      name,
+      ...clusterFields(),
+      ...groupFields(),
+      { name: 'liteParent', label: t('Consumes lite topics of'), type: 'text' },
+      ...liteFields().map((field): Field => ({ ...field, onlyIf: ['liteParent'] })),
+    ]),
     next: ({ group }) => linkTo(['groups', String(group)]),
   };
 }
 
 export function updateGroup(group: string, { settings }: Group): ActionForm {
-  return editForm('update-group', t('Change group'), { group }, groupFields(settings[0]));
+  const [present] = settings;
+  return editForm('update-group', t('Change group'), { group }, [
+    ...groupFields(present),
+    ...(present?.liteParent === undefined ? [] : liteFields(present)),
+  ]);
 }
 
 export function deleteGroup(group: string): ActionForm {

@@ -227,6 +227,14 @@ function Settings({ group }: { readonly group: Group }) {
           { title: t('Consumes in order'), cell: (one) => show(one.order) },
           { title: t('Retries'), kind: 'number', cell: (one) => one.retries },
           { title: t('Retry queues'), kind: 'number', cell: (one) => one.retryQueues },
+          {
+            title: t('Attributes'),
+            kind: 'mono',
+            cell: ({ attributes = {} }) =>
+              Object.entries(attributes)
+                .map((pair) => pair.join('='))
+                .join(' '),
+          },
         ]}
       />
     </Card>

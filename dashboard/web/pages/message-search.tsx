@@ -1,4 +1,4 @@
-/** Finds messages by an id or a key, in one topic or in all, and says what was searched. */
+/** Finds messages by an id, a key or a tag, in one topic or in all, and says what was searched. */
 import { useEffect, useState } from 'preact/hooks';
 import { addressOf, changeQuery, type Query, useView } from '../address.ts';
 import type { MessageHits, MessageSummary } from '../answers.ts';
@@ -13,15 +13,15 @@ import { t } from '../texts/language.ts';
 import { keyOfMessage, messageColumns } from './message-table.tsx';
 
 export function MessageSearchPage() {
-  const { text, topic } = useView().query;
-  const key = [text, topic, useStore(changes)].join();
+  const { by, text, topic } = useView().query;
+  const key = [by, text, topic, useStore(changes)].join();
   return (
     <>
       <PageHeader title={t('Find a message')} />
       <Card key={key}>
-        <SearchForm text={text} topic={topic} />
+        <SearchForm query={{ by, text, topic }} />
         {text ? (
-          <Hits query={{ text, topic }} />
+          <Hits query={{ by, text, topic }} />
         ) : (
           <Empty
             title={t('Enter a message id or a key')}
@@ -33,21 +33,21 @@ export function MessageSearchPage() {
   );
 }
 
-function SearchForm({
-  text,
-  topic,
-}: {
-  readonly text: string | undefined;
-  readonly topic: string | undefined;
-}) {
+function SearchForm({ query: { by, text, topic } }: { readonly query: Query }) {
+  const kinds = [
+    ['', t('Message id or key')],
+    ['key', t('Key: all hits in a topic')],
+    ['tag', t('Tag: all hits in a topic')],
+  ] as const;
   const fields: Field[] = [
-    { name: 'text', label: t('Message id or key'), type: 'text', value: text, isNeeded: true },
+    { name: 'by', label: t('Search by'), type: kinds, value: by },
+    { name: 'text', label: t('Search for'), type: 'text', value: text, isNeeded: true },
     { name: 'topic', label: t('Topic'), type: 'text', value: topic, placeholder: t('All') },
   ];
   const [values, setValues] = useState(initialValues(fields));
   const submit = (event: Event): void => {
     event.preventDefault();
-    changeQuery({ topic: undefined, ...(inputOf(fields, values) as Query) });
+    changeQuery({ by: undefined, topic: undefined, ...(inputOf(fields, values) as Query) });
     changes.set(changes.value + 1);
   };
   return (
@@ -97,6 +97,7 @@ function Hits({ query }: { readonly query: Query }) {
         <HitTable
           hits={hits}
           isLoading={isLoading}
+          isPaged={query['by'] !== undefined}
           toggle={() => setReading({ data, isLoading: !isLoading })}
         />
       )}
@@ -107,10 +108,12 @@ function Hits({ query }: { readonly query: Query }) {
 function HitTable({
   hits,
   isLoading,
+  isPaged,
   toggle,
 }: {
   readonly hits: MessageHits;
   readonly isLoading: boolean;
+  readonly isPaged: boolean;
   readonly toggle: () => void;
 }) {
   const { messages, errors, cursor, topicCount, topicsLeft } = hits;
@@ -120,6 +123,7 @@ function HitTable({
     kind: 'narrow',
     cell: (one: MessageSummary) => <Link to="topics" name={one.topic} />,
   } as const;
+  const more = isPaged ? t('Find older messages') : t('Search the other topics');
   const hint = t(
     'An id or key must match exactly. Brokers find only messages that they still store, and at most 32 for each key and topic. Messages that were sent as a batch are stored with the id of the batch: search for their keys.',
   );
@@ -130,7 +134,7 @@ function HitTable({
           tone="warning"
           kind="cut"
           title={t(
-            'There may be more hits: a broker returns only the newest. The text filter of a topic finds all.',
+            'There may be more hits: a broker returns only the newest. A search for the key in one topic finds all.',
           )}
         />
       )}
@@ -144,7 +148,9 @@ function HitTable({
         columns={[time, topic, tag, keys, body]}
         rows={messages}
         keyOf={keyOfMessage}
-        empty={cursor === null ? [t('No message found'), hint] : [t('No match so far')]}
+        empty={
+          cursor === null ? [t('No message found'), isPaged ? '' : hint] : [t('No match so far')]
+        }
       />
       <div class="card-footer">
         <span class="muted" role="status">
@@ -155,7 +161,7 @@ function HitTable({
         </span>
         {cursor !== null && (
           <button type="button" onClick={toggle}>
-            {isLoading ? t('Stop') : t('Search the other topics')}
+            {isLoading ? t('Stop') : more}
           </button>
         )}
       </div>

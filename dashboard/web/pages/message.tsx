@@ -64,12 +64,14 @@ export function MessagePage({ place }: { readonly place: readonly string[] }) {
 }
 
 function Details({ message }: { readonly message: Message }) {
-  const { brokerName, queueId, queueOffset, topic } = message;
+  const { brokerName, liteTopic, priority, queueId, queueOffset, topic } = message;
   return (
     <Card title={t('Details')}>
       <Definitions
         pairs={[
           [t('Topic'), <Link key="topic" to="topics" name={topic} />],
+          ...(liteTopic === null ? [] : [[t('Lite topic'), liteTopic] as const]),
+          ...(priority === null ? [] : [[t('Priority'), priority] as const]),
           [t('Queue and offset'), `${brokerName}:${queueId} · ${queueOffset}`],
           [t('Stored'), <Time key="time" timestamp={message.storeTimestamp} isExact />],
           [t('Tag'), message.tag ?? UNKNOWN],

@@ -6,7 +6,7 @@ import type { Topic } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
 import { overview } from '../live.ts';
 import { Charts } from '../parts/chart.tsx';
-import { Badge, Card, Figures, Link, PageHeader, Tabs, Time } from '../parts/layout.tsx';
+import { Card, Figures, Link, PageHeader, Tabs, Time } from '../parts/layout.tsx';
 import { Loaded, Notice, Partial } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { showCount, showDuration, showRate } from '../texts/format.ts';
@@ -14,8 +14,10 @@ import { type Text, t } from '../texts/language.ts';
 import { groupColumns, ManagedBadge } from './groups.tsx';
 import { MessageBrowser } from './message-browser.tsx';
 import { ProducerTables } from './producers.tsx';
+import { showStored, TypeBadges } from './topics.tsx';
 import { WaitingTables } from './waiting.tsx';
 
+const HOUR_MS = 3_600_000;
 const PERMISSIONS: Readonly<Record<number, Text>> = {
   2: 'Write only',
   4: 'Read only',
@@ -27,7 +29,7 @@ export function TopicPage({ name }: { readonly name: string }) {
   const { data } = reading;
   const badges = data && (
     <>
-      {data.row?.messageType && <Badge>{data.row.messageType}</Badge>}
+      {data.row && <TypeBadges row={data.row} />}
       <ManagedBadge managedBy={data.managedBy} />
     </>
   );
@@ -49,6 +51,7 @@ export function TopicPage({ name }: { readonly name: string }) {
 
 function Contents({ name, topic }: { readonly name: string; readonly topic: Topic }) {
   const { gaps, groups, queues, row } = topic;
+  const [settings] = topic.settings;
   const stored = queues.reduce((sum, { offsetMax, offsetMin }) => sum + offsetMax - offsetMin, 0);
   const { name: group, members, lag, lagMs, trend } = groupColumns();
   const drawGroups = () => (
@@ -65,25 +68,21 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
   return (
     <>
       <Partial gaps={gaps} />
-      {row !== null && row.unreadQueues > 0 && (
-        <Notice
-          tone="warning"
-          kind="queuesNotRead"
-          title={t(
-            'Some queues of this topic cannot be read. Raise its read queues to see their messages.',
-          )}
-        />
-      )}
+      <Notices topic={topic} />
       <Figures
         pairs={[
           [t('Produced'), showRate(row?.inPerSecond)],
           [t('Delivered'), showRate(row?.outPerSecond)],
           [
             t('Stored messages'),
-            showCount(queues.length === 0 ? null : Math.max(stored, row?.messages ?? 0)),
+            showStored(
+              queues.length === 0 ? null : Math.max(stored, row?.messages ?? 0),
+              settings?.isCompacted,
+            ),
           ],
           [t('Queues'), showCount(queues.length || null)],
           [t('Consumer groups'), showCount(row && groups.length)],
+          ...(settings ? specialFigures(settings) : []),
         ]}
       />
       <Tabs
@@ -100,11 +99,52 @@ function Contents({ name, topic }: { readonly name: string; readonly topic: Topi
   );
 }
 
+function Notices({ topic: { row, settings } }: { readonly topic: Topic }) {
+  return (
+    <>
+      {row !== null && row.unreadQueues > 0 && (
+        <Notice
+          tone="warning"
+          kind="queuesNotRead"
+          title={t(
+            'Some queues of this topic cannot be read. Raise its read queues to see their messages.',
+          )}
+        />
+      )}
+      {settings[0]?.isCompacted && (
+        <Notice
+          tone="info"
+          kind="compacted"
+          title={t(
+            'Only the newest message of each key stays. Gaps in the offsets are normal, and counts and lag include them.',
+          )}
+        />
+      )}
+    </>
+  );
+}
+
+function specialFigures(settings: Topic['settings'][number]): [string, string][] {
+  const { messageType, retentionHours, writeQueues } = settings;
+  const figures: [string, string][] = [];
+  if (messageType === 'PRIORITY') figures.push([t('Priority levels'), `0–${writeQueues - 1}`]);
+  if (retentionHours) {
+    figures.push([t('Keeps messages for'), showDuration(retentionHours * HOUR_MS)]);
+  }
+  return figures;
+}
+
+function showRetention({ settings }: Topic, brokerName: string): string {
+  const { isCompacted, retentionHours } = settings.find((it) => it.brokerName === brokerName) ?? {};
+  if (isCompacted) return t('Until replaced');
+  const ofBroker = overview.value?.brokerGroups
+    .find((group) => group.brokerName === brokerName)
+    ?.replicas.find(({ isMaster }) => isMaster)?.retentionMs;
+  return showDuration(retentionHours ? retentionHours * HOUR_MS : ofBroker);
+}
+
 function Queues({ name, topic }: { readonly name: string; readonly topic: Topic }) {
-  const retentionOf = (brokerName: string) =>
-    overview.value?.brokerGroups
-      .find((group) => group.brokerName === brokerName)
-      ?.replicas.find(({ isMaster }) => isMaster)?.retentionMs;
+  const isCompacted = topic.settings[0]?.isCompacted;
   const keyOf = ({ brokerName, queueId }: Topic['queues'][number]) => `${brokerName}:${queueId}`;
   return (
     <>
@@ -124,7 +164,7 @@ function Queues({ name, topic }: { readonly name: string; readonly topic: Topic 
             {
               title: t('Stored messages'),
               kind: 'number',
-              cell: (one) => showCount(one.offsetMax - one.offsetMin),
+              cell: (one) => showStored(one.offsetMax - one.offsetMin, isCompacted),
             },
             { title: t('First offset'), kind: 'number', cell: (one) => showCount(one.offsetMin) },
             { title: t('End offset'), kind: 'number', cell: (one) => showCount(one.offsetMax) },
@@ -135,7 +175,7 @@ function Queues({ name, topic }: { readonly name: string; readonly topic: Topic 
             {
               title: t('Keeps messages for'),
               kind: 'number',
-              cell: (one) => showDuration(retentionOf(one.brokerName)),
+              cell: (one) => showRetention(topic, one.brokerName),
             },
           ]}
         />

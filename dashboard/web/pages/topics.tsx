@@ -1,6 +1,6 @@
 /** The list of topics. */
 import { ActionButton } from '../actions/dialog.tsx';
-import { createTopic, optionsOf } from '../actions/forms.ts';
+import { createTopic, MESSAGE_TYPES, optionsOf } from '../actions/forms.ts';
 import { addressOf, useView } from '../address.ts';
 import type { Page, TopicRow } from '../answers.ts';
 import { mayChange, useApi } from '../api.ts';
@@ -25,10 +25,7 @@ export function TopicsPage() {
     ['dead letter', t('Dead letters')],
     ['system', t('System')],
   ] as const;
-  const types = [
-    ['', t('All types')] as const,
-    ...optionsOf(['NORMAL', 'FIFO', 'DELAY', 'TRANSACTION']),
-  ];
+  const types = [['', t('All types')] as const, ...optionsOf(MESSAGE_TYPES)];
   const isFiltered = Boolean(search ?? kind ?? messageType);
   return (
     <>
@@ -67,19 +64,33 @@ export function TopicsPage() {
   );
 }
 
+export function TypeBadges({ row }: { readonly row: TopicRow }) {
+  return (
+    <>
+      {row.messageType && <Badge>{row.messageType}</Badge>}{' '}
+      {row.isCompacted && <Badge>{t('Compacted')}</Badge>}
+    </>
+  );
+}
+
+/** The offsets of a compacted topic also count the messages that were replaced. */
+export function showStored(count: number | null, isCompacted: boolean | undefined): string {
+  return isCompacted && count ? `≤ ${showCount(count)}` : showCount(count);
+}
+
 function topicColumns(): Column<TopicRow>[] {
   return [
     { title: t('Name'), sort: 'name', cell: ({ topic }) => <Link to="topics" name={topic} /> },
     {
       title: t('Type'),
-      cell: ({ messageType }) => (messageType ? <Badge>{messageType}</Badge> : UNKNOWN),
+      cell: (row) => ((row.messageType ?? row.isCompacted) ? <TypeBadges row={row} /> : UNKNOWN),
     },
     { title: t('Queues'), sort: 'queues', kind: 'number', cell: (row) => showCount(row.queues) },
     {
       title: t('Stored messages'),
       sort: 'messages',
       kind: 'number',
-      cell: (row) => showCount(row.messages),
+      cell: (row) => showStored(row.messages, row.isCompacted),
     },
     {
       title: t('Produced'),

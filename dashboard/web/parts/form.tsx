@@ -11,8 +11,8 @@ export interface Field {
   readonly isNeeded?: true;
   readonly hint?: string;
   readonly placeholder?: string;
-  /** It is shown only while another field has this value. */
-  readonly onlyIf?: readonly [name: string, value: string];
+  /** It is shown only while another field has this value, or any value. */
+  readonly onlyIf?: readonly [name: string, value?: string];
 }
 
 export type Values = Readonly<Record<string, string | boolean>>;
@@ -116,5 +116,9 @@ function Control(props: {
 }
 
 function shown(fields: readonly Field[], values: Values): Field[] {
-  return fields.filter(({ onlyIf }) => onlyIf === undefined || values[onlyIf[0]] === onlyIf[1]);
+  return fields.filter(({ onlyIf }) => {
+    if (onlyIf === undefined) return true;
+    const [name, value] = onlyIf;
+    return value === undefined ? Boolean(values[name]) : values[name] === value;
+  });
 }

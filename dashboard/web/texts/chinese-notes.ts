@@ -6,6 +6,11 @@ export const CHINESE_NOTES = {
     '请在 Broker 恢复后再执行一次。',
   ],
   partlyDone: ['失败之前，部分或全部更改可能已经生效。', '请先检查当前状态，再重试此操作。'],
+  retentionSet: [
+    '超过 {hours} 小时的消息将不再投递，即使仍有消费组未读取。',
+    '如果长于 Broker 的保留时间，其所有主题的消息都会随之保留，并占用相应的磁盘空间。',
+  ],
+  liteTopicsExpire: ['{minutes} 分钟内没有新消息的轻量主题将被删除，即使其中仍有未读消息。', ''],
   queuesNotRead: [
     '该主题将有 {write} 个写队列，却只有 {read} 个读队列，部分消息将无法被消费。',
     '请让读队列数不少于写队列数。',

@@ -1,8 +1,28 @@
 /** The texts of the page in Simplified Chinese, by their English text. Terms are RocketMQ's own. */
 export const CHINESE = {
+  '0: as long as the broker keeps other messages': '0：与 Broker 上的其他消息相同',
+  '0: never': '0：永不过期',
   'A broker has refused the request': 'Broker 拒绝了请求',
-  'There may be more hits: a broker returns only the newest. The text filter of a topic finds all.':
-    '可能还有更多结果：Broker 只返回最新的部分。使用主题页的文本筛选可以找到全部。',
+  Compacted: '按 Key 压缩',
+  'Consumes all lite topics': '消费全部轻量主题',
+  'Consumes lite topics of': '轻量主题的父主题',
+  'Find older messages': '查找更早的消息',
+  'Keep the newest message of each key for ever': '永久保留每个 Key 的最新消息',
+  'Key: all hits in a topic': 'Key：主题内的全部结果',
+  'Lite topic': '轻量主题',
+  'Minutes until an idle lite topic is removed': '空闲轻量主题的过期时间（分钟）',
+  'One member for each lite topic': '每个轻量主题只由一个成员消费',
+  'Only the newest message of each key stays. Gaps in the offsets are normal, and counts and lag include them.':
+    '每个 Key 只保留最新的消息。位点不连续属于正常现象，消息数和堆积量都包含这些空缺。',
+  'Percentage of pops that follow priorities': '按优先级拉取的比例（%）',
+  Priority: '优先级',
+  'Priority levels': '优先级范围',
+  'Retention in hours': '保留时长（小时）',
+  'Search by': '查询方式',
+  'Search for': '查询内容',
+  'Tag: all hits in a topic': 'Tag：主题内的全部结果',
+  'There may be more hits: a broker returns only the newest. A search for the key in one topic finds all.':
+    '可能还有更多结果：Broker 只返回最新的部分。在单个主题内按 Key 查询可找到全部。',
   'A dash means that the figure is not known.': '“–” 表示该数值未知。',
   'A resent letter goes to its original topic, so every group of that topic gets it.':
     '死信消息会重发到原主题，该主题的所有消费者组都会收到。',
@@ -378,6 +398,7 @@ export const CHINESE = {
   Unchanged: '持平',
   Undo: '撤销',
   Until: '结束时间',
+  'Until replaced': '直到被新消息取代',
   'Up to date': '无延迟',
   User: '用户',
   Users: '用户',
@@ -392,6 +413,7 @@ export const CHINESE = {
   'What you see may be old. The page connects again by itself.':
     '当前内容可能已过期。页面会自动重新连接。',
   'Why?': '查看原因',
+  'With PRIORITY, each write queue is one level.': '类型为 PRIORITY 时，每个写队列对应一个优先级。',
   'With lag': '有堆积',
   'Without members': '无消费者',
   'Write only': '只写',
